@@ -65,7 +65,38 @@ std::vector<std::string> texts(const Json& list) {
   return out;
 }
 
+// `kind` is the member of the review's spec that holds `attributes`.
+base::Result<bool> allows(k8sclient::ApiClient& client, const Identity& who, const char* kind,
+                          const Json& attributes, const std::stop_token& stop) {
+  const auto status = ask(client, kAccessReviews,
+                          {{"apiVersion", "authorization.k8s.io/v1"},
+                           {"kind", "SubjectAccessReview"},
+                           {"spec",
+                            {{"user", who.user},
+                             {"uid", who.uid},
+                             {"groups", who.groups},
+                             {"extra", who.extra},
+                             {kind, attributes}}}},
+                          stop);
+  if (!status) return base::fail(status.error());
+  return flag(*status, "allowed") && !flag(*status, "denied");
+}
+
 }  // namespace
+
+// The scheme's case does not matter (RFC 9110).
+std::string_view bearerToken(std::string_view header) {
+  constexpr std::string_view kScheme = "bearer ";
+  if (header.size() < kScheme.size()) return {};
+  for (std::size_t i = 0; i < kScheme.size(); ++i) {
+    const char c = header[i];
+    if ((c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c) != kScheme[i]) return {};
+  }
+  header.remove_prefix(kScheme.size());
+  while (!header.empty() && header.front() == ' ') header.remove_prefix(1);
+  while (!header.empty() && header.back() == ' ') header.remove_suffix(1);
+  return header;
+}
 
 base::Result<std::optional<Identity>> ApiAccessReviewer::authenticate(const std::string& token,
                                                                       const std::stop_token& stop) {
@@ -100,18 +131,19 @@ base::Result<std::optional<Identity>> ApiAccessReviewer::authenticate(const std:
 base::Result<bool> ApiAccessReviewer::authorize(const Identity& who, const std::string& path,
                                                 const std::string& verb,
                                                 const std::stop_token& stop) {
-  const auto status = ask(client_, kAccessReviews,
-                          {{"apiVersion", "authorization.k8s.io/v1"},
-                           {"kind", "SubjectAccessReview"},
-                           {"spec",
-                            {{"user", who.user},
-                             {"uid", who.uid},
-                             {"groups", who.groups},
-                             {"extra", who.extra},
-                             {"nonResourceAttributes", {{"path", path}, {"verb", verb}}}}}},
-                          stop);
-  if (!status) return base::fail(status.error());
-  return flag(*status, "allowed") && !flag(*status, "denied");
+  return allows(client_, who, "nonResourceAttributes", {{"path", path}, {"verb", verb}}, stop);
+}
+
+base::Result<bool> ApiAccessReviewer::authorizeResource(const Identity& who,
+                                                        const ResourceAttributes& request,
+                                                        const std::stop_token& stop) {
+  return allows(client_, who, "resourceAttributes",
+                {{"verb", request.verb},
+                 {"version", "v1"},
+                 {"resource", request.resource},
+                 {"namespace", request.ns},
+                 {"name", request.name}},
+                stop);
 }
 
 }  // namespace stowage::serving

@@ -7,6 +7,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -21,6 +22,17 @@ struct Identity {
   std::vector<std::string> groups;
   std::map<std::string, std::vector<std::string>> extra;
 };
+
+// What a user wants to do with objects of the core API group.
+struct ResourceAttributes {
+  std::string verb;       // "get"
+  std::string resource;   // "pods"
+  std::string ns = {};    // empty: all namespaces
+  std::string name = {};  // empty: all objects
+};
+
+// The token of the header value "Bearer <token>"; empty: it has another form.
+std::string_view bearerToken(std::string_view header);
 
 class AccessReviewer {
  public:
@@ -44,6 +56,9 @@ class ApiAccessReviewer final : public AccessReviewer {
                                                      const std::stop_token& stop) override;
   base::Result<bool> authorize(const Identity& who, const std::string& path,
                                const std::string& verb, const std::stop_token& stop) override;
+  // Whether the API server would allow `who` this request.
+  base::Result<bool> authorizeResource(const Identity& who, const ResourceAttributes& request,
+                                       const std::stop_token& stop);
 
  private:
   k8sclient::ApiClient& client_;
