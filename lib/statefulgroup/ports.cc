@@ -5,11 +5,11 @@
 namespace stowage::statefulgroup {
 
 std::string_view pluralOf(Resource resource) {
-  constexpr std::array<std::string_view, 10> kPlurals = {
-      "statefulgroups",      "pods",     "persistentvolumeclaims",
-      "persistentvolumes",   "services", "poddisruptionbudgets",
-      "controllerrevisions", "nodes",    "storageclasses",
-      "statefulsets"};
+  constexpr std::array<std::string_view, 11> kPlurals = {
+      "statefulgroups",      "pods",          "persistentvolumeclaims",
+      "persistentvolumes",   "services",      "poddisruptionbudgets",
+      "controllerrevisions", "nodes",         "storageclasses",
+      "statefulsets",        "resourcequotas"};
   return kPlurals.at(static_cast<std::size_t>(resource));
 }
 

@@ -29,6 +29,7 @@ enum class Resource : std::uint8_t {
   kNodes,
   kStorageClasses,
   kStatefulSets,  // read only
+  kQuotas,        // read only
 };
 // The plural, as in the API's paths ("persistentvolumeclaims").
 std::string_view pluralOf(Resource resource);

@@ -76,6 +76,10 @@
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get]
+# Finds out whether all quotas take the next pod of a member.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list]
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]

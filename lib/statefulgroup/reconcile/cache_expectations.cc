@@ -35,6 +35,7 @@ const kubeapi::ObjectMeta* find(const Observed& observed, Resource resource,
     case Resource::kNodes:
     case Resource::kStorageClasses:
     case Resource::kStatefulSets:
+    case Resource::kQuotas:
       break;
   }
   return nullptr;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 
@@ -68,7 +69,67 @@ Quantity chargeOf(const Pod& pod, std::string_view charge) {
   return {};
 }
 
+// As chargeOf(), and exact for a pod that the API server has not seen yet: a container requests its
+// limit unless it says otherwise, and limits add up as requests do.
+Quantity exactChargeOf(Pod pod, std::string_view charge) {
+  const bool of_limits = charge.starts_with(kLimits);
+  for (auto* containers : {&pod.spec.containers, &pod.spec.init_containers}) {
+    for (kubeapi::Container& container : *containers) {
+      if (of_limits) container.requests.clear();
+      for (const auto& limit : container.limits) {
+        if (kubeapi::findResource(container.requests, limit.first) == nullptr)
+          container.requests.push_back(limit);
+      }
+      std::sort(container.requests.begin(), container.requests.end(),
+                [](const auto& a, const auto& b) { return a.first < b.first; });
+    }
+  }
+  if (of_limits) {
+    pod.status = {};
+    pod.spec.pod_requests.reset();
+    charge.remove_prefix(kLimits.size());
+  }
+  return chargeOf(pod, charge);
+}
+
+std::optional<Quantity> amountAt(const nlohmann::json& amounts, const std::string& name) {
+  const auto found = amounts.find(name);
+  if (found == amounts.end() || !found->is_string()) return std::nullopt;
+  const auto amount = Quantity::parse(found->get<std::string>());
+  return amount ? std::optional(*amount) : std::nullopt;
+}
+
+bool quotaRefuses(const nlohmann::json& quota, const Pod& old, const Pod& next) {
+  using Pointer = nlohmann::json::json_pointer;
+  if (quota.contains(Pointer("/spec/scopes")) || quota.contains(Pointer("/spec/scopeSelector")))
+    return false;
+  const auto hard = quota.value(Pointer("/status/hard"), nlohmann::json::object());
+  const auto used = quota.value(Pointer("/status/used"), nlohmann::json::object());
+  for (const auto& item : hard.items()) {
+    const auto limit = amountAt(hard, item.key());
+    auto after = amountAt(used, item.key());
+    const Quantity asked = exactChargeOf(next, item.key());
+    if (!limit || !after || asked.isZero()) continue;
+    *after -= exactChargeOf(old, item.key());
+    *after += asked;
+    if (*after > *limit) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+std::string quotaThatRefuses(std::string_view quotas, const Pod& old, const Pod& next) {
+  try {
+    const nlohmann::json list = nlohmann::json::parse(quotas);
+    for (const nlohmann::json& quota : list.at("items")) {
+      if (quotaRefuses(quota, old, next)) return quota.at("metadata").at("name");
+    }
+  } catch (const nlohmann::json::exception&) {
+    // No list of quotas: the API server has the last word.
+  }
+  return {};
+}
 
 TemplateCheck judgeDryRun(const Answer& answer) {
   using State = TemplateCheck::State;

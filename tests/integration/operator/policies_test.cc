@@ -13,6 +13,18 @@ using ::testing::IsEmpty;
 class PoliciesIt : public OperatorWorld {
  protected:
   std::string reason() { return getGroup("db")["status"]["shards"][0].value("reason", ""); }
+  // With the status that the quota controller would write, which does not run here.
+  void setQuota(const char* name, const char* resource, const char* hard, const char* used) {
+    createAll(cluster_, {{{"apiVersion", "v1"},
+                          {"kind", "ResourceQuota"},
+                          {"metadata", {{"name", name}, {"namespace", ns_}}},
+                          {"spec", {{"hard", {{resource, hard}}}}}}});
+    const Json status = {{"status", {{"hard", {{resource, hard}}}, {"used", {{resource, used}}}}}};
+    const CommandResult patched =
+        cluster_.kubectl({"patch", "resourcequota", name, "-n", ns_, "--subresource=status",
+                          "--type=merge", "-p", status.dump()});
+    ASSERT_EQ(patched.exit_code, 0) << patched.output;
+  }
 };
 
 TEST_F(PoliciesIt, WithInPlaceOnlyAChangeThatNeedsANewPodWaits) {
@@ -121,19 +133,7 @@ TEST_F(PoliciesIt, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   };
   createGroup("db", withCpu("100m"));
   awaitRest("db");
-  createAll(cluster_, {{{"apiVersion", "v1"},
-                        {"kind", "ResourceQuota"},
-                        {"metadata", {{"name", "few"}, {"namespace", ns_}}},
-                        {"spec", {{"hard", {{"requests.cpu", "350m"}}}}}}});
-  // As the quota controller would, which does not run here.
-  ASSERT_EQ(
-      cluster_
-          .kubectl(
-              {"patch", "resourcequota", "few", "-n", ns_, "--subresource=status", "--type=merge",
-               "-p",
-               R"({"status":{"hard":{"requests.cpu":"350m"},"used":{"requests.cpu":"300m"}}})"})
-          .exit_code,
-      0);
+  setQuota("few", "requests.cpu", "350m", "300m");
   const auto before = uids("db");
   changeGroup("db", withCpu("200m"));
   EXPECT_TRUE(
@@ -143,6 +143,33 @@ TEST_F(PoliciesIt, AMemberWhoseResizeExceedsTheQuotaKeepsItsPod) {
   awaitRest("db");
   forgetRefusals();
   EXPECT_EQ(uids("db"), before);
+}
+
+// Both quotas refuse a fourth pod, and the API server names either of them.
+TEST_F(PoliciesIt, AMemberIsRecreatedOnlyIfAllQuotasTakeItsNextPod) {
+  const auto withCpu = [](const char* cpu) {
+    Json patch = imagePatch("example.test/db:1");
+    patch["template"]["spec"]["containers"][0]["resources"] = {{"requests", {{"cpu", cpu}}}};
+    return patch;
+  };
+  createGroup("db", withCpu("100m"));
+  awaitRest("db");
+  setQuota("a-pods", "pods", "3", "3");
+  setQuota("cpu", "requests.cpu", "350m", "300m");
+  setQuota("z-pods", "count/pods", "3", "3");
+  const auto before = uids("db");
+  changeGroup("db", withCpu("200m"));
+  EXPECT_TRUE(
+      waitFor([&] { return reason().find("exceeded quota: cpu") != std::string::npos; }, kPatience))
+      << sightOf("db");
+  EXPECT_EQ(uids("db"), before);
+  // The next pod fits instead of the old one, though not beside it.
+  ASSERT_EQ(cluster_.kubectl({"delete", "resourcequota", "cpu", "-n", ns_}).exit_code, 0);
+  changeGroup("db", withCpu("150m"));
+  EXPECT_TRUE(waitFor([&] { return uids("db") != before; }, kPatience)) << sightOf("db");
+  ASSERT_EQ(cluster_.kubectl({"delete", "resourcequota", "--all", "-n", ns_}).exit_code, 0);
+  awaitRest("db");
+  forgetRefusals();
 }
 
 }  // namespace

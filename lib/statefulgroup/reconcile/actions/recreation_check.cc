@@ -80,6 +80,20 @@ ActionResult checkClaim(const ActionContext& context, const kubeapi::group::Clai
   return claim->phase == "Pending" ? checkBinding(context, pod, *claim) : ActionResult();
 }
 
+// `refusal` is of a dry run of `next` beside the old pod. Returns why a quota refuses `next` even
+// without that pod; empty: none does, as far as the operator can tell.
+std::string quotaObstacle(const ActionContext& context, const std::string& name,
+                          const std::string& next, const Answer& refusal) {
+  const auto old = decode<kubeapi::Pod>(context.writes.get(Resource::kPods, name));
+  if (old == nullptr) return {};
+  if (!fitsQuotaInsteadOf(*old, refusal.message)) return refusal.message;
+  const Answer quotas = context.writes.list(Resource::kQuotas, "");
+  const auto pod = kubeapi::Decoder<kubeapi::Pod>().object(next);
+  if (!quotas.ok() || !pod) return {};
+  const std::string quota = quotaThatRefuses(quotas.body, *old, **pod);
+  return quota.empty() ? quota : "exceeded quota: " + quota;
+}
+
 ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
   const Revision* next = context.history.find(action.operation->revision.view());
   if (next == nullptr) return {};
@@ -89,13 +103,14 @@ ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
   const Answer answer =
       context.ports.api.create({Resource::kPods, context.writes.ns(), name}, pod, DryRun::kYes);
   bool fits = judgeDryRun(answer).state == TemplateCheck::State::kValid;
+  std::string why = answer.message;
   if (fits && isOverQuota(answer)) {
-    const auto old = decode<kubeapi::Pod>(context.writes.get(Resource::kPods, name));
-    fits = old == nullptr || fitsQuotaInsteadOf(*old, answer.message);
+    why = quotaObstacle(context, name, pod, answer);
+    fits = why.empty();
   }
   if (fits) return {};
-  ActionResult refused = keepsPod(fmt::format(
-      "{} keeps its pod: the API server would refuse the next one: {}", name, answer.message));
+  ActionResult refused = keepsPod(
+      fmt::format("{} keeps its pod: the API server would refuse the next one: {}", name, why));
   refused.requeue_after = kBetweenDryRuns;
   return refused;
 }

@@ -284,5 +284,32 @@ TEST_F(GroupRecreation, TheOldPodDoesNotCountAgainstTheQuota) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
+TEST_F(GroupRecreation, AQuotaBehindTheOneThatTheApiServerNamesCounts) {
+  const auto withLimit = [](const char* cpu) {
+    Json spec = withImage("example.test/db:1");
+    spec["template"]["spec"]["containers"][0]["resources"] = {{"limits", {{"cpu", cpu}}}};
+    return spec;
+  };
+  const auto setQuota = [&](const char* cpu) {
+    SimulatedCluster::Objects objects = cluster.objects();
+    objects[{Resource::kQuotas, "cpu"}] = {
+        {"metadata", {{"name", "cpu"}}},
+        {"status", {{"hard", {{"requests.cpu", cpu}}}, {"used", {{"requests.cpu", "3"}}}}}};
+    cluster.restore(std::move(objects), cluster.version());
+  };
+  put(1, 3, withLimit("1"));
+  takeRemovals();
+  cluster.trial =
+      refusedWith("exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3");
+  setQuota("3999m");
+  put(1, 3, withLimit("2"));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(message("Progressing"), HasSubstr("exceeded quota: cpu"));
+  setQuota("4");
+  clock.advance(seconds(31));
+  settle();
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
+}
+
 }  // namespace
 }  // namespace stowage::testing
