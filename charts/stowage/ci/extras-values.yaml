@@ -3,7 +3,7 @@ commonLabels: {team: platform}
 commonAnnotations: {example.com/owner: platform}
 scheduler:
   extraArgs: [--verify-caches]
-  extraEnv: [{name: HTTPS_PROXY, value: ""}]
+  extraEnv: [{name: TZ, value: UTC}]
   extraEnvFrom: [{configMapRef: {name: proxies, optional: true}}]
   extraVolumes: [{name: scratch, emptyDir: {}}]
   extraVolumeMounts: [{name: scratch, mountPath: /scratch}]

@@ -183,6 +183,13 @@ Json claimWith(const char* place, const Json& value) {
   return spec;
 }
 
+// With the name in the metadata alone. The API server then checks no rule: a key is missing.
+Json claimOfAStatefulSet() {
+  Json spec = claimWith("/metadata/name", "data");
+  spec["volumeClaimTemplates"][0].erase("name");
+  return spec;
+}
+
 // Fields as Deployments and StatefulSets have them.
 std::vector<Rule> copiedRules() {
   const Json objects = {{"matchLabels", {{"app", "db"}}}};
@@ -207,6 +214,7 @@ std::vector<Rule> copiedRules() {
        rolling("maxUnavailable", 1)},
       {"leave it out, since no replica is created beside", Json::object(), rolling("maxSurge", 1)},
       {"use the name of the template", claim("1Gi"), claimWith("/metadata/name", "data")},
+      {"spec.volumeClaimTemplates[0].name: Required value", claim("1Gi"), claimOfAStatefulSet()},
       {"leave apiVersion out", claim("1Gi"), claimWith("/apiVersion", "v1")},
       {"leave kind out", claim("1Gi"), claimWith("/kind", "PersistentVolumeClaim")},
       {"leave status out", claim("1Gi"), claimWith("/status", {{"phase", "Pending"}})},

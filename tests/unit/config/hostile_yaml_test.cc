@@ -82,6 +82,7 @@ TEST(HostileYaml, WhatIsNotOneObjectIsRefused) {
       {"hello", "the file holds the text \"hello\""},
       {"~", "the file holds nothing"},
       {withHeader("---\na: 1\n"), "a second document"},
+      {withHeader("<<: {parallelism: 2}\n"), "<<"},
       {withHeader("a: !!binary aGk=\n"), "tag \"tag:yaml.org,2002:binary\" is not supported"},
       {withHeader("? [a]\n: b\n"), "a list or map is used as a key"},
       {withHeader("\ta: 1\n"), "not valid YAML"},
