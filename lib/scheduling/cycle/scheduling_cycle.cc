@@ -15,7 +15,10 @@ using base::SteadyTime;
 
 constexpr std::uint32_t kFaultsUntilQuarantine = 3;
 // Pods that were not tried get their conditions although others are always due.
-constexpr int kDecisionsBetweenReports = 64;
+// Work is counted in skipped pods, which are cheap: reports after every few of them would hold up
+// the pods behind them.
+constexpr int kWorkOfDecision = 16;
+constexpr int kWorkBetweenReports = 64 * kWorkOfDecision;
 constexpr std::string_view kEventWhileAsking = "EventWhileExtendersAnswered";
 constexpr const char* kNotAsked = "the extenders cannot be asked now";
 
@@ -47,10 +50,10 @@ bool SchedulingCycle::scheduleOne() {
 QueuedPod* SchedulingCycle::nextPod() {
   if (QueuedPod* entry = extender_queue_.next()) return entry;
   const bool with_extenders = !extender_queue_.full();
-  if (++decisions_since_report_ < kDecisionsBetweenReports) {
+  if (++work_since_report_ < kWorkBetweenReports) {
     if (QueuedPod* entry = context_.queue.pop(with_extenders)) return entry;
   }
-  decisions_since_report_ = 0;
+  work_since_report_ = 0;
   if (QueuedPod* entry = known_failures_.nextOwed()) return entry;
   return context_.queue.pop(with_extenders);
 }
@@ -70,6 +73,7 @@ void SchedulingCycle::schedulePod(CurrentAttempt& attempt) {
   }
   countArrival(entry);
   if (known_failures_.rejectIfKnown(entry)) return;
+  work_since_report_ += kWorkOfDecision - 1;
 
   const Decision decision = decidePod(attempt);
   measure(attempt, decision.stats);

@@ -84,7 +84,7 @@ class SchedulingCycle {
   Evictions& evictions_;
   ExtenderQueue& extender_queue_;
   KnownFailures known_failures_;
-  int decisions_since_report_ = 0;
+  int work_since_report_ = 0;
   base::LogThrottle logged_{std::chrono::minutes(1)};
 };
 

@@ -136,6 +136,17 @@ TEST_F(KnownFailuresTest, ConditionsAreWrittenAlthoughOtherPodsAreAlwaysDue) {
   EXPECT_GT(h_.scheduler->queueCounts().active, 0U) << "pods are still due";
 }
 
+TEST_F(KnownFailuresTest, SkippedPodsGetTheirConditionsAfterThePodBehindThem) {
+  h_.add(host("n"));
+  h_.add(replica(0));
+  h_.settle();
+  for (int i = 1; i <= 500; ++i) h_.add(replica(i));
+  h_.scheduler->scheduleOne();
+  h_.add(makePod("late").ns("other").cpu("1m"));
+  while (h_.boundTo("late").empty()) ASSERT_TRUE(h_.scheduler->scheduleOne());
+  EXPECT_THAT(h_.status.patches, SizeIs(1));
+}
+
 TEST_F(KnownFailuresTest, ConditionsWaitWhileTheApiServerIsBehind) {
   h_.add(host("n"));
   h_.add(replica(0));
