@@ -1,3 +1,5 @@
+#include <algorithm>
+
 #include "kubeapi/decoders.h"
 
 namespace stowage::kubeapi {
@@ -30,7 +32,7 @@ void readRequestsOf(JsonReading& reading, JsonElement element, Requests requests
 
 // Statuses without resources say nothing about requests and are dropped.
 void readContainerStatuses(JsonReading& reading, JsonElement element,
-                           std::vector<ContainerStatus>& out) {
+                           std::vector<ContainerStatus>& out, std::int32_t& most_restarts) {
   out.clear();
   readArray(reading, element, [&](JsonElement item) {
     ContainerStatus status;
@@ -44,6 +46,10 @@ void readContainerStatuses(JsonReading& reading, JsonElement element,
         });
       } else if (key == "allocatedResources") {
         readResources(reading, value, status.allocated_resources);
+      } else if (key == "restartCount") {
+        std::int32_t restarts = 0;
+        readValue(reading, value, restarts);
+        most_restarts = std::max(most_restarts, restarts);
       }
     });
     if (status.has_resources || !status.allocated_resources.empty()) {
@@ -65,9 +71,9 @@ void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out) {
     } else if (key == "conditions") {
       readPodConditions(reading, value, out.conditions);
     } else if (key == "containerStatuses") {
-      readContainerStatuses(reading, value, out.container_statuses);
+      readContainerStatuses(reading, value, out.container_statuses, out.restarts);
     } else if (key == "initContainerStatuses") {
-      readContainerStatuses(reading, value, out.init_container_statuses);
+      readContainerStatuses(reading, value, out.init_container_statuses, out.restarts);
     } else if (key == "resources") {
       if (value.is_null()) return;
       ResourceList& requests = out.pod_requests.emplace();

@@ -138,6 +138,7 @@ struct PodStatus {
   // Only statuses that report resources.
   std::vector<ContainerStatus> container_statuses;
   std::vector<ContainerStatus> init_container_statuses;
+  std::int32_t restarts = 0;  // the highest restartCount of its containers and init containers
   std::optional<ResourceList> pod_requests;             // status.resources.requests
   std::optional<ResourceList> pod_allocated_resources;  // status.allocatedResources
 };

@@ -23,7 +23,8 @@ const char* whoAvoids(NodeOutcomes::Scope scope) {
 }
 
 std::string noteOf(const NodeOutcomes::BadNode& bad) {
-  return std::to_string(bad.pods) + " pods failed here soon after they were bound, of " +
+  return std::to_string(bad.pods) +
+         " pods failed here soon after they were bound, or their binding was refused, of " +
          std::to_string(bad.controllers) + " controllers whose pods run on other nodes, such as " +
          bad.example + ". " + whoAvoids(bad.avoided_by) +
          " go to other nodes first, until 10 minutes after the last failure";
@@ -33,11 +34,12 @@ std::string noteOf(const NodeOutcomes::BadNode& bad) {
 
 BadNodes::BadNodes(NodeOutcomes& outcomes, base::MetricSink& metrics) : outcomes_(outcomes) {
   for (std::size_t scope = 0; scope < counts_.size(); ++scope) {
-    counts_[scope] = &metrics.gauge(
-        "stowage_nodes_failing_pods",
-        "Nodes on which at least three pods failed soon after they were bound, while pods of the "
-        "same controllers run on other nodes; by the pods that avoid the node.",
-        {{"avoided_by", kScopes[scope]}});
+    counts_[scope] =
+        &metrics.gauge("stowage_nodes_failing_pods",
+                       "Nodes on which at least three pods failed soon after they were bound, or "
+                       "were refused, while pods of the "
+                       "same controllers run on other nodes; by the pods that avoid the node.",
+                       {{"avoided_by", kScopes[scope]}});
   }
 }
 

@@ -50,8 +50,13 @@ void NodeOutcomes::forgetOneOfTheLargestNamespace() {
   records_.erase(oldest);
 }
 
+bool NodeOutcomes::isExpired(const OnNode& on, SteadyTime now) const {
+  return now - on.last >= limits_.memory ||
+         (on.ready_since && now - *on.ready_since >= limits_.proof);
+}
+
 void NodeOutcomes::forgetExpired(SteadyTime now) {
-  forgetWhere(records_, [&](const OnNode& on) { return now - on.last >= limits_.memory; });
+  forgetWhere(records_, [&](const OnNode& on) { return isExpired(on, now); });
 }
 
 void NodeOutcomes::failed(const Workload& workload, const std::string& name, const Symbol& node,
@@ -62,13 +67,15 @@ void NodeOutcomes::failed(const Workload& workload, const std::string& name, con
   if (record.runs_on == node) record.runs_since.reset();
   OnNode on{.node = node};
   if (const auto known = findNode(record.nodes, node); known != record.nodes.end()) {
-    if (now - known->last < limits_.memory) on = *known;
+    if (!isExpired(*known, now)) on = *known;
     record.nodes.erase(known);
   } else if (record.nodes.size() >= limits_.max_nodes) {
     record.nodes.erase(record.nodes.begin());
   }
   ++on.failures;
   if (failure == Failure::kPod) ++on.failed_pods;
+  if (failure == Failure::kBinding) ++on.refused;
+  on.ready_since.reset();
   on.last = now;
   record.nodes.push_back(std::move(on));
 }
@@ -84,6 +91,19 @@ void NodeOutcomes::seen(const Workload& workload, const Symbol& node, bool ready
   if (record.runs_since || findNode(record.nodes, node) != record.nodes.end()) return;
   record.runs_on = node;
   record.runs_since = now;
+}
+
+void NodeOutcomes::restarted(const Workload& workload, const Symbol& node, bool ready,
+                             SteadyTime now) {
+  const auto found = records_.find(workload);
+  if (found == records_.end()) return;
+  const auto on = findNode(found->second.nodes, node);
+  if (on == found->second.nodes.end() || isExpired(*on, now)) return;
+  if (!ready) {
+    on->ready_since.reset();
+  } else if (!on->ready_since) {
+    on->ready_since = now;
+  }
 }
 
 void NodeOutcomes::completed(const Workload& workload, const Symbol& node, SteadyTime now) {
@@ -104,10 +124,14 @@ void NodeOutcomes::forgetNode(const Symbol& node) {
   accused_.erase(node);
 }
 
-bool NodeOutcomes::isWitness(const Record& record, SteadyTime now) const {
-  return record.nodes.size() == 1 && record.nodes.front().failed_pods > 0 &&
-         now - record.nodes.front().last < limits_.memory && record.runs_since &&
+bool NodeOutcomes::failsOnOneNode(const Record& record, SteadyTime now) const {
+  return record.nodes.size() == 1 && !isExpired(record.nodes.front(), now) && record.runs_since &&
          now - *record.runs_since >= limits_.proof;
+}
+
+// A policy may refuse the pods of some controllers only: that keeps no others off the node.
+bool NodeOutcomes::isWitness(const Record& record, SteadyTime now) const {
+  return failsOnOneNode(record, now) && record.nodes.front().failed_pods > 0;
 }
 
 void NodeOutcomes::hearWitnesses(SteadyTime now) {
@@ -116,13 +140,14 @@ void NodeOutcomes::hearWitnesses(SteadyTime now) {
   forgetExpired(now);
   accused_.clear();
   for (const auto& [workload, record] : records_) {
-    if (!isWitness(record, now)) continue;
+    if (!failsOnOneNode(record, now)) continue;
     const OnNode& on = record.nodes.front();
+    if (on.failed_pods + on.refused == 0) continue;
     Accused& accused = accused_[on.node];
-    ++accused.controllers[workload.ns];
+    if (isWitness(record, now)) ++accused.controllers[workload.ns];
     BadNode& summary = accused.summary;
     summary.node = on.node;
-    summary.pods += on.failed_pods;
+    summary.pods += on.failed_pods + on.refused;
     if (++summary.controllers == 1) summary.example = record.name;
   }
   for (auto& [node, accused] : accused_) {
@@ -147,7 +172,7 @@ std::vector<Symbol> NodeOutcomes::avoidedBy(const Workload& workload, SteadyTime
   std::vector<OnNode> avoided;
   if (const auto own = records_.find(workload); own != records_.end()) {
     std::copy_if(own->second.nodes.begin(), own->second.nodes.end(), std::back_inserter(avoided),
-                 [&](const OnNode& on) { return now - on.last < limits_.memory; });
+                 [&](const OnNode& on) { return !isExpired(on, now); });
   }
   for (const auto& [node, accused] : accused_) {
     const bool by_this =
@@ -178,10 +203,45 @@ std::vector<NodeOutcomes::Remembered> NodeOutcomes::on(const Symbol& node, Stead
   std::vector<Remembered> all;
   for (const auto& [workload, record] : records_) {
     const auto on = findNode(record.nodes, node);
-    if (on == record.nodes.end() || now - on->last >= limits_.memory) continue;
+    if (on == record.nodes.end() || isExpired(*on, now)) continue;
     all.push_back({record.name, on->failures, now - on->last, isWitness(record, now)});
   }
   return all;
+}
+
+std::vector<NodeOutcomes::Saved> NodeOutcomes::save(SteadyTime now) const {
+  std::vector<Saved> all;
+  for (const auto& [workload, record] : records_) {
+    Saved& saved = all.emplace_back();
+    saved.workload = workload;
+    saved.name = record.name;
+    for (const OnNode& on : record.nodes) {
+      if (!isExpired(on, now))
+        saved.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.last});
+    }
+    if (!record.runs_since) continue;
+    saved.runs_on = record.runs_on;
+    saved.runs_for = now - *record.runs_since;
+  }
+  return all;
+}
+
+void NodeOutcomes::restore(const std::vector<Saved>& saved, SteadyTime now) {
+  records_.clear();
+  accused_.clear();
+  heard_until_ = now;
+  for (const Saved& each : saved) {
+    if (each.nodes.empty() || records_.size() == limits_.max_workloads) continue;
+    Record& record = records_[each.workload];
+    record.name = each.name;
+    for (const Saved::OnNode& on : each.nodes) {
+      if (record.nodes.size() == limits_.max_nodes) break;
+      record.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.age});
+    }
+    record.last = record.nodes.back().last;
+    record.runs_on = each.runs_on;
+    if (!each.runs_on.empty()) record.runs_since = now - each.runs_for;
+  }
 }
 
 }  // namespace stowage::scheduling

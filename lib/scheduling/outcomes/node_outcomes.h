@@ -61,6 +61,9 @@ class NodeOutcomes {
               Failure failure, base::SteadyTime now);
   // A pod of the workload is on the node, ready or not.
   void seen(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
+  // A pod that has failed on the node by restarts is ready, or not. If it stays ready, the node was
+  // not the cause, and the failures there are forgotten.
+  void restarted(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
   // A pod of the workload has succeeded on the node.
   void completed(const Workload& workload, const Symbol& node, base::SteadyTime now);
   // The node has been deleted. A new one of the same name starts without failures.
@@ -74,8 +77,8 @@ class NodeOutcomes {
   // failures; of those with three or more, the one whose last failure is longest ago.
   [[nodiscard]] std::vector<Symbol> avoidedBy(const Workload& workload, base::SteadyTime now);
 
-  // For administrators: nodes on which three pods or more have failed whose controllers are
-  // witnesses, and which pods avoid each node.
+  // For administrators: nodes on which three pods or more have failed or were refused, while pods
+  // of their controllers run elsewhere; and which pods avoid each node.
   enum class Scope : std::uint8_t { kControllers, kNamespaces, kAll };
   struct BadNode {
     Symbol node;
@@ -95,12 +98,33 @@ class NodeOutcomes {
   };
   [[nodiscard]] std::vector<Remembered> on(const Symbol& node, base::SteadyTime now) const;
 
+  // All that is remembered of one workload, with ages instead of times: for snapshots.
+  struct Saved {
+    struct OnNode {
+      Symbol node;
+      std::uint32_t failures = 0;
+      std::uint32_t failed_pods = 0;  // of these
+      std::uint32_t refused = 0;      // likewise
+      base::Duration age{};           // of the last one
+    };
+    Workload workload;
+    std::string name;
+    std::vector<OnNode> nodes;  // the oldest first
+    Symbol runs_on;             // a pod runs on this other node; empty: none does
+    base::Duration runs_for{};
+  };
+  [[nodiscard]] std::vector<Saved> save(base::SteadyTime now) const;
+  // Replaces all that is remembered. What exceeds the limits is left out.
+  void restore(const std::vector<Saved>& saved, base::SteadyTime now);
+
  private:
   struct OnNode {
     Symbol node;
     std::uint32_t failures = 0;
     std::uint32_t failed_pods = 0;  // of these
+    std::uint32_t refused = 0;      // likewise: bindings
     base::SteadyTime last{};
+    std::optional<base::SteadyTime> ready_since = {};  // a pod that had failed there by restarts
   };
   struct Record {
     std::string name;
@@ -118,6 +142,9 @@ class NodeOutcomes {
   Record& recordOf(const Workload& workload, base::SteadyTime now);
   void forgetOneOfTheLargestNamespace();
   void forgetExpired(base::SteadyTime now);
+  [[nodiscard]] bool isExpired(const OnNode& on, base::SteadyTime now) const;
+  // Its pods failed on one node only, and one of them runs elsewhere.
+  [[nodiscard]] bool failsOnOneNode(const Record& record, base::SteadyTime now) const;
   [[nodiscard]] bool isWitness(const Record& record, base::SteadyTime now) const;
   [[nodiscard]] bool avoidedByNamespace(const Accused& accused, const Symbol& ns) const;
   // Brings accused_ up to date; it may be a second old.

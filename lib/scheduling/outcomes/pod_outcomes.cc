@@ -15,6 +15,8 @@ using Failure = NodeOutcomes::Failure;
 constexpr base::Duration kSoon = std::chrono::minutes(5);
 // A pod that is deleted earlier may just have been starting.
 constexpr base::Duration kLongUnready = std::chrono::minutes(1);
+// The kubelet has restarted a container so often after about a minute of CrashLoopBackOff.
+constexpr std::int32_t kCrashLoop = 3;
 
 const kubeapi::OwnerReference* controllerOf(const Pod& pod) {
   const auto& owners = pod.meta.owners;
@@ -88,9 +90,16 @@ void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const Pod
   const Symbol& node = after.spec.node_name;
   if (gaveUpUnready(before, after, clock.wallNow())) {
     outcomes.failed(workloadOf(after), nameOf(after), node, Failure::kUnready, clock.now());
-  } else if (!outcomes.empty() && !after.meta.deletion_time) {
-    outcomes.seen(workloadOf(after), node, isTrue(readyOf(after)), clock.now());
+    return;
   }
+  if (after.meta.deletion_time) return;
+  const bool crashes = after.status.restarts >= kCrashLoop;
+  if (crashes && before.status.restarts < kCrashLoop && failedSoon(after, clock.wallNow()))
+    outcomes.failed(workloadOf(after), nameOf(after), node, Failure::kPod, clock.now());
+  if (outcomes.empty()) return;
+  const bool ready = isTrue(readyOf(after));
+  if (crashes) outcomes.restarted(workloadOf(after), node, ready, clock.now());
+  outcomes.seen(workloadOf(after), node, ready, clock.now());
 }
 
 void learnFromEnd(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& last,

@@ -53,14 +53,26 @@ class Kubelets:
         self.running = collections.defaultdict(list)  # by controller: names of pods
         self.failures = collections.defaultdict(list)  # by controller and node: when
         self.started = 0
+        self.refused = 0
+        self.judged = 0  # pods that had to avoid some node
         self.wrong = []  # pods that went to a node that the scheduler knew to be bad
 
     def judge(self, pod, controller, node):
         placed = placed_at(pod)
-        seen = [at for at in self.failures[controller, node] if at + SEEN_WITHIN <= placed < at + REMEMBERED]
-        better = [other for other in NODES if len(self.failures[controller, other]) < OFTEN]
-        if len(seen) >= OFTEN and better:
-            self.wrong.append(f"{pod['metadata']['name']} on {node}, not on {better}")
+        known_bad = [other for other in NODES
+                     if sum(at + SEEN_WITHIN <= placed < at + REMEMBERED for at in self.failures[controller, other]) >= OFTEN]
+        better = self.better(controller)
+        if known_bad and better:
+            self.judged += 1
+            if node in known_bad:
+                self.wrong.append(f"{pod['metadata']['name']} on {node}, not on {better}")
+
+    def better(self, controller):
+        return [node for node in NODES if len(self.failures[controller, node]) < OFTEN]
+
+    def forget(self, controller):
+        for node in NODES:
+            self.failures[controller, node].clear()
 
     def play(self, bad):
         """Looks at every pod once."""
@@ -80,12 +92,10 @@ class Kubelets:
                     continue  # deleted meanwhile
                 if node == bad:
                     self.failures[controller, node].append(int(time.time()))
+                    self.refused += 1
                     continue
                 self.started += 1
             self.running[controller].append(name)
-
-    def failed(self):
-        return sum(map(len, self.failures.values()))
 
 
 class BadNodes(unittest.TestCase):
@@ -128,16 +138,44 @@ class BadNodes(unittest.TestCase):
             self.assertNotEqual(self.place(f"p-{number}"), refused)
         self.assertIn("not on this node", (self.folder / "scheduler.log").read_text())
 
+    def test_administrators_hear_of_a_node_on_which_containers_crash(self):
+        def set_status(name, status):
+            self.api.must("PATCH", f"{PODS}/{name}/status", {"status": status}, MERGE)
+
+        crashing = {"name": "main", "ready": False, "restartCount": 3, "image": "example.test/app:1", "imageID": "",
+                    "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
+        names = ["etl-bbbbb", "etl-ccccc", "etl-ddddd"]  # one workload, by their generated names
+        (bad,) = {self.place(name) for name in names}
+        for name in names:
+            set_status(name, {"phase": "Running", "containerStatuses": [crashing]})
+        self.assertNotEqual(self.place("etl-fffff"), bad)
+        set_status("etl-fffff", {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]})
+        set_status("etl-fffff", {"phase": "Succeeded"})
+        path = "/api/v1/namespaces/default/events?fieldSelector=reason%3DPodsFailOnNode"
+        (event,) = wait_for("the node has an event", lambda: self.api.must("GET", path)["items"])
+        self.assertEqual((event["involvedObject"]["kind"], event["involvedObject"]["name"]), ("Node", bad))
+        self.assertIn("3 pods failed here", event["message"])
+
+    def create(self, name, replicas):
+        labels = {"app": name}
+        spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod_spec()}}
+        self.api.must("POST", f"/apis/apps/v1/namespaces/default/{KINDS[name]}", {"metadata": {"name": name}, "spec": spec})
+
+    def recreate(self, name, replicas):
+        """With a new uid, of which the scheduler knows no failures. No garbage collector runs here."""
+        path = f"/apis/apps/v1/namespaces/default/{KINDS[name]}/{name}"
+        self.api.must("PATCH", path, {"spec": {"replicas": 0}}, MERGE)
+        wait_for(f"{name} has no pods", lambda: not self.api.must("GET", f"{PODS}?labelSelector=app%3D{name}")["items"])
+        self.api.must("DELETE", path)
+        self.create(name, replicas)
+
     def test_a_bad_node_moves_around(self):
         """Each time all controllers reach their replicas, and a controller's pods leave a node on which three have failed."""
         print(f"STOWAGE_BAD_NODE_SEED={SEED}", flush=True)
         chance, kubelets, moves = random.Random(SEED), Kubelets(self.api), 0
         replicas = dict.fromkeys(KINDS, 4)
-        for name, plural in KINDS.items():
-            labels = {"app": name}
-            template = {"metadata": {"labels": labels}, "spec": pod_spec()}
-            spec = {"replicas": 4, "selector": {"matchLabels": labels}, "template": template}
-            self.api.must("POST", f"/apis/apps/v1/namespaces/default/{plural}", {"metadata": {"name": name}, "spec": spec})
+        for name, count in replicas.items():
+            self.create(name, count)
 
         def all_run(bad):
             kubelets.play(bad)
@@ -153,9 +191,15 @@ class BadNodes(unittest.TestCase):
             wait_for(f"move {moves}, bad node {bad}: all of {replicas} run", lambda bad=bad: all_run(bad))
             for pod in self.api.must("GET", f"{PODS}?fieldSelector=status.phase%3DFailed")["items"]:
                 self.api("DELETE", f"{PODS}/{pod['metadata']['name']}")
+            # Once a controller has failed often on every node, none of its pods can be judged.
+            for name in [name for name in KINDS if not kubelets.better(name)]:
+                self.recreate(name, replicas[name])
+                kubelets.forget(name)
             moves += 1
-        print(f"{moves} moves, {kubelets.started} pods started, {kubelets.failed()} failed", flush=True)
-        self.assertGreater(kubelets.failed(), 0, "no pod ever went to a bad node: nothing was shown")
+        print(f"{moves} moves, {kubelets.started} pods started, {kubelets.refused} failed, {kubelets.judged} judged", flush=True)
+        self.assertGreater(kubelets.refused, 0, "no pod ever went to a bad node: nothing was shown")
+        if SECONDS >= 300:
+            self.assertGreater(kubelets.judged, SECONDS // 10, "too few pods had a node to avoid")
         self.assertEqual(kubelets.wrong, [])
 
 

@@ -102,13 +102,14 @@ TEST(DecodePod, StatusKeepsTheConditionsThatAreRead) {
     "conditions":[{"type":"Initialized","status":"True"},
       {"type":"PodScheduled","status":"False","reason":"Unschedulable","message":"m",
        "lastTransitionTime":"2026-11-21T03:04:05Z","observedGeneration":2}],
-    "containerStatuses":[{"name":"plain","ready":true},
+    "containerStatuses":[{"name":"plain","ready":true,"restartCount":4},
       {"name":"main","resources":{"requests":{"cpu":"2"}},"allocatedResources":{"cpu":"3"}}],
     "resources":{"requests":{"cpu":"4"}},"allocatedResources":{"cpu":"5"}}})");
   const PodStatus& status = pod->status;
   EXPECT_EQ(status.phase, Symbol("Running"));
   EXPECT_EQ(status.nominated_node, Symbol("n2"));
   EXPECT_TRUE(status.start_time.has_value());
+  EXPECT_EQ(status.restarts, 4);
   ASSERT_THAT(status.conditions, SizeIs(1));
   EXPECT_EQ(status.conditions[0].reason, "Unschedulable");
   EXPECT_EQ(status.conditions[0].observed_generation, 2);

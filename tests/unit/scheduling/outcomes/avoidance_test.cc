@@ -67,6 +67,38 @@ TEST_F(AvoidanceTest, TheReplacementOfAFailedPodGoesElsewhere) {
   EXPECT_EQ(place(pod("other", "other")), good) << "the fuller node";
 }
 
+// Pods of Deployments stay in phase Running while the kubelet restarts their containers.
+TEST_F(AvoidanceTest, APodInACrashLoopSendsTheNextReplicaElsewhere) {
+  nodes({"a", "b"});
+  const std::string bad = place(pod("web-0", "web"));
+  change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 2; });
+  EXPECT_EQ(place(pod("web-1", "web")), bad);
+  change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
+  ready("web-0");  // without a readiness probe, between two crashes
+  h.clock.advance(30s);
+  ready("web-0", false);
+  h.clock.advance(1min);
+  EXPECT_NE(place(pod("web-2", "web")), bad);
+}
+
+// For example, its database was not up yet.
+TEST_F(AvoidanceTest, APodThatStaysReadyAfterItsCrashesClearsTheNode) {
+  nodes({"a", "b"});
+  const std::string node = place(pod("web-0", "web"));
+  change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
+  ready("web-0");
+  h.clock.advance(1min);
+  EXPECT_EQ(place(pod("web-1", "web")), node);
+}
+
+TEST_F(AvoidanceTest, RestartsOfAPodThatHasRunForLongSayNothing) {
+  nodes({"a", "b"});
+  const std::string node = place(pod("web-0", "web").created(h.clock.wallNow()));
+  h.clock.advance(5min);
+  change("web-0", [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
+  EXPECT_EQ(place(pod("web-1", "web")), node);
+}
+
 TEST_F(AvoidanceTest, AfterTenMinutesTheNodeIsLikeAnyOther) {
   nodes({"a", "b"});
   const std::string bad = place(pod("web-0", "web"));

@@ -144,6 +144,30 @@ TEST_F(NodeOutcomesTest, RefusedBindingsAndPodsThatWereGivenUpAccuseNobody) {
   EXPECT_THAT(avoidedBy(workload("mill", "new")), IsEmpty());
 }
 
+TEST_F(NodeOutcomesTest, AdministratorsHearOfRefusedBindings) {
+  for (const char* ns : {"shop", "bank", "post"}) {
+    fail(workload(ns, "a"), "node", Failure::kBinding);
+    outcomes_.seen(workload(ns, "a"), Symbol("good"), true, now_);
+  }
+  now_ += 1min;
+  const auto bad = outcomes_.badNodes(now_);
+  ASSERT_EQ(bad.size(), 1U);
+  EXPECT_EQ(bad[0].pods, 3U);
+  EXPECT_EQ(bad[0].avoided_by, NodeOutcomes::Scope::kControllers);
+}
+
+TEST_F(NodeOutcomesTest, ARestoredTableAvoidsTheSameNodes) {
+  for (const char* ns : {"shop", "bank", "post"}) accuse(workload(ns, "a"), "bad", "good");
+  fail(workload("shop", "web"), "other");
+  now_ += 2min;
+  NodeOutcomes restored;
+  const base::SteadyTime later = now_ + 1h;
+  restored.restore(outcomes_.save(now_), later);
+  EXPECT_THAT(restored.avoidedBy(workload("shop", "web"), later),
+              ElementsAre(Symbol("bad"), Symbol("other")));
+  EXPECT_THAT(restored.avoidedBy(workload("shop", "web"), later + 8min), IsEmpty());
+}
+
 TEST_F(NodeOutcomesTest, ANodeOfTheSameNameBeginsAnew) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
