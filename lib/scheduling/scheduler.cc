@@ -240,17 +240,20 @@ base::SteadyTime Scheduler::nextTimer() const {
                    impl_->reservations.nextTimer(), impl_->cycle.nextTimer()});
 }
 
-PodInspection Scheduler::inspect(const kubeapi::PodPtr& pod) {
+PodInspection Scheduler::inspect(const kubeapi::PodPtr& pod, const InspectOptions& options) {
   const auto& profiles = impl_->profiles;
   const auto found = std::find_if(profiles.begin(), profiles.end(), [&](const auto& runner) {
     return !runner->retired() && runner->schedulerName() == pod->spec.scheduler_name.view();
   });
   const auto first = std::find_if(profiles.begin(), profiles.end(),
                                   [](const auto& runner) { return !runner->retired(); });
-  return inspectPod(impl_->cluster, **(found == profiles.end() ? first : found), *pod);
+  return inspectPod(impl_->cluster, **(found == profiles.end() ? first : found), *pod, options);
 }
 
 StateDump Scheduler::dump(const DumpRequest& request) { return dumpState(impl_->context, request); }
+SchedulerState Scheduler::state() { return saveState(impl_->context); }
+void Scheduler::restore(const SchedulerMemory& memory) { restoreMemory(impl_->context, memory); }
+void Scheduler::replayArrivals() { scheduling::replayArrivals(impl_->context); }
 
 QueueCounts Scheduler::queueCounts() const { return impl_->queue.counts(); }
 std::size_t Scheduler::assumedPods() const { return impl_->cache.assumedCount(); }

@@ -21,6 +21,7 @@
 #include "scheduling/framework/registry.h"
 #include "scheduling/ports.h"
 #include "scheduling/report/inspection.h"
+#include "scheduling/report/scheduler_state.h"
 #include "scheduling/report/state_dump.h"
 #include "scheduling/scheduler_input.h"
 
@@ -97,9 +98,15 @@ class Scheduler {
 
   // What would become of the pod now, in the profile that its scheduler name picks (else the
   // first). Decides nothing.
-  PodInspection inspect(const kubeapi::PodPtr& pod);
+  PodInspection inspect(const kubeapi::PodPtr& pod, const InspectOptions& options = {});
   // What is held now.
   [[nodiscard]] StateDump dump(const DumpRequest& request);
+  // What another Scheduler needs to decide alike; see report/scheduler_state.h.
+  [[nodiscard]] SchedulerState state();
+  void restore(const SchedulerMemory& memory);
+  // Packing takes a new estimate from the last arrivals: the one that restore() gives another
+  // Scheduler. Without this call, the estimate also depends on when it was last renewed.
+  void replayArrivals();
 
   [[nodiscard]] QueueCounts queueCounts() const;
   [[nodiscard]] std::size_t assumedPods() const;  // decided, not yet confirmed by the watch

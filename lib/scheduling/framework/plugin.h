@@ -4,6 +4,7 @@
 // alone calls plugins. They must not throw, and a filter that accepts a node must not allocate.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -86,6 +87,10 @@ class ScorePlugin {
   [[nodiscard]] virtual bool readsImages() const { return false; }
   // The first attempt to place a pod of this shape begins.
   virtual void arrived(const Shape& /*shape*/) {}
+  // How many of the last arrivals the score depends on.
+  [[nodiscard]] virtual std::size_t window() const { return 0; }
+  // Forgets all arrivals and takes these, oldest first. The caller drops all cached scores.
+  virtual void setArrivals(std::span<const Shape* const> /*shapes*/) {}
   // Called before each decision. True: all scores so far are void.
   virtual bool renewed() { return false; }
   // If this number changes for a shape, all scores for it are void: for scores that read more than

@@ -30,18 +30,35 @@ std::string namesOf(PluginSet set) {
 
 }  // namespace
 
-PodInspection ProfileRunner::inspect(const Attempt& attempt,
-                                     std::span<const NodeFilterResult> blocked) {
-  PodInspection found;
+bool ProfileRunner::inspectPreFilter(const Attempt& attempt, PodInspection& found) {
   const Shape& shape = shapes_.at(attempt.shape);
   auto why = preFilter(attempt);
   if (!why && namesNodes(shape) && shape.required_nodes.conflicting()) why = explain(attempt);
-  if (why) {
-    found.pre_filter = PodInspection::PreFilter{namesOf(why->unschedulable_plugins),
-                                                why->unresolvable, why->reason};
-    found.message = why->message;
-    return found;
-  }
+  if (!why) return false;
+  found.pre_filter =
+      PodInspection::PreFilter{namesOf(why->unschedulable_plugins), why->unresolvable, why->reason};
+  found.message = why->message;
+  return true;
+}
+
+PodInspection ProfileRunner::inspectNode(const Attempt& attempt,
+                                         std::span<const NodeFilterResult> blocked,
+                                         NodeIndex node) {
+  PodInspection found;
+  if (inspectPreFilter(attempt, found)) return found;
+  decidedBeforehand();
+  if (node == placement::kNoNode) return found;
+  const NodeFilterResult* kept = findNode(blocked, node);
+  found.nodes.push_back(findingOf(shapes_.at(attempt.shape), node,
+                                  kept != nullptr ? kept->result : checkNow(attempt, node)));
+  return found;
+}
+
+PodInspection ProfileRunner::inspect(const Attempt& attempt,
+                                     std::span<const NodeFilterResult> blocked) {
+  PodInspection found;
+  if (inspectPreFilter(attempt, found)) return found;
+  const Shape& shape = shapes_.at(attempt.shape);
   const placement::Choice choice = decide(attempt, blocked);
   if (choice.node == placement::kNoNode) {
     found.message = explain(attempt, blocked).message;

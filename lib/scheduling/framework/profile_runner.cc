@@ -47,6 +47,9 @@ ProfileRunner::ProfileRunner(const Profile& profile, ClusterCache& cache, std::s
   evaluations_.filters.resize(filters_.size());
   evaluations_.scores.resize(score_names_.size());
   watch_ = CycleTimer(clock, filters_.size(), score_names_.size());
+  std::size_t window = selection_ == nullptr ? 0 : selection_->window();
+  for (const auto& score : scores_) window = std::max(window, score->window());
+  arrivals_.setWindow(window);
 }
 
 void ProfileRunner::addFilters(const Handle& handle) {
@@ -211,6 +214,22 @@ void ProfileRunner::forgetScoresIfStale(ShapeId id) {
 void ProfileRunner::arrived(ShapeId id) {
   if (selection_ != nullptr) selection_->arrived(shapes_.at(id));
   for (const auto& score : scores_) score->arrived(shapes_.at(id));
+  arrivals_.add(shapes_.at(id));
+}
+
+void ProfileRunner::setArrivals(const std::vector<kubeapi::PodPtr>& pods) {
+  arrivals_.assign(pods);
+  std::unordered_map<const kubeapi::Pod*, ShapeId> ids;
+  std::vector<const Shape*> shapes;
+  for (const kubeapi::PodPtr& pod : arrivals_.list()) {
+    const auto [known, is_new] = ids.try_emplace(pod.get(), kNoShape);
+    if (is_new) known->second = acquireShape(*pod);
+    shapes.push_back(&shapes_.at(known->second));
+  }
+  if (selection_ != nullptr) selection_->setArrivals(shapes);
+  for (const auto& score : scores_) score->setArrivals(shapes);
+  cached_results_->forgetScores();
+  for (const auto& [pod, id] : ids) shapes_.release(id);
 }
 
 std::optional<ProfileRunner::Explanation> ProfileRunner::preFilter(const Attempt& attempt) {

@@ -27,6 +27,7 @@
 #include "scheduling/framework/profile.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/report/inspection.h"
+#include "scheduling/shapes/recent_arrivals.h"
 #include "scheduling/shapes/shape_table.h"
 
 namespace stowage::scheduling {
@@ -62,6 +63,10 @@ class ProfileRunner final : private placement::NodeRules {
   std::optional<Explanation> preFilter(const Attempt& attempt);
   // A pod of this shape is tried for the first time.
   void arrived(ShapeId shape);
+  // The last of these pods, as far as scores depend on them; oldest first.
+  [[nodiscard]] std::vector<kubeapi::PodPtr> arrivals() const { return arrivals_.list(); }
+  // From now on scores depend on the cluster and on these arrivals alone.
+  void setArrivals(const std::vector<kubeapi::PodPtr>& pods);
   // The best feasible node; node is kNoNode when there is none. `blocked` lists nodes that the pod
   // must not get although the filters may accept them, by ascending index.
   placement::Choice decide(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
@@ -97,6 +102,9 @@ class ProfileRunner final : private placement::NodeRules {
   [[nodiscard]] PluginSet interPodFilters() const { return peers_.filters(); }
   // Everything about the pod, for tests and for people; see inspection.h.
   PodInspection inspect(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
+  // Only the result of PreFilter, and that of the filters for one node, which may be kNoNode.
+  PodInspection inspectNode(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
+                            placement::NodeIndex node);
   // A node has a resource name that no node had before: prepares the shapes that request it again.
   void resourceAppeared();
 
@@ -148,6 +156,8 @@ class ProfileRunner final : private placement::NodeRules {
                     const placement::FilterResult& result, std::size_t times, ReasonCounts& counts);
   Explanation explainNamed(const Attempt& attempt, const Shape& shape,
                            std::span<const NodeFilterResult> blocked);
+  // True: the pod is rejected before any node is checked, and `found` says why.
+  bool inspectPreFilter(const Attempt& attempt, PodInspection& found);
   NodeFinding findingOf(const Shape& shape, placement::NodeIndex node,
                         const placement::FilterResult& result);
   std::vector<ScoreFinding> localScores(ShapeId id,
@@ -159,6 +169,7 @@ class ProfileRunner final : private placement::NodeRules {
   std::vector<std::unique_ptr<ScorePlugin>> scores_;
   InterPodRules peers_;
   std::unique_ptr<SelectionPlugin> selection_;  // null: the highest sum of scores decides
+  RecentArrivals arrivals_;
   std::vector<std::string> filter_names_;
   std::vector<std::string> score_names_;  // node-local scores, inter-pod scores, then selection_
   PluginSet enabled_ = 0;

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -39,6 +40,8 @@ class SelectionPlugin {
   // As in ScorePlugin.
   [[nodiscard]] virtual bool readsImages() const { return false; }
   virtual void arrived(const Shape& /*shape*/) {}
+  [[nodiscard]] virtual std::size_t window() const { return 0; }
+  virtual void setArrivals(std::span<const Shape* const> /*shapes*/) {}
 };
 
 }  // namespace stowage::scheduling

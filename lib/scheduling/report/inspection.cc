@@ -5,6 +5,7 @@
 #include "scheduling/algorithm/decide.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/cycle/unsupported.h"
+#include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
 namespace stowage::scheduling {
@@ -27,7 +28,7 @@ PreemptionFinding describe(const Preempt& preemption, const ClusterCache& cache)
 }  // namespace
 
 PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
-                         const kubeapi::Pod& pod) {
+                         const kubeapi::Pod& pod, const InspectOptions& options) {
   PodInspection found;
   if (const auto refusal = unsupportedFeature(pod)) {
     found.refusal = refusal->message;
@@ -35,7 +36,8 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   }
   const std::vector<ExtenderSpec> no_extenders;
   NodeOutcomes no_outcomes;
-  ClusterView view{cluster.cache,      cluster.nominator, no_outcomes,  no_extenders,
+  NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
+  ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
                    cluster.preemption, cluster.rng,       cluster.clock};
   const ShapeId shape = profile.acquireShape(pod);
   PodToPlace to_place{.pod = pod, .shape = shape};
@@ -43,8 +45,13 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   const DecisionOutcome outcome = decide(view, profile, to_place).outcome;
   if (view.cache.nodeCount() > 0) {
     const Attempt attempt{pod, shape};
-    found = profile.inspect(attempt, blockedByNominations(view, profile, attempt));
+    const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
+    found =
+        options.only_node.empty()
+            ? profile.inspect(attempt, blocked)
+            : profile.inspectNode(attempt, blocked, view.cache.state().findNode(options.only_node));
   }
+  found.avoided = outcomes.avoidedBy(workloadOf(pod), view.clock.now());
   profile.shapes().release(shape);
 
   const bool preempts = view.preemption != nullptr && preemptionOf(profile.profile()).enabled;

@@ -58,13 +58,21 @@ struct PodInspection {
   base::Symbol chosen;                          // empty when no node is feasible
   std::optional<PreemptionFinding> preemption;  // when it is enabled and no node is feasible
   std::string message;                          // what users read when no node is feasible
+  // Nodes that go after all others, since pods failed there (outcomes/node_outcomes.h).
+  std::vector<base::Symbol> avoided;
+};
+
+struct InspectOptions {
+  bool avoid_nodes = false;  // earlier failures of nodes count, as in a real attempt
+  // Not empty: `nodes` has only this node, and there are no scores. That is much quicker.
+  base::Symbol only_node = {};
 };
 
 struct ClusterView;
 class ProfileRunner;
-// The outcome of decide() for the pod, with the result of every node. Extenders are not asked, and
-// earlier failures of nodes do not count. Changes nothing.
+// The outcome of decide() for the pod, with the result of every node. Extenders are not asked.
+// Changes nothing.
 PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
-                         const kubeapi::Pod& pod);
+                         const kubeapi::Pod& pod, const InspectOptions& options = {});
 
 }  // namespace stowage::scheduling

@@ -79,6 +79,7 @@ struct Shape {
   // with.
   mutable std::shared_ptr<const VolumeFacts> volume_facts;
   mutable std::uint64_t volume_facts_checked = 0;
+  mutable kubeapi::PodPtr as_arrival;  // memo of RecentArrivals
 
   [[nodiscard]] const TaintResult& taintResult(std::uint32_t taint_class,
                                                const std::vector<kubeapi::Taint>& taints) const;

@@ -119,15 +119,23 @@ std::uint64_t hashOfNodes(const ShapeSpec& spec) {
 }  // namespace
 
 PackingPlugin::PackingPlugin(ClusterCache& cache, const PackingArgs& args)
-    : cache_(cache), score_(cache.stateForScores(), weightsOf(args)) {}
+    : cache_(cache),
+      weights_(weightsOf(args)),
+      score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), weights_)) {}
+
+void PackingPlugin::setArrivals(std::span<const Shape* const> shapes) {
+  score_ = std::make_unique<placement::PackingScore>(cache_.stateForScores(), weights_);
+  for (const Shape* shape : shapes) arrived(*shape);
+  score_->renewIfStale();
+}
 
 void PackingPlugin::arrived(const Shape& shape) {
   const RequiredNodes& required = shape.required_nodes;
   // Pods that name their node (DaemonSets') say nothing about others.
   const bool by_labels =
       !required.empty() && !required.nodeNames() && rulesIn(shape.spec) <= kMostRules;
-  score_.arrived(shape.requests->amounts(), by_labels ? hashOfNodes(shape.spec) : 0,
-                 [&] { return std::make_unique<NodesByLabels>(cache_, required); });
+  score_->arrived(shape.requests->amounts(), by_labels ? hashOfNodes(shape.spec) : 0,
+                  [&] { return std::make_unique<NodesByLabels>(cache_, required); });
 }
 
 }  // namespace stowage::scheduling

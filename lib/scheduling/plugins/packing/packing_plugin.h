@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 
 #include "config/object_reader.h"
 #include "config/yaml_writer.h"
@@ -33,15 +34,18 @@ class PackingPlugin final : public ScorePlugin {
     return placement::Normalise::kSteps;
   }
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
-    return score_.score(node.info.index, shape.requests->amounts());
+    return score_->score(node.info.index, shape.requests->amounts());
   }
   [[nodiscard]] bool rawBreaksTies() const override { return true; }
   void arrived(const Shape& shape) override;
-  bool renewed() override { return score_.renewIfStale(); }
+  [[nodiscard]] std::size_t window() const override { return weights_.window; }
+  void setArrivals(std::span<const Shape* const> shapes) override;
+  bool renewed() override { return score_->renewIfStale(); }
 
  private:
-  const ClusterCache& cache_;
-  placement::PackingScore score_;
+  ClusterCache& cache_;
+  const placement::PackingWeights weights_;
+  std::unique_ptr<placement::PackingScore> score_;
 };
 
 }  // namespace stowage::scheduling

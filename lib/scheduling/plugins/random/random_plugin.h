@@ -26,6 +26,12 @@ class RandomPlugin final : public SelectionPlugin {
   void arrived(const Shape& shape) override {
     if (score_ != nullptr) score_->arrived(shape);
   }
+  [[nodiscard]] std::size_t window() const override {
+    return score_ == nullptr ? 0 : score_->window();
+  }
+  void setArrivals(std::span<const Shape* const> shapes) override {
+    if (score_ != nullptr) score_->setArrivals(shapes);
+  }
 
  private:
   [[nodiscard]] base::Rng rngFor(const kubeapi::Pod& pod) const;

@@ -1,0 +1,73 @@
+#include "scheduling/shapes/recent_arrivals.h"
+
+#include <algorithm>
+#include <memory>
+
+namespace stowage::scheduling {
+namespace {
+
+// More than any score reads of an arrival.
+constexpr std::size_t kMostArrivalResources = 16;
+constexpr std::size_t kMostArrivalRules = 64;
+
+std::size_t nodeRulesIn(const ShapeSpec& spec) {
+  std::size_t rules = spec.node_selector.size();
+  if (!spec.node_required) return rules;
+  for (const kubeapi::NodeSelectorTerm& term : spec.node_required->terms) {
+    ++rules;
+    for (const auto* list : {&term.match_expressions, &term.match_fields}) {
+      for (const auto& requirement : *list) rules += 1 + requirement.values.size();
+    }
+  }
+  return rules;
+}
+
+// Of cpu and memory, what scores count: they have a default for containers without requests.
+kubeapi::ResourceList countedRequests(const ShapeSpec& spec) {
+  using kubeapi::Quantity;
+  static const Symbol cpu("cpu");
+  static const Symbol memory("memory");
+  std::int64_t milli_cpu = spec.non_zero_cpu;
+  std::int64_t bytes = spec.non_zero_memory;
+  kubeapi::ResourceList list;
+  for (const auto& [name, amount] : spec.amounts) {
+    if (name == cpu) {
+      milli_cpu = std::max(milli_cpu, amount);
+    } else if (name == memory) {
+      bytes = std::max(bytes, amount);
+    } else if (list.size() < kMostArrivalResources) {
+      list.emplace_back(name, Quantity::fromInteger(amount));
+    }
+  }
+  list.emplace_back(cpu, Quantity::fromMilli(milli_cpu));
+  list.emplace_back(memory, Quantity::fromInteger(bytes));
+  std::sort(list.begin(), list.end(),
+            [](const auto& a, const auto& b) { return a.first < b.first; });
+  return list;
+}
+
+kubeapi::PodPtr arrivalOf(const ShapeSpec& spec) {
+  auto pod = std::make_shared<kubeapi::Pod>();
+  pod->spec.containers.emplace_back().requests = countedRequests(spec);
+  if (nodeRulesIn(spec) <= kMostArrivalRules) {
+    pod->spec.node_selector = spec.node_selector;
+    pod->spec.affinity.node_required = spec.node_required;
+  }
+  return pod;
+}
+
+}  // namespace
+
+void RecentArrivals::add(const Shape& shape) {
+  if (window_ == 0) return;
+  if (shape.as_arrival == nullptr) shape.as_arrival = arrivalOf(shape.spec);
+  if (pods_.size() == window_) pods_.pop_front();
+  pods_.push_back(shape.as_arrival);
+}
+
+void RecentArrivals::assign(const std::vector<kubeapi::PodPtr>& pods) {
+  const auto kept = static_cast<std::ptrdiff_t>(std::min(pods.size(), window_));
+  pods_.assign(pods.end() - kept, pods.end());
+}
+
+}  // namespace stowage::scheduling
