@@ -20,15 +20,21 @@ void sumUp(const NodeLoads& loads, Occupation& occupation) {
                                              [](const NodeLoad& load) { return load.pods > 0; }));
 }
 
-Occupation placeAnew(const Snapshot& snapshot, const Policy& policy, const Progress& progress) {
+// `policy` only gives its names. All pods are placed by `profile`, whatever their scheduler is.
+Occupation placeAnew(const Snapshot& snapshot, const Policy& policy,
+                     const scheduling::Profile& profile, const Progress& progress) {
+  VirtualClusterOptions options = optionsFor(snapshot, nullptr);
+  options.memory = nullptr;
+  for (scheduling::Profile& each : options.profiles) {
+    const std::string name = each.scheduler_name;
+    each = profile;
+    each.scheduler_name = name;
+  }
   // What stays is there from the beginning; the rest arrives.
   ClusterObjects start = snapshot.objects;
   start.removeWhere<kubeapi::Pod>(
       [](const kubeapi::Pod& pod) { return mobilityOf(pod) != Mobility::kStays; });
-  VirtualCluster cluster(start, {.profiles = profilesFor(snapshot.objects, &policy),
-                                 .features = snapshot.features,
-                                 .now = snapshot.taken,
-                                 .preemption = false});
+  VirtualCluster cluster(start, options);
   std::uint64_t number = 0;
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (!counts(*pod) || mobilityOf(*pod) == Mobility::kStays) continue;
@@ -82,7 +88,12 @@ Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
   }
   comparison.occupations.push_back(occupationToday(snapshot.objects));
   for (const Policy& policy : policies)
-    comparison.occupations.push_back(placeAnew(snapshot, policy, progress));
+    comparison.occupations.push_back(placeAnew(snapshot, policy, profileOf(policy, ""), progress));
+  if (!snapshot.profiles.empty()) {
+    const Policy configured{"configured", "Stowage, as configured", ""};
+    comparison.occupations.push_back(
+        placeAnew(snapshot, configured, snapshot.profiles.front(), progress));
+  }
   return comparison;
 }
 

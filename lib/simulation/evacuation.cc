@@ -31,10 +31,7 @@ kubeapi::Node asCordoned(const kubeapi::Node& node) {
 
 Evacuation::Evacuation(const Snapshot& snapshot, const Policy* policy)
     : snapshot_(snapshot),
-      cluster_(withoutWaiting(snapshot.objects), {.profiles = profilesFor(snapshot.objects, policy),
-                                                  .features = snapshot.features,
-                                                  .now = snapshot.taken,
-                                                  .preemption = false}) {
+      cluster_(withoutWaiting(snapshot.objects), optionsFor(snapshot, policy)) {
   for (const auto& budget : snapshot.objects.all<kubeapi::PodDisruptionBudget>())
     budgets_.set(budget);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {

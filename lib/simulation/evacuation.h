@@ -31,7 +31,7 @@ struct Obstacle {
 
 class Evacuation {
  public:
-  // `policy`: as for profilesFor().
+  // `policy`: as for optionsFor().
   Evacuation(const Snapshot& snapshot, const Policy* policy);
 
   [[nodiscard]] std::vector<Obstacle> obstaclesOn(const Symbol& node) const;

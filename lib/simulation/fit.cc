@@ -125,6 +125,10 @@ std::vector<PodResult> place(VirtualCluster& cluster, const ClusterObjects& obje
   std::vector<PodResult> results;
   std::unordered_map<Symbol, std::size_t> places;
   for (const Workload& workload : workloads) {
+    for (const auto& pod : workload.replaced)
+      cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{pod, nullptr});
+    for (const scheduling::ResourceChange& change : workload.controllers)
+      std::visit([&](const auto& each) { cluster.apply(each); }, change);
     add(cluster, objects, workload.claims);
     add(cluster, workload.pods);
     for (const auto& pod : workload.pods) {
@@ -148,20 +152,19 @@ std::size_t unplacedIn(const std::vector<PodResult>& results) {
 
 Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const Policy* policy,
         const Progress& progress) {
-  VirtualClusterOptions options{
-      .profiles = profilesFor(snapshot.objects, policy, podsOf(workloads)),
-      .features = snapshot.features,
-      .now = snapshot.taken,
-      .preemption = false};
+  VirtualClusterOptions options = optionsFor(snapshot, policy, podsOf(workloads));
+  std::vector<Workload> scalable = workloads;
+  std::erase_if(scalable, [](const Workload& each) { return each.per_node; });
   Fit fit;
-  fit.counts_copies = workloads.size() > 1;
+  fit.counts_copies = scalable.size() > 1;
   VirtualCluster cluster(snapshot.objects, options);
   cluster.schedule();  // pods that wait already
   fit.pods = place(cluster, snapshot.objects, workloads);
   fit.unplaced = unplacedIn(fit.pods);
   if (fit.unplaced == 0) {
-    const Unit unit = unitOf(workloads);
-    if (!unit.pods.empty()) countMore(cluster, snapshot.objects, unit, progress, fit);
+    const Unit unit = scalable.empty() ? Unit() : unitOf(scalable);
+    fit.counted_more = !unit.pods.empty();
+    if (fit.counted_more) countMore(cluster, snapshot.objects, unit, progress, fit);
     return fit;
   }
   options.preemption = true;

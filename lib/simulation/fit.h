@@ -22,13 +22,14 @@ struct Fit {
 
   // After all of them have been placed: how many more fit. Of a single workload its pods are
   // counted, else copies of all of them together.
+  bool counted_more = false;  // false: some pod fits nowhere, or there are only DaemonSets
   bool counts_copies = false;
   std::size_t more = 0;
   bool more_than_that = false;  // the count was stopped
   std::string limit;            // why the next one fits nowhere
 };
 
-// `policy`: as for profilesFor(). Pods that wait already are tried before the workloads.
+// `policy`: as for optionsFor(). Pods that wait already are tried before the workloads.
 Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const Policy* policy,
         const Progress& progress = {});
 

@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/kept_annotations.h"
+#include "simulation/daemon_pods.h"
 
 namespace stowage::simulation {
 namespace {
@@ -141,7 +142,31 @@ class WorkloadReader {
     for (std::size_t i = 0; i < *replicas; ++i) {
       if (auto added = addReplica(i); !added) return added;
     }
+    if (kind_ == "DaemonSet") {
+      putOnEveryNode();
+    } else if (kind_ == "StatefulSet") {
+      addController<kubeapi::StatefulSet>();
+    } else if (kind_ != "Job") {
+      addController<kubeapi::ReplicaSet>();
+    }
     return std::move(workload_);
+  }
+
+  void putOnEveryNode() {
+    workload_.per_node = true;
+    const std::vector<kubeapi::PodPtr> examples = std::exchange(workload_.pods, {});
+    if (options_.cluster == nullptr || examples.empty()) return;
+    workload_.pods = daemonPods(*examples.front(), name_, *options_.cluster);
+    workload_.replaced = podsOfDaemonSet(ns_, name_, *options_.cluster);
+  }
+
+  template <typename Controller>
+  void addController() {
+    const Json object = {
+        {"metadata", {{"name", name_}, {"namespace", ns_}, {"uid", "new/" + ns_ + "/" + name_}}},
+        {"spec", {{"selector", member(member(json_, "spec"), "selector")}}}};
+    if (auto read = kubeapi::Decoder<Controller>().object(object.dump()))
+      workload_.controllers.emplace_back(kubeapi::ObjectChange<Controller>{nullptr, *read});
   }
 
   // Workload as it is so far, or why the pod cannot be read.
@@ -203,8 +228,8 @@ bool isWorkload(const ObjectText& object) {
   const std::string_view version = object.api_version;
   if (kind == "Pod") return version == "v1";
   if (kind == "Job") return version == "batch/v1";
-  return version == "apps/v1" &&
-         (kind == "Deployment" || kind == "ReplicaSet" || kind == "StatefulSet");
+  return version == "apps/v1" && (kind == "Deployment" || kind == "ReplicaSet" ||
+                                  kind == "StatefulSet" || kind == "DaemonSet");
 }
 
 }  // namespace
@@ -213,6 +238,7 @@ ManifestOptions manifestOptions(const Snapshot& snapshot) {
   static const base::Symbol is_default(kubeapi::kDefaultStorageClass);
   ManifestOptions options;
   options.priorities = snapshot.priorities;
+  options.cluster = &snapshot.objects;
   for (const auto& each : snapshot.objects.all<kubeapi::StorageClass>()) {
     const base::Symbol* mark = each->meta.annotations.find(is_default);
     if (mark != nullptr && mark->view() == "true") options.storage_class = each->meta.name.str();
@@ -252,7 +278,8 @@ base::Result<std::vector<Workload>> readManifest(TextWindow& text, const std::st
   if (!problem.ok()) return base::fail(problem);
   if (workloads.empty())
     return base::fail(base::invalid(
-        name + " has no Pod, Deployment, ReplicaSet, StatefulSet, Job or StatefulGroup"));
+        name +
+        " has no Pod, Deployment, ReplicaSet, StatefulSet, DaemonSet, Job or StatefulGroup"));
   return workloads;
 }
 

@@ -1,5 +1,5 @@
-// Manifest: the pods that a file of Pods, Deployments, ReplicaSets, StatefulSets or Jobs asks for,
-// as the API server and its controllers would create them. Not thread safe.
+// Manifest: the pods that a file of Pods, Deployments, ReplicaSets, StatefulSets, DaemonSets or
+// Jobs asks for, as the API server and its controllers would create them. Not thread safe.
 #pragma once
 
 #include <cstddef>
@@ -21,6 +21,10 @@ struct Workload {
   std::string name;  // "Deployment default/web"
   std::vector<kubeapi::PodPtr> pods;
   std::vector<kubeapi::PersistentVolumeClaimPtr> claims;  // of claim templates
+  // Its ReplicaSet or StatefulSet, whose pods default spreading keeps apart.
+  std::vector<scheduling::ResourceChange> controllers = {};
+  bool per_node = false;                       // a DaemonSet: there cannot be more of its pods
+  std::vector<kubeapi::PodPtr> replaced = {};  // of the DaemonSet that has its name today
 };
 
 struct ManifestOptions {
@@ -28,11 +32,12 @@ struct ManifestOptions {
   std::string storage_class;   // of claims that name none; empty: there is no default class
   std::vector<std::pair<std::string, std::int32_t>> priorities;  // of PriorityClasses, by name
   std::size_t most_pods = 100'000;                               // of one workload
+  const ClusterObjects* cluster = nullptr;  // for DaemonSets; null: it has no nodes
   // Other kinds. nullopt: they are not workloads, and are left out.
   std::function<std::optional<base::Result<Workload>>(const ObjectText& object)> other;
 };
 
-// What the cluster would fill in.
+// What the cluster would fill in. The snapshot outlives the options.
 ManifestOptions manifestOptions(const Snapshot& snapshot);
 
 // `name` is what errors call the text. Fails when nothing in it asks for pods.

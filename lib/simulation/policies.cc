@@ -57,21 +57,34 @@ scheduling::Profile profileOf(const Policy& policy, const std::string& scheduler
   return profile;
 }
 
-std::vector<scheduling::Profile> profilesFor(const ClusterObjects& objects, const Policy* policy,
-                                             const std::vector<kubeapi::PodPtr>& more) {
+const scheduling::Profile* configuredProfile(const Snapshot& snapshot, std::string_view name) {
+  const auto found = std::find_if(snapshot.profiles.begin(), snapshot.profiles.end(),
+                                  [&](const auto& each) { return each.scheduler_name == name; });
+  return found == snapshot.profiles.end() ? nullptr : &*found;
+}
+
+scheduling::Profile profileFor(const Snapshot& snapshot, const Policy* policy,
+                               const std::string& scheduler_name) {
+  if (policy != nullptr) return profileOf(*policy, scheduler_name);
+  if (const auto* configured = configuredProfile(snapshot, scheduler_name)) return *configured;
+  const bool upstream = scheduler_name == kUpstreamScheduler || scheduler_name.empty();
+  return profileOf(*findPolicy(upstream ? "kube-scheduler" : "consolidate"), scheduler_name);
+}
+
+VirtualClusterOptions optionsFor(const Snapshot& snapshot, const Policy* policy,
+                                 const std::vector<kubeapi::PodPtr>& more) {
   std::set<Symbol> names;
-  for (const auto* pods : {&objects.all<kubeapi::Pod>(), &more}) {
+  for (const auto* pods : {&snapshot.objects.all<kubeapi::Pod>(), &more}) {
     for (const auto& pod : *pods) names.insert(pod->spec.scheduler_name);
   }
   if (names.empty()) names.emplace(config::kDefaultSchedulerName);
-  std::vector<scheduling::Profile> profiles;
-  for (const Symbol& name : names) {
-    const bool upstream = name.view() == kUpstreamScheduler || name.empty();
-    const Policy* used =
-        policy != nullptr ? policy : findPolicy(upstream ? "kube-scheduler" : "consolidate");
-    profiles.push_back(profileOf(*used, name.str()));
-  }
-  return profiles;
+  VirtualClusterOptions options{.features = snapshot.features,
+                                .now = snapshot.taken,
+                                .preemption = false,
+                                .memory = &snapshot.memory};
+  for (const Symbol& name : names)
+    options.profiles.push_back(profileFor(snapshot, policy, name.str()));
+  return options;
 }
 
 }  // namespace stowage::simulation

@@ -16,7 +16,7 @@ struct Removal {
   std::size_t unplaced = 0;         // moves without a new node
 };
 // All of `nodes` are cordoned, then drained one after another. An error names a node that is not
-// there. `policy`: as for profilesFor().
+// there. `policy`: as for optionsFor().
 base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Symbol>& nodes,
                                   const Policy* policy);
 

@@ -9,6 +9,8 @@
 
 #include "base/clock.h"
 #include "kubeapi/scheduler_features.h"
+#include "scheduling/framework/profile.h"
+#include "scheduling/report/scheduler_state.h"
 #include "simulation/cluster_objects.h"
 
 namespace stowage::simulation {
@@ -20,6 +22,11 @@ struct Snapshot {
   // Of the API server. Files do not say its version: then those of a middle one.
   kubeapi::SchedulerFeatures features;
   base::WallTime taken{};
+
+  // The rest comes from a running scheduler (scheduler_snapshot.h).
+  std::vector<scheduling::Profile> profiles;  // empty: its configuration is not known
+  std::string feature_gates;                  // as --feature-gates takes them; part of `features`
+  scheduling::SchedulerMemory memory;
 };
 
 }  // namespace stowage::simulation

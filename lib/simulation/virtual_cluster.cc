@@ -52,7 +52,10 @@ class VirtualCluster::Impl {
     answer();
   }
 
-  scheduling::PodInspection inspect(const kubeapi::PodPtr& pod) { return scheduler_.inspect(pod); }
+  scheduling::PodInspection inspect(const kubeapi::PodPtr& pod, const Symbol& only_node) {
+    return scheduler_.inspect(pod, {.avoid_nodes = true, .only_node = only_node});
+  }
+  void restore(const scheduling::SchedulerMemory& memory) { scheduler_.restore(memory); }
 
   std::vector<PodResult> schedule(const std::function<void(std::size_t)>& progress) {
     last_progress_ = clock_.now();
@@ -245,12 +248,14 @@ VirtualCluster::VirtualCluster(const ClusterObjects& objects, const VirtualClust
     for (const auto& object : objects.all<T>()) apply(kubeapi::ObjectChange<T>{nullptr, object});
   };
   std::apply([&](const auto&... each) { (add_all(each), ...); }, scheduling::kWatchedResources);
+  if (options.memory != nullptr) impl_->restore(*options.memory);
 }
 VirtualCluster::~VirtualCluster() = default;
 
 void VirtualCluster::applyChange(const scheduling::ResourceChange& change) { impl_->apply(change); }
-scheduling::PodInspection VirtualCluster::inspect(const kubeapi::PodPtr& pod) {
-  return impl_->inspect(pod);
+scheduling::PodInspection VirtualCluster::inspect(const kubeapi::PodPtr& pod,
+                                                  const Symbol& only_node) {
+  return impl_->inspect(pod, only_node);
 }
 std::vector<PodResult> VirtualCluster::schedule(const std::function<void(std::size_t)>& progress) {
   return impl_->schedule(progress);

@@ -21,6 +21,7 @@
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/report/inspection.h"
+#include "scheduling/report/scheduler_state.h"
 #include "simulation/cluster_objects.h"
 
 namespace stowage::simulation {
@@ -33,6 +34,8 @@ struct VirtualClusterOptions {
   std::uint64_t seed = 1;
   base::WallTime now{};  // when the objects were read
   bool preemption = true;
+  // What a running scheduler knew beside the objects; null: nothing. Only the constructor reads it.
+  const scheduling::SchedulerMemory* memory = nullptr;
 };
 
 // What became of a pod.
@@ -55,8 +58,9 @@ class VirtualCluster {
     applyChange(scheduling::ResourceChange(change));
   }
 
-  // What the scheduler would do with the pod now. Changes nothing.
-  scheduling::PodInspection inspect(const kubeapi::PodPtr& pod);
+  // What the scheduler would do with the pod now. Changes nothing. With `only_node`, the result
+  // lists this node alone, and no scores.
+  scheduling::PodInspection inspect(const kubeapi::PodPtr& pod, const Symbol& only_node = {});
 
   // Lets the scheduler try all waiting pods until nothing changes any more. Returns first the pods
   // that have got a node, in the order of the decisions, then those that still wait, oldest first.

@@ -73,6 +73,17 @@ class JsonOut {
     }
     out_ += ']';
   }
+  template <typename Items>
+  void numbers(std::string_view name, const Items& items) {
+    if (items.empty()) return;
+    begin(name);
+    out_ += '[';
+    for (const auto item : items) {
+      separate();
+      out_ += std::to_string(item);
+    }
+    out_ += ']';
+  }
   // An object without a name: an element of an array, or the whole document.
   template <typename Write>
   void element(const Write& write) {

@@ -115,6 +115,27 @@ TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   EXPECT_THAT(texts(plan.steps[0].moves), ElementsAre("b>n1"));
 }
 
+// karpenter#9207: fifty half-empty nodes, and why can none go?
+TEST(PlanRemovals, SaysWhyHalfEmptyNodesStay) {
+  SmallCluster cluster;
+  for (int i = 0; i < 50; ++i) {
+    const std::string node = "n" + std::to_string(i);
+    cluster.node(node).pod((i % 2 == 0 ? "a" : "b") + node, node, "2100m");
+  }
+  cluster.budget("a", 0);
+  const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr);
+  EXPECT_THAT(plan.steps, IsEmpty());
+  ASSERT_EQ(plan.kept.size(), 50U);
+  for (const RemovalPlan::Kept& kept : plan.kept) {
+    const bool guarded = std::stoi(kept.node.str().substr(1)) % 2 == 0;
+    EXPECT_THAT(
+        kept.why,
+        guarded
+            ? ::testing::Matcher<std::string>(HasSubstr("budget-a allows no disruption"))
+            : ::testing::AnyOf(HasSubstr("Insufficient cpu"), HasSubstr("no room for its pods")));
+  }
+}
+
 std::vector<Workload> workloads(const std::string& yaml, const Snapshot& snapshot = {}) {
   TextWindow text{std::string(yaml)};
   auto read = readManifest(text, "job.yaml", manifestOptions(snapshot));
@@ -159,6 +180,43 @@ TEST(Fit, CountsCopiesOfSeveralWorkloads) {
   const Fit found = fit(cluster.snapshot, workloads(kDeployment + pod), nullptr);
   EXPECT_TRUE(found.counts_copies);
   EXPECT_EQ(found.more, 1U);
+}
+
+// kubernetes#32677: if every node's agent asks for more, does all else still fit?
+TEST(Fit, ADaemonSetReplacesItsPodsOnEveryNodeThatSuitsIt) {
+  SmallCluster cluster;
+  cluster.node("roomy").node("full").pod("web", "full", "3");
+  cluster.pod("d1", "roomy", "1", "DaemonSet").pod("d2", "full", "1", "DaemonSet");
+  cluster.snapshot.objects.put(testing::makeNode("tainted")
+                                   .cpu("4")
+                                   .taint("gpu", "", kubeapi::TaintEffect::kNoSchedule)
+                                   .build());
+  const auto withCpu = [&](const std::string& cpu) {
+    const std::string yaml =
+        "{kind: DaemonSet, apiVersion: apps/v1, metadata: {name: owner}, spec: {template: {spec: {"
+        "priorityClassName: system-node-critical, containers: [{resources: {limits: {cpu: " +
+        cpu + "}}}]}}}}";
+    return fit(cluster.snapshot, workloads("---\n" + yaml, cluster.snapshot), nullptr);
+  };
+  const Fit same = withCpu("1");
+  EXPECT_EQ(same.pods.size(), 2U);
+  EXPECT_EQ(same.unplaced, 0U);
+  EXPECT_FALSE(same.counted_more);
+  const Fit more = withCpu("2");
+  ASSERT_EQ(more.unplaced, 1U);
+  EXPECT_EQ(more.pods[0].node, "roomy");
+  EXPECT_EQ(more.pods[1].pod->meta.name, "owner-full");
+  ASSERT_EQ(more.preempted.size(), 1U);
+  EXPECT_EQ(more.preempted.front()->meta.name, "web");
+}
+
+TEST(Fit, KubeSchedulerSpreadsThePodsOfADeploymentByDefault) {
+  SmallCluster cluster;
+  cluster.node("large", "64").node("small").pod("load", "small");
+  const std::string yaml = std::string(kDeployment) + "  selector: {matchLabels: {app: web}}\n";
+  const Fit found = fit(cluster.snapshot, workloads(yaml), findPolicy("kube-scheduler"));
+  EXPECT_EQ(found.pods.at(0).node, "large");
+  EXPECT_EQ(found.pods.at(1).node, "small");
 }
 
 TEST(Fit, SaysWhatPreemptionWouldDo) {

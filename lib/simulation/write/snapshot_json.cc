@@ -1,0 +1,119 @@
+#include <chrono>
+#include <tuple>
+#include <unordered_map>
+#include <utility>
+
+#include "config/scheduler_config.h"
+#include "scheduling/framework/registry.h"
+#include "simulation/object_kinds.h"
+#include "simulation/scheduler_snapshot.h"
+#include "simulation/write/encode.h"
+
+namespace stowage::simulation {
+namespace {
+
+using scheduling::NodeOutcomes;
+using scheduling::SchedulerMemory;
+
+std::int64_t inMilliseconds(base::Duration duration) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
+}
+
+// Without extenders and the connection: those may name credentials.
+std::string configurationOf(const Snapshot& snapshot) {
+  config::SchedulerConfig config;
+  config.profiles = snapshot.profiles;
+  return config::schedulerConfigYaml(config, scheduling::pluginCatalogue());
+}
+
+// Each kind of pod once, and the order in which they came.
+void encodeArrivals(const SchedulerMemory::Arrivals& arrivals, JsonOut& out) {
+  std::unordered_map<const kubeapi::Pod*, std::size_t> numbers;
+  std::vector<const kubeapi::Pod*> kinds;
+  std::vector<std::size_t> order;
+  for (const kubeapi::PodPtr& pod : arrivals.pods) {
+    const auto [known, is_new] = numbers.try_emplace(pod.get(), kinds.size());
+    if (is_new) kinds.push_back(pod.get());
+    order.push_back(known->second);
+  }
+  out.text("schedulerName", arrivals.scheduler_name);
+  out.objects("pods", kinds, [&](const kubeapi::Pod* pod) {
+    kubeapi::Pod named = *pod;
+    named.meta.name = "arrival-" + std::to_string(numbers[pod]);
+    encode(named, out);
+  });
+  out.numbers("order", order);
+}
+
+void encodeFailures(const NodeOutcomes::Saved& saved, JsonOut& out) {
+  out.text("namespace", saved.workload.ns.view());
+  out.text("controller", saved.workload.controller.view());
+  out.text("name", saved.name);
+  out.objects("nodes", saved.nodes, [&](const NodeOutcomes::Saved::OnNode& on) {
+    out.text("name", on.node.view());
+    out.number("failures", on.failures);
+    out.number("failedPods", on.failed_pods);
+    out.number("refusedBindings", on.refused);
+    out.number("millisecondsAgo", inMilliseconds(on.age));
+  });
+  out.text("runsOn", saved.runs_on.view());
+  out.number("runsForMilliseconds", inMilliseconds(saved.runs_for));
+}
+
+void encodeState(const Snapshot& snapshot, JsonOut& out) {
+  const SchedulerMemory& memory = snapshot.memory;
+  out.text("apiVersion", kStateApiVersion);
+  out.text("kind", kStateKind);
+  out.present("metadata", [&] { out.text("name", "stowage-scheduler"); });
+  encodeTime("time", snapshot.taken, out);
+  out.text("emulatedVersion", "1." + std::to_string(snapshot.features.minor));
+  out.text("featureGates", snapshot.feature_gates);
+  if (!snapshot.profiles.empty()) out.text("configuration", configurationOf(snapshot));
+  out.objects("arrivals", memory.arrivals, [&](const auto& each) { encodeArrivals(each, out); });
+  out.objects("failures", memory.failures, [&](const auto& each) { encodeFailures(each, out); });
+  out.texts("triedPods", memory.tried);
+  out.objects("reservations", memory.reserved, [&](const auto& pod) { encode(*pod, out); });
+}
+
+}  // namespace
+
+Snapshot snapshotOf(scheduling::SchedulerState state, ClusterObjects watched) {
+  Snapshot snapshot;
+  const std::vector<kubeapi::PodPtr> others = watched.all<kubeapi::Pod>();
+  snapshot.objects = std::move(watched);
+  ClusterObjects& objects = snapshot.objects;
+  objects.removeWhere<kubeapi::Node>([](const auto&) { return true; });
+  objects.removeWhere<kubeapi::Pod>([](const auto&) { return true; });
+  for (kubeapi::NodePtr& node : state.nodes) objects.put(std::move(node));
+  for (kubeapi::PodPtr& pod : state.pods) objects.put(std::move(pod));
+  for (const kubeapi::PodPtr& pod : others) {
+    if (objects.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr) objects.put(pod);
+  }
+  snapshot.features = state.features;
+  snapshot.profiles = std::move(state.profiles);
+  snapshot.memory = std::move(state.memory);
+  return snapshot;
+}
+
+std::string snapshotJson(const Snapshot& snapshot) {
+  std::string text = R"({"apiVersion":"v1","kind":"List","items":[)"
+                     "\n";
+  JsonOut out(text);
+  out.element([&] { encodeState(snapshot, out); });
+  const auto add_all = [&]<typename T>(const ObjectKind<T>& kind) {
+    const std::string api_version = apiVersionOf<T>();
+    for (const auto& object : snapshot.objects.all<T>()) {
+      text += ",\n";
+      out.element([&] {
+        out.text("apiVersion", api_version);
+        out.text("kind", kind.kind);
+        encode(*object, out);
+      });
+    }
+  };
+  std::apply([&](const auto&... kind) { (add_all(kind), ...); }, kObjectKinds);
+  text += "\n]}\n";
+  return text;
+}
+
+}  // namespace stowage::simulation
