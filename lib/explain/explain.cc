@@ -12,6 +12,7 @@
 #include "explain/sentences.h"
 #include "explain/stories.h"
 #include "explain/words.h"
+#include "simulation/policies.h"
 
 namespace stowage::explain {
 namespace {
@@ -79,6 +80,16 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
 }
 
+std::string avoidedText(const std::vector<Symbol>& nodes) {
+  constexpr std::size_t kNamed = 5;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < std::min(nodes.size(), kNamed); ++i) names.push_back(nodes[i].str());
+  if (nodes.size() > kNamed) names.push_back(fmt::format("{} more", nodes.size() - kNamed));
+  return fmt::format(
+      "Pods have failed on {} lately, so other nodes go first, whatever the scores are.",
+      listed(names));
+}
+
 void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                     const PodPtr& pod, Explanation& out) {
   const PodInspection found = cluster.inspect(pod);
@@ -93,6 +104,7 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   rankNodes(found, found.chosen, out);
   out.groups = groupsOf(facts, PodNeeds(facts.objects(), *pod), found.nodes);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
+  if (!found.avoided.empty()) out.notes.push_back(avoidedText(found.avoided));
   out.sentence = fmt::format("{} fits: {} would take it now", podName(*pod), found.chosen.view());
   const kubeapi::Condition* last = kubeapi::findCondition(pod->status.conditions, "PodScheduled");
   if (last != nullptr && last->reason == "Unschedulable")
@@ -127,6 +139,19 @@ void explainUnanswered(const ClusterFacts& facts, const Pod& pod, const ExplainO
       "{} names the scheduler {}, and no scheduler of that name has ever reported about a pod{}",
       podName(pod), pod.spec.scheduler_name.view(),
       near.empty() ? "" : fmt::format("; did you mean {}?", near));
+}
+
+// Whose rules the answers follow, if they may not be those of the pod's scheduler.
+std::string judgedBy(const simulation::Snapshot& snapshot, std::string_view scheduler,
+                     bool as_kube) {
+  constexpr std::string_view kUpstream = "default-scheduler";
+  if (as_kube && scheduler != kUpstream)
+    return fmt::format("kube-scheduler's default profile, not {}", scheduler);
+  if (scheduler == kUpstream || scheduler == "stowage-scheduler" ||
+      simulation::configuredProfile(snapshot, scheduler) != nullptr)
+    return {};
+  return fmt::format("stowage-scheduler without a configuration; {} may have rules of its own",
+                     scheduler);
 }
 
 }  // namespace
@@ -168,6 +193,24 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     explainUnanswered(facts, *pod, options, out);
   }
   return out;
+}
+
+Explanation explain(const simulation::Snapshot& snapshot, const PodPtr& pod, bool as_kube) {
+  const std::string scheduler = pod->spec.scheduler_name.str();
+  simulation::VirtualClusterOptions options{
+      .features = snapshot.features, .now = snapshot.taken, .memory = &snapshot.memory};
+  if (!as_kube && simulation::configuredProfile(snapshot, scheduler) != nullptr) {
+    options.profiles = snapshot.profiles;  // preemption tells their pods from those of others
+  } else {
+    const auto* policy = as_kube ? simulation::findPolicy("kube-scheduler") : nullptr;
+    options.profiles = {simulation::profileFor(snapshot, policy, scheduler)};
+  }
+  ExplainOptions known{judgedBy(snapshot, scheduler, as_kube), {}};
+  // Only a scheduler that runs has arrivals, for each of its profiles.
+  for (const auto& arrivals : snapshot.memory.arrivals)
+    known.schedulers.push_back(arrivals.scheduler_name);
+  simulation::VirtualCluster cluster(snapshot.objects, options);
+  return explain(cluster, ClusterFacts(snapshot.objects), pod, known);
 }
 
 }  // namespace stowage::explain

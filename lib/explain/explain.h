@@ -8,6 +8,7 @@
 
 #include "explain/cluster_facts.h"
 #include "explain/explanation.h"
+#include "simulation/snapshot.h"
 #include "simulation/virtual_cluster.h"
 
 namespace stowage::explain {
@@ -22,5 +23,9 @@ struct ExplainOptions {
 // The cluster and the facts have been made from the same objects, and the pod is one of them.
 Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                     const kubeapi::PodPtr& pod, const ExplainOptions& options = {});
+
+// The same in a cluster of its own, by the rules of the pod's scheduler as far as the snapshot
+// knows them. `as_kube`: by kube-scheduler's default profile. The pod is one of the snapshot's.
+Explanation explain(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod, bool as_kube);
 
 }  // namespace stowage::explain

@@ -2,11 +2,15 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
+#include "base/status.h"
 #include "explain/explanation.h"
 
 namespace stowage::explain {
 
 std::string explanationJson(const Explanation& explanation);
+// The other direction, for the answer of a scheduler. It has what JSON and text are written from.
+base::Result<Explanation> explanationFromJson(std::string_view json);
 
 }  // namespace stowage::explain

@@ -82,7 +82,7 @@ scheduling::PodInspection Sandbox::inspect() const {
   // A search for victims takes longer than everything else.
   auto peaceful = std::make_shared<kubeapi::Pod>(*pod_);
   peaceful->spec.preempt_never = true;
-  return cluster_.inspect(peaceful);
+  return cluster_.inspect(peaceful, target_.node->meta.name);
 }
 
 std::vector<ResourceChange> Sandbox::changes() const {

@@ -23,7 +23,8 @@ class Sandbox {
   // As they are now.
   [[nodiscard]] const kubeapi::Pod& pod() const { return *pod_; }
   [[nodiscard]] const NodeFacts& target() const { return target_; }
-  // What the scheduler does with the pod, without looking for pods to evict.
+  // What the scheduler does with the pod, without looking for pods to evict. Of the nodes, the
+  // result has only the target.
   [[nodiscard]] scheduling::PodInspection inspect() const;
   // All of them, the one of the pod last.
   [[nodiscard]] std::vector<scheduling::ResourceChange> changes() const;

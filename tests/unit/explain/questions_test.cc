@@ -198,7 +198,17 @@ TEST_F(Questions, WhoEvictedMyPodAndForWhom) {
   EXPECT_THAT(found.notes, ElementsAre(HasSubstr("Evictions on n2 (default/other) would have")));
 }
 
-// kubernetes#101820: why do all new pods go to one node? #88077: which score made this node win?
+// kubernetes#101820: why do all new pods go to one node?
+TEST_F(Questions, WhyAllNewPodsGoToOneNode) {
+  add(node("n1"));
+  add(node("n2"));
+  add(makePod("first").cpu("1").node("n2"));
+  add(makePod("second").cpu("1").node("n2"));
+  EXPECT_THAT(explainPod("second").sentence,
+              AllOf(HasSubstr("runs on n2, which scores highest"), HasSubstr("by Packing")));
+}
+
+// kubernetes#88077: which score made this node win?
 TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   add(node("n1"));
   add(node("n2").label("disk", "ssd"));

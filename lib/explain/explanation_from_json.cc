@@ -1,0 +1,127 @@
+#include <nlohmann/json.hpp>
+
+#include "explain/explanation_json.h"
+#include "kubeapi/resources.h"
+
+namespace stowage::explain {
+namespace {
+
+// Keeps the order of the score plugins.
+using Ordered = nlohmann::ordered_json;
+
+constexpr int kDeepestAnswer = 16;
+
+std::string stringAt(const Ordered& object, const char* name) { return object.at(name); }
+
+std::int64_t amountAt(const Ordered& object, const char* name) {
+  const auto quantity = kubeapi::Quantity::parse(stringAt(object, name));
+  return quantity ? kubeapi::amountOf(stringAt(object, "resource"), *quantity) : 0;
+}
+
+// `last` stands for a name that a later version has added.
+template <typename Enum>
+Enum enumOf(const std::string& name, Enum last) {
+  for (int value = 0; value < static_cast<int>(last); ++value) {
+    if (nameOf(static_cast<Enum>(value)) == name) return static_cast<Enum>(value);
+  }
+  return last;
+}
+
+Proposal proposalFrom(const Ordered& object) {
+  Proposal proposal;
+  proposal.node = stringAt(object, "node");
+  for (const Ordered& change : object.at("changes")) {
+    proposal.steps.push_back({enumOf(stringAt(change, "subject"), Subject::kCluster),
+                              stringAt(change, "text"), change.value("command", "")});
+  }
+  return proposal;
+}
+
+ReasonGroup groupFrom(const Ordered& object) {
+  ReasonGroup group;
+  group.plugin = stringAt(object, "plugin");
+  object.at("reasons").get_to(group.reasons);
+  object.at("nodes").get_to(group.nodes);
+  for (const Ordered& each : object.at("nearest")) {
+    NearMiss& miss = group.nearest.emplace_back();
+    miss.node = stringAt(each, "node");
+    miss.detail = stringAt(each, "detail");
+    for (const Ordered& lack : each.at("lacks")) {
+      miss.lacks.push_back({stringAt(lack, "resource"), amountAt(lack, "requested"),
+                            amountAt(lack, "free"), amountAt(lack, "allocatable")});
+    }
+  }
+  return group;
+}
+
+ResourceRoom roomFrom(const Ordered& object) {
+  ResourceRoom room;
+  room.resource = stringAt(object, "resource");
+  room.asked = amountAt(object, "requested");
+  room.largest = amountAt(object, "largestFree");
+  room.largest_on = stringAt(object, "largestFreeNode");
+  room.sum = amountAt(object, "sumFree");
+  return room;
+}
+
+scheduling::NodeFinding findingFrom(const Ordered& object) {
+  scheduling::NodeFinding finding;
+  finding.node = stringAt(object, "name");
+  if (object.at("fits").get<bool>()) return finding;
+  finding.fit = placement::Fit::kUnschedulable;
+  finding.plugin = stringAt(object, "plugin");
+  object.at("reasons").get_to(finding.reasons);
+  return finding;
+}
+
+void readScores(const Ordered& nodes, Explanation& out) {
+  if (nodes.empty()) return;
+  for (const auto& plugin : nodes.at(0).at("plugins").items()) out.scores.push_back({plugin.key()});
+  for (const Ordered& node : nodes) {
+    ScoredNode& scored = out.ranking.emplace_back();
+    scored.node = stringAt(node, "node");
+    node.at("total").get_to(scored.total);
+    for (const ScorePart& part : out.scores)
+      scored.points.push_back(node.at("plugins").at(part.plugin).get<std::int64_t>());
+  }
+}
+
+std::optional<Help> helpAt(const Ordered& object, const char* name) {
+  if (!object.contains(name)) return std::nullopt;
+  return Help{object.at(name).at("helps").get<bool>(), stringAt(object.at(name), "text")};
+}
+
+Explanation explanationFrom(const Ordered& object) {
+  Explanation out;
+  out.ns = stringAt(object, "namespace");
+  out.pod = stringAt(object, "pod");
+  out.scheduler = stringAt(object, "schedulerName");
+  out.judged_by = object.value("judgedBy", "");
+  out.outcome = enumOf(stringAt(object, "outcome"), Outcome::kEnded);
+  out.node = stringAt(object, "node");
+  out.sentence = stringAt(object, "summary");
+  object.at("notes").get_to(out.notes);
+  out.message = stringAt(object, "message");
+  for (const Ordered& each : object.at("proposals")) out.proposals.push_back(proposalFrom(each));
+  for (const Ordered& each : object.at("reasons")) out.groups.push_back(groupFrom(each));
+  for (const Ordered& each : object.at("room")) out.room.push_back(roomFrom(each));
+  out.preemption = helpAt(object, "preemption");
+  out.autoscaler = helpAt(object, "autoscaler");
+  out.quota = helpAt(object, "quota");
+  readScores(object.at("scores"), out);
+  for (const Ordered& each : object.at("nodes")) out.nodes.push_back(findingFrom(each));
+  return out;
+}
+
+}  // namespace
+
+base::Result<Explanation> explanationFromJson(std::string_view json) {
+  const auto shallow = [](int depth, auto, auto&) { return depth <= kDeepestAnswer; };
+  try {
+    return explanationFrom(Ordered::parse(json, shallow));
+  } catch (const nlohmann::json::exception&) {
+    return base::fail(base::invalid("the answer is no explanation"));
+  }
+}
+
+}  // namespace stowage::explain
