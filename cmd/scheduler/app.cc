@@ -22,6 +22,7 @@
 #include "cmd/scheduler/http_extenders.h"
 #include "cmd/scheduler/profiles.h"
 #include "cmd/scheduler/self_events.h"
+#include "cmd/scheduler/snapshot_pages.h"
 #include "cmd/scheduler/watches.h"
 #include "program/cluster.h"
 #include "program/server_runtime.h"
@@ -78,6 +79,7 @@ class App::Impl {
   base::Status openTraces();
   void makePorts();
   void makeScheduler(scheduling::SchedulerOptions options);
+  void servePages();
   void addHealthChecks();
   void elect(std::function<void()> on_lost);
   void endScheduling();
@@ -112,6 +114,8 @@ class App::Impl {
   std::unique_ptr<EmulatedVersion> version_;
   std::unique_ptr<DegradedFeatures> degraded_;
   std::unique_ptr<Watches> watches_;
+  std::unique_ptr<serving::ApiAccessReviewer> reviewer_;
+  std::unique_ptr<SnapshotPages> snapshot_pages_;
   bool extenders_started_ = false;
   std::unique_ptr<ConfigReload> reload_;
   std::atomic<bool> leads_{false};
@@ -168,8 +172,6 @@ void App::Impl::wire() {
   serving::MetricsRegistry& metrics = foundation_.metrics();
   foundation_.prepareEndpoint(settings_.options,
                               [this] { return reload_->configz(version_->features()); });
-  foundation_.serve("/debug/queue", queuePage(*loop_, kDebugPatience));
-  foundation_.serve("/debug/cache", cachePage(*loop_, kDebugPatience));
   degraded_ = std::make_unique<DegradedFeatures>(foundation_.health(), *self_events_, metrics);
   watches_ = std::make_unique<Watches>(foundation_.api(), *loop_, clock, foundation_.seed(),
                                        metrics, workloads,
@@ -182,7 +184,23 @@ void App::Impl::wire() {
       settings_.config,
       [this](const config::SchedulerConfig& config) { return reconfigure(config); }, *self_events_,
       clock, metrics);
+  servePages();
   addHealthChecks();
+}
+
+void App::Impl::servePages() {
+  reviewer_ = std::make_unique<serving::ApiAccessReviewer>(foundation_.api());
+  snapshot_pages_ = std::make_unique<SnapshotPages>(
+      SnapshotPages::Sources{[this] { return watches_->objects(); },
+                             settings_.options.feature_gates, kDebugPatience,
+                             answers_stop_.get_token()},
+      *loop_, *reviewer_, foundation_.clock());
+  foundation_.serve("/debug/queue", queuePage(*loop_, kDebugPatience));
+  foundation_.serve("/debug/cache", cachePage(*loop_, kDebugPatience));
+  foundation_.serve("/debug/snapshot",
+                    [this](const auto& call) { return snapshot_pages_->snapshotPage(call); });
+  foundation_.serve("/explain",
+                    [this](const auto& call) { return snapshot_pages_->explainPage(call); });
 }
 
 // The adapters behind the scheduler's ports. Their answers go to the inbox of the loop.

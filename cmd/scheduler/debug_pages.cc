@@ -1,17 +1,11 @@
 #include "cmd/scheduler/debug_pages.h"
 
-#include <algorithm>
-#include <chrono>
-#include <exception>
-#include <future>
-#include <memory>
 #include <nlohmann/json.hpp>
-#include <stop_token>
 #include <string>
 #include <utility>
 
-#include "base/log.h"
 #include "base/parse_number.h"
+#include "cmd/scheduler/ask_loop.h"
 
 namespace stowage::scheduler_cmd {
 namespace {
@@ -61,46 +55,15 @@ base::Status readParameter(const std::string& key, const std::string& value, Dum
   return {};
 }
 
-// Null: the thread did not come round in time, or has ended.
-std::unique_ptr<StateDump> askLoop(scheduling::SchedulingLoop& loop, const DumpRequest& request,
-                                   base::Duration patience) {
-  // Shared with the inspection, which may come round after this call has given up.
-  auto answer = std::make_shared<std::promise<std::unique_ptr<StateDump>>>();
-  std::future<std::unique_ptr<StateDump>> future = answer->get_future();
-  std::stop_source stop;
-  scheduling::Inspection look = [answer, request, token = stop.get_token()](auto& scheduler) {
-    if (token.stop_requested()) return;
-    try {
-      answer->set_value(std::make_unique<StateDump>(scheduler.dump(request)));
-    } catch (...) {
-      answer->set_exception(std::current_exception());
-    }
-  };
-  if (!loop.tryPush(std::move(look))) return nullptr;
-  answer.reset();
-  if (future.wait_for(patience) != std::future_status::ready) {
-    stop.request_stop();
-    return nullptr;
-  }
-  try {
-    return future.get();
-  } catch (const std::exception& error) {
-    // Also when the loop ended with the question in its inbox.
-    base::log().warn("the state could not be read", {{"error", error.what()}});
-    return nullptr;
-  }
-}
-
 serving::HttpHandler page(DumpRequest::What what, std::string (*json)(const StateDump&),
                           scheduling::SchedulingLoop& loop, base::Duration patience) {
   return [what, json, &loop, patience](const serving::HttpCall& call) -> serving::HttpReply {
     auto request = dumpRequest(what, call);
-    if (!request) return {400, "text/plain; charset=utf-8", request.error().message() + "\n"};
-    const auto dump = askLoop(loop, *request, patience);
-    if (dump == nullptr) {
-      return {503, "text/plain; charset=utf-8",
-              "the scheduling thread is busy or has ended; try again\n"};
-    }
+    if (!request) return plainReply(400, request.error().message());
+    const auto dump = askLoop(loop, patience, [asked = *request](scheduling::Scheduler& scheduler) {
+      return scheduler.dump(asked);
+    });
+    if (!dump) return loopIsBusy();
     return {200, "application/json", json(*dump)};
   };
 }

@@ -15,7 +15,7 @@ using kubeapi::kNewestSchedulerMinor;
 using kubeapi::kOldestSchedulerMinor;
 
 constexpr int kOldestServerMinor = 34;  // of the API servers that are supported
-constexpr const char* kAction = "Following";
+constexpr const char* kVersionAction = "Following";
 constexpr const char* kGateMetric = "kubernetes_feature_enabled";
 constexpr const char* kGateHelp =
     "1 if a feature gate is on in the version of kube-scheduler that the scheduler emulates";
@@ -105,12 +105,12 @@ void EmulatedVersion::follow(const ServerVersion& server) {
         server.name, minor, minor < server.minor ? "newest" : "oldest");
     if (minor < server.minor || server.minor < kOldestServerMinor) {
       base::log().warn("unsupported version of Kubernetes", {{"what", note}});
-      events_.tell(EventType::kWarning, "KubernetesVersionUnsupported", kAction, note);
+      events_.tell(EventType::kWarning, "KubernetesVersionUnsupported", kVersionAction, note);
     } else {
       base::log().info("old version of Kubernetes", {{"what", note}});
     }
   } else if (!first) {
-    events_.tell(EventType::kNormal, "KubernetesVersionChanged", kAction,
+    events_.tell(EventType::kNormal, "KubernetesVersionChanged", kVersionAction,
                  fmt::format("the API server is {}; the scheduler emulates kube-scheduler 1.{} "
                              "from now on",
                              server.name, minor));
@@ -125,7 +125,7 @@ void EmulatedVersion::failed(const std::string& why, bool for_good) {
       "cannot read the version of the API server; the scheduler emulates kube-scheduler 1.{}: {}",
       kNewestSchedulerMinor, why);
   base::log().warn("unknown version of Kubernetes", {{"what", note}});
-  events_.tell(EventType::kWarning, "KubernetesVersionUnknown", kAction, note);
+  events_.tell(EventType::kWarning, "KubernetesVersionUnknown", kVersionAction, note);
   take(kNewestSchedulerMinor);
 }
 
@@ -135,7 +135,7 @@ void EmulatedVersion::take(int minor) {
     base::log().warn("a feature gate is ignored", {{"what", what}});
   }
   if (!ignored.empty()) {
-    events_.tell(EventType::kWarning, "FeatureGateIgnored", kAction,
+    events_.tell(EventType::kWarning, "FeatureGateIgnored", kVersionAction,
                  fmt::format("--feature-gates: {}", fmt::join(ignored, "; ")));
   }
   emulated_minor_.set(minor);

@@ -1,5 +1,6 @@
 #include "cmd/scheduler/watches.h"
 
+#include <algorithm>
 #include <array>
 #include <tuple>
 #include <type_traits>
@@ -34,6 +35,14 @@ k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) 
     options.field_selector = "status.phase!=Succeeded";
   }
   return options;
+}
+
+template <typename T>
+std::vector<std::shared_ptr<const T>> sortedByName(std::vector<std::shared_ptr<const T>> objects) {
+  std::sort(objects.begin(), objects.end(), [](const auto& a, const auto& b) {
+    return std::tie(a->meta.ns, a->meta.name) < std::tie(b->meta.ns, b->meta.name);
+  });
+  return objects;
 }
 
 }  // namespace
@@ -72,8 +81,13 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
   if constexpr (kIsPod<T>) {
     options.filter = [](auto& cache) { return std::make_unique<FailedPods>(cache); };
   }
-  resource.informer = std::make_unique<k8sclient::Informer<T>>(std::move(options), api_, clock_,
-                                                               next_seed_++, metrics_);
+  auto informer = std::make_unique<k8sclient::Informer<T>>(std::move(options), api_, clock_,
+                                                           next_seed_++, metrics_);
+  const base::MutexLock lock(mutex_);
+  listers_.emplace_back([&cache = informer->cache()](simulation::ClusterObjects& objects) {
+    for (auto& object : sortedByName(cache.list())) objects.put(std::move(object));
+  });
+  resource.informer = std::move(informer);
   return owned;
 }
 
@@ -140,6 +154,13 @@ std::vector<std::string> Watches::resources() const {
       names.push_back(resource->informer->resource());
   }
   return names;
+}
+
+simulation::ClusterObjects Watches::objects() const {
+  simulation::ClusterObjects objects;
+  const base::MutexLock lock(mutex_);
+  for (const Lister& lister : listers_) lister(objects);
+  return objects;
 }
 
 base::Status Watches::synced(const std::string& resource) const {

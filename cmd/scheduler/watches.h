@@ -18,10 +18,12 @@
 
 #include "base/clock.h"
 #include "base/metric_sink.h"
+#include "base/mutex.h"
 #include "base/status.h"
 #include "base/stop_tree.h"
 #include "k8sclient/rest/api_client.h"
 #include "scheduling/loop.h"
+#include "simulation/cluster_objects.h"
 
 namespace stowage::scheduler_cmd {
 
@@ -47,6 +49,9 @@ class Watches {
   [[nodiscard]] std::vector<std::string> resources() const;
   [[nodiscard]] base::Status synced(const std::string& resource) const;
 
+  // What the informers hold now, by namespace and name. The scheduling thread may be behind it.
+  [[nodiscard]] simulation::ClusterObjects objects() const;
+
  private:
   struct Resource;
   using Resources = std::vector<std::unique_ptr<Resource>>;
@@ -69,6 +74,10 @@ class Watches {
   Resources resources_;
   Resources late_workloads_;  // watched since a later configuration; readiness ignores them
   bool watches_workloads_;
+  // One for each informer: adds its objects.
+  using Lister = std::function<void(simulation::ClusterObjects&)>;
+  mutable base::Mutex mutex_;
+  std::vector<Lister> listers_ GUARDED_BY(mutex_);
 };
 
 }  // namespace stowage::scheduler_cmd

@@ -23,7 +23,7 @@ ALLOWED = {
     "lib/etcdagent": {"base", "kubeapi"},
     "lib/serving": {"base", "kubeapi", "k8sclient"},
     "lib/program": {"base", "kubeapi", "k8sclient", "serving"},
-    "cmd/scheduler": {"base", "kubeapi", "k8sclient", "placement", "config", "scheduling", "serving", "tracing", "program", "cmd"},
+    "cmd/scheduler": {"base", "kubeapi", "k8sclient", "placement", "config", "scheduling", "simulation", "explain", "serving", "tracing", "program", "cmd"},
     "cmd/kubectl-stowage": {"base", "kubeapi", "k8sclient", "config", "scheduling", "simulation", "explain", "controlloop", "statefulgroup", "serving", "program", "cmd"},
     "cmd/etcd-agent": {"base", "kubeapi", "k8sclient", "etcdagent", "serving", "program", "cmd"},
     "cmd/operator": {"base", "kubeapi", "k8sclient", "controlloop", "statefulgroup", "serving", "program", "cmd"},

@@ -444,7 +444,8 @@ def main():
         faults.extend(tls.wrong_versions({leader: ssl.TLSVersion.TLSv1_2, standby: ssl.TLSVersion.TLSv1_3}))
         faults.extend(tls.wrong_ciphers(operator))
         check_log_level(cluster, standby, token, writer)
-        for path in ("/metrics", "/metrics/slis", "/configz", "/statusz", "/flagz", "/debug/flags/v", "/debug/queue", "/debug/cache"):
+        for path in ("/metrics", "/metrics/slis", "/configz", "/statusz", "/flagz", "/debug/flags/v", "/debug/queue", "/debug/cache",
+                     "/debug/snapshot", "/explain"):
             if fetch(leader, path)[0] != 401:
                 faults.append(f"{path} is open")
         cluster.end("scheduler-2")

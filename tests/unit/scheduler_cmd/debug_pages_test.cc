@@ -91,6 +91,18 @@ TEST_F(DebugPagesTest, TellsOfNodesAndOfOneWithItsPods) {
   EXPECT_EQ(one["consistent"], true);
 }
 
+TEST_F(DebugPagesTest, TellsWhoAvoidsANode) {
+  harness_.add(testing::makeNode("a").cpu("4").memory("8Gi"));
+  harness_.add(testing::makePod("p").owner("ReplicaSet", "web").node("a"));
+  harness_.update(testing::makePod("p").owner("ReplicaSet", "web").node("a").phase("Failed"));
+  run();
+  const Json node = Json::parse(cachePage(loop_, 20s)(call({{"node", "a"}})).body)["nodes"].at(0);
+  EXPECT_EQ(node["avoidedBy"], Json::array({{{"controller", "ReplicaSet default/web"},
+                                             {"failures", 1},
+                                             {"secondsAgo", 0},
+                                             {"runsElsewhere", false}}}));
+}
+
 TEST_F(DebugPagesTest, AWrongQuestionIsToldWhatItMayAsk) {
   const auto reply = queuePage(loop_, 20s)(call({{"limit", "all"}}));
   EXPECT_EQ(reply.status, 400);

@@ -1,0 +1,60 @@
+// askLoop(): runs a function on the scheduling thread, between two decisions, and waits for its
+// result. From any other thread.
+#pragma once
+
+#include <exception>
+#include <future>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <type_traits>
+#include <utility>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "scheduling/loop.h"
+#include "serving/http_exchange.h"
+
+namespace stowage::scheduler_cmd {
+
+// nullopt: the thread did not come round within `patience`, or has ended. `ask` may run after this
+// call has returned, so it must own what it uses.
+template <typename Ask, typename Result = std::invoke_result_t<Ask, scheduling::Scheduler&>>
+std::optional<Result> askLoop(scheduling::SchedulingLoop& loop, base::Duration patience, Ask ask) {
+  auto answer = std::make_shared<std::promise<Result>>();
+  std::future<Result> future = answer->get_future();
+  std::stop_source stop;
+  scheduling::Inspection look = [answer, ask = std::move(ask),
+                                 token = stop.get_token()](scheduling::Scheduler& scheduler) {
+    if (token.stop_requested()) return;
+    try {
+      answer->set_value(ask(scheduler));
+    } catch (...) {
+      answer->set_exception(std::current_exception());
+    }
+  };
+  if (!loop.tryPush(std::move(look))) return std::nullopt;
+  answer.reset();
+  if (future.wait_for(patience) != std::future_status::ready) {
+    stop.request_stop();
+    return std::nullopt;
+  }
+  try {
+    return future.get();
+  } catch (const std::exception& error) {
+    // Also when the loop ended with the question in its inbox.
+    base::log().warn("the state could not be read", {{"error", error.what()}});
+    return std::nullopt;
+  }
+}
+
+inline serving::HttpReply plainReply(int status, const std::string& text) {
+  return {status, "text/plain; charset=utf-8", text + "\n"};
+}
+
+// The reply when askLoop() has no result.
+inline serving::HttpReply loopIsBusy() {
+  return plainReply(503, "the scheduling thread is busy or has ended; try again");
+}
+
+}  // namespace stowage::scheduler_cmd

@@ -1,0 +1,69 @@
+// SnapshotPages: the pages that work on a copy of the whole cluster.
+//
+//   /debug/snapshot                       the copy, for `kubectl stowage simulate --from`
+//   /explain?namespace=NS&pod=NAME        why the pod is pending or on its node, as JSON
+//
+// /explain is for tenants. Beside the path they need the permission to get the pod, and the answer
+// names no node and no other pod that they may not list. It is computed on the copy, on the thread
+// of the request. So that tenants cannot take the scheduler's cores or memory, only one copy exists
+// at a time, and /explain rests three times as long as it has worked. Meanwhile the answer is 429.
+//
+// Thread safety: handlers are called on serving threads. Ownership: loop, reviewer and clock
+// outlive the pages, and the pages outlive their server.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "config/feature_gates.h"
+#include "explain/redaction.h"
+#include "scheduling/loop.h"
+#include "serving/access_review.h"
+#include "serving/http_exchange.h"
+#include "simulation/snapshot.h"
+
+namespace stowage::scheduler_cmd {
+
+class SnapshotPages {
+ public:
+  struct Sources {
+    // What the informers hold now. From any thread.
+    std::function<simulation::ClusterObjects()> objects;
+    config::FeatureGates gates;
+    base::Duration patience;  // with the scheduling thread
+    std::stop_token stop;     // ends reviews
+  };
+  SnapshotPages(Sources sources, scheduling::SchedulingLoop& loop,
+                serving::ApiAccessReviewer& reviewer, base::Clock& clock)
+      : sources_(std::move(sources)), loop_(loop), reviewer_(reviewer), clock_(clock) {}
+
+  serving::HttpReply snapshotPage(const serving::HttpCall& call);
+  serving::HttpReply explainPage(const serving::HttpCall& call);
+
+ private:
+  struct Question {
+    std::string ns;
+    std::string pod;
+    bool as_kube = false;
+  };
+  static base::Result<Question> questionOf(const serving::HttpCall& call);
+  // kForbidden: the user may not get the pod.
+  base::Result<explain::Viewer> viewerOf(const serving::HttpCall& call, const Question& question);
+  serving::HttpReply answer(const Question& question, const explain::Viewer& viewer)
+      REQUIRES(copying_);
+  // `replay`: see Scheduler::replayArrivals(). nullopt: the scheduling thread does not answer.
+  std::optional<simulation::Snapshot> takeSnapshot(bool replay) REQUIRES(copying_);
+
+  const Sources sources_;
+  scheduling::SchedulingLoop& loop_;
+  serving::ApiAccessReviewer& reviewer_;
+  base::Clock& clock_;
+  base::Mutex copying_;
+  base::SteadyTime rests_until_ GUARDED_BY(copying_) = {};
+};
+
+}  // namespace stowage::scheduler_cmd
