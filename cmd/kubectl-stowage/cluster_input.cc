@@ -10,9 +10,13 @@
 
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/group_reader.h"
+#include "config/scheduler_config.h"
+#include "k8sclient/config/client_config.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/json_scan.h"
+#include "scheduling/framework/registry.h"
 #include "simulation/read_cluster.h"
+#include "simulation/scheduler_snapshot.h"
 
 namespace stowage::kubectl {
 
@@ -111,19 +115,33 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
 void ClusterInput::addFlags(CLI::App& app) {
   app.add_option("--from", paths_,
                  "read the cluster from this file or folder instead: what `kubectl get ... -o json`"
-                 " or `-o yaml` printed; - is standard input; repeatable")
+                 " or `-o yaml` printed, or the scheduler's /debug/snapshot; - is standard input; "
+                 "repeatable")
       ->type_name("PATH")
       ->allow_extra_args(false);
 }
 
+void ClusterInput::addConfigFlag(CLI::App& app) {
+  app.add_option("--config", config_,
+                 "place pods by the profiles of this KubeSchedulerConfiguration")
+      ->type_name("FILE");
+}
+
 base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
+  base::Status state;
   simulation::ClusterReader reader(snapshot.objects, [&](const simulation::ObjectText& object) {
+    if (object.kind == simulation::kStateKind &&
+        object.api_version == simulation::kStateApiVersion) {
+      state = simulation::readSchedulerState(object.json, snapshot);
+      return true;
+    }
     if (object.kind != "PriorityClass") return false;
     readPriorities(object.json, snapshot);
     return true;
   });
   for (const std::string& path : paths_) {
     if (base::Status status = reader.readPath(path); !status.ok()) return status;
+    if (!state.ok()) return state.withPrefix(path + ": SchedulerState");
   }
   const simulation::ReadReport& report = reader.report();
   for (const std::string& problem : report.problems)
@@ -138,6 +156,19 @@ base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
 }
 
 base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {
+  if (config_.empty()) return readObjects(session);
+  const auto text = k8sclient::readFile(config_);
+  if (!text) return base::fail(text.error().withPrefix("--config"));
+  auto config = config::loadSchedulerConfig(*text, config_, scheduling::pluginCatalogue());
+  if (!config) return base::fail(config.error());
+  auto snapshot = readObjects(session);
+  if (!snapshot) return snapshot;
+  snapshot->profiles = std::move(config->profiles);
+  if (!config->extenders.empty()) remarks_.emplace_back("HTTP extenders are not asked");
+  return snapshot;
+}
+
+base::Result<simulation::Snapshot> ClusterInput::readObjects(Session& session) {
   remarks_.clear();
   if (fromFiles()) {
     simulation::Snapshot snapshot;

@@ -14,6 +14,9 @@ class ClusterInput {
  public:
   // Adds --from.
   void addFlags(CLI::App& app);
+  // Adds --config, for verbs that place pods.
+  void addConfigFlag(CLI::App& app);
+  [[nodiscard]] bool hasConfig() const { return !config_.empty(); }
   [[nodiscard]] bool fromFiles() const { return !paths_.empty(); }
 
   // `session` is used only without files. An error says what is missing or wrong.
@@ -23,9 +26,11 @@ class ClusterInput {
   [[nodiscard]] const std::vector<std::string>& remarks() const { return remarks_; }
 
  private:
+  base::Result<simulation::Snapshot> readObjects(Session& session);
   base::Status readFiles(simulation::Snapshot& snapshot);
 
   std::vector<std::string> paths_;
+  std::string config_;
   std::vector<std::string> remarks_;
 };
 

@@ -8,19 +8,14 @@
 
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/view/explanation_text.h"
-#include "config/scheduler_config.h"
 #include "explain/explain.h"
 #include "explain/explanation_json.h"
 #include "program/command_line.h"
-#include "scheduling/framework/registry.h"
 
 namespace stowage::kubectl {
 namespace {
 
 using explain::Outcome;
-
-constexpr std::string_view kUpstream = "default-scheduler";
-constexpr std::string_view kOwn = "stowage-scheduler";
 
 // Files have no current namespace: then the pod of that name, if there is only one.
 kubeapi::PodPtr findPod(const simulation::ClusterObjects& objects, const std::string& ns,
@@ -35,30 +30,6 @@ kubeapi::PodPtr findPod(const simulation::ClusterObjects& objects, const std::st
   return found;
 }
 
-// Whose rules the answers follow, if they may not be those of the pod's scheduler.
-std::string judgedBy(const kubeapi::Pod& pod, bool as_kube) {
-  const std::string_view scheduler = pod.spec.scheduler_name.view();
-  if (as_kube && scheduler != kUpstream)
-    return fmt::format("kube-scheduler's default profile, not {}", scheduler);
-  if (scheduler == kUpstream || scheduler == kOwn) return {};
-  return fmt::format("stowage-scheduler without a configuration; {} may have rules of its own",
-                     scheduler);
-}
-
-// kube-scheduler's default profile, or that of stowage-scheduler without a configuration.
-base::Result<scheduling::Profile> profileFor(const std::string& scheduler, bool upstream) {
-  if (!upstream) return scheduling::defaultProfile(scheduler);
-  auto config = config::loadSchedulerConfig(
-      "apiVersion: kubescheduler.config.k8s.io/v1\n"
-      "kind: KubeSchedulerConfiguration\n"
-      "profiles: [{schedulerName: any, plugins: {}}]\n",
-      "kube-scheduler", scheduling::pluginCatalogue());
-  if (!config) return base::fail(config.error());
-  scheduling::Profile profile = std::move(config->profiles.front());
-  profile.scheduler_name = scheduler;
-  return profile;
-}
-
 bool hasNode(Outcome outcome) {
   return outcome == Outcome::kPlaced || outcome == Outcome::kFits || outcome == Outcome::kEnded;
 }
@@ -71,6 +42,7 @@ CommandText ExplainCommand::text() const {
           "it is.\n"
           "Each proposed change has been tried there. The cluster is only read.\n"
           "Pods of default-scheduler are judged by kube-scheduler's default profile.\n"
+          "If you may not list nodes, --scheduler-url asks the running scheduler instead.\n"
           "Exit codes: 0 the pod has a node, or a node takes it; 1 no node takes it now;\n"
           "2 there is no answer."};
 }
@@ -82,6 +54,8 @@ void ExplainCommand::addFlags(CLI::App& app) {
          "kube: judge the pod by kube-scheduler's default profile, whatever its schedulerName")
       ->check(CLI::IsMember({"kube"}));
   input_.addFlags(app);
+  input_.addConfigFlag(app);
+  scheduler_.addFlags(app);
   app.add_option_function<std::string>(
          "-o,--output", [this](const std::string& form) { json_ = form == "json"; },
          "output format: json")
@@ -94,36 +68,40 @@ std::string ExplainCommand::settle() {
   for (const std::string_view type : std::array<std::string_view, 3>{"pod/", "pods/", "po/"}) {
     if (pod_.starts_with(type)) pod_.erase(0, type.size());
   }
+  if (std::string wrong = scheduler_.settle(); !wrong.empty()) return wrong;
   std::string name = pod_;
   const std::string wrong = program::objectName()(name);
   return wrong.empty() ? wrong : "POD: " + wrong;
 }
 
-int ExplainCommand::run(Session& session) {
+base::Result<explain::Explanation> ExplainCommand::explainInMemory(Session& session) {
   const auto snapshot = input_.load(session);
-  if (!snapshot) return Session::complain(snapshot.error().message(), 2);
+  if (!snapshot) {
+    const base::Status& error = snapshot.error();
+    if (error.code() != base::Code::kForbidden) return base::fail(error);
+    return base::fail(error.code(), error.message() +
+                                        "; without this permission, ask the scheduler with "
+                                        "--scheduler-url: your administrator knows its address");
+  }
   for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
-  const simulation::ClusterObjects& objects = snapshot->objects;
-  const kubeapi::PodPtr pod = findPod(objects, session.ns(), pod_);
+  const kubeapi::PodPtr pod = findPod(snapshot->objects, session.ns(), pod_);
   if (pod == nullptr)
-    return Session::complain(fmt::format("there is no pod {} in {}", pod_,
-                                         session.ns().empty() ? std::string("these files")
-                                                              : "namespace " + session.ns()),
-                             2);
-  const bool upstream = as_kube_ || pod->spec.scheduler_name.view() == kUpstream;
-  auto profile = profileFor(pod->spec.scheduler_name.str(), upstream);
-  if (!profile) return Session::complain(profile.error().message(), 2);
-  simulation::VirtualClusterOptions options;
-  options.profiles = {std::move(*profile)};
-  options.features = snapshot->features;
-  options.now = snapshot->taken;
-  simulation::VirtualCluster cluster(objects, options);
-  const explain::ClusterFacts facts(objects);
-  const explain::Explanation found =
-      explain::explain(cluster, facts, pod, {judgedBy(*pod, as_kube_), {}});
-  const int printed = Session::print(json_ ? explain::explanationJson(found)
-                                           : explanationText(found, Session::showsColours()));
-  return printed != 0 ? 2 : hasNode(found.outcome) ? 0 : 1;
+    return base::fail(base::Code::kNotFound,
+                      fmt::format("there is no pod {} in {}", pod_,
+                                  session.ns().empty() ? std::string("these files")
+                                                       : "namespace " + session.ns()));
+  return explain::explain(*snapshot, pod, as_kube_);
+}
+
+int ExplainCommand::run(Session& session) {
+  // The address may come from the environment: flags that name files go first.
+  const bool asks = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
+  const auto found =
+      asks ? scheduler_.explainPod(session, pod_, as_kube_) : explainInMemory(session);
+  if (!found) return Session::complain(found.error().message(), 2);
+  const int printed = Session::print(json_ ? explain::explanationJson(*found)
+                                           : explanationText(*found, Session::showsColours()));
+  return printed != 0 ? 2 : hasNode(found->outcome) ? 0 : 1;
 }
 
 std::unique_ptr<Command> explainCommand() { return std::make_unique<ExplainCommand>(); }

@@ -6,6 +6,7 @@
 
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/command.h"
+#include "cmd/kubectl-stowage/scheduler_endpoint.h"
 
 namespace stowage::kubectl {
 
@@ -18,7 +19,10 @@ class ExplainCommand final : public Command {
   int run(Session& session) override;
 
  private:
+  base::Result<explain::Explanation> explainInMemory(Session& session);
+
   ClusterInput input_;
+  SchedulerEndpoint scheduler_;
   std::string pod_;
   bool as_kube_ = false;  // by kube-scheduler's rules, whatever the pod's scheduler is
   bool json_ = false;

@@ -90,7 +90,7 @@ void showAnswer(HtmlPage& page, const simulation::Fit& fit, const simulation::Sn
   }
   page.paragraph(
       fmt::format("{} of {} pods fit.", fit.pods.size() - fit.unplaced, fit.pods.size()));
-  if (fit.unplaced == 0)
+  if (fit.counted_more)
     page.paragraph(fmt::format("{}{} more {}fit.", fit.more_than_that ? "At least " : "", fit.more,
                                fit.counts_copies ? "of all of them together " : ""));
   page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot.objects).loads, used),

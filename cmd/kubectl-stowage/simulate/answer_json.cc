@@ -54,12 +54,12 @@ Fields fieldsOf(const simulation::Fit& fit) {
                     if (!result.message.empty()) pod["message"] = result.message;
                     return pod;
                   })}};
-  if (fit.unplaced == 0) {
+  if (fit.counted_more) {
     json["more"] = {{"count", fit.more},
                     {"of", fit.counts_copies ? "manifests" : "pods"},
                     {"atLeast", fit.more_than_that},
                     {"message", fit.limit}};
-  } else {
+  } else if (fit.unplaced > 0) {
     json["withPreemption"] = {
         {"podsWithoutNode", fit.unplaced_after_preemption},
         {"preempted", listOf(fit.preempted, [](const auto& pod) { return podFields(*pod); })}};

@@ -71,7 +71,7 @@ std::string describeAnswer(const simulation::Fit& fit, bool colours) {
     pod.node.empty() ? ++by_reason[pod.message] : ++by_node[pod.node];
   std::string text = fmt::format("{} of {} pods fit, on {}.\n", fit.pods.size() - fit.unplaced,
                                  fit.pods.size(), nodes(by_node.size()));
-  if (fit.unplaced == 0 && !fit.pods.empty()) text += moreText(fit);
+  if (fit.counted_more) text += moreText(fit);
   for (const auto& [reason, count] : by_reason)
     text += fmt::format("{} wait{}: {}\n", pods(count), count == 1 ? "s" : "", reason);
   if (fit.unplaced > 0) text += preemptionText(fit);

@@ -15,15 +15,16 @@ constexpr int kSteps = 10;                 // of a heat map's colours
 constexpr double kWidth = 640;             // of a drawing; the page scales it
 constexpr double kHeight = 260;            // of curves
 constexpr double kMargin = 36;             // for the labels of their axes
-constexpr std::size_t kColours = 5;        // of curves
+constexpr std::size_t kColours = 6;        // of curves
 constexpr std::size_t kNamedCells = 2000;  // more names would make the page slow on a phone
 
 // The colours are readable on both backgrounds, also for people who cannot tell red from green.
 constexpr std::string_view kStyle = R"(
 :root{color-scheme:light dark;--ink:#1b1f24;--paper:#fff;--faint:#d5dae0;--soft:#57606a;
---c0:#0b62c4;--c1:#b34700;--c2:#0f7b6c;--c3:#8a3ab9;--c4:#6b6f76}
+--c0:#0b62c4;--c1:#b34700;--c2:#0f7b6c;--c3:#8a3ab9;--c4:#6b6f76;--c5:#b3125c}
 @media(prefers-color-scheme:dark){:root{--ink:#e6e9ed;--paper:#14171b;--faint:#3a4149;
---soft:#a3abb5;--c0:#6cb0ff;--c1:#ff9a5c;--c2:#4fd1bd;--c3:#d59cf5;--c4:#a9aeb6}}
+--soft:#a3abb5;--c0:#6cb0ff;--c1:#ff9a5c;--c2:#4fd1bd;--c3:#d59cf5;--c4:#a9aeb6;
+--c5:#ff8fbd}}
 body{font:16px/1.5 system-ui,sans-serif;color:var(--ink);background:var(--paper);
 max-width:60rem;margin:0 auto;padding:1rem}
 h1{font-size:1.4rem}h2{font-size:1.1rem;margin-top:2rem}
@@ -32,6 +33,7 @@ th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--
 vertical-align:top}td.n,th.n{text-align:right}
 figure{margin:1rem 0}figcaption,.key{color:var(--soft);font-size:.9rem}
 svg{width:100%;height:auto;display:block}svg text{fill:var(--soft);font-size:13px}
+@media(max-width:36rem){svg text{font-size:23px}}
 .key i{display:inline-block;width:.8em;height:.8em;margin:0 .3em 0 .9em;vertical-align:-.05em;
 border:1px solid var(--soft)}
 .axis{stroke:var(--faint)}.line{fill:none;stroke-width:2.5}

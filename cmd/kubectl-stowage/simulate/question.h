@@ -28,7 +28,7 @@ using Question = std::variant<CompareQuestion, FitQuestion, RemoveQuestion, Cons
 using Answer = std::variant<simulation::Comparison, simulation::Fit, simulation::Removal,
                             simulation::RemovalPlan>;
 
-// `policy`: as for simulation::profilesFor(); a comparison does not use it.
+// `policy`: as for simulation::optionsFor(); a comparison does not use it.
 base::Result<Answer> answer(const Question& question, const simulation::Snapshot& snapshot,
                             const simulation::Policy* policy,
                             const simulation::Progress& progress = {});

@@ -52,14 +52,17 @@ CommandText SimulateCommand::text() const {
       "  kubectl stowage simulate --remove-node n1         # where do the pods of n1 go?\n"
       "  kubectl stowage simulate --consolidate            # which nodes can go, in which order?\n"
       "The scheduler of Stowage decides, in memory. Pods of default-scheduler are placed as by\n"
-      "kube-scheduler. Exit code 1: some pod fits nowhere, or a drain would stop at it."};
+      "kube-scheduler.\n"
+      "Exit codes: 0 yes; 1 some pod fits nowhere, or a drain would stop at it; 2 there is no "
+      "answer."};
 }
 
 void SimulateCommand::addFlags(CLI::App& app) {
   app.add_flag("--compare", compare_, "reschedule the pods with each policy, and compare")
       ->check(program::trueOrFalse());
   app.add_option("-f,--filename", manifests_,
-                 "manifest of Pods, Deployments, StatefulSets, Jobs or StatefulGroups; repeatable")
+                 "manifest of Pods, Deployments, StatefulSets, DaemonSets, Jobs or StatefulGroups; "
+                 "repeatable")
       ->type_name("PATH")
       ->allow_extra_args(false);
   app.add_option("--remove-node", nodes_, "node that is drained and removed; repeatable")
@@ -71,6 +74,7 @@ void SimulateCommand::addFlags(CLI::App& app) {
                  "place pods by this policy: " + fmt::format("{}", fmt::join(policyNames(), ", ")))
       ->check(CLI::IsMember(policyNames()));
   input_.addFlags(app);
+  input_.addConfigFlag(app);
   app.add_option_function<std::string>(
          "-o,--output", [this](const std::string& form) { json_ = form == "json"; },
          "output format: json")
@@ -111,23 +115,23 @@ base::Result<Question> SimulateCommand::question(const simulation::Snapshot& sna
 
 int SimulateCommand::run(Session& session) {
   const auto snapshot = input_.load(session);
-  if (!snapshot) return Session::complain(snapshot.error().message(), 1);
+  if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
   const auto asked = question(*snapshot, session.ns());
-  if (!asked) return Session::complain(asked.error().message(), 1);
+  if (!asked) return Session::complain(asked.error().message(), 2);
   const auto found =
       answer(*asked, *snapshot, policy_.empty() ? nullptr : simulation::findPolicy(policy_),
              progressOnTerminal());
   endProgress();
-  if (!found) return Session::complain(found.error().message(), 1);
+  if (!found) return Session::complain(found.error().message(), 2);
   if (!html_.empty()) {
     std::ofstream file(html_);
     file << answerHtml(*found, *snapshot) << std::flush;
-    if (!file) return Session::complain(html_ + " cannot be written", 1);
+    if (!file) return Session::complain(html_ + " cannot be written", 2);
   }
   const int printed =
       Session::print(json_ ? answerJson(*found) : answerText(*found, Session::showsColours()));
-  return printed != 0 ? printed : isRefusal(*found) ? 1 : 0;
+  return printed != 0 ? 2 : isRefusal(*found) ? 1 : 0;
 }
 
 std::unique_ptr<Command> simulateCommand() { return std::make_unique<SimulateCommand>(); }

@@ -122,7 +122,7 @@ std::string explanationText(const Explanation& explanation, bool colours) {
       painted(base::oneLine(explanation.sentence) + ".", tintOf(explanation.outcome), colours) +
       "\n";
   if (!explanation.judged_by.empty())
-    text += fmt::format("These answers follow {}.\n", explanation.judged_by);
+    text += fmt::format("These answers follow {}.\n", base::oneLine(explanation.judged_by));
   text += proposals(explanation, colours) + reasons(explanation, colours) +
           room(explanation, colours) + help(explanation, colours) + scores(explanation, colours);
   if (!explanation.notes.empty()) text += "\n";

@@ -1,0 +1,33 @@
+// SchedulerEndpoint: the HTTPS port of a running stowage-scheduler, which explains pods to users
+// who may not list nodes. The request carries the token of the user's kubeconfig. Belongs to one
+// thread.
+#pragma once
+
+#include <string>
+
+#include "cmd/kubectl-stowage/command.h"
+#include "explain/explanation.h"
+#include "k8sclient/config/client_config.h"
+
+namespace stowage::kubectl {
+
+class SchedulerEndpoint {
+ public:
+  // Adds --scheduler-url and the flags of its certificate.
+  void addFlags(CLI::App& app);
+  [[nodiscard]] bool given() const { return !url_.empty(); }
+  // After parsing: what is wrong and what to type instead. Empty: nothing.
+  [[nodiscard]] std::string settle() const;
+
+  base::Result<explain::Explanation> explainPod(Session& session, const std::string& pod,
+                                                bool as_kube) const;
+
+ private:
+  [[nodiscard]] base::Result<k8sclient::ClientConfig> configWith(std::string token) const;
+
+  std::string url_;
+  std::string ca_file_;
+  bool insecure_ = false;
+};
+
+}  // namespace stowage::kubectl

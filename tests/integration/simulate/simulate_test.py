@@ -1,0 +1,297 @@
+#!/usr/bin/env python3
+"""`kubectl stowage simulate` and `explain` against what really happens, with the real API server, controllers and scheduler.
+
+tests/integration/simulate/simulate_test.py BUILD [unittest's arguments]
+
+  STOWAGE_SIMULATE_PODS  pods whose nodes a snapshot has to foretell (default 400; 10,000 in `make full`)
+"""
+import collections
+import http.client
+import json
+import os
+import pathlib
+import random
+import shutil
+import socket
+import ssl
+import subprocess
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from api_server import MERGE, Api, run, wait_for
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
+BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+FORETOLD = int(os.environ.get("STOWAGE_SIMULATE_PODS") or 400)
+PODS = "/api/v1/namespaces/default/pods"
+NODES = "/api/v1/nodes"
+RBAC = "/apis/rbac.authorization.k8s.io/v1"
+# Not the defaults: the snapshot has to carry them.
+CONFIG = """apiVersion: kubescheduler.config.k8s.io/v1
+kind: KubeSchedulerConfiguration
+leaderElection: {leaderElect: false}
+profiles:
+- schedulerName: stowage-scheduler
+- schedulerName: dense
+  pluginConfig:
+  - {name: Packing, args: {mode: Pack, window: 100}}
+"""
+
+
+def node(name, cpu, memory, **labels):
+    room = {"cpu": str(cpu), "memory": f"{memory}Gi", "pods": "110"}
+    return {"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}}, "status": {"allocatable": room, "capacity": room}}
+
+
+def pod(name, cpu, memory="256Mi", labels=None, **spec):
+    container = {"name": "main", "image": "example.test/app:1", "env": [{"name": "PASSWORD", "value": "hunter2"}],
+                 "resources": {"requests": {"cpu": cpu, "memory": memory}}}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": labels or {}, "annotations": {"note": "hunter2"}},
+            "spec": {"schedulerName": "stowage-scheduler", "terminationGracePeriodSeconds": 0, "containers": [container], **spec}}
+
+
+def random_pod(name, chance):
+    app = {"app": f"a{chance.randrange(8)}"}
+    spec = {"schedulerName": chance.choice(["stowage-scheduler", "dense"])}
+    if chance.random() < 0.15:
+        spec["nodeSelector"] = {"disk": "ssd"}
+    if chance.random() < 0.15:
+        spec["topologySpreadConstraints"] = [
+            {"maxSkew": 1, "topologyKey": "zone", "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": app}}]
+    return pod(name, f"{chance.choice([100, 250, 500, 1000, 2000])}m", f"{chance.choice([256, 1024, 4096])}Mi", app, **spec)
+
+
+class World(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-simulate."))
+        self.addCleanup(shutil.rmtree, self.folder)
+        self.cluster = self.folder / "cp"
+        self.addCleanup(run, CONTROLPLANE, "stop", self.cluster)
+        run(CONTROLPLANE, "start", self.cluster, "--no-node-taints", "--owner-pid", os.getpid())
+        self.api = Api(self.cluster)
+        self.addCleanup(self.api.line.close)
+        self.certificate = self.folder / "tls.crt"
+        run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=scheduler",
+            "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", self.folder / "tls.key", "-out", self.certificate)
+        with socket.socket() as any_port:
+            any_port.bind(("127.0.0.1", 0))
+            self.port = any_port.getsockname()[1]
+        (self.folder / "scheduler.yaml").write_text(CONFIG)
+        identity = run(CONTROLPLANE, "scheduler-identity", self.cluster).splitlines()[-1]
+        with open(self.folder / "scheduler.log", "w") as log:
+            scheduler = subprocess.Popen([BUILD / "cmd/scheduler/stowage-scheduler", "--kubeconfig", identity, "--bind-address=127.0.0.1",
+                                          "--config", self.folder / "scheduler.yaml", f"--secure-port={self.port}",
+                                          "--tls-cert-file", self.certificate, "--tls-private-key-file", self.folder / "tls.key"],
+                                         stdout=log, stderr=log)
+        self.addCleanup(scheduler.wait, 30)
+        self.addCleanup(scheduler.terminate)
+
+    def token(self, name, *rules, in_namespace=()):
+        """Of a new service account with these permissions in the cluster, and in the namespace default."""
+        self.api.must("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": name}})
+        subjects = [{"kind": "ServiceAccount", "name": name, "namespace": "default"}]
+        for kind, path, granted in ("ClusterRole", f"{RBAC}/clusterrole", rules), ("Role", f"{RBAC}/namespaces/default/role", in_namespace):
+            self.api.must("POST", path + "s", {"metadata": {"name": name}, "rules": list(granted)})
+            self.api.must("POST", path + "bindings", {"metadata": {"name": name}, "subjects": subjects, "roleRef": {"kind": kind, "name": name}})
+        return self.api.must("POST", f"/api/v1/namespaces/default/serviceaccounts/{name}/token", {"spec": {}})["status"]["token"]
+
+    def get(self, path, token):
+        """Status and body of a page of the scheduler, once it has time for the question."""
+        def once():
+            line = http.client.HTTPSConnection("127.0.0.1", self.port, context=ssl.create_default_context(cafile=self.certificate), timeout=60)
+            try:
+                line.request("GET", path, headers={"Authorization": f"Bearer {token}"})
+                answer = line.getresponse()
+                return None if answer.status in (429, 503) else (answer.status, answer.read().decode())
+            except ConnectionError:
+                return None
+            finally:
+                line.close()
+        return wait_for(f"an answer to {path}", once)
+
+    def plugin(self, *words, token=None):
+        kubeconfig = self.cluster / "admin.kubeconfig"
+        if token:
+            lines = [line for line in kubeconfig.read_text().splitlines() if "client-key-data" not in line]
+            kubeconfig = self.folder / "user.kubeconfig"
+            kubeconfig.write_text("\n".join(line.partition("client-")[0] + f"token: {token}" if "client-certificate-data" in line else line
+                                            for line in lines))
+        return subprocess.run([BUILD / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", kubeconfig],
+                              capture_output=True, text=True, check=False)
+
+    def pods(self):
+        return self.api.must("GET", PODS)["items"]
+
+    def create_and_await(self, pods):
+        """The node of each pod, once the scheduler has tried all of them; "": none."""
+        for each in pods:
+            self.api.must("POST", PODS, each)
+        names = {each["metadata"]["name"] for each in pods}
+
+        def all_tried():
+            ours = [each for each in self.pods() if each["metadata"]["name"] in names]
+            return all(each["status"].get("conditions") for each in ours) and ours
+        return {each["metadata"]["name"]: each["spec"].get("nodeName", "") for each in wait_for("all pods are tried", all_tried, 300)}
+
+
+def may_get(path):
+    return {"nonResourceURLs": [path], "verbs": ["get"]}
+
+
+def may(verb, resource):
+    return {"apiGroups": [""], "resources": [resource], "verbs": [verb]}
+
+
+class Snapshots(World):
+    def test_simulate_names_the_node_that_the_scheduler_then_chooses(self):
+        chance, count = random.Random(1), 20 + FORETOLD // 12
+
+        def add_node(name):
+            labels = {"zone": chance.choice("abc"), **({"disk": "ssd"} if chance.random() < 0.3 else {})}
+            self.api.must("POST", NODES, node(name, chance.choice([8, 16, 32]), chance.choice([32, 64, 128]), **labels))
+        # A past: the order of the nodes is not that of their names, pods have come and gone, one has failed, one waits.
+        names = [f"n{i}" for i in chance.sample(range(count), count)]
+        for name in names:
+            add_node(name)
+        for name in names[::5]:
+            self.api.must("DELETE", f"{NODES}/{name}")
+        for name in names[::10]:
+            add_node(f"new-{name}")
+        token = self.token("admin", may_get("/debug/snapshot"), may_get("/debug/cache"))
+
+        def counts():
+            status, body = self.get("/debug/cache?limit=1", token)
+            return json.loads(body)["counts"] if status == 200 else {}
+        wait_for("the scheduler has all nodes", lambda: counts().get("nodes") == len(self.api.must("GET", NODES)["items"]))
+        self.create_and_await([random_pod(f"old-{i:03}", chance) for i in range(150)] + [pod("waits", "999")])
+        self.api.must("PATCH", f"{PODS}/old-001/status", {"status": {"phase": "Failed"}}, MERGE)
+        for i in range(0, 150, 3):
+            self.api.must("DELETE", f"{PODS}/old-{i:03}")
+        wait_for("the scheduler has seen it", lambda: counts()["pods"] == 99)
+
+        status, snapshot = self.get("/debug/snapshot", token)
+        self.assertEqual(status, 200, snapshot)
+        self.assertNotIn("hunter2", snapshot)
+        self.assertEqual(len(json.loads(snapshot)["items"][0]["failures"]), 1)
+        (self.folder / "snapshot.json").write_text(snapshot)
+        pods = [random_pod(f"new-{i:05}", chance) for i in range(FORETOLD)]
+        (self.folder / "pods.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": pods}))
+        done = self.plugin("simulate", "--from", self.folder / "snapshot.json", "-f", self.folder / "pods.json", "-o", "json")
+        self.assertEqual(done.returncode, 0, done.stderr or done.stdout[:2000])
+        foretold = {each["name"]: each["node"] for each in json.loads(done.stdout)["pods"]}
+        chosen = self.create_and_await(pods)
+        wrong = [name for name in sorted(chosen) if chosen[name] != foretold[name]]
+        print(f"{len(chosen) - len(wrong)} of {len(chosen)} pods are on the node that was foretold, on {len(set(chosen.values()))} nodes", flush=True)
+        self.assertEqual(wrong[:10], [])
+        self.assertEqual(self.get("/debug/snapshot", self.token("nobody"))[0], 403)
+
+
+class Tenants(World):
+    def test_the_scheduler_explains_only_what_the_user_may_read(self):
+        self.api.must("POST", NODES, node("secret-node", 4, 16))
+        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": "bank"}})
+        self.api.must("POST", "/api/v1/namespaces/bank/pods", pod("payroll", "1", nodeName="secret-node"))
+        tenant = self.token("tenant", may_get("/explain"), in_namespace=[may("get", "pods")])
+        viewer = self.token("viewer", may_get("/explain"), may("get", "pods"), may("list", "nodes"))
+        stranger = self.token("stranger", in_namespace=[may("get", "pods")])
+        self.create_and_await([pod("mine", "3500m")])
+        ask = ("--scheduler-url", f"https://127.0.0.1:{self.port}", "--scheduler-ca", self.certificate)
+
+        def refused(text, *words, token=None):
+            done = self.plugin("explain", *words, token=token)
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
+            self.assertIn(text, done.stderr)
+        refused("ask the scheduler with --scheduler-url", "mine", token=tenant)
+        answer = self.plugin("explain", "mine", *ask, token=tenant)
+        self.assertEqual(answer.returncode, 1, answer.stderr)
+        self.assertIn("default/mine asks for 3500m cpu, and at most 3 is free on a node (<node-1>)", answer.stdout)
+        self.assertIn("lower the cpu request of container main from 3500m to 3", answer.stdout)
+        self.assertNotIn("secret", answer.stdout + self.plugin("explain", "mine", *ask, "-o", "json", token=tenant).stdout)
+        self.assertEqual(self.plugin("explain", "mine", *ask, token=viewer).stdout, self.plugin("explain", "mine").stdout)
+        self.assertEqual(self.plugin("explain", "mine", *ask[:2], "--scheduler-insecure", token=tenant).stdout, answer.stdout)
+        # Whether a pod of another namespace exists is not revealed.
+        refused("may not get this pod", "payroll", "-n", "bank", *ask, token=tenant)
+        refused("may not get this pod", "absent", "-n", "bank", *ask, token=tenant)
+        refused("knows no such pod", "absent", *ask, token=tenant)
+        refused("the non-resource URL /explain", "mine", *ask, token=stranger)
+        refused("has no token", "mine", *ask)
+        refused("--scheduler-ca", "mine", *ask[:2], token=tenant)
+        refused("begins with https://", "mine", "--scheduler-url", f"http://127.0.0.1:{self.port}", token=tenant)
+        self.assertEqual(self.get("/explain?pod=mine", tenant)[0], 400)
+
+
+class Plans(World):
+    def play_kubelets(self):
+        """Gives the pods that run."""
+        pods = self.pods()
+        for each in pods:
+            if each["spec"].get("nodeName") and each["status"]["phase"] == "Pending":
+                status = {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
+                self.api("PATCH", f"{PODS}/{each['metadata']['name']}/status", {"status": status}, MERGE)
+        return [each for each in pods if each["status"]["phase"] == "Running"]
+
+    def test_a_plan_that_is_carried_out_leaves_no_pod_pending_and_breaks_no_budget(self):
+        run(CONTROLPLANE, "start-controller-manager", self.cluster, "replicaset-controller,disruption-controller")
+        chance, count = random.Random(2), 12
+        for i in range(count):
+            self.api.must("POST", NODES, node(f"n{i}", 8, 32, zone="ab"[i % 2]))
+        # Pods that are spread thinly, and then their ReplicaSets, which adopt them.
+        replicas = {"web": 14, "api": 8, "db": 3, "queue": 1}
+        least = {"web": 13, "db": 2, "queue": 1}
+        apart = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
+            {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "db"}}}]}}
+        for app, number in replicas.items():
+            model = pod(app, "1", labels={"app": app}, **({"affinity": apart} if app == "db" else {}))
+            places = chance.sample(range(count), count) * 2
+            for i in range(number):
+                self.api.must("POST", PODS, {"metadata": {"name": f"{app}-{i}", "labels": {"app": app}},
+                                             "spec": {**model["spec"], "nodeName": f"n{places[i]}"}})
+        self.api.must("POST", PODS, pod("bare", "100m", nodeName="n0", labels={"app": "bare"}))
+        total = sum(replicas.values()) + 1
+        for app, number in replicas.items():
+            selector = {"matchLabels": {"app": app}}
+            template = {"metadata": {"labels": {"app": app}}, "spec": pod(app, "1", **({"affinity": apart} if app == "db" else {}))["spec"]}
+            self.api.must("POST", "/apis/apps/v1/namespaces/default/replicasets",
+                          {"metadata": {"name": app}, "spec": {"replicas": number, "selector": selector, "template": template}})
+        budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets"
+        for app, number in least.items():
+            self.api.must("POST", budgets, {"metadata": {"name": app}, "spec": {"minAvailable": number, "selector": {"matchLabels": {"app": app}}}})
+
+        def at_rest():
+            running = self.play_kubelets()
+            owned = sum("ownerReferences" in each["metadata"] for each in running)
+            healthy = {each["metadata"]["name"]: each.get("status", {}).get("currentHealthy") for each in self.api.must("GET", budgets)["items"]}
+            return len(running) == total and owned == total - 1 and all(healthy[app] == replicas[app] for app in least)
+        wait_for("all pods run", at_rest)
+
+        done = self.plugin("simulate", "--consolidate", "-o", "json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        plan = json.loads(done.stdout)
+        going = [step["node"] for step in plan["steps"]]
+        self.assertGreaterEqual(len(going), 6, plan)
+        stays = " ".join(each["message"] for each in plan["nodesThatStay"])
+        self.assertIn("PodDisruptionBudget queue allows no disruption", stays)
+        self.assertIn("no controller creates it again", stays)
+        for name in going:
+            self.api.must("PATCH", f"{NODES}/{name}", {"spec": {"unschedulable": True}}, MERGE)
+        evictions = 0
+        for name in going:  # as kubectl drain does: it repeats what a budget refuses for the moment
+            for each in self.api.must("GET", f"{PODS}?fieldSelector=spec.nodeName%3D{name}")["items"]:
+                def evicted(victim=each["metadata"]["name"]):
+                    running = collections.Counter(one["metadata"]["labels"]["app"] for one in self.play_kubelets())
+                    self.assertEqual([app for app in least if running[app] < least[app]], [])
+                    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": victim}}
+                    return self.api("POST", f"{PODS}/{victim}/eviction", eviction)[0] == 201
+                wait_for(f"{each['metadata']['name']} is evicted", evicted)
+                evictions += 1
+            self.api.must("DELETE", f"{NODES}/{name}")
+        wait_for("all pods run again", at_rest)
+        self.assertEqual({each["spec"]["nodeName"] for each in self.pods()} & set(going), set())
+        self.assertEqual(evictions, plan["podsThatMove"])
+
+
+if __name__ == "__main__":
+    unittest.main()
