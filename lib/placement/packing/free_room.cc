@@ -30,6 +30,16 @@ TargetWorkload::Free TargetWorkload::emptyNode(NodeIndex node) const {
   return empty;
 }
 
+TargetWorkload::Kind TargetWorkload::kindOf(NodeIndex node) const {
+  const Free empty = emptyNode(node);
+  return {.amounts = empty.amounts,
+          .cpu = state_.allocatable(kCpu, node),
+          .memory = state_.allocatable(kMemory, node),
+          .pods = empty.pods,
+          .device_count = empty.device_count,
+          .refusing = node < refusing_.size() ? refusing_[node] : 0};
+}
+
 TargetWorkload::Free TargetWorkload::freeOn(NodeIndex node) const {
   Free free;
   free.node = node;

@@ -87,6 +87,7 @@ void PackingScore::renew() {
   renewed_at_ = mix_.arrivals();
   window_at_ = mix_.size();
   nodes_at_ = state_.nodeCount();
+  empty_kinds_.clear();
   ++snapshot_;
 }
 
@@ -112,12 +113,31 @@ std::int64_t PackingScore::costOf(const TargetWorkload::Free& free, std::int64_t
          scaled(target_.imbalanceOf(free, size), weights_.imbalance_permille);
 }
 
-const PackingScore::NodeTerms& PackingScore::termsOf(const TargetWorkload::Free& free) {
+std::size_t PackingScore::emptyKindOf(NodeIndex node) {
+  if (state_.requested(kPods, node) > 0) return kMostKinds;
+  const TargetWorkload::Kind kind = target_.kindOf(node);
+  const auto known = std::ranges::find(empty_kinds_, kind, &EmptyKind::kind);
+  const auto index = static_cast<std::size_t>(known - empty_kinds_.begin());
+  if (known == empty_kinds_.end() && index < kMostKinds) {
+    const TargetWorkload::Free free = target_.freeOn(node);
+    const std::int64_t size = target_.sizeOf(free);
+    empty_kinds_.push_back({.kind = kind, .cost = costOf(free, size), .size = size, .scored = {}});
+  }
+  return index;
+}
+
+const PackingScore::NodeTerms& PackingScore::termsOf(NodeIndex node) {
   if (terms_.size() < state_.slots()) terms_.resize(state_.slots());
-  NodeTerms& terms = terms_[free.node];
-  if (terms.snapshot != snapshot_ || terms.version != state_.nodeVersion(free.node)) {
-    terms.snapshot = snapshot_;
-    terms.version = state_.nodeVersion(free.node);
+  NodeTerms& terms = terms_[node];
+  if (terms.snapshot == snapshot_ && terms.version == state_.nodeVersion(node)) return terms;
+  terms.snapshot = snapshot_;
+  terms.version = state_.nodeVersion(node);
+  terms.empty_kind = emptyKindOf(node);
+  if (terms.empty_kind < kMostKinds) {
+    terms.size = empty_kinds_[terms.empty_kind].size;
+    terms.cost = empty_kinds_[terms.empty_kind].cost;
+  } else {
+    const TargetWorkload::Free free = target_.freeOn(node);
     terms.size = target_.sizeOf(free);
     terms.cost = costOf(free, terms.size);
   }
@@ -125,8 +145,19 @@ const PackingScore::NodeTerms& PackingScore::termsOf(const TargetWorkload::Free&
 }
 
 std::int64_t PackingScore::score(NodeIndex node, const Requests& requests) {
+  const NodeTerms& terms = termsOf(node);
+  if (terms.empty_kind == kMostKinds) return scoreWith(terms, node, requests);
+  EmptyKind& empty = empty_kinds_[terms.empty_kind];
+  if (empty.scored != requests) {
+    empty.scored = requests;
+    empty.score = scoreWith(terms, node, requests);
+  }
+  return empty.score;
+}
+
+std::int64_t PackingScore::scoreWith(const NodeTerms& before, NodeIndex node,
+                                     const Requests& requests) const {
   TargetWorkload::Free free = target_.freeOn(node);
-  const NodeTerms& before = termsOf(free);
   std::int64_t spoiled = 0;
   const std::uint32_t asked = target_.take(free, requests, spoiled);
   std::int64_t cost = costOf(free, before.size) - before.cost + scaled(spoiled, weights_.devices);

@@ -26,6 +26,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "placement/cluster_state.h"
@@ -86,18 +87,32 @@ class PackingScore {
   [[nodiscard]] std::size_t targets() const { return target_.targets(); }
 
  private:
+  // Most clusters have few kinds of nodes, and a new snapshot asks about all of them for each pod.
+  // Empty nodes of one kind have the same score.
+  static constexpr std::size_t kMostKinds = 64;
+  struct EmptyKind {
+    TargetWorkload::Kind kind;
+    std::int64_t cost = 0;  // as in NodeTerms
+    std::int64_t size = 0;
+    std::optional<Requests> scored;  // the last pod, and its score
+    std::int64_t score = 0;
+  };
   // What does not depend on the pod, kept while neither node nor snapshot change.
   struct NodeTerms {
     std::uint64_t version = 0;
     std::uint64_t snapshot = 0;
     std::int64_t cost = 0;  // F + w I
     std::int64_t size = 0;  // room of the empty node
+    std::size_t empty_kind = kMostKinds;  // index into empty_kinds_, or kMostKinds
   };
 
   void renew();
   [[nodiscard]] std::int64_t overcommitment(NodeIndex node, const Requests& requests) const;
   [[nodiscard]] std::int64_t costOf(const TargetWorkload::Free& free, std::int64_t size) const;
-  const NodeTerms& termsOf(const TargetWorkload::Free& free);
+  const NodeTerms& termsOf(NodeIndex node);
+  std::size_t emptyKindOf(NodeIndex node);
+  [[nodiscard]] std::int64_t scoreWith(const NodeTerms& before, NodeIndex node,
+                                       const Requests& requests) const;
 
   ClusterState& state_;
   const PackingWeights weights_;
@@ -110,6 +125,7 @@ class PackingScore {
   std::size_t window_at_ = 0;     // arrivals in the window
   std::size_t nodes_at_ = 0;
   std::vector<NodeTerms> terms_;  // [slot]
+  std::vector<EmptyKind> empty_kinds_;
 };
 
 }  // namespace stowage::placement

@@ -199,14 +199,10 @@ void TargetWorkload::protectScarce(const std::vector<ArrivalMix::Class>& classes
     NodeIndex node = 0;
     std::int64_t count = 0;
   };
-  std::map<std::pair<Amounts, std::array<std::uint64_t, 2>>, Alike> kinds;
+  std::map<Kind, Alike> kinds;
   for (NodeIndex node = 0; node < state_.slots(); ++node) {
     if (!state_.present(node)) continue;
-    const Free empty = emptyNode(node);
-    const auto pods = static_cast<std::uint64_t>(std::min(empty.pods, kMostCopies));
-    Alike& alike =
-        kinds.try_emplace({empty.amounts, {refusing_[node], pods}}, Alike{node, 0}).first->second;
-    ++alike.count;
+    ++kinds.try_emplace(kindOf(node), Alike{node, 0}).first->second.count;
   }
   std::vector<double> places(targets_, 0);
   std::vector<std::int64_t> hosts(targets_, 0);

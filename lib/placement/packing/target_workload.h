@@ -9,6 +9,7 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstddef>
 #include <cstdint>
 #include <vector>
@@ -47,6 +48,17 @@ class TargetWorkload {
     std::array<std::int32_t, Devices::kMostOnNode> devices;  // free shares of each
   };
 
+  // Empty nodes of one kind are worth the same to every pod.
+  struct Kind {
+    Amounts amounts{};
+    std::int64_t cpu = 0;  // these two count even if no recent pod has asked for them
+    std::int64_t memory = 0;
+    std::int64_t pods = 0;
+    std::size_t device_count = 0;
+    std::uint64_t refusing = 0;
+    friend auto operator<=>(const Kind&, const Kind&) = default;
+  };
+
   // `state` and `devices` (null: there are none) outlive it.
   TargetWorkload(ClusterState& state, const Devices* devices, PackingMode mode)
       : state_(state), devices_(devices), mode_(mode) {}
@@ -57,6 +69,7 @@ class TargetWorkload {
   // Takes a new snapshot. `classes` are the most popular ones first, of so many arrivals.
   void renew(const std::vector<ArrivalMix::Class>& classes, std::size_t arrivals);
 
+  [[nodiscard]] Kind kindOf(NodeIndex node) const;
   [[nodiscard]] Free freeOn(NodeIndex node) const;
   // The pod takes its part. Returns the resources that it asks for, and in `wasted` the room of
   // shares that no typical pod can use any more, next to it on its device.
