@@ -202,9 +202,13 @@ void ClusterState::logChange(NodeIndex node) {
 
 bool ClusterState::changedSince(std::uint64_t since, std::vector<NodeIndex>& changed) const {
   if (since > version_ || version_ - since > change_log_.size()) return false;
-  for (std::uint64_t change = since; change < version_; ++change) {
-    changed.push_back(change_log_[change % change_log_.size()]);
-  }
+  const auto append = [&](std::span<const NodeIndex> nodes) {
+    changed.insert(changed.end(), nodes.begin(), nodes.end());
+  };
+  const auto until_end = std::span(change_log_).subspan(since % kChangeLogSize);
+  const std::size_t count = version_ - since;
+  append(until_end.first(std::min(count, until_end.size())));
+  if (count > until_end.size()) append(std::span(change_log_).first(count - until_end.size()));
   return true;
 }
 

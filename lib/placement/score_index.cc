@@ -42,6 +42,7 @@ void ScoreIndex::resize(std::size_t slots) {
 }
 
 void ScoreIndex::setFeasible(NodeIndex node, bool feasible) {
+  if (feasible == this->feasible(node)) return;
   feasible_[node] = feasible ? 1 : 0;
   blocks_.touch(node / kBlock);
 }

@@ -7,8 +7,8 @@ namespace stowage::replay {
 BestScore::BestScore(Cluster& cluster, std::unique_ptr<Score> score)
     : cluster_(cluster),
       score_(std::move(score)),
-      cache_(cluster.state(), *this,
-             {{.normalise = placement::Normalise::kMinMax, .weight = 1, .raw_breaks_ties = true}},
+      // A single score needs no common scale.
+      cache_(cluster.state(), *this, {{.normalise = placement::Normalise::kNone, .weight = 1}},
              cluster.workload().shapes.size()) {}
 
 Selection BestScore::select(const Workload::Pod& pod) {

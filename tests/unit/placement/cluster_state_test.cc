@@ -176,6 +176,19 @@ TEST(ClusterState, ReportsExactlyTheNodesThatChangedSinceAVersion) {
   EXPECT_THAT(changed, ElementsAre(c, a, a, b));
 }
 
+TEST(ClusterState, ReportsChangesWhereverTheyLieInItsLog) {
+  ClusterState state;
+  const NodeIndex a = state.addNode("a");
+  const NodeIndex b = state.addNode("b");
+  for (int i = 0; i < (1 << 16); ++i) {
+    const std::uint64_t then = state.version();
+    for (const NodeIndex node : {a, b, b}) state.touch(node);
+    std::vector<NodeIndex> changed;
+    ASSERT_TRUE(state.changedSince(then, changed));
+    ASSERT_EQ(changed, (std::vector<NodeIndex>{a, b, b}));
+  }
+}
+
 TEST(ClusterState, SaysWhenTheChangeLogDoesNotReachBack) {
   ClusterState state;
   const NodeIndex a = state.addNode("a");
