@@ -147,7 +147,7 @@ PolicyEntry packing(const char* name, const PackingWeights& weights) {
 
 std::span<const PolicyEntry> policies() {
   // The first form of Packing: it sees no devices, and the order of slots decides between equals.
-  static const PackingWeights kFirstForm{.devices = 0, .large_first = false};
+  static const PackingWeights kFirstForm{.devices = 0, .stranding = 0, .large_first = false};
   static const std::vector<PolicyEntry> kAll = {
       packing("Packing/Consolidate", packingWeights(PackingMode::kConsolidate)),
       packing("Packing/Pack", packingWeights(PackingMode::kPack)),

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <bit>
 #include <numeric>
+#include <span>
 
 #include "placement/packing/counted_requests.h"
 #include "placement/packing/target_workload.h"
@@ -9,8 +10,6 @@
 namespace stowage::placement {
 namespace {
 
-// Room is capped (at a hundred thousand mean nodes), so that all products below fit 63 bits.
-constexpr double kMostRoom = 137'438'953'472.0;  // 2^37 per resource, 2^40 in all
 constexpr std::int64_t kFraction = std::int64_t{1} << 20;
 
 }  // namespace
@@ -37,7 +36,8 @@ TargetWorkload::Kind TargetWorkload::kindOf(NodeIndex node) const {
           .memory = state_.allocatable(kMemory, node),
           .pods = empty.pods,
           .device_count = empty.device_count,
-          .refusing = node < refusing_.size() ? refusing_[node] : 0};
+          .refusing = node < refusing_.size() ? refusing_[node] : 0,
+          .spare = isSpare(node)};
 }
 
 TargetWorkload::Free TargetWorkload::freeOn(NodeIndex node) const {
@@ -155,37 +155,44 @@ void TargetWorkload::countCopies(const Free& free, PerTarget& copies) const {
   }
 }
 
-TargetWorkload::ClassRoom TargetWorkload::roomFor(const Class& kind, const Free& free) const {
+TargetWorkload::FreeDevices::FreeDevices(const Free& free, const Devices* devices) {
+  for (const std::int32_t shares : std::span(free.devices).first(free.device_count)) {
+    if (shares == devices->shares()) {
+      ++whole;
+    } else if (shares > 0) {
+      parts[part_count++] = shares;
+    }
+  }
+}
+
+TargetWorkload::ClassRoom TargetWorkload::roomFor(const Class& kind, const Free& free,
+                                                  const FreeDevices& devices) const {
   ClassRoom room{.copies = kNoLimit, .unused = 0};
   if (free.group == 1) {
-    for (std::size_t r = 0; r < resources_.size(); ++r) {
-      if (resources_[r].special && (kind.asked >> r & 1U) == 0) {
-        room.unused += roomIn(r, 1, free.amounts[r]);
-      }
+    for (std::uint32_t left = special_ & ~kind.asked; left != 0; left &= left - 1) {
+      const auto r = static_cast<std::size_t>(std::countr_zero(left));
+      room.unused += roomIn(r, 1, free.amounts[r]);
     }
   }
   if (kind.devices == 0) return room;
-  const std::int64_t whole = devices_->wholeDevices(kind.devices);
-  const auto least = static_cast<std::int32_t>(whole > 0 ? devices_->shares() : kind.devices);
-  std::int32_t copies = 0;
+  const auto parts = std::span(devices.parts).first(devices.part_count);
+  std::int32_t copies = devices.whole;
   if (free.group == 0) {
-    const double each = kRounding / static_cast<double>(least);
-    for (std::size_t d = 0; d < free.device_count; ++d) {
-      copies += static_cast<std::int32_t>(free.devices[d] * each);
-    }
+    copies *= static_cast<std::int32_t>(devices_->shares() * kind.per_share);
+    for (const std::int32_t part : parts)
+      copies += static_cast<std::int32_t>(part * kind.per_share);
   } else {
     // Here it only matters whether it fits, and that parts of devices that are too small stay
     // unused.
     std::int32_t too_small = 0;
-    for (std::size_t d = 0; d < free.device_count; ++d) {
-      const bool fits = free.devices[d] >= least;
+    for (const std::int32_t part : parts) {
+      const bool fits = part >= kind.shares;
       copies += fits ? 1 : 0;
-      too_small += fits ? 0 : free.devices[d];
+      too_small += fits ? 0 : part;
     }
     room.unused += roomIn(device_resource_, 1, too_small);
   }
-  if (whole > 1) copies /= static_cast<std::int32_t>(whole);
-  room.copies = copies;
+  room.copies = kind.devices > 1 ? copies / kind.devices : copies;
   return room;
 }
 
@@ -207,9 +214,10 @@ double TargetWorkload::unusedByCopies(double room, const PerTarget& copies) cons
 // All room where a target does not fit, else what its special resources leave unused.
 double TargetWorkload::unusedWhereFitting(const Free& free, double room,
                                           const PerTarget& copies) const {
+  const FreeDevices devices(free, devices_);
   PerTarget unused;
   for (std::size_t c = 0; c < classes_.size(); ++c) {
-    const ClassRoom special = roomFor(classes_[c], free);
+    const ClassRoom special = roomFor(classes_[c], free, devices);
     unused[c] = special.copies > 0 ? static_cast<double>(special.unused) : room;
   }
   double sum = 0;
@@ -227,9 +235,10 @@ std::int64_t TargetWorkload::wasteOf(const Free& free) const {
     return static_cast<std::int64_t>(unusedWhereFitting(free, room, copies)) / kWhole;
   }
   if (device_resource_ < kMaxResources) {
+    const FreeDevices devices(free, devices_);
     PerTarget on_devices;
     for (std::size_t c = 0; c < classes_.size(); ++c) {
-      on_devices[c] = roomFor(classes_[c], free).copies;
+      on_devices[c] = roomFor(classes_[c], free, devices).copies;
     }
     for (std::size_t t = 0; t < targets_; ++t) {
       copies[t] = std::min(copies[t], on_devices[class_of_[t]]);

@@ -25,8 +25,9 @@ std::int64_t floorDiv(std::int64_t a, std::int64_t b) {
 
 PackingWeights clamped(PackingWeights weights) {
   constexpr std::int64_t kMost = 1'000'000;
-  for (std::int64_t* value : {&weights.imbalance_permille, &weights.opening, &weights.opening_size,
-                              &weights.fullness, &weights.scarcity, &weights.devices}) {
+  for (std::int64_t* value :
+       {&weights.imbalance_permille, &weights.opening, &weights.opening_size, &weights.fullness,
+        &weights.scarcity, &weights.devices, &weights.stranding}) {
     *value = std::clamp<std::int64_t>(*value, 0, kMost);
   }
   weights.quantum = std::clamp<std::int64_t>(weights.quantum, 1, kMost);
@@ -44,6 +45,7 @@ PackingWeights packingWeights(PackingMode mode) {
           .fullness = 0,
           .scarcity = 0,
           .devices = 6000,
+          .stranding = 0,
           .large_first = false,
           .mode = PackingMode::kPack};
 }
@@ -158,11 +160,20 @@ std::int64_t PackingScore::score(NodeIndex node, const Requests& requests) {
 std::int64_t PackingScore::scoreWith(const NodeTerms& before, NodeIndex node,
                                      const Requests& requests) const {
   TargetWorkload::Free free = target_.freeOn(node);
+  const TargetWorkload::Amounts had = free.amounts;
+  const bool empty = state_.requested(kPods, node) == 0;
   std::int64_t spoiled = 0;
   const std::uint32_t asked = target_.take(free, requests, spoiled);
   std::int64_t cost = costOf(free, before.size) - before.cost + scaled(spoiled, weights_.devices);
   if (weights_.scarcity > 0) cost += scaled(target_.scarceRoom(free, asked), weights_.scarcity);
-  if (weights_.opening > 0 && state_.requested(kPods, node) == 0) {
+  if (weights_.stranding > 0) {
+    // A pod that opens a node for its GPUs leaves the others to pods that need less beside them.
+    // If it paid for these, it would open the nodes that have the fewest GPUs.
+    const std::uint32_t exempt = empty ? asked : 0;
+    cost += scaled(target_.strandedOf(free.amounts, exempt) - target_.strandedOf(had, exempt),
+                   weights_.stranding);
+  }
+  if (weights_.opening > 0 && empty) {
     cost += weights_.opening * kUnit - scaled(target_.sizeFor(free, asked), weights_.opening_size);
   }
   const std::int64_t used = std::max<std::int64_t>(before.size - target_.roomOf(free), 0);
@@ -171,7 +182,8 @@ std::int64_t PackingScore::scoreWith(const NodeTerms& before, NodeIndex node,
   const std::int64_t quantum = weights_.quantum * kUnit;
   // A pod that wastes nothing costs zero in mode Pack: that is no border between two steps.
   if (weights_.mode == PackingMode::kPack) cost += quantum / 4;
-  const std::int64_t front = weights_.large_first ? target_.rankOf(node, kTies - 1) : 0;
+  const bool ranked = weights_.large_first && !(empty && target_.isSpare(node));
+  const std::int64_t front = ranked ? target_.rankOf(node, kTies - 1) : 0;
   return -floorDiv(cost, quantum) * kTies + front;
 }
 

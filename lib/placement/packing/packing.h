@@ -1,18 +1,19 @@
 // Packing: the node on which the pod wastes least. The raw value follows from floor(cost / q),
 // where
-//   cost = dF + w dI + V + opening(n) - b U(n) + s S(n),   d = after placing minus before:
+//   cost = dF + w dI + V + g dG + opening(n) - b U(n) + s S(n),   d = after placing minus before:
 //   F  room that the pods to come cannot use, on average;
 //   I  imbalance: variance of the free fractions of the node's resources, times its size;
 //   V  what the pod's share of a device spoils for the shares that usually come (device_value.h);
+//   G  free GPUs, or other special resources, that are stranded for lack of cpu or memory;
 //   opening  on an empty node only: a fixed price, less a share of the node's size, so that few and
 //      large nodes are opened; size leaves out what S counts;
-//   U  room in use on the node, with the pod: of two nodes that waste alike the fuller one is
-//   taken; S  free room in resources that the pod does not ask for and that some nodes lack,
-//   weighed by
+//   U  room in use on the node, with the pod: of two nodes that waste alike the fuller one wins;
+//   S  free room in resources that the pod does not ask for and that some nodes lack, weighed by
 //      how many lack it: pods without GPUs stay off nodes with free GPUs.
 // Costs less than a quantum apart are equal on purpose: a node in front then wins, which keeps
-// those behind it closed. In mode Consolidate large nodes are in front, then the order of slots
-// decides. Where it comes from, and how the weights were chosen: docs/decisions.
+// those behind it closed. In mode Consolidate large nodes are in front, apart from some spare ones;
+// then the order of slots decides. Where it comes from, and how the weights were chosen:
+// docs/decisions.
 //
 // A node that is full by what pods count for (counted_requests.h) comes after all others: pods
 // without requests do not overcommit one node while others are empty. Filters go on to count
@@ -47,7 +48,8 @@ struct PackingWeights {
   std::int64_t fullness = 800;             // factor of U
   std::int64_t scarcity = 1000;            // factor of S
   std::uint32_t window = 1024;             // arrivals that make up the target
-  std::int64_t devices = 3000;             // factor of V
+  std::int64_t devices = 12000;            // factor of V
+  std::int64_t stranding = 25000;          // factor of dG
   bool large_first = true;                 // of nodes within a quantum
   PackingMode mode = PackingMode::kConsolidate;
 };
@@ -101,8 +103,8 @@ class PackingScore {
   struct NodeTerms {
     std::uint64_t version = 0;
     std::uint64_t snapshot = 0;
-    std::int64_t cost = 0;  // F + w I
-    std::int64_t size = 0;  // room of the empty node
+    std::int64_t cost = 0;                // F + w I
+    std::int64_t size = 0;                // room of the empty node
     std::size_t empty_kind = kMostKinds;  // index into empty_kinds_, or kMostKinds
   };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "placement/packing/counted_requests.h"
@@ -18,9 +19,15 @@ constexpr std::uint64_t kTailPercent = 95;
 // arrivals do not tell how many there will be.
 constexpr double kProtection = 16;
 constexpr std::size_t kFewestArrivals = 64;
+// On the expected number of such pods: a window has few of them, and other shapes need the same
+// places.
+constexpr double kMargin = 2;
 // Different demands for labels that count; pods with others accept all nodes. Each is asked about
 // every node.
 constexpr std::size_t kMostSelectors = 16;
+// Spare nodes among ten of one size. With more, Consolidate uses more nodes than the order of
+// slots.
+constexpr std::size_t kSparesInTen = 3;
 
 }  // namespace
 
@@ -37,7 +44,12 @@ void TargetWorkload::renew(const std::vector<ArrivalMix::Class>& classes, std::s
   takeTargets(classes, arrivals);
   rememberNodes(classes);
   // Places that stay free cost nodes in use, and mode Consolidate saves these.
-  if (mode_ == PackingMode::kPack) protectScarce(classes, arrivals);
+  if (mode_ == PackingMode::kPack) {
+    protectScarce(classes, arrivals);
+  } else {
+    findShortages(classes);
+    chooseSpares();
+  }
 }
 
 // The resources that most arrivals ask for, of those that the cluster has.
@@ -68,7 +80,9 @@ void TargetWorkload::trackResources(const std::vector<ArrivalMix::Class>& classe
   resources_ = std::move(tracked);
   resource_of_.assign(state_.resources(), static_cast<std::uint8_t>(kMaxResources));
   device_resource_ = kMaxResources;
+  special_ = 0;
   for (std::size_t r = 0; r < resources_.size(); ++r) {
+    if (resources_[r].special) special_ |= 1U << r;
     resource_of_[resources_[r].resource] = static_cast<std::uint8_t>(r);
     if (devices_ != nullptr && devices_->resource() == resources_[r].resource) device_resource_ = r;
   }
@@ -160,12 +174,32 @@ void TargetWorkload::takeTargets(const std::vector<ArrivalMix::Class>& classes,
       sizes_[t] += static_cast<double>(roomIn(r, 0, asked[r]));
       if (resources_[r].special && asked[r] > 0) kind.asked |= 1U << r;
     }
-    if (device_resource_ < kMaxResources) kind.devices = asked[device_resource_];
+    if (device_resource_ < kMaxResources && asked[device_resource_] > 0) {
+      const std::int64_t amount = asked[device_resource_];
+      kind.devices = static_cast<std::int32_t>(
+          std::clamp<std::int64_t>(devices_->wholeDevices(amount), 1, Devices::kMostOnNode + 1));
+      kind.shares = static_cast<std::int32_t>(std::min<std::int64_t>(amount, devices_->shares()));
+      kind.per_share = kRounding / kind.shares;
+    }
     const auto known = std::ranges::find(classes_, kind);
     class_of_[t] = static_cast<std::uint8_t>(known - classes_.begin());
     if (known == classes_.end()) classes_.push_back(kind);
     const auto weight = classes[t].count * kWhole / taken;  // a whole number on every machine
     weights_[t] = static_cast<double>(weight);
+  }
+}
+
+// If large nodes always went first, small pods would be on all of them before a smaller one is
+// opened, and a large pod would fit nowhere. Such pods are too rare to wait for one to arrive.
+void TargetWorkload::chooseSpares() {
+  std::map<std::int64_t, std::vector<NodeIndex>> by_cpu;
+  for (NodeIndex node = 0; node < state_.slots(); ++node) {
+    if (state_.present(node)) by_cpu[state_.allocatable(kCpu, node)].push_back(node);
+  }
+  spare_.assign(state_.slots(), false);
+  for (const auto& [cpu, nodes] : by_cpu) {
+    const std::size_t spares = nodes.size() / 10 * kSparesInTen;
+    for (const NodeIndex node : std::span(nodes).last(spares)) spare_[node] = true;
   }
 }
 
@@ -211,8 +245,9 @@ void TargetWorkload::protectScarce(const std::vector<ArrivalMix::Class>& classes
     const Free empty = emptyNode(alike.node);
     PerTarget copies;
     countCopies(empty, copies);
+    const FreeDevices devices(empty, devices_);
     for (std::size_t t = 0; t < targets_; ++t) {
-      const double on_devices = roomFor(classes_[class_of_[t]], empty).copies;
+      const double on_devices = roomFor(classes_[class_of_[t]], empty, devices).copies;
       const auto here = static_cast<std::int64_t>(std::min(copies[t], on_devices));
       places[t] += static_cast<double>(here * alike.count);
       if (here > 0) hosts[t] += alike.count;
@@ -235,7 +270,8 @@ void TargetWorkload::protectScarce(const std::vector<ArrivalMix::Class>& classes
     windows = std::min(windows, static_cast<double>(whole[r]) / static_cast<double>(asked[r]));
   }
   for (std::size_t t = 0; t < targets_; ++t) {
-    const double taken = windows * static_cast<double>(classes[t].count) / std::max(places[t], 1.0);
+    const double expected = kMargin * windows * static_cast<double>(classes[t].count);
+    const double taken = expected / std::max(places[t], 1.0);
     const double elsewhere =
         1 - static_cast<double>(hosts[t]) / static_cast<double>(state_.nodeCount());
     const double factor = 1 + kProtection * elsewhere * std::min(taken * taken * taken, 1.0);

@@ -56,6 +56,7 @@ class TargetWorkload {
     std::int64_t pods = 0;
     std::size_t device_count = 0;
     std::uint64_t refusing = 0;
+    bool spare = false;
     friend auto operator<=>(const Kind&, const Kind&) = default;
   };
 
@@ -85,7 +86,12 @@ class TargetWorkload {
   [[nodiscard]] std::int64_t imbalanceOf(const Free& free, std::int64_t size) const;
   // Free room in resources that the pod does not ask for, weighed by how many nodes lack them.
   [[nodiscard]] std::int64_t scarceRoom(const Free& free, std::uint32_t asked) const;
+  // Room in special resources that the free cpu, memory and storage are too few for, weighed by how
+  // soon the cluster runs out of them. Without those in `exempt`, a bit for each.
+  [[nodiscard]] std::int64_t strandedOf(const Amounts& free, std::uint32_t exempt) const;
 
+  // One of the last nodes of its size. While it is empty, its size does not bring it to the front.
+  [[nodiscard]] bool isSpare(NodeIndex node) const { return node < spare_.size() && spare_[node]; }
   // How large the node's cpu is, 0 to `most` for the largest node of the snapshot.
   [[nodiscard]] std::int64_t rankOf(NodeIndex node, std::int64_t most) const;
 
@@ -97,6 +103,8 @@ class TargetWorkload {
   // The count of copies on one node stops here.
   static constexpr std::int64_t kMostCopies = 1'000'000;
   static constexpr double kNoLimit = 1e30;
+  // Room is capped (at a hundred thousand mean nodes), so that its products fit 63 bits.
+  static constexpr double kMostRoom = 137'438'953'472.0;  // 2^37 per resource, 2^40 in all
   // A product of two rounded factors may fall short of the whole number that it stands for.
   static constexpr double kRounding = 1 + 1e-9;
 
@@ -106,10 +114,19 @@ class TargetWorkload {
     std::int64_t lacking = 0;      // thousandths of the nodes that have none of it
     std::array<double, 2> unit{};  // [group]: room in one unit of the resource
   };
+  // A special resource that the cluster is short of.
+  struct Short {
+    std::size_t resource = 0;  // index into resources_
+    double price = 0;          // 0 to 1
+    // [resource]: how much of it pods can use with one unit of another; 0: they need none of that.
+    std::array<double, kMaxResources> usable_with{};
+  };
   // Targets that ask for the same special resources leave the same of them unused.
   struct Class {
     std::uint32_t asked = 0;   // special resources, a bit for each
-    std::int64_t devices = 0;  // amount of the resource that consists of devices
+    std::int32_t devices = 0;  // how many it takes a part of, or all of
+    std::int32_t shares = 0;   // of each of them
+    double per_share = 0;      // copies that one free share holds
     friend bool operator==(const Class&, const Class&) = default;
   };
   // What the special resources of a node are for a class.
@@ -117,10 +134,19 @@ class TargetWorkload {
     double copies = 0;        // how often it fits on the devices
     std::int64_t unused = 0;  // room that stays unused where it fits
   };
+  // A node's devices, without those that are full.
+  struct FreeDevices {
+    FreeDevices(const Free& free, const Devices* devices);
+    std::int32_t whole = 0;
+    std::size_t part_count = 0;
+    std::array<std::int32_t, Devices::kMostOnNode> parts;  // free shares of the others
+  };
   void trackResources(const std::vector<ArrivalMix::Class>& classes);
   void measure(std::vector<Resource>& tracked);
   void takeTargets(const std::vector<ArrivalMix::Class>& classes, std::size_t arrivals);
   void valueDevices(const std::vector<ArrivalMix::Class>& classes);
+  void findShortages(const std::vector<ArrivalMix::Class>& classes);
+  void chooseSpares();
   void rememberNodes(const std::vector<ArrivalMix::Class>& classes);
   void protectScarce(const std::vector<ArrivalMix::Class>& classes, std::size_t arrivals);
   [[nodiscard]] Free emptyNode(NodeIndex node) const;
@@ -128,7 +154,8 @@ class TargetWorkload {
   [[nodiscard]] std::size_t groupOf(NodeIndex node) const;
   [[nodiscard]] std::int64_t roomIn(std::size_t resource, std::size_t group,
                                     std::int64_t amount) const;
-  [[nodiscard]] ClassRoom roomFor(const Class& kind, const Free& free) const;
+  [[nodiscard]] ClassRoom roomFor(const Class& kind, const Free& free,
+                                  const FreeDevices& devices) const;
   void countCopies(const Free& free, PerTarget& copies) const;
   [[nodiscard]] double unusedByCopies(double room, const PerTarget& copies) const;
   [[nodiscard]] double unusedWhereFitting(const Free& free, double room,
@@ -139,6 +166,7 @@ class TargetWorkload {
   const PackingMode mode_;
   std::vector<Resource> resources_;
   std::vector<std::uint8_t> resource_of_;  // [resource]: index into resources_, or kMaxResources
+  std::uint32_t special_ = 0;              // of resources_, a bit for each
   std::int64_t most_cpu_ = 1;              // of one node
   std::size_t device_resource_ = kMaxResources;
   DeviceValue device_value_;
@@ -151,6 +179,8 @@ class TargetWorkload {
   // ask for the resource, 0 and a bias that no minimum can reach.
   std::array<PerTarget, kMaxResources> copies_{};
   std::array<PerTarget, kMaxResources> bias_{};
+  std::vector<Short> shortages_;
+  std::vector<bool> spare_;              // [slot]
   std::vector<std::uint64_t> refusing_;  // [slot]: targets whose labels the node lacks, a bit each
 };
 

@@ -140,6 +140,52 @@ TEST_F(PackingTest, OfNodesWithinAQuantumTheOneWithMostCpuComesFirst) {
   }
 }
 
+TEST_F(PackingTest, TheLastLargeNodesStayEmptyWhileSmallerOnesWasteAsLittle) {
+  for (int i = 0; i < 10; ++i) addNode(30000, 120000);
+  for (int i = 0; i < 10; ++i) addNode(32000, 128000);
+  PackingScore score(state_, {.quantum = 10000});
+  const Requests requests = pod(1000, 4000);
+  score.arrived(requests);
+  score.renewIfStale();
+  const NodeIndex small = 0;
+  const NodeIndex large = 16;
+  const NodeIndex spare = 17;
+  EXPECT_GT(score.score(large, requests), score.score(small, requests));
+  EXPECT_GT(score.score(small, requests), score.score(spare, requests));
+  state_.place(large, requests);
+  state_.place(spare, requests);
+  EXPECT_EQ(score.score(spare, requests), score.score(large, requests)) << "it is in use now";
+}
+
+// Two nodes with 8 GPUs, one of them in use. The usual pod takes a GPU and 10 cores.
+class StrandingTest : public PackingTest {
+ protected:
+  StrandingTest() { usual_.amounts.push_back({gpu_, 1}); }
+  // Whether the pod goes to the node in use.
+  bool joins(const Requests& requests) {
+    PackingScore score(state_, {});
+    for (int i = 0; i < 9; ++i) score.arrived(usual_);
+    score.arrived(requests);
+    score.renewIfStale();
+    return score.score(used_, requests) > score.score(empty_, requests);
+  }
+  const NodeIndex used_ = addNode(96000, 384000, 8);
+  const NodeIndex empty_ = addNode(128000, 512000, 8);
+  Requests usual_ = pod(10000, 40000);
+};
+
+TEST_F(StrandingTest, APodLeavesTheCpuThatFreeGpusNeed) {
+  for (int i = 0; i < 4; ++i) state_.place(used_, usual_);
+  EXPECT_TRUE(joins(pod(10000, 40000))) << "46 cores remain for 4 GPUs";
+  EXPECT_FALSE(joins(pod(50000, 200000))) << "6 cores would remain";
+}
+
+TEST_F(StrandingTest, NoCpuIsKeptForGpusThatWillBeLeftOverAnyway) {
+  state_.place(used_, usual_);
+  for (int i = 0; i < 3; ++i) state_.place(used_, pod(10000, 40000));
+  EXPECT_TRUE(joins(pod(50000, 200000)));
+}
+
 // Nodes with GPUs that are shared in thousandths.
 class PackTest : public PackingTest {
  protected:
@@ -184,6 +230,19 @@ TEST_F(PackTest, NodesThatFewPodsNeedStayFreeForThem) {
   EXPECT_GT(score.score(nodes[1], usual), score.score(nodes[0], usual));
 }
 
+TEST_F(PackTest, NodesStayFreeForPodsOfSeveralRareShapesThatFillThemTogether) {
+  // Each of three shapes will need a third of the large nodes.
+  std::vector<NodeIndex> nodes;
+  for (int i = 0; i < 100; ++i) nodes.push_back(addGpuNode(i < 10 ? 96000 : 64000, 8));
+  PackingScore score(state_, packingWeights(PackingMode::kPack), &devices_);
+  const Requests usual = gpuPod(4000, 1000);
+  for (int i = 0; i < 700; ++i) score.arrived(usual);
+  for (int i = 1; i <= 40; ++i) score.arrived(gpuPod(4000 + i, 1000));  // the tail that is cut
+  for (int i = 0; i < 9; ++i) score.arrived(gpuPod(90000 + i % 3, 8000));
+  score.renewIfStale();
+  EXPECT_GT(score.score(nodes.back(), usual), score.score(nodes.front(), usual));
+}
+
 class OneNode final : public AcceptedNodes {
  public:
   explicit OneNode(NodeIndex node) : node_(node) {}
@@ -204,6 +263,24 @@ TEST_F(PackTest, NodesWithLabelsThatPodsAskForStayFreeForThem) {
   }
   score.renewIfStale();
   EXPECT_GT(score.score(nodes[1], requests), score.score(nodes[0], requests));
+}
+
+TEST_F(PackingTest, EmptyNodesHaveTheirOwnScoresHoweverManyKindsThereAre) {
+  for (int i = 0; i < 200; ++i) addNode(4000 + 500 * (i / 2), 16000, i % 4);
+  const std::vector<Requests> pods = {pod(1000, 4000), pod(3000, 1000)};
+  const auto prepare = [&](PackingScore& score) {
+    for (const Requests& requests : pods) score.arrived(requests);
+    score.renewIfStale();
+  };
+  PackingScore all(state_, {.quantum = 1});
+  prepare(all);
+  for (const Requests& requests : pods) {
+    for (NodeIndex node = 0; node < state_.slots(); ++node) {
+      PackingScore alone(state_, {.quantum = 1});
+      prepare(alone);
+      ASSERT_EQ(all.score(node, requests), alone.score(node, requests)) << node;
+    }
+  }
 }
 
 // As kube-scheduler's scores count them.
@@ -314,6 +391,7 @@ RC_GTEST_PROP(PackingProperty, AnyAmountsGiveTheSameScoreWithAndWithoutMemory, (
                                *factor,
                                *rc::gen::element<std::uint32_t>(0, 1, 8, 1024)};
   PackingScore warm(state, weights);
+  PackingScore cold(state, weights);  // takes the same snapshots, but scores nothing until the end
   const int nodes = *rc::gen::inRange(1, 6);
   for (int i = 0; i < nodes; ++i) {
     const NodeIndex node = state.addNode("n" + std::to_string(i));
@@ -321,24 +399,20 @@ RC_GTEST_PROP(PackingProperty, AnyAmountsGiveTheSameScoreWithAndWithoutMemory, (
         node,
         std::vector<Amount>{{kCpu, *amount}, {kMemory, *amount}, {kPods, *amount}, {gpu, *amount}});
   }
-  std::vector<Requests> arrivals;
+  Requests requests;
   for (int step = 0; step < 20; ++step) {
-    const Requests requests = anyDemand();
-    arrivals.push_back(requests);
-    warm.arrived(requests);
-    warm.renewIfStale();
+    requests = anyDemand();
+    for (PackingScore* score : {&warm, &cold}) {
+      score->arrived(requests);
+      score->renewIfStale();
+    }
     const auto node = static_cast<NodeIndex>(*rc::gen::inRange(0, nodes));
     const std::int64_t first = warm.score(node, requests);
     RC_ASSERT(warm.score(node, requests) == first);
     if (*rc::gen::arbitrary<bool>()) state.place(node, requests);
   }
-  PackingScore cold(state, weights);
-  for (const Requests& requests : arrivals) {
-    cold.arrived(requests);
-    cold.renewIfStale();
-  }
   for (NodeIndex node = 0; node < state.slots(); ++node) {
-    RC_ASSERT(warm.score(node, arrivals.back()) == cold.score(node, arrivals.back()));
+    RC_ASSERT(warm.score(node, requests) == cold.score(node, requests));
   }
 }
 
