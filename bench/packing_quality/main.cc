@@ -48,6 +48,10 @@ bool failed(const base::Status& status) {
   return false;
 }
 
+double meanOf(const std::vector<double>& values) {
+  return std::accumulate(values.begin(), values.end(), 0.0) / static_cast<double>(values.size());
+}
+
 Entry replayOpenb(const replay::OpenbTrace& trace, const replay::PolicyEntry& policy,
                   const Options& options) {
   std::vector<replay::Filling> fillings(options.seeds);
@@ -85,9 +89,7 @@ void printCompaction(const replay::OpenbTrace& trace, const Options& options) {
             [&](std::size_t i) {
               ratios[i] = replay::compaction(trace, *policy, options.first_seed + i);
             });
-    std::printf(
-        "  %s %.4f", policy->name.c_str(),
-        std::accumulate(ratios.begin(), ratios.end(), 0.0) / static_cast<double>(ratios.size()));
+    std::printf("  %s %.4f", policy->name.c_str(), meanOf(ratios));
     std::fflush(stdout);
   }
   std::printf("\n");
@@ -136,25 +138,36 @@ bool runOpenb(const Options& options) {
   return true;
 }
 
+void printDlrm(const replay::Workload& workload, const replay::PolicyEntry& policy,
+               const Options& options) {
+  const replay::NodeUse listed = replay::useNodes(workload, policy, options.first_seed);
+  std::vector<double> ratios(options.seeds);
+  forEach(workload.name + ", " + policy.name, ratios.size(), options.threads, [&](std::size_t i) {
+    const std::uint64_t seed = options.first_seed + i;
+    ratios[i] =
+        replay::useNodes(replay::withShuffledStart(workload, seed), policy, seed).bound_ratio;
+  });
+  std::printf("%-14s%-24s%14.4f%14.4f  %u of %u placed\n", workload.name.c_str(),
+              policy.name.c_str(), listed.bound_ratio, meanOf(ratios), listed.placed,
+              listed.placed + listed.failed);
+  std::fflush(stdout);
+}
+
 // The DLRM trace is optional: in the folder, or beside it.
 bool runDlrm(const Options& options) {
   for (const char* place : {"", "/dlrm2025", "/../dlrm2025"}) {
     const std::string folder = options.data + place;
     if (!std::filesystem::exists(folder + "/disaggregated_DLRM_trace.csv")) continue;
-    std::printf("\nServices that come and go: node-days as a multiple of the lower bound\n");
+    std::printf(
+        "\nServices that come and go: node-days as a multiple of the lower bound, if those of the "
+        "start arrive\n%38s%14s%14s\n",
+        "", "as listed", "at random");
     for (const char* role : {"CN", "HN"}) {
       const auto workload = replay::readDlrm(folder, role);
       if (!workload) return failed(workload.error());
-      std::vector<replay::NodeUse> uses(options.policies.size());
-      forEach(workload->name, uses.size(), options.threads, [&](std::size_t i) {
-        uses[i] = replay::useNodes(*workload, *options.policies[i], options.first_seed);
-      });
-      for (std::size_t i = 0; i < uses.size(); ++i) {
-        std::printf("%-14s%-24s%8.4f  %u of %u placed\n", workload->name.c_str(),
-                    options.policies[i]->name.c_str(), uses[i].bound_ratio, uses[i].placed,
-                    uses[i].placed + uses[i].failed);
+      for (const replay::PolicyEntry* policy : options.policies) {
+        printDlrm(*workload, *policy, options);
       }
-      std::fflush(stdout);
     }
     return true;
   }

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/rng.h"
 #include "replay/csv.h"
 
 namespace stowage::replay {
@@ -93,6 +94,17 @@ base::Result<Workload> readDlrm(const std::string& folder, const std::string& ro
     return std::pair(a.time, !a.departure) < std::pair(b.time, !b.departure);
   });
   workload.nodes.assign(nodesFor(workload, node), {node, 0});
+  return workload;
+}
+
+Workload withShuffledStart(Workload workload, std::uint64_t seed) {
+  std::vector<Workload::Event>& events = workload.events;
+  const auto later = std::ranges::find_if(
+      events, [](const Workload::Event& event) { return event.time > 0 || event.departure; });
+  base::Rng rng(seed);
+  for (auto i = static_cast<std::size_t>(later - events.begin()); i > 1; --i) {
+    std::swap(events[i - 1], events[rng.below(i)]);
+  }
   return workload;
 }
 

@@ -1,8 +1,10 @@
 // The readers of published traces, on small files of the same form.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <span>
 #include <string>
 
 #include "replay/dlrm.h"
@@ -89,6 +91,20 @@ TEST_F(Traces, DlrmInstancesComeAndGoAndKeepTheirLimitPerNode) {
   // One node for 10 s, two for 40 s, one for 50 s; one would do.
   EXPECT_DOUBLE_EQ(use.bound_ratio, 1.4);
   EXPECT_FALSE(readDlrm(folder_.string(), "XN"));
+}
+
+TEST(Dlrm, OnlyInstancesThatRunAtTheStartAreShuffled) {
+  Workload listed;
+  for (std::uint32_t pod = 0; pod < 40; ++pod) {
+    listed.events.push_back({.time = pod < 20 ? 0.0 : 5.0, .pod = pod});
+  }
+  const Workload shuffled = withShuffledStart(listed, 1);
+  const std::span<const Workload::Event> events(shuffled.events);
+  constexpr auto kPod = &Workload::Event::pod;
+  EXPECT_TRUE(std::ranges::is_permutation(events, listed.events, {}, kPod, kPod));
+  EXPECT_FALSE(std::ranges::is_sorted(events.first(20), {}, kPod));
+  EXPECT_TRUE(std::ranges::is_sorted(events.last(20), {}, kPod));
+  EXPECT_EQ(events[20].pod, 20U);
 }
 
 }  // namespace
