@@ -42,13 +42,17 @@ Json workloadJson(const Workload& workload) {
   return out;
 }
 
-double allocatedPercent(const Workload& workload, const std::string& policy, std::uint64_t seed) {
-  double gpus = 0;
-  for (const Workload::Node& node : workload.nodes) {
-    gpus += static_cast<double>(node.amounts[kOpenbGpu]);
-  }
-  const replay::Progress end = replay::replay(workload, *replay::findPolicy(policy), seed);
-  return 100 * static_cast<double>(end.allocated[kOpenbGpu]) / gpus;
+// The number of each pod's node; null for a pod that fits nowhere.
+Json nodesOfPods(const Workload& workload, const std::string& policy, std::uint64_t seed) {
+  Json nodes = Json::array();
+  replay::replay(
+      workload, *replay::findPolicy(policy), seed,
+      [&](const Workload::Event& event, const replay::Progress&, const replay::Cluster& cluster) {
+        const replay::NodeIndex node = cluster.nodeOf(event.pod);
+        nodes.push_back(node == placement::kNoNode ? Json() : Json(node));
+        return true;
+      });
+  return nodes;
 }
 
 int run(const std::map<std::string, std::string>& options) {
@@ -66,7 +70,7 @@ int run(const std::map<std::string, std::string>& options) {
       replay::drawOpenb(*trace, std::strtod(options.at("--percent").c_str(), nullptr), seed);
   Json out = workloadJson(workload);
   for (const char* policy : {"Packing/Pack", "Packing/Consolidate"}) {
-    out["allocated"][policy] = allocatedPercent(workload, policy, seed);
+    out["placed"][policy] = nodesOfPods(workload, policy, seed);
   }
   std::printf("%s\n", out.dump().c_str());
   return 0;

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Gives the pods of an openb trace to the real scheduler, on a real kube-apiserver with KWOK's nodes, and compares the GPUs that
-they get with the replay of the same pods in the same order.
+"""Gives the pods of an openb trace to the real scheduler, on a real kube-apiserver with KWOK's nodes, and compares their nodes and
+GPUs with the replay of the same pods in the same order. It fails if the allocation differs by more than 0.3 points.
 
 Only pods that ask for whole GPUs or none take part. Started by `make bench-packing-live`. Settings are environment variables:
   DATA       folder with openb_node_list_gpu_node.csv and openb_pod_list_*.csv
@@ -8,6 +8,7 @@ Only pods that ask for whole GPUs or none take part. Started by `make bench-pack
   PERCENT    of the cluster's GPUs that the pods ask for (default 100)
   SEED       of their order (default 1)
   MODES      of Packing (default: Pack Consolidate)
+  SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
 """
 from __future__ import annotations
 
@@ -38,7 +39,9 @@ profiles:
   - name: Packing
     args: {{mode: {}}}
 """
+TOLERANCE = 0.3  # points of allocation
 Json = dict[str, Any]
+Places = list[int | None]  # by pod: the number of its node
 
 
 def amounts(of: Json) -> dict[str, str]:
@@ -65,12 +68,19 @@ def pod_object(number: int, shape: Json) -> Json:
     return found
 
 
-def placed_gpus(items: list[Json]) -> int:
-    return sum(int(each["spec"]["containers"][0]["resources"]["requests"].get(GPU, 0)) for each in items if each["spec"].get("nodeName"))
+def places_of(items: list[Json]) -> Places:
+    names = [each["spec"].get("nodeName") for each in sorted(items, key=lambda each: each["metadata"]["name"])]
+    return [int(name.removeprefix("node-")) if name else None for name in names]
 
 
-def place(workload: Json, mode: str, folder: Path) -> float:
-    """Per cent of the GPUs that pods have in the end."""
+def allocated(workload: Json, places: Places) -> float:
+    """Per cent of the GPUs that pods have."""
+    taken: int = sum(workload["shapes"][shape]["gpu"] for shape, node in zip(workload["pods"], places) if node is not None)
+    gpus: int = sum(node["gpu"] for node in workload["nodes"])
+    return 100 * taken / gpus
+
+
+def place(workload: Json, mode: str, folder: Path) -> Places:
     plane = folder / mode
     tool(CONTROLPLANE, "start", plane, "--no-node-taints", "--owner-pid", os.getpid())
     try:
@@ -81,8 +91,10 @@ def place(workload: Json, mode: str, folder: Path) -> float:
         with Api(tool(CONTROLPLANE, "path", "kubectl"), admin) as api:
             api.all("POST", [("/api/v1/nodes", node_object(i, node)) for i, node in enumerate(workload["nodes"])])
             tool(TOOLS, "kwok-start", plane / "kwok", admin, os.getpid())
-            # Waiting pods are tried by the time of their creation, to the second, then by name: as they are numbered.
-            api.all("POST", [(PODS, pod_object(i, workload["shapes"][shape])) for i, shape in enumerate(workload["pods"])])
+            # Waiting pods are tried by the time of their creation, to the second, then by name. Parallel requests overtake each
+            # other at the turn of a second, and a few pods in another order lead to other nodes for all that follow.
+            for number, shape in enumerate(workload["pods"]):
+                api.call("POST", PODS, pod_object(number, workload["shapes"][shape]))
 
             def items() -> list[Json]:
                 return list(api.call("GET", f"{PODS}?resourceVersion=0")["items"])
@@ -92,8 +104,7 @@ def place(workload: Json, mode: str, folder: Path) -> float:
 
             with Scheduler(kubeconfig, folder / f"{mode}.log", "--config", str(config)):
                 until("every pod has a node or a condition", decided)
-            all_gpus = sum(node["gpu"] for node in workload["nodes"])
-            return 100 * placed_gpus(items()) / all_gpus
+            return places_of(items())
     finally:
         subprocess.run([TOOLS, "kwok-stop", str(plane / "kwok")], check=False, capture_output=True)
         tool(CONTROLPLANE, "stop", plane)
@@ -107,11 +118,17 @@ def main() -> None:
                                env.get("PERCENT", "100"), "--seed", env.get("SEED", "1")))
     tool(TOOLS, "build", "kwok")
     print(f"{len(workload['nodes'])} nodes, {len(workload['pods'])} pods\n\n"
-          "| mode | GPUs allocated by the scheduler | by the replay |\n|---|---|---|", flush=True)
+          "| mode | GPUs allocated by the scheduler | by the replay | pods placed alike |\n|---|---|---|---|", flush=True)
+    differing = []
     with tempfile.TemporaryDirectory(prefix="stowage-packing-live.") as folder:
         for mode in env.get("MODES", "Pack Consolidate").split():
-            real = place(workload, mode, Path(folder))
-            print(f"| {mode} | {real:.2f} % | {workload['allocated'][f'Packing/{mode}']:.2f} % |", flush=True)
+            real, replayed = place(workload, mode, Path(folder)), workload["placed"][f"Packing/{mode}"]
+            alike = sum(one == other for one, other in zip(real, replayed))
+            print(f"| {mode} | {allocated(workload, real):.2f} % | {allocated(workload, replayed):.2f} % | {alike} |", flush=True)
+            if abs(allocated(workload, real) - allocated(workload, replayed)) > TOLERANCE:
+                differing.append(mode)
+    if differing:
+        sys.exit(f"the scheduler and the replay differ by more than {TOLERANCE} points: {' '.join(differing)}")
 
 
 if __name__ == "__main__":
