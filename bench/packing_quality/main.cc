@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <numeric>
+#include <optional>
 #include <sstream>
 #include <string>
 #include <thread>
@@ -82,14 +83,23 @@ Entry replayOpenb(const replay::OpenbTrace& trace, const replay::PolicyEntry& po
 
 // Prints the smallest cluster as a multiple of the lower bound: mean of the trials.
 void printCompaction(const replay::OpenbTrace& trace, const Options& options) {
-  std::vector<double> ratios(options.seeds + 1);
+  std::vector<std::optional<double>> trials(options.seeds + 1);
   std::printf("%-14s", trace.name.c_str());
   for (const replay::PolicyEntry* policy : options.compacting) {
-    forEach("compaction: " + trace.name + ", " + policy->name, ratios.size(), options.threads,
+    forEach("compaction: " + trace.name + ", " + policy->name, trials.size(), options.threads,
             [&](std::size_t i) {
-              ratios[i] = replay::compaction(trace, *policy, options.first_seed + i);
+              trials[i] = replay::compaction(trace, *policy, options.first_seed + i);
             });
-    std::printf("  %s %.4f", policy->name.c_str(), meanOf(ratios));
+    std::vector<double> ratios;
+    for (const std::optional<double>& ratio : trials) {
+      if (ratio) ratios.push_back(*ratio);
+    }
+    std::printf("  %s", policy->name.c_str());
+    if (!ratios.empty()) std::printf(" %.4f", meanOf(ratios));
+    if (ratios.size() < trials.size()) {
+      std::printf(" (all nodes are too few in %zu of %zu trials)", trials.size() - ratios.size(),
+                  trials.size());
+    }
     std::fflush(stdout);
   }
   std::printf("\n");

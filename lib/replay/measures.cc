@@ -134,7 +134,8 @@ NodeUse useNodes(const Workload& workload, const PolicyEntry& policy, std::uint6
           .failed = end.failed};
 }
 
-double compaction(const OpenbTrace& trace, const PolicyEntry& policy, std::uint64_t seed) {
+std::optional<double> compaction(const OpenbTrace& trace, const PolicyEntry& policy,
+                                 std::uint64_t seed) {
   constexpr double kLoad = 60;
   constexpr double kMostFailed = 0.002;
   const Workload whole = drawOpenb(trace, kLoad, seed);
@@ -156,6 +157,7 @@ double compaction(const OpenbTrace& trace, const PolicyEntry& policy, std::uint6
     low += step;
     step *= 2;
   }
+  if (low >= whole.nodes.size()) return std::nullopt;
   std::size_t high = std::min(low + step, whole.nodes.size());
   while (high - low > 1) {
     const std::size_t middle = (low + high) / 2;

@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "replay/openb.h"
 #include "replay/policy.h"
@@ -40,7 +41,9 @@ NodeUse useNodes(const Workload& workload, const PolicyEntry& policy, std::uint6
 
 // How small the cluster could be (Verma et al., EuroSys'15): nodes leave in random order while at
 // most 0.2 % of the pods, which ask for 60 % of the GPUs, find no place. Returns the nodes that are
-// needed, as a multiple of a lower bound by devices, cpu and memory.
-double compaction(const OpenbTrace& trace, const PolicyEntry& policy, std::uint64_t seed);
+// needed, as a multiple of a lower bound by devices, cpu and memory; nothing if more pods
+// find no place even on all nodes.
+std::optional<double> compaction(const OpenbTrace& trace, const PolicyEntry& policy,
+                                 std::uint64_t seed);
 
 }  // namespace stowage::replay

@@ -72,7 +72,18 @@ TEST_F(Traces, AllocationIsReadWhileTheDemandGrows) {
   EXPECT_EQ(filling.decisions, 131U);
   EXPECT_DOUBLE_EQ(filling.allocated.front(), 90);
   EXPECT_DOUBLE_EQ(filling.allocated.back(), 100);
-  EXPECT_DOUBLE_EQ(compaction(*trace, *findPolicy("FirstFit"), 3), 1);
+  EXPECT_EQ(compaction(*trace, *findPolicy("FirstFit"), 3), 1.0);
+}
+
+TEST_F(Traces, PodsThatAllNodesAreTooFewForHaveNoCompaction) {
+  std::string nodes = "sn,cpu_milli,memory_mib,gpu,model\n";
+  for (int i = 0; i < 10; ++i) nodes += "a,64000,262144,2,X\n";
+  write("openb_node_list_gpu_node.csv", nodes);
+  write("openb_pod_list_picky.csv",
+        "name,cpu_milli,memory_mib,num_gpu,gpu_milli,gpu_spec\np,100,100,1,1000,Z\n");
+  const auto trace = readOpenb(folder_.string(), "picky");
+  ASSERT_TRUE(trace);
+  EXPECT_EQ(compaction(*trace, *findPolicy("FirstFit"), 3), std::nullopt);
 }
 
 TEST_F(Traces, DlrmInstancesComeAndGoAndKeepTheirLimitPerNode) {
