@@ -89,8 +89,21 @@ wait_bound() {
   printf '\n  done in about %d s\n' $((SECONDS - start))
 }
 
-say "Starting etcd and kube-apiserver (first time: building them takes about 10 minutes)"
-"$controlplane" build
+# Prebuilt programs take the place of those that the tests have not built yet.
+use_prebuilt() {
+  local name path
+  local -a wanted=()
+  for name in etcd kube-apiserver kubectl kube-controller-manager kube-scheduler; do
+    path=$(KUBEBUILDER_ASSETS='' "$controlplane" path "$name")
+    [[ -x $path && ! -x ${KUBEBUILDER_ASSETS:-/nonexistent}/$name ]] || wanted+=("$name")
+  done
+  KUBEBUILDER_ASSETS=$("$root/demo/prebuilt.py" "$("$controlplane" version)" "${STOWAGE_CACHE:-$HOME/.cache/stowage}/prebuilt" "${wanted[@]}")
+  export KUBEBUILDER_ASSETS
+}
+
+say "Starting a control plane (first time: its programs are downloaded, or built in about 10 minutes)"
+use_prebuilt
+"$controlplane" build all
 "$tools" build kwok
 "$controlplane" start "$dir/cp" --with-controller-manager --with-scheduler --owner-pid $$
 kubectl=$("$controlplane" path kubectl)

@@ -45,6 +45,11 @@ if(STOWAGE_BUILD_TESTS)
   add_test(NAME stowage_bench_builds_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bench/builds_test.py)
   set_tests_properties(stowage_bench_builds_test PROPERTIES LABELS unit TIMEOUT 120)
 endif()
+# Where the demo gets prebuilt programs.
+if(STOWAGE_BUILD_TESTS)
+  add_test(NAME stowage_demo_prebuilt_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demo/prebuilt_test.py)
+  set_tests_properties(stowage_demo_prebuilt_test PROPERTIES LABELS unit TIMEOUT 120)
+endif()
 # What no cluster can be made to show of an example.
 if(STOWAGE_BUILD_TESTS)
   add_test(NAME stowage_examples_test COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/examples/member_test.py)

@@ -27,6 +27,7 @@ commands
   build [NAME...]          build what is missing into the cache: etcd kube-apiserver kubectl (default),
                            kube-controller-manager, kube-scheduler, or "all"; of a node: kubelet, kube-proxy
   path NAME                print where the binary NAME is (or would be built to)
+  version                  print the Kubernetes version that it builds
   start DIR [OPTIONS]      start; ready when it returns (about 5 s); builds what is missing first
   stop DIR                 end every process of DIR by its process id; logs and data stay
   env DIR                  print shell assignments: KUBECONFIG, KUBECTL, AUDIT_LOG, APISERVER
@@ -386,6 +387,7 @@ main() {
     help | --help | -h) usage ;;
     build) command_build "$@" ;;
     path) binary_path "${1:?path needs a name}" ;;
+    version) printf '%s\n' "$K8S" ;;
     start) command_start "$@" ;;
     stop) stop_all "${1:?stop needs a folder}" ;;
     env) command_env "$@" ;;
