@@ -8,8 +8,15 @@ project(stowage VERSION ${STOWAGE_VERSION} LANGUAGES C CXX)
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
-set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+
+# Inside another project (FetchContent, add_subdirectory) Stowage is only its client library, built with that project's settings.
+if(NOT PROJECT_IS_TOP_LEVEL)
+  include(cmake/subproject.cmake)
+  return()
+endif()
+
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(STOWAGE_BUILD_TESTS "Build unit and integration tests" ON)
 option(STOWAGE_BUILD_BENCH "Build benchmarks" OFF)
@@ -19,12 +26,15 @@ set(STOWAGE_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,un
 
 include(cmake/batches.cmake)
 include(cmake/compiler.cmake)
+include(cmake/client_dependencies.cmake)
 include(cmake/dependencies.cmake)
 include(cmake/stowage_targets.cmake)
 include(cmake/version.cmake)
 
 add_subdirectory(lib)
 add_subdirectory(cmd)
+include(cmake/client.cmake)
+add_subdirectory(packaging)
 if(STOWAGE_BUILD_TESTS OR STOWAGE_BUILD_BENCH OR STOWAGE_BUILD_FUZZ)
   enable_testing()
   add_subdirectory(tests)

@@ -1,6 +1,15 @@
 # Warnings and hardening for our own code. Third-party headers are SYSTEM and stay silent.
 add_library(stowage_options INTERFACE)
-target_compile_options(stowage_options INTERFACE -Wall -Wextra -Wpedantic -Werror)
+target_compile_options(stowage_options INTERFACE -Wall -Wextra -Wpedantic)
+# Warnings are errors with the compilers that CI uses. A new warning of another one must not stop somebody who only installs.
+set(checked_compiler OFF)
+if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION} ${CMAKE_SYSTEM_PROCESSOR}" MATCHES "^(GNU 12|Clang 19)\\..* x86_64$")
+  set(checked_compiler ON)
+endif()
+option(STOWAGE_WERROR "Treat warnings as errors" ${checked_compiler})
+if(STOWAGE_WERROR)
+  target_compile_options(stowage_options INTERFACE -Werror)
+endif()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
   # std::stable_sort of libstdc++ 12 uses a function that clang 19 calls deprecated.
   target_compile_options(stowage_options INTERFACE -Wthread-safety -Wno-deprecated-declarations)
@@ -14,14 +23,15 @@ endif()
 if(STOWAGE_BATCH GREATER 1 AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(stowage_options INTERFACE -Wno-subobject-linkage)
 endif()
-target_include_directories(stowage_options INTERFACE ${CMAKE_SOURCE_DIR}/lib)
+target_include_directories(stowage_options INTERFACE ${PROJECT_SOURCE_DIR}/lib)
 
 find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
 endif()
 find_program(MOLD_PROGRAM mold)
-if(MOLD_PROGRAM)
+# A cross compiler finds only linkers whose names begin with its target.
+if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)
   add_link_options(-fuse-ld=mold)
 endif()
 
@@ -57,6 +67,8 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
     # those do nothing that a shadow stack forbids.
     add_compile_options(-fcf-protection=full)
     add_link_options(-Wl,-z,shstk)
+  elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
+    add_compile_options(-mbranch-protection=standard)
   endif()
   # It is taken over the symbols too, which say where the checkout lay: without it, equal code is equal bytes. To take it
   # out of a program that mold has linked is no way: strip and objcopy drop the segment of read-only relocations then.

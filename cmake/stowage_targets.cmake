@@ -13,8 +13,8 @@ function(stowage_library name)
   endforeach()
   stowage_batches(sources ${name} ${sources})
   add_library(${name} STATIC ${sources} ${ARG_ALONE})
-  target_link_libraries(${name} PUBLIC ${ARG_DEPS} PRIVATE stowage_options ${ARG_PRIVATE_DEPS})
-  target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR}/lib PRIVATE ${CMAKE_SOURCE_DIR})
+  target_link_libraries(${name} PUBLIC ${ARG_DEPS} PRIVATE $<BUILD_INTERFACE:stowage_options> ${ARG_PRIVATE_DEPS})
+  target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/lib> PRIVATE ${PROJECT_SOURCE_DIR})
 endfunction()
 
 # stowage_test_helpers(name SOURCES ... DEPS ...): what several test programs share, compiled once.
@@ -23,12 +23,14 @@ function(stowage_test_helpers name)
   stowage_batches(sources ${name} ${ARG_SOURCES})
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} stowage_testing_paths GTest::gmock PRIVATE stowage_options)
-  target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR})
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
 endfunction()
 
 # What `make asan` and `make tsan` build.
-add_custom_target(unit-tests)
-add_custom_target(threaded-tests)
+if(PROJECT_IS_TOP_LEVEL)
+  add_custom_target(unit-tests)
+  add_custom_target(threaded-tests)
+endif()
 
 # stowage_test(name [THREADED] DEPS ...): one test program from every .cc of the calling folder.
 # LABEL unit (default) or integration; integration tests need the control plane's binaries.
@@ -53,7 +55,7 @@ function(stowage_test name)
   stowage_batches(others ${name}_helpers ${ARG_SOURCES})
   add_executable(${name} ${tests} ${others})
   target_link_libraries(${name} PRIVATE stowage_options ${ARG_DEPS} stowage_testing_paths GTest::gmock GTest::gtest_main ${RAPIDCHECK_LIBRARY} Threads::Threads)
-  target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
+  target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/tests)
   if(ARG_LABEL STREQUAL unit)
     add_dependencies(unit-tests ${name})
   endif()

@@ -1,0 +1,18 @@
+# What lib/base, lib/kubeapi and lib/k8sclient need. StowageConfig.cmake asks for the same list.
+set(STOWAGE_CLIENT_DEPENDENCIES Threads OpenSSL cpprestsdk simdjson nlohmann_json spdlog fmt yaml-cpp tl-expected)
+
+if(PROJECT_IS_TOP_LEVEL)
+  set(STOWAGE_DEPS_HINT "Type: make deps")
+else()
+  set(STOWAGE_DEPS_HINT "Stowage's docs/client-library.md names the packages to install.")
+endif()
+macro(stowage_require name)
+  find_package(${name} ${ARGN} QUIET)
+  if(NOT ${name}_FOUND)
+    message(FATAL_ERROR "Library ${name} is missing. ${STOWAGE_DEPS_HINT}")
+  endif()
+endmacro()
+foreach(dependency ${STOWAGE_CLIENT_DEPENDENCIES})
+  stowage_require(${dependency})
+endforeach()
+include(${CMAKE_CURRENT_LIST_DIR}/yaml_cpp_name.cmake)

@@ -1,0 +1,15 @@
+# Stowage as a part of another project: the three folders of the client library. No programs, tests or install rules, and no
+# warnings, linker or hardening of our choice.
+include(${CMAKE_CURRENT_LIST_DIR}/batches.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/client_dependencies.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/stowage_targets.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
+
+add_library(stowage_options INTERFACE)
+# The warnings that the other project asks for are meant for its own code.
+target_compile_options(stowage_options INTERFACE -w)
+foreach(folder base kubeapi k8sclient)
+  add_subdirectory(lib/${folder} SYSTEM)
+endforeach()
+include(${CMAKE_CURRENT_LIST_DIR}/client.cmake)
+message(STATUS "Stowage ${PROJECT_VERSION}: the client library is experimental; any 0.x release may change its headers")

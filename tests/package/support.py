@@ -1,0 +1,63 @@
+"""What the tests of installation and packages share: paths, and a control plane with a small cluster on it."""
+import json
+import os
+import pathlib
+import sys
+import tempfile
+import unittest
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
+sys.path.insert(0, str(ROOT / "tests/integration"))
+
+from api_server import Api, run, wait_for
+
+__all__ = ["PROGRAMS", "ROOT", "VERSION", "Cluster", "run", "temporary_folder", "wait_for"]
+
+VERSION = (ROOT / "VERSION").read_text().strip()
+PROGRAMS = ("kubectl-stowage", "stowage-etcd-agent", "stowage-operator", "stowage-scheduler")
+CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
+
+
+def temporary_folder() -> pathlib.Path:
+    """Outside the checkout; removed after the last test."""
+    folder = tempfile.TemporaryDirectory(prefix="stowage-package.")
+    unittest.addModuleCleanup(folder.cleanup)
+    return pathlib.Path(folder.name)
+
+
+class Cluster:
+    """Three nodes of 4 CPUs; web-0 to web-2 run on one each. Ends after the last test."""
+
+    def __init__(self) -> None:
+        self.folder = temporary_folder()
+        unittest.addModuleCleanup(run, CONTROLPLANE, "stop", self.folder)
+        run(CONTROLPLANE, "start", self.folder, "--no-node-taints", "--owner-pid", os.getpid())
+        self.kubeconfig = self.folder / "admin.kubeconfig"
+        self.kubectl = pathlib.Path(run(CONTROLPLANE, "path", "kubectl"))
+        room = {"cpu": "4", "memory": "8Gi", "pods": "110"}
+        for i in range(3):
+            self.api("POST", "/api/v1/nodes", {"metadata": {"name": f"node-{i}"}, "status": {
+                "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
+            self.add_pod(f"web-{i}", nodeName=f"node-{i}")
+
+    def api(self, method: str, path: str, body: object = None) -> dict:
+        return Api(self.folder).must(method, path, body)
+
+    def add_pod(self, name: str, **spec: str) -> None:
+        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": True}
+        container = {"name": "main", "image": "example.org/a:1", "resources": {"requests": {"cpu": "1", "memory": "1Gi"}}}
+        self.api("POST", "/api/v1/namespaces/default/pods",
+                 {"metadata": {"name": name, "ownerReferences": [owner]}, "spec": {"containers": [container], **spec}})
+
+    def node_of(self, pod: str) -> str:
+        return self.api("GET", f"/api/v1/namespaces/default/pods/{pod}")["spec"].get("nodeName", "")
+
+    def delete_pod(self, name: str) -> None:
+        self.api("DELETE", f"/api/v1/namespaces/default/pods/{name}?gracePeriodSeconds=0")
+
+    def k(self, *words: object) -> str:
+        return run(self.kubectl, "--kubeconfig", self.kubeconfig, *words)
+
+    def config(self) -> dict:
+        """The administrator's kubeconfig, to be changed."""
+        return json.loads(self.k("config", "view", "--raw", "-o", "json"))
