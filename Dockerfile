@@ -2,36 +2,62 @@
 # and no CA certificates. docs/image.md describes how to build and test it.
 #
 #   docker build -t stowage:0.1.0 .          (or podman; make image also creates a base without a registry, and the SBOM)
+#
+# CROSS=arm64 cross-builds it. The stage `archives` is for make package.
 ARG BASE=debian:bookworm-slim
+ARG CROSS=""
 
 # In its own layer, so that packages are downloaded only when their list changes. They have no versions, because we want
 # Debian's security updates.
 FROM ${BASE} AS packages
 WORKDIR /src
+ARG CROSS=""
 COPY scripts/packages.mk scripts/packages.mk
-RUN apt-get update -qq && \
+RUN if [ -n "${CROSS}" ]; then dpkg --add-architecture "${CROSS}"; fi && apt-get update -qq && \
     apt-get install -y -qq --no-install-recommends make >/dev/null && \
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(make -s -f scripts/packages.mk print-build-packages) >/dev/null && \
     rm -rf /var/lib/apt/lists/*
 
-FROM packages AS build
+FROM packages AS sources
 LABEL dev.stowage.stage="build"
 # ccache includes it in its keys. Most machines have this value, so their objects can be reused.
 ENV LANG=C.UTF-8
-ARG CCACHE_DIR=/var/cache/ccache
-ARG REVISION=unknown
-ARG SOURCE_DATE_EPOCH=0
 COPY CMakeLists.txt CMakePresets.json LICENSE Makefile VERSION ./
 COPY cmake cmake
 COPY lib lib
 COPY cmd cmd
+COPY packaging packaging
 COPY scripts/missing_packages.sh scripts/hardened.py scripts/
 COPY scripts/image scripts/image
+COPY scripts/package scripts/package
+
+FROM sources AS package
+ARG CCACHE_DIR=/var/cache/ccache
+ARG REVISION=unknown
+ARG SOURCE_DATE_EPOCH=0
+ARG CROSS=""
+ARG JOBS=""
+ARG RELEASE_FLAGS=""
+RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
+    make release && scripts/package/archives.sh build/release /archives && rm -rf build
+
+FROM scratch AS archives
+COPY --from=package /archives/ /
+
+FROM sources AS build
+ARG CCACHE_DIR=/var/cache/ccache
+ARG REVISION=unknown
+ARG SOURCE_DATE_EPOCH=0
+ARG CROSS=""
+ARG JOBS=""
+ARG RELEASE_FLAGS=""
 # In one layer, and without object files: the builder would keep them for every commit.
 RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
     make release && scripts/image/closure.sh build/release /image && rm -rf build
 
-FROM scratch
+FROM --platform=linux/${CROSS:-$BUILDARCH} scratch
+# First, because buildah's cache ignores the architecture: it would take the steps below from the image of another one.
+COPY --from=build /image/ /
 # The container runtime uses it to find the programs.
 ENV PATH=/usr/bin
 # A number, so that Kubernetes can check runAsNonRoot without the image's /etc/passwd.
@@ -47,4 +73,3 @@ LABEL org.opencontainers.image.title="stowage" \
       org.opencontainers.image.created="${CREATED}" \
       dev.stowage.sbom="/usr/share/doc/stowage/sbom.spdx.json"
 CMD ["stowage-scheduler", "--help"]
-COPY --from=build /image/ /

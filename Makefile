@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-go build release image image-test test unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator controlplane demo full clean
+.PHONY: help deps check-deps check-go build release install install-plugin install-test package package-test manifests image image-test test unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -16,6 +16,13 @@ export CCACHE_NOHASHDIR := 1
 export CCACHE_MAXSIZE ?= 8G
 # ccache asks for it as well: so that the image's build finds what builds outside of it compiled.
 export LANG ?= C.UTF-8
+
+PREFIX ?= /usr/local
+# Not every shell expands the ~ of PREFIX=~/.local.
+override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
+# CROSS=arm64 and RELEASE_FLAGS=-O0 come from the Dockerfile (docs/image.md).
+CONFIGURE_RELEASE = cmake --preset release -DSTOWAGE_BUILD_BENCH=OFF $(if $(CROSS),--toolchain cmake/$(CROSS).cmake) \
+  $(if $(RELEASE_FLAGS),"-DCMAKE_CXX_FLAGS_RELEASE=$(RELEASE_FLAGS) -DNDEBUG") >/dev/null
 
 include scripts/packages.mk
 PACKAGES := $(BUILD_PACKAGES) $(TEST_PACKAGES) $(LINT_PACKAGES)
@@ -48,10 +55,39 @@ build: check-deps ## build everything into build/dev
 
 release: PACKAGES := $(BUILD_PACKAGES)
 release: check-deps ## build the optimised programs of a release into build/release
-	@cmake --preset release -DSTOWAGE_BUILD_BENCH=OFF >/dev/null
-	ninja -C build/release stowage-scheduler stowage-operator kubectl-stowage stowage-etcd-agent
+	@$(CONFIGURE_RELEASE)
+	ninja -C build/release $(if $(JOBS),-j $(JOBS)) installable stowage_launcher
 	if grep -q STOWAGE_FAILPOINTS build/release/cmd/{operator/stowage-operator,etcd-agent/stowage-etcd-agent}; then echo "the release has failpoints in it"; exit 1; fi
-	scripts/hardened.py build/release/cmd/*/stowage-* build/release/cmd/*/kubectl-stowage
+	source scripts/image/programs.sh; check_hardening build/release/cmd/*/stowage-* build/release/cmd/*/kubectl-stowage
+
+install: release ## build and install programs, man pages, completion, CRD and client library into PREFIX (default /usr/local)
+	@cmake --install build/release --prefix "$(PREFIX)" --strip
+
+install-plugin: PACKAGES := $(BUILD_PACKAGES)
+install-plugin: check-deps ## build and install only kubectl stowage, with its man pages and completion, into PREFIX
+	@$(CONFIGURE_RELEASE)
+	ninja -C build/release $(if $(JOBS),-j $(JOBS)) kubectl-stowage-manuals
+	cmake --install build/release --prefix "$(PREFIX)" --strip --component plugin
+	if [[ -z $${DESTDIR:-} && :$$PATH: != *":$(PREFIX)/bin:"* ]]; then echo 'kubectl finds the plugin after: export PATH="$(PREFIX)/bin:$$PATH"'; fi
+
+install-test: PACKAGES := $(BUILD_PACKAGES) $(TEST_PACKAGES) $(SHELL_PACKAGES)
+install-test: check-deps check-go ## test what cmake --install puts in place, and build the client example outside the checkout
+	@cmake --preset dev >/dev/null
+	ninja -C $(BUILD) installable
+	tests/controlplane/controlplane.sh build
+	tests/package/installed_test.py $(BUILD)
+	tests/package/client_test.py $(BUILD)
+
+package: ## build .deb files, plugin tarballs, krew manifest, chart and manifests into build/package (docs/packages.md)
+	@[[ "$(TARGETS)" == host ]] || scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
+	scripts/package/build.sh $(TARGETS)
+
+package-test: package check-go ## build the packages, and install and use them in clean roots (root)
+	@$(MAKE) --no-print-directory check-deps PACKAGES="$(PACKAGE_TEST_PACKAGES)"
+	tests/package/package_test.py
+
+manifests: ## write the chart as .tgz and as plain manifests into build/package; REGISTRY=... names the image's registry
+	@scripts/package/manifests.sh build/package
 
 image: ## build the container image into build/image (docker, podman or buildah; docs/image.md)
 	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
@@ -59,7 +95,10 @@ image: ## build the container image into build/image (docker, podman or buildah;
 
 image-test: image check-go ## build the container image and test its programs, read-only and without permissions (root)
 	@tests/controlplane/controlplane.sh build
-	tests/image/image_test.py
+	source scripts/lib/common.sh
+	if [[ $${ARCH:-$$(own_architecture)} == "$$(own_architecture)" ]]; then tests/image/image_test.py; exit; fi
+	$(MAKE) --no-print-directory check-deps PACKAGES="$(PACKAGE_TEST_PACKAGES)"
+	tests/package/arm64_image_test.py
 
 controlplane: check-go ## build etcd, kube-apiserver and other control plane programs into ~/.cache/stowage (once)
 	@tests/controlplane/controlplane.sh build all
@@ -184,6 +223,7 @@ bench-operator: check-deps check-go ## measure how soon a lost member returns wh
 	tests/controlplane/controlplane.sh build
 	bench/operator/turns.py --groups $(or $(GROUPS),1000)
 
+demo: PACKAGES := $(BUILD_PACKAGES) $(TEST_PACKAGES)
 demo: check-deps check-go ## watch Stowage schedule 300 pods and run a group on a real local control plane
 	@cmake --preset dev >/dev/null
 	ninja -C $(BUILD) stowage-scheduler stowage-operator kubectl-stowage

@@ -8,7 +8,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-1.34.4}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it asan tsan fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm demo image e2e twice scenarios older)
+readonly PARTS=(unit it asan tsan fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -28,6 +28,9 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
   twice    the image built again from nothing: the same bytes
+  install  what cmake --install puts in place, and the client example by find_package and by FetchContent
+  package  all packages, installed and used in clean roots of Debian 12 and 13 and in an empty chroot
+  arm64    the image, cross-built and run under QEMU
   older    the integration tests on the oldest Kubernetes that is supported, $OLDEST
 HELP
 }
@@ -79,7 +82,9 @@ part() {
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;
-    demo) step "$1" demo/demo.sh ;;
+    demo) step "$1" env STOWAGE_DOWNLOAD=no demo/demo.sh ;;
+    install | package) step "$1" make "$1-test" ;;
+    arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;
     e2e) end_to_end ;;
     older) step "$1" make it K8S="$OLDEST" ;;

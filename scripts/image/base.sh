@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
 # Makes the base that the image is built on, from Debian's packages alone, and prints where it is: the root of a minimal
-# Debian 12 with the updates of today, as a tar in the cache. Needs no registry of images; needs root, debootstrap, and a
-# host that is Debian 12 itself, whose package sources it takes over. FRESH=1 makes it anew.
+# Debian with the updates of today, as a tar in the cache. Needs no registry of images; needs root, debootstrap, and a
+# host that is Debian itself, whose package sources it takes over. FRESH=1 makes it anew.
+#
+# base.sh [SUITE]     bookworm (Debian 12, the default) or trixie (Debian 13)
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 # shellcheck source=scripts/lib/common.sh
 source "$here/../lib/common.sh"
-readonly SUITE=bookworm
+readonly SUITE=${1:-bookworm}
 
-[[ $(id -u) -eq 0 ]] || die "debootstrap makes device files and changes owners: run it as root, or name a base image: BASE=debian:bookworm-slim"
+[[ $(id -u) -eq 0 ]] || die "debootstrap makes device files and changes owners: run it as root, or name a base image: BASE=debian:$SUITE-slim"
 command -v debootstrap >/dev/null || die "debootstrap is missing. Type: apt-get install debootstrap"
 cache="$(stowage_cache)/image"
 mkdir -p "$cache"
@@ -21,10 +23,11 @@ if [[ -f $out && -z ${FRESH:-} ]]; then
 fi
 
 # With the updates: what is linked into the image's programs' address space is what the distribution has mended.
+own_suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
 # shellcheck disable=SC2016  # apt's own variables
 sources="$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \
-  "Codename: $SUITE" 'Component: main' | sort -u)"
-[[ -n $sources ]] || die "this machine has no package sources of Debian $SUITE to take over. Type: apt-get update; on another system, BASE=debian:bookworm-slim"
+  "Codename: $own_suite" 'Component: main' | sed "s/ $own_suite/ $SUITE/" | sort -u)"
+[[ -n $sources ]] || die "this machine has no package sources of Debian to take over. Type: apt-get update; on another system, BASE=debian:$SUITE-slim"
 root="$(mktemp -d "$cache/base.XXXXXX")"
 trap 'rm -rf --one-file-system "$root" "$out.new"' EXIT
 say "making a base of Debian $SUITE (once; about a minute)"

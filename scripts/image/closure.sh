@@ -6,34 +6,34 @@
 # SOURCE_DATE_EPOCH   time of every file; STOWAGE_COMMIT what the SBOM says that it was built from
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/image/programs.sh
+source scripts/image/programs.sh
 (($# == 2)) || { echo "usage: closure.sh BUILD_DIR OUT" >&2; exit 2; }
 build=$1 out=$2
 [[ ! -e $out ]] || { echo "error: $out is there already" >&2; exit 1; }
 umask 022
 mkdir -p "$out/usr/bin" "$out/usr/lib" "$out/etc" "$out/usr/share/doc/stowage"
 
-# Of a merged /usr: where ldd and the loader's name in the programs look.
-for name in lib lib64; do
-  [[ -L /$name ]] || { echo "error: /$name is no link to usr/$name: this is not a system with a merged /usr" >&2; exit 1; }
-  ln -s "usr/$name" "$out/$name"
-done
-
 mapfile -t programs < <(find "$build/cmd" -mindepth 2 -maxdepth 2 -type f -executable | sort)
 ((${#programs[@]})) || { echo "error: no program in $build/cmd: build it first" >&2; exit 1; }
 for program in "${programs[@]}"; do
-  strip --strip-all -o "$out/usr/bin/${program##*/}" "$program"
+  "$(cmake_value "$build" CMAKE_STRIP)" --strip-all -o "$out/usr/bin/${program##*/}" "$program"
 done
-python3 scripts/hardened.py "$out"/usr/bin/*
+check_hardening "$out"/usr/bin/*
 
-# ldd prints "NAME => PATH (ADDRESS)", for the loader "PATH (ADDRESS)", and for what is missing "NAME => not found".
-libraries="$(ldd "${programs[@]}" | awk '/not found/ { print; bad = 1 } $2 == "=>" { print $3 } $1 ~ /^\// && $2 ~ /^\(/ { print $1 } END { exit bad }')" ||
-  { printf 'error: a library is missing:\n%s\n' "$libraries" >&2; exit 1; }
+libraries="$(libraries_of "$build" "${programs[@]}")"
 # Names are looked up in files and by DNS, and since glibc 2.34 both are in libc itself: no module is loaded for them.
 while IFS= read -r library; do
   folder="$out$(realpath "$(dirname "$library")")"
   mkdir -p "$folder"
   cp -L "$library" "$folder/"
-done < <(sort -u <<<"$libraries")
+done <<<"$libraries"
+
+# Of a merged /usr: where the loader and its name in the programs look. Only amd64 has lib64.
+for name in lib lib64; do
+  [[ ! -d $out/$name ]] || { echo "error: /$name is no link to usr/$name: this is not a system with a merged /usr" >&2; exit 1; }
+  [[ ! -d $out/usr/$name ]] || ln -s "usr/$name" "$out/$name"
+done
 
 echo 'hosts: files dns' >"$out/etc/nsswitch.conf"
 echo 'stowage:x:65532:65532:stowage:/:/usr/sbin/nologin' >"$out/etc/passwd"

@@ -114,33 +114,28 @@ def papers_of(name, root):
     status.write_text(run("dpkg-query", "-s", name))
 
 
-def document(build, root):
-    known = owners()
+def document(build, whole, programs, libraries, relation="CONTAINS"):
+    """whole: (id, name, purpose) of what is described; programs: {its path in there: file}; libraries: Debian's packages, which
+    the whole CONTAINS or DEPENDS_ON."""
     version = (SOURCE / "VERSION").read_text().strip()
     revision = os.environ.get("STOWAGE_COMMIT", "unknown")
     release = dict(line.split("=", 1) for line in pathlib.Path("/etc/os-release").read_text().splitlines() if "=" in line)
     distribution = f"{release['ID']}-{release['VERSION_ID']}".replace('"', "")
 
-    image = own_package("SPDXRef-image", "stowage", "CONTAINER", version, revision)
-    packages, relations = [image], [("SPDXRef-DOCUMENT", "DESCRIBES", "SPDXRef-image")]
-    programs = sorted((root / "usr/bin").iterdir())
-    for program in programs:
+    whole_id, title, _ = whole
+    packages, relations = [own_package(*whole, version, revision)], [("SPDXRef-DOCUMENT", "DESCRIBES", whole_id)]
+    for path, program in programs.items():
         package = own_package(f"SPDXRef-program-{program.name}", program.name, "APPLICATION", version, revision)
-        package["packageFileName"] = f"/usr/bin/{program.name}"
+        package["packageFileName"] = path
         package["checksums"] = [{"algorithm": "SHA256", "checksumValue": hashlib.sha256(program.read_bytes()).hexdigest()}]
         packages.append(package)
-        relations.append(("SPDXRef-image", "CONTAINS", package["SPDXID"]))
-
-    libraries = [p for p in sorted((root / "usr").glob("lib*/**/*")) if p.is_file()]
-    files = ["/" + str(p.relative_to(root)) for p in libraries] + ["/etc/os-release"]
-    contained = sorted({owner_of(f, known) for f in files})
-    for name in contained:
-        papers_of(name, root)
+        relations.append((whole_id, "CONTAINS", package["SPDXID"]))
+    for name in sorted(libraries):
         packages.append(debian_package(name, distribution))
-        relations.append(("SPDXRef-image", "CONTAINS", packages[-1]["SPDXID"]))
-    for name in sorted(compiled_in(build, known) - set(contained)):
+        relations.append((whole_id, relation, packages[-1]["SPDXID"]))
+    for name in sorted(compiled_in(build, owners()) - set(libraries)):
         packages.append(debian_package(name, distribution))
-        relations += [(f"SPDXRef-program-{p.name}", "STATIC_LINK", packages[-1]["SPDXID"]) for p in programs]
+        relations += [(f"SPDXRef-program-{p.name}", "STATIC_LINK", packages[-1]["SPDXID"]) for p in programs.values()]
 
     created = datetime.datetime.fromtimestamp(int(os.environ.get("SOURCE_DATE_EPOCH", "0")), datetime.timezone.utc)
     content = {
@@ -152,8 +147,8 @@ def document(build, root):
         "spdxVersion": "SPDX-2.3",
         "dataLicense": "CC0-1.0",
         "SPDXID": "SPDXRef-DOCUMENT",
-        "name": f"stowage-{version}",
-        "documentNamespace": f"{NAMESPACE}/stowage-{version}-{name}",
+        "name": f"{title}-{version}",
+        "documentNamespace": f"{NAMESPACE}/{title}-{version}-{name}",
         "creationInfo": {"created": created.strftime("%Y-%m-%dT%H:%M:%SZ"), "creators": ["Organization: Stowage", "Tool: stowage-sbom"]},
         **content,
     }
@@ -161,8 +156,14 @@ def document(build, root):
 
 def main():
     build, root = sys.argv[1], pathlib.Path(sys.argv[2])
-    out = root / "usr/share/doc/stowage/sbom.spdx.json"
-    out.write_text(json.dumps(document(build, root), indent=1) + "\n")
+    known = owners()
+    files = ["/" + str(p.relative_to(root)) for p in (root / "usr").glob("lib*/**/*") if p.is_file()]
+    contained = {owner_of(f, known) for f in [*files, "/etc/os-release"]}
+    for name in contained:
+        papers_of(name, root)
+    programs = {f"/usr/bin/{p.name}": p for p in sorted((root / "usr/bin").iterdir())}
+    content = document(build, ("SPDXRef-image", "stowage", "CONTAINER"), programs, contained)
+    (root / "usr/share/doc/stowage/sbom.spdx.json").write_text(json.dumps(content, indent=1) + "\n")
 
 
 if __name__ == "__main__":

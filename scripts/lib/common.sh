@@ -10,16 +10,15 @@ die() {
 # The folder that every cache of the project lives in.
 stowage_cache() { printf '%s\n' "${STOWAGE_CACHE:-$HOME/.cache/stowage}"; }
 
+# This machine's architecture, as Debian, Go and images name it.
+own_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
+
 readonly STOWAGE_GO_MIN_MINOR=26
 
 # The command that installs a Go that is new enough, as one line to type.
 go_install_command() {
-  local arch=amd64
-  case "$(uname -m)" in
-    aarch64 | arm64) arch=arm64 ;;
-  esac
   # shellcheck disable=SC2016  # the reader's shell expands PATH, not this one
-  printf 'curl -fsSL https://go.dev/dl/go1.26.8.linux-%s.tar.gz | sudo tar -C /usr/local -xz && export PATH=/usr/local/go/bin:$PATH\n' "$arch"
+  printf 'curl -fsSL https://go.dev/dl/go1.26.8.linux-%s.tar.gz | sudo tar -C /usr/local -xz && export PATH=/usr/local/go/bin:$PATH\n' "$(own_architecture)"
 }
 
 # True when a Go of at least 1.STOWAGE_GO_MIN_MINOR is on the PATH, in /usr/local/go, or one that fetches

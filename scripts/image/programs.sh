@@ -1,0 +1,31 @@
+# shellcheck shell=bash
+# Sourced in the root of the checkout: facts about built programs, also about those of another architecture.
+
+# cmake_value BUILD_DIR NAME
+cmake_value() { sed -n "s/^$2:[A-Z]*=//p" "$1/CMakeCache.txt"; }
+
+# loader_of PROGRAM
+loader_of() { readelf -W -l "$1" | sed -n 's/.*program interpreter: \(.*\)\]$/\1/p'; }
+
+# architecture_of PROGRAM: as Debian and Go name it.
+architecture_of() { readelf -h "$1" | sed -n 's/.*Machine:.*X86-64.*/amd64/p; s/.*Machine:.*AArch64.*/arm64/p'; }
+
+# libraries_of BUILD_DIR PROGRAM...: the paths of the loader and of every library that it loads. The loader fails if one is missing.
+libraries_of() {
+  local emulator program listed=''
+  emulator="$(cmake_value "$1" CMAKE_CROSSCOMPILING_EMULATOR)"
+  for program in "${@:2}"; do
+    listed+="$(${emulator:+"$emulator"} "$(loader_of "$program")" --list "$program")"$'\n' || return 1
+  done
+  # It prints "NAME => PATH (ADDRESS)", and for itself "PATH (ADDRESS)".
+  awk '$2 == "=>" { print $3 } $1 ~ /^\// && $2 ~ /^\(/ { print $1 }' <<<"$listed" | sort -u
+}
+
+# check_hardening PROGRAM...
+check_hardening() {
+  if [[ -n ${RELEASE_FLAGS:-} ]]; then
+    echo "hardening is not checked: these programs were built with $RELEASE_FLAGS, for a trial" >&2
+  else
+    python3 scripts/hardened.py "$@"
+  fi
+}

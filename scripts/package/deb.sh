@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# deb.sh BUILD_DIR OUT: the components plugin and servers of `cmake --install` as the Debian package `stowage`, and its SBOM.
+# It depends on the libraries of the Debian that this runs on. SOURCE_DATE_EPOCH is the time of every file.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/image/programs.sh
+source scripts/image/programs.sh
+build=$1 out=$2
+umask 022
+work="$(mktemp -d)"
+trap 'rm -rf "$work"' EXIT
+root=$work/root
+
+for component in plugin servers; do
+  DESTDIR=$root cmake --install "$build" --prefix /usr --strip --component "$component" >/dev/null
+done
+programs=("$root"/usr/bin/{kubectl-stowage,stowage-*})
+check_hardening "${programs[@]}"
+arch="$(architecture_of "${programs[0]}")"
+version="$(<VERSION)-1+deb$(sed -nE 's/^VERSION_ID="?([^"]*)"?$/\1/p' /etc/os-release)"
+name=stowage_${version}_$arch
+
+# Where Debian's policy and its zsh want these.
+gzip -9n "$root"/usr/share/man/man1/*
+mv "$root/usr/share/zsh/"{site-functions,vendor-completions}
+mv "$root/usr/share/doc/stowage/"{LICENSE,copyright}
+libraries_of "$build" "${programs[@]}" | scripts/package/papers.py deb "$build" "$root"
+cp "$root/usr/share/doc/stowage/sbom.spdx.json" "$out/$name.spdx.json"
+
+# dpkg-shlibdeps works only in the folder of a source package.
+mkdir "$work/debian" "$root/DEBIAN"
+touch "$work/debian/control"
+depends="$(cd "$work" && DEB_HOST_ARCH=$arch dpkg-shlibdeps -O --warnings=0 "${programs[@]}")"
+cat >"$root/DEBIAN/control" <<CONTROL
+Package: stowage
+Version: $version
+Architecture: $arch
+Maintainer: The Stowage project
+Installed-Size: $(du -sk --apparent-size "$root/usr" | cut -f1)
+Depends: ${depends#shlibs:Depends=}
+Suggests: kubectl | kubernetes-client
+Section: admin
+Priority: optional
+Description: Kubernetes scheduler that packs pods, operator and kubectl plugin
+ Stowage is a secondary Kubernetes scheduler that packs pods tightly, and an
+ operator for replicated stateful services. The plugin "kubectl stowage"
+ explains and simulates scheduling, and manages StatefulGroups.
+ .
+ The package starts no service.
+CONTROL
+(cd "$root" && find usr -type f | LC_ALL=C sort | xargs md5sum >DEBIAN/md5sums)
+find "$root" -exec touch --no-dereference --date="@$SOURCE_DATE_EPOCH" {} +
+dpkg-deb --root-owner-group -Zxz --build "$root" "$out/$name.deb" >/dev/null

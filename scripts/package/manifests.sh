@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# manifests.sh OUT: the chart as stowage-VERSION.tgz, and what it renders as plain manifests for kubectl apply.
+#
+# REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
+# HELM       the helm to use; default: the one in PATH, else one that tests/tools/tools.sh builds
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/lib/common.sh
+source scripts/lib/common.sh
+# shellcheck source=tests/controlplane/versions.sh
+source tests/controlplane/versions.sh
+(($# == 1)) || die "usage: manifests.sh OUT"
+out=$1
+readonly NAMESPACE=stowage-system
+[[ ${REGISTRY:-} =~ ^([A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*)?$ ]] || die "REGISTRY=$REGISTRY is no registry. Write it like registry.example.com/team"
+
+helm=${HELM:-$(command -v helm || true)}
+if [[ -z $helm ]]; then
+  tests/tools/tools.sh build helm
+  helm="$(tests/tools/tools.sh path helm)"
+fi
+work="$(mktemp -d)"
+trap 'rm -rf "$work"' EXIT
+mkdir -p "$out"
+
+cp -rL charts/stowage "$work"
+cp LICENSE "$work/stowage"
+sed -i "s|^  registry: \"\"$|  registry: \"${REGISTRY:-}\"|" "$work/stowage/values.yaml"
+"$helm" package "$work/stowage" --destination "$out" >/dev/null
+
+# render FILE HELM_OPTION...
+render() {
+  {
+    cat <<YAML
+# Stowage $(<VERSION), rendered from its Helm chart. Install it with: kubectl apply -f $1
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: $NAMESPACE
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+YAML
+    "$helm" template stowage "$out/stowage-$(<VERSION).tgz" --namespace "$NAMESPACE" --kube-version "$(default_k8s)" --no-hooks "${@:2}"
+  } >"$out/$1"
+}
+render stowage.yaml
+render stowage-scheduler.yaml --set operator.enabled=false --set crds.install=false
+render stowage-operator.yaml --set scheduler.enabled=false
