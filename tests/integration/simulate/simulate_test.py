@@ -160,7 +160,7 @@ class Snapshots(World):
             self.api.must("DELETE", f"{NODES}/{name}")
         for name in names[::10]:
             add_node(f"new-{name}")
-        token = self.token("admin", may_get("/debug/snapshot"), may_get("/debug/cache"))
+        token = self.token("debugger", may_get("/debug/snapshot"), may_get("/debug/cache"))
 
         def counts():
             status, body = self.get("/debug/cache?limit=1", token)
