@@ -8,14 +8,14 @@ PeerIndex::PeerIndex()
       terms_(namespaces_) {}
 
 void PeerIndex::podPlaced(const CachedPod& pod) {
-  pods_[pod.pod->meta.ns].insert(&pod);
+  pods_[pod.pod->meta.ns].insert(pod);
   counters_.podPlaced(*pod.pod, pod.node->index);
   terms_.podPlaced(*pod.pod, pod.node->index);
 }
 
 void PeerIndex::podLeft(const CachedPod& pod) {
   const auto found = pods_.find(pod.pod->meta.ns);
-  found->second.erase(&pod);
+  found->second.erase(pod);
   if (found->second.empty()) pods_.erase(found);
   counters_.podLeft(*pod.pod, pod.node->index);
   terms_.podLeft(*pod.pod, pod.node->index);
@@ -36,14 +36,15 @@ bool PeerIndex::removeNamespace(const Symbol& name) {
 bool PeerIndex::consistent() const {
   TermIndex terms(namespaces_);
   for (const auto& [ns, pods] : pods_) {
-    for (const CachedPod* pod : pods) terms.podPlaced(*pod->pod, pod->node->index);
+    pods.candidates(std::nullopt,
+                    [&](const CachedPod& pod) { terms.podPlaced(*pod.pod, pod.node->index); });
   }
   return counters_.consistent() && terms.sameAs(terms_) && topology_.consistent();
 }
 
 void PeerIndex::forPods(const PodTerm& term, const PodCounters::Visit& visit) const {
-  const auto all_of = [&](const auto& pods) {
-    for (const CachedPod* pod : pods) visit(*pod->pod, pod->node->index);
+  const auto all_of = [&](const PodsByLabels& pods) {
+    pods.candidates(term.selector, [&](const CachedPod& pod) { visit(*pod.pod, pod.node->index); });
   };
   if (term.namespace_selector) {
     for (const auto& [ns, pods] : pods_) all_of(pods);

@@ -5,12 +5,12 @@
 
 #include <cstddef>
 #include <unordered_map>
-#include <unordered_set>
 
 #include "scheduling/cache/node_info.h"
 #include "scheduling/peers/node_topology.h"
 #include "scheduling/peers/pod_counters.h"
 #include "scheduling/peers/pod_terms.h"
+#include "scheduling/peers/pods_by_labels.h"
 #include "scheduling/peers/term_index.h"
 
 namespace stowage::scheduling {
@@ -48,7 +48,7 @@ class PeerIndex {
   NodeTopology topology_;
   PodCounters counters_;
   TermIndex terms_;
-  std::unordered_map<Symbol, std::unordered_set<const CachedPod*>> pods_;  // by namespace
+  std::unordered_map<Symbol, PodsByLabels> pods_;  // by namespace
 };
 
 }  // namespace stowage::scheduling

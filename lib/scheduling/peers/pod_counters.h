@@ -25,7 +25,7 @@ class PodCounters {
   static constexpr std::size_t kMaxShortEntries = 65'536;
   static constexpr std::size_t kMaxLongEntries = 16'384;
 
-  // Calls its argument for every placed pod that may be in one of the namespaces of `term`.
+  // Calls its argument for every placed pod that `term` may select.
   using Visit = std::function<void(const kubeapi::Pod&, placement::NodeIndex)>;
   using ForPods = std::function<void(const PodTerm& term, const Visit& visit)>;
   PodCounters(const NamespaceLabels& namespaces, ForPods for_pods,

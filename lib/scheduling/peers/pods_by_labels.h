@@ -1,0 +1,73 @@
+// PodsByLabels: placed pods, of which a new selector finds its own without reading the others. Each
+// pod has a Bloom filter of its labels in one word, and the words lie side by side: a pass over
+// 100,000 of them is quicker than reading 1,000 pods. Single-threaded. Does not own the pods, whose
+// labels must not change while they are in here.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "kubeapi/selectors.h"
+#include "scheduling/cache/node_info.h"
+
+namespace stowage::scheduling {
+
+class PodsByLabels {
+ public:
+  void insert(const CachedPod& pod) {
+    std::uint64_t bits = 0;
+    for (const auto& [key, value] : pod.pod->meta.labels) bits |= bitsOf(key, value);
+    entries_.push_back({bits, &pod});
+    places_[&pod] = entries_.size() - 1;
+  }
+  void erase(const CachedPod& pod) {
+    const auto found = places_.find(&pod);
+    if (found == places_.end()) return;
+    const std::size_t place = found->second;
+    entries_[place] = entries_.back();
+    places_[entries_[place].pod] = place;
+    entries_.pop_back();
+    places_.erase(found);
+    if (entries_.size() < entries_.capacity() / 4) entries_.shrink_to_fit();
+  }
+  [[nodiscard]] bool empty() const { return entries_.empty(); }
+
+  // Calls `use` for each pod that `selector` matches, and for some others. Without one: for all.
+  template <typename Use>
+  void candidates(const std::optional<kubeapi::LabelSelector>& selector, const Use& use) const {
+    const std::uint64_t needed = selector ? bitsOf(*selector) : 0;
+    for (const Entry& entry : entries_) {
+      if ((entry.bits & needed) == needed) use(*entry.pod);
+    }
+  }
+
+ private:
+  struct Entry {
+    std::uint64_t bits = 0;
+    const CachedPod* pod = nullptr;
+  };
+
+  static std::uint64_t bitsOf(const base::Symbol& key, const base::Symbol& value) {
+    constexpr std::uint64_t kOdd = 0x9e3779b97f4a7c15ULL;
+    const std::uint64_t hash = (key.hash() * kOdd ^ value.hash()) * kOdd;
+    return std::uint64_t{1} << (hash >> 58) | std::uint64_t{1} << (hash >> 52 & 63) |
+           std::uint64_t{1} << (hash >> 46 & 63);
+  }
+  // Of the labels that every matching pod has.
+  static std::uint64_t bitsOf(const kubeapi::LabelSelector& selector) {
+    std::uint64_t bits = 0;
+    for (const kubeapi::SelectorRequirement& rule : selector.requirements) {
+      if (rule.op == kubeapi::SelectorOperator::kIn && rule.values.size() == 1)
+        bits |= bitsOf(rule.key, rule.values.front());
+    }
+    return bits;
+  }
+
+  std::vector<Entry> entries_;
+  std::unordered_map<const CachedPod*, std::size_t> places_;
+};
+
+}  // namespace stowage::scheduling
