@@ -78,6 +78,7 @@ void TargetWorkload::trackResources(const std::vector<ArrivalMix::Class>& classe
   }
   releaseResources();
   resources_ = std::move(tracked);
+  if (mode_ == PackingMode::kPack) dropSurplus();
   resource_of_.assign(state_.resources(), static_cast<std::uint8_t>(kMaxResources));
   device_resource_ = kMaxResources;
   special_ = 0;

@@ -4,7 +4,8 @@
 // Resources are compared as room: thousandths of the mean node. In mode Consolidate, the resources
 // that typical pods ask for count alike. In mode Pack, on a node with a special resource (an
 // extended one, such as GPUs) only that resource is room: the node is there for its sake, and cpu
-// and memory only decide whether pods can still use it.
+// and memory only decide whether pods can still use it. A resource that all nodes have and that
+// will be left over does not count there.
 // Single-threaded, pure. Cost of each function is bounded, whatever pods ask for.
 #pragma once
 
@@ -108,6 +109,7 @@ class TargetWorkload {
   // A product of two rounded factors may fall short of the whole number that it stands for.
   static constexpr double kRounding = 1 + 1e-9;
 
+  using PerResource = std::array<double, kMaxResources>;
   struct Resource {
     ResourceId resource = 0;
     bool special = false;
@@ -119,7 +121,7 @@ class TargetWorkload {
     std::size_t resource = 0;  // index into resources_
     double price = 0;          // 0 to 1
     // [resource]: how much of it pods can use with one unit of another; 0: they need none of that.
-    std::array<double, kMaxResources> usable_with{};
+    PerResource usable_with{};
   };
   // Targets that ask for the same special resources leave the same of them unused.
   struct Class {
@@ -145,6 +147,8 @@ class TargetWorkload {
   void measure(std::vector<Resource>& tracked);
   void takeTargets(const std::vector<ArrivalMix::Class>& classes, std::size_t arrivals);
   void valueDevices(const std::vector<ArrivalMix::Class>& classes);
+  [[nodiscard]] PerResource allocatedShares() const;
+  void dropSurplus();
   void findShortages(const std::vector<ArrivalMix::Class>& classes);
   void chooseSpares();
   void rememberNodes(const std::vector<ArrivalMix::Class>& classes);

@@ -186,6 +186,26 @@ TEST_F(StrandingTest, NoCpuIsKeptForGpusThatWillBeLeftOverAnyway) {
   EXPECT_TRUE(joins(pod(50000, 200000)));
 }
 
+TEST_F(PackingTest, PackLeavesNodesForLargePodsWhereAnExtendedResourceIsLeftOver) {
+  for (int i = 0; i < 40; ++i) addNode(96000, 384000, 100);
+  PackingScore score(state_, packingWeights(PackingMode::kPack));
+  // Pods for 60 % of the cpu and 30 % of the extended resource, then some that need a whole node.
+  for (int i = 0; i < 75; ++i) {
+    const std::int64_t cpu = i >= 72 ? 96000 : i % 3 == 0 ? 48000 : 24000;
+    Requests requests = pod(cpu, 4 * cpu);
+    requests.amounts.push_back({gpu_, cpu / 2000});
+    score.arrived(requests);
+    score.renewIfStale();
+    NodeIndex best = kNoNode;
+    for (NodeIndex node = 0; node < state_.slots(); ++node) {
+      if (resourceFit(state_, node, requests, 0).fit != Fit::kFits) continue;
+      if (best == kNoNode || score.score(node, requests) > score.score(best, requests)) best = node;
+    }
+    ASSERT_NE(best, kNoNode) << "pod " << i;
+    state_.place(best, requests);
+  }
+}
+
 // Nodes with GPUs that are shared in thousandths.
 class PackTest : public PackingTest {
  protected:

@@ -1,16 +1,24 @@
-// Stranded resources: free GPUs, or other special resources, on a node that lacks the cpu or memory
-// that pods need beside them.
+// Which special resources the cluster is short of, and how much of them is stranded: free on a node
+// that lacks the cpu or memory that pods need beside them.
 #include <algorithm>
+#include <utility>
 
 #include "placement/packing/target_workload.h"
 
 namespace stowage::placement {
 namespace {
 
-using PerResource = std::array<double, TargetWorkload::kMaxResources>;
-
 // Pods that need half as much cpu and memory as the mean can still use the node.
 constexpr double kThrift = 2;
+// The pods of a cluster that is emptier than this do not tell what will be left over.
+constexpr double kLeastTellingShare = 0.1;
+
+bool allNodesHave(const ClusterState& state, ResourceId resource) {
+  for (NodeIndex node = 0; node < state.slots(); ++node) {
+    if (state.present(node) && state.allocatable(resource, node) == 0) return false;
+  }
+  return true;
+}
 
 // Of all that the cluster has.
 double allocatedShare(const ClusterState& state, ResourceId resource) {
@@ -36,13 +44,37 @@ double shortagePrice(double share, double highest_share, std::int64_t lacking) {
 }  // namespace
 
 // Running pods tell what runs out. The arrivals may be those of one large Deployment.
-void TargetWorkload::findShortages(const std::vector<ArrivalMix::Class>& classes) {
-  shortages_.clear();
-  if (special_ == 0) return;
+TargetWorkload::PerResource TargetWorkload::allocatedShares() const {
   PerResource shares{};
   for (std::size_t r = 0; r < resources_.size(); ++r) {
     shares[r] = allocatedShare(state_, resources_[r].resource);
   }
+  return shares;
+}
+
+// Huge pages or RDMA that all nodes have plenty of are not what the nodes are there for. To keep
+// them usable and in balance, pods would be spread over all nodes.
+void TargetWorkload::dropSurplus() {
+  const PerResource shares = allocatedShares();
+  const double highest = std::ranges::max(shares);
+  if (highest < kLeastTellingShare) return;
+  std::vector<Resource> kept;
+  for (std::size_t r = 0; r < resources_.size(); ++r) {
+    const Resource& resource = resources_[r];
+    if (resource.special && shortagePrice(shares[r], highest, 0) <= 0 &&
+        allNodesHave(state_, resource.resource)) {
+      state_.releaseResource(resource.resource);
+    } else {
+      kept.push_back(resource);
+    }
+  }
+  resources_ = std::move(kept);
+}
+
+void TargetWorkload::findShortages(const std::vector<ArrivalMix::Class>& classes) {
+  shortages_.clear();
+  if (special_ == 0) return;
+  const PerResource shares = allocatedShares();
   for (std::size_t s = 0; s < resources_.size(); ++s) {
     const double price = shortagePrice(shares[s], std::ranges::max(shares), resources_[s].lacking);
     if (!resources_[s].special || price <= 0) continue;
