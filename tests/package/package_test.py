@@ -182,8 +182,8 @@ class Tarball(unittest.TestCase):
         root.write("/credential", json.dumps({"apiVersion": version, "kind": "ExecCredential", "status": admin}))
         shutil.copy(TARBALLS[OWN_ARCH], root.path / "plugin.tar.gz")
         shutil.copy(OUT / "krew/stowage.yaml", root.path)
-        root.run("apt-get", "update")
-        root.run("apt-get", "install", "-y", "--no-install-recommends", "krew")
+        run(ROOT / "tests/tools/tools.sh", "build", "krew")
+        shutil.copy(run(ROOT / "tests/tools/tools.sh", "path", "krew"), root.path / "usr/local/bin/kubectl-krew")
         # krew insists on an index, although it does not read it here.
         (root.path / "root/.krew/index/default/.git").mkdir(parents=True)
         root.run("env", "KREW_NO_UPGRADE_CHECK=1", "kubectl-krew", "install", "--no-update-index", "--manifest=/stowage.yaml",

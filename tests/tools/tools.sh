@@ -13,8 +13,8 @@ usage() {
 usage: tools.sh COMMAND [ARGUMENTS]
 
 commands
-  build NAME...              build kwok, helm (3), helm4, helm-unittest, kube-score or prometheus3 into the cache (about
-                             2 minutes each the first time, then nothing)
+  build NAME...              build kwok, helm (3), helm4, helm-unittest, kube-score, krew or prometheus3 into the cache
+                             (about 2 minutes each the first time, then nothing)
   path NAME                  print where the binary is
   kwok-start DIR KUBECONFIG [OWNER]
                              simulate a kubelet for every node: nodes become Ready, bound pods run, deleted
@@ -36,6 +36,7 @@ own_module() {
     helm4) printf 'helm.sh/helm/v4 4.3.1 cmd/helm\n' ;;
     helm-unittest) printf 'github.com/helm-unittest/helm-unittest 1.1.2 cmd/helm-unittest\n' ;;
     kube-score) printf 'github.com/zegl/kube-score 1.20.0 cmd/kube-score\n' ;;
+    krew) printf 'sigs.k8s.io/krew 0.4.3 cmd/krew\n' ;;
     # Without its pages, and without what finds targets in clouds.
     prometheus3) printf 'github.com/prometheus/prometheus 0.315.0 cmd/prometheus remove_all_sd\n' ;;
   esac
@@ -79,11 +80,11 @@ build() {
     case "$name" in
       kwok) package=sigs.k8s.io/kwok/cmd/kwok ;;
       helm) package=helm.sh/helm/v3/cmd/helm ;;
-      helm4 | helm-unittest | kube-score | prometheus3)
+      helm4 | helm-unittest | kube-score | krew | prometheus3)
         build_own "$name"
         continue
         ;;
-      *) die "no such tool: $name (kwok, helm, helm4, helm-unittest, kube-score or prometheus3)" ;;
+      *) die "no such tool: $name (kwok, helm, helm4, helm-unittest, kube-score, krew or prometheus3)" ;;
     esac
     build_go_binary "$here" "$package" "$dir/$name" '-s -w' 'about 2 minutes on 2 cores'
   done
