@@ -40,7 +40,7 @@ void validateName(const Profile& profile, const SchedulerConfig& config, Place p
                  from_flag ? "leave the flag out, or give a name"
                            : "name every profile when there are several");
   } else if (!isDnsName(profile.scheduler_name, true, 253)) {
-    problems.add(place, field, fmt::format("is {}", quoted(profile.scheduler_name)),
+    problems.add(place, field, fmt::format("is {}", config::quoted(profile.scheduler_name)),
                  "give lower-case letters, digits, '-' and '.', at most 253");
   }
   if (profile.scheduler_name != "default-scheduler") return;
@@ -65,8 +65,8 @@ void nameProfiles(SchedulerConfig& config, const std::vector<Place>& places,
                return p.scheduler_name == *overrides.scheduler_name;
              })) {
     problems.add(places.front(), "--scheduler-name",
-                 fmt::format("{} names none of the {} profiles", quoted(*overrides.scheduler_name),
-                             config.profiles.size()),
+                 fmt::format("{} names none of the {} profiles",
+                             config::quoted(*overrides.scheduler_name), config.profiles.size()),
                  "leave the flag out, or name one of them");
   }
 }
@@ -113,17 +113,18 @@ void validateLeaderElection(const LeaderElectionConfig& election, Place place, P
         "a Lease counts whole seconds: give 1s or more");
   }
   if (election.resource_lock != "leases") {
-    add("resourceLock", fmt::format("is {}", quoted(election.resource_lock)), "give leases");
+    add("resourceLock", fmt::format("is {}", config::quoted(election.resource_lock)),
+        "give leases");
   }
   if (election.resource_name == "kube-scheduler") {
     add("resourceName", "kube-scheduler is the Lease of the default scheduler",
         "leave it out or name your own: holding it would keep one of the two from running");
   } else if (!isDnsName(election.resource_name, true, 253)) {
-    add("resourceName", fmt::format("is {}", quoted(election.resource_name)),
+    add("resourceName", fmt::format("is {}", config::quoted(election.resource_name)),
         "give lower-case letters, digits, '-' and '.', at most 253");
   }
   if (!election.resource_namespace.empty() && !isDnsName(election.resource_namespace, false, 63)) {
-    add("resourceNamespace", fmt::format("is {}", quoted(election.resource_namespace)),
+    add("resourceNamespace", fmt::format("is {}", config::quoted(election.resource_namespace)),
         "give lower-case letters, digits and '-', at most 63");
   }
 }
@@ -138,7 +139,7 @@ void finishProfiles(SchedulerConfig& config, const std::vector<Place>& places,
     validateName(profile, config, places[i], path, overrides, problems);
     if (!profile.scheduler_name.empty() && !names.insert(profile.scheduler_name).second) {
       problems.add(places[i], path + ".schedulerName",
-                   fmt::format("{} is used twice", quoted(profile.scheduler_name)),
+                   fmt::format("{} is used twice", config::quoted(profile.scheduler_name)),
                    "give every profile its own name");
     }
     validatePlugins(profile, config.profiles.front(), places[i], path, problems);

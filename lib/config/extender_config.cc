@@ -61,9 +61,9 @@ void readManaged(ObjectReader& reader, Problems& problems, std::set<std::string>
     resource.boolean("ignoredByScheduler", one.ignored_by_scheduler);
     resource.finish();
     if (!isExtendedResourceName(one.name)) {
-      resource.problem("name",
-                       fmt::format("is {}, which is no extended resource", quoted(one.name)),
-                       "name one like example.com/gpu");
+      resource.problem(
+          "name", fmt::format("is {}, which is no extended resource", config::quoted(one.name)),
+          "name one like example.com/gpu");
     } else if (!managed.insert(one.name).second) {
       resource.problem("name", fmt::format("{} is managed by an extender already", one.name),
                        "list a resource once, at one extender");
@@ -76,12 +76,12 @@ void check(ObjectReader& reader, const ExtenderConfig& extender) {
   const bool http = url.starts_with("http://") && url.size() > 7;
   const bool https = url.starts_with("https://") && url.size() > 8;
   if (!http && !https) {
-    reader.problem("urlPrefix", fmt::format("is {}", quoted(url)),
+    reader.problem("urlPrefix", fmt::format("is {}", config::quoted(url)),
                    "give the extender's address, e.g. http://gpu-extender.kube-system.svc:8888/v1");
   }
   const auto verb = [&](std::string_view field, const std::string& text) {
     if (isPath(text)) return;
-    reader.problem(field, fmt::format("is {}", quoted(text)),
+    reader.problem(field, fmt::format("is {}", config::quoted(text)),
                    "give what follows the urlPrefix in the address, without blanks");
   };
   verb("filterVerb", extender.filter_verb);

@@ -48,7 +48,7 @@ std::string describe(const YamlNode& node) {
     case YamlNode::Kind::kScalar:
       break;
   }
-  if (isText(node)) return "the text " + quoted(node.text);
+  if (isText(node)) return "the text " + config::quoted(node.text);
   return (parseBoolean(node.text) ? "the boolean " : "the number ") + node.text.substr(0, 40);
 }
 
@@ -69,7 +69,7 @@ std::string ObjectReader::pathOf(std::string_view name) const {
                         return std::isalnum(c) != 0 || c == '_' || c == '-' || c == '.' ||
                                c == '[' || c == ']' || c == '/';
                       });
-  const std::string shown = simple ? std::string(name) : quoted(name);
+  const std::string shown = simple ? std::string(name) : config::quoted(name);
   return path_.empty() ? shown : path_ + "." + shown;
 }
 

@@ -59,7 +59,7 @@ class PluginSetsReader {
       if (entry.name.empty()) {
         item.problem("name", "is missing", "name a plugin");
       } else if (plugin == nullptr && (enabled || entry.name != "*")) {
-        item.problem("name", fmt::format("there is no plugin {}", quoted(entry.name)),
+        item.problem("name", fmt::format("there is no plugin {}", config::quoted(entry.name)),
                      "docs/configuration.md lists the names");
       } else if (enabled && point != nullptr && !plugin->points.contains(*point)) {
         item.problem("name", fmt::format("{} does not extend {}", entry.name, fieldName(*point)),
@@ -84,14 +84,15 @@ void checkType(ObjectReader& reader, const PluginInfo& plugin) {
   reader.text("apiVersion", text);
   const bool extended = allowed == ArgsVersion::kBoth && text == kStowageArgsVersion;
   if (text != wanted && !extended) {
-    reader.problem("apiVersion", fmt::format("is {}", quoted(text)),
+    reader.problem("apiVersion", fmt::format("is {}", config::quoted(text)),
                    fmt::format("give {}", wanted));
   }
   const std::string kind = fmt::format("{}Args", plugin.name);
   text = kind;
   reader.text("kind", text);
   if (text != kind) {
-    reader.problem("kind", fmt::format("is {}", quoted(text)), fmt::format("give {}", kind));
+    reader.problem("kind", fmt::format("is {}", config::quoted(text)),
+                   fmt::format("give {}", kind));
   }
 }
 
@@ -121,7 +122,7 @@ void readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue, P
     if (name.empty()) {
       item.problem("name", "is missing", "name a plugin");
     } else if (plugin == nullptr) {
-      item.problem("name", fmt::format("there is no plugin {}", quoted(name)),
+      item.problem("name", fmt::format("there is no plugin {}", config::quoted(name)),
                    "docs/configuration.md lists the names");
     } else if (!seen.insert(name).second) {
       item.problem("name", fmt::format("{} is configured twice", name), "remove one of them");

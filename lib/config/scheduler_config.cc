@@ -20,13 +20,14 @@ void readType(ObjectReader& reader) {
   std::string text;
   reader.text("apiVersion", text);
   if (text != kApiVersion) {
-    reader.problem("apiVersion", text.empty() ? "is missing" : fmt::format("is {}", quoted(text)),
+    reader.problem("apiVersion",
+                   text.empty() ? "is missing" : fmt::format("is {}", config::quoted(text)),
                    fmt::format("give {}", kApiVersion));
   }
   text.clear();
   reader.text("kind", text);
   if (text != kKind) {
-    reader.problem("kind", text.empty() ? "is missing" : fmt::format("is {}", quoted(text)),
+    reader.problem("kind", text.empty() ? "is missing" : fmt::format("is {}", config::quoted(text)),
                    fmt::format("give {}", kKind));
   }
 }
@@ -50,8 +51,9 @@ void readClientConnection(ObjectReader& root, Problems& problems, SchedulerConfi
   }
   const auto json_only = [&config](std::string_view field, const std::string& value) {
     if (value.empty() || value == "application/json") return;
-    config.notices.push_back({fmt::format("clientConnection.{}", field),
-                              fmt::format("{} is not used: Stowage speaks JSON", quoted(value))});
+    config.notices.push_back(
+        {fmt::format("clientConnection.{}", field),
+         fmt::format("{} is not used: Stowage speaks JSON", config::quoted(value))});
   };
   json_only("contentType", connection.content_type);
   json_only("acceptContentTypes", connection.accept_content_types);

@@ -113,7 +113,8 @@ class TreeBuilder final : public YAML::EventHandler {
 
   static void checkTag(Place place, const std::string& tag) {
     if (!knownTag(tag)) {
-      throw Refused{place, fmt::format("tag {} is not supported", quoted(tag)), "remove the tag"};
+      throw Refused{place, fmt::format("tag {} is not supported", config::quoted(tag)),
+                    "remove the tag"};
     }
   }
 

@@ -13,7 +13,6 @@ namespace {
 
 using config::ObjectReader;
 using config::Problems;
-using config::quoted;
 using config::YamlNode;
 using kubeapi::SelectorOperator;
 using kubeapi::SelectorRequirement;
@@ -60,17 +59,18 @@ SelectorRequirement readRequirement(const YamlNode& node, const std::string& at,
       requirement.op == SelectorOperator::kIn || requirement.op == SelectorOperator::kNotIn;
   if (is_field) {
     if (key != "metadata.name") {
-      item.problem("key", fmt::format("is {}", quoted(key)), "give metadata.name");
+      item.problem("key", fmt::format("is {}", config::quoted(key)), "give metadata.name");
     }
-    if (!lists) item.problem("operator", fmt::format("is {}", quoted(op)), "give In or NotIn");
+    if (!lists)
+      item.problem("operator", fmt::format("is {}", config::quoted(op)), "give In or NotIn");
     if (values.size() != 1) item.problem("values", "must have one element");
     return requirement;
   }
   if (!kubeapi::isLabelKey(key)) {
-    item.problem("key", fmt::format("is {}", quoted(key)), "give the key of a label");
+    item.problem("key", fmt::format("is {}", config::quoted(key)), "give the key of a label");
   }
   if (requirement.op == SelectorOperator::kInvalid) {
-    item.problem("operator", fmt::format("is {}", quoted(op)),
+    item.problem("operator", fmt::format("is {}", config::quoted(op)),
                  "give In, NotIn, Exists, DoesNotExist, Gt or Lt");
   } else if (const auto wrong = valuesProblem(requirement.op, values); !wrong.empty()) {
     item.problem("values", wrong);

@@ -12,7 +12,6 @@ namespace stowage::scheduling {
 namespace {
 
 using config::ObjectReader;
-using config::quoted;
 using config::YamlNode;
 using Strategy = NodeResourcesFitArgs::Strategy;
 
@@ -35,17 +34,18 @@ void readIgnored(ObjectReader& reader, NodeResourcesFitArgs& args) {
   reader.texts("ignoredResources", args.ignored_resources);
   for (const std::string& name : args.ignored_resources) {
     if (kubeapi::isLabelKey(name)) continue;
-    reader.problem("ignoredResources", fmt::format("{} is no resource name", quoted(name)),
+    reader.problem("ignoredResources", fmt::format("{} is no resource name", config::quoted(name)),
                    "give names such as example.com/device");
   }
   reader.texts("ignoredResourceGroups", args.ignored_resource_groups);
   for (const std::string& group : args.ignored_resource_groups) {
     if (group.find('/') != std::string::npos) {
-      reader.problem("ignoredResourceGroups", fmt::format("{} contains a slash", quoted(group)),
+      reader.problem("ignoredResourceGroups",
+                     fmt::format("{} contains a slash", config::quoted(group)),
                      "give the part before the slash");
     } else if (!kubeapi::isLabelKey(group)) {
       reader.problem("ignoredResourceGroups",
-                     fmt::format("{} is no name of a group", quoted(group)),
+                     fmt::format("{} is no name of a group", config::quoted(group)),
                      "give names such as example.com");
     }
   }
@@ -87,7 +87,7 @@ void readStrategy(ObjectReader& reader, NodeResourcesFitArgs& args) {
   } else if (type == "RequestedToCapacityRatio") {
     args.strategy = Strategy::kRequestedToCapacityRatio;
   } else if (!type.empty()) {
-    strategy.problem("type", fmt::format("is {}", quoted(type)),
+    strategy.problem("type", fmt::format("is {}", config::quoted(type)),
                      fmt::format("give {}", kStrategies));
   }
   readResources(strategy, {.max_weight = 100, .unique = false}, args.resources);

@@ -13,7 +13,6 @@ namespace {
 
 using config::ObjectReader;
 using config::Problems;
-using config::quoted;
 using config::YamlNode;
 
 void readPolicy(ObjectReader& item, std::string_view field, base::Symbol& policy) {
@@ -21,7 +20,7 @@ void readPolicy(ObjectReader& item, std::string_view field, base::Symbol& policy
   if (!item.text(field, text)) return;
   policy = text;
   if (text == "Honor" || text == "Ignore") return;
-  item.problem(field, fmt::format("is {}", quoted(text)), "give Honor or Ignore");
+  item.problem(field, fmt::format("is {}", config::quoted(text)), "give Honor or Ignore");
 }
 
 // The fields that upstream does not validate.
@@ -43,7 +42,7 @@ void readWhenUnsatisfiable(ObjectReader& item, kubeapi::TopologySpreadConstraint
   constraint.do_not_schedule = action == "DoNotSchedule";
   if (constraint.do_not_schedule || action == "ScheduleAnyway") return;
   item.problem("whenUnsatisfiable",
-               action.empty() ? "is missing" : fmt::format("is {}", quoted(action)),
+               action.empty() ? "is missing" : fmt::format("is {}", config::quoted(action)),
                "give DoNotSchedule or ScheduleAnyway");
 }
 
@@ -61,7 +60,8 @@ kubeapi::TopologySpreadConstraint readConstraint(const YamlNode& node, const std
   if (!item.text("topologyKey", key) || key.empty()) {
     item.problem("topologyKey", "is missing", "name a node label");
   } else if (!kubeapi::isLabelKey(key)) {
-    item.problem("topologyKey", fmt::format("is {}", quoted(key)), "give the key of a label");
+    item.problem("topologyKey", fmt::format("is {}", config::quoted(key)),
+                 "give the key of a label");
   }
   constraint.topology_key = key;
   readWhenUnsatisfiable(item, constraint);
@@ -114,7 +114,8 @@ void PodTopologySpreadArgs::read(ObjectReader& reader) {
   std::string type;
   const bool given = reader.text("defaultingType", type);
   if (given && type != "System" && type != "List") {
-    reader.problem("defaultingType", fmt::format("is {}", quoted(type)), "give System or List");
+    reader.problem("defaultingType", fmt::format("is {}", config::quoted(type)),
+                   "give System or List");
   } else if (type != "List" && !constraints.empty()) {
     reader.problem("defaultConstraints", "is given with defaultingType System",
                    "set defaultingType: List");
