@@ -36,7 +36,7 @@ class Command:
 
 
 def first_sentence(text: str) -> str:
-    return re.split(r"(?<=[a-z)])[.;:](?: |$)", " ".join(text.split("\n\n")[0].split()))[0]
+    return re.split(r"(?<=[a-z)])[.;:](?: |$)| \(default", " ".join(text.split("\n\n")[0].split()))[0]
 
 
 def entries(lines: list[str]) -> list[tuple[str, str]]:
@@ -61,7 +61,7 @@ def flag_of(head: str, text: str) -> Flag:
     choices = re.match(r":\{([^}]*)\}", rest)
     detail = re.sub(r"=(\S+)| \[(.*?)\]", r", default \1\2", rest[choices.end():] if choices else rest).replace(" ...", "")
     return Flag(tuple(re.sub(r"\{.*?\}", "", names).split(",")), value, tuple(choices.group(1).split(",")) if choices else (),
-                detail.strip(":, "), text)
+                detail.strip(":, ") if value else "", text)
 
 
 def read(name: str, help_of: Callable[[list[str]], str], words: tuple[str, ...] = ()) -> Command:

@@ -28,7 +28,7 @@ SUITES = {"deb12": "bookworm", "deb13": "trixie"}
 PLUGIN = "/kubectl-stowage/kubectl-stowage"
 COMPARE = ("simulate", "--compare", "--kubeconfig=/kubeconfig")
 # The three pods of the cluster run on three nodes, and fit on one.
-PACKED = r"(?s)today +3 .*Stowage, Pack +1 "
+PACKED = r"(?s)today +3 .*Stowage, Consolidate +1 "
 cluster: Cluster
 
 

@@ -14,6 +14,13 @@ mount -t binfmt_misc none /proc/sys/fs/binfmt_misc || { echo "running arm64 prog
 cat /usr/lib/binfmt.d/qemu-aarch64.conf >/proc/sys/fs/binfmt_misc/register
 exec "$@"
 """
+# What a running system has beside its files. $0 is the root.
+MOUNTED = r"""
+mount -t proc proc "$0/proc"
+touch "$0/dev/null"
+mount --bind /dev/null "$0/dev/null"
+exec "$@"
+"""
 
 
 class Root:
@@ -21,7 +28,7 @@ class Root:
         """An empty one."""
         self.path = temporary_folder()
         self.path.chmod(0o755)
-        self.emulator = [] if arch == OWN_ARCH else ["unshare", "--map-root-user", "--mount", "sh", "-ec", EMULATED, "sh"]
+        self.wrapper = [] if arch == OWN_ARCH else ["unshare", "--map-root-user", "--mount", "sh", "-ec", EMULATED, "sh"]
 
     @classmethod
     def debian(cls, suite: str) -> "Root":
@@ -29,6 +36,7 @@ class Root:
         root = cls()
         run("tar", "-xf", run(ROOT / "scripts/image/base.sh", suite), "-C", root.path)
         shutil.copy("/etc/resolv.conf", root.path / "etc")
+        root.wrapper = ["unshare", "--mount", "sh", "-ec", MOUNTED, root.path]
         return root
 
     def write(self, name: str, text: str) -> pathlib.Path:
@@ -40,7 +48,7 @@ class Root:
     def words(self, *command: object) -> list[str]:
         """Nothing of this machine's environment gets in."""
         variables = ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
-        return [str(word) for word in (*self.emulator, "env", "-i", *variables, shutil.which("chroot"), self.path, *command)]
+        return [str(word) for word in (*self.wrapper, "env", "-i", *variables, shutil.which("chroot"), self.path, *command)]
 
     def run(self, *command: object) -> str:
         return run(*self.words(*command))

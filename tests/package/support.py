@@ -1,4 +1,5 @@
 """What the tests of installation and packages share: paths, and a control plane with a small cluster on it."""
+import contextlib
 import json
 import os
 import pathlib
@@ -41,13 +42,13 @@ class Cluster:
             self.add_pod(f"web-{i}", nodeName=f"node-{i}")
 
     def api(self, method: str, path: str, body: object = None) -> dict:
-        return Api(self.folder).must(method, path, body)
+        api = Api(self.folder)
+        with contextlib.closing(api.line):
+            return api.must(method, path, body)
 
     def add_pod(self, name: str, **spec: str) -> None:
-        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": True}
         container = {"name": "main", "image": "example.org/a:1", "resources": {"requests": {"cpu": "1", "memory": "1Gi"}}}
-        self.api("POST", "/api/v1/namespaces/default/pods",
-                 {"metadata": {"name": name, "ownerReferences": [owner]}, "spec": {"containers": [container], **spec}})
+        self.api("POST", "/api/v1/namespaces/default/pods", {"metadata": {"name": name}, "spec": {"containers": [container], **spec}})
 
     def node_of(self, pod: str) -> str:
         return self.api("GET", f"/api/v1/namespaces/default/pods/{pod}")["spec"].get("nodeName", "")
