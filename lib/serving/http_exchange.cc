@@ -202,14 +202,25 @@ class HttpExchange::Impl final : public httplib::Server {
 
   std::string run(const std::string& head, const Beside& beside) {
     MemoryStream stream(head);
-    bool closed = false;
     beside_call = beside;
-    process_request(stream, /*close_connection=*/true, closed, nullptr);
+    process(*this, stream);
     beside_call = {};
     return stream.takeOutput();
   }
 
  private:
+  // Newer versions of cpp-httplib (0.18 in Debian 13) also take the addresses of both ends. A
+  // template, so that only the call that exists is compiled.
+  template <typename Self>
+  static void process(Self& self, httplib::Stream& stream) {
+    bool closed = false;
+    if constexpr (requires { self.process_request(stream, true, closed, nullptr); }) {
+      self.process_request(stream, /*close_connection=*/true, closed, nullptr);
+    } else {
+      self.process_request(stream, "", 0, "", 0, /*close_connection=*/true, closed, nullptr);
+    }
+  }
+
   void serve(const httplib::Request& request, httplib::Response& response) const {
     HttpCall call;
     call.method = request.method;
