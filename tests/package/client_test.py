@@ -7,6 +7,7 @@ tests/package/client_test.py BUILD_DIR
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import sys
@@ -70,9 +71,8 @@ class Example(unittest.TestCase):
         self.configure(f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DSTOWAGE_GIT_TAG={run('git', '-C', ROOT, 'rev-parse', 'HEAD')}",
                        "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
         compiled = json.loads((self.build / "compile_commands.json").read_text())
-        ours = {entry["directory"] + "/" + entry["command"].split(" -o ")[1].split("/CMakeFiles")[0] for entry in compiled
-                if "stowage-" in entry["file"]}
-        self.assertEqual({os.path.basename(folder) for folder in ours}, {"base", "kubeapi", "k8sclient"})
+        targets = {re.findall(r"CMakeFiles/([\w-]+)\.dir/", entry["command"])[0] for entry in compiled}
+        self.assertEqual(targets, {"watch-pods", "stowage_base", "stowage_kubeapi", "stowage_k8sclient"})
         self.assertNotRegex((self.build / "build.ninja").read_text(), "-Werror|-Wall|-fuse-ld|_GLIBCXX_ASSERTIONS|FAILPOINTS|unit-tests")
         self.assertNotRegex((self.build / "CMakeCache.txt").read_text(), "HTTPLIB|XXHASH|STOWAGE_BUILD_TESTS")
         self.builds_and_watches("fetched")
