@@ -136,10 +136,11 @@ template <typename T>
 void ObjectCache<T>::replaced(std::vector<Object> items, const std::vector<std::string>& unread,
                               const std::string& /*resource_version*/) {
   const base::MutexLock delivery(delivery_);
-  std::unordered_map<std::string, Object> listed;
+  // By key: the place in `items`, the last one if a key comes twice.
+  std::unordered_map<std::string, std::size_t> listed;
   const std::unordered_set<std::string_view> exists(unread.begin(), unread.end());
   listed.reserve(items.size());
-  for (Object& item : items) listed[kubeapi::objectKey(item->meta)] = std::move(item);
+  for (std::size_t i = 0; i < items.size(); ++i) listed[kubeapi::objectKey(items[i]->meta)] = i;
 
   // Deletions first: resources are freed before new objects need them.
   std::vector<std::pair<std::string, Object>> missing;
@@ -162,7 +163,10 @@ void ObjectCache<T>::replaced(std::vector<Object> items, const std::vector<std::
   // A list is not compared by version, so that a restored etcd (whose versions go
   // back) cannot leave old objects behind for ever.
   std::uint64_t duplicates = 0;
-  for (auto& [key, object] : listed) {
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    Object& object = items[i];
+    const std::string key = kubeapi::objectKey(object->meta);
+    if (listed[key] != i) continue;
     const Object before = find(key);
     if (before != nullptr && before->meta.uid == object->meta.uid &&
         before->meta.resource_version == object->meta.resource_version) {

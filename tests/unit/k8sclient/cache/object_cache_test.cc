@@ -70,6 +70,13 @@ TEST_F(ObjectCacheTest, FirstListAddsAndThenSyncs) {
   EXPECT_EQ(cache_.get("ns/b"), nullptr);
 }
 
+// Of nodes with equal scores, the scheduler takes the one that came first.
+TEST_F(ObjectCacheTest, AListIsDeliveredInItsOrder) {
+  cache_.replaced({pod("c", "1"), pod("a", "2"), pod("d", "3"), pod("b", "4"), pod("a", "5")}, {},
+                  "10");
+  EXPECT_THAT(handler_.calls, ElementsAre("add c@1", "add d@3", "add b@4", "add a@5", "synced"));
+}
+
 TEST_F(ObjectCacheTest, EmptyFirstListSyncsToo) {
   cache_.replaced({}, {}, "1");
   EXPECT_THAT(handler_.calls, ElementsAre("synced"));
