@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <numeric>
 #include <tuple>
 #include <type_traits>
 #include <utility>
@@ -37,12 +38,14 @@ k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) 
   return options;
 }
 
-template <typename T>
-std::vector<std::shared_ptr<const T>> sortedByName(std::vector<std::shared_ptr<const T>> objects) {
-  std::sort(objects.begin(), objects.end(), [](const auto& a, const auto& b) {
-    return std::tie(a->meta.ns, a->meta.name) < std::tie(b->meta.ns, b->meta.name);
+// Their positions. No template: a sort for each resource takes minutes to compile.
+std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta*>& all) {
+  std::vector<std::size_t> order(all.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
+    return std::tie(all[a]->ns, all[a]->name) < std::tie(all[b]->ns, all[b]->name);
   });
-  return objects;
+  return order;
 }
 
 }  // namespace
@@ -85,7 +88,10 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
                                                            next_seed_++, metrics_);
   const base::MutexLock lock(mutex_);
   listers_.emplace_back([&cache = informer->cache()](simulation::ClusterObjects& objects) {
-    for (auto& object : sortedByName(cache.list())) objects.put(std::move(object));
+    const auto listed = cache.list();
+    std::vector<const kubeapi::ObjectMeta*> metas;
+    for (const auto& object : listed) metas.push_back(&object->meta);
+    for (const std::size_t position : orderByName(metas)) objects.put(listed[position]);
   });
   resource.informer = std::move(informer);
   return owned;
