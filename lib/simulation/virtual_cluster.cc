@@ -8,7 +8,9 @@
 #include <utility>
 
 #include "base/metric_sink.h"
+#include "kubeapi/kept_annotations.h"
 #include "scheduling/scheduler.h"
+#include "scheduling/volumes/volume_needs.h"
 #include "simulation/virtual_api.h"
 #include "simulation/virtual_volumes.h"
 
@@ -68,7 +70,7 @@ class VirtualCluster::Impl {
         progress(shown);
       }
       answer();
-    } while (showBindings() || passTime());
+    } while (showBindings() || finishProvisioning() || passTime());
     return takeResults();
   }
 
@@ -177,7 +179,9 @@ class VirtualCluster::Impl {
     const std::string version = std::to_string(++last_version_);
     const BoundClaim bound = bindClaim(objects_, write, version);
     scheduler_.handle(scheduling::VolumeWriteAnswer{write, bound.error, version});
-    if (!bound.error.empty()) return;
+    if (bound.error.empty()) show(bound);
+  }
+  void show(const BoundClaim& bound) {
     for (const scheduling::ResourceChange& change :
          {scheduling::ResourceChange(bound.volume), scheduling::ResourceChange(bound.claim)}) {
       std::visit([this](const auto& each) { remember(each); }, change);
@@ -198,6 +202,30 @@ class VirtualCluster::Impl {
     }
     answer();
     return true;
+  }
+
+  // A claim that had its node before the simulation began gets no write from the scheduler: its
+  // provisioner is at work already. False: no waiting pod has such a claim.
+  bool finishProvisioning() {
+    static const Symbol selected(kubeapi::kSelectedNode);
+    std::vector<VolumeWrite> underway;
+    for (const auto& [number, pod] : waiting_) {
+      for (const kubeapi::PodVolume& volume : pod->spec.volumes) {
+        const auto claim = objects_.find<kubeapi::PersistentVolumeClaim>(
+            pod->meta.ns, scheduling::claimNameOf(*pod, volume));
+        const Symbol* node = claim == nullptr ? nullptr : claim->meta.annotations.find(selected);
+        if (node == nullptr || !claim->volume_name.empty()) continue;
+        VolumeWrite& write = underway.emplace_back();
+        write.kind = VolumeWrite::Kind::kSelectNode;
+        write.ns = claim->meta.ns;
+        write.name = claim->meta.name;
+        write.node = *node;
+      }
+    }
+    for (const VolumeWrite& write : underway)
+      show(bindClaim(objects_, write, std::to_string(++last_version_)));
+    answer();
+    return !underway.empty();
   }
 
   // False: no time will help.

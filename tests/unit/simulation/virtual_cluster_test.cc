@@ -128,6 +128,15 @@ TEST_F(VirtualClusterTest, BindsAndProvisionsVolumes) {
   EXPECT_THAT(texts(cluster.schedule()), ElementsAre(HasSubstr("persistent volumes to bind")));
 }
 
+TEST_F(VirtualClusterTest, AVolumeThatIsBeingProvisionedGetsReady) {
+  node("n1", "4");
+  node("n2", "4");
+  objects_.put(makeClass("made").waits().build());
+  objects_.put(makeClaim("data").cls("made").selectedNode("n2").build());
+  put(makePod("db").cpu("1").claim("data"));
+  EXPECT_THAT(texts(VirtualCluster(objects_, options()).schedule()), ElementsAre("db@n2"));
+}
+
 TEST_F(VirtualClusterTest, InspectsWithoutAnyEffect) {
   node("n1", "1");
   node("n2", "4");
