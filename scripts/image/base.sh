@@ -26,7 +26,7 @@ fi
 own_suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
 # shellcheck disable=SC2016  # apt's own variables
 sources="$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \
-  "Codename: $own_suite" 'Component: main' | sed "s/ $own_suite/ $SUITE/" | sort -u)"
+  'Component: main' | sed -nE "s/ $own_suite(-updates|-security)? main$/ $SUITE\\1 main/p" | sort -u)"
 [[ -n $sources ]] || die "this machine has no package sources of Debian to take over. Type: apt-get update; on another system, BASE=debian:$SUITE-slim"
 root="$(mktemp -d "$cache/base.XXXXXX")"
 trap 'rm -rf --one-file-system "$root" "$out.new"' EXIT
