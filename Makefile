@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-go build release install install-plugin install-test package package-test manifests image image-test test unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator controlplane demo full clean
+.PHONY: help deps check-deps check-go build release install install-plugin install-test package package-test manifests image image-test test unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator bench-simulate controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -222,6 +222,11 @@ bench-operator: check-deps check-go ## measure how soon a lost member returns wh
 	ninja -C build/release stowage-operator
 	tests/controlplane/controlplane.sh build
 	bench/operator/turns.py --groups $(or $(GROUPS),1000)
+
+bench-simulate: check-deps ## measure kubectl stowage simulate and explain on a generated cluster: NODES PODS REPEAT ONLY
+	@cmake --preset release >/dev/null
+	ninja -C build/release kubectl-stowage
+	bench/simulate/run.py
 
 demo: PACKAGES := $(BUILD_PACKAGES) $(TEST_PACKAGES)
 demo: check-deps check-go ## watch Stowage schedule 300 pods and run a group on a real local control plane
