@@ -47,11 +47,11 @@ k8sclient::ResourceType typeOf(Resource resource) {
 // Rendered objects have no type, and the API server requires it in the body. It follows from the
 // path.
 std::string typed(Resource resource, std::string_view json) {
-  constexpr std::array<const char*, 10> kKinds = {
-      "StatefulGroup",      "Pod",     "PersistentVolumeClaim",
-      "PersistentVolume",   "Service", "PodDisruptionBudget",
-      "ControllerRevision", "Node",    "StorageClass",
-      "StatefulSet"};
+  constexpr std::array<const char*, 11> kKinds = {
+      "StatefulGroup",      "Pod",          "PersistentVolumeClaim",
+      "PersistentVolume",   "Service",      "PodDisruptionBudget",
+      "ControllerRevision", "Node",         "StorageClass",
+      "StatefulSet",        "ResourceQuota"};
   Json body = Json::parse(json);
   const k8sclient::ResourceType type = typeOf(resource);
   body["apiVersion"] = type.group.empty() ? type.version : type.group + "/" + type.version;

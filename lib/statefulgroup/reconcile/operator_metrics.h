@@ -38,7 +38,7 @@ class OperatorMetrics {
   static constexpr std::size_t kOperations = 8;
   static constexpr std::size_t kResults = 4;
   static constexpr std::size_t kMeasured = 6;
-  static constexpr std::size_t kResources = 10;
+  static constexpr std::size_t kResources = static_cast<std::size_t>(Resource::kQuotas) + 1;
 
   void took(std::size_t measured, bool success, base::Duration time);
   void makeDurations(base::MetricSink& sink);
