@@ -214,7 +214,6 @@ std::vector<Rule> copiedRules() {
        rolling("maxUnavailable", 1)},
       {"leave it out, since no replica is created beside", Json::object(), rolling("maxSurge", 1)},
       {"use the name of the template", claim("1Gi"), claimWith("/metadata/name", "data")},
-      {"spec.volumeClaimTemplates[0].name: Required value", claim("1Gi"), claimOfAStatefulSet()},
       {"leave apiVersion out", claim("1Gi"), claimWith("/apiVersion", "v1")},
       {"leave kind out", claim("1Gi"), claimWith("/kind", "PersistentVolumeClaim")},
       {"leave status out", claim("1Gi"), claimWith("/status", {{"phase", "Pending"}})},
@@ -255,6 +254,11 @@ class GroupRules : public GroupApi {
 
   int created_ = 0;
 };
+
+TEST_F(GroupRules, AClaimTemplateOfAStatefulSetIsToldWhereItsNameBelongs) {
+  expectRule(
+      {"spec.volumeClaimTemplates[0].name: Required value", claim("1Gi"), claimOfAStatefulSet()});
+}
 
 TEST_F(GroupRules, OfMembersLetThroughAndRefuse) {
   for (const Rule& rule : memberRules()) expectRule(rule);
