@@ -140,8 +140,9 @@ TEST_F(ConfigReloadIt, ReportsItsStateAndItsOptions) {
   const std::string status = scheduler_->get("/statusz", token_).body;
   EXPECT_THAT(status, HasSubstr("stowage-scheduler statusz"));
   EXPECT_THAT(status, HasSubstr("\nEmulation version: 1."));
-  EXPECT_THAT(status, HasSubstr("Paths: /configz /debug /flagz /healthz /livez /metrics /readyz "
-                                "/statusz\n"));
+  EXPECT_THAT(status,
+              HasSubstr("Paths: /configz /debug /explain /flagz /healthz /livez /metrics /readyz "
+                        "/statusz\n"));
   // Just now: whoever misreads the kernel's clock is off by years, or by the machine's age.
   EXPECT_THAT(status, ::testing::ContainsRegex("Up: 0 hr 0[0-2] min"));
   const std::string flags = scheduler_->get("/flagz", token_).body;
