@@ -208,7 +208,7 @@ TEST_F(ExplainConformance, VerdictsAreKubeSchedulersAndProposalsPlaceThePod) {
   std::cout << pending_ << " pending pods, " << verdicts_ << " verdicts, " << proposals_
             << " proposals; " << without_proposal_ << " pods without one\n";
   for (const std::string& each : faults_) ADD_FAILURE() << each;
-  // The generator also makes what no change of pod or node mends: an affinity that the profile
+  // explain has no proposal for some generated pods. They fail on an affinity that the profile
   // adds, features that no node declares, nodes that allow no pod.
   EXPECT_LE(without_proposal_, pending_ / 4);
 }
