@@ -75,9 +75,10 @@ class Cutter {
         fail(kTooLarge);
         return 0;
       }
+      // more() ends the view, also at the end of the text.
+      const bool open = !rest.empty() && std::string_view("{[\"").find(rest.front()) < 3;
       if (text_.more()) continue;
-      if (length == 0 && !rest.empty() && std::string_view("{[\"").find(rest.front()) < 3)
-        fail(kCutOff);
+      if (length == 0 && open) fail(kCutOff);
       return length;
     }
   }

@@ -218,6 +218,21 @@ TEST(ReadCluster, NamesTheLineThatIsNotKubectls) {
   }
 }
 
+// Unlike a string, a file is read in parts, and each part may move the text in memory.
+TEST(ReadCluster, SaysThatAFileIsCutOffWhereverItEnds) {
+  const std::string_view whole = kJson.substr(0, kJson.rfind('}'));
+  for (std::size_t size = 1; size <= whole.size(); ++size) {
+    std::string_view rest = whole.substr(0, size);
+    TextWindow file([&](char* to, std::size_t most) -> base::Result<std::size_t> {
+      const std::size_t copied = rest.copy(to, most);
+      rest.remove_prefix(copied);
+      return copied;
+    });
+    const base::Status status = eachObject(file, "all.json", [](const ObjectText&) {});
+    ASSERT_THAT(status.message(), HasSubstr("the text is cut off")) << size;
+  }
+}
+
 TEST(ReadCluster, ReportsABrokenObjectAndTakesTheOthers) {
   const Read some = read(R"({"kind":"List","apiVersion":"v1","items":[)"
                          "\n"
