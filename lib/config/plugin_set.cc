@@ -148,6 +148,9 @@ ResolvedPlugins listedAsIn(const kubeapi::SchedulerFeatures& features, ResolvedP
   const auto named = [](const char* name) {
     return [name](const PluginUse& use) { return use.name == name; };
   };
+  if (!features.node_declared_features) {
+    for (std::vector<PluginUse>& uses : plugins) std::erase_if(uses, named("NodeDeclaredFeatures"));
+  }
   // Side by side they stand where the default profile has them.
   const auto unschedulable =
       std::find_if(filters.begin(), filters.end(), named("NodeUnschedulable"));

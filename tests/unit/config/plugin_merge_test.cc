@@ -157,6 +157,8 @@ TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
   EXPECT_EQ(listed(37, "{filter: {disabled: [{name: '*'}], enabled: [{name: NodeUnschedulable}]}}",
                    kFilter),
             "NodeUnschedulable");
+  EXPECT_THAT(listed(35, "{}", kFilter), ::testing::Not(HasSubstr("NodeDeclaredFeatures")));
+  EXPECT_THAT(listed(36, "{}", kFilter), HasSubstr("NodeDeclaredFeatures"));
   EXPECT_EQ(listed(36, "{}", kPodGroupPostFilter), "");
   EXPECT_EQ(listed(37, "{}", kPodGroupPostFilter), "DynamicResources DefaultPreemption");
   EXPECT_EQ(listed(37, "{podGroupPostFilter: {disabled: [{name: DynamicResources}]}}",
