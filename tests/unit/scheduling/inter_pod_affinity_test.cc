@@ -74,6 +74,21 @@ TEST(InterPodAffinity, AFriendMustMatchAllTerms) {
   EXPECT_EQ(h.boundTo("p"), "n2");
 }
 
+TEST(InterPodAffinity, APodThatOneOfSeveralAntiAffinityTermsSelectsWakesWhenItGoes) {
+  constexpr const char* kHost = "kubernetes.io/hostname";
+  SchedulerHarness h;
+  h.add(makeNode("n").label(kHost, "n"));
+  const PodBuilder other = makePod("other").label("app", "a").node("n");
+  h.add(other);
+  h.add(makePod("p").antiAffinity("app=a", kHost).antiAffinity("app=b", kHost));
+  h.settle();
+  EXPECT_EQ(h.boundTo("p"), "");
+  h.remove(other);
+  h.advance(std::chrono::seconds(2));
+  h.settle();
+  EXPECT_EQ(h.boundTo("p"), "n");
+}
+
 TEST(InterPodAffinity, SpreadsOnePerHostAndSaysWhyItStops) {
   SchedulerHarness h;
   addThreeNodes(h);

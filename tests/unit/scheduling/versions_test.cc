@@ -370,6 +370,13 @@ TEST(Versions, WaitingPodsHaveOtherEventsSince137) {
                          : "TargetPodUpdatePodSchedulingGatesEliminated"),
               1);
     EXPECT_EQ(active(old ? "UnschedulablePodUpdatePodLabel" : "TargetPodUpdatePodLabel"), 1);
+    EXPECT_EQ(
+        h.metrics.value("scheduler_queue_incoming_entities_total",
+                        std::string("queue=active,event=") +
+                            (old ? "UnschedulablePodAdd" : "UnscheduledPodAdd") + ",type=pod"),
+        1);
+    h.settle();
+    EXPECT_EQ(h.metrics.value("scheduler_queued_entities", "queue=unschedulable,type=pod"), 1);
   }
 }
 
