@@ -75,9 +75,9 @@ AvoidedNodes withFailedNodes(const placement::ClusterState& state,
   return all;
 }
 
-// Filter and Score. Only the feasible nodes that the pod avoids least take part. Of nodes with
-// equal scores, Packing selects by its exact value; then the first in the order of ClusterState
-// wins. A SelectionPlugin of the profile selects by other rules (framework/selection_plugin.h).
+// Filter and Score. Only the feasible nodes that the pod avoids least take part. If nodes have
+// equal scores, Packing's raw score decides, then the lowest NodeIndex: usually the node that the
+// scheduler saw first. For another policy, write a SelectionPlugin (plugins/README.md).
 placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, Attempt attempt,
                              std::span<const NodeFilterResult> blocked,
                              std::span<const Symbol> failed_nodes) {

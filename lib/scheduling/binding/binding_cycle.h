@@ -16,8 +16,8 @@
 //
 // If a bind gets no answer, the pod may be bound. It stays assumed, and readPod() reads it from the
 // API server until that answers. podRead() then decides: a pod with a node is done, and a pod
-// without one is tried again after its backoff. Since Kubernetes 1.37 the bind is first repeated a
-// few times (repeatBind()).
+// without one is tried again after its backoff. Since Kubernetes 1.37, podRead() first repeats the
+// bind of an unchanged pod, up to three times. These functions are in bind_confirmation.cc.
 #pragma once
 
 #include <cstddef>

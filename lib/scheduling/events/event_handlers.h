@@ -1,6 +1,6 @@
 // EventHandlers: what a change of the cluster means to the scheduler. Informers put each change
-// into the inbox of the scheduling thread (cmd/scheduler/watches.h, loop.h). Each handler does the
-// same:
+// into the inbox of the scheduling thread (cmd/scheduler/watches.h, scheduling/loop.h).
+// Scheduler::handle() calls onChange(). Each handler does the same:
 //
 //   change --> ClusterCache --> queueing hints (requeue.h) --> SchedulingQueue
 //

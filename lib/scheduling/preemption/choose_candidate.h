@@ -21,7 +21,7 @@ struct Candidate {
 // How many candidates are enough among so many nodes.
 std::size_t candidatesWanted(std::size_t nodes, std::int64_t percentage, std::int64_t absolute);
 
-// The position of the candidate to take: the fewest overdrawn budgets, then the node that the pod
+// The position of the candidate to take: the fewest budget violations, then the node that the pod
 // avoids least, then the lowest highest priority among its victims, then the lowest sum of
 // priorities, then the fewest victims, then the latest start of those with the highest priority,
 // then the first. `candidates` is not empty.

@@ -1,7 +1,7 @@
 // preempt(): the PostFilter step for a pod that no node takes. Finds the pods of lower priority
 // that have to leave a node so that the pod fits there, or says why preemption does not help. Pure.
 //
-//   1. VictimSearch takes all pods off a node that the pod may evict: mayEvict().
+//   1. VictimSearch tries nodes until it has enough. It removes the pods that mayEvict() allows.
 //   2. selectVictims() puts back each of them beside which the pod still fits, the most important
 //      first. First of all come those whose eviction would violate a PodDisruptionBudget. The pods
 //      that cannot be put back are the victims.

@@ -62,7 +62,9 @@ void addFreed(const std::vector<placement::Amount>& held, std::vector<placement:
 
 }  // namespace
 
-// Whether the preemptor may evict `victim`, which is on a node.
+// Whether the preemptor may evict `victim`, which is on a node. The scheduler skips a pod whose
+// deletion the API server has refused repeatedly (refused_evictions.h). It skips a pod of another
+// scheduler with spareOtherSchedulers, or after a preemption loop (preemption_loops.h).
 bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
   const kubeapi::Pod& preemptor = attempt_.pod;
   if (victim.spec.priority >= preemptor.spec.priority) return false;

@@ -10,9 +10,9 @@
 
 namespace stowage::statefulgroup {
 
-// The members that have pods, in the order in which an update takes them: by the updatePriority of
-// their roles, so that a leader is last, then from the highest ordinal down. Of one role, members
-// with volumes on cordoned nodes are last. The shard outlives them.
+// The members that have pods, in update order; the shard outlives them. First come members that
+// have not joined, then those with an operation. The others follow by their roles' updatePriority,
+// within a role from the highest ordinal down, and with volumes on cordoned nodes last.
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // Invariant I1. Voters that serve without that member: they are available, and no operation on them

@@ -12,8 +12,8 @@
 //   lost its pod before its turn, otherwise                 the new revision: this is its turn
 //   is not listed in the status, as too many are            the last revision that was wholly
 //   unavailable                                             rolled out
-//   is new                                                  the new revision, or after a halt the
-//                                                           last one that was wholly rolled out
+//   is new                                                  the new revision; after a halt or
+//                                                           beside an update, as in the row above
 //
 // docs/decisions/0021-one-by-one.md has the reasons. Private to lib/statefulgroup/plan. Pure.
 #pragma once

@@ -41,7 +41,11 @@ std::string spareObstacle(const PlanDraft& draft, const Member& member) {
                      floorFor(draft.shard, draft.spec));
 }
 
-// Why the member cannot be updated now; empty: it can.
+// Why the member cannot be updated now; empty: it can. group_plan.cc computes these reasons:
+//   voluntary_off  the shard's PodDisruptionBudget is not in force yet, or conflicts with another
+//   updates_off    the rollout has halted, the new revision cannot be created, or
+//                  maxUnavailableShards is reached
+//   restarts_off   the PodDisruptionBudget counts too few healthy pods for a restart in place
 std::string updateObstacle(const PlanDraft& draft, const Member& member, InPlace way) {
   const ShardContext& context = draft.context;
   if (way == InPlace::kNo &&
@@ -67,9 +71,9 @@ bool isRecreationBlocked(PlanDraft& draft, const Member& member) {
   return true;
 }
 
-// A member that no agent removes may have agents that the next template fixes. Or the update waits
-// for the removal, and the removal for the update. So each has its turns: every turn is twice as
-// long as the one before, up to eight times membership.timeoutSeconds, since either may take long.
+// The removal of a member can hang because of broken agents that the new template fixes. The update
+// can also wait for that removal. So after membership.timeoutSeconds the operator alternates
+// between them. Each turn is twice as long as the last one, up to eight times that timeout.
 bool isTurnOfUpdate(PlanDraft& draft, const Member& member) {
   constexpr std::int64_t kLongest = 8;
   const auto since = leavesSince(member, draft.spec);

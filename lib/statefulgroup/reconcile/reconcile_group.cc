@@ -88,6 +88,9 @@ ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& 
 
 }  // namespace
 
+// Reconciler::reconcile() has waited until the caches show the last writes. For a running group the
+// steps are: finalizer, ControllerRevision, observe, plan, Services, PodDisruptionBudgets, owners
+// of claims, the plan's actions, deletion of old revisions, status.
 ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_token& stop) {
   const GroupMode mode = modeOf(context.group);
   ResultBuilder result(stop);

@@ -28,8 +28,8 @@ ActionResult checkRemoval(const ActionContext& context, const RemovePod& action)
   return action.alone ? checkAlone(context, action.replica) : ActionResult{};
 }
 
-// Agents let the member go. They may take their time, in which other members can fail: if no
-// PodDisruptionBudget judges the removal, the shard is checked again.
+// The operator asks the agents whether the member may be disrupted. Other members can fail
+// meanwhile. So if no PodDisruptionBudget guards the removal, the operator checks the shard again.
 ActionResult prepareVoluntary(const ActionContext& context, const RemovePod& action) {
   const bool for_good = isForGood(action);
   ActionResult ready = askAgentsBefore(context, action.replica, *action.pod, *action.operation);
@@ -74,6 +74,13 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 
 }  // namespace
 
+// Before a voluntary disruption, in this order:
+//   1. Enough other members are available, as the API server has them now (shard_check.h).
+//   2. The next pod of the member could be created (recreation_check.h).
+//   3. The operator records the operation in an annotation of the pod.
+//   4. If the group has hooks, the agents agree.
+//   5. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
+// The planner has chosen between eviction and deletion (plan/voluntary.cc).
 ActionResult execute(const RemovePod& action, const std::string& reason,
                      const ActionContext& context) {
   if (ActionResult check = checkRemoval(context, action); !check.done()) return check;
