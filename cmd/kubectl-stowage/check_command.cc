@@ -29,11 +29,11 @@ int CheckCommand::run(Session& session) {
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   std::vector<CheckFinding> findings;
   if (input_.fromFiles()) {
-    findings = checkObjects(snapshot->objects);
+    findings = checkObjects(*snapshot);
   } else {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);
-    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), snapshot->objects);
+    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), *snapshot);
   }
   for (const std::string& remark : input_.remarks())
     findings.push_back({Severity::kNote, "not-checked", remark, ""});

@@ -122,6 +122,7 @@ void CheckReader::readVersion() {
 void CheckReader::readPrograms() {
   const Json list = parsed(get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments",
                                {{"labelSelector", "app.kubernetes.io/part-of=stowage"}}));
+  input_.programs_unread = !list.is_object();
   if (!list.is_object() || !list.contains("items") || !list["items"].is_array()) return;
   for (const Json& item : list["items"]) {
     InstalledProgram program;
@@ -144,7 +145,8 @@ void CheckReader::readLease(InstalledProgram& program) {
       api_.get(resourcePath({"coordination.k8s.io", "v1", "leases"}, program.ns, program.name),
                withQuery(), {});
   if (!answer) {
-    if (answer.error().code != base::Code::kNotFound)
+    program.lease_unread = answer.error().code != base::Code::kNotFound;
+    if (program.lease_unread)
       input_.unread.push_back(fmt::format("the Lease {}/{} could not be read: {}", program.ns,
                                           program.name, answer.error().message));
     return;

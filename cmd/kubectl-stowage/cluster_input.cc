@@ -1,7 +1,10 @@
 #include "cmd/kubectl-stowage/cluster_input.h"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
+#include <algorithm>
+#include <array>
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <tuple>
@@ -10,13 +13,16 @@
 
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/group_reader.h"
+#include "cmd/kubectl-stowage/terminal_progress.h"
 #include "config/scheduler_config.h"
 #include "k8sclient/config/client_config.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/json_scan.h"
 #include "scheduling/framework/registry.h"
+#include "simulation/pod_moves.h"
 #include "simulation/read_cluster.h"
 #include "simulation/scheduler_snapshot.h"
+#include "simulation/workload.h"
 
 namespace stowage::kubectl {
 
@@ -26,11 +32,15 @@ namespace {
 
 constexpr std::size_t kPage = 500;
 constexpr std::size_t kLongestRemark = 400;
+constexpr const char* kSaveCommand =
+    "kubectl get nodes,pods,namespaces,pdb,pvc,pv,storageclasses,csinodes -A -o json > "
+    "cluster.json";
 
 // One resource, page by page.
 template <typename T>
 base::Status listAll(k8sclient::ApiClient& api, const scheduling::WatchedResource<T>& resource,
-                     simulation::ClusterObjects& objects, std::vector<std::string>& remarks) {
+                     simulation::ClusterObjects& objects, std::vector<std::string>& remarks,
+                     const simulation::Progress& progress) {
   const std::string path = k8sclient::resourcePath({resource.group, "v1", resource.plural}, "");
   kubeapi::Decoder<T> decoder;
   std::string next;
@@ -49,24 +59,38 @@ base::Status listAll(k8sclient::ApiClient& api, const scheduling::WatchedResourc
     for (const auto& bad : page->bad)
       remarks.push_back(fmt::format("{} {}: {}", resource.plural, bad.key, bad.message));
     next = page->meta.continue_token;
+    if (progress && !next.empty())
+      progress(std::string(resource.plural) + " listed", objects.all<T>().size(), 0);
   } while (!next.empty());
   return {};
 }
 
-// Only for pods that are not created yet, so nothing of it is needed.
-void takePriorityClass(const nlohmann::json& object, simulation::Snapshot& snapshot) {
-  const auto name = object.value("/metadata/name"_json_pointer, std::string());
-  if (!name.empty()) snapshot.priorities.emplace_back(name, object.value("value", 0));
+constexpr std::array<std::pair<const char*, const char*>, 2> kAdmissionKinds = {
+    {{"ResourceQuota", "resourcequotas"}, {"LimitRange", "limitranges"}}};
+
+// "" if it has none.
+std::string namespaceIn(std::string_view json) {
+  const nlohmann::json object = nlohmann::json::parse(json, nullptr, false);
+  const auto at = "/metadata/namespace"_json_pointer;
+  return object.contains(at) && object[at].is_string() ? object[at].get<std::string>() : "";
 }
 
-void readPriorities(std::string_view json, simulation::Snapshot& snapshot) {
-  try {
-    const nlohmann::json all = nlohmann::json::parse(json);
-    if (!all.contains("items")) return takePriorityClass(all, snapshot);
-    for (const auto& each : all["items"]) takePriorityClass(each, snapshot);
-  } catch (const nlohmann::json::exception&) {
-    // Fields of another type: those pods count as without priority.
+// Files say when they were saved by their times alone.
+base::WallTime savedAt(const std::vector<std::string>& paths, base::WallTime now) {
+  for (const std::string& path : paths) {
+    struct stat file{};
+    if (path != "-" && ::stat(path.c_str(), &file) == 0)
+      now = std::min(now, base::WallTime(std::chrono::seconds(file.st_mtime)));
   }
+  return now;
+}
+
+std::size_t podsWithoutClaims(const simulation::ClusterObjects& objects) {
+  const auto& pods = objects.all<kubeapi::Pod>();
+  return static_cast<std::size_t>(std::count_if(pods.begin(), pods.end(), [&](const auto& pod) {
+    return !pod->spec.node_name.empty() && !kubeapi::isTerminal(*pod) &&
+           !simulation::missingClaimOf(*pod, objects).empty();
+  }));
 }
 
 // 36 for 1.36; 0: not known.
@@ -86,13 +110,14 @@ int minorVersion(k8sclient::ApiClient& api) {
 }  // namespace
 
 base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::Clock& clock,
-                                               std::vector<std::string>& remarks) {
+                                               std::vector<std::string>& remarks,
+                                               const simulation::Progress& progress) {
   simulation::Snapshot snapshot;
   snapshot.taken = clock.wallNow();
   base::Status status;
   const auto list = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
     if (!status.ok()) return;
-    base::Status listed = listAll(api, resource, snapshot.objects, remarks);
+    base::Status listed = listAll(api, resource, snapshot.objects, remarks, progress);
     if (listed.ok()) return;
     const bool refused =
         listed.code() == base::Code::kForbidden || listed.code() == base::Code::kNotFound;
@@ -106,7 +131,8 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
   if (!status.ok()) return base::fail(status);
   const std::string classes =
       k8sclient::resourcePath({"scheduling.k8s.io", "v1", "priorityclasses"}, "");
-  if (const auto answer = api.get(classes, {}, {})) readPriorities(*answer, snapshot);
+  if (const auto answer = api.get(classes, {}, {}))
+    simulation::readPriorityClasses(*answer, snapshot.priorities);
   if (const int minor = minorVersion(api); minor > 0)
     snapshot.features = kubeapi::schedulerFeatures(minor);
   return snapshot;
@@ -135,8 +161,11 @@ base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
       state = simulation::readSchedulerState(object.json, snapshot);
       return true;
     }
+    for (const auto& [kind, plural] : kAdmissionKinds) {
+      if (object.kind == kind) admission_.emplace(namespaceIn(object.json), kind);
+    }
     if (object.kind != "PriorityClass") return false;
-    readPriorities(object.json, snapshot);
+    simulation::readPriorityClasses(object.json, snapshot.priorities);
     return true;
   });
   for (const std::string& path : paths_) {
@@ -149,10 +178,30 @@ base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
   if (report.bad > report.problems.size())
     remarks_.push_back(fmt::format("{} objects cannot be read", report.bad));
   if (snapshot.objects.all<kubeapi::Node>().empty())
-    return base::invalid(
-        "no nodes in these files; save them with: kubectl get nodes,pods,namespaces,"
-        "poddisruptionbudgets -A -o json > cluster.json");
+    return base::invalid(fmt::format("no nodes in these files; save them with: {}", kSaveCommand));
+  if (const std::size_t pods = podsWithoutClaims(snapshot.objects); pods > 0) {
+    remarks_.push_back(
+        fmt::format("these files lack the claims of running pods ({}); save them with: {}", pods,
+                    kSaveCommand));
+  }
   return {};
+}
+
+std::vector<std::string> ClusterInput::admissionKindsOf(const std::string& ns,
+                                                        Session& session) const {
+  const auto exists = [&](const char* kind, const char* plural) {
+    if (fromFiles()) return admission_.contains({ns, kind});
+    const auto api = session.connect();
+    if (!api) return false;
+    const auto answer = (*api)->get(k8sclient::resourcePath({"", "v1", plural}, ns), {}, {});
+    return answer &&
+           nlohmann::json::parse(*answer, nullptr, false).contains("/items/0"_json_pointer);
+  };
+  std::vector<std::string> kinds;
+  for (const auto& [kind, plural] : kAdmissionKinds) {
+    if (exists(kind, plural)) kinds.emplace_back(kind);
+  }
+  return kinds;
 }
 
 base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {
@@ -172,13 +221,13 @@ base::Result<simulation::Snapshot> ClusterInput::readObjects(Session& session) {
   remarks_.clear();
   if (fromFiles()) {
     simulation::Snapshot snapshot;
-    snapshot.taken = session.clock().wallNow();
+    snapshot.taken = savedAt(paths_, session.clock().wallNow());
     if (base::Status status = readFiles(snapshot); !status.ok()) return base::fail(status);
     return snapshot;
   }
   const auto api = session.connect();
   if (!api) return base::fail(api.error());
-  return readCluster(**api, session.clock(), remarks_);
+  return readCluster(**api, session.clock(), remarks_, TerminalProgress().report());
 }
 
 }  // namespace stowage::kubectl

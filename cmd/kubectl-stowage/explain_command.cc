@@ -18,16 +18,21 @@ namespace {
 using explain::Outcome;
 
 // Files have no current namespace: then the pod of that name, if there is only one.
-kubeapi::PodPtr findPod(const simulation::ClusterObjects& objects, const std::string& ns,
-                        const std::string& name) {
-  if (!ns.empty()) return objects.find<kubeapi::Pod>(ns, name);
-  kubeapi::PodPtr found;
+base::Result<kubeapi::PodPtr> findPod(const simulation::ClusterObjects& objects,
+                                      const std::string& ns, const std::string& name) {
+  std::vector<std::string> namespaces;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
-    if (pod->meta.name.view() != name) continue;
-    if (found != nullptr) return objects.find<kubeapi::Pod>("default", name);
-    found = pod;
+    if (pod->meta.name.view() == name) namespaces.push_back(pod->meta.ns.str());
   }
-  return found;
+  const std::string in = !ns.empty() ? ns : namespaces.size() == 1 ? namespaces.front() : "default";
+  if (kubeapi::PodPtr pod = objects.find<kubeapi::Pod>(in, name)) return pod;
+  std::string message =
+      fmt::format("there is no pod {} in {}", name,
+                  ns.empty() && namespaces.empty() ? "these files" : "namespace " + in);
+  if (!namespaces.empty())
+    message +=
+        fmt::format("; select one of these namespaces with -n: {}", fmt::join(namespaces, ", "));
+  return base::fail(base::Code::kNotFound, std::move(message));
 }
 
 bool hasNode(Outcome outcome) {
@@ -84,13 +89,9 @@ base::Result<explain::Explanation> ExplainCommand::explainInMemory(Session& sess
                                         "--scheduler-url: your administrator knows its address");
   }
   for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
-  const kubeapi::PodPtr pod = findPod(snapshot->objects, session.ns(), pod_);
-  if (pod == nullptr)
-    return base::fail(base::Code::kNotFound,
-                      fmt::format("there is no pod {} in {}", pod_,
-                                  session.ns().empty() ? std::string("these files")
-                                                       : "namespace " + session.ns()));
-  return explain::explain(*snapshot, pod, as_kube_);
+  const auto pod = findPod(snapshot->objects, session.ns(), pod_);
+  if (!pod) return base::fail(pod.error());
+  return explain::explain(*snapshot, *pod, as_kube_);
 }
 
 int ExplainCommand::run(Session& session) {

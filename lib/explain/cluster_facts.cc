@@ -20,13 +20,15 @@ std::int64_t amountIn(const kubeapi::ResourceAmounts& amounts, const Symbol& res
   return 0;
 }
 
-std::int64_t requestOf(const kubeapi::Pod& pod, const Symbol& resource) {
+std::int64_t requestOf(const kubeapi::Pod& pod, const Symbol& resource,
+                       const kubeapi::SchedulerFeatures& features) {
   if (resource == podCount()) return 1;
-  return amountIn(kubeapi::podRequests(pod, RequestSource::kSpecOrStatus).amounts, resource);
+  return amountIn(kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, features).amounts,
+                  resource);
 }
 
 void add(NodeFacts& facts, const kubeapi::Pod& pod) {
-  const auto requests = kubeapi::podRequests(pod, RequestSource::kSpecOrStatus);
+  const auto requests = kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, facts.features);
   for (auto& [name, amount] : facts.requested) {
     const std::int64_t more = name == podCount() ? 1 : amountIn(requests.amounts, name);
     amount = kubeapi::saturatingAdd(amount, more);
@@ -45,16 +47,18 @@ std::int64_t NodeFacts::freeFor(const kubeapi::Pod& pod, const Symbol& resource)
     return other->meta.uid == pod.meta.uid;
   };
   if (pod.spec.node_name == node->meta.name && std::any_of(pods.begin(), pods.end(), isItself))
-    taken = kubeapi::saturatingSub(taken, requestOf(pod, resource));
+    taken = kubeapi::saturatingSub(taken, requestOf(pod, resource, features));
   for (const kubeapi::PodPtr& other : promised) {
     if (isItself(other) || other->spec.priority < pod.spec.priority) continue;
-    taken = kubeapi::saturatingAdd(taken, requestOf(*other, resource));
+    taken = kubeapi::saturatingAdd(taken, requestOf(*other, resource, features));
   }
   return std::max<std::int64_t>(kubeapi::saturatingSub(allocatableOf(resource), taken), 0);
 }
 
-NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods) {
+NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods,
+                  const kubeapi::SchedulerFeatures& features) {
   NodeFacts facts;
+  facts.features = features;
   facts.allocatable = kubeapi::nodeAllocatable(*node);
   facts.requested = facts.allocatable;
   for (auto& [name, amount] : facts.requested) amount = 0;
@@ -64,11 +68,13 @@ NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods) {
   return facts;
 }
 
-ClusterFacts::ClusterFacts(const simulation::ClusterObjects& objects) : objects_(objects) {
+ClusterFacts::ClusterFacts(const simulation::ClusterObjects& objects,
+                           const kubeapi::SchedulerFeatures& features)
+    : objects_(objects), features_(features) {
   nodes_.reserve(objects.all<kubeapi::Node>().size());
   for (const kubeapi::NodePtr& node : objects.all<kubeapi::Node>()) {
     places_.emplace(node->meta.name, nodes_.size());
-    nodes_.push_back(factsOf(node, {}));
+    nodes_.push_back(factsOf(node, {}, features));
   }
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
     if (kubeapi::isTerminal(*pod)) continue;

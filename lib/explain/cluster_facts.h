@@ -21,7 +21,8 @@ struct NodeFacts {
   std::vector<kubeapi::PodPtr> pods;      // that occupy it
   std::vector<kubeapi::PodPtr> promised;  // waiting pods that the node is nominated for
   kubeapi::ResourceAmounts allocatable;
-  kubeapi::ResourceAmounts requested;  // in the order of `allocatable`
+  kubeapi::ResourceAmounts requested;   // in the order of `allocatable`
+  kubeapi::SchedulerFeatures features;  // by which requests are counted
 
   // What a pod could request: promised pods of its priority or a higher one keep their part, the
   // pod itself none. Zero for a resource that the node lacks; never negative.
@@ -31,19 +32,23 @@ struct NodeFacts {
 };
 
 // With what these pods request.
-NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods);
+NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods,
+                  const kubeapi::SchedulerFeatures& features);
 
 class ClusterFacts {
  public:
-  explicit ClusterFacts(const simulation::ClusterObjects& objects);
+  ClusterFacts(const simulation::ClusterObjects& objects,
+               const kubeapi::SchedulerFeatures& features);
 
   [[nodiscard]] const simulation::ClusterObjects& objects() const { return objects_; }
+  [[nodiscard]] const kubeapi::SchedulerFeatures& features() const { return features_; }
   [[nodiscard]] const std::vector<NodeFacts>& nodes() const { return nodes_; }
   // Null: there is no such node.
   [[nodiscard]] const NodeFacts* find(const Symbol& node) const;
 
  private:
   const simulation::ClusterObjects& objects_;
+  kubeapi::SchedulerFeatures features_;
   std::vector<NodeFacts> nodes_;
   std::unordered_map<Symbol, std::size_t> places_;
 };

@@ -58,9 +58,9 @@ Help autoscalerHelp(const Pod& pod, const Advice& advice) {
 
 void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                     const PodPtr& pod, const PodInspection& found, Explanation& out) {
-  const PodNeeds needs(facts.objects(), *pod);
+  const PodNeeds needs(facts, *pod);
   out.groups = groupsOf(facts, needs, found.nodes);
-  out.room = roomFor(facts, needs, found.nodes);
+  if (!found.pre_filter && found.refusal.empty()) out.room = roomFor(facts, needs, found.nodes);
   out.sentence = whyNowhere(out, needs, found);
   out.preemption = preemptionHelp(facts, *pod, found);
   if (out.preemption->helps) {
@@ -102,7 +102,7 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   out.outcome = Outcome::kFits;
   out.node = found.chosen;
   rankNodes(found, found.chosen, out);
-  out.groups = groupsOf(facts, PodNeeds(facts.objects(), *pod), found.nodes);
+  out.groups = groupsOf(facts, PodNeeds(facts, *pod), found.nodes);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
   if (!found.avoided.empty()) out.notes.push_back(avoidedText(found.avoided));
   out.sentence = fmt::format("{} fits: {} would take it now", podName(*pod), found.chosen.view());
@@ -129,11 +129,18 @@ void explainUnanswered(const ClusterFacts& facts, const Pod& pod, const ExplainO
     return each.name == pod.spec.scheduler_name;
   });
   const auto& known = options.schedulers;
-  if (trace == traces.end() || trace->answers() ||
+  if (trace == traces.end() || (trace->answers() && !isOverdue(pod, options.now)) ||
       std::find(known.begin(), known.end(), pod.spec.scheduler_name.view()) != known.end())
     return;
   out.notes.insert(out.notes.begin(), fmt::format("If one did: {}.", out.sentence));
   out.outcome = Outcome::kNoScheduler;
+  if (trace->answers()) {
+    out.sentence = fmt::format(
+        "{} names the scheduler {}, which has not reported about it for more than {} minutes: it "
+        "may have stopped, or hold the pod in a queue of its own",
+        podName(pod), pod.spec.scheduler_name.view(), kLongestSilence.count());
+    return;
+  }
   const std::string near = nearestScheduler(traces, pod.spec.scheduler_name);
   out.sentence = fmt::format(
       "{} names the scheduler {}, and no scheduler of that name has ever reported about a pod{}",
@@ -205,12 +212,12 @@ Explanation explain(const simulation::Snapshot& snapshot, const PodPtr& pod, boo
     const auto* policy = as_kube ? simulation::findPolicy("kube-scheduler") : nullptr;
     options.profiles = {simulation::profileFor(snapshot, policy, scheduler)};
   }
-  ExplainOptions known{judgedBy(snapshot, scheduler, as_kube), {}};
+  ExplainOptions known{judgedBy(snapshot, scheduler, as_kube), {}, snapshot.taken};
   // Only a scheduler that runs has arrivals, for each of its profiles.
   for (const auto& arrivals : snapshot.memory.arrivals)
     known.schedulers.push_back(arrivals.scheduler_name);
   simulation::VirtualCluster cluster(snapshot.objects, options);
-  return explain(cluster, ClusterFacts(snapshot.objects), pod, known);
+  return explain(cluster, ClusterFacts(snapshot.objects, snapshot.features), pod, known);
 }
 
 }  // namespace stowage::explain

@@ -18,6 +18,7 @@ struct ExplainOptions {
   std::string judged_by;
   // Scheduler names that are answered to, whatever the pods show.
   std::vector<std::string> schedulers;
+  base::WallTime now = {};  // of the objects
 };
 
 // The cluster and the facts have been made from the same objects, and the pod is one of them.

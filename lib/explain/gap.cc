@@ -59,9 +59,9 @@ void compareVolumes(const PodNeeds& needs, const kubeapi::Node& node, Gap& gap) 
 
 }  // namespace
 
-PodNeeds::PodNeeds(const simulation::ClusterObjects& objects, const kubeapi::Pod& asking)
-    : pod(asking), claims(claimsOf(objects, asking)) {
-  requests = kubeapi::podRequests(asking, kubeapi::RequestSource::kSpec).amounts;
+PodNeeds::PodNeeds(const ClusterFacts& facts, const kubeapi::Pod& asking)
+    : pod(asking), claims(claimsOf(facts.objects(), asking)) {
+  requests = kubeapi::podRequests(asking, kubeapi::RequestSource::kSpec, facts.features()).amounts;
   requests.emplace_back("pods", 1);
   std::erase_if(requests, [](const auto& request) { return request.second == 0; });
 }

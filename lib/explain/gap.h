@@ -13,7 +13,7 @@ namespace stowage::explain {
 
 // What of a pod is compared with every node, worked out once.
 struct PodNeeds {
-  PodNeeds(const simulation::ClusterObjects& objects, const kubeapi::Pod& pod);
+  PodNeeds(const ClusterFacts& facts, const kubeapi::Pod& pod);
   const kubeapi::Pod& pod;
   kubeapi::ResourceAmounts requests;  // with one of "pods"
   std::vector<PodClaim> claims;

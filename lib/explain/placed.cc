@@ -89,7 +89,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   cluster.apply(ObjectChange<Pod>{nullptr, pod});
   out.nodes = found.nodes;
   out.message = found.message;
-  const PodNeeds needs(facts.objects(), *pod);
+  const PodNeeds needs(facts, *pod);
   out.groups = groupsOf(facts, needs, found.nodes);
   rankNodes(found, out.node, out);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
@@ -101,8 +101,9 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
     out.sentence =
         fmt::format("{} is bound to {}, which does not exist", podName(*pod), out.node.view());
   } else if (own == found.nodes.end()) {
-    out.sentence = fmt::format("{} runs on {}; today it would be rejected: {}", podName(*pod),
-                               out.node.view(), found.message);
+    out.sentence =
+        fmt::format("{} runs on {}; today it would be rejected: {}", podName(*pod), out.node.view(),
+                    found.pre_filter ? found.pre_filter->message : found.message);
   } else if (own->fit != placement::Fit::kFits) {
     out.sentence = fmt::format(
         "{} runs on {}; today {} would reject it ({}), and running pods stay", podName(*pod),

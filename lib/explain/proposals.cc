@@ -266,7 +266,7 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
                      const kubeapi::PodPtr& pod, const PodInspection& now) {
   Advice advice;
   if (!now.refusal.empty()) return advice;
-  const PodNeeds needs(facts.objects(), *pod);
+  const PodNeeds needs(facts, *pod);
   Search search(cluster, facts, pod);
   Best best;
   std::set<std::pair<std::size_t, Subject>> solved;

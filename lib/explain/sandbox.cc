@@ -25,7 +25,7 @@ void follow(const ResourceChange& change, NodeFacts& target) {
   if (pod == nullptr || pod->after != nullptr) return;
   std::vector<kubeapi::PodPtr> rest = target.pods;
   if (std::erase(rest, pod->before) == 0) return;
-  NodeFacts now = factsOf(target.node, std::move(rest));
+  NodeFacts now = factsOf(target.node, std::move(rest), target.features);
   now.promised = std::move(target.promised);
   target = std::move(now);
 }

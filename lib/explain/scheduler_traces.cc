@@ -38,6 +38,13 @@ std::vector<SchedulerTrace> tracesOf(const std::vector<kubeapi::PodPtr>& pods) {
   return list;
 }
 
+bool isOverdue(const kubeapi::Pod& pod, base::WallTime now) {
+  // A pod that had scheduling gates has the condition. Its age does not say since when it is due.
+  return pod.spec.node_name.empty() && pod.meta.creation_time &&
+         now - *pod.meta.creation_time > kLongestSilence &&
+         kubeapi::findCondition(pod.status.conditions, "PodScheduled") == nullptr;
+}
+
 std::string nearestScheduler(const std::vector<SchedulerTrace>& traces, const base::Symbol& name) {
   std::vector<std::string> known = {std::string(kDefault)};
   for (const SchedulerTrace& trace : traces) {

@@ -1,8 +1,13 @@
 #include "simulation/compare.h"
 
 #include <algorithm>
+#include <atomic>
+#include <functional>
+#include <mutex>
+#include <thread>
 #include <utility>
 
+#include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 #include "simulation/virtual_cluster.h"
 
@@ -20,9 +25,14 @@ void sumUp(const NodeLoads& loads, Occupation& occupation) {
                                              [](const NodeLoad& load) { return load.pods > 0; }));
 }
 
-// `policy` only gives its names. All pods are placed by `profile`, whatever their scheduler is.
-Occupation placeAnew(const Snapshot& snapshot, const Policy& policy,
-                     const scheduling::Profile& profile, const Progress& progress) {
+bool isRescheduled(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  if (mobilityOf(pod) == Mobility::kStays) return false;
+  return pod.spec.node_name.empty() || whyNotSimulated(pod, objects).empty();
+}
+
+// All pods are placed by `profile`, whatever their scheduler is. `placed` gets their number so far.
+void reschedule(const Snapshot& snapshot, const scheduling::Profile& profile,
+                const std::function<void(std::size_t)>& placed, Occupation& occupation) {
   VirtualClusterOptions options = optionsFor(snapshot, nullptr);
   options.memory = nullptr;
   for (scheduling::Profile& each : options.profiles) {
@@ -33,20 +43,15 @@ Occupation placeAnew(const Snapshot& snapshot, const Policy& policy,
   // What stays is there from the beginning; the rest arrives.
   ClusterObjects start = snapshot.objects;
   start.removeWhere<kubeapi::Pod>(
-      [](const kubeapi::Pod& pod) { return mobilityOf(pod) != Mobility::kStays; });
+      [&](const kubeapi::Pod& pod) { return isRescheduled(pod, snapshot.objects); });
   VirtualCluster cluster(start, options);
   std::uint64_t number = 0;
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (!counts(*pod) || mobilityOf(*pod) == Mobility::kStays) continue;
-    cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{nullptr, recreated(*pod, ++number)});
+    if (counts(*pod) && isRescheduled(*pod, snapshot.objects))
+      createPod(cluster, start, recreated(*pod, ++number));
   }
-  Occupation occupation;
-  occupation.name = policy.name;
-  occupation.title = policy.title;
-  NodeLoads loads = loadsToday(start);
-  for (const PodResult& result : cluster.schedule([&](std::size_t done) {
-         if (progress) progress(policy.title, done, number);
-       })) {
+  NodeLoads loads = loadsToday(start, snapshot.features);
+  for (const PodResult& result : cluster.schedule(placed)) {
     if (!result.node.empty()) {
       loads.add(*result.pod, result.node);
       continue;
@@ -54,46 +59,82 @@ Occupation placeAnew(const Snapshot& snapshot, const Policy& policy,
     if (++occupation.waiting == 1) occupation.example = result.message;
   }
   sumUp(loads, occupation);
-  return occupation;
+}
+
+void countPods(const ClusterObjects& objects, Comparison& comparison) {
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (!counts(*pod)) continue;
+    if (mobilityOf(*pod) == Mobility::kStays) {
+      ++comparison.stay;
+    } else if (isRescheduled(*pod, objects)) {
+      ++comparison.rescheduled;
+    } else if (++comparison.not_simulated == 1) {
+      comparison.example = kubeapi::objectKey(pod->meta) + ": " + whyNotSimulated(*pod, objects);
+    }
+  }
+}
+
+// Calls `work` with each number below `count`, on up to `threads` threads. The caller is one.
+void inParallel(std::size_t count, std::size_t threads,
+                const std::function<void(std::size_t)>& work) {
+  std::atomic<std::size_t> next = 0;
+  const auto worker = [&] {
+    for (std::size_t i = next++; i < count; i = next++) work(i);
+  };
+  std::vector<std::jthread> others;
+  while (others.size() + 1 < std::min(threads, count)) others.emplace_back(worker);
+  worker();
 }
 
 }  // namespace
 
-NodeLoads loadsToday(const ClusterObjects& objects) {
-  NodeLoads loads(objects);
+NodeLoads loadsToday(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features) {
+  NodeLoads loads(objects, features);
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
     if (counts(*pod)) loads.add(*pod, pod->spec.node_name);
   }
   return loads;
 }
 
-Occupation occupationToday(const ClusterObjects& objects) {
-  const auto& pods = objects.all<kubeapi::Pod>();
+Occupation occupationToday(const Snapshot& snapshot) {
+  const auto& pods = snapshot.objects.all<kubeapi::Pod>();
   Occupation today;
   today.name = today.title = "today";
   today.waiting = static_cast<std::size_t>(std::count_if(pods.begin(), pods.end(), [](auto& pod) {
     return counts(*pod) && pod->spec.node_name.empty();
   }));
-  sumUp(loadsToday(objects), today);
+  sumUp(loadsToday(snapshot.objects, snapshot.features), today);
   return today;
 }
 
 Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
-                   const Progress& progress) {
+                   const Progress& progress, std::size_t threads) {
   Comparison comparison;
   comparison.nodes = snapshot.objects.all<kubeapi::Node>().size();
-  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (counts(*pod))
-      ++(mobilityOf(*pod) == Mobility::kStays ? comparison.stay : comparison.rescheduled);
-  }
-  comparison.occupations.push_back(occupationToday(snapshot.objects));
-  for (const Policy& policy : policies)
-    comparison.occupations.push_back(placeAnew(snapshot, policy, profileOf(policy, ""), progress));
-  if (!snapshot.profiles.empty()) {
-    const Policy configured{"configured", "Stowage, as configured", ""};
-    comparison.occupations.push_back(
-        placeAnew(snapshot, configured, snapshot.profiles.front(), progress));
-  }
+  countPods(snapshot.objects, comparison);
+  comparison.occupations.push_back(occupationToday(snapshot));
+  std::vector<scheduling::Profile> profiles;
+  const auto add = [&](const char* name, const char* title, scheduling::Profile profile) {
+    Occupation& occupation = comparison.occupations.emplace_back();
+    occupation.name = name;
+    occupation.title = title;
+    profiles.push_back(std::move(profile));
+  };
+  for (const Policy& policy : policies) add(policy.name, policy.title, profileOf(policy, ""));
+  if (!snapshot.profiles.empty())
+    add("configured", "Stowage, as configured", snapshot.profiles.front());
+
+  std::mutex mutex;
+  std::size_t placed = 0;  // by all policies together
+  inParallel(profiles.size(), threads, [&](std::size_t i) {
+    std::size_t reported = 0;
+    const auto report = [&](std::size_t done) {
+      const std::scoped_lock lock(mutex);
+      placed += done - std::exchange(reported, done);
+      if (progress) progress("pods placed", placed, profiles.size() * comparison.rescheduled);
+    };
+    reschedule(snapshot, profiles[i], report, comparison.occupations[i + 1]);
+  });
   return comparison;
 }
 

@@ -1,6 +1,7 @@
 // Compares policies: on how many nodes would the pods of a cluster run if each policy had placed
-// them? DaemonSet pods and static pods stay on their nodes. The scheduler reschedules all others in
-// the order of the scheduling queue, without preemption. Pure functions.
+// them? DaemonSet pods and static pods stay on their nodes, and so do pods that cannot be
+// simulated. The scheduler reschedules all others in the order of the scheduling queue, without
+// preemption. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -26,15 +27,19 @@ struct Occupation {
 
 struct Comparison {
   std::size_t nodes = 0;
-  std::size_t rescheduled = 0;          // pods
-  std::size_t stay = 0;                 // pods that belong to their nodes
+  std::size_t rescheduled = 0;    // pods
+  std::size_t stay = 0;           // pods that belong to their nodes
+  std::size_t not_simulated = 0;  // running pods that keep their nodes in use: whyNotSimulated()
+  std::string example;            // the first of these, and why
   std::vector<Occupation> occupations;  // today's first
 };
 
 // As the pods run now.
-NodeLoads loadsToday(const ClusterObjects& objects);
-Occupation occupationToday(const ClusterObjects& objects);
+NodeLoads loadsToday(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features);
+Occupation occupationToday(const Snapshot& snapshot);
+// Up to `threads` policies are tried at a time, each in a cluster of its own. `progress` is then
+// called from these threads, by one at a time.
 Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
-                   const Progress& progress = {});
+                   const Progress& progress = {}, std::size_t threads = 1);
 
 }  // namespace stowage::simulation

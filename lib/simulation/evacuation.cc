@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
@@ -91,10 +92,11 @@ std::vector<Move> Evacuation::drain(const Symbol& node) {
   }
   for (const auto& pod : pods) {
     if (mobilityOf(*pod) != Mobility::kMoves) continue;
+    moves.push_back({pod, node, {}, whyNotSimulated(*pod, snapshot_.objects)});
+    if (!moves.back().why.empty()) continue;
     const kubeapi::PodPtr next = recreated(*pod, ++last_number_);
-    places.emplace(next->meta.uid, moves.size());
-    moves.push_back({pod, node, {}, {}});
-    cluster_.apply(kubeapi::ObjectChange<kubeapi::Pod>{nullptr, next});
+    places.emplace(next->meta.uid, moves.size() - 1);
+    createPod(cluster_, snapshot_.objects, next);
   }
   for (PodResult& result : cluster_.schedule()) {
     const auto place = places.find(result.pod->meta.uid);

@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <memory>
 #include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
-#include "simulation/virtual_volumes.h"
+#include "simulation/pod_creation.h"
 
 namespace stowage::simulation {
 namespace {
@@ -15,10 +16,7 @@ constexpr std::size_t kLargestBatch = 4096;
 constexpr std::size_t kMostCopies = 100'000;
 
 // What is added again and again to see how much fits.
-struct Unit {
-  std::vector<kubeapi::PodPtr> pods;
-  std::vector<kubeapi::PersistentVolumeClaimPtr> claims;
-};
+using Unit = std::vector<Workload>;
 
 std::vector<kubeapi::PodPtr> podsOf(const std::vector<Workload>& workloads) {
   std::vector<kubeapi::PodPtr> pods;
@@ -27,61 +25,46 @@ std::vector<kubeapi::PodPtr> podsOf(const std::vector<Workload>& workloads) {
   return pods;
 }
 
-void add(VirtualCluster& cluster, const std::vector<kubeapi::PodPtr>& pods) {
-  for (const auto& pod : pods) cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{nullptr, pod});
-}
-
-void add(VirtualCluster& cluster, const ClusterObjects& objects,
-         const std::vector<kubeapi::PersistentVolumeClaimPtr>& claims) {
-  for (const auto& claim : claims) {
-    const BoundClaim bound = newClaim(objects, claim);
-    if (bound.volume.after != nullptr) cluster.apply(bound.volume);
-    cluster.apply(bound.claim);
-  }
+void createClaimsAndPods(VirtualCluster& cluster, const ClusterObjects& objects,
+                         const Workload& workload) {
+  for (const auto& claim : workload.claims) createClaim(cluster, objects, claim);
+  for (const auto& pod : workload.pods) createPod(cluster, objects, pod, workload.ephemeral);
 }
 
 // The next one of a single workload is like its last pod.
-Unit unitOf(const std::vector<Workload>& workloads) {
-  Unit unit;
-  if (workloads.size() > 1) {
-    unit.pods = podsOf(workloads);
-    for (const Workload& each : workloads)
-      unit.claims.insert(unit.claims.end(), each.claims.begin(), each.claims.end());
-    return unit;
-  }
-  const Workload& only = workloads.front();
-  if (only.pods.empty()) return unit;
-  unit.pods.push_back(only.pods.back());
-  for (const auto& volume : only.pods.back()->spec.volumes) {
-    const auto claim = std::find_if(only.claims.begin(), only.claims.end(), [&](const auto& each) {
-      return each->meta.name == volume.claim_name;
-    });
-    if (claim != only.claims.end()) unit.claims.push_back(*claim);
-  }
-  return unit;
+Unit unitOf(std::vector<Workload> workloads) {
+  if (workloads.size() != 1 || workloads.front().pods.empty()) return workloads;
+  Workload& only = workloads.front();
+  only.pods.erase(only.pods.begin(), only.pods.end() - 1);
+  const auto& volumes = only.pods.back()->spec.volumes;
+  std::erase_if(only.claims, [&](const auto& claim) {
+    return std::none_of(volumes.begin(), volumes.end(),
+                        [&](const auto& volume) { return volume.claim_name == claim->meta.name; });
+  });
+  return workloads;
 }
 
-// The unit under other names.
-Unit copyOf(const Unit& unit, std::size_t number) {
+// Its pods and claims under other names.
+Workload copyOf(const Workload& workload, std::size_t number) {
   const std::string end = "-more-" + std::to_string(number);
-  Unit copy;
+  Workload copy;
+  copy.ephemeral = workload.ephemeral;
   const auto rename = [&](kubeapi::ObjectMeta& meta) {
     meta.name = meta.name.str() + end;
     meta.uid = meta.uid.str() + end;
   };
-  for (const auto& claim : unit.claims) {
+  std::unordered_set<Symbol> own_claims;
+  for (const auto& claim : workload.claims) {
+    own_claims.insert(claim->meta.name);
     auto renamed = std::make_shared<kubeapi::PersistentVolumeClaim>(*claim);
     rename(renamed->meta);
     copy.claims.push_back(std::move(renamed));
   }
-  for (const auto& pod : unit.pods) {
+  for (const auto& pod : workload.pods) {
     auto renamed = std::make_shared<kubeapi::Pod>(*pod);
     rename(renamed->meta);
     for (kubeapi::PodVolume& volume : renamed->spec.volumes) {
-      const bool ours = std::any_of(unit.claims.begin(), unit.claims.end(), [&](const auto& claim) {
-        return claim->meta.name == volume.claim_name;
-      });
-      if (ours) volume.claim_name = volume.claim_name.str() + end;
+      if (own_claims.contains(volume.claim_name)) volume.claim_name = volume.claim_name.str() + end;
     }
     copy.pods.push_back(std::move(renamed));
   }
@@ -90,15 +73,17 @@ Unit copyOf(const Unit& unit, std::size_t number) {
 
 void countMore(VirtualCluster& cluster, const ClusterObjects& objects, const Unit& unit,
                const Progress& progress, Fit& fit) {
+  const std::size_t pods = podsOf(unit).size();
   std::unordered_map<Symbol, std::size_t> copies;  // by uid of the pod
   for (std::size_t batch = kFirstBatch; fit.more < kMostCopies;
        batch = std::min(batch * 2, kLargestBatch)) {
     copies.clear();
     for (std::size_t i = 0; i < batch; ++i) {
-      const Unit copy = copyOf(unit, fit.more + i);
-      add(cluster, objects, copy.claims);
-      add(cluster, copy.pods);
-      for (const auto& pod : copy.pods) copies.emplace(pod->meta.uid, i);
+      for (const Workload& workload : unit) {
+        const Workload copy = copyOf(workload, fit.more + i);
+        createClaimsAndPods(cluster, objects, copy);
+        for (const auto& pod : copy.pods) copies.emplace(pod->meta.uid, i);
+      }
     }
     std::vector<std::size_t> placed(batch);
     for (const PodResult& result : cluster.schedule()) {
@@ -110,8 +95,7 @@ void countMore(VirtualCluster& cluster, const ClusterObjects& objects, const Uni
         fit.limit = result.message;
       }
     }
-    const auto whole =
-        static_cast<std::size_t>(std::count(placed.begin(), placed.end(), unit.pods.size()));
+    const auto whole = static_cast<std::size_t>(std::count(placed.begin(), placed.end(), pods));
     fit.more += whole;
     if (whole < batch) return;
     if (progress) progress("copies placed", fit.more, kMostCopies);
@@ -129,8 +113,8 @@ std::vector<PodResult> place(VirtualCluster& cluster, const ClusterObjects& obje
       cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{pod, nullptr});
     for (const scheduling::ResourceChange& change : workload.controllers)
       std::visit([&](const auto& each) { cluster.apply(each); }, change);
-    add(cluster, objects, workload.claims);
-    add(cluster, workload.pods);
+    for (const auto& claim : workload.shared_claims) createClaim(cluster, objects, claim);
+    createClaimsAndPods(cluster, objects, workload);
     for (const auto& pod : workload.pods) {
       places.emplace(pod->meta.uid, results.size());
       results.push_back({pod, {}, {}});
@@ -162,8 +146,8 @@ Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const 
   fit.pods = place(cluster, snapshot.objects, workloads);
   fit.unplaced = unplacedIn(fit.pods);
   if (fit.unplaced == 0) {
-    const Unit unit = scalable.empty() ? Unit() : unitOf(scalable);
-    fit.counted_more = !unit.pods.empty();
+    const Unit unit = unitOf(std::move(scalable));
+    fit.counted_more = !podsOf(unit).empty();
     if (fit.counted_more) countMore(cluster, snapshot.objects, unit, progress, fit);
     return fit;
   }

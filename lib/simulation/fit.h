@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "simulation/manifest.h"
 #include "simulation/policies.h"
 #include "simulation/progress.h"
 #include "simulation/snapshot.h"
 #include "simulation/virtual_cluster.h"
+#include "simulation/workload.h"
 
 namespace stowage::simulation {
 

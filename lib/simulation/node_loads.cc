@@ -7,7 +7,8 @@
 
 namespace stowage::simulation {
 
-NodeLoads::NodeLoads(const ClusterObjects& objects) {
+NodeLoads::NodeLoads(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features)
+    : features_(features) {
   for (const auto& node : objects.all<kubeapi::Node>()) {
     places_.emplace(node->meta.name, nodes_.size());
     Node& added = nodes_.emplace_back();
@@ -24,7 +25,7 @@ void NodeLoads::count(const kubeapi::Pod& pod, const Symbol& node, int sign) {
   Node& counted = nodes_[found->second];
   const bool stays = mobilityOf(pod) == Mobility::kStays;
   if (!stays) counted.pods += static_cast<std::size_t>(sign);
-  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpecOrStatus);
+  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpecOrStatus, features_);
   // Both are sorted by name.
   auto at = counted.allocatable.begin();
   for (const auto& [resource, amount] : requests.amounts) {
@@ -60,7 +61,7 @@ std::vector<NodeLoad> NodeLoads::all() const {
   return loads;
 }
 
-std::size_t NodeLoads::mostRemovable(const std::vector<Symbol>& order) const {
+std::vector<Symbol> NodeLoads::removable(const std::vector<Symbol>& order) const {
   std::map<Symbol, std::int64_t> free;
   for (const Node& node : nodes_) {
     for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
@@ -68,15 +69,19 @@ std::size_t NodeLoads::mostRemovable(const std::vector<Symbol>& order) const {
       free[resource] = kubeapi::saturatingAdd(free[resource], amount - node.requested[i]);
     }
   }
-  for (std::size_t removed = 0; removed < order.size(); ++removed) {
-    const Node& node = nodes_[places_.at(order[removed])];
-    for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
-      std::int64_t& left = free[node.allocatable[i].first];
-      left -= node.allocatable[i].second - node.staying[i];
-      if (node.allocatable[i].second > 0 && left < 0) return removed;
-    }
+  std::vector<Symbol> going;
+  for (const Symbol& name : order) {
+    const Node& node = nodes_[places_.at(name)];
+    const auto lost = [&](std::size_t i) { return node.allocatable[i].second - node.staying[i]; };
+    bool spare = true;
+    for (std::size_t i = 0; i < node.allocatable.size(); ++i)
+      spare &= node.allocatable[i].second <= 0 || free[node.allocatable[i].first] >= lost(i);
+    if (!spare) continue;
+    for (std::size_t i = 0; i < node.allocatable.size(); ++i)
+      free[node.allocatable[i].first] -= lost(i);
+    going.push_back(name);
   }
-  return order.size();
+  return going;
 }
 
 }  // namespace stowage::simulation

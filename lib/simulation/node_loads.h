@@ -22,16 +22,16 @@ struct NodeLoad {
 class NodeLoads {
  public:
   // Of all nodes, with no pod on them.
-  explicit NodeLoads(const ClusterObjects& objects);
+  NodeLoads(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features);
 
   void add(const kubeapi::Pod& pod, const Symbol& node) { count(pod, node, 1); }
   void remove(const kubeapi::Pod& pod, const Symbol& node) { count(pod, node, -1); }
 
   // In the order of the nodes.
   [[nodiscard]] std::vector<NodeLoad> all() const;
-  // How many nodes of the beginning of `order` could go if pods were liquid: the other nodes would
-  // have room for all requests. No plan can remove more in this order.
-  [[nodiscard]] std::size_t mostRemovable(const std::vector<Symbol>& order) const;
+  // The nodes of `order` that could go, one after another, if pods were liquid: the other nodes
+  // would have enough resources for all requests. A node that cannot go is skipped.
+  [[nodiscard]] std::vector<Symbol> removable(const std::vector<Symbol>& order) const;
 
  private:
   struct Node {
@@ -43,6 +43,7 @@ class NodeLoads {
   };
   void count(const kubeapi::Pod& pod, const Symbol& node, int sign);
 
+  kubeapi::SchedulerFeatures features_;
   std::vector<Node> nodes_;
   std::unordered_map<Symbol, std::size_t> places_;
 };

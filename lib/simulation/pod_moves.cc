@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <memory>
 
+#include "scheduling/cycle/unsupported.h"
+#include "scheduling/volumes/volume_needs.h"
+
 namespace stowage::simulation {
 
 Mobility mobilityOf(const kubeapi::Pod& pod) {
@@ -14,6 +17,21 @@ Mobility mobilityOf(const kubeapi::Pod& pod) {
   if (controller == owners.end()) return Mobility::kEnds;
   const bool stays = controller->kind == daemon_set || controller->kind == node;
   return stays ? Mobility::kStays : Mobility::kMoves;
+}
+
+Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
+    Symbol name = scheduling::claimNameOf(pod, volume);
+    if (!name.empty() && objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, name) == nullptr)
+      return name;
+  }
+  return {};
+}
+
+std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  if (const auto refusal = scheduling::unsupportedFeature(pod)) return refusal->message;
+  const Symbol claim = missingClaimOf(pod, objects);
+  return claim.empty() ? "" : "its PersistentVolumeClaim " + claim.str() + " was not read";
 }
 
 kubeapi::PodPtr recreated(const kubeapi::Pod& pod, std::uint64_t number) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "kubeapi/pod.h"
+#include "simulation/cluster_objects.h"
 
 namespace stowage::simulation {
 
@@ -15,6 +16,13 @@ enum class Mobility : std::uint8_t {
   kEnds,   // it has no controller: nobody creates it again
 };
 Mobility mobilityOf(const kubeapi::Pod& pod);
+
+// The first claim of the pod that is not among the objects; empty: there is none.
+Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
+
+// Why no simulation can place this running pod again, although its own scheduler has placed it: it
+// uses what Stowage does not support, or the objects lack its claim. Empty: the pod can be placed.
+std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // The pod as its controller creates it again: without node, status and age. `number` tells it from
 // others that stand for the same pod.

@@ -7,7 +7,7 @@
 
 namespace stowage::simulation {
 
-// Called now and then: `done` of `all`, and of what. May be empty.
+// Called now and then: `done` of `all`, and of what; `all` is 0 if unknown. May be empty.
 using Progress = std::function<void(std::string_view what, std::size_t done, std::size_t all)>;
 
 }  // namespace stowage::simulation

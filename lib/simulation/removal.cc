@@ -15,7 +15,7 @@ namespace {
 // Passes in which the next nodes of the order are tried in place of those that stay. Later passes
 // only give up nodes, all of those behind the first one that stays.
 constexpr int kPatientPasses = 3;
-constexpr std::size_t kProgressEvery = 16;  // nodes
+constexpr std::size_t kNodesPerProgress = 16;
 
 std::string keyOf(const kubeapi::PodPtr& pod) { return kubeapi::objectKey(pod->meta); }
 
@@ -50,7 +50,7 @@ std::vector<Symbol> candidates(const Snapshot& snapshot, const NodeLoads& today,
 }  // namespace
 
 base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Symbol>& nodes,
-                                  const Policy* policy) {
+                                  const Policy* policy, const Progress& progress) {
   Evacuation evacuation(snapshot, policy);
   for (const Symbol& node : nodes) {
     if (snapshot.objects.find<kubeapi::Node>({}, node) == nullptr)
@@ -60,6 +60,7 @@ base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Sy
   Removal removal;
   std::unordered_set<Symbol> done;
   for (const Symbol& node : nodes) {
+    if (progress) progress("nodes drained", done.size(), nodes.size());
     if (!done.insert(node).second) continue;
     std::ranges::move(evacuation.obstaclesOn(node), std::back_inserter(removal.obstacles));
     std::ranges::move(evacuation.drain(node), std::back_inserter(removal.moves));
@@ -72,23 +73,20 @@ base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Sy
 
 RemovalPlan planRemovals(const Snapshot& snapshot, const Policy* policy, const Progress& progress) {
   RemovalPlan plan;
-  const NodeLoads today = loadsToday(snapshot.objects);
+  const NodeLoads today = loadsToday(snapshot.objects, snapshot.features);
   std::vector<Symbol> left = candidates(snapshot, today, Evacuation(snapshot, policy), plan.kept);
   std::vector<Symbol> going;
   // A node whose pods do not fit elsewhere stays and takes them back. Others may go there, too:
   // with that node from the beginning the decisions would have been others, so they are made again.
   for (int pass = 1;; ++pass) {
     const bool patient = pass <= kPatientPasses;
-    if (patient) {
-      const std::size_t most = today.mostRemovable(left);
-      going.assign(left.begin(), left.begin() + static_cast<std::ptrdiff_t>(most));
-    }
+    if (patient) going = today.removable(left);
     plan.steps.clear();
     Evacuation evacuation(snapshot, policy);
     for (const Symbol& node : going) evacuation.cordon(node);
     std::vector<Symbol> gone;
     for (const Symbol& node : going) {
-      if (progress && plan.steps.size() % kProgressEvery == 0)
+      if (progress && plan.steps.size() % kNodesPerProgress == 0)
         progress("nodes drained", plan.steps.size(), going.size());
       std::vector<Move> moves = evacuation.drain(node);
       const auto stuck = std::find_if(moves.begin(), moves.end(),

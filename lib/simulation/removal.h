@@ -18,7 +18,7 @@ struct Removal {
 // All of `nodes` are cordoned, then drained one after another. An error names a node that is not
 // there. `policy`: as for optionsFor().
 base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Symbol>& nodes,
-                                  const Policy* policy);
+                                  const Policy* policy, const Progress& progress = {});
 
 struct RemovalPlan {
   struct Step {

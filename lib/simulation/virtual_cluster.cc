@@ -9,6 +9,7 @@
 
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/cycle/unsupported.h"
 #include "scheduling/scheduler.h"
 #include "scheduling/volumes/volume_needs.h"
 #include "simulation/virtual_api.h"
@@ -36,6 +37,14 @@ kubeapi::PodPtr onNode(const kubeapi::Pod& pod, const Symbol& node) {
   return std::make_shared<const kubeapi::Pod>(std::move(copy));
 }
 
+// The scheduler would only write its refusal into the log, between the lines of the answer.
+bool addsRefusedPod(const scheduling::ResourceChange& change) {
+  const auto* pod = std::get_if<PodChange>(&change);
+  return pod != nullptr && pod->before == nullptr && pod->after != nullptr &&
+         pod->after->spec.node_name.empty() && pod->after->status.nominated_node.empty() &&
+         scheduling::unsupportedFeature(*pod->after).has_value();
+}
+
 }  // namespace
 
 class VirtualCluster::Impl {
@@ -50,7 +59,7 @@ class VirtualCluster::Impl {
 
   void apply(const scheduling::ResourceChange& change) {
     std::visit([this](const auto& each) { remember(each); }, change);
-    scheduler_.handle(change);
+    if (!addsRefusedPod(change)) scheduler_.handle(change);
     answer();
   }
 
@@ -248,6 +257,7 @@ class VirtualCluster::Impl {
         const auto* condition = kubeapi::findCondition(pod->status.conditions, scheduled);
         if (condition != nullptr) message = condition->message;
       }
+      if (const auto refusal = scheduling::unsupportedFeature(*pod)) message = refusal->message;
       if (!pod->spec.scheduling_gates.empty()) message = "the pod has scheduling gates";
       results.push_back({pod, {}, std::move(message)});
     }

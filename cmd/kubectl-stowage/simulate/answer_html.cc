@@ -65,6 +65,7 @@ void showAnswer(HtmlPage& page, const simulation::Comparison& comparison,
       "The scheduler reschedules {} pods on {} nodes with each policy. DaemonSet pods and static "
       "pods that stay on their nodes: {}.",
       comparison.rescheduled, comparison.nodes, comparison.stay));
+  if (comparison.not_simulated > 0) page.paragraph(notSimulatedText(comparison));
   Rows rows;
   std::vector<Curve> curves;
   for (const auto& each : comparison.occupations) {
@@ -93,7 +94,7 @@ void showAnswer(HtmlPage& page, const simulation::Fit& fit, const simulation::Sn
   if (fit.counted_more)
     page.paragraph(fmt::format("{}{} more {}fit.", fit.more_than_that ? "At least " : "", fit.more,
                                fit.counts_copies ? "of all of them together " : ""));
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot.objects).loads, used),
+  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, used),
                "gets new pods");
   page.heading("Pods").table({"Pod", "Node"}, rows);
 }
@@ -113,7 +114,7 @@ void showAnswer(HtmlPage& page, const simulation::Removal& removal,
   }
   std::unordered_set<base::Symbol> going;
   for (const auto& move : removal.moves) going.insert(move.from);
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot.objects).loads, going),
+  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, going),
                "is removed");
   showMoves(page, removal.moves);
 }
@@ -134,8 +135,7 @@ void showAnswer(HtmlPage& page, const simulation::RemovalPlan& plan,
     if (rows.size() < kMostPageRows)
       rows.push_back({step.node.str(), std::to_string(step.moves.size())});
   }
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot.objects).loads, going),
-               "can go");
+  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, going), "can go");
   if (plan.steps.empty()) return;
   page.curves("How many pods have moved when so many nodes are gone", "nodes removed", "pods moved",
               {{"pods moved", sampled(moved)}});

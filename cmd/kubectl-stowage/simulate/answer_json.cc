@@ -34,6 +34,7 @@ Fields fieldsOf(const simulation::Comparison& comparison) {
           {"nodes", comparison.nodes},
           {"podsRescheduled", comparison.rescheduled},
           {"podsThatStay", comparison.stay},
+          {"podsNotSimulated", comparison.not_simulated},
           {"policies", listOf(comparison.occupations, [](const simulation::Occupation& each) {
              Fields json = {{"name", each.name},
                             {"title", each.title},

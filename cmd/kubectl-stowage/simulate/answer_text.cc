@@ -39,6 +39,7 @@ std::string describeAnswer(const simulation::Comparison& comparison, bool colour
                {std::to_string(each.waiting), each.waiting > 0 ? Tint::kCare : Tint::kPlain}});
   }
   text += table.text("", colours);
+  if (comparison.not_simulated > 0) text += "\n" + notSimulatedText(comparison) + "\n";
   for (const simulation::Occupation& each : comparison.occupations) {
     if (!each.example.empty())
       text += fmt::format("\n{}: a pod waits: {}\n", each.title, each.example);
@@ -145,6 +146,12 @@ std::string describeAnswer(const simulation::RemovalPlan& plan, bool colours) {
 }
 
 }  // namespace
+
+std::string notSimulatedText(const simulation::Comparison& comparison) {
+  return fmt::format(
+      "Running pods that cannot be simulated keep their nodes in use: {}, such as {}.",
+      comparison.not_simulated, comparison.example);
+}
 
 std::string answerText(const Answer& answer, bool colours) {
   return std::visit([&](const auto& each) { return describeAnswer(each, colours); }, answer);

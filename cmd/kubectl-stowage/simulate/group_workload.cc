@@ -42,8 +42,13 @@ base::Result<simulation::Workload> workloadOfGroup(const simulation::ObjectText&
       inputs.first_of_shard = i == 0;
       inputs.shards = group.spec.shards;
       inputs.replicas = group.spec.replicas;
-      auto pod = simulation::podFromJson(statefulgroup::renderPod(inputs), options);
+      const std::string json = statefulgroup::renderPod(inputs);
+      auto pod = simulation::podFromJson(json, options);
       if (!pod) return base::fail(pod.error());
+      if (workload.pods.empty()) {
+        if (base::Status status = simulation::describePods(json, options, workload); !status.ok())
+          return base::fail(status);
+      }
       workload.pods.push_back(std::move(*pod));
       for (const auto& from : group.spec.claim_templates) {
         auto claim = simulation::claimFromJson(

@@ -1,7 +1,7 @@
 // The pods that a StatefulGroup of a manifest asks for, as stowage-operator would create them.
 #pragma once
 
-#include "simulation/manifest.h"
+#include "simulation/workload.h"
 
 namespace stowage::kubectl {
 

@@ -18,15 +18,16 @@ base::Result<Answer> answer(const Question& question, const simulation::Snapshot
                             const simulation::Policy* policy,
                             const simulation::Progress& progress) {
   return std::visit(Overloaded{
-                        [&](const CompareQuestion&) -> base::Result<Answer> {
+                        [&](const CompareQuestion& asked) -> base::Result<Answer> {
                           return simulation::compare(snapshot, simulation::knownPolicies(),
-                                                     progress);
+                                                     progress, asked.threads);
                         },
                         [&](const FitQuestion& asked) -> base::Result<Answer> {
                           return simulation::fit(snapshot, asked.workloads, policy, progress);
                         },
                         [&](const RemoveQuestion& asked) -> base::Result<Answer> {
-                          auto removal = simulation::removeNodes(snapshot, asked.nodes, policy);
+                          auto removal =
+                              simulation::removeNodes(snapshot, asked.nodes, policy, progress);
                           if (!removal) return base::fail(removal.error());
                           return std::move(*removal);
                         },

@@ -1,6 +1,7 @@
 // What `kubectl stowage simulate` is asked, and the answer. Plain values; answer() is pure.
 #pragma once
 
+#include <cstddef>
 #include <string>
 #include <variant>
 #include <vector>
@@ -12,7 +13,9 @@
 namespace stowage::kubectl {
 
 // On how many nodes would the pods run with each policy?
-struct CompareQuestion {};
+struct CompareQuestion {
+  std::size_t threads = 1;
+};
 // Do these workloads fit?
 struct FitQuestion {
   std::vector<simulation::Workload> workloads;
@@ -36,6 +39,8 @@ base::Result<Answer> answer(const Question& question, const simulation::Snapshot
 // Some pod fits nowhere: what was asked for cannot be done.
 bool isRefusal(const Answer& answer);
 
+// A sentence about the pods that a comparison leaves on their nodes.
+std::string notSimulatedText(const simulation::Comparison& comparison);
 // For people; `colours`: for a terminal that shows them.
 std::string answerText(const Answer& answer, bool colours = false);
 // Its fields are those of docs/simulate.md.

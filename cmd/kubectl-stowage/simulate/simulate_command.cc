@@ -1,14 +1,16 @@
 #include "cmd/kubectl-stowage/simulate/simulate_command.h"
 
 #include <fmt/format.h>
-#include <unistd.h>
+#include <sched.h>
 
-#include <cstdio>
 #include <fstream>
+#include <set>
 #include <utility>
 
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/simulate/group_workload.h"
+#include "cmd/kubectl-stowage/terminal_progress.h"
+#include "simulation/manifest.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -20,17 +22,11 @@ std::vector<std::string> policyNames() {
   return names;
 }
 
-// On a terminal, a line on standard error that each call replaces.
-simulation::Progress progressOnTerminal() {
-  if (isatty(STDERR_FILENO) == 0) return {};
-  return [](std::string_view what, std::size_t done, std::size_t all) {
-    fmt::print(stderr, "\r\033[K{}: {} of {}", what, done, all);
-    std::fflush(stderr);
-  };
-}
-
-void endProgress() {
-  if (isatty(STDERR_FILENO) != 0) std::fputs("\r\033[K", stderr);
+// Those that this process may use.
+std::size_t usableCores() {
+  cpu_set_t cores;
+  if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;
+  return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
 std::optional<base::Result<simulation::Workload>> otherWorkload(
@@ -61,8 +57,8 @@ void SimulateCommand::addFlags(CLI::App& app) {
   app.add_flag("--compare", compare_, "reschedule the pods with each policy, and compare")
       ->check(program::trueOrFalse());
   app.add_option("-f,--filename", manifests_,
-                 "manifest of Pods, Deployments, StatefulSets, DaemonSets, Jobs or StatefulGroups; "
-                 "repeatable")
+                 "manifest of Pods, Deployments, StatefulSets, DaemonSets, Jobs, CronJobs or "
+                 "StatefulGroups; repeatable")
       ->type_name("PATH")
       ->allow_extra_args(false);
   app.add_option("--remove-node", nodes_, "node that is drained and removed; repeatable")
@@ -95,34 +91,38 @@ std::string SimulateCommand::settle() {
 }
 
 base::Result<Question> SimulateCommand::question(const simulation::Snapshot& snapshot,
-                                                 const std::string& ns) {
-  if (compare_) return CompareQuestion{};
+                                                 Session& session) {
+  if (compare_) return CompareQuestion{usableCores()};
   if (consolidate_) return ConsolidateQuestion{};
   if (!nodes_.empty()) return RemoveQuestion{{nodes_.begin(), nodes_.end()}};
   simulation::ManifestOptions options = simulation::manifestOptions(snapshot);
-  if (!ns.empty()) options.ns = ns;
-  options.other = [&options](const simulation::ObjectText& object) {
-    return otherWorkload(object, options);
-  };
-  FitQuestion fit;
-  for (const std::string& path : manifests_) {
-    auto workloads = simulation::readManifestFile(path, options);
-    if (!workloads) return base::fail(workloads.error());
-    std::move(workloads->begin(), workloads->end(), std::back_inserter(fit.workloads));
+  if (!session.ns().empty()) options.ns = session.ns();
+  options.other = otherWorkload;
+  auto manifest = simulation::readManifestFiles(manifests_, options);
+  if (!manifest) return base::fail(manifest.error());
+  std::set<std::string> namespaces;
+  for (const simulation::Workload& workload : manifest->workloads) {
+    if (!workload.pods.empty()) namespaces.insert(workload.pods.front()->meta.ns.str());
   }
-  return fit;
+  for (const std::string& ns : namespaces) {
+    for (const std::string& kind : input_.admissionKindsOf(ns, session)) {
+      manifest->notes.push_back(fmt::format(
+          "namespace {} has a {}, which may refuse these pods; the simulation does not apply it",
+          ns, kind));
+    }
+  }
+  for (const std::string& note : manifest->notes) Session::complain("note: " + note, 0);
+  return FitQuestion{std::move(manifest->workloads)};
 }
 
 int SimulateCommand::run(Session& session) {
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
-  const auto asked = question(*snapshot, session.ns());
+  const auto asked = question(*snapshot, session);
   if (!asked) return Session::complain(asked.error().message(), 2);
-  const auto found =
-      answer(*asked, *snapshot, policy_.empty() ? nullptr : simulation::findPolicy(policy_),
-             progressOnTerminal());
-  endProgress();
+  const simulation::Policy* policy = policy_.empty() ? nullptr : simulation::findPolicy(policy_);
+  const auto found = answer(*asked, *snapshot, policy, TerminalProgress().report());
   if (!found) return Session::complain(found.error().message(), 2);
   if (!html_.empty()) {
     std::ofstream file(html_);

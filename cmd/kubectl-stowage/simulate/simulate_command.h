@@ -19,7 +19,7 @@ class SimulateCommand final : public Command {
   int run(Session& session) override;
 
  private:
-  base::Result<Question> question(const simulation::Snapshot& snapshot, const std::string& ns);
+  base::Result<Question> question(const simulation::Snapshot& snapshot, Session& session);
 
   ClusterInput input_;
   bool compare_ = false;

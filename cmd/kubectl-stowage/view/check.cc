@@ -84,8 +84,8 @@ void checkOverfull(const explain::ClusterFacts& facts, std::vector<CheckFinding>
 
 // Places for pods are often addresses of a network plugin.
 void checkPlaces(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
-  constexpr std::int64_t kFullPercent = 90;
-  constexpr std::int64_t kIdlePercent = 50;
+  constexpr std::int64_t kTellingPercent = 50;  // a few small pods say nothing about the next ones
+  constexpr std::int64_t kIdlePercent = 60;     // of the cpu, once all places are taken
   const auto usedPercent = [](const explain::NodeFacts& node, std::string_view resource) {
     for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
       const auto& [name, allocatable] = node.allocatable[i];
@@ -97,7 +97,8 @@ void checkPlaces(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
   };
   std::vector<std::string> full;
   for (const explain::NodeFacts& node : facts.nodes()) {
-    if (usedPercent(node, "pods") >= kFullPercent && usedPercent(node, "cpu") <= kIdlePercent)
+    const std::int64_t places = usedPercent(node, "pods");
+    if (places >= kTellingPercent && usedPercent(node, "cpu") <= places * kIdlePercent / 100)
       full.push_back(node.node->meta.name.str());
   }
   if (full.empty()) return;
@@ -106,6 +107,21 @@ void checkPlaces(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
                              explain::counted(full.size(), "node"),
                              someOf(full, [](const std::string& name) { return name; })),
                  "raise the kubelet's maxPods and the addresses per node, or use smaller nodes"});
+}
+
+// A scheduler that has placed pods may have stopped since.
+void checkSilence(const explain::SchedulerTrace& trace, base::WallTime now,
+                  std::vector<CheckFinding>& out) {
+  std::vector<kubeapi::PodPtr> pods = trace.untried;
+  std::erase_if(pods, [&](const auto& pod) { return !explain::isOverdue(*pod, now); });
+  if (pods.empty()) return;
+  out.push_back(
+      {Severity::kWrong, "silent-scheduler",
+       fmt::format("the scheduler {} has not reported about {} for more than {} minutes: {}",
+                   trace.name.view(), explain::counted(pods.size(), "pod"),
+                   explain::kLongestSilence.count(),
+                   someOf(pods, [](const auto& pod) { return explain::podName(*pod); })),
+       "look whether that scheduler runs, and whether a queue of its own holds the pods"});
 }
 
 void sortBySeverity(std::vector<CheckFinding>& findings) {
@@ -120,10 +136,14 @@ std::string_view nameOf(Severity severity) {
   return kNames.at(static_cast<std::size_t>(severity));
 }
 
-void checkPods(const std::vector<kubeapi::PodPtr>& pods, std::vector<CheckFinding>& out) {
-  const auto traces = explain::tracesOf(pods);
+void checkPods(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out) {
+  const auto traces = explain::tracesOf(snapshot.objects.all<kubeapi::Pod>());
   for (const explain::SchedulerTrace& trace : traces) {
-    if (trace.answers() || trace.untried.empty()) continue;
+    if (trace.untried.empty()) continue;
+    if (trace.answers()) {
+      checkSilence(trace, snapshot.taken, out);
+      continue;
+    }
     const std::string near = explain::nearestScheduler(traces, trace.name);
     out.push_back(
         {Severity::kWrong, "unknown-scheduler",
@@ -138,8 +158,8 @@ void checkPods(const std::vector<kubeapi::PodPtr>& pods, std::vector<CheckFindin
   }
 }
 
-void checkNodes(const simulation::ClusterObjects& objects, std::vector<CheckFinding>& out) {
-  const explain::ClusterFacts facts(objects);
+void checkNodes(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out) {
+  const explain::ClusterFacts facts(snapshot.objects, snapshot.features);
   checkOverfull(facts, out);
   checkShared(facts, out);
   checkPlaces(facts, out);
@@ -169,10 +189,11 @@ void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<Ch
   }
 }
 
-std::vector<CheckFinding> checkObjects(const simulation::ClusterObjects& objects) {
+std::vector<CheckFinding> checkObjects(const simulation::Snapshot& snapshot) {
+  const simulation::ClusterObjects& objects = snapshot.objects;
   std::vector<CheckFinding> findings;
-  checkPods(objects.all<kubeapi::Pod>(), findings);
-  checkNodes(objects, findings);
+  checkPods(snapshot, findings);
+  checkNodes(snapshot, findings);
   if (findings.empty())
     findings.push_back({Severity::kGood, "objects",
                         fmt::format("nothing is wrong with {} and {}",
@@ -184,8 +205,8 @@ std::vector<CheckFinding> checkObjects(const simulation::ClusterObjects& objects
 }
 
 std::vector<CheckFinding> checkCluster(const CheckInput& input,
-                                       const simulation::ClusterObjects& objects) {
-  std::vector<CheckFinding> findings = checkObjects(objects);
+                                       const simulation::Snapshot& snapshot) {
+  std::vector<CheckFinding> findings = checkObjects(snapshot);
   checkPrograms(input, findings);
   checkRivals(input.scheduled, findings);
   for (const std::string& text : input.unread)

@@ -13,7 +13,7 @@
 #include "kubeapi/lease.h"
 #include "kubeapi/node.h"
 #include "kubeapi/pod.h"
-#include "simulation/cluster_objects.h"
+#include "simulation/snapshot.h"
 
 namespace stowage::kubectl {
 
@@ -36,7 +36,8 @@ struct InstalledProgram {
   std::string account;  // its service account
   std::size_t ready = 0;
   std::size_t pods = 0;
-  kubeapi::LeasePtr lease;  // null: there is none
+  kubeapi::LeasePtr lease;    // null: there is none
+  bool lease_unread = false;  // then it may exist
 };
 
 // Something that the scheduler asks of the API server, and whether it may.
@@ -62,6 +63,7 @@ struct CheckInput {
   int server_minor = 0;  // 37 is 1.37; 0: not known
   std::string own_version;
   std::vector<InstalledProgram> programs;
+  bool programs_unread = false;  // then there may be some
   std::vector<ProgramPermissions> permissions;
   std::optional<DefinitionState> definition;  // of StatefulGroups; nullopt: it could not be read
   std::vector<kubeapi::EventPtr> scheduled;   // events with the reason Scheduled
@@ -70,15 +72,15 @@ struct CheckInput {
 
 // The worst first.
 std::vector<CheckFinding> checkCluster(const CheckInput& input,
-                                       const simulation::ClusterObjects& objects);
+                                       const simulation::Snapshot& snapshot);
 
 // The same of objects alone: pods and nodes.
-std::vector<CheckFinding> checkObjects(const simulation::ClusterObjects& objects);
+std::vector<CheckFinding> checkObjects(const simulation::Snapshot& snapshot);
 
 // About single questions.
 void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out);
-void checkPods(const std::vector<kubeapi::PodPtr>& pods, std::vector<CheckFinding>& out);
-void checkNodes(const simulation::ClusterObjects& objects, std::vector<CheckFinding>& out);
+void checkPods(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkNodes(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<CheckFinding>& out);
 
 bool anyWrong(const std::vector<CheckFinding>& findings);

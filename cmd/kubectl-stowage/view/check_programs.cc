@@ -57,6 +57,7 @@ void checkLeader(const CheckInput& input, const InstalledProgram& program,
          look});
     return;
   }
+  if (program.lease_unread) return;
   const kubeapi::Lease* lease = program.lease.get();
   if (lease == nullptr || lease->holder.empty() || !lease->renew_time) {
     out.push_back(
@@ -121,7 +122,7 @@ void checkDefinition(const CheckInput& input, std::vector<CheckFinding>& out) {
 
 void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
   checkServer(input, out);
-  if (input.programs.empty())
+  if (input.programs.empty() && !input.programs_unread)
     out.push_back({Severity::kNote, "leader", "no program of Stowage is installed by its chart",
                    "docs/install.md shows how to install it"});
   for (const InstalledProgram& program : input.programs) {

@@ -15,9 +15,11 @@ using kubeapi::Container;
 using kubeapi::Pod;
 using kubeapi::Quantity;
 using kubeapi::ResourceList;
+using kubeapi::SchedulerFeatures;
 
-std::int64_t requestOf(const Pod& pod, const Symbol& resource) {
-  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec);
+std::int64_t specRequestOf(const Pod& pod, const Symbol& resource,
+                           const SchedulerFeatures& features) {
+  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec, features);
   for (const auto& [name, amount] : requests.amounts) {
     if (name == resource) return amount;
   }
@@ -63,9 +65,10 @@ void reduceLargest(std::vector<Container>& containers, const Symbol& resource,
 }
 
 // What the whole pod requests comes down to `target`, if containers can give that much.
-void lowerTo(Pod& pod, const Symbol& resource, std::int64_t target) {
-  const auto excess = [&] { return requestOf(pod, resource) - target; };
-  if (pod.spec.pod_requests) {
+void lowerTo(Pod& pod, const Symbol& resource, std::int64_t target,
+             const SchedulerFeatures& features) {
+  const auto excess = [&] { return specRequestOf(pod, resource, features) - target; };
+  if (pod.spec.pod_requests && features.pod_level_resources) {
     if (Quantity* all = findAmount(*pod.spec.pod_requests, resource)) {
       const std::int64_t amount = kubeapi::amountOf(resource, *all) - excess();
       if (amount > 0) *all = quantityOf(resource, amount);
@@ -93,7 +96,8 @@ struct Lowered {
   std::string arguments;  // of kubectl set resources; empty: it cannot express the change
 };
 
-Lowered compare(const Pod& before, const Pod& after, const Symbol& resource) {
+Lowered compare(const Pod& before, const Pod& after, const Symbol& resource,
+                const SchedulerFeatures& features) {
   Lowered lowered;
   std::size_t settable = 0;
   const auto each = [&](const std::vector<Container>& old, const std::vector<Container>& now,
@@ -113,28 +117,31 @@ Lowered compare(const Pod& before, const Pod& after, const Symbol& resource) {
   each(before.spec.containers, after.spec.containers, false);
   each(before.spec.init_containers, after.spec.init_containers, true);
   if (lowered.words.empty())
-    lowered.words.push_back(fmt::format("of the pod from {} to {}",
-                                        amountText(resource, requestOf(before, resource)),
-                                        amountText(resource, requestOf(after, resource))));
+    lowered.words.push_back(fmt::format(
+        "of the pod from {} to {}", amountText(resource, specRequestOf(before, resource, features)),
+        amountText(resource, specRequestOf(after, resource, features))));
   // One command changes one container, and limits of such resources would have to follow.
   if (settable != 1 || lowered.words.size() != 1 || kubeapi::isScalarResource(resource.view()))
     lowered.arguments.clear();
   return lowered;
 }
 
-Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target) {
+Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target,
+             const SchedulerFeatures& features) {
   Remedy remedy;
-  remedy.pod = [resource, target](Pod& changed) { lowerTo(changed, resource, target); };
+  remedy.pod = [resource, target, features](Pod& changed) {
+    lowerTo(changed, resource, target, features);
+  };
   Pod after = pod;
   remedy.pod(after);
-  const Lowered lowered = compare(pod, after, resource);
+  const Lowered lowered = compare(pod, after, resource, features);
   remedy.step.text = fmt::format("lower the {} request {}", resource.view(), listed(lowered.words));
   const auto workload = workloadOf(pod);
   if (workload && canBeSet(*workload) && !lowered.arguments.empty())
     remedy.step.command =
         fmt::format("kubectl set resources {}/{} -n {} {}", base::lowerCase(workload->kind),
                     workload->name, pod.meta.ns.view(), lowered.arguments);
-  const auto asked = static_cast<double>(requestOf(pod, resource));
+  const auto asked = static_cast<double>(specRequestOf(pod, resource, features));
   remedy.cost = 1 + 8 * (asked - static_cast<double>(target)) / asked;
   return remedy;
 }
@@ -145,12 +152,13 @@ std::vector<Remedies> lowerRequests(const Obstacle& obstacle) {
   static const Symbol pods("pods");
   if (obstacle.target.freeFor(obstacle.pod, pods) < 1) return {};
   Remedies together;
-  const auto requests = kubeapi::podRequests(obstacle.pod, kubeapi::RequestSource::kSpec);
+  const SchedulerFeatures& features = obstacle.facts.features();
+  const auto requests = kubeapi::podRequests(obstacle.pod, kubeapi::RequestSource::kSpec, features);
   for (const auto& [resource, amount] : requests.amounts) {
     const std::int64_t free = obstacle.target.freeFor(obstacle.pod, resource);
     if (amount <= free) continue;
     if (free < 1) return {};
-    together.push_back(lower(obstacle.pod, resource, rounded(resource, free)));
+    together.push_back(lower(obstacle.pod, resource, rounded(resource, free), features));
   }
   if (together.empty()) return {};
   return {std::move(together)};

@@ -22,7 +22,7 @@ bool comesWithNode(const kubeapi::Pod& pod) {
 
 std::string sizeOf(const NodeFacts& node, const kubeapi::Pod& pod) {
   std::vector<std::string> parts;
-  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec);
+  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec, node.features);
   for (const auto& [name, amount] : node.allocatable) {
     const bool usual = name.view() == "cpu" || name.view() == "memory";
     const bool asked = std::any_of(requests.amounts.begin(), requests.amounts.end(),
@@ -119,7 +119,7 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodN
   }
   for (const kubeapi::PodPtr& each : pods)
     made.remedy.objects.emplace_back(ObjectChange<kubeapi::Pod>{nullptr, each});
-  made.facts = factsOf(node, std::move(pods));
+  made.facts = factsOf(node, std::move(pods), facts.features());
   return made;
 }
 

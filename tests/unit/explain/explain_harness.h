@@ -43,7 +43,7 @@ class ExplainTest : public ::testing::Test {
   explain::Explanation answerAbout(const kubeapi::PodPtr& pod,
                                    const explain::ExplainOptions& options) {
     simulation::VirtualCluster cluster(objects_, clusterOptions());
-    const explain::ClusterFacts facts(objects_);
+    const explain::ClusterFacts facts(objects_, clusterOptions().features);
     return explain::explain(cluster, facts, pod, options);
   }
 

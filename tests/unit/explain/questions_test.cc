@@ -1,4 +1,7 @@
 // What users ask in public about pending pods, with the answer that they need.
+#include <nlohmann/json.hpp>
+
+#include "explain/explanation_json.h"
 #include "unit/explain/explain_harness.h"
 
 namespace stowage::testing {
@@ -152,6 +155,17 @@ TEST_F(Questions, WhetherASchedulerOfThatNameRuns) {
             "ever reported about a pod; did you mean stowage-scheduler?");
 }
 
+TEST_F(Questions, WhetherASchedulerThatHasPlacedPodsStillRuns) {
+  const base::WallTime created(std::chrono::hours(1));
+  add(node("n1"));
+  add(makePod("placed").node("n1"));
+  add(makePod("web").created(created));
+  EXPECT_EQ(explainPod("web", {{}, {}, created + std::chrono::minutes(1)}).outcome, Outcome::kFits);
+  const Explanation found = explainPod("web", {{}, {}, created + std::chrono::minutes(6)});
+  EXPECT_EQ(found.outcome, Outcome::kNoScheduler);
+  EXPECT_THAT(found.sentence, HasSubstr("has not reported about it for more than 5 minutes"));
+}
+
 // volcano#2558, autoscaler#1627: why did the autoscaler add no node?
 TEST_F(Questions, WhyTheAutoscalerAddsNoNode) {
   add(node("n1", "4"));
@@ -222,6 +236,61 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
                                     HasSubstr("most of them by NodeAffinity (+200)")));
   ASSERT_THAT(found.ranking, SizeIs(2));
   EXPECT_EQ(found.ranking[0].node, "n2");
+}
+
+TEST_F(Questions, WhatKubeSchedulerWouldDo) {
+  add(node("n1"));
+  add(node("n2"));
+  add(makePod("placed").cpu("2").memory("8Gi").node("n1"));
+  add(makePod("web").cpu("1").memory("4Gi"));
+  simulation::Snapshot snapshot;
+  snapshot.objects = objects_;
+  const auto pod = objects_.find<kubeapi::Pod>("default", "web");
+  EXPECT_EQ(explain::explain(snapshot, pod, false).node, "n1");
+  const Explanation kube = explain::explain(snapshot, pod, true);
+  EXPECT_EQ(kube.node, "n2");
+  EXPECT_THAT(kube.judged_by, HasSubstr("kube-scheduler's default profile"));
+}
+
+TEST_F(Questions, NoFreeResourcesAreCountedIfNoNodeWasTried) {
+  add(node("n1"));
+  add(makePod("db").cpu("1").claim("missing"));
+  EXPECT_THAT(explainPod("db").room, IsEmpty());
+  add(makePod("db").cpu("1").claim("missing").node("n1"));
+  EXPECT_THAT(explainPod("db").sentence, ::testing::EndsWith("\"missing\" not found"));
+}
+
+// docs/explain.md promises them.
+TEST_F(Questions, JsonKeepsItsFields) {
+  add(node("n1"));
+  add(makePod("placed").cpu("3").node("n1"));
+  add(makePod("web").cpu("2"));
+  const auto json = nlohmann::json::parse(explain::explanationJson(explainPod("web")));
+  EXPECT_EQ(json.at("outcome"), "FitsNowhere");
+  for (const char* field : {"/node",
+                            "/summary",
+                            "/notes/0",
+                            "/proposals/0/node",
+                            "/proposals/0/changes/0/subject",
+                            "/proposals/0/changes/0/text",
+                            "/reasons/0/plugin",
+                            "/reasons/0/reasons/0",
+                            "/reasons/0/nodes",
+                            "/reasons/0/nearest/0/detail",
+                            "/reasons/0/nearest/0/lacks/0",
+                            "/room/0/resource",
+                            "/room/0/requested",
+                            "/room/0/largestFree",
+                            "/room/0/largestFreeNode",
+                            "/room/0/sumFree",
+                            "/preemption/helps",
+                            "/autoscaler/helps",
+                            "/quota/text",
+                            "/scores",
+                            "/nodes/0/fits",
+                            "/nodes/0/plugin",
+                            "/nodes/0/reasons/0"})
+    EXPECT_TRUE(json.contains(nlohmann::json::json_pointer(field))) << field;
 }
 
 }  // namespace

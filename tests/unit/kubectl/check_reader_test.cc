@@ -64,5 +64,21 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   EXPECT_THAT(input.unread, ::testing::ElementsAre(HasSubstr("the events could not be read")));
 }
 
+TEST(CheckReaderTest, RemembersWhatItMayNotRead) {
+  for (const std::string_view forbidden : {"/leases/", "/deployments"}) {
+    testing::ScriptedApiClient api;
+    for (int i = 0; i < 40; ++i) {
+      api.handle([forbidden](const testing::AskedCall& call,
+                             const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+        if (call.path.find(forbidden) == std::string::npos) return answerTo(call);
+        return tl::unexpected(testing::apiError(403, "Forbidden", "not for you"));
+      });
+    }
+    const CheckInput input = CheckReader(api).read({});
+    EXPECT_TRUE(forbidden == "/leases/" ? input.programs.at(0).lease_unread
+                                        : input.programs_unread);
+  }
+}
+
 }  // namespace
 }  // namespace stowage::kubectl

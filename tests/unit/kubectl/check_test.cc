@@ -49,9 +49,13 @@ CheckInput healthy() {
 
 class CheckTest : public ::testing::Test {
  protected:
-  std::vector<CheckFinding> run() { return checkCluster(input_, objects_); }
+  std::vector<CheckFinding> run() {
+    snapshot_.taken = kNow;
+    return checkCluster(input_, snapshot_);
+  }
   CheckInput input_ = healthy();
-  simulation::ClusterObjects objects_;
+  simulation::Snapshot snapshot_;
+  simulation::ClusterObjects& objects_ = snapshot_.objects;
 };
 
 TEST_F(CheckTest, AHealthyClusterHasNothingWrong) {
@@ -113,6 +117,43 @@ TEST_F(CheckTest, NamesPodsWhoseSchedulerDoesNotExist) {
   EXPECT_THAT(findings.front().next, HasSubstr("stowage-scheduler?"));
 }
 
+TEST_F(CheckTest, NamesPodsWhoseSchedulerHasStopped) {
+  objects_.put(makePod("placed").node("n1").build());
+  objects_.put(makePod("new").created(kNow - std::chrono::minutes(1)).build());
+  EXPECT_FALSE(anyWrong(run()));
+  objects_.put(makePod("old").created(kNow - std::chrono::minutes(6)).build());
+  EXPECT_EQ(run().front().text,
+            "the scheduler stowage-scheduler has not reported about 1 pod for more than 5 "
+            "minutes: default/old");
+}
+
+TEST_F(CheckTest, WhatCouldNotBeReadIsNotWrong) {
+  input_.programs[0].lease = nullptr;
+  EXPECT_TRUE(anyWrong(run()));
+  input_.programs[0].lease_unread = true;
+  EXPECT_FALSE(anyWrong(run()));
+  input_.programs.clear();
+  input_.programs_unread = true;
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("no program of Stowage")));
+}
+
+// The containers are resized in opposite directions: 1.36 counts 4 cpu, and 1.37 counts 3.
+TEST_F(CheckTest, CountsResizedPodsAsTheClustersVersionDoes) {
+  objects_.put(makeNode("n1").cpu("3").build());
+  testing::PodBuilder resized = makePod("r").cpu("2").container("b").cpu("1").node("n1");
+  for (const auto& [name, cpu] : {std::pair("main", "1"), std::pair("b", "2")}) {
+    kubeapi::ContainerStatus& status = resized.edit().status.container_statuses.emplace_back();
+    status.name = name;
+    status.has_resources = true;
+    status.resource_requests = testing::resources({{"cpu", cpu}});
+  }
+  objects_.put(resized.build());
+  snapshot_.features = kubeapi::schedulerFeatures(36);
+  EXPECT_EQ(run().front().text, "the pods on n1 request 4 cpu, and it has 3");
+  snapshot_.features = kubeapi::schedulerFeatures(37);
+  EXPECT_FALSE(anyWrong(run()));
+}
+
 TEST_F(CheckTest, PodsThatWereTriedHaveAScheduler) {
   objects_.put(makePod("web")
                    .scheduler("volcano")
@@ -140,8 +181,13 @@ TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   objects_.put(makeNode("n1").cpu("4").pods("4").build());
   for (const char* name : {"a", "b", "c", "d"})
     objects_.put(makePod(name).cpu("100m").node("n1").build());
-  EXPECT_THAT(textsOf(run()),
-              ::testing::Contains("note: 1 node will run out of places for pods before cpu: n1"));
+  const auto noted =
+      ::testing::Contains("note: 1 node will run out of places for pods before cpu: n1");
+  EXPECT_THAT(textsOf(run()), noted);
+  objects_.put(makeNode("n1").cpu("4").pods("7").build());
+  EXPECT_THAT(textsOf(run()), noted) << "long before the node is full";
+  objects_.put(makeNode("n1").cpu("1").pods("7").build());
+  EXPECT_THAT(textsOf(run()), ::testing::Not(noted));
 }
 
 kubeapi::EventPtr scheduledBy(const std::string& instance, int second) {

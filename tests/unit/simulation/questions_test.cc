@@ -1,4 +1,4 @@
-// Comparisons of policies, removed nodes and what fits.
+// Comparisons of policies, and removed nodes.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "simulation/compare.h"
-#include "simulation/fit.h"
 #include "simulation/removal.h"
 #include "unit/simulation/small_cluster.h"
 
@@ -43,6 +42,60 @@ TEST(Compare, PlacesAllButDaemonPodsAnew) {
   for (const Occupation& each : comparison.occupations) EXPECT_EQ(each.waiting, 1U) << each.name;
   EXPECT_THAT(comparison.occupations.back().example, HasSubstr("4 Insufficient cpu"));
   EXPECT_NEAR(comparison.occupations.front().loads.front().cpu, 1.1 / 4, 1e-9);
+}
+
+// Stowage refuses resource claims, and a file may lack claims. These pods run all the same.
+TEST(Compare, PodsThatCannotBeSimulatedKeepTheirNodesInUse) {
+  SmallCluster cluster;
+  cluster.node("n1").node("n2").node("n3");
+  testing::PodBuilder devices = testing::makePod("devices").owner("ReplicaSet", "a").node("n1");
+  devices.edit().spec.has_resource_claims = true;
+  cluster.snapshot.objects.put(devices.build());
+  cluster.snapshot.objects.put(
+      testing::makePod("db").owner("StatefulSet", "db").claim("data").node("n2").build());
+  const Comparison comparison = compare(cluster.snapshot, knownPolicies());
+  EXPECT_EQ(comparison.not_simulated, 2U);
+  EXPECT_THAT(comparison.example, HasSubstr("default/devices: spec.resourceClaims"));
+  for (const Occupation& each : comparison.occupations) {
+    EXPECT_EQ(each.nodes_in_use, 2U) << each.name;
+    EXPECT_EQ(each.waiting, 0U) << each.name;
+  }
+  EXPECT_EQ(removeNodes(cluster.snapshot, {"n2"}, nullptr)->moves.at(0).why,
+            "its PersistentVolumeClaim data was not read");
+}
+
+TEST(Compare, ARecreatedPodGetsANewEphemeralVolume) {
+  SmallCluster cluster;
+  cluster.node("n1").node("n2");
+  testing::PodBuilder pod = testing::makePod("p").uid("1").owner("ReplicaSet", "a").node("n1");
+  kubeapi::PodVolume& volume = pod.edit().spec.volumes.emplace_back();
+  volume.name = "scratch";
+  volume.kind = kubeapi::PodVolume::Kind::kEphemeral;
+  cluster.snapshot.objects.put(pod.build());
+  auto claim = std::make_shared<kubeapi::PersistentVolumeClaim>();
+  claim->meta.ns = "default";
+  claim->meta.name = "p-scratch";
+  claim->meta.owners.push_back({"v1", "Pod", "p", "1", true});
+  cluster.snapshot.objects.put<kubeapi::PersistentVolumeClaim>(claim);
+  const Comparison comparison = compare(cluster.snapshot, knownPolicies());
+  EXPECT_EQ(comparison.rescheduled, 1U);
+  for (const Occupation& each : comparison.occupations) EXPECT_EQ(each.example, "") << each.name;
+  EXPECT_EQ(removeNodes(cluster.snapshot, {"n1"}, nullptr)->moves.at(0).to, "n2");
+}
+
+TEST(Compare, ThreadsChangeNothingButTheTimeAndReportOneProgress) {
+  SmallCluster cluster;
+  for (int i = 0; i < 20; ++i) cluster.node("n" + std::to_string(i), "16");
+  for (int i = 0; i < 1000; ++i)
+    cluster.pod("p" + std::to_string(i), "", i % 3 == 0 ? "300m" : "100m");
+  std::vector<std::size_t> reports;
+  const Progress progress = [&](std::string_view, std::size_t done, std::size_t all) {
+    reports.push_back(done);
+    EXPECT_EQ(all, 4000U);
+  };
+  EXPECT_EQ(nodesInUse(compare(cluster.snapshot, knownPolicies(), progress, 3)),
+            nodesInUse(compare(cluster.snapshot, knownPolicies())));
+  EXPECT_THAT(reports, ElementsAre(500, 1000, 1500, 2000, 2500, 3000, 3500, 4000));
 }
 
 // "pod>node", or "pod: why".
@@ -98,6 +151,17 @@ TEST(PlanRemovals, RemovesTheEmptiestNodesAndMovesEachPodOnce) {
   EXPECT_EQ(kept.size(), 4U);
 }
 
+TEST(PlanRemovals, RemovesSmallNodesBesideAnEmptierLargeOneThatMustStay) {
+  SmallCluster cluster;
+  cluster.node("large", "64").pod("a", "large", "16");
+  for (const char* node : {"s1", "s2", "s3", "s4"})
+    cluster.node(node).pod(std::string("b-") + node, node, "2");
+  const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr);
+  EXPECT_EQ(plan.steps.size(), 4U);
+  ASSERT_EQ(plan.kept.size(), 1U);
+  EXPECT_EQ(plan.kept[0].node, "large");
+}
+
 // By resources alone one node could go, but its pod may run nowhere else.
 TEST(PlanRemovals, KeepsANodeWhosePodFitsNowhereElse) {
   SmallCluster cluster;
@@ -133,172 +197,6 @@ TEST(PlanRemovals, SaysWhyHalfEmptyNodesStay) {
         guarded
             ? ::testing::Matcher<std::string>(HasSubstr("budget-a allows no disruption"))
             : ::testing::AnyOf(HasSubstr("Insufficient cpu"), HasSubstr("no room for its pods")));
-  }
-}
-
-std::vector<Workload> workloads(const std::string& yaml, const Snapshot& snapshot = {}) {
-  TextWindow text{std::string(yaml)};
-  auto read = readManifest(text, "job.yaml", manifestOptions(snapshot));
-  EXPECT_TRUE(read.has_value()) << read.error().message();
-  return read ? *read : std::vector<Workload>();
-}
-
-constexpr const char* kDeployment = R"(
-kind: Deployment
-apiVersion: apps/v1
-metadata: {name: web}
-spec:
-  replicas: 3
-  template:
-    metadata: {labels: {app: web}}
-    spec:
-      schedulerName: stowage-scheduler
-      containers:
-      - name: web
-        image: web
-        resources: {limits: {cpu: 1500m}}
-)";
-
-TEST(Fit, CountsWhatElseFits) {
-  SmallCluster cluster;
-  cluster.node("n1").node("n2").node("n3", "3");
-  const Fit found = fit(cluster.snapshot, workloads(kDeployment), nullptr);
-  EXPECT_EQ(found.unplaced, 0U);
-  EXPECT_EQ(found.pods.size(), 3U);
-  EXPECT_EQ(found.pods.front().pod->meta.name, "web-0");
-  EXPECT_EQ(found.more, 3U);
-  EXPECT_FALSE(found.more_than_that);
-  EXPECT_THAT(found.limit, HasSubstr("3 Insufficient cpu"));
-}
-
-TEST(Fit, CountsCopiesOfSeveralWorkloads) {
-  SmallCluster cluster;
-  cluster.node("n1", "10");
-  const std::string pod =
-      "---\nkind: Pod\napiVersion: v1\nmetadata: {name: p}\nspec: {containers: [{name: c, "
-      "resources: {requests: {cpu: 500m}}}]}\n";
-  const Fit found = fit(cluster.snapshot, workloads(kDeployment + pod), nullptr);
-  EXPECT_TRUE(found.counts_copies);
-  EXPECT_EQ(found.more, 1U);
-}
-
-// kubernetes#32677: if every node's agent asks for more, does all else still fit?
-TEST(Fit, ADaemonSetReplacesItsPodsOnEveryNodeThatSuitsIt) {
-  SmallCluster cluster;
-  cluster.node("roomy").node("full").pod("web", "full", "3");
-  cluster.pod("d1", "roomy", "1", "DaemonSet").pod("d2", "full", "1", "DaemonSet");
-  cluster.snapshot.objects.put(testing::makeNode("tainted")
-                                   .cpu("4")
-                                   .taint("gpu", "", kubeapi::TaintEffect::kNoSchedule)
-                                   .build());
-  const auto withCpu = [&](const std::string& cpu) {
-    const std::string yaml =
-        "{kind: DaemonSet, apiVersion: apps/v1, metadata: {name: owner}, spec: {template: {spec: {"
-        "priorityClassName: system-node-critical, containers: [{resources: {limits: {cpu: " +
-        cpu + "}}}]}}}}";
-    return fit(cluster.snapshot, workloads("---\n" + yaml, cluster.snapshot), nullptr);
-  };
-  const Fit same = withCpu("1");
-  EXPECT_EQ(same.pods.size(), 2U);
-  EXPECT_EQ(same.unplaced, 0U);
-  EXPECT_FALSE(same.counted_more);
-  const Fit more = withCpu("2");
-  ASSERT_EQ(more.unplaced, 1U);
-  EXPECT_EQ(more.pods[0].node, "roomy");
-  EXPECT_EQ(more.pods[1].pod->meta.name, "owner-full");
-  ASSERT_EQ(more.preempted.size(), 1U);
-  EXPECT_EQ(more.preempted.front()->meta.name, "web");
-}
-
-TEST(Fit, KubeSchedulerSpreadsThePodsOfADeploymentByDefault) {
-  SmallCluster cluster;
-  cluster.node("large", "64").node("small").pod("load", "small");
-  const std::string yaml = std::string(kDeployment) + "  selector: {matchLabels: {app: web}}\n";
-  const Fit found = fit(cluster.snapshot, workloads(yaml), findPolicy("kube-scheduler"));
-  EXPECT_EQ(found.pods.at(0).node, "large");
-  EXPECT_EQ(found.pods.at(1).node, "small");
-}
-
-TEST(Fit, SaysWhatPreemptionWouldDo) {
-  SmallCluster cluster;
-  cluster.node("n1").pod("low", "n1", "3");
-  cluster.snapshot.priorities = {{"high", 1000}};
-  const std::string yaml = std::string(kDeployment) + "      priorityClassName: high\n";
-  const Fit found = fit(cluster.snapshot, workloads(yaml, cluster.snapshot), nullptr);
-  EXPECT_EQ(found.unplaced, 3U);
-  EXPECT_EQ(found.unplaced_after_preemption, 1U);
-  ASSERT_EQ(found.preempted.size(), 1U);
-  EXPECT_EQ(found.preempted.front()->meta.name, "low");
-}
-
-// The cluster provisions their volumes before a scheduler sees the pods.
-TEST(Fit, ClaimsThatDoNotWaitForAPodHaveTheirVolumes) {
-  SmallCluster cluster;
-  cluster.node("n1");
-  const std::string yaml = R"(
-kind: StatefulSet
-apiVersion: apps/v1
-metadata: {name: db}
-spec:
-  replicas: 2
-  template: {spec: {containers: [{name: c, resources: {requests: {cpu: 1}}}]}}
-  volumeClaimTemplates:
-  - metadata: {name: disk}
-    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-)";
-  const Fit found = fit(cluster.snapshot, workloads(yaml), nullptr);
-  EXPECT_EQ(found.unplaced, 0U) << found.pods.front().message;
-  EXPECT_EQ(found.more, 2U);
-}
-
-TEST(Manifest, MakesPodsAndClaimsOfAStatefulSetAndAJob) {
-  Snapshot snapshot;
-  const std::vector<Workload> read = workloads(R"(
-kind: StatefulSet
-apiVersion: apps/v1
-metadata: {name: db, namespace: data}
-spec:
-  replicas: 2
-  template: {spec: {hostNetwork: true, containers: [{name: c, ports: [{containerPort: 80}]}]}}
-  volumeClaimTemplates:
-  - metadata: {name: disk}
-    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
----
-kind: Job
-apiVersion: batch/v1
-metadata: {name: once}
-spec: {parallelism: 8, completions: 5, template: {spec: {containers: [{name: c}]}}}
----
-kind: ConfigMap
-apiVersion: v1
-metadata: {name: other}
-)",
-                                               snapshot);
-  ASSERT_EQ(read.size(), 2U);
-  EXPECT_EQ(read[0].name, "StatefulSet data/db");
-  ASSERT_EQ(read[0].pods.size(), 2U);
-  EXPECT_EQ(read[0].pods[1]->spec.volumes.front().claim_name, "disk-db-1");
-  EXPECT_EQ(read[0].pods[1]->spec.containers.front().ports.front().host_port, 80);
-  EXPECT_EQ(read[0].claims[1]->meta.name, "disk-db-1");
-  EXPECT_EQ(read[1].pods.size(), 5U);
-  EXPECT_EQ(read[1].pods[0]->spec.scheduler_name, "default-scheduler");
-}
-
-TEST(Manifest, SaysWhatIsWrongWithAFile) {
-  const std::vector<std::pair<std::string, std::string>> table = {
-      {"kind: ConfigMap\napiVersion: v1\n", "job.yaml has no Pod, Deployment"},
-      {"kind: Job\napiVersion: batch/v1\nmetadata: {name: j}\n", "job.yaml:1: Job: spec.template"},
-      {"kind: Job\napiVersion: batch/v1\nspec: {parallelism: many}\n", "its number of pods"},
-      {"kind: Deployment\napiVersion: apps/v1\nmetadata: {name: a}\nspec: {replicas: 2, template: "
-       "{metadata: [], spec: 7}}\n",
-       "misplaced"},
-      {"kind: Deployment\napiVersion: apps/v1\nspec: {replicas: 2000000}\n", "are too many"},
-  };
-  for (const auto& [yaml, says] : table) {
-    TextWindow text{std::string(yaml)};
-    const auto read = readManifest(text, "job.yaml", {});
-    ASSERT_FALSE(read.has_value()) << says;
-    EXPECT_THAT(read.error().message(), HasSubstr(says));
   }
 }
 

@@ -1,0 +1,20 @@
+// Creates pods and claims in a VirtualCluster, with what controllers then do before the scheduler
+// sees them. `objects` are those from which the cluster was made. Belongs to the cluster's thread.
+#pragma once
+
+#include <vector>
+
+#include "simulation/virtual_cluster.h"
+
+namespace stowage::simulation {
+
+// With its volume, unless its storage class waits for the pod.
+void createClaim(VirtualCluster& cluster, const ClusterObjects& objects,
+                 const kubeapi::PersistentVolumeClaimPtr& claim);
+
+// With a new claim for each ephemeral volume: like the one of `templates` that has the volume's
+// name, or else like the claim of the pod's predecessor, which is deleted.
+void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kubeapi::PodPtr& pod,
+               const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates = {});
+
+}  // namespace stowage::simulation
