@@ -58,6 +58,13 @@ newer_prometheus() {
   PATH=$(dirname "$(tests/tools/tools.sh path prometheus3)"):$PATH tests/monitoring/live.py "$BUILD"
 }
 
+# A seed has only 24 configurations of the scheduler. The last run prints the sums of all.
+# shellcheck disable=SC2317  # called by step
+conformance_with() {
+  local seed
+  for seed in {1..30}; do make conformance N=10000 SEED="$seed" K8S="$1" TOTALS="$results/conformance-totals" || return; done
+}
+
 # shellcheck disable=SC2317  # called by step
 scenarios_on() {
   K8S=$1 tests/controlplane/controlplane.sh build all && K8S=$1 "$BUILD/tests/integration/scenarios/stowage_scenarios_it"
@@ -72,7 +79,7 @@ part() {
   case $1 in
     asan) step "$1" env STOWAGE_MODEL_DEPTH=0 make asan ;;
     unit | it | tsan | fuzz | bench | chart) step "$1" make "$1" ;;
-    conformance) for version in "${versions[@]}"; do step "$1-$version" make conformance N=300000 K8S="$version"; done ;;
+    conformance) for version in "${versions[@]}"; do step "$1-$version" conformance_with "$version"; done ;;
     scenarios) for version in "${versions[@]}"; do step "$1-$version" scenarios_on "$version"; done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;
     prometheus3) step "$1" newer_prometheus ;;
