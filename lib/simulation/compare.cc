@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
-#include <mutex>
 #include <thread>
 #include <utility>
 
+#include "base/mutex.h"
 #include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 #include "simulation/virtual_cluster.h"
@@ -124,12 +124,12 @@ Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
   if (!snapshot.profiles.empty())
     add("configured", "Stowage, as configured", snapshot.profiles.front());
 
-  std::mutex mutex;
+  base::Mutex mutex;
   std::size_t placed = 0;  // by all policies together
   inParallel(profiles.size(), threads, [&](std::size_t i) {
     std::size_t reported = 0;
     const auto report = [&](std::size_t done) {
-      const std::scoped_lock lock(mutex);
+      const base::MutexLock lock(mutex);
       placed += done - std::exchange(reported, done);
       if (progress) progress("pods placed", placed, profiles.size() * comparison.rescheduled);
     };
