@@ -7,7 +7,6 @@
 #include <array>
 #include <charconv>
 #include <nlohmann/json.hpp>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 
@@ -33,8 +32,8 @@ namespace {
 constexpr std::size_t kPage = 500;
 constexpr std::size_t kLongestRemark = 400;
 constexpr const char* kSaveCommand =
-    "kubectl get nodes,pods,namespaces,pdb,pvc,pv,storageclasses,csinodes -A -o json > "
-    "cluster.json";
+    "kubectl get nodes,pods,namespaces,pdb,pvc,pv,storageclasses,csinodes,priorityclasses -A "
+    "-o json > cluster.json";
 
 // One resource, page by page.
 template <typename T>
@@ -115,19 +114,18 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
   simulation::Snapshot snapshot;
   snapshot.taken = clock.wallNow();
   base::Status status;
-  const auto list = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
+  scheduling::forEachWatchedResource([&](const auto& resource) {
     if (!status.ok()) return;
     base::Status listed = listAll(api, resource, snapshot.objects, remarks, progress);
     if (listed.ok()) return;
     const bool refused =
         listed.code() == base::Code::kForbidden || listed.code() == base::Code::kNotFound;
-    if (refused && resource.first_list != scheduling::FirstList::kRequired) {
+    if (refused && resource.needed_for != scheduling::NeededFor::kScheduling) {
       remarks.push_back(listed.message());
     } else {
       status = std::move(listed);
     }
-  };
-  std::apply([&](const auto&... each) { (list(each), ...); }, scheduling::kWatchedResources);
+  });
   if (!status.ok()) return base::fail(status);
   const std::string classes =
       k8sclient::resourcePath({"scheduling.k8s.io", "v1", "priorityclasses"}, "");

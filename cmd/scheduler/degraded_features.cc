@@ -1,36 +1,41 @@
 #include "cmd/scheduler/degraded_features.h"
 
+#include <tuple>
 #include <utility>
+
+#include "scheduling/events/watched_resources.h"
 
 namespace stowage::scheduler_cmd {
 namespace {
 
-constexpr const char* kNeeded[] = {"pods", "nodes", "namespaces"};
-constexpr const char* kStorage[] = {
-    "persistentvolumeclaims", "persistentvolumes", "storageclasses", "csinodes", "csidrivers",
-    "csistoragecapacities",   "volumeattachments",
-};
-constexpr const char* kWorkloads[] = {"services", "replicationcontrollers", "replicasets",
-                                      "statefulsets"};
+// The name of the feature in metrics and health checks, and what is lost without the resource.
+std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
+                                              const std::string& resource) {
+  using enum scheduling::NeededFor;
+  switch (needed_for) {
+    case kPreemption:
+      return {"preemption", "no pod is preempted"};
+    case kVolumes:
+      return {"volumes-" + resource, "pods with persistent volumes wait"};
+    case kDefaultSpreading:
+      return {"default-spreading-" + resource,
+              "pods without constraints are not spread by this kind"};
+    case kScheduling:
+      break;
+  }
+  return {"scheduling-" + resource,
+          "the scheduler sees no changes until list and watch are granted"};
+}
 
 }  // namespace
 
 DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& events,
                                    base::MetricSink& metrics)
     : health_(health), events_(events) {
-  by_resource_["poddisruptionbudgets"] = {"preemption", "no pod is preempted"};
-  for (const char* resource : kNeeded) {
-    by_resource_[resource] = {std::string("scheduling-") + resource,
-                              "the scheduler sees no changes until list and watch are granted"};
-  }
-  for (const char* resource : kStorage) {
-    by_resource_[resource] = {std::string("volumes-") + resource,
-                              "pods with persistent volumes wait"};
-  }
-  for (const char* resource : kWorkloads) {
-    by_resource_[resource] = {std::string("default-spreading-") + resource,
-                              "pods without constraints are not spread by this kind"};
-  }
+  scheduling::forEachWatchedResource([&](const auto& watched) {
+    Feature& feature = by_resource_[watched.plural];
+    std::tie(feature.name, feature.lost) = featureOf(watched.needed_for, watched.plural);
+  });
   for (auto& [resource, feature] : by_resource_) {
     feature.degraded = &metrics.gauge(
         "stowage_feature_degraded",

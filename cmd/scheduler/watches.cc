@@ -15,7 +15,7 @@ namespace stowage::scheduler_cmd {
 
 using kubeapi::ObjectChange;
 using scheduling::AccessChange;
-using scheduling::FirstList;
+using scheduling::NeededFor;
 using scheduling::ResourceAccess;
 using scheduling::ResourceChange;
 using scheduling::WatchedResource;
@@ -51,7 +51,7 @@ std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta
 }  // namespace
 
 struct Watches::Resource {
-  FirstList first_list = FirstList::kRequired;
+  NeededFor needed_for = NeededFor::kScheduling;
   std::atomic<bool> settled{false};  // the first decision does not wait for it any longer
   std::unique_ptr<k8sclient::AnyInformer> informer;
 };
@@ -60,15 +60,15 @@ template <typename T>
 std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watched) {
   auto owned = std::make_unique<Resource>();
   Resource& resource = *owned;
-  resource.first_list = watched.first_list;
+  resource.needed_for = watched.needed_for;
   k8sclient::InformerOptions<T> options;
   options.reflector = reflectorOptions(watched);
   options.reflector.on_refusal = [this, &resource, &watched](const std::string& why) {
     push(AccessChange(ResourceAccess<T>{why}));
     if (refused_) refused_(watched.plural, why);
-    if (!why.empty() && resource.first_list != FirstList::kRequired) settle(resource);
+    if (!why.empty() && resource.needed_for != NeededFor::kScheduling) settle(resource);
   };
-  if (resource.first_list == FirstList::kOptional) {
+  if (resource.needed_for == NeededFor::kPreemption) {
     options.reflector.on_error = [this, &resource, &watched](const std::string& error) {
       if (resource.settled) return;
       base::log().warn("a resource cannot be listed; the feature that needs it is off",
@@ -112,10 +112,10 @@ Watches::Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, ba
 }
 
 void Watches::openAll(bool for_default_spreading, Resources& to) {
-  const auto open_one = [&](const auto& watched) {
-    if (watched.for_default_spreading == for_default_spreading) to.push_back(open(watched));
-  };
-  std::apply([&](const auto&... each) { (open_one(each), ...); }, scheduling::kWatchedResources);
+  scheduling::forEachWatchedResource([&](const auto& watched) {
+    if ((watched.needed_for == NeededFor::kDefaultSpreading) == for_default_spreading)
+      to.push_back(open(watched));
+  });
 }
 
 void Watches::watchWorkloads() {
@@ -156,7 +156,7 @@ void Watches::push(scheduling::SchedulerInput input) { loop_.push(std::move(inpu
 std::vector<std::string> Watches::resources() const {
   std::vector<std::string> names;
   for (const auto& resource : resources_) {
-    if (resource->first_list != FirstList::kOptional)
+    if (resource->needed_for != NeededFor::kPreemption)
       names.push_back(resource->informer->resource());
   }
   return names;

@@ -10,7 +10,7 @@
 
 #include "base/one_line.h"
 #include "kubeapi/decode.h"
-#include "simulation/object_kinds.h"
+#include "scheduling/events/watched_resources.h"
 
 namespace stowage::simulation {
 namespace {
@@ -20,14 +20,14 @@ constexpr std::size_t kMostProblems = 20;
 template <typename Table>
 struct DecodersOf;
 template <typename... T>
-struct DecodersOf<const std::tuple<ObjectKind<T>...>> {
+struct DecodersOf<const std::tuple<scheduling::WatchedResource<T>...>> {
   using Type = std::tuple<kubeapi::Decoder<T>...>;
 };
 
 // What the API server would have filled in: manifests written by hand do not have it.
 template <typename T>
-std::shared_ptr<const T> completed(std::shared_ptr<const T> object, bool namespaced) {
-  const bool no_namespace = namespaced && object->meta.ns.empty();
+std::shared_ptr<const T> completed(std::shared_ptr<const T> object, scheduling::Scope scope) {
+  const bool no_namespace = scope == scheduling::Scope::kNamespaced && object->meta.ns.empty();
   if (!no_namespace && !object->meta.uid.empty()) return object;
   T copy = *object;
   if (no_namespace) copy.meta.ns = "default";
@@ -44,7 +44,7 @@ bool isSaved(const std::filesystem::directory_entry& entry) {
 }  // namespace
 
 struct ClusterReader::Decoders {
-  DecodersOf<decltype(kObjectKinds)>::Type each;
+  DecodersOf<decltype(scheduling::kWatchedResources)>::Type each;
 };
 
 ClusterReader::ClusterReader(ClusterObjects& into, TakeOther other)
@@ -53,21 +53,22 @@ ClusterReader::~ClusterReader() = default;
 
 void ClusterReader::take(const ObjectText& object, const std::string& name) {
   bool known = false;
-  const auto try_one = [&]<typename T>(const ObjectKind<T>& kind) {
-    if (known || object.kind != kind.kind || object.api_version != apiVersionOf<T>()) return;
+  const auto try_one = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
+    if (known || object.kind != resource.kind || object.api_version != resource.apiVersion())
+      return;
     known = true;
     auto decoded = std::get<kubeapi::Decoder<T>>(decoders_->each).object(object.json);
     if (decoded) {
       ++report_.objects;
-      into_.put(completed<T>(std::move(*decoded), kind.namespaced));
+      into_.put(completed<T>(std::move(*decoded), resource.scope));
       return;
     }
     ++report_.bad;
     if (report_.problems.size() == kMostProblems) return;
     report_.problems.push_back(
-        fmt::format("{}:{}: {}: {}", name, object.line, kind.kind, decoded.error().message()));
+        fmt::format("{}:{}: {}: {}", name, object.line, resource.kind, decoded.error().message()));
   };
-  std::apply([&](const auto&... kind) { (try_one(kind), ...); }, kObjectKinds);
+  scheduling::forEachWatchedResource(try_one);
   if (known || (other_ && other_(object))) return;
   ++report_.ignored[object.kind.empty() ? "(without a kind)" : base::oneLine(object.kind, 100)];
 }

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <tuple>
 #include <type_traits>
 #include <unordered_map>
 #include <utility>
@@ -285,7 +284,7 @@ VirtualCluster::VirtualCluster(const ClusterObjects& objects, const VirtualClust
   const auto add_all = [&]<typename T>(const scheduling::WatchedResource<T>&) {
     for (const auto& object : objects.all<T>()) apply(kubeapi::ObjectChange<T>{nullptr, object});
   };
-  std::apply([&](const auto&... each) { (add_all(each), ...); }, scheduling::kWatchedResources);
+  scheduling::forEachWatchedResource(add_all);
   if (options.memory != nullptr) impl_->restore(*options.memory);
 }
 VirtualCluster::~VirtualCluster() = default;

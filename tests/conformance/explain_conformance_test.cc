@@ -15,8 +15,8 @@
 #include "conformance/scheduler/oracle_process.h"
 #include "conformance/scheduler/subject.h"
 #include "explain/explain.h"
+#include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/registry.h"
-#include "simulation/object_kinds.h"
 #include "simulation/read_cluster.h"
 #include "simulation/scheduler_snapshot.h"
 #include "testing/controlplane/kubernetes_version.h"
@@ -57,10 +57,10 @@ void readInto(const std::string& text, Snapshot& snapshot) {
 Snapshot snapshotWith(const json& question, const json& pod,
                       const kubeapi::SchedulerFeatures& features) {
   json items = json::array();
-  const auto add_all = [&]<typename T>(const simulation::ObjectKind<T>& kind) {
+  const auto add_all = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
     const auto add = [&](json object) {
-      object["apiVersion"] = simulation::apiVersionOf<T>();
-      object["kind"] = kind.kind;
+      object["apiVersion"] = resource.apiVersion();
+      object["kind"] = resource.kind;
       items.push_back(std::move(object));
     };
     if constexpr (std::is_same_v<T, kubeapi::Pod>) {
@@ -71,10 +71,10 @@ Snapshot snapshotWith(const json& question, const json& pod,
       }
       add(pod);
     } else {
-      for (const json& each : question.value(kLists.at(kind.kind), json())) add(each);
+      for (const json& each : question.value(kLists.at(resource.kind), json())) add(each);
     }
   };
-  std::apply([&](const auto&... kind) { (add_all(kind), ...); }, simulation::kObjectKinds);
+  scheduling::forEachWatchedResource(add_all);
   Snapshot snapshot;
   readInto(items.dump(), snapshot);
   readInto(simulation::snapshotJson(snapshot), snapshot);

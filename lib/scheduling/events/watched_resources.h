@@ -1,9 +1,12 @@
 // The resources that the scheduler watches. Everything else follows from this table: the informers
-// (cmd/scheduler/watches.cc), the input of the scheduling thread (scheduler_input.h) and the label
-// of every event in the metrics.
+// (cmd/scheduler/watches.cc), the input of the scheduling thread (scheduler_input.h), the metrics,
+// the reports of missing permissions, and what snapshots and the kubectl plugin read.
 //
-// To watch another resource, add a line to kWatchedResources, and write EventHandlers::onChange()
-// for its type (event_handlers.h): what a change means for the cache and for waiting pods.
+// To watch another resource, add a line to kWatchedResources. The build then asks for:
+//   - EventHandlers::onChange(): what a change means for the cache and for waiting pods
+//   - its decoder, if lib/kubeapi has none yet (kubeapi/decoders.h)
+//   - encode(), which writes it into snapshots (simulation/write/encode.h)
+// The scheduler also needs the permission: charts/stowage/templates/_rules.tpl.
 #pragma once
 
 #include <array>
@@ -24,50 +27,78 @@ namespace stowage::scheduling {
 
 using kubeapi::ObjectChange;
 
-// How long the first decision waits for the first list of a resource.
-enum class FirstList : std::uint8_t {
-  kRequired,       // until it has arrived
-  kUnlessRefused,  // or until the API server refuses the resource itself (403, 404)
-  kOptional,       // or until the first error of any kind
+// The feature that is off while a resource cannot be read. It also says how long the first decision
+// waits for the first list of the resource.
+enum class NeededFor : std::uint8_t {
+  kScheduling,        // waits until the list has arrived
+  kPreemption,        // waits until the first error of any kind, at most
+  kVolumes,           // waits until the API server refuses the resource (403, 404), at most
+  kDefaultSpreading,  // waits as kVolumes; only watched if a profile spreads pods by default
 };
+
+enum class Scope : std::uint8_t { kCluster, kNamespaced };
 
 template <typename T>
 struct WatchedResource {
   const char* group;  // "": the core group. The version is v1.
   const char* plural;
-  const char* event;  // its name in the metric label `event`; "": its changes are not measured
-  FirstList first_list = FirstList::kUnlessRefused;
-  bool for_default_spreading = false;  // only watched if a profile spreads pods by default
+  const char* kind;
+  Scope scope;
+  NeededFor needed_for;
+  const char* event = "";  // its name in the metric label `event`; "": its changes are not measured
+
+  // "v1", "apps/v1".
+  [[nodiscard]] std::string apiVersion() const {
+    return *group == '\0' ? "v1" : std::string(group) + "/v1";
+  }
 };
 
 inline constexpr std::tuple kWatchedResources{
-    WatchedResource<kubeapi::Namespace>{"", "namespaces", "", FirstList::kRequired},
-    WatchedResource<kubeapi::Node>{"", "nodes", "Node", FirstList::kRequired},
-    // Their labels depend on whether the pod has a node (event_times.cc).
-    WatchedResource<kubeapi::Pod>{"", "pods", "", FirstList::kRequired},
-    // While these cannot be listed, preemption is off and everything else goes on.
-    WatchedResource<kubeapi::PodDisruptionBudget>{"policy", "poddisruptionbudgets", "",
-                                                  FirstList::kOptional},
-    // While one of these cannot be read, pods with persistent volumes wait.
+    WatchedResource<kubeapi::Namespace>{"", "namespaces", "Namespace", Scope::kCluster,
+                                        NeededFor::kScheduling},
+    WatchedResource<kubeapi::Node>{"", "nodes", "Node", Scope::kCluster, NeededFor::kScheduling,
+                                   "Node"},
+    // The label `event` of a pod depends on whether the pod has a node (event_times.cc).
+    WatchedResource<kubeapi::Pod>{"", "pods", "Pod", Scope::kNamespaced, NeededFor::kScheduling},
+    WatchedResource<kubeapi::PodDisruptionBudget>{"policy", "poddisruptionbudgets",
+                                                  "PodDisruptionBudget", Scope::kNamespaced,
+                                                  NeededFor::kPreemption},
     WatchedResource<kubeapi::PersistentVolumeClaim>{"", "persistentvolumeclaims",
-                                                    "PersistentVolumeClaim"},
-    WatchedResource<kubeapi::PersistentVolume>{"", "persistentvolumes", "PersistentVolume"},
-    WatchedResource<kubeapi::StorageClass>{"storage.k8s.io", "storageclasses",
+                                                    "PersistentVolumeClaim", Scope::kNamespaced,
+                                                    NeededFor::kVolumes, "PersistentVolumeClaim"},
+    WatchedResource<kubeapi::PersistentVolume>{"", "persistentvolumes", "PersistentVolume",
+                                               Scope::kCluster, NeededFor::kVolumes,
+                                               "PersistentVolume"},
+    WatchedResource<kubeapi::StorageClass>{"storage.k8s.io", "storageclasses", "StorageClass",
+                                           Scope::kCluster, NeededFor::kVolumes,
                                            "storage.k8s.io/StorageClass"},
-    WatchedResource<kubeapi::CsiNode>{"storage.k8s.io", "csinodes", "storage.k8s.io/CSINode"},
-    WatchedResource<kubeapi::CsiDriver>{"storage.k8s.io", "csidrivers", "storage.k8s.io/CSIDriver"},
-    WatchedResource<kubeapi::CsiStorageCapacity>{"storage.k8s.io", "csistoragecapacities",
-                                                 "storage.k8s.io/CSIStorageCapacity"},
-    WatchedResource<kubeapi::VolumeAttachment>{"storage.k8s.io", "volumeattachments",
-                                               "storage.k8s.io/VolumeAttachment"},
-    WatchedResource<kubeapi::Service>{"", "services", "", FirstList::kUnlessRefused, true},
-    WatchedResource<kubeapi::ReplicationController>{"", "replicationcontrollers", "",
-                                                    FirstList::kUnlessRefused, true},
-    WatchedResource<kubeapi::ReplicaSet>{"apps", "replicasets", "", FirstList::kUnlessRefused,
-                                         true},
-    WatchedResource<kubeapi::StatefulSet>{"apps", "statefulsets", "", FirstList::kUnlessRefused,
-                                          true},
+    WatchedResource<kubeapi::CsiNode>{"storage.k8s.io", "csinodes", "CSINode", Scope::kCluster,
+                                      NeededFor::kVolumes, "storage.k8s.io/CSINode"},
+    WatchedResource<kubeapi::CsiDriver>{"storage.k8s.io", "csidrivers", "CSIDriver",
+                                        Scope::kCluster, NeededFor::kVolumes,
+                                        "storage.k8s.io/CSIDriver"},
+    WatchedResource<kubeapi::CsiStorageCapacity>{
+        "storage.k8s.io", "csistoragecapacities", "CSIStorageCapacity", Scope::kNamespaced,
+        NeededFor::kVolumes, "storage.k8s.io/CSIStorageCapacity"},
+    WatchedResource<kubeapi::VolumeAttachment>{
+        "storage.k8s.io", "volumeattachments", "VolumeAttachment", Scope::kCluster,
+        NeededFor::kVolumes, "storage.k8s.io/VolumeAttachment"},
+    WatchedResource<kubeapi::Service>{"", "services", "Service", Scope::kNamespaced,
+                                      NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::ReplicationController>{"", "replicationcontrollers",
+                                                    "ReplicationController", Scope::kNamespaced,
+                                                    NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::ReplicaSet>{"apps", "replicasets", "ReplicaSet", Scope::kNamespaced,
+                                         NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::StatefulSet>{"apps", "statefulsets", "StatefulSet", Scope::kNamespaced,
+                                          NeededFor::kDefaultSpreading},
 };
+
+// Calls `visit` with each WatchedResource<T>, in the order of the table.
+template <typename Visit>
+void forEachWatchedResource(const Visit& visit) {
+  std::apply([&](const auto&... each) { (visit(each), ...); }, kWatchedResources);
+}
 
 template <typename T>
 constexpr const WatchedResource<T>& watchedResource() {

@@ -1,11 +1,10 @@
 #include <chrono>
-#include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include "config/scheduler_config.h"
+#include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/registry.h"
-#include "simulation/object_kinds.h"
 #include "simulation/scheduler_snapshot.h"
 #include "simulation/write/encode.h"
 
@@ -100,18 +99,18 @@ std::string snapshotJson(const Snapshot& snapshot) {
                      "\n";
   JsonOut out(text);
   out.element([&] { encodeState(snapshot, out); });
-  const auto add_all = [&]<typename T>(const ObjectKind<T>& kind) {
-    const std::string api_version = apiVersionOf<T>();
+  const auto add_all = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
+    const std::string api_version = resource.apiVersion();
     for (const auto& object : snapshot.objects.all<T>()) {
       text += ",\n";
       out.element([&] {
         out.text("apiVersion", api_version);
-        out.text("kind", kind.kind);
+        out.text("kind", resource.kind);
         encode(*object, out);
       });
     }
   };
-  std::apply([&](const auto&... kind) { (add_all(kind), ...); }, kObjectKinds);
+  scheduling::forEachWatchedResource(add_all);
   text += "\n]}\n";
   return text;
 }

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "scheduling/events/watched_resources.h"
 #include "testing/scheduling/recording_metric_sink.h"
 #include "unit/scheduler_cmd/recorded_self_events.h"
 
@@ -53,6 +54,14 @@ TEST_F(DegradedFeaturesTest, WithoutWhatSchedulingNeedsItSaysWhatToDo) {
               ElementsAre(Pair("scheduling-nodes",
                                "the scheduler sees no changes until list and watch are granted, "
                                "cannot read nodes: cannot list resource \"nodes\"")));
+}
+
+TEST_F(DegradedFeaturesTest, ReportsEveryWatchedResource) {
+  std::size_t refused = 0;
+  scheduling::forEachWatchedResource([&](const auto& watched) {
+    features_.resourceRefused(watched.plural, "forbidden");
+    EXPECT_EQ(health_.degraded().size(), ++refused) << watched.plural;
+  });
 }
 
 TEST_F(DegradedFeaturesTest, WhatIsGivenAgainIsTakenBack) {
