@@ -30,9 +30,27 @@ bool isRescheduled(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   return pod.spec.node_name.empty() || whyNotSimulated(pod, objects).empty();
 }
 
+// The same for every policy.
+struct Arrivals {
+  ClusterObjects before;  // the cluster with the pods that stay
+  std::vector<kubeapi::PodPtr> pods;
+};
+
+Arrivals arrivalsOf(const ClusterObjects& objects) {
+  Arrivals arrivals{objects, {}};
+  arrivals.before.removeWhere<kubeapi::Pod>(
+      [&](const kubeapi::Pod& pod) { return isRescheduled(pod, objects); });
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (counts(*pod) && arrivals.before.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
+      arrivals.pods.push_back(pod);
+  }
+  return arrivals;
+}
+
 // All pods are placed by `profile`, whatever their scheduler is. `placed` gets their number so far.
-void reschedule(const Snapshot& snapshot, const scheduling::Profile& profile,
-                const std::function<void(std::size_t)>& placed, Occupation& occupation) {
+void reschedule(const Snapshot& snapshot, const Arrivals& arrivals,
+                const scheduling::Profile& profile, const std::function<void(std::size_t)>& placed,
+                Occupation& occupation) {
   VirtualClusterOptions options = optionsFor(snapshot, nullptr);
   options.memory = nullptr;
   for (scheduling::Profile& each : options.profiles) {
@@ -40,17 +58,11 @@ void reschedule(const Snapshot& snapshot, const scheduling::Profile& profile,
     each = profile;
     each.scheduler_name = name;
   }
-  // What stays is there from the beginning; the rest arrives.
-  ClusterObjects start = snapshot.objects;
-  start.removeWhere<kubeapi::Pod>(
-      [&](const kubeapi::Pod& pod) { return isRescheduled(pod, snapshot.objects); });
-  VirtualCluster cluster(start, options);
+  VirtualCluster cluster(arrivals.before, options);
   std::uint64_t number = 0;
-  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (counts(*pod) && isRescheduled(*pod, snapshot.objects))
-      createPod(cluster, start, recreated(*pod, ++number));
-  }
-  NodeLoads loads = loadsToday(start, snapshot.features);
+  for (const auto& pod : arrivals.pods)
+    createPod(cluster, arrivals.before, recreated(*pod, ++number));
+  NodeLoads loads = loadsToday(arrivals.before, snapshot.features);
   for (const PodResult& result : cluster.schedule(placed)) {
     if (!result.node.empty()) {
       loads.add(*result.pod, result.node);
@@ -124,6 +136,7 @@ Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
   if (!snapshot.profiles.empty())
     add("configured", "Stowage, as configured", snapshot.profiles.front());
 
+  const Arrivals arrivals = arrivalsOf(snapshot.objects);
   base::Mutex mutex;
   std::size_t placed = 0;  // by all policies together
   inParallel(profiles.size(), threads, [&](std::size_t i) {
@@ -133,7 +146,7 @@ Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
       placed += done - std::exchange(reported, done);
       if (progress) progress("pods placed", placed, profiles.size() * comparison.rescheduled);
     };
-    reschedule(snapshot, profiles[i], report, comparison.occupations[i + 1]);
+    reschedule(snapshot, arrivals, profiles[i], report, comparison.occupations[i + 1]);
   });
   return comparison;
 }
