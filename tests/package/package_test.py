@@ -153,7 +153,10 @@ class Tarball(unittest.TestCase):
         def answer() -> None:
             """Every name has the address 127.0.0.1, and none of IPv6 (RFC 1035, 4.1)."""
             while True:
-                query, sender = server.recvfrom(512)
+                try:
+                    query, sender = server.recvfrom(512)
+                except OSError:  # the test has ended and closed the socket
+                    return
                 records = [struct.pack(">HHHIH4B", 0xC00C, 1, 1, 60, 4, 127, 0, 0, 1)] if query[-4:-2] == b"\0\1" else []
                 server.sendto(query[:2] + struct.pack(">5H", 0x8180, 1, len(records), 0, 0) + query[12:] + b"".join(records), sender)
 
