@@ -252,10 +252,12 @@ class GroupCaches::Informers {
 
   // A budget without the label of a group may select any pod of its namespace.
   void onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& change, bool initial) {
-    const kubeapi::ObjectMeta& meta = change.latest()->meta;
-    const std::string own = groupKey(meta);
-    if (!own.empty()) return changed_(own, initial);
-    for (const auto& group : groups_.cache().byIndex(kByNamespace, meta.ns.str()))
+    const auto lacks_label = [](const auto& budget) {
+      return budget != nullptr && groupKey(budget->meta).empty();
+    };
+    if (!lacks_label(change.before) && !lacks_label(change.after))
+      return reportGroups(change, initial);
+    for (const auto& group : groups_.cache().byIndex(kByNamespace, change.latest()->meta.ns.str()))
       changed_(kubeapi::objectKey(group->meta), initial);
   }
 

@@ -47,6 +47,11 @@ bool ClaimOwnership::adoptUsedClaims(const UsedClaims& used) {
   for (const auto& [name, replica] : used) {
     if (labelled.contains(name)) continue;
     const Answer live = context_.writes.get(Resource::kClaims, name.str());
+    if (readFailed(live)) {
+      result_.fail(live, "reading claim " + name.str());
+      all = false;
+      continue;
+    }
     const auto claim = decode<kubeapi::PersistentVolumeClaim>(live);
     if (claim == nullptr || claim->meta.deletion_time || controllerOf(claim->meta) != nullptr ||
         isLabelled(claim->meta, context_.group))
@@ -66,7 +71,7 @@ bool ClaimOwnership::adoptUsedClaims(const UsedClaims& used) {
 std::optional<bool> ClaimOwnership::confirm(const kubeapi::PersistentVolumeClaim& claim) {
   if (const auto replica = replicaOfClaim(claim.meta)) {
     const Answer answer = context_.writes.get(Resource::kPods, context_.names.pod(*replica));
-    if (!answer.ok() && answer.code != base::Code::kNotFound) return std::nullopt;
+    if (readFailed(answer)) return std::nullopt;
     const auto pod = decode<kubeapi::MemberPod>(answer);
     if (pod != nullptr && !isOwnedBy(pod->meta, context_.group) && mounts(*pod, claim.meta.name)) {
       const Answer released =

@@ -22,6 +22,11 @@ inline std::string annotationPatch(std::string_view key, const nlohmann::json& v
   return nlohmann::json{{"metadata", {{"annotations", {{std::string(key), value}}}}}}.dump();
 }
 
+// The API server has said neither what the object is, nor that it does not exist.
+inline bool readFailed(const Answer& answer) {
+  return !answer.ok() && answer.code != base::Code::kNotFound;
+}
+
 // The object of an answer; nullptr: the answer has none, or one that cannot be read.
 template <typename T>
 std::shared_ptr<const T> decode(const Answer& answer) {

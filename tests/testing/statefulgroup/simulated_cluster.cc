@@ -110,8 +110,15 @@ void SimulatedCluster::beginWrite(const char* verb, const Key& key, const Json& 
   if (on_write) on_write(verb, key, body, *this);
 }
 
+Answer failedWith(base::Code code, const std::string& message) {
+  Answer answer;
+  answer.code = code;
+  answer.message = message;
+  return answer;
+}
+
 Answer SimulatedCluster::get(const ObjectName& object) {
-  if (object.resource == Resource::kStatefulSets && no_statefulsets) return *no_statefulsets;
+  if (no_reads.contains(object.resource)) return no_reads.at(object.resource);
   if (const Json* found = at(object); found != nullptr) return taken(*found);
   // Each pod has a node, unless loseNode() deleted it.
   for (const auto& [key, pod] : objects_) {
@@ -125,6 +132,7 @@ Answer SimulatedCluster::get(const ObjectName& object) {
 // Pages of two objects, so that tests notice code that reads only the first page.
 Answer SimulatedCluster::list(Resource resource, const std::string& /*ns*/,
                               const std::string& next) {
+  if (no_reads.contains(resource)) return no_reads.at(resource);
   constexpr std::size_t kPage = 2;
   Json page = {{"metadata", Json::object()}, {"items", Json::array()}};
   for (const auto& [key, object] : objects_) {

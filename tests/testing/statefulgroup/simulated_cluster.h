@@ -110,10 +110,11 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   std::optional<statefulgroup::Answer> trial;
   // The answer to every creation of a pod.
   std::optional<statefulgroup::Answer> no_pods;
-  // The answers to creating a claim, reading a StatefulSet, and changing a revision.
+  // The answers to creating a claim, and to changing a revision.
   std::optional<statefulgroup::Answer> no_claims;
-  std::optional<statefulgroup::Answer> no_statefulsets;
   std::optional<statefulgroup::Answer> no_revisions;
+  // The answer to every get and list of these resources.
+  std::map<statefulgroup::Resource, statefulgroup::Answer> no_reads;
   // Changes pods and budgets that are written, as a mutating webhook does.
   std::function<void(Json& pod)> mutation;
   std::function<void(Json& budget)> budget_mutation;
@@ -181,6 +182,8 @@ class RecordedEvents final : public statefulgroup::EventSink {
   void record(const kubeapi::StatefulGroup& group, const statefulgroup::GroupEvent& event) override;
   std::vector<std::string> lines;  // "Normal SuccessfulCreate created pod ..."
 };
+
+statefulgroup::Answer failedWith(base::Code code, const std::string& message);
 
 // A complete spec with the defaults of all other fields, merged with `more`.
 Json groupSpec(int shards, int replicas, const Json& more = Json::object());

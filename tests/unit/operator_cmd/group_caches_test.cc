@@ -280,6 +280,16 @@ TEST_F(GroupCachesTest, ABudgetWithoutAGroupRequeuesAllGroupsOfItsNamespace) {
   expectReported(ElementsAre("ns/a"));
 }
 
+TEST_F(GroupCachesTest, ARelabelledBudgetRequeuesTheGroupsThatItConcernedBefore) {
+  begin();
+  api_.push("poddisruptionbudgets", "ADDED", named("mine"));
+  expectReported(UnorderedElementsAre("ns/a", "ns/b"));
+  api_.push("poddisruptionbudgets", "MODIFIED", named("mine", "a"));
+  expectReported(UnorderedElementsAre("ns/a", "ns/b"));
+  api_.push("poddisruptionbudgets", "MODIFIED", named("mine", "b"));
+  expectReported(UnorderedElementsAre("ns/a", "ns/b"));
+}
+
 TEST_F(GroupCachesTest, ASilentNodeRequeuesTheGroupsOnIt) {
   begin();
   Json beat = node("n1", "True");

@@ -82,14 +82,21 @@ ActionResult checkClaim(const ActionContext& context, const kubeapi::group::Clai
 
 // `refusal` is of a dry run of `next` beside the old pod. Returns why a quota refuses `next` even
 // without that pod; empty: none does, as far as the operator can tell.
-std::string quotaObstacle(const ActionContext& context, const std::string& name,
-                          const std::string& next, const Answer& refusal) {
-  const auto old = decode<kubeapi::Pod>(context.writes.get(Resource::kPods, name));
-  if (old == nullptr) return {};
+tl::expected<std::string, ActionResult> quotaObstacle(const ActionContext& context,
+                                                      const std::string& name,
+                                                      const std::string& next,
+                                                      const Answer& refusal) {
+  const Answer live = context.writes.get(Resource::kPods, name);
+  if (!live.ok()) return tl::unexpected(resultOf(live));
+  const auto old = decode<kubeapi::Pod>(live);
+  if (old == nullptr) return "";
   if (!fitsQuotaInsteadOf(*old, refusal.message)) return refusal.message;
   const Answer quotas = context.writes.list(Resource::kQuotas, "");
+  // The role of an older chart does not allow the list.
+  if (readFailed(quotas) && quotas.code != base::Code::kForbidden)
+    return tl::unexpected(resultOf(quotas));
   const auto pod = kubeapi::Decoder<kubeapi::Pod>().object(next);
-  if (!quotas.ok() || !pod) return {};
+  if (!quotas.ok() || !pod) return "";
   const std::string quota = quotaThatRefuses(quotas.body, *old, **pod);
   return quota.empty() ? quota : "exceeded quota: " + quota;
 }
@@ -105,7 +112,9 @@ ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
   bool fits = judgeDryRun(answer).state == TemplateCheck::State::kValid;
   std::string why = answer.message;
   if (fits && isOverQuota(answer)) {
-    why = quotaObstacle(context, name, pod, answer);
+    auto obstacle = quotaObstacle(context, name, pod, answer);
+    if (!obstacle) return std::move(obstacle.error());
+    why = *std::move(obstacle);
     fits = why.empty();
   }
   if (fits) return {};

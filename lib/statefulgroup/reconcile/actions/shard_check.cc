@@ -13,11 +13,11 @@ namespace {
 
 using End = ActionResult::End;
 
-// Replaces the pod by its live state; nullptr if it cannot be read or is another one.
+// Replaces `pod` by its live state. Returns kStale if the pod is deleted or has another UID.
 ActionResult readPod(const ActionContext& context, kubeapi::MemberPodPtr& pod) {
   const std::string name = pod->meta.name.str();
   const Answer answer = context.writes.get(Resource::kPods, name);
-  if (!answer.ok() && answer.code != base::Code::kNotFound) return resultOf(answer);
+  if (readFailed(answer)) return resultOf(answer);
   auto now = decode<kubeapi::MemberPod>(answer);
   if (now == nullptr || !(now->meta.uid == pod->meta.uid))
     return {End::kStale, fmt::format("pod {} has changed", name)};
@@ -72,9 +72,9 @@ ActionResult checkMinAvailable(const ActionContext& context, Replica replica, bo
   return check;
 }
 
-// Members that run and do not serve are taken away one at a time, too: one may hold data that
-// another one lacks. A terminating pod on a node that does not answer may never end, and does not
-// count.
+// The operator replaces running members that are not ready one at a time, too: one may hold data
+// that another one lacks. A terminating pod on a node that does not answer may never end, and does
+// not count.
 ActionResult checkAlone(const ActionContext& context, Replica replica) {
   for (const kubeapi::MemberPodPtr& other : context.observed.pods) {
     const auto place = context.names.replicaOf(other->meta.name.view());
@@ -83,7 +83,9 @@ ActionResult checkAlone(const ActionContext& context, Replica replica) {
     if (node != context.observed.nodes.end() && node->second.state == ObservedNode::State::kSilent)
       continue;
     const std::string name = other->meta.name.str();
-    const auto now = decode<kubeapi::MemberPod>(context.writes.get(Resource::kPods, name));
+    const Answer live = context.writes.get(Resource::kPods, name);
+    if (readFailed(live)) return resultOf(live);
+    const auto now = decode<kubeapi::MemberPod>(live);
     if (now != nullptr && now->meta.deletion_time)
       return {End::kStale, fmt::format("pod {} is terminating", name)};
   }

@@ -161,9 +161,8 @@ TEST_F(ClaimRights, AClaimThatAnyPodMountsWaitsUntilThatPodHasEnded) {
 
 // The role of an older chart.
 TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
-  cluster.no_statefulsets = statefulgroup::Answer();
-  cluster.no_statefulsets->code = base::Code::kForbidden;
-  cluster.no_statefulsets->message = "statefulsets.apps is forbidden";
+  cluster.no_reads[Resource::kStatefulSets] =
+      failedWith(base::Code::kForbidden, "statefulsets.apps is forbidden");
   createClaim("data-db-0-1");
   put(1, 3, deletesClaims());
   EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-2"));
@@ -174,7 +173,7 @@ TEST_F(ClaimRights, WithoutTheRightToReadStatefulSetsOnlyNewClaimsAreUsed) {
   settle();
   EXPECT_TRUE(cluster.isReady("db-0-0"));
   EXPECT_TRUE(isOwned("data-db-0-0"));
-  cluster.no_statefulsets.reset();
+  cluster.no_reads.clear();
   again();
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
@@ -194,6 +193,17 @@ TEST_F(ClaimRights, ClaimsOfAnEarlierGroupAreAdoptedWithTheirPods) {
   cluster.deleteGroup("db");
   settle();
   EXPECT_THAT(claims(), IsEmpty());
+}
+
+// No event reports such a claim to the group: only the failure brings the next reconcile.
+TEST_F(ClaimRights, AClaimThatCannotBeReadFailsTheReconcile) {
+  put(1, 3, deletesClaims());
+  patchClaim("data-db-0-2", {{"labels", nullptr}});
+  cluster.no_reads[Resource::kClaims] = failedWith(base::Code::kTimeout, "timeout");
+  EXPECT_THAT(pass().error, HasSubstr("reading claim data-db-0-2"));
+  cluster.no_reads.clear();
+  settle();
+  EXPECT_EQ(metaOf("data-db-0-2")["labels"]["stowage.dev/group-uid"], groupMeta()["uid"]);
 }
 
 TEST_F(ClaimRights, ClaimsThatWereAdoptedByNameAreReleased) {
@@ -274,12 +284,10 @@ TEST_F(ClaimRights, AStatefulSetIsFoundAsSoonAsTheApiServerAnswersAgain) {
   put(1, 3, hibernated());
   runStatefulSet(3);
   clock.advance(std::chrono::minutes(11));
-  statefulgroup::Answer timeout;
-  timeout.code = base::Code::kTimeout;
-  cluster.no_statefulsets = timeout;
+  cluster.no_reads[Resource::kStatefulSets] = failedWith(base::Code::kTimeout, "timeout");
   pass();
   for (const std::string& name : claims()) EXPECT_TRUE(isOwned(name)) << name;
-  cluster.no_statefulsets.reset();
+  cluster.no_reads.clear();
   settle();
   for (const std::string& name : claims()) EXPECT_FALSE(isOwned(name)) << name;
 }

@@ -55,6 +55,23 @@ TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileAnotherOneTerminates) {
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
+TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileTheOthersCannotBeRead) {
+  put(1, 3);
+  unready = {"db-0-0"};
+  kubelet();
+  takeRemovals();
+  cluster.no_reads[statefulgroup::Resource::kPods] = failedWith(base::Code::kTimeout, "timeout");
+  cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
+  for (int i = 0; i < 3; ++i) {
+    clock.advance(std::chrono::hours(1));
+    pass();
+  }
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  cluster.no_reads.clear();
+  pass();
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
+}
+
 // The pod keeps its last status, and the cache of nodes may be behind.
 TEST_F(LiveChecks, AMemberOnADeletedNodeDoesNotCountAsAvailable) {
   put(1, 3);

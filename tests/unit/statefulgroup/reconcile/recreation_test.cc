@@ -284,6 +284,20 @@ TEST_F(GroupRecreation, TheOldPodDoesNotCountAgainstTheQuota) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
+TEST_F(GroupRecreation, AMemberKeepsItsPodWhileQuotasCannotBeReadUnlessThatIsForbidden) {
+  put(1, 3);
+  takeRemovals();
+  cluster.trial =
+      refusedWith("exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3");
+  cluster.no_reads[Resource::kQuotas] = failedWith(base::Code::kTimeout, "timeout");
+  cluster.putGroup("db", groupSpec(1, 3, withImage("example.test/db:2")));
+  for (int i = 0; i < 5; ++i) pass();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  cluster.no_reads[Resource::kQuotas] = failedWith(base::Code::kForbidden, "forbidden");
+  settle();
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
+}
+
 TEST_F(GroupRecreation, AQuotaBehindTheOneThatTheApiServerNamesCounts) {
   const auto withLimit = [](const char* cpu) {
     Json spec = withImage("example.test/db:1");
