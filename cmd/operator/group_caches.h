@@ -3,6 +3,9 @@
 //
 //   informer --> onChange() --> Changed --> ControlLoop::add() --> Reconciler::reconcile()
 //
+// The label stowage.dev/group names the group of a pod; owner references do not count here.
+// App::Impl::wire() in app.cc connects Changed to the ControlLoop.
+//
 // First lists are consistent reads: a watch cache that lags could still show deleted objects.
 // Thread safety: start() and stop() from one owner; the rest from any thread.
 // Ownership: api, clock and metrics outlive it.

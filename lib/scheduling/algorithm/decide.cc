@@ -75,9 +75,10 @@ AvoidedNodes withFailedNodes(const placement::ClusterState& state,
   return all;
 }
 
-// Filter and Score. Only the feasible nodes that the pod avoids least take part. If nodes have
-// equal scores, Packing's raw score decides, then the lowest NodeIndex: usually the node that the
-// scheduler saw first. For another policy, write a SelectionPlugin (plugins/README.md).
+// Filter and Score. Only the feasible nodes that the pod avoids least take part. Of nodes with
+// equal scores, FirstOfBest (placement/selection/first.h) takes the highest raw score of Packing,
+// then the lowest NodeIndex: usually the node that the scheduler saw first. If the profile has a
+// SelectionPlugin, such as Random, that plugin selects instead (framework/profile_selection.cc).
 placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, Attempt attempt,
                              std::span<const NodeFilterResult> blocked,
                              std::span<const Symbol> failed_nodes) {

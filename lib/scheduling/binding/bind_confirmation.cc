@@ -1,4 +1,6 @@
-// BindingCycle after the bind was sent: what the binder, a read of the pod and the watch report.
+// BindingCycle after the bind was sent; binding_cycle.h draws the states. If a bind gets no answer,
+// bindFinished() receives BindOutcome::kUnknown from cmd/scheduler/api_binder.cc. The pod stays
+// assumed, readPod() reads it from the API server, and podRead() decides.
 #include <algorithm>
 #include <array>
 
@@ -66,7 +68,8 @@ void BindingCycle::bindFinished(const BindRequest& request, BindOutcome outcome,
   }
 }
 
-// The API server was not available, and the pod has no node. False: the bind has failed.
+// Since Kubernetes 1.37: plans another POST for a pod that has no node after an outage of the API
+// server. False: the scheduler does not repeat this bind.
 bool BindingCycle::repeatBind(PendingBind& pending) {
   if (!context_.features().repeats_bindings || pending.request.extender ||
       pending.repeated == kRepeatAfter.size()) {

@@ -171,7 +171,7 @@ void BindingCycle::sendReady() {
   }
 }
 
-// The binder has no place for the pod, which costs it no attempt.
+// The Binder is full. The pod returns to the active queue, and the attempt does not count.
 void BindingCycle::putBack(const PendingBind& pending) {
   const Symbol uid = pending.request.pod.uid;
   unreserve(pending);

@@ -10,9 +10,11 @@
 //                                   kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                                  kWaitingForWatch ◄────┘ (without a PodReader)
 //
-// The pod is assumed on its node from start() on. Any failure runs Unreserve, frees the node and
-// hands the pod to the failure handler. In every state the watch can end the wait: it shows the pod
-// on a node, or deleted.
+// The pod is assumed on its node from start() on. After any failure, fail() runs Unreserve, frees
+// the node and calls the FailureHandler. The Binder (ports.h) queues the POST. If the Binder is
+// full, a pod that has waited for a plugin stays in kReadyToBind. putBack() returns any other pod
+// to the scheduling queue. The watch ends the binding when it shows the pod deleted or on a node.
+// In kBinding, a pod that the watch shows on a node still waits for the answer to its bind.
 //
 // If a bind gets no answer, the pod may be bound. It stays assumed, and readPod() reads it from the
 // API server until that answers. podRead() then decides: a pod with a node is done, and a pod
@@ -87,7 +89,7 @@ class BindingCycle final : private BindingHandle {
     State state = State::kWaitingOnPermit;
     std::size_t next_plugin = 0;  // to run in this state
     PluginSet enabled = 0;        // in the profile, when the pod was decided
-    bool announced = false;       // it waits; status.nominatedNodeName shows the node, if it may
+    bool announced = false;       // the pod has waited for Permit or PreBind; see announce()
     bool seen_placed = false;     // the watch showed the pod on a node before the answer came
     bool moved_by_flush = false;
     std::uint32_t reads = 0;

@@ -142,7 +142,7 @@ Decision SchedulingCycle::decidePod(const CurrentAttempt& attempt) {
     decision.outcome = Failed{kNotAsked};
     return decision;
   }
-  // That ends the preemption, not the attempt.
+  // The extenders cannot be asked about the candidates. Preemption fails; the attempt goes on.
   ExtenderAnswers answers = *extender_queue_.answersFor(uid);
   answers.candidates.emplace().error = kNotAsked;
   return decideWith(&answers);

@@ -2,10 +2,10 @@
 // about them. Single-threaded. An exception while handling a pod is that pod's failure alone.
 // Source of the semantics: kube-scheduler schedule_one.go, v1.36.3.
 //
-//   next pod ─► skip? ─► decide ─┬─ a node ─────────────► binding cycle (binding_cycle.h)
-//                                ├─ victims ────────────► preemption (evictions.h)
-//                                ├─ a question ─────────► parked until extenders answer
-//                                └─ no node, an error ──► failure handler: back to the queue
+//   next pod ─► skip? ─► decide ─┬─ SelectedNode ───────────► binding cycle (binding_cycle.h)
+//                                ├─ Preempt ────────────────► preemption (evictions.h)
+//                                ├─ AskExtenders ───────────► parked until extenders answer
+//                                └─ Unschedulable, Failed ──► failure handler: back to the queue
 //
 // schedulePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
 // PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, Permit, PreBind,

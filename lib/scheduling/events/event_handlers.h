@@ -8,8 +8,12 @@
 //
 //   it has ended, or was deleted           onPodDelete()       it leaves its node and the queue
 //   it has a node                          onAssignedPod()     it counts on that node
-//   it has none, and the scheduler is ours onUnscheduledPod()  it enters the queue
-//   it has none, and another scheduler     keepForLaterProfiles()
+//   it has no node, and our schedulerName  onUnscheduledPod()  it enters the queue
+//   it has no node, and another scheduler  keepForLaterProfiles()
+//
+// A terminating or assumed pod does not enter the queue. A pod with scheduling gates enters it as
+// gated (SchedulingQueue::add()). The informer reports Succeeded and Failed pods as deleted
+// (cmd/scheduler/failed_pods.h).
 //
 // A handler decides by the object as it is now and by what the cache and the queue already know of
 // it, so that repeated, merged and late events do no harm. Single-threaded. Source of the

@@ -5,7 +5,10 @@
 //   EventHandlers::onChange() --> requeuePods() --> QueueingHints::mayHelp()
 //                                                     --> SchedulingQueue::requeue()
 //
-// Called once the cache shows the event. Single-threaded.
+// A hint is queueingHint() of a filter; plugins/README.md lists the events of each filter.
+// cycle/unschedulable_plugins.h has the reasons that are no plugins, such as an empty cluster.
+// If no event helps, SchedulingQueue::runTimers() requeues the pod after five minutes.
+// The caller applies the event to the cache first. Single-threaded.
 #pragma once
 
 #include <string_view>

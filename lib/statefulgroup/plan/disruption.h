@@ -10,15 +10,16 @@
 
 namespace stowage::statefulgroup {
 
-// The members that have pods, in update order; the shard outlives them. First come members that
-// have not joined, then those with an operation. The others follow by their roles' updatePriority,
-// within a role from the highest ordinal down, and with volumes on cordoned nodes last.
+// The members that have pods, in update order; the shard outlives them. First come outdated members
+// that have not joined or caught up (isUnheard()), then members with an operation. Then the lowest
+// updatePriority goes first, unless the order is OrdinalDescending. Within one priority, members
+// with claims on cordoned nodes go last. Otherwise the highest ordinal goes first.
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::group::Spec& spec);
 
-// Invariant I1. Voters that serve without that member: they are available, and no operation on them
-// is running.
+// Counts the other voters that are available and have no operation, or only a resize. This is the
+// count of invariant I1 (docs/statefulgroup.md).
 int availableWithout(const ShardView& shard, const Member& member);
-// How many voters must serve: the floor of those that exist or are wanted, whichever are more.
+// The shard's minAvailable: floorOf() (quorum.h) of the existing or desired voters, the larger.
 int floorFor(const ShardView& shard, const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for a while.
 bool maySpare(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);

@@ -1,10 +1,13 @@
-// Rules that replace or update members which serve: one at a time, and only while the shard can
-// spare it.
+// Rules that replace or update available members, one at a time. They disrupt a member only while
+// enough other voters of its shard are available (maySpare()).
 //
-// Why is a member not updated now? ShardPlan::waits_for has the reason and ShardPlan::rule the rule
-// that gave it; `kubectl stowage status` shows both. Either a rule above this one acts or waits,
-// mostly wait-for-members (rules.cc). Or updateMembers() waits because of updateObstacle() or
-// isRecreationBlocked().
+// updateMembers() takes the first outdated member of inUpdateOrder() (disruption.h). It updates no
+// member with strategy OnDelete, and none below a partition (targetOf() in desired.h). Earlier
+// rules update pods that are pending or not ready (replace_unready.cc).
+//
+// If an update waits, `kubectl stowage status` shows the reason and the rule that gave it
+// (ShardPlan::waits_for and ::rule). Either an earlier rule of rules.cc acts or waits, usually
+// wait-for-members. Or updateMembers() waits because of updateObstacle() or isRecreationBlocked().
 #include <fmt/format.h>
 
 #include <algorithm>

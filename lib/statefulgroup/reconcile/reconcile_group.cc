@@ -114,8 +114,8 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
     syncBudgets(context, group, result);
     ClaimOwnership(context, result).sync();
   } else if (mode == GroupMode::kPaused && !hasFinalizer(context.group)) {
-    // Without the finalizer this is the last chance: the garbage collector deletes what the group
-    // owns together with the group.
+    // Without the finalizer, the garbage collector deletes owned claims together with the group.
+    // So the operator updates the claims' owner references even while the group is paused.
     ClaimOwnership(context, result).sync();
   }
   PlanExecutor executor(context, group, revisions.history(), stop, result);

@@ -40,8 +40,8 @@ ActionResult prepareVoluntary(const ActionContext& context, const RemovePod& act
   return ready;
 }
 
-// Records the operation on the pod. If a policy forbids that, the pod is removed without a record,
-// unless agents have to be asked.
+// Records the operation on the pod. If an admission policy refuses that patch, the operator goes on
+// without a record. If hooks must run before the removal, the operator keeps the pod instead.
 ActionResult prepare(const ActionContext& context, const RemovePod& action,
                      Preconditions& preconditions) {
   const Answer written = recordOperation(context, *action.pod, *action.operation, preconditions);
@@ -76,10 +76,12 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 
 // Before a voluntary disruption, in this order:
 //   1. Enough other members are available, as the API server has them now (shard_check.h).
-//   2. The next pod of the member could be created (recreation_check.h).
-//   3. The operator records the operation in an annotation of the pod.
-//   4. If the group has hooks, the agents agree.
-//   5. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
+//   2. For an update, the operator creates missing claims and tries the next pod with a dry run
+//      (recreation_check.h).
+//   3. The operator records the operation in the pod's annotation stowage.dev/operation.
+//   4. The hooks succeed: health gate, switchover, leave (MemberHooks::beforeDisruption()).
+//   5. For a scale-in, the operator marks the member's claims (markClaimsLeft()).
+//   6. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
 // The planner has chosen between eviction and deletion (plan/voluntary.cc).
 ActionResult execute(const RemovePod& action, const std::string& reason,
                      const ActionContext& context) {
