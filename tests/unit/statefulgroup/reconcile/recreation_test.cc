@@ -87,6 +87,16 @@ TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 
+// A user may take days to decide. The planner waits, and plans no removal that is then refused.
+TEST_F(GroupRecreation, AnUpdateThatADeletedClaimBlocksReadsNoPods) {
+  put(1, 3, withClaims());
+  deleteClaim("data-db-0-2");
+  put(1, 3, withClaims(withImage("example.test/db:2")));
+  cluster.no_reads[Resource::kPods] = failedWith(base::Code::kTimeout, "timeout");
+  EXPECT_EQ(pass().error, "");
+  EXPECT_EQ(condition("Progressing"), "False/RecreationBlocked");
+}
+
 TEST_F(GroupRecreation, AClaimDeletedBehindTheCachesKeepsItsPod) {
   put(1, 3, withClaims());
   takeRemovals();
