@@ -35,7 +35,7 @@ base::Result<ServerVersion> readServerVersion(std::string_view json) {
 }
 
 bool VersionChoice::answered(int minor, base::SteadyTime now) {
-  // Who was silent may have been of the old version.
+  // An API server that did not answer may have had the old version.
   const bool silence = now - last_answer_ > patience_ / 2;
   last_answer_ = now;
   if (followed_ == minor) {

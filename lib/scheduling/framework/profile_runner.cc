@@ -240,7 +240,7 @@ std::optional<ProfileRunner::Explanation> ProfileRunner::preFilter(const Attempt
     if ((shape.active_filters >> i & 1) == 0) continue;
     const auto why = filters_[i].plugin->preFilter(attempt.pod, shape);
     if (!why) continue;
-    // The last one is told, as upstream; an unresolvable one is the last.
+    // As upstream, the last rejection is reported. An unresolvable one ends the loop.
     rejection = Explanation{fitErrorMessage(cache_.nodeCount(), why->message),
                             bitOf(filters_[i].id), why->unresolvable, why->message};
     if (why->unresolvable) break;

@@ -1,4 +1,4 @@
-// A refused resource is told in three places, once each, and taken back when it is given again.
+// A refused resource is reported in three places, once each, until the API server allows it again.
 #include "cmd/scheduler/degraded_features.h"
 
 #include <gmock/gmock.h>

@@ -79,7 +79,7 @@
 - name: preemption-of-several
   shows: Several victims on one node, all marked and deleted; nothing happens before the last is gone.
   differs:
-  - deviation: "is woken only if it now fits that node"
+  - deviation: "is requeued only if it now fits that node"
     kube_may_say: "0/1 nodes are available: 1 Insufficient cpu. preemption: not eligible due to a terminating pod on the nominated node."
   steps:
   - nodes: {n1: {}}
