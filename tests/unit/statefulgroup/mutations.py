@@ -121,7 +121,7 @@ MUTATIONS = [
      "same && before->last_transition_time ? *before->last_transition_time : view_.now;",
      "same ? view_.now : view_.now;"),
     ("nodes: a pod on a deleted node counts as ready", ACTIONS + "shard_check.cc",
-     "live.nodes[name] = {ObservedNode::State::kGone, {}, {}};", ";"),
+     "live.nodes[name] = {ObservedNode::State::kGone, {}, {}};", "static_cast<void>(live);"),
     ("halted: new members follow a stuck update", PLAN + "recreate_revision.cc",
      "return as_others ? context.current : member.target;", "return as_others ? member.target : member.target;"),
     ("taken: a member that is being updated is recreated at its old revision", PLAN + "unavailable.cc",
