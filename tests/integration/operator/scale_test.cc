@@ -58,6 +58,8 @@ class ManyGroupsIt : public OperatorWorld {
         << ready() << " of " << all << " are ready";
   }
   void form() {
+    constexpr std::size_t kAtOnce = 50;  // one call of kubectl has a time limit
+    const auto start = Clock::now();
     std::vector<Json> groups;
     for (int i = 0; i < count(); ++i) {
       Json spec = imagePatch("example.test/db:1");
@@ -65,9 +67,10 @@ class ManyGroupsIt : public OperatorWorld {
       spec["template"]["spec"]["terminationGracePeriodSeconds"] = 0;
       spec["template"]["spec"]["automountServiceAccountToken"] = false;
       groups.push_back(group("g" + std::to_string(i), spec));
+      if (groups.size() < kAtOnce && i + 1 < count()) continue;
+      ASSERT_NO_FATAL_FAILURE(createAll(cluster_, groups));
+      groups.clear();
     }
-    const auto start = Clock::now();
-    createAll(cluster_, groups);
     awaitAll();
     std::printf("  %d groups of 3 x 3 ready after %.1f s\n", count(), secondsSince(start));
   }
@@ -158,7 +161,7 @@ class ManyGroupsIt : public OperatorWorld {
 };
 
 TEST_F(ManyGroupsIt, ManyGroupsBecomeReadyScaleAndStayUnchanged) {
-  form();
+  ASSERT_NO_FATAL_FAILURE(form());
   change();
   rest();
 }
