@@ -65,7 +65,7 @@ MUTATIONS = [
      "labels.set(requirement.key, requirement.values.front());",
      "if (labels.find(requirement.key) == nullptr) labels.set(requirement.key, requirement.values.front());"),
     ("preemption: pods of the same priority may be evicted", PREEMPTION + "victim_search.cc",
-     "victim.spec.priority >= preemptor.spec.priority", "victim.spec.priority > preemptor.spec.priority"),
+     "pod->priority < priority && mayEvict(*pod->pod)", "pod->priority == priority || mayEvict(*pod->pod)"),
     ("budgets-order: protected pods are not reprieved first", PREEMPTION + "select_victims.cc",
      "(ledger.overdraws(*pod) ? overdrawing : others)", "(ledger.overdraws(*pod) ? others : others)"),
     ("budgets-granted: an eviction that was counted already counts again", PREEMPTION + "disruption_budgets.cc",
@@ -82,9 +82,9 @@ MUTATIONS = [
 
 def caught():
     tested = planted_bugs.run(
-        [f"build/dev/tests/conformance/{TEST}", "--gtest_filter=*Generated*"],
+        [f"build/dev/tests/conformance/{TEST}", "--gtest_fail_fast", "--gtest_filter=SchedulerConformance.*Cases"],
         env={**os.environ, "STOWAGE_CONFORMANCE_CASES": os.environ.get("N", "4000")})
-    found = re.search(r"case \d+ of seed \d+: .{0,100}", tested.stdout)
+    found = re.search(r"(case \d+ of seed \d+|[\w-]+\.json\"): .{0,100}", tested.stdout)
     return found.group(0) if tested.returncode != 0 and found else None
 
 
