@@ -148,18 +148,19 @@ TEST_F(VolumesOnRealApi, AStaticVolumeOfAWaitingClassIsBoundThenThePod) {
   EXPECT_TRUE(comesTo("q", "n2", scheduler)) << "the second pod of the claim follows it";
   EXPECT_EQ(claim("data")["spec"]["volumeName"], pv_);
   EXPECT_EQ(claim("data")["status"]["phase"], "Bound");
-  // Both pods write the volume. If their writes cross, either one may get a conflict, lose its
-  // nomination, and find the claim bound in its next attempt.
-  std::string nominated;
-  for (const char* name : {"p", "q"}) {
-    const Json status = getObject(cluster_, {"pod", name, "-n", ns_})["status"];
-    if (nominated.empty()) nominated = status.value("nominatedNodeName", "");
-  }
   // The API server ends a nomination with the binding from 1.35 on (its feature gate
   // ClearingNominatedNodeNameAfterBinding); before, it stands and names the pod's own node.
   const Json version = Json::parse(cluster_.kubectl({"get", "--raw", "/version"}).output);
   const bool clears = std::stoi(version["minor"].get<std::string>()) >= 35;
-  EXPECT_EQ(nominated, clears ? "" : "n2");
+  // Both pods write the volume. If the write of q comes first, p gets a conflict, loses its
+  // nomination, and finds the claim bound in its next attempt.
+  const std::string failure = "bind failed pod=\"" + ns_ + "/p\"";
+  const bool p_failed = scheduler.process().log().find(failure) != std::string::npos;
+  for (const std::string name : {"p", "q"}) {
+    if (!clears && name != (p_failed ? "q" : "p")) continue;
+    const Json status = getObject(cluster_, {"pod", name, "-n", ns_})["status"];
+    EXPECT_EQ(status.value("nominatedNodeName", ""), clears ? "" : "n2") << name;
+  }
 }
 
 TEST_F(VolumesOnRealApi, ImmediateClaimsAreWaitedFor) {
