@@ -18,10 +18,7 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 
 Answer refusedWith(const std::string& message) {
-  Answer answer;
-  answer.code = base::Code::kForbidden;
-  answer.message = message;
-  return answer;
+  return failedWith(base::Code::kForbidden, message);
 }
 
 class GroupRecreation : public GroupVolumes {
