@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Everything, also what CI has no time for, each part with its time. Two to three hours on two cores. See --help.
+# Everything, also what CI has no time for, each part with its time. It takes many hours on two cores. See --help.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # shellcheck source=scripts/lib/steps.sh

@@ -84,7 +84,9 @@ def plant(mutations, target, caught):
     run(["cmake", "--preset", "dev"])
     # Tests that fail or time out without any bug would seem to catch them all.
     built = run(["ninja", "-C", "build/dev", target])
-    if found := built.stdout[-2000:] if built.returncode != 0 else caught():
+    if built.returncode != 0:
+        sys.exit(f"error: {target} does not build without a planted bug: {built.stdout[-2000:]}")
+    if found := caught():
         sys.exit(f"error: the tests fail without a planted bug; repair that first: {found}")
     chosen = [m for m in mutations if not sys.argv[1:] or m[0].split(":")[0] in sys.argv[1:]]
     missed = 0
