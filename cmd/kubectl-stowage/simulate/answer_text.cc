@@ -26,6 +26,30 @@ std::string unshown(std::size_t rows) {
                            : fmt::format("... and {} more: -o json shows all\n", rows - kMostRows);
 }
 
+// A pod that is too large for every node waits for the same reason with each policy.
+std::string whyPodsWait(const simulation::Comparison& comparison) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> reasons;  // with their policies
+  for (const simulation::Occupation& each : comparison.occupations) {
+    if (each.example.empty()) continue;
+    const auto same = std::find_if(reasons.begin(), reasons.end(),
+                                   [&](const auto& known) { return known.first == each.example; });
+    if (same == reasons.end()) {
+      reasons.push_back({each.example, {each.title}});
+    } else {
+      same->second.push_back(each.title);
+    }
+  }
+  const std::size_t policies = comparison.occupations.size() - 1;  // without today's
+  std::string text;
+  for (const auto& [why, titles] : reasons) {
+    const std::string who = titles.size() > 1 && titles.size() == policies
+                                ? "Every policy"
+                                : fmt::format("{}", fmt::join(titles, "; "));
+    text += fmt::format("\n{}: a pod waits: {}\n", who, why);
+  }
+  return text;
+}
+
 std::string describeAnswer(const simulation::Comparison& comparison, bool colours) {
   std::string text = fmt::format(
       "{}. The scheduler reschedules {} with each policy. DaemonSet pods and static "
@@ -40,11 +64,7 @@ std::string describeAnswer(const simulation::Comparison& comparison, bool colour
   }
   text += table.text("", colours);
   if (comparison.not_simulated > 0) text += "\n" + notSimulatedText(comparison) + "\n";
-  for (const simulation::Occupation& each : comparison.occupations) {
-    if (!each.example.empty())
-      text += fmt::format("\n{}: a pod waits: {}\n", each.title, each.example);
-  }
-  return text;
+  return text + whyPodsWait(comparison);
 }
 
 std::string moreText(const simulation::Fit& fit) {

@@ -71,6 +71,24 @@ TEST(SimulateAnswer, TextsAnswerTheQuestionInTheFirstLine) {
                answerText(answered(ConsolidateQuestion{}, cluster.snapshot)));
 }
 
+TEST(SimulateAnswer, PoliciesWithTheSameReasonShareOneLine) {
+  SmallCluster cluster = someCluster();
+  cluster.pod("large", "", "5");
+  Answer compared = answered(CompareQuestion{}, cluster.snapshot);
+  const auto reasons = [&] {
+    const std::string text = answerText(compared);
+    return text.substr(text.rfind("\n\n", text.find(": a pod waits: ")) + 2);
+  };
+  EXPECT_EQ(reasons(), "Every policy: a pod waits: 0/3 nodes are available: 3 Insufficient cpu.\n");
+
+  auto& occupations = std::get<simulation::Comparison>(compared).occupations;
+  occupations[2].example = "another reason";
+  occupations[3].example.clear();
+  EXPECT_EQ(reasons(),
+            "kube-scheduler, default; Stowage, Pack: a pod waits: 0/3 nodes are available: 3 "
+            "Insufficient cpu.\n\nkube-scheduler, MostAllocated: a pod waits: another reason\n");
+}
+
 TEST(SimulateAnswer, JsonHasStableFields) {
   const SmallCluster cluster = someCluster();
   const auto json = [&](const Question& question) {
