@@ -50,13 +50,13 @@ void BindingCycle::bindFinished(const BindRequest& request, BindOutcome outcome,
       if (outcome == BindOutcome::kRejected) {
         learnFromRefusal(context_.outcomes, context_.clock, *pending.pod, pending.request.node);
       }
-      failBind(uid, message, false);
+      failBind(uid, message, Report::kEvent);
       return;
     case AfterBind::kFailSilently:
-      failBind(uid, message, true);
+      failBind(uid, message, Report::kNone);
       return;
     case AfterBind::kReadPod:
-      if (request.extender) pending.extender_error = message;
+      pending.error = message;
       pending.unclear = outcome == BindOutcome::kUnknown;
       --outstanding_;
       readPod(pending);
@@ -116,8 +116,8 @@ void BindingCycle::podRead(const PodRef& ref, const std::optional<kubeapi::PodPt
     case PodRead::kUnbound: {
       const bool changed = entry != nullptr && replacePodAndShape(context_, *entry, fresh);
       if (pending.unclear && !changed && !fresh->meta.deletion_time && repeatBind(pending)) return;
-      const std::string error = pending.extender_error;
-      failBind(uid, error, error.empty());
+      const std::string error = pending.error;  // failBind() erases `pending`
+      failBind(uid, error, Report::kEvent);
       return;
     }
     case PodRead::kBound: {

@@ -219,14 +219,14 @@ void BindingCycle::abandon(const Symbol& uid) {
   if (pod != nullptr && pod->assumed) release(uid);
 }
 
-bool BindingCycle::cancel(const Symbol& uid) {
+bool BindingCycle::cancel(const Symbol& uid, const std::string& why) {
   const auto found = pending_.find(uid);
   if (found == pending_.end()) return false;
   const PendingBind& pending = found->second;
   if (pending.state > State::kBinding) return false;
   const bool sent = pending.state == State::kBinding;
   if (sent && !context_.ports.binder->cancel(pending.request.pod)) return false;
-  fail(uid, "preempted", true);
+  fail(uid, why, Report::kNone);
   return true;
 }
 
@@ -259,7 +259,7 @@ void BindingCycle::release(const Symbol& uid) {
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, "AssignedPodDelete");
 }
 
-void BindingCycle::fail(const Symbol& pod, const std::string& message, bool silent) {
+void BindingCycle::fail(const Symbol& pod, const std::string& message, Report report) {
   const Symbol uid(pod.view());  // `pod` may be part of what is erased
   const PendingBind pending = take(pending_.find(uid));
   unreserve(pending);
@@ -275,7 +275,7 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, bool sile
   const bool deleted = entry->pod->meta.deletion_time.has_value();
   Failure failure;
   failure.message = message;
-  failure.silent = silent || deleted;
+  failure.silent = report == Report::kNone || deleted;
   failure.nomination = Failure::Nomination::kKeep;
   if (!deleted && pending.announced) {
     failure.nomination = Failure::Nomination::kRetract;
@@ -287,10 +287,10 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, bool sile
 
 // Text: schedule_one.go bindingCycle and framework.go RunBindPlugins. The error of an extender
 // stands alone.
-void BindingCycle::failBind(const Symbol& uid, const std::string& message, bool silent) {
+void BindingCycle::failBind(const Symbol& uid, const std::string& message, Report report) {
   const bool by_extender = pending_.at(uid).request.extender.has_value();
   const char* const by_us = "binding rejected: running Bind plugin \"DefaultBinder\": ";
-  fail(uid, (by_extender ? "" : by_us) + message, silent);
+  fail(uid, (by_extender ? "" : by_us) + message, report);
 }
 
 // The pod is on a node, or deleted. `bound`: it is on the node that was decided.

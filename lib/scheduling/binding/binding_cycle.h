@@ -49,8 +49,8 @@ class BindingCycle final : private BindingHandle {
   // Ends the binding of a pod after an exception, if the binder has not taken it.
   void abandon(const Symbol& uid);
   // Takes back a decision whose bind has not been sent. True: the node is free again and the pod
-  // backs off. For victims of a preemption and for deleted pods.
-  bool cancel(const Symbol& uid);
+  // backs off. For victims of a preemption and for deleted pods; `why` goes to the log.
+  bool cancel(const Symbol& uid, const std::string& why);
   // The configuration has other extenders now: finds again which of them binds a pod.
   void extendersChanged();
 
@@ -82,6 +82,8 @@ class BindingCycle final : private BindingHandle {
     kReadPodLater,
     kWaitingForWatch,
   };
+  // Whether the user sees a failure, as the event FailedScheduling and in the pod's condition.
+  enum class Report : std::uint8_t { kEvent, kNone };
   struct PendingBind {
     kubeapi::PodPtr pod;  // as it was decided
     BindRequest request;
@@ -94,11 +96,11 @@ class BindingCycle final : private BindingHandle {
     bool moved_by_flush = false;
     std::uint32_t reads = 0;
     std::uint32_t repeated = 0;  // binds after the first one
-    bool unclear = false;        // no answer came, or one of a server in trouble
+    bool unclear = false;        // the last bind ended as BindOutcome::kUnknown
     base::SteadyTime send_at{};  // kReadyToBind: not before
     base::SteadyTime first_attempt{};
     base::SteadyTime read_at{};
-    std::string extender_error;  // what came instead of an extender's answer
+    std::string error;  // of the last bind, while the pod is read
   };
   using Pending = std::unordered_map<Symbol, PendingBind>;  // by uid of the pod
   struct Plugin {
@@ -126,8 +128,8 @@ class BindingCycle final : private BindingHandle {
   // Each ends the binding of the pod.
   void pluginFailed(const PendingBind& pending, std::string_view point, const BindingPlugin& plugin,
                     const std::string& error);
-  void fail(const Symbol& uid, const std::string& message, bool silent = false);
-  void failBind(const Symbol& uid, const std::string& message, bool silent);
+  void fail(const Symbol& uid, const std::string& message, Report report = Report::kEvent);
+  void failBind(const Symbol& uid, const std::string& message, Report report);
   void complete(const Symbol& uid, bool bound);
   PendingBind take(Pending::iterator found);
   void unreserve(const PendingBind& pending);

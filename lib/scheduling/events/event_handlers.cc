@@ -136,7 +136,7 @@ void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t p
   if (pod->meta.deletion_time) {
     endNomination(context_, pod, Symbol());
     // A finalizer may keep it for long, and it needs no volumes and no node any more.
-    if (assumed) binding_.cancel(pod->meta.uid);
+    if (assumed) binding_.cancel(pod->meta.uid, "the pod is being deleted");
   } else if (!assumed) {
     nominationSeen(context_, pod);
   }

@@ -121,7 +121,7 @@ void Evictions::evict(PendingPreemption& pending, const PodRef& victim) {
   const kubeapi::PodPtr pod = known->pod;
   if (pod->meta.deletion_time || state_.terminating().contains(victim.uid)) return;  // is leaving
   const std::string& name = context_.profiles[pending.profile]->schedulerName();
-  if (binding_.cancel(victim.uid)) {
+  if (binding_.cancel(victim.uid, "preempted")) {
     reporter_.preempted(victim, pod->meta.resource_version, pending.preemptor, pending.node, name,
                         context_.features().tells_preemption_in_memory);
     return;

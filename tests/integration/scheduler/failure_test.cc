@@ -169,6 +169,41 @@ TEST_F(SchedulerUnderFailure, ApiServerKilledAndRestartedOnTheSameDataNothingIsL
   expectBoundExactlyOnce(20);
 }
 
+// The API server answers 500, which does not say whether the pod is bound.
+TEST_F(SchedulerUnderFailure, APodShowsThatAWebhookForBindingsIsDown) {
+  createNodes(1);
+  Json webhook = Json::parse(R"({"name": "down.example.test", "failurePolicy": "Fail",
+    "sideEffects": "None", "admissionReviewVersions": ["v1"],
+    "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"],
+               "resources": ["pods/binding", "configmaps"]}]})");
+  webhook["clientConfig"]["service"] = {{"namespace", ns_}, {"name", "absent"}};
+  webhook["namespaceSelector"]["matchLabels"]["kubernetes.io/metadata.name"] = ns_;
+  createAll(cluster_, {Json{{"apiVersion", "admissionregistration.k8s.io/v1"},
+                            {"kind", "ValidatingWebhookConfiguration"},
+                            {"metadata", {{"name", ns_}}},
+                            {"webhooks", Json::array({webhook})}}});
+  const auto isInForce = [&] {
+    return cluster_.kubectl({"create", "configmap", "probe", "-n", ns_, "--dry-run=server"})
+               .exit_code != 0;
+  };
+  ASSERT_TRUE(waitFor(isInForce, 30s));
+  SchedulerProcess scheduler(cluster_, {});
+  ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
+  createPods(1);
+
+  ASSERT_TRUE(
+      waitFor([&] { return !podEvents(cluster_, ns_, "p-0", "FailedScheduling").empty(); }, 30s))
+      << scheduler.process().log();
+  Json condition;
+  ASSERT_TRUE(waitFor(
+      [&] { return (condition = scheduledCondition(cluster_, ns_, "p-0")).is_object(); }, 30s));
+  EXPECT_EQ(condition["reason"], "SchedulerError");
+  EXPECT_THAT(condition.value("message", ""), HasSubstr("failed calling webhook"));
+
+  EXPECT_EQ(cluster_.kubectl({"delete", "validatingwebhookconfiguration", ns_}).exit_code, 0);
+  EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == 1; }, 60s));
+}
+
 // Two that both take themselves for the only one, as without a lease.
 TEST_F(SchedulerUnderFailure, TwoOfOneNameWithoutALeaseBindEveryPodExactlyOnce) {
   createNodes(4);

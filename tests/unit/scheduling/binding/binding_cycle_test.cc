@@ -123,6 +123,35 @@ TEST_F(BindingTest, AConflictWithAPodThatIsStillFreeIsTriedAgain) {
   EXPECT_THAT(h.binder.requests, SizeIs(2));
 }
 
+// For example while a webhook for bindings is down. The user has no other way to see the cause.
+TEST_F(BindingTest, AnErrorIsReportedOnceTheReadShowsThePodUnbound) {
+  begin();
+  std::size_t bind = 0;
+  for (const BindOutcome outcome : {BindOutcome::kUnknown, BindOutcome::kConflict}) {
+    const std::string error = "failed calling webhook " + std::to_string(bind);
+    h.answerBind(bind, outcome, error);
+    EXPECT_THAT(h.notes("FailedScheduling"), SizeIs(bind)) << "the pod may be bound";
+    h.scheduler->handle(scheduling::PodReadAnswer{ref(), pod().build()});
+    ASSERT_THAT(h.notes("FailedScheduling"), SizeIs(++bind));
+    EXPECT_EQ(h.notes("FailedScheduling").back(),
+              "binding rejected: running Bind plugin \"DefaultBinder\": " + error);
+    EXPECT_EQ(h.status.patches.back().reason, "SchedulerError");
+    h.advance(10s);
+    ASSERT_EQ(h.settle(), 1);
+  }
+}
+
+TEST_F(BindingTest, AConflictWithATerminatingPodIsNotReported) {
+  begin();
+  h.answerBind(0, BindOutcome::kConflict, "the pod is being deleted");
+  PodBuilder terminating = pod();
+  terminating.edit().meta.deletion_time = h.clock.wallNow();
+  h.scheduler->handle(scheduling::PodReadAnswer{ref(), terminating.build()});
+  EXPECT_THAT(h.notes("FailedScheduling"), IsEmpty());
+  EXPECT_THAT(h.status.patches, IsEmpty());
+  EXPECT_EQ(h.scheduler->assumedPods(), 0U);
+}
+
 // The watch shows what was read a little later, and then nothing about it is new.
 TEST_F(BindingTest, APodThatWasReadAnewIsDecidedOnAsItIsNow) {
   begin();
