@@ -95,6 +95,22 @@ TEST_F(AgentsIt, TheOperatorWaitsForASilentAgentAsLongAsThePolicySays) {
     awaitEvent("HealthGateFailed", std::string(pod) + " has not passed its health gate within 4 s");
 }
 
+// An eviction that the API server refuses for its preconditions blocks the PodDisruptionBudget for
+// two minutes, which is longer than awaitRest() waits.
+TEST_F(AgentsIt, APodThatChangesWhileItsAgentIsAskedDoesNotHoldUpTheRollout) {
+  create(gates(60, "Block", 20));
+  const Switch changed = makeSwitch();
+  answer([this, changed](const std::string& verb, const std::string& pod) {
+    if (verb == "pre-disruption" && !changed->exchange(true)) setLabel(pod, "lag", "0");
+    return "yes";
+  });
+  const std::size_t mark = auditMark(cluster_);
+  changeGroup("db", imagePatch("example.test/db:2"));
+  awaitRest("db");
+  EXPECT_TRUE(*changed);
+  EXPECT_THAT(removals(mark), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
+}
+
 // Until there is a yes, however long that takes.
 TEST_F(AgentsIt, AHealthGateBlocksADisruptionAndTheNextOneUntilTheMemberHasCaughtUp) {
   create(gates(2, "Block"));

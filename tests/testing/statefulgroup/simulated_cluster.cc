@@ -306,12 +306,14 @@ Answer SimulatedCluster::evict(const ObjectName& pod, const Preconditions& preco
   arrive();
   Json* found = at(pod);
   if (found == nullptr) return notFound(pod.name);
-  if (const std::string why =
-          broken(*found, preconditions.uid.str(), preconditions.resource_version);
-      !why.empty())
-    return refusal(Code::kConflict, "Conflict", why);
   std::string why;
   if (!budgetsAllow(*found, why)) return refusal(Code::kTooManyRequests, "TooManyRequests", why);
+  why = broken(*found, preconditions.uid.str(), preconditions.resource_version);
+  if (!why.empty()) {
+    // The API server has counted the budget down by now.
+    if (remembers_evictions) rememberEviction(*found);
+    return refusal(Code::kConflict, "Conflict", why);
+  }
   beginWrite("evict", {pod.resource, pod.name});
   if (remembers_evictions) rememberEviction(*found);
   return removeObject({pod.resource, pod.name}, *found);

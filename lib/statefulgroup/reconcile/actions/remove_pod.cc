@@ -55,6 +55,17 @@ ActionResult prepare(const ActionContext& context, const RemovePod& action,
   return action.voluntary ? prepareVoluntary(context, action) : ActionResult{};
 }
 
+// The API server counts the PodDisruptionBudget down before it checks the preconditions. After a
+// conflict, the budget would count the running pod as disrupted for two minutes.
+ActionResult checkUnchanged(const ActionContext& context, const std::string& pod,
+                            const Preconditions& preconditions) {
+  const Answer live = context.writes.get(Resource::kPods, pod);
+  if (!live.ok()) return resultOf(live);
+  const auto identity = identityOf(live.body);
+  if (identity && identity->resource_version == preconditions.resource_version) return {};
+  return {End::kStale, fmt::format("pod {} has changed", pod)};
+}
+
 void recordRemoval(const ActionContext& context, const RemovePod& action, const std::string& reason,
                    const ActionResult& result, const std::string& message) {
   const std::string name = action.pod->meta.name.str();
@@ -92,6 +103,10 @@ ActionResult execute(const RemovePod& action, const std::string& reason,
   }
   const std::string name = action.pod->meta.name.str();
   const bool evict = action.removal == Removal::kEvict;
+  if (evict) {
+    if (ActionResult check = checkUnchanged(context, name, preconditions); !check.done())
+      return check;
+  }
   const Answer answer = evict ? context.writes.evict(name, preconditions)
                               : context.writes.remove(Resource::kPods, name, preconditions);
   if (evict) context.ports.metrics.evicted(answer);

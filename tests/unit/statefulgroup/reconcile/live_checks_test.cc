@@ -3,6 +3,8 @@
 // whatever the pod's phase.
 #include <gmock/gmock.h>
 
+#include <utility>
+
 #include "unit/statefulgroup/reconcile/hooks_fixture.h"
 
 namespace stowage::testing {
@@ -34,6 +36,32 @@ TEST_F(LiveChecks, AMemberThatFailsWhileAnAgentIsAskedStopsTheDeletion) {
   settle();
   EXPECT_THAT(pods(), ElementsAre("db-0-0"));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
+TEST_F(LiveChecks, APodThatChangesWhileItsAgentIsAskedDoesNotUseUpTheBudget) {
+  cluster.remembers_evictions = true;
+  Json more = hook(Json::object(), "healthGates", "HTTP");
+  put(1, 3, more);
+  takeRemovals();
+  bool changed = false;
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.verb == HookVerb::kPreDisruption && !std::exchange(changed, true)) {
+      EXPECT_TRUE(cluster
+                      .patch({statefulgroup::Resource::kPods, "ns", "db-0-2"}, {},
+                             R"({"metadata":{"annotations":{"example.test/lag":"0"}}})")
+                      .ok());
+    }
+    return {};
+  };
+  more.merge_patch(withImage("example.test/db:2"));
+  cluster.putGroup("db", groupSpec(1, 3, more));
+  for (int i = 0; i < 10 && !changed; ++i) pass();
+  ASSERT_TRUE(changed);
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  const Json& budget = *cluster.find(statefulgroup::Resource::kBudgets, "db-0");
+  EXPECT_THAT(budget["status"].value("disruptedPods", Json::object()), IsEmpty());
+  pass();
+  EXPECT_TRUE(cluster.isTerminating("db-0-2"));
 }
 
 // The member is unavailable, but it may have data that the terminating one lacks.
