@@ -13,7 +13,11 @@
 //   is not listed in the status, as too many are            the last revision that was wholly
 //   unavailable                                             rolled out
 //   is new                                                  the new revision; after a halt or
-//                                                           beside an update, as in the row above
+//                                                           beside an update, the last revision
+//                                                           that was wholly rolled out
+//
+// The member gets the new revision at once with strategy OnDelete, if its old revision no longer
+// exists, and if the new one is known to be good, as after a rollback (failedOutOfTurn()).
 //
 // docs/decisions/0021-one-by-one.md has the reasons. Private to lib/statefulgroup/plan. Pure.
 #pragma once

@@ -16,7 +16,8 @@ std::string_view needsText(Needs needs) {
 }
 
 // Repairs come first: they take nothing away from clients. A member that serves is only disrupted
-// when nothing is to be repaired and no other member is unavailable or being changed.
+// when nothing is to be repaired and no other member is unavailable or being changed. The exception
+// is scale-in-for-capacity, which frees a node or a quota for the unavailable member.
 constexpr std::array kRules = {
     Rule{"adopt-pods", "pods without an owner", Needs::kNothing, "makes the group their owner",
          Job::kSync, adoptPods},

@@ -3,7 +3,8 @@
 //
 // updateMembers() takes the first outdated member of inUpdateOrder() (disruption.h). It updates no
 // member with strategy OnDelete, and none below a partition (targetOf() in desired.h). Earlier
-// rules update pods that are pending or not ready (replace_unready.cc).
+// rules update pods that are pending or not ready (replace_unready.cc). If a member loses its pod
+// before its turn, revisionOfNextPod() (recreate_revision.h) gives the revision of its next pod.
 //
 // If an update waits, `kubectl stowage status` shows the reason and the rule that gave it
 // (ShardPlan::waits_for and ::rule). Either an earlier rule of rules.cc acts or waits, usually

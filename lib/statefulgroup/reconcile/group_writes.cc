@@ -56,11 +56,12 @@ Answer GroupWrites::patch(Resource resource, const std::string& name,
                           const Preconditions& preconditions, std::string_view changes,
                           std::string_view subresource) {
   const ObjectName object = nameOf(resource, name);
-  return written(object, api_.patch(object, subresource, hasPreconditions(preconditions, changes)));
+  return written(object,
+                 api_.patch(object, subresource, withPreconditions(preconditions, changes)));
 }
 
-std::string GroupWrites::hasPreconditions(const Preconditions& preconditions,
-                                          std::string_view changes) {
+std::string GroupWrites::withPreconditions(const Preconditions& preconditions,
+                                           std::string_view changes) {
   Json body = Json::parse(changes);
   if (!preconditions.uid.empty()) body["metadata"]["uid"] = preconditions.uid.str();
   if (!preconditions.resource_version.empty())
@@ -72,7 +73,7 @@ Answer GroupWrites::giveAway(Resource resource, const std::string& name,
                              const Preconditions& preconditions, std::string_view changes) {
   const ObjectName object = nameOf(resource, name);
   return removed(object, preconditions,
-                 api_.patch(object, {}, hasPreconditions(preconditions, changes)));
+                 api_.patch(object, {}, withPreconditions(preconditions, changes)));
 }
 
 Answer GroupWrites::replace(Resource resource, const std::string& name,

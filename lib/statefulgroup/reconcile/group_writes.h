@@ -57,7 +57,8 @@ class GroupWrites {
   Answer written(const ObjectName& object, Answer answer);
   Answer removed(const ObjectName& object, const Preconditions& preconditions, Answer answer);
   Answer readLive(const ObjectName& object);
-  static std::string hasPreconditions(const Preconditions& preconditions, std::string_view changes);
+  static std::string withPreconditions(const Preconditions& preconditions,
+                                       std::string_view changes);
 
   const std::string group_;
   const std::string ns_;

@@ -320,8 +320,9 @@ ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
     for (const Member& member : shard.members) {
       if (!(member.replica == disruption.replica) || !member.there()) continue;
       if (hasNoAgent(member)) return leave(disruption, member, shard);
-      // An agent that has never answered is not asked its health gate. The member switches over if
-      // it can: if its role is known, or, if it never reported one, until the timeout.
+      // An outdated member that has not joined or caught up is not asked its health gate. If its
+      // agent has never answered, it switches over only if it holds a single role, and only until
+      // the timeout.
       const bool unheard = isUnheard(member, context_.group.spec);
       const bool silent = unheard && !member.role_reported && !member.joined;
       ActionResult result = unheard ? ActionResult() : askHealthGate(disruption, member);

@@ -90,7 +90,7 @@ class PatchWriter {
   }
 
   std::optional<PodPatch> resize() {
-    Json patch = hasPreconditions();
+    Json patch = emptyPatch();
     const bool any = eachChanged(patch, "resources", [&](Json& there, const Json& wanted) {
       const auto now = resourcesOf(there);
       const auto then = resourcesOf(wanted);
@@ -106,7 +106,7 @@ class PatchWriter {
   }
 
   std::optional<PodPatch> rest() {
-    Json patch = hasPreconditions();
+    Json patch = emptyPatch();
     bool any = eachChanged(patch, "image", [](Json& there, const Json& wanted) {
       if (textOf(there, "image") == textOf(wanted, "image")) return false;
       there["image"] = wanted["image"];
@@ -155,7 +155,7 @@ class PatchWriter {
     return true;
   }
 
-  [[nodiscard]] Json hasPreconditions() const {
+  [[nodiscard]] Json emptyPatch() const {
     const Json& metadata = live_.at("metadata");
     return {{"metadata",
              {{"uid", textOf(metadata, "uid")},

@@ -12,7 +12,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-Json hasPreconditions(const Preconditions& preconditions) {
+Json metadataWith(const Preconditions& preconditions) {
   Json metadata = Json::object();
   if (!preconditions.uid.empty()) metadata["uid"] = preconditions.uid.view();
   if (!preconditions.resource_version.empty())
@@ -36,14 +36,14 @@ RenderedObject renderRevision(const kubeapi::StatefulGroup& group, const Revisio
 
 std::string revisionNumberPatch(std::int64_t number, const Preconditions& preconditions,
                                 base::WallTime now) {
-  Json metadata = hasPreconditions(preconditions);
+  Json metadata = metadataWith(preconditions);
   metadata["annotations"] = {{std::string(kWantedSinceAnnotation), base::formatTime(now)}};
   return toText({{"metadata", std::move(metadata)}, {"revision", number}});
 }
 
 std::string revisionAdoptionPatch(const kubeapi::StatefulGroup& group,
                                   const Preconditions& preconditions) {
-  Json metadata = hasPreconditions(preconditions);
+  Json metadata = metadataWith(preconditions);
   metadata["labels"] = ownedMeta(group.meta, {})["labels"];
   metadata["ownerReferences"] = Json::array({ownerReference(group.meta, Ownership::kController)});
   return toText({{"metadata", std::move(metadata)}});

@@ -13,6 +13,7 @@ ActionResult resultOf(const Answer& answer) {
     case base::Code::kConflict:
     case base::Code::kNotFound:
       return {ActionResult::End::kStale, answer.message};
+    // Only from a PodDisruptionBudget: ApiObjects turns every other 429 into kUnavailable.
     case base::Code::kTooManyRequests:
       return {ActionResult::End::kDenied, answer.message};
     default:

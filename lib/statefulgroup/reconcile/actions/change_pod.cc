@@ -153,11 +153,16 @@ ActionResult prepareRestart(const ActionContext& context, const ChangePod& actio
     if (agreed) return written.ok() ? raised : resultOf(written);
   }
   // Other members may have failed while the agents were asked.
-  return agreed ? checkMinAvailable(context, action.replica, false) : ready;
+  return agreed ? checkFloor(context, action.replica, false) : ready;
 }
 
 }  // namespace
 
+// Changes a pod in place. Before a voluntary restart of its containers, in this order:
+//   1. checkFloor(): enough other members are available, as the API server has them now.
+//   2. The operator records the operation in the pod's annotation stowage.dev/operation.
+//   3. prepareRestart() asks the agents, and ends the reconcile: the next one raises the
+//      PodDisruptionBudget. After that, it asks the agents again and repeats step 1.
 ActionResult execute(const ChangePod& action, const std::string& reason,
                      const ActionContext& context) {
   if (!action.operation) return patchPod(context, action, reason);
@@ -166,7 +171,7 @@ ActionResult execute(const ChangePod& action, const std::string& reason,
     if (ActionResult check = checkAlone(context, action.replica); !check.done()) return check;
   }
   if (restarts) {
-    if (ActionResult check = checkMinAvailable(context, action.replica, false); !check.done())
+    if (ActionResult check = checkFloor(context, action.replica, false); !check.done())
       return check;
   }
   const Symbol* record = action.pod->meta.annotations.find(kOperationAnnotation);

@@ -20,8 +20,7 @@ bool isForGood(const RemovePod& action) {
 // The shard can spare the member, and the member can be recreated.
 ActionResult checkRemoval(const ActionContext& context, const RemovePod& action) {
   if (action.voluntary) {
-    if (ActionResult check = checkMinAvailable(context, action.replica, isForGood(action));
-        !check.done())
+    if (ActionResult check = checkFloor(context, action.replica, isForGood(action)); !check.done())
       return check;
     if (ActionResult check = checkRecreation(context, action); !check.done()) return check;
   }
@@ -33,10 +32,10 @@ ActionResult checkRemoval(const ActionContext& context, const RemovePod& action)
 ActionResult prepareVoluntary(const ActionContext& context, const RemovePod& action) {
   const bool for_good = isForGood(action);
   ActionResult ready = askAgentsBefore(context, action.replica, *action.pod, *action.operation);
-  const bool judged = action.removal == Removal::kEvict &&
-                      context.group.spec.disruption.budget != kubeapi::group::BudgetType::kNone;
+  const bool has_budget = action.removal == Removal::kEvict &&
+                          context.group.spec.disruption.budget != kubeapi::group::BudgetType::kNone;
   if (ready.done() && for_good) ready = markClaimsLeft(context, action.replica);
-  if (ready.done() && !judged) ready = checkMinAvailable(context, action.replica, for_good);
+  if (ready.done() && !has_budget) ready = checkFloor(context, action.replica, for_good);
   return ready;
 }
 
@@ -85,15 +84,25 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 
 }  // namespace
 
-// Before a voluntary disruption, in this order:
-//   1. Enough other members are available, as the API server has them now (shard_check.h).
-//   2. For an update, the operator creates missing claims and tries the next pod with a dry run
-//      (recreation_check.h).
+// Removes a pod. For a restart in place, see execute() in change_pod.cc.
+//
+// The planner has chosen between eviction and deletion (plan/voluntary.cc). For an update, it has
+// seen in the caches that all members are available (waitForMembers()) and that the
+// PodDisruptionBudget is in force (updateObstacle()). Before a voluntary removal, in this order:
+//   1. checkFloor(): enough other members are available, as the API server has them now.
+//   2. For an update, checkRecreation() creates missing claims and tries the next pod with a dry
+//      run.
 //   3. The operator records the operation in the pod's annotation stowage.dev/operation.
-//   4. The hooks succeed: health gate, switchover, leave (MemberHooks::beforeDisruption()).
-//   5. For a scale-in, the operator marks the member's claims (markClaimsLeft()).
+//   4. MemberHooks::beforeDisruption() asks the agents: health gate, switchover, and for a scale-in
+//      leave. With failurePolicy Proceed, the first two let the operator go on after a timeout.
+//   5. For a scale-in, markClaimsLeft() marks the member's claims.
 //   6. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
-// The planner has chosen between eviction and deletion (plan/voluntary.cc).
+//
+// ApiObjects::evict() (cmd/operator/api_objects.cc) then posts the Eviction once, with the pod's
+// UID and resourceVersion as preconditions. PlanExecutor::requeueAfter() acts on the result:
+//   429 from a PodDisruptionBudget     kDenied  event QuorumGuardDenied; again in 5 s
+//   409, 404, or checkUnchanged()      kStale   the cache was behind; again at once
+//   any other error, also another 429  kFailed  event FailedDelete; again with backoff
 ActionResult execute(const RemovePod& action, const std::string& reason,
                      const ActionContext& context) {
   if (ActionResult check = checkRemoval(context, action); !check.done()) return check;
@@ -112,7 +121,8 @@ ActionResult execute(const RemovePod& action, const std::string& reason,
   if (evict) context.ports.metrics.evicted(answer);
   ActionResult result = resultOf(answer);
   if (result.done() && action.operation) context.hooks.forget(*action.operation);
-  // The next pod waits until the PodDisruptionBudget no longer lists this one as disrupted.
+  // The next reconcile must see this pod in the budget's disruptedPods. The planner delays the
+  // pod's successor until that entry is removed, for five seconds at most.
   if (result.done() && evict)
     context.writes.awaitSight(Resource::kBudgets, context.names.budget(action.replica.shard));
   recordRemoval(context, action, reason, result, answer.message);

@@ -66,7 +66,7 @@ ActionResult judgeLive(const ActionContext& context, Replica replica, bool for_g
 
 }  // namespace
 
-ActionResult checkMinAvailable(const ActionContext& context, Replica replica, bool for_good) {
+ActionResult checkFloor(const ActionContext& context, Replica replica, bool for_good) {
   ActionResult check = judgeLive(context, replica, for_good);
   if (check.end == End::kDenied) context.ports.metrics.denied(OperatorMetrics::Guard::kFloor);
   return check;
