@@ -14,8 +14,7 @@ namespace {
 using scheduling::BindOutcome;
 using scheduling::BindRequest;
 
-// Two tries of the server's own limit for a mutating request (34 s) would be longer than anybody
-// waits; what is still open then is looked up by the scheduler.
+// After this time the outcome is kUnknown, and the scheduler reads the pod.
 constexpr base::Duration kBindTimeout = std::chrono::seconds(20);
 
 // A 409 also comes when the pod already stands on our node: an earlier try got through, its answer

@@ -39,8 +39,8 @@ enum class BindOutcome {
   kGone,          // 404: there is no such pod
   kRejected,      // validation or an admission policy refused this pod on this node
   kNoConnection,  // not sent: the API server cannot be reached
-  kFailed,        // not sent, throttled, or an error of the API server: no fault of the node
-  kUnknown,       // no answer, or one of a server in trouble: the pod may be bound
+  kFailed,        // not sent, or another 4xx such as 401 or 429: no fault of the node
+  kUnknown,       // timeout, lost connection or 5xx: the pod may be bound
 };
 
 class Binder {

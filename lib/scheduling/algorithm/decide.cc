@@ -82,10 +82,10 @@ AvoidedNodes withFailedNodes(const placement::ClusterState& state,
 placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, Attempt attempt,
                              std::span<const NodeFilterResult> blocked,
                              std::span<const Symbol> failed_nodes) {
-  if (failed_nodes.empty()) return profile.decide(attempt, blocked);
+  if (failed_nodes.empty()) return profile.bestNode(attempt, blocked);
   const AvoidedNodes avoided = withFailedNodes(view.cache.state(), attempt.avoided, failed_nodes);
   attempt.avoided = avoided;
-  return profile.decide(attempt, blocked);
+  return profile.bestNode(attempt, blocked);
 }
 
 // PostFilter, for a pod that no node takes.

@@ -1,6 +1,15 @@
-// BindingCycle after the bind was sent; binding_cycle.h draws the states. If a bind gets no answer,
-// bindFinished() receives BindOutcome::kUnknown from cmd/scheduler/api_binder.cc. The pod stays
-// assumed, readPod() reads it from the API server, and podRead() decides.
+// BindingCycle after the bind was sent; binding_cycle.h draws the states. bindFinished() receives
+// the outcome from cmd/scheduler/api_binder.cc:
+//
+//   2xx                complete(): PostBind and the event Scheduled
+//   403, 422           fail(), and the pod's workload avoids the node
+//   404                fail(), without an event
+//   429, other 4xx     fail()
+//   no connection      fail(); since Kubernetes 1.37 repeatBind() tries three more times first
+//   409, timeout, 5xx  the pod may be bound, and stays assumed: readPod(), then podRead()
+//
+// fail() runs Unreserve, frees the node and reports the error. The pod is tried again after its
+// backoff. Volumes that were bound for it stay bound.
 #include <algorithm>
 #include <array>
 

@@ -10,16 +10,19 @@
 //                                   kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                                  kWaitingForWatch ◄────┘ (without a PodReader)
 //
+// VolumeBinder (plugins/volume_binding/volume_binder.h) binds the pod's claims in Reserve and
+// PreBind.
+//
 // The pod is assumed on its node from start() on. After any failure, fail() runs Unreserve, frees
 // the node and calls the FailureHandler. The Binder (ports.h) queues the POST. If the Binder is
 // full, a pod that has waited for a plugin stays in kReadyToBind. putBack() returns any other pod
 // to the scheduling queue. The watch ends the binding when it shows the pod deleted or on a node.
 // In kBinding, a pod that the watch shows on a node still waits for the answer to its bind.
 //
-// If a bind gets no answer, the pod may be bound. It stays assumed, and readPod() reads it from the
-// API server until that answers. podRead() then decides: a pod with a node is done, and a pod
-// without one is tried again after its backoff. Since Kubernetes 1.37, podRead() first repeats the
-// bind of an unchanged pod, up to three times. These functions are in bind_confirmation.cc.
+// bind_confirmation.cc lists what follows each answer to a bind. After an unclear one, readPod()
+// reads the pod until the API server answers. A pod with a node is done; a pod without one fails.
+// Since Kubernetes 1.37, an unchanged pod first returns to kReadyToBind, up to three times. So does
+// a pod whose bind found no connection.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,6 @@
 // FailureHandler: what happens to a pod whose attempt failed, in the scheduling cycle or in the
 // binding cycle: metrics, its place in the queue, event and condition. Single-threaded.
+// events/requeue.h says when the pod is tried again.
 // Source of the semantics: kube-scheduler schedule_one.go (handleSchedulingFailure), v1.36.3.
 #pragma once
 

@@ -36,7 +36,7 @@ bool SchedulingCycle::scheduleOne() {
   attempt.record.started = extender_queue_.attemptStarted(uid).value_or(now);
   attempt.record.times.queued_at = entry->queued_at;
   try {
-    schedulePod(attempt);
+    scheduleOnePod(attempt);
     extender_queue_.attempted(uid);
   } catch (const std::exception& error) {
     isolate(*pod, error.what(), attempt);
@@ -58,8 +58,8 @@ QueuedPod* SchedulingCycle::nextPod() {
   return context_.queue.pop(with_extenders);
 }
 
-// The phases of one attempt, in their order. Upstream: scheduleOnePod.
-void SchedulingCycle::schedulePod(CurrentAttempt& attempt) {
+// The phases of one attempt, in their order.
+void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
   QueuedPod& entry = attempt.entry;
   uncountUnschedulable(context_, entry);
   if (extender_queue_.fullFor(*entry.pod)) {
@@ -83,7 +83,7 @@ void SchedulingCycle::schedulePod(CurrentAttempt& attempt) {
     // Reserve and Permit; then PreBind, Bind and PostBind, while other pods are decided.
     binding_.start(entry, selected->node, attempt.record);
   } else if (const auto* victims = std::get_if<Preempt>(&outcome)) {
-    preempt(attempt, *victims);
+    startPreemption(attempt, *victims);
   } else if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     const auto nomination =
         rejected->ends_nomination ? Failure::Nomination::kEnd : Failure::Nomination::kKeep;
@@ -173,7 +173,7 @@ void SchedulingCycle::measure(CurrentAttempt& attempt, const DecisionStats& stat
 }
 
 // The pod waits for the deletion of its victims.
-void SchedulingCycle::preempt(const CurrentAttempt& attempt, const Preempt& decision) {
+void SchedulingCycle::startPreemption(const CurrentAttempt& attempt, const Preempt& decision) {
   QueuedPod& entry = attempt.entry;
   const Candidate& best = decision.candidates[decision.chosen];
   const Symbol node = context_.cache.nodeAt(best.node).name;

@@ -7,7 +7,7 @@
 //                                ├─ AskExtenders ───────────► parked until extenders answer
 //                                └─ Unschedulable, Failed ──► failure handler: back to the queue
 //
-// schedulePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
+// scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
 // PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, Permit, PreBind,
 // Bind and PostBind.
 #pragma once
@@ -58,13 +58,13 @@ class SchedulingCycle {
   };
 
   QueuedPod* nextPod();
-  void schedulePod(CurrentAttempt& attempt);
+  void scheduleOnePod(CurrentAttempt& attempt);
   bool skipPod(QueuedPod& entry);
   [[nodiscard]] std::optional<Failure> cannotBeTried(const QueuedPod& entry) const;
   void countArrival(const QueuedPod& entry);
   Decision decidePod(const CurrentAttempt& attempt);
   void measure(CurrentAttempt& attempt, const DecisionStats& stats);
-  void preempt(const CurrentAttempt& attempt, const Preempt& decision);
+  void startPreemption(const CurrentAttempt& attempt, const Preempt& decision);
 
   void handleFailure(const CurrentAttempt& attempt, const Failure& failure);
   void logError(const kubeapi::Pod& pod, const std::string& message);

@@ -1,6 +1,7 @@
-// EventHandlers: what a change of the cluster means to the scheduler. Informers put each change
-// into the inbox of the scheduling thread (cmd/scheduler/watches.h, scheduling/loop.h).
-// Scheduler::handle() calls onChange(). Each handler does the same:
+// EventHandlers: what a change of the cluster means to the scheduler. On the thread of an
+// informer, Watches::push() (cmd/scheduler/watches.h) puts each change into a bounded inbox.
+// Between two decisions, SchedulingLoop::applyAll() (scheduling/loop.h) passes the changes to
+// Scheduler::handle(), which calls onChange(). Each handler does the same:
 //
 //   change --> ClusterCache --> queueing hints (requeue.h) --> SchedulingQueue
 //

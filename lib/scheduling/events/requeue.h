@@ -1,12 +1,19 @@
-// Requeueing: which unschedulable pods are tried again after a cluster event. A waiting pod knows
-// the plugins that rejected it. requeuePods() asks their queueing hints whether the event may help,
-// and moves the pod to active, or to backoff while that lasts. For example, when a node was added:
+// Requeueing: which unschedulable pods are tried again after a cluster event.
+//
+// If no node fits and preemption does not help, FailureHandler::handle() (cycle/failure_handler.h)
+// reports PodScheduled=False and FailedScheduling. waitForEvent() (cycle/context.h) keeps the pod
+// as unschedulable, with the plugins that rejected it.
+//
+// After an event, requeuePods() asks the queueing hints of these plugins whether it may help, and
+// moves the pod to active, or to backoff while that lasts. For example, when a node was added:
 //
 //   EventHandlers::onChange() --> requeuePods() --> QueueingHints::mayHelp()
 //                                                     --> SchedulingQueue::requeue()
 //
 // A hint is queueingHint() of a filter; plugins/README.md lists the events of each filter.
 // cycle/unschedulable_plugins.h has the reasons that are no plugins, such as an empty cluster.
+// PreemptionHint requeues a pod that may preempt now, and EventHandlers::updateQueuedPod() a pod
+// that was changed itself.
 // If no event helps, SchedulingQueue::runTimers() requeues the pod after five minutes.
 // The caller applies the event to the cache first. Single-threaded.
 #pragma once

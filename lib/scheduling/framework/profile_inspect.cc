@@ -59,7 +59,7 @@ PodInspection ProfileRunner::inspect(const Attempt& attempt,
   PodInspection found;
   if (inspectPreFilter(attempt, found)) return found;
   const Shape& shape = shapes_.at(attempt.shape);
-  const placement::Choice choice = decide(attempt, blocked);
+  const placement::Choice choice = bestNode(attempt, blocked);
   if (choice.node == placement::kNoNode) {
     found.message = explain(attempt, blocked).message;
   } else {

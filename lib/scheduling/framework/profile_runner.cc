@@ -307,7 +307,7 @@ Choice ProfileRunner::decideAmongAll(const Attempt& attempt,
   return selectFromTotals(attempt, feasible);
 }
 
-Choice ProfileRunner::decide(const Attempt& attempt, std::span<const NodeFilterResult> blocked) {
+Choice ProfileRunner::bestNode(const Attempt& attempt, std::span<const NodeFilterResult> blocked) {
   if (!watch_.running()) watch_.begin(CycleTimer::Phase::kFilter);
   const Choice choice = choose(attempt, blocked);
   watch_.end();

@@ -59,7 +59,7 @@ class ProfileRunner final : private placement::NodeRules {
     bool unresolvable = false;  // rejected before any node was looked at: removing pods cannot help
     std::string reason;         // the message without the count of nodes, when there is but one
   };
-  // Rejected before any node is looked at; nullopt: go on with decide().
+  // Rejected before any node is looked at; nullopt: go on with bestNode().
   std::optional<Explanation> preFilter(const Attempt& attempt);
   // A pod of this shape is tried for the first time.
   void arrived(ShapeId shape);
@@ -69,12 +69,13 @@ class ProfileRunner final : private placement::NodeRules {
   void setArrivals(const std::vector<kubeapi::PodPtr>& pods);
   // The best feasible node; node is kNoNode when there is none. `blocked` lists nodes that the pod
   // must not get although the filters may accept them, by ascending index.
-  placement::Choice decide(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
+  placement::Choice bestNode(const Attempt& attempt,
+                             std::span<const NodeFilterResult> blocked = {});
   // The feasible nodes without those in `blocked`, by ascending index.
   std::vector<placement::NodeIndex> feasibleNodes(const Attempt& attempt,
                                                   std::span<const NodeFilterResult> blocked);
-  // Why decide() found no node. A node in `blocked` counts with the reasons that it has there. The
-  // cluster has at least one node.
+  // Why bestNode() found no node. A node in `blocked` counts with the reasons that it has there.
+  // The cluster has at least one node.
   Explanation explain(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
   // Adds the reasons of a result of checkNow() to `counts`. The cluster has not changed since.
   void addReasons(const Attempt& attempt, placement::NodeIndex node,
@@ -114,7 +115,7 @@ class ProfileRunner final : private placement::NodeRules {
     std::vector<std::uint64_t> scores;   // by position in scoreNames()
   };
   Evaluations& evaluations() { return evaluations_; }
-  // Ends the measurement that preFilter() began: the node was known without decide().
+  // Ends the measurement that preFilter() began: the node was known without bestNode().
   void decidedBeforehand() { watch_.end(); }
   // Where the time of the last decision went.
   [[nodiscard]] const CycleTimer& watch() const { return watch_; }

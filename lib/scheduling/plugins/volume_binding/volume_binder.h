@@ -1,10 +1,16 @@
-// VolumeBinder: the side of VolumeBinding that follows the choice of a node. Reserve assumes the
-// volumes for the pod, PreBind has them bound. Single-threaded.
+// VolumeBinder: binds the WaitForFirstConsumer claims of a pod, between the choice of its node and
+// its Binding. Single-threaded.
 //
-//   Reserve ─► kReserved ─► kWriting (one write at a time) ─► kWaiting (for all claims) ─► finished
-//                                │ refused, or conflicting        │ timeout, provisioning
-//                                └────────────────────────────────┴─ failed, object deleted ─►
-//                                error
+//   reserve()        planVolumes() picks an existing volume for each claim, or provisioning. Later
+//                    decisions see these volumes as taken.
+//   preBind()        patches spec.claimRef of the volume, or the claim's annotation
+//                    volume.kubernetes.io/selected-node; one write at a time
+//                    (cmd/scheduler/api_volume_writer.cc).
+//   checkProgress()  waits until the watch shows all claims bound, for bindTimeoutSeconds at most.
+//                    BindingCycle::finished() then sends the Binding.
+//
+// A refused or conflicting write, a timeout, failed provisioning or a deleted object is an error.
+// The pod then backs off, and tries other nodes first.
 //
 // Every write carries the version of the object that the decision saw, so that no volume goes to
 // two claims: the API server refuses the second write. What was written is never taken back. The
