@@ -27,6 +27,8 @@ FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\S*)")
 LINK = re.compile(r"!?\[(?:[^\]\[]|\[[^\]]*\])*\]\(\s*<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\s*\)")
 # A file that prose or a cell names from the root: docs/hooks.md, charts/stowage/values.yaml.
 NAMED = re.compile(r"(?<![\w./:-])((?:docs|charts|lib|cmd|demo|examples|bench|scripts|tests/controlplane|tests/integration)/[\w./-]+\.(?:md|yaml|h|cc|py|sh))\b")
+# A test that a cell names without its folder.
+TEST = re.compile(r"`(\w+_test\.(?:cc|py))`")
 MARK = re.compile(r"^<!-- (run|run by (\S+)|not run: (\S.*)) -->$")
 PLAIN_SHELLS = {"bash", "shell", "console", "zsh"}
 
@@ -80,6 +82,7 @@ def pages_of(root):
 
 def links(root, pages):
     faults, reached = [], {}
+    tests = {path.name for path in (root / "tests").rglob("*_test.*")}
     for page in pages.values():
         targets = reached.setdefault(page.path, set())
         for number, line in page.prose:
@@ -100,6 +103,7 @@ def links(root, pages):
             for name in NAMED.findall(line):
                 if "NNNN" not in name and not any((base / name).exists() for base in (root, root / "tests/unit", page.path.parent)):
                     faults.append((page.path, number, f"{name}: no such file"))
+            faults += [(page.path, number, f"{name}: no such test") for name in TEST.findall(line) if name not in tests]
     return faults, reached
 
 
