@@ -26,7 +26,7 @@ void EventSeriesBook::observe(EventRecord record, base::SteadyTime now, base::Wa
     ++counts_.invalid;
     return;
   }
-  std::string key = seriesKey(record);
+  const std::string key = seriesKey(record);
   if (const auto known = by_key_.find(key); known != by_key_.end()) {
     return again(known->second, series_.at(known->second), now, wall);
   }
@@ -44,7 +44,7 @@ void EventSeriesBook::observe(EventRecord record, base::SteadyTime now, base::Wa
   series.last = series.last_written = now;
   ages_.push_back(id);
   series.age = std::prev(ages_.end());
-  by_key_.emplace(std::move(key), id);
+  by_key_.emplace(series.key, id);
   want(id, series, now);
 }
 

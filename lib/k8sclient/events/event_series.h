@@ -11,6 +11,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 #include "base/clock.h"
@@ -57,6 +58,8 @@ struct EventCounts {
 class EventSeriesBook {
  public:
   EventSeriesBook(EventSeriesOptions options, std::uint64_t seed);
+  EventSeriesBook(const EventSeriesBook&) = delete;
+  EventSeriesBook& operator=(const EventSeriesBook&) = delete;
 
   // Takes a record that was made at `now`/`wall`; may make a write ready.
   // Fields that are too long are cut; a record without a required field is dropped and counted.
@@ -113,8 +116,8 @@ class EventSeriesBook {
   std::uint64_t next_id_ = 1;
   std::int64_t last_nanos_ = 0;
   std::unordered_map<std::uint64_t, Series> series_;
-  std::unordered_map<std::string, std::uint64_t> by_key_;
-  std::list<std::uint64_t> ages_;  // longest not seen first
+  std::unordered_map<std::string_view, std::uint64_t> by_key_;  // views of Series::key
+  std::list<std::uint64_t> ages_;                               // longest not seen first
   std::multimap<base::SteadyTime, std::uint64_t> due_;
 };
 

@@ -14,7 +14,7 @@ bool SpamFilter::allow(const std::string& object, base::SteadyTime now) {
     }
     ages_.push_back(object);
     at = buckets_
-             .emplace(object,
+             .emplace(ages_.back(),
                       Bucket{static_cast<double>(options_.burst), now, std::prev(ages_.end())})
              .first;
   } else {

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <list>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 
 #include "base/clock.h"
@@ -21,6 +22,9 @@ struct SpamFilterOptions {
 class SpamFilter {
  public:
   explicit SpamFilter(SpamFilterOptions options) : options_(options) {}
+  SpamFilter(const SpamFilter&) = delete;
+  SpamFilter& operator=(const SpamFilter&) = delete;
+
   // Takes one token of `object`; false when there is none.
   bool allow(const std::string& object, base::SteadyTime now);
 
@@ -31,8 +35,8 @@ class SpamFilter {
     std::list<std::string>::iterator age;
   };
   const SpamFilterOptions options_;
-  std::unordered_map<std::string, Bucket> buckets_;
-  std::list<std::string> ages_;  // longest not used first
+  std::unordered_map<std::string_view, Bucket> buckets_;  // views of the strings in ages_
+  std::list<std::string> ages_;                           // longest not used first
 };
 
 }  // namespace stowage::k8sclient
