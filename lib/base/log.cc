@@ -1,6 +1,6 @@
 #include "base/log.h"
 
-#include <spdlog/async.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
@@ -8,7 +8,11 @@
 #include <chrono>
 #include <condition_variable>
 #include <csignal>
+#include <cstdio>
+#include <deque>
 #include <memory>
+#include <mutex>
+#include <thread>
 
 #include "base/mutex.h"
 #include "base/one_line.h"
@@ -48,55 +52,80 @@ spdlog::level::level_enum spdlogLevel(LogLevel level) {
 
 std::atomic<int> g_verbosity{0};
 
-// Standard error, and who has waited for it to have everything.
-class Sink final : public spdlog::sinks::stderr_sink_mt {
- public:
-  void flush() override {
-    spdlog::sinks::stderr_sink_mt::flush();
-    const MutexLock lock(mutex_);
-    ++flushes_;
-    flushed_.notify_all();
-  }
-  template <typename Ask>
-  void waitForFlush(const Ask& ask, std::chrono::milliseconds limit) {
-    MutexLock lock(mutex_);
-    const int before = flushes_;
-    lock.unlock();
-    ask();
-    lock.lock();
-    flushed_.wait_for(lock, limit, [&]() REQUIRES(mutex_) { return flushes_ != before; });
-  }
-
- private:
-  Mutex mutex_;
-  std::condition_variable_any flushed_;
-  int flushes_ GUARDED_BY(mutex_) = 0;
-};
-
 // Lines that may wait to be written. Beyond that, the oldest are dropped.
 constexpr std::size_t kWaitingLines = 4096;
 
-// A thread that writes and takes no signal: those are waited for elsewhere.
-std::shared_ptr<spdlog::details::thread_pool> startWriter() {
-  sigset_t all;
-  sigset_t before;
-  sigfillset(&all);
-  pthread_sigmask(SIG_SETMASK, &all, &before);
-  auto writer = std::make_shared<spdlog::details::thread_pool>(kWaitingLines, 1);
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return writer;
-}
+// Standard error behind a queue, so that no caller waits for the reader of the log. spdlog's own
+// queue allocates all its lines at the start, which takes 1.6 MB. Never destroyed, as g_logger.
+class QueuedStderr final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  // The writer takes no signal: those are waited for elsewhere.
+  QueuedStderr() {
+    sigset_t all;
+    sigset_t before;
+    sigfillset(&all);
+    pthread_sigmask(SIG_SETMASK, &all, &before);
+    std::thread([this] { writeLines(); }).detach();
+    pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  }
+
+  // Waits until all lines so far are written or dropped.
+  void finish(std::chrono::milliseconds limit) {
+    MutexLock lock(queue_mutex_);
+    const std::uint64_t last = queued_;
+    written_.wait_for(lock, limit, [&]() REQUIRES(queue_mutex_) { return written_up_to_ >= last; });
+  }
+  [[nodiscard]] std::uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }
+
+ private:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    const MutexLock lock(queue_mutex_);
+    if (lines_.size() == kWaitingLines) {
+      lines_.pop_front();
+      dropped_.fetch_add(1, std::memory_order_relaxed);
+    }
+    lines_.emplace_back(line.data(), line.size());
+    ++queued_;
+    not_empty_.notify_one();
+  }
+  void flush_() override {}
+
+  [[noreturn]] void writeLines() {
+    MutexLock lock(queue_mutex_);
+    while (true) {
+      not_empty_.wait(lock, [&]() REQUIRES(queue_mutex_) { return !lines_.empty(); });
+      const std::string line = std::move(lines_.front());
+      lines_.pop_front();
+      const std::uint64_t number = queued_ - lines_.size();
+      lock.unlock();
+      std::fwrite(line.data(), 1, line.size(), stderr);
+      lock.lock();
+      written_up_to_ = number;
+      written_.notify_all();
+    }
+  }
+
+  Mutex queue_mutex_;
+  std::condition_variable_any not_empty_;
+  std::condition_variable_any written_;
+  std::deque<std::string> lines_ GUARDED_BY(queue_mutex_);
+  std::uint64_t queued_ GUARDED_BY(queue_mutex_) = 0;  // lines are numbered from 1
+  std::uint64_t written_up_to_ GUARDED_BY(queue_mutex_) = 0;
+  std::atomic<std::uint64_t> dropped_{0};
+};
 
 class SpdlogLogger final : public Logger {
  public:
   enum class Writes { kAtOnce, kLater };
   SpdlogLogger(LogFormat format, Writes writes) : format_(format) {
     if (writes == Writes::kLater) {
-      writer_ = startWriter();
-      logger_ = std::make_shared<spdlog::async_logger>(
-          "stowage", sink_, writer_, spdlog::async_overflow_policy::overrun_oldest);
+      queue_ = std::make_shared<QueuedStderr>();
+      logger_ = std::make_shared<spdlog::logger>("stowage", queue_);
     } else {
-      logger_ = std::make_shared<spdlog::logger>("stowage", sink_);
+      logger_ = std::make_shared<spdlog::logger>("stowage",
+                                                 std::make_shared<spdlog::sinks::stderr_sink_mt>());
     }
     logger_->set_level(spdlog::level::trace);
     // JSON lines carry their own time; text lines get spdlog's.
@@ -119,14 +148,13 @@ class SpdlogLogger final : public Logger {
   }
 
   void finish(std::chrono::milliseconds limit) {
-    if (writer_) sink_->waitForFlush([this] { logger_->flush(); }, limit);
+    if (queue_) queue_->finish(limit);
   }
-  [[nodiscard]] std::uint64_t dropped() const { return writer_ ? writer_->overrun_counter() : 0; }
+  [[nodiscard]] std::uint64_t dropped() const { return queue_ ? queue_->dropped() : 0; }
 
  private:
   const LogFormat format_;
-  const std::shared_ptr<Sink> sink_ = std::make_shared<Sink>();
-  std::shared_ptr<spdlog::details::thread_pool> writer_;
+  std::shared_ptr<QueuedStderr> queue_;  // null: lines are written at once
   std::shared_ptr<spdlog::logger> logger_;
 };
 

@@ -6,8 +6,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <sstream>
 #include <string>
+#include <vector>
 
 #include "testing/process/child_process.h"
 
@@ -47,6 +50,49 @@ TEST(Log, AReaderThatHangsBlocksNoCaller) {
   close(ends[1]);
 }
 
+std::string readAll(int descriptor) {
+  std::string text;
+  std::array<char, 4096> some{};
+  while (const ssize_t count = read(descriptor, some.data(), some.size())) {
+    if (count < 0) break;
+    text.append(some.data(), static_cast<std::size_t>(count));
+  }
+  return text;
+}
+
+TEST(Log, TheOldestLinesAreDroppedAndCounted) {
+  constexpr int kLines = 20'000;
+  std::array<int, 2> ends{};
+  std::array<int, 2> logged{};
+  ASSERT_EQ(pipe(ends.data()), 0);
+  ASSERT_EQ(pipe(logged.data()), 0);
+  const pid_t child = logInto(ends, [&] {
+    for (int i = 1; i <= kLines; ++i) log().info("line " + std::to_string(i));
+    const std::uint64_t dropped = droppedLogLines();
+    if (write(logged[1], &dropped, sizeof dropped) != sizeof dropped) return 1;
+    finishLogging(std::chrono::seconds(30));
+    return 0;
+  });
+  ASSERT_GT(child, 0);
+  close(ends[1]);
+  close(logged[1]);
+  std::uint64_t dropped = 0;
+  ASSERT_EQ(read(logged[0], &dropped, sizeof dropped), sizeof dropped);
+  std::istringstream lines(readAll(ends[0]));
+  waitpid(child, nullptr, 0);
+  close(ends[0]);
+  close(logged[0]);
+
+  std::vector<int> numbers;
+  for (std::string line; std::getline(lines, line);)
+    numbers.push_back(std::stoi(line.substr(line.rfind(' '))));
+  EXPECT_GT(dropped, 0U);
+  ASSERT_EQ(numbers.size() + dropped, kLines);
+  EXPECT_TRUE(std::is_sorted(numbers.begin(), numbers.end()));
+  ASSERT_GE(numbers.size(), 4096U);
+  EXPECT_EQ(numbers[numbers.size() - 4096], kLines - 4095) << "the newest 4,096 lines are kept";
+}
+
 TEST(Log, WhatIsSaidBeforeTheEndIsWritten) {
   std::array<int, 2> ends{};
   ASSERT_EQ(pipe(ends.data()), 0);
@@ -58,12 +104,7 @@ TEST(Log, WhatIsSaidBeforeTheEndIsWritten) {
   });
   ASSERT_GT(child, 0);
   close(ends[1]);
-  std::string text;
-  std::array<char, 4096> some{};
-  while (const ssize_t count = read(ends[0], some.data(), some.size())) {
-    if (count < 0) break;
-    text.append(some.data(), static_cast<std::size_t>(count));
-  }
+  const std::string text = readAll(ends[0]);
   waitpid(child, nullptr, 0);
   close(ends[0]);
   EXPECT_NE(text.find("the last"), std::string::npos) << text;
