@@ -109,7 +109,8 @@ ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
       inputsOf(context.observed, context.names, *next, action.replica, slotOf(*action.pod)));
   const Answer answer =
       context.ports.api.create({Resource::kPods, context.writes.ns(), name}, pod, DryRun::kYes);
-  bool fits = judgeDryRun(answer).state == TemplateCheck::State::kValid;
+  const TemplateCheck::State verdict = judgeDryRun(answer).state;
+  bool fits = verdict == TemplateCheck::State::kValid;
   std::string why = answer.message;
   if (fits && isOverQuota(answer)) {
     auto obstacle = quotaObstacle(context, name, pod, answer);
@@ -119,7 +120,10 @@ ActionResult tryNextPod(const ActionContext& context, const RemovePod& action) {
   }
   if (fits) return {};
   ActionResult refused = keepsPod(
-      fmt::format("{} keeps its pod: the API server would refuse the next one: {}", name, why));
+      verdict == TemplateCheck::State::kUnknown
+          ? fmt::format("{} keeps its pod: the dry run of the next one failed: {}", name, why)
+          : fmt::format("{} keeps its pod: the API server would refuse the next one: {}", name,
+                        why));
   refused.requeue_after = kBetweenDryRuns;
   return refused;
 }

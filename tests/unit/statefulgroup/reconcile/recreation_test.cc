@@ -291,6 +291,21 @@ TEST_F(GroupRecreation, TheOldPodDoesNotCountAgainstTheQuota) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
 }
 
+TEST_F(GroupRecreation, ADryRunWithoutAnAnswerIsNotCalledARefusal) {
+  put(1, 3);
+  takeRemovals();
+  cluster.trial = failedWith(base::Code::kTimeout, "no answer in time");
+  askForReplacement("db-0-1");
+  for (int i = 0; i < 3; ++i) pass();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(message("Progressing"),
+              HasSubstr("db-0-1 keeps its pod: the dry run of the next one failed: no answer"));
+  cluster.trial.reset();
+  clock.advance(seconds(31));
+  settle();
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
+}
+
 TEST_F(GroupRecreation, AMemberKeepsItsPodWhileQuotasCannotBeReadUnlessThatIsForbidden) {
   put(1, 3);
   takeRemovals();
