@@ -1,6 +1,6 @@
-// Quorum arithmetic: how many members of a shard must stay available, and the PodDisruptionBudget
-// that says so. Pure functions. Notation: V voters, q = floor(V/2)+1 their quorum, m >= q the
-// floor.
+// Quorum arithmetic: the floor m, which is how many of a shard's V voters must stay available, and
+// its PodDisruptionBudget. m is the quorum q = floor(V/2)+1 for consensus Quorum, else V-1. The
+// spec can raise m. floorOf() has the exceptions for one and two voters. Pure functions.
 #pragma once
 
 #include <optional>

@@ -6,7 +6,10 @@
 //   404                fail(), without an event
 //   429, other 4xx     fail()
 //   no connection      fail(); since Kubernetes 1.37 repeatBind() tries three more times first
-//   409, timeout, 5xx  the pod may be bound, and stays assumed: readPod(), then podRead()
+//   409                ApiBinder reads the pod: on our node is as 2xx, deleted as 404. Otherwise as
+//                      a timeout, but without repeatBind()
+//   timeout, 5xx       the pod may be bound, and stays assumed until readPod() has an answer. If it
+//                      has a node, podRead() calls complete(); if not, as without a connection
 //
 // fail() runs Unreserve, frees the node and reports the error. The pod is tried again after its
 // backoff. Volumes that were bound for it stay bound.

@@ -65,8 +65,8 @@ Symbol revisionOfNextPod(PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
   const Symbol& before = member.next_revision;
   if (before.empty()) {
-    // The member is new, or its pod was deleted between two reconciles; or it is one of so many
-    // unavailable members that the status does not list it.
+    // The member is new, or the status does not say at which revision it served, for example
+    // because it lists only some of many unavailable members.
     const bool unknown = context.group.status.unhealthy_replicas_omitted > 0;
     const bool as_others = (context.halted || unknown || isNewBesideUpdate(draft, member)) &&
                            context.has(context.current) && !isOnDelete(draft);

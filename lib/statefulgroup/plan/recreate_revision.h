@@ -12,9 +12,9 @@
 //   lost its pod before its turn, otherwise                 the new revision: this is its turn
 //   is not listed in the status, as too many are            the last revision that was wholly
 //   unavailable                                             rolled out
-//   is new                                                  the new revision; after a halt or
-//                                                           beside an update, the last revision
-//                                                           that was wholly rolled out
+//   is new                                                  the new revision. After a halt, or if
+//                                                           the quorum needs it beside an update,
+//                                                           the last one wholly rolled out
 //
 // The member gets the new revision at once with strategy OnDelete, if its old revision no longer
 // exists, and if the new one is known to be good, as after a rollback (failedOutOfTurn()).

@@ -50,7 +50,7 @@ void findInPlaceUpdates(const GroupContext& context, const RevisionHistory& hist
   }
 }
 
-ObservedGroup observe(const GroupContext& context, const RevisionControl& revisions) {
+ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revisions) {
   ObservedGroup group =
       observeGroup(context.observed, context.names, revisions.targets(), context.now);
   group.held = revisions.heldBecause();
@@ -88,9 +88,10 @@ ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& 
 
 }  // namespace
 
-// Reconciler::reconcile() has waited until the caches show the last writes. For a running group the
-// steps are: finalizer, ControllerRevision, observe, plan, Services, PodDisruptionBudgets, owners
-// of claims, the plan's actions, deletion of old revisions, status.
+// Reconciler::reconcile() (reconciler.cc) has read the caches, and requeues until they show the
+// last writes. For a running group the steps are: finalizer, ControllerRevision, view of the
+// shards, plan, Services, PodDisruptionBudgets, owners of claims, the plan's actions, deletion of
+// old revisions, status. The first two can end the reconcile early.
 ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_token& stop) {
   const GroupMode mode = modeOf(context.group);
   ResultBuilder result(stop);
@@ -105,7 +106,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   RevisionControl revisions(context, result);
   if (auto end = revisions.sync()) return *end;
 
-  ObservedGroup group = observe(context, revisions);
+  ObservedGroup group = viewGroup(context, revisions);
   const GroupPlan plan = planGroup(group);
 
   std::string headless_conflict;

@@ -87,16 +87,20 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 // Removes a pod. For a restart in place, see execute() in change_pod.cc.
 //
 // The planner has chosen between eviction and deletion (plan/voluntary.cc). For an update, it has
-// seen in the caches that all members are available (waitForMembers()) and that the
-// PodDisruptionBudget is in force (updateObstacle()). Before a voluntary removal, in this order:
-//   1. checkFloor(): enough other members are available, as the API server has them now.
-//   2. For an update, checkRecreation() creates missing claims and tries the next pod with a dry
-//      run.
+// seen in the caches that all wanted members are available (plan/wait_for_members.cc) and that the
+// PodDisruptionBudget is in force (plan/update_members.cc). Before a voluntary removal, in order:
+//   1. checkFloor() reads the shard from the API server. The other available voters must reach the
+//      floor: a majority for consensus Quorum, else all of them (floorOf() in quorum.h).
+//   2. For an update, checkRecreation() creates missing claims and tries the next pod in a dry run.
 //   3. The operator records the operation in the pod's annotation stowage.dev/operation.
-//   4. MemberHooks::beforeDisruption() asks the agents: health gate, switchover, and for a scale-in
-//      leave. With failurePolicy Proceed, the first two let the operator go on after a timeout.
+//   4. MemberHooks::beforeDisruption() (reconcile/member_hooks.cc) asks the agents: health gate,
+//      switchover, and for a scale-in leave. With failurePolicy Proceed, the first two only delay.
+//      It makes exceptions for a shard that is being removed, and for an outdated member that has
+//      not joined or caught up.
 //   5. For a scale-in, markClaimsLeft() marks the member's claims.
 //   6. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
+//   7. Before an eviction, checkUnchanged() reads the pod once more.
+// If a check says no, the member keeps its pod, and a later reconcile tries again.
 //
 // ApiObjects::evict() (cmd/operator/api_objects.cc) then posts the Eviction once, with the pod's
 // UID and resourceVersion as preconditions. PlanExecutor::requeueAfter() acts on the result:
