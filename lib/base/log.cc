@@ -1,5 +1,6 @@
 #include "base/log.h"
 
+#include <spdlog/details/null_mutex.h>
 #include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
@@ -11,7 +12,6 @@
 #include <cstdio>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <thread>
 
 #include "base/mutex.h"
@@ -57,7 +57,7 @@ constexpr std::size_t kWaitingLines = 4096;
 
 // Standard error behind a queue, so that no caller waits for the reader of the log. spdlog's own
 // queue allocates all its lines at the start, which takes 1.6 MB. Never destroyed, as g_logger.
-class QueuedStderr final : public spdlog::sinks::base_sink<std::mutex> {
+class QueuedStderr final : public spdlog::sinks::base_sink<spdlog::details::null_mutex> {
  public:
   // The writer takes no signal: those are waited for elsewhere.
   QueuedStderr() {
@@ -80,8 +80,8 @@ class QueuedStderr final : public spdlog::sinks::base_sink<std::mutex> {
  private:
   void sink_it_(const spdlog::details::log_msg& message) override {
     spdlog::memory_buf_t line;
+    const MutexLock lock(queue_mutex_);  // also for the formatter, which caches the time
     formatter_->format(message, line);
-    const MutexLock lock(queue_mutex_);
     if (lines_.size() == kWaitingLines) {
       lines_.pop_front();
       dropped_.fetch_add(1, std::memory_order_relaxed);
