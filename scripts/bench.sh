@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs every benchmark program of a release build: bench.sh BUILD_DIR
+# Runs every benchmark of single parts in a release build: bench.sh BUILD_DIR
+# The other programs in that folder take arguments, and have their own targets in the Makefile.
 set -euo pipefail
 build=${1:?usage: bench.sh BUILD_DIR}
 found=no
@@ -7,5 +8,5 @@ while IFS= read -r program; do
   found=yes
   echo "== $(basename "$program")"
   "$program"
-done < <(find "$build/bench" -maxdepth 1 -type f -executable | sort)
+done < <(find "$build/bench" -maxdepth 1 -type f -executable -name '*_bench' | sort)
 [[ $found == yes ]] || { echo "no benchmark in $build/bench" >&2; exit 1; }

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""What `make bench-cluster BEFORE=...` says of two builds, and which program it takes for the earlier one."""
+"""Which programs the benchmarks run, and what `make bench-cluster BEFORE=...` says of two builds."""
 import pathlib
+import subprocess
 import sys
+import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -34,6 +36,18 @@ class Difference(unittest.TestCase):
         text = pairs.markdown([result])
         self.assertIn("not failed : failed", text)
         self.assertIn("present build failed: bound 4 of 5 pods", text)
+
+
+class SingleParts(unittest.TestCase):
+    def test_make_bench_leaves_out_programs_that_need_arguments(self):
+        with tempfile.TemporaryDirectory() as build:
+            folder = pathlib.Path(build, "bench")
+            folder.mkdir()
+            for name, code in (("decode_bench", 0), ("packing_quality", 2), ("transport_bench", 0)):
+                (folder / name).write_text(f"#!/bin/sh\nexit {code}\n")
+                (folder / name).chmod(0o755)
+            done = subprocess.run([ROOT / "scripts/bench.sh", build], check=False, capture_output=True, text=True)
+        self.assertEqual((done.returncode, done.stdout), (0, "== decode_bench\n== transport_bench\n"))
 
 
 class EarlierBuild(unittest.TestCase):
