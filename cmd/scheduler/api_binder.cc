@@ -14,7 +14,8 @@ namespace {
 using scheduling::BindOutcome;
 using scheduling::BindRequest;
 
-// After this time the outcome is kUnknown, and the scheduler reads the pod.
+// After this time the outcome is kUnknown, and the scheduler reads the pod. The API server's own
+// limit is 34 s, so the bind may still succeed after that read. The watch then shows it.
 constexpr base::Duration kBindTimeout = std::chrono::seconds(20);
 
 // A 409 also comes when the pod already stands on our node: an earlier try got through, its answer
