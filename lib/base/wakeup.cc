@@ -1,6 +1,5 @@
 #include "base/wakeup.h"
 
-#include <functional>
 #include <utility>
 
 namespace stowage::base {
@@ -11,16 +10,15 @@ std::uint64_t Wakeup::notifications() const {
 }
 
 void Wakeup::sleepUntil(SteadyTime deadline, std::uint64_t seen, const std::stop_token& stop) {
-  std::stop_source wake;
+  std::stop_token wake;
   {
     const MutexLock lock(mutex_);
     if (notifications_ != seen) return;
-    wake = wake_;
+    wake = wake_.get_token();
   }
-  // Another thread may ring, or stop, from here on: both end the sleep through `wake`.
-  const std::stop_callback on_stop(stop, [wake]() mutable { wake.request_stop(); });
-  clock_.sleepUntil(deadline, wake.get_token());
-  if (stop.stop_requested()) notify();  // `wake` is used up: the other sleepers need a new one
+  // All sleepers share `wake`. A stop ends it through notify(), which gives the others a new one.
+  const std::stop_callback on_stop(stop, [this] { notify(); });
+  clock_.sleepUntil(deadline, wake);
 }
 
 void Wakeup::notify() {
