@@ -49,17 +49,22 @@ const Symbol::Entry* acquire(std::string_view text) {
 }
 
 // The count falls to zero only under the shard's lock, so that acquire() never meets a dying entry.
+// Not inlined, so that the common cases of release() save no registers.
+[[gnu::noinline]] void releaseUnderLock(const Symbol::Entry* entry) {
+  Shard& shard = shards()[entry->shard];
+  const MutexLock lock(shard.mutex);
+  if (entry->references.fetch_sub(1, std::memory_order_acq_rel) == 1) {
+    shard.entries.erase(shard.entries.find(std::string_view(entry->text)));
+  }
+}
+
 void release(const Symbol::Entry* entry) {
   if (entry == nullptr) return;
   std::uint32_t seen = entry->references.load(std::memory_order_relaxed);
   while (seen > 1) {
     if (entry->references.compare_exchange_weak(seen, seen - 1, std::memory_order_acq_rel)) return;
   }
-  Shard& shard = shards()[entry->shard];
-  const MutexLock lock(shard.mutex);
-  if (entry->references.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-    shard.entries.erase(shard.entries.find(std::string_view(entry->text)));
-  }
+  releaseUnderLock(entry);
 }
 
 }  // namespace
