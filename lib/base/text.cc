@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 
@@ -37,6 +38,12 @@ bool parseZone(std::string_view zone, int& minutes) {
   return true;
 }
 
+// The length of the prefix that JSON takes as it is: printable ASCII without `"` and `\`.
+std::size_t plainPrefix(std::string_view text) {
+  const auto plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
+  return static_cast<std::size_t>(std::find_if_not(text.begin(), text.end(), plain) - text.begin());
+}
+
 }  // namespace
 
 std::string_view trimmed(std::string_view text) {
@@ -57,6 +64,11 @@ std::string lowerCase(std::string_view text) {
 void appendJsonString(std::string& out, std::string_view text) {
   out.push_back('"');
   while (!text.empty()) {
+    if (const std::size_t plain = plainPrefix(text); plain > 0) {
+      out.append(text.substr(0, plain));
+      text.remove_prefix(plain);
+      continue;
+    }
     const auto [code, length] = firstCharacter(text);
     if (length == 0) {
       out += "\\ufffd";
