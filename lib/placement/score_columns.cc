@@ -25,6 +25,11 @@ std::int64_t percent(Wide part, Wide whole) {
   return saturate(part * kMaxScore / whole);
 }
 
+std::int64_t percentOfRange(std::int64_t raw, std::int64_t lowest, std::int64_t highest) {
+  if (lowest >= highest) return kMaxScore;
+  return percent(Wide{raw} - lowest, Wide{highest} - lowest);
+}
+
 // Contribution of one column to the sum of one node.
 Wide weighted(const ScoreColumn& column, std::int64_t raw, const ScoreRange& range) {
   return saturate(Wide{column.weight} *
@@ -43,11 +48,9 @@ std::int64_t normalised(Normalise how, std::int64_t raw, std::int64_t lowest,
     case Normalise::kMaxReversed:
       return highest <= 0 ? kMaxScore : saturate(Wide{kMaxScore} - percent(raw, highest));
     case Normalise::kMinMax:
-      if (lowest >= highest) return kMaxScore;
-      return percent(Wide{raw} - lowest, Wide{highest} - lowest);
+      return percentOfRange(raw, lowest, highest);
     case Normalise::kSteps:
-      return normalised(Normalise::kMinMax, raw >> kStepBits, lowest >> kStepBits,
-                        highest >> kStepBits);
+      return percentOfRange(raw >> kStepBits, lowest >> kStepBits, highest >> kStepBits);
   }
   return 0;
 }

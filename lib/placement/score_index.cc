@@ -131,12 +131,14 @@ void ScoreIndex::searchBlock(std::size_t block, const ScoreSums& sums, FirstOfBe
 void ScoreIndex::totals(std::span<const NodeIndex> candidates, std::span<const std::int64_t> extra,
                         std::vector<ScoredNode>& out) const {
   const std::size_t width = columns_.size();
-  out.clear();
+  out.resize(candidates.size());
   if (candidates.empty()) return;
-  out.reserve(candidates.size());
   std::vector<ScoreRange> ranges(width);
-  for (const NodeIndex node : candidates) {
-    for (std::size_t c = 0; c < width; ++c) ranges[c].add(raw_[node * width + c]);
+  // Column by column, so that the range stays in registers.
+  for (std::size_t c = 0; c < width; ++c) {
+    ScoreRange range;
+    for (const NodeIndex node : candidates) range.add(raw_[node * width + c]);
+    ranges[c] = range;
   }
   const ScoreSums sums(columns_, std::move(ranges));
   for (std::size_t i = 0; i < candidates.size(); ++i) {
@@ -146,7 +148,7 @@ void ScoreIndex::totals(std::span<const NodeIndex> candidates, std::span<const s
       using Limits = std::numeric_limits<std::int64_t>;
       sum = extra[i] > 0 ? Limits::max() : Limits::min();
     }
-    out.push_back({candidates[i], sum, tieValue(raw)});
+    out[i] = {candidates[i], sum, tieValue(raw)};
   }
 }
 
