@@ -260,8 +260,8 @@ void BindingCycle::release(const Symbol& uid) {
 }
 
 void BindingCycle::fail(const Symbol& pod, const std::string& message, Report report) {
-  const Symbol uid(pod.view());  // `pod` may be part of what is erased
-  const PendingBind pending = take(pending_.find(uid));
+  const PendingBind pending = take(pending_.find(pod));
+  const Symbol& uid = pending.request.pod.uid;  // `pod` may be part of what was erased
   unreserve(pending);
   release(uid);
   QueuedPod* entry = context_.queue.find(uid);
@@ -295,13 +295,12 @@ void BindingCycle::failBind(const Symbol& uid, const std::string& message, Repor
 
 // The pod is on a node, or deleted. `bound`: it is on the node that was decided.
 void BindingCycle::complete(const Symbol& pod, bool bound) {
-  const Symbol uid(pod.view());
-  const PendingBind pending = take(pending_.find(uid));
+  const PendingBind pending = take(pending_.find(pod));
   if (!bound || pending.state < State::kReadyToBind) {
     unreserve(pending);
   } else {
     for (const Plugin& each : plugins_) {
-      if ((pending.enabled & each.bit) != 0) each.plugin->postBind(uid);
+      if ((pending.enabled & each.bit) != 0) each.plugin->postBind(pending.request.pod.uid);
     }
   }
   if (bound) reportBound(pending);
