@@ -144,8 +144,8 @@ bool ExtenderConversation::take(ExtenderClient& client,
     } else if (result.failed_unresolvable.contains(node.str())) {
       reject(node, reasonIn(result.failed_unresolvable, node), true);
     } else {
-      const bool told = result.failed.contains(node.str());
-      reject(node, reasonIn(result.failed, node), !told);
+      const bool resolvable = result.failed.contains(node.str());
+      reject(node, reasonIn(result.failed, node), !resolvable);
     }
   }
   left_ = std::move(left);

@@ -104,7 +104,7 @@ void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const Pod
 
 void learnFromEnd(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& last,
                   const Symbol& node) {
-  if (last.meta.deletion_time) return;  // whatever it ended with, it was told to end
+  if (last.meta.deletion_time) return;  // a deleted pod may end with any exit code
   if (last.status.phase.view() == "Failed") {
     if (!failedSoon(last, clock.wallNow())) return;
     outcomes.failed(workloadOf(last), nameOf(last), node, Failure::kPod, clock.now());

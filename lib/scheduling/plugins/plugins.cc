@@ -17,7 +17,7 @@ constexpr auto kDefinitions = std::to_array<PluginDefinition (*)()>({
 #include "scheduling/plugins/plugins.def"
 #undef STOWAGE_PLUGIN
 });
-static_assert(kDefinitions.size() < 48, "sets of plugins, and of other rejectors, are one word");
+static_assert(kDefinitions.size() < 48, "a set of unschedulable plugins must fit one word");
 
 }  // namespace
 
