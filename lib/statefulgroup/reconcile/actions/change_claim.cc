@@ -15,6 +15,10 @@ namespace stowage::statefulgroup {
 namespace {
 
 using End = ActionResult::End;
+using kubeapi::group::ExpansionPolicy;
+
+// Limited, because the member has no pod meanwhile.
+constexpr int kConflictRetries = 3;
 
 struct ClaimChange {
   Json patch = Json::object();
@@ -38,20 +42,17 @@ ClaimChange changeTowards(const kubeapi::group::ClaimTemplate& wanted,
   return change;
 }
 
-}  // namespace
-
 // If the API server refuses the change, the pod and all other members go on without it.
-ActionResult execute(const ChangeClaim& action, const std::string& reason,
-                     const ActionContext& context) {
-  const auto* wanted = claimTemplate(context.group.spec, action.claim_template);
-  if (wanted == nullptr) return {End::kStale, {}};
-  if (ActionResult ours = checkClaimIsOurs(context, *action.claim, action.replica); !ours.done())
+ActionResult patchClaim(const ChangeClaim& action, const kubeapi::PersistentVolumeClaim& claim,
+                        const kubeapi::group::ClaimTemplate& wanted, const std::string& reason,
+                        const ActionContext& context) {
+  if (ActionResult ours = checkClaimIsOurs(context, claim, action.replica); !ours.done())
     return ours;
-  const std::string name = action.claim->meta.name.str();
+  const std::string name = claim.meta.name.str();
   const std::string pod = context.names.pod(action.replica);
-  const ClaimChange change = changeTowards(*wanted, *action.claim);
-  const Answer answer = context.writes.patch(
-      Resource::kClaims, name, preconditionsOf(action.claim->meta), change.patch.dump());
+  const ClaimChange change = changeTowards(wanted, claim);
+  const Answer answer = context.writes.patch(Resource::kClaims, name, preconditionsOf(claim.meta),
+                                             change.patch.dump());
   if (answer.ok()) {
     context.normalEvent("SuccessfulUpdate", "Expanding", pod,
                         fmt::format("claim {} is to {}: {}", name, change.text, reason));
@@ -61,6 +62,25 @@ ActionResult execute(const ChangeClaim& action, const std::string& reason,
   if (answer.code != base::Code::kConflict)
     context.warningEvent("ExpansionFailed", "Expanding", pod, failure);
   return isRefused(answer) ? ActionResult{End::kTaken, std::move(failure)} : resultOf(answer);
+}
+
+}  // namespace
+
+ActionResult execute(const ChangeClaim& action, const std::string& reason,
+                     const ActionContext& context) {
+  const auto* wanted = claimTemplate(context.group.spec, action.claim_template);
+  if (wanted == nullptr) return {End::kStale, {}};
+  ActionResult result = patchClaim(action, *action.claim, *wanted, reason, context);
+  if (context.group.spec.expansion_policy != ExpansionPolicy::kOnRecreate) return result;
+  // The pod is created next, and no later reconcile changes the claim of an existing pod.
+  for (int retry = 0; retry < kConflictRetries && result.end == End::kStale; ++retry) {
+    const auto live = decode<kubeapi::PersistentVolumeClaim>(
+        context.writes.get(Resource::kClaims, action.claim->meta.name.str()));
+    const bool same = live != nullptr && live->meta.uid == action.claim->meta.uid;
+    if (!same || live->meta.deletion_time || !lacks(*live, *wanted)) break;
+    result = patchClaim(action, *live, *wanted, reason, context);
+  }
+  return result;
 }
 
 }  // namespace stowage::statefulgroup

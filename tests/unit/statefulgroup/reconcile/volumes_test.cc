@@ -94,6 +94,49 @@ TEST_F(GroupVolumes, AMemberIsRecreatedAlthoughItsClaimMayNotGrow) {
   EXPECT_EQ(condition("StorageResizing"), "False/NotSupported");
 }
 
+// The claims have 1Gi, the template says 2Gi, and the pod of member 1 has just been deleted.
+class ExpansionOnRecreate : public GroupVolumes {
+ protected:
+  void SetUp() override {
+    GroupVolumes::SetUp();
+    put(1, 3, claimsOf("1Gi"));
+    have("1Gi");
+    Json more = claimsOf("2Gi");
+    more["volumeExpansionPolicy"] = "OnRecreate";
+    put(1, 3, more);
+    cluster.drain("db-0-1");
+    cluster.finish("db-0-1");
+    ASSERT_THAT(pods(), ElementsAre("db-0-0", "db-0-2"));
+  }
+  // Another client changes the claim just before each of the operator's next `writes` writes.
+  void changeClaimBefore(int writes, const Json& status) {
+    cluster.on_arrival = [this, writes, status]() mutable {
+      if (writes-- > 0) cluster.setClaimStatus("data-db-0-1", status);
+    };
+  }
+  Json request() { return claim("data-db-0-1")["resources"]["requests"]["storage"]; }
+};
+
+TEST_F(ExpansionOnRecreate, AClaimThatChangedSinceItWasObservedStillGrows) {
+  changeClaimBefore(1, {{"phase", "Bound"}});
+  pass();
+  EXPECT_EQ(request(), "2Gi");
+  EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2"));
+}
+
+TEST_F(ExpansionOnRecreate, AClaimThatLostItsVolumeMeanwhileIsNotChanged) {
+  changeClaimBefore(1, {{"phase", "Lost"}});
+  pass();
+  EXPECT_EQ(request(), "1Gi");
+}
+
+TEST_F(ExpansionOnRecreate, AClaimThatKeepsChangingDoesNotDelayThePod) {
+  changeClaimBefore(1000, {{"phase", "Bound"}});
+  pass();
+  EXPECT_EQ(request(), "1Gi");
+  EXPECT_THAT(pods(), ElementsAre("db-0-0", "db-0-1", "db-0-2"));
+}
+
 TEST_F(GroupVolumes, ChangeTheirAttributesClassOneMemberAfterAnother) {
   put(1, 3, claimsOf("1Gi", "slow"));
   have("1Gi", "slow");
