@@ -30,6 +30,17 @@ class GroupVolumesIt : public VolumeWorld {
     });
     return writes;
   }
+  // How many of the operator's patches of claims ended in a conflict since `mark`.
+  std::size_t claimConflicts(std::size_t mark) {
+    std::size_t conflicts = 0;
+    for (const Json& event : requests(mark)) {
+      if (event.value("verb", "") == "patch" &&
+          event.value("/objectRef/resource"_json_pointer, "") == "persistentvolumeclaims" &&
+          event.value("/responseStatus/code"_json_pointer, 0) == 409)
+        ++conflicts;
+    }
+    return conflicts;
+  }
   // Three members with volumes that they have.
   void create(const char* expansion_policy) {
     makeVolumes(3);
@@ -212,7 +223,7 @@ TEST_F(GroupVolumesIt, AtMostOneMemberOfAShardGetsANewVolumeAtATime) {
   EXPECT_THAT(eventsOf("db", "ReplacementStarted"), SizeIs(2));
 }
 
-// Whatever makes the pod anew: its claim asks for more before it is there, and no other does.
+// The operator expands the claim of a recreated pod before it creates the pod, and no other claim.
 TEST_F(GroupVolumesIt, WithOnRecreateClaimsAreExpandedWithTheNextPod) {
   create("OnRecreate");
   const auto before = uids("db");
@@ -228,8 +239,11 @@ TEST_F(GroupVolumesIt, WithOnRecreateClaimsAreExpandedWithTheNextPod) {
   EXPECT_TRUE(waitFor([&] { return requested(1) == "2Gi"; }, kPatience));
   EXPECT_EQ(claim(1)["spec"]["volumeAttributesClassName"], "fast");
   awaitRest("db");
-  EXPECT_THAT(membersOnly(operatorWrites(mark)),
-              ElementsAre("patch persistentvolumeclaims data-db-0-1", "create pods db-0-1"));
+  // Kubernetes 1.37 sets the claim's condition Unused at the same moment.
+  std::vector<std::string> expected(1 + claimConflicts(mark),
+                                    "patch persistentvolumeclaims data-db-0-1");
+  expected.emplace_back("create pods db-0-1");
+  EXPECT_EQ(membersOnly(operatorWrites(mark)), expected);
   EXPECT_EQ(requested(0), "1Gi");
   EXPECT_EQ(requested(2), "1Gi");
   setVolume(1, "2Gi", "fast");
