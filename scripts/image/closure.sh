@@ -38,7 +38,8 @@ done
 echo 'hosts: files dns' >"$out/etc/nsswitch.conf"
 echo 'stowage:x:65532:65532:stowage:/:/usr/sbin/nologin' >"$out/etc/passwd"
 echo 'stowage:x:65532:' >"$out/etc/group"
-cp -L /etc/os-release "$out/etc/os-release"
+# Trivy knows Debian only by debian_version.
+cp -L /etc/os-release /etc/debian_version "$out/etc/"
 cp LICENSE "$out/usr/share/doc/stowage/LICENSE"
 python3 scripts/image/sbom.py "$build" "$out"
 

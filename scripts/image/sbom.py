@@ -16,6 +16,7 @@ import re
 import shutil
 import subprocess
 import sys
+import urllib.parse
 import uuid
 
 SOURCE = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -70,6 +71,13 @@ def debian_package(name, distribution):
     package, version, architecture, source, source_version, maintainer, homepage = run("dpkg-query", "-W", "-f", field, name).split("\t")
     encoded = version.replace("+", "%2B").replace(":", "%3A")
     purl = f"pkg:deb/debian/{package}@{encoded}?arch={architecture}&distro={distribution}"
+    if source == "linux":
+        # linux-libc-dev. With its source, scanners would report every flaw of a kernel that we do not ship.
+        source_info = f"only the headers of Debian's source package {source} {source_version}"
+    else:
+        # Debian's flaws are listed by source package. Trivy reads it from exactly these words, Syft and Grype from the purl.
+        source_info = f"built package from: {source} {source_version}"
+        purl += "&upstream=" + urllib.parse.quote(f"{source}@{source_version}", safe="")
     return {
         "SPDXID": "SPDXRef-deb-" + re.sub(r"[^A-Za-z0-9.-]", "-", package),
         "name": package,
@@ -77,13 +85,29 @@ def debian_package(name, distribution):
         "supplier": "Person: " + re.sub(r"\s*<(.*)>", r" (\1)", maintainer),
         "downloadLocation": "NOASSERTION",
         "homepage": homepage or "NOASSERTION",
-        "sourceInfo": f"built from Debian's source package {source} {source_version}",
+        "sourceInfo": source_info,
         "filesAnalyzed": False,
         "licenseConcluded": "NOASSERTION",
         "licenseDeclared": "NOASSERTION",
         "licenseComments": license_names(package),
         "copyrightText": "NOASSERTION",
         "externalRefs": [{"referenceCategory": "PACKAGE-MANAGER", "referenceType": "purl", "referenceLocator": purl}],
+    }
+
+
+def system_package() -> dict[str, object]:
+    """Trivy knows the system by the start of this id, and looks up no flaws without it."""
+    return {
+        "SPDXID": "SPDXRef-OperatingSystem-debian",
+        "name": "debian",
+        "versionInfo": pathlib.Path("/etc/debian_version").read_text().strip(),
+        "supplier": "Organization: Debian",
+        "downloadLocation": "NOASSERTION",
+        "filesAnalyzed": False,
+        "licenseConcluded": "NOASSERTION",
+        "licenseDeclared": "NOASSERTION",
+        "copyrightText": "NOASSERTION",
+        "primaryPackagePurpose": "OPERATING-SYSTEM",
     }
 
 
@@ -124,6 +148,8 @@ def document(build, whole, programs, libraries, relation="CONTAINS"):
 
     whole_id, title, _ = whole
     packages, relations = [own_package(*whole, version, revision)], [("SPDXRef-DOCUMENT", "DESCRIBES", whole_id)]
+    packages.append(system_package())
+    relations.append((whole_id, relation, packages[-1]["SPDXID"]))
     for path, program in programs.items():
         package = own_package(f"SPDXRef-program-{program.name}", program.name, "APPLICATION", version, revision)
         package["packageFileName"] = path
@@ -158,7 +184,7 @@ def main():
     build, root = sys.argv[1], pathlib.Path(sys.argv[2])
     known = owners()
     files = ["/" + str(p.relative_to(root)) for p in (root / "usr").glob("lib*/**/*") if p.is_file()]
-    contained = {owner_of(f, known) for f in [*files, "/etc/os-release"]}
+    contained = {owner_of(f, known) for f in [*files, "/etc/os-release", "/etc/debian_version"]}
     for name in contained:
         papers_of(name, root)
     programs = {f"/usr/bin/{p.name}": p for p in sorted((root / "usr/bin").iterdir())}

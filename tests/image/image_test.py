@@ -19,6 +19,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "scripts/image"))
 
 import archive  # noqa: E402
+import scanners  # noqa: E402
 from container import Container, wait_for  # noqa: E402
 
 VERSION = (ROOT / "VERSION").read_text().strip()
@@ -43,7 +44,7 @@ class Content(unittest.TestCase):
     def test_has_programs_libraries_papers_and_nothing_else(self):
         self.assertEqual({n.removeprefix("usr/bin/") for n in self.files if n.startswith("usr/bin/")}, PROGRAMS)
         expected = (r"usr/bin/(?:[a-z]+-)?stowage(?:-[a-z]+)*|usr/lib(?:64)?/(?:[^/]+/)?(?:lib|ld-)[^/]*\.so(?:\.[0-9.]+)?|lib(?:64)?"
-                    r"|etc/(?:passwd|group|nsswitch\.conf|os-release)|usr/share/doc/[^/]+/copyright|var/lib/dpkg/status\.d/[^/]+"
+                    r"|etc/(?:passwd|group|nsswitch\.conf|os-release|debian_version)|usr/share/doc/[^/]+/copyright|var/lib/dpkg/status\.d/[^/]+"
                     r"|usr/share/doc/stowage/(?:LICENSE|sbom\.spdx\.json)")
         self.assertEqual([n for n in self.files if not re.fullmatch(expected, n)], [])
 
@@ -81,7 +82,7 @@ class Sbom(unittest.TestCase):
 
     def test_names_what_scanners_find(self):
         entries = {n.removeprefix("var/lib/dpkg/status.d/") for n in self.files if n.startswith("var/lib/dpkg/status.d/")}
-        self.assertEqual(entries, self.related("CONTAINS") - PROGRAMS)
+        self.assertEqual(entries, self.related("CONTAINS") - PROGRAMS - {"debian"})
         self.assertLessEqual({"libc6", "libssl3", "libstdc++6"}, entries)
         versions = {p["name"]: p["versionInfo"] for p in self.sbom["packages"]}
         for entry in entries:
@@ -94,7 +95,7 @@ class Sbom(unittest.TestCase):
     def test_tells_licences(self):
         comments = {p["name"]: p.get("licenseComments", "") for p in self.sbom["packages"]}
         self.assertIn("Apache-2.0", comments["libssl3"])
-        self.assertEqual([n for n, text in comments.items() if not text and n not in PROGRAMS | {"stowage"}], [])
+        self.assertEqual([n for n, text in comments.items() if not text and n not in PROGRAMS | {"stowage", "debian"}], [])
 
     def test_sums_are_those_of_the_programs(self):
         for package in self.sbom["packages"]:
@@ -113,6 +114,12 @@ class Sbom(unittest.TestCase):
             self.assertTrue(package["name"] and package["downloadLocation"])
         for relation in self.sbom["relationships"]:
             self.assertLessEqual({relation["spdxElementId"], relation["relatedSpdxElement"]}, {*ids, "SPDXRef-DOCUMENT"})
+
+
+class Scanners(scanners.Checks, unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.read(ARCHIVE)
 
 
 class Run(unittest.TestCase):
