@@ -3,13 +3,15 @@
 #
 #   docker build -t stowage:0.1.0 .          (or podman; make image also creates a base without a registry, and the SBOM)
 #
-# CROSS=arm64 cross-builds it. The stage `archives` is for make package.
+# --build-arg CROSS=arm64 cross-builds it; docker also needs --platform linux/arm64. The stage `archives` is for make package.
 ARG BASE=debian:bookworm-slim
 ARG CROSS=""
+# A cross compiler runs on the builder's own platform, whatever the platform of the image is.
+ARG CROSS_HOST=${CROSS:+$BUILDPLATFORM}
 
 # In its own layer, so that packages are downloaded only when their list changes. They have no versions, because we want
 # Debian's security updates.
-FROM ${BASE} AS packages
+FROM --platform=${CROSS_HOST:-$TARGETPLATFORM} ${BASE} AS packages
 WORKDIR /src
 ARG CROSS=""
 COPY scripts/packages.mk scripts/packages.mk
@@ -55,7 +57,8 @@ ARG RELEASE_FLAGS=""
 RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
     make release && scripts/image/closure.sh build/release /image && rm -rf build
 
-FROM --platform=linux/${CROSS:-$BUILDARCH} scratch
+# podman and buildah take the image's architecture from this line. Docker ignores the flag for scratch, and takes its own --platform.
+FROM --platform=linux/${CROSS:-$TARGETARCH} scratch
 # First, because buildah's cache ignores the architecture: it would take the steps below from the image of another one.
 COPY --from=build /image/ /
 # The container runtime uses it to find the programs.

@@ -49,13 +49,17 @@ main() {
   archive="$out/stowage-$(<VERSION).oci.tar"
   open_builder
   mkdir -p "$out"
-  rm -f "$archive" "$out/digest"
+  rm -f "$archive" "$out/digest" "$out/stowage.spdx.json"
 
   build_stage bookworm "$arch" "${BASE:-}" --tag "$image"
   case "$tool" in
     docker) docker save --output "$archive" "$image" ;;
     *) "${containers[@]}" push --quiet "$image" "oci-archive:$archive:docker.io/library/$image" ;;
   esac
+  scripts/image/architecture.py "$archive" "$arch" || {
+    rm -f "$archive"
+    die "$tool did not build $image for $arch. Do not push that image. Try another builder: BUILDER=docker, podman or buildah"
+  }
   scripts/image/report.py "$archive" "$out"
 }
 

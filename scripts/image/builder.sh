@@ -104,7 +104,8 @@ build_stage() {
 
   say "building for $arch with $tool on $base"
   case "$tool" in
-    docker) DOCKER_BUILDKIT=1 docker build "${arguments[@]}" "$@" . ;; # mounts of caches are BuildKit's
+    # Mounts of caches are BuildKit's. It takes the architecture of an image FROM scratch only from --platform.
+    docker) DOCKER_BUILDKIT=1 docker build --platform "linux/$arch" "${arguments[@]}" "$@" . ;;
     *) build_with_containers "localhost/stowage-packages:$suite-$arch" "$@" ;;
   esac
 }

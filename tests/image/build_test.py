@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+"""The architecture of what scripts/image/build.sh builds, with a scripted docker. Needs no engine and no root."""
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+import stand_in
+
+MACHINES = {"amd64": 62, "arm64": 183}
+# As BuildKit does, it labels an image FROM scratch by --platform, and otherwise by its own machine.
+DOCKER = """#!/bin/sh
+cd "$(dirname "$0")"
+case $1 in
+  build)
+    echo "DOCKER_BUILDKIT=$DOCKER_BUILDKIT $*" >command
+    case "$*" in *"--platform linux/arm64 "*) label=arm64 ;; *) label=amd64 ;; esac
+    cp "${LABEL:-$label}.tar" built.tar
+    ;;
+  save) cp built.tar "$3" ;;
+esac
+"""
+
+
+class Architecture(unittest.TestCase):
+    def build(self, arch: str, programs: str, label: str = "") -> subprocess.CompletedProcess[str]:
+        """On an amd64 machine. The image has programs for `programs`; with `label`, docker ignores --platform."""
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="stowage-build.")))
+        files = {"docker": DOCKER.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
+                 "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little"),
+                 "root/usr/share/doc/stowage/sbom.spdx.json": b"{}"}
+        for name, content in files.items():
+            (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / name).write_bytes(content)
+            (self.folder / name).chmod(0o755)
+        for name in MACHINES:
+            stand_in.write_archive(self.folder / "root", name, self.folder / f"{name}.tar")
+        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": "docker", "BASE": "base", "ARCH": arch, "LABEL": label,
+               "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache")}
+        return subprocess.run([stand_in.ROOT / "scripts/image/build.sh"], env=os.environ | env, capture_output=True, text=True, check=False)
+
+    def test_docker_gets_the_platform(self) -> None:
+        for arch in MACHINES:
+            with self.subTest(arch):
+                done = self.build(arch, programs=arch)
+                self.assertEqual(done.returncode, 0, done.stderr)
+                command = (self.folder / "command").read_text()
+                self.assertRegex(command, f"^DOCKER_BUILDKIT=1 build .*--platform linux/{arch} ")
+                self.assertEqual("--build-arg CROSS=arm64 " in command, arch == "arm64")
+                self.assertEqual(len(list((self.folder / "out").glob("*.oci.tar"))), 1)
+
+    def assert_refused(self, done: subprocess.CompletedProcess[str], reason: str) -> None:
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(reason, done.stderr)
+        self.assertEqual(list((self.folder / "out").iterdir()), [])
+
+    def test_an_image_that_says_another_architecture_is_refused(self) -> None:
+        self.assert_refused(self.build("arm64", programs="arm64", label="amd64"), "the image says that it is for amd64, not for arm64")
+
+    def test_an_image_with_programs_of_another_architecture_is_refused(self) -> None:
+        self.assert_refused(self.build("amd64", programs="arm64"), "/usr/bin/stowage-scheduler is a program for arm64, not for amd64")
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
