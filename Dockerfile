@@ -40,6 +40,7 @@ ARG SOURCE_DATE_EPOCH=0
 ARG CROSS=""
 ARG JOBS=""
 ARG RELEASE_FLAGS=""
+ARG DEB_MAINTAINER=""
 RUN --mount=type=cache,target=/var/cache/ccache export STOWAGE_COMMIT=${REVISION} && \
     make release && scripts/package/archives.sh build/release /archives && rm -rf build
 

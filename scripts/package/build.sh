@@ -18,6 +18,7 @@ Without a target: Debian 12 and 13 for this machine's architecture, and Debian 1
 environment
   DOWNLOAD_URL   the address of the folder from which users will download the files, for the krew manifest
   REGISTRY       the registry of the image, for the chart and the manifests
+  DEB_MAINTAINER "NAME <ADDRESS>" of whoever publishes the .deb files
   OUT            default build/package
   BUILDER, NO_CACHE, JOBS, RELEASE_FLAGS, SOURCE_DATE_EPOCH, CCACHE_DIR      as for scripts/image/build.sh
 HELP
@@ -31,7 +32,8 @@ build_target() {
       ;;
     *)
       [[ -n ${tool:-} ]] || open_builder
-      build_stage "${SUITES[${1%-*}]}" "${1#*-}" '' --target archives --output "type=local,dest=$out"
+      build_stage "${SUITES[${1%-*}]}" "${1#*-}" '' --target archives --output "type=local,dest=$out" \
+        --build-arg "DEB_MAINTAINER=${DEB_MAINTAINER:-}"
       ;;
   esac
 }
@@ -43,6 +45,10 @@ for target in "${targets[@]}"; do
   [[ $target == -h || $target == --help ]] && { usage; exit 0; }
   [[ $target =~ ^(host|debian1[23]-(amd64|arm64))$ ]] || { usage >&2; die "there is no target \"$target\""; }
 done
+
+maintainer_form='^[^<>[:cntrl:]]+ <[^<>@[:space:]]+@[^<>@[:space:]]+>$'
+[[ -z ${DEB_MAINTAINER:-} || $DEB_MAINTAINER =~ $maintainer_form ]] ||
+  die "DEB_MAINTAINER=$DEB_MAINTAINER is no maintainer. Write it like: Platform team <platform@example.com>"
 
 out=${OUT:-build/package}
 export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}"

@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # deb.sh BUILD_DIR OUT: the components plugin and servers of `cmake --install` as the Debian package `stowage`, and its SBOM.
 # It depends on the libraries of the Debian that this runs on. SOURCE_DATE_EPOCH is the time of every file.
+# DEB_MAINTAINER is "NAME <ADDRESS>". The project has no mailbox, so the default address is one that cannot exist (RFC 2606).
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/image/programs.sh
 source scripts/image/programs.sh
 build=$1 out=$2
+maintainer=${DEB_MAINTAINER:-The Stowage project <no-address@stowage.invalid>}
 umask 022
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
@@ -23,9 +25,30 @@ name=stowage_${version}_$arch
 # Where Debian's policy and its zsh want these.
 gzip -9n "$root"/usr/share/man/man1/*
 mv "$root/usr/share/zsh/"{site-functions,vendor-completions}
-mv "$root/usr/share/doc/stowage/"{LICENSE,copyright}
+doc=$root/usr/share/doc/stowage
+rm "$doc/LICENSE"
+cat >"$doc/copyright" <<COPYRIGHT
+Format: https://www.debian.org/doc/packaging-manuals/copyright-format/1.0/
+Upstream-Name: Stowage
+Source: Stowage's git repository, commit ${STOWAGE_COMMIT:-unknown}
+Comment: The programs also contain code from the headers of other Debian
+ packages. Their copyright files are in /usr/share/doc/stowage/licenses.
+
+Files: *
+Copyright: The Stowage project
+License: Apache-2.0
+ On Debian systems, the text of the Apache License, Version 2.0 is in
+ /usr/share/common-licenses/Apache-2.0.
+COPYRIGHT
+gzip -9n >"$doc/changelog.Debian.gz" <<CHANGELOG
+stowage ($version) $(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release); urgency=medium
+
+  * Build Stowage $(<VERSION) from commit ${STOWAGE_COMMIT:-unknown}.
+
+ -- $maintainer  $(date --utc --rfc-email --date="@$SOURCE_DATE_EPOCH")
+CHANGELOG
 libraries_of "$build" "${programs[@]}" | scripts/package/papers.py deb "$build" "$root"
-cp "$root/usr/share/doc/stowage/sbom.spdx.json" "$out/$name.spdx.json"
+cp "$doc/sbom.spdx.json" "$out/$name.spdx.json"
 
 # dpkg-shlibdeps works only in the folder of a source package.
 mkdir "$work/debian" "$root/DEBIAN"
@@ -35,7 +58,7 @@ cat >"$root/DEBIAN/control" <<CONTROL
 Package: stowage
 Version: $version
 Architecture: $arch
-Maintainer: The Stowage project
+Maintainer: $maintainer
 Installed-Size: $(du -sk --apparent-size "$root/usr" | cut -f1)
 Depends: ${depends#shlibs:Depends=}
 Suggests: kubectl | kubernetes-client
