@@ -17,8 +17,8 @@ spec:
     This needs nothing installed in the cluster. The plugin also manages the
     StatefulGroups of the Stowage operator.
   caveats: |
-    For completion after "kubectl stowage", link its script into your PATH:
-      ln -sf ~/.krew/store/stowage/v$version/kubectl_complete-stowage ~/.krew/bin/
+    For completion after "kubectl stowage", run this once. It also works after upgrades:
+      (cd "\${KREW_ROOT:-\$HOME/.krew}" && install store/stowage/v$version/share/krew/kubectl_complete-stowage bin)
   platforms:
 YAML
 for tarball in "$1/kubectl-stowage-$version"-linux-*.tar.gz; do

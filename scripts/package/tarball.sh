@@ -17,6 +17,7 @@ root=$work/kubectl-stowage
 cmake --install "$build" --prefix "$root" --strip --component plugin >/dev/null
 mv "$root/bin" "$root/lib"
 mv "$root/lib/kubectl_complete-stowage" "$root/share/doc/stowage/LICENSE" "$root"
+install -D scripts/package/krew_completion.sh "$root/share/krew/kubectl_complete-stowage"
 "$(cmake_value "$build" CMAKE_STRIP)" --strip-all -o "$root/kubectl-stowage" "$build/packaging/stowage_launcher"
 
 plugin=$root/lib/kubectl-stowage

@@ -5,6 +5,7 @@ the manifests on a real API server. Needs root.
 tests/package/package_test.py [FOLDER]
 """
 import base64
+import gzip
 import hashlib
 import json
 import os
@@ -19,7 +20,7 @@ import unittest
 
 import yaml
 from roots import OWN_ARCH, Root
-from support import PROGRAMS, ROOT, VERSION, Cluster, run
+from support import PROGRAMS, ROOT, VERSION, Cluster, run, temporary_folder
 
 OUT = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and os.path.isdir(sys.argv[1]) else ROOT / "build/package").resolve()
 TARBALLS = {p.name.split("-")[-1].split(".")[0]: p for p in sorted(OUT.glob("kubectl-stowage-*.tar.gz"))}
@@ -73,6 +74,37 @@ class Files(unittest.TestCase):
                 self.assertLessEqual({"libc6", "libcpprest2.10", "nlohmann-json3-dev"}, others)
                 if not is_deb:
                     self.assertLessEqual(others | {"LGPL-2.1"}, {p.name for p in (root / "share/doc/stowage/licenses").iterdir()})
+
+    def test_each_deb_has_the_papers_of_debian_s_policy(self) -> None:
+        for package in OUT.glob("*.deb"):
+            with self.subTest(package.name):
+                root = temporary_folder()
+                run("dpkg-deb", "-x", package, root)
+                doc = root / "usr/share/doc/stowage"
+                self.assertRegex(run("dpkg-deb", "--field", package, "Maintainer"), r"^[^<>]+ <\S+@\S+>$")
+                (root / "changelog").write_bytes(gzip.decompress((doc / "changelog.Debian.gz").read_bytes()))
+                for field in ("Version", "Maintainer"):
+                    self.assertEqual(run("dpkg-parsechangelog", "--file", root / "changelog", "--show-field", field),
+                                     run("dpkg-deb", "--field", package, field))
+                self.assertIn("/usr/share/common-licenses/Apache-2.0", (doc / "copyright").read_text())
+                self.assertNotIn("TERMS AND CONDITIONS", (doc / "copyright").read_text())
+
+    def test_the_completion_of_krew_s_caveats_survives_an_upgrade(self) -> None:
+        """In krew's layout: a folder for each version, and a link to the plugin that an upgrade replaces."""
+        home = temporary_folder()
+        old, new = (home / ".krew/store/stowage" / version for version in (f"v{VERSION}", "v99.0.0"))
+        link = home / ".krew/bin/kubectl-stowage"
+        old.mkdir(parents=True)
+        link.parent.mkdir()
+        run("tar", "-xf", TARBALLS[OWN_ARCH], "-C", old, "--strip-components=1")
+        command = yaml.safe_load((OUT / "krew/stowage.yaml").read_text())["spec"]["caveats"].splitlines()[-1]
+        run("env", "--unset=KREW_ROOT", f"HOME={home}", "sh", "-c", command)
+        old.rename(new)
+        link.symlink_to(new / "kubectl-stowage")
+        completion = link.with_name("kubectl_complete-stowage")
+        self.assertRegex(run(completion, "simu"), "^simulate\t")
+        link.unlink()
+        self.assertEqual(subprocess.run([completion, "simu"], timeout=60, check=False).returncode, 1)
 
     def test_the_krew_manifest_names_each_tarball(self) -> None:
         platforms = yaml.safe_load((OUT / "krew/stowage.yaml").read_text())["spec"]["platforms"]
@@ -192,7 +224,8 @@ class Tarball(unittest.TestCase):
         root.run("env", "KREW_NO_UPGRADE_CHECK=1", "kubectl-krew", "install", "--no-update-index", "--manifest=/stowage.yaml",
                  "--archive=/plugin.tar.gz")
         self.assertRegex(root.run("/root/.krew/bin/kubectl-stowage", *COMPARE), PACKED)
-        self.assertRegex(root.run(f"/root/.krew/store/stowage/v{VERSION}/kubectl_complete-stowage", "simu"), "^simulate\t")
+        root.run("install", f"/root/.krew/store/stowage/v{VERSION}/share/krew/kubectl_complete-stowage", "/root/.krew/bin")
+        self.assertRegex(root.run("/root/.krew/bin/kubectl_complete-stowage", "simu"), "^simulate\t")
 
 
 if __name__ == "__main__":
