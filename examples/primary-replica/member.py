@@ -56,8 +56,10 @@ def call(method, url, body=None, headers=None, timeout=2, context=None):
 def api(method, path, body=None):
     server = f"https://{os.environ['KUBERNETES_SERVICE_HOST']}:{os.environ['KUBERNETES_SERVICE_PORT']}"
     token = (ACCOUNT / "token").read_text()
-    return call(method, server + path, body, {"Authorization": f"Bearer {token}"}, timeout=2,
-                context=ssl.create_default_context(cafile=str(ACCOUNT / "ca.crt")))
+    context = ssl.create_default_context(cafile=str(ACCOUNT / "ca.crt"))
+    # Python 3.13 demands key identifiers, which the certificates of old clusters lack. It still checks the CA and the address.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return call(method, server + path, body, {"Authorization": f"Bearer {token}"}, timeout=2, context=context)
 
 
 def other_members():
