@@ -38,6 +38,7 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
+        # On OpenShift, remove these three ids: see README.md.
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
