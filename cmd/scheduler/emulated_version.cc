@@ -21,7 +21,7 @@ constexpr const char* kGateHelp =
     "1 if a feature gate is on in the version of kube-scheduler that the scheduler emulates";
 constexpr base::Duration kLongestPeriod = std::chrono::seconds(10);
 constexpr base::Duration kFirstPeriod = std::chrono::seconds(1);
-constexpr base::Duration kCallTimeout = std::chrono::seconds(5);
+constexpr base::Duration kVersionTimeout = std::chrono::seconds(5);
 // While nothing answers, there is nothing to decide. If only /version fails, decisions begin. An
 // API server that has just started refuses for a moment what every user may read.
 constexpr base::Duration kFirstAnswer = std::chrono::seconds(30);
@@ -74,7 +74,7 @@ void EmulatedVersion::stop() {
 
 void EmulatedVersion::look(const std::stop_token& stop) {
   k8sclient::CallOptions options;
-  options.timeout = kCallTimeout;
+  options.timeout = kVersionTimeout;
   options.honour_retry_after = false;
   const auto answer = api_.get("/version", options, stop);
   if (stop.stop_requested()) return;

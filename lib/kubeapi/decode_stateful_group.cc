@@ -14,7 +14,7 @@ using group::RawJson;
 using group::RawKind;
 
 template <typename T>
-concept Enum = requires(T value) { names(value); };
+concept NamedEnum = requires(T value) { names(value); };
 
 // Reads the one member of an object that it was made for, when describe() comes to its name.
 class FieldReader {
@@ -98,7 +98,7 @@ class FieldReader {
     }
   }
 
-  template <Enum E>
+  template <NamedEnum E>
   void read(JsonElement element, E& out) {
     const auto text = readText(reading_, element);
     if (!text) return;

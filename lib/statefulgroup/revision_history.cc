@@ -14,7 +14,6 @@ namespace {
 
 using base::Code;
 using base::Status;
-using Kind = RevisionChoice::Kind;
 
 enum class Owner { kUs, kNobody, kOther };
 
@@ -68,7 +67,7 @@ RevisionChoice newRevision(const kubeapi::StatefulGroup& group, const RevisionHi
   }
   const Names names(group);
   RevisionChoice choice;
-  choice.kind = Kind::kCreate;
+  choice.kind = RevisionChoice::Kind::kCreate;
   choice.collisions = std::max(collisions, 0);
   // Ends: there are no more taken names than objects.
   while (history.names.contains(names.revision(revisionHash(data, choice.collisions)))) {
@@ -140,12 +139,12 @@ RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const Revisio
   RevisionChoice choice;
   choice.collisions = std::max(
       collisions, namesPassedOver(Names(group), data.at(same->renderVersion()), same->name()));
-  choice.kind = Kind::kCurrent;
+  choice.kind = RevisionChoice::Kind::kCurrent;
   choice.revision = *same;
   if (same == revisions.rbegin()) return choice;
   const std::int64_t number = nextNumber(history);
   if (number > Revision::kMaxNumber) return numbersUsedUp();
-  choice.kind = Kind::kBump;
+  choice.kind = RevisionChoice::Kind::kBump;
   choice.revision = same->renumbered(number);
   return choice;
 }

@@ -157,7 +157,7 @@ class Running {
   bool own_group_ = false;
 };
 
-int millisecondsUntil(base::SteadyTime deadline) {
+int pollTimeout(base::SteadyTime deadline) {
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - socketNow());
   return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 1'000'000));
 }
@@ -168,7 +168,7 @@ base::Status readAll(int fd, int wake, base::SteadyTime deadline, std::size_t li
   std::array<char, 16 << 10> piece{};
   for (;;) {
     std::array<pollfd, 2> fds{{{fd, POLLIN, 0}, {wake, POLLIN, 0}}};
-    const int ready = ::poll(fds.data(), fds.size(), millisecondsUntil(deadline));
+    const int ready = ::poll(fds.data(), fds.size(), pollTimeout(deadline));
     if (stop.stop_requested()) return {base::Code::kCancelled, "stopped"};
     if (ready < 0 && errno != EINTR) return {base::Code::kUnavailable, systemError(errno)};
     if (socketNow() >= deadline) return {base::Code::kTimeout, "did not end in time"};

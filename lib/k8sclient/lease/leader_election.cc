@@ -15,7 +15,7 @@ const ResourceType kLeases{"coordination.k8s.io", "v1", "leases"};
 // Giving the lease away must not hold up the end of the process.
 constexpr base::Duration kReleaseTimeout = std::chrono::seconds(1);
 // A standby without a right tries every two seconds; a leader has ten in all.
-constexpr base::Duration kComplainAgain = std::chrono::seconds(30);
+constexpr base::Duration kRepeatLeaseWarning = std::chrono::seconds(30);
 constexpr base::Duration kLeastCallTimeout = std::chrono::seconds(1);
 // How often watchOver() checks the elector's thread.
 constexpr base::Duration kLook = std::chrono::milliseconds(500);
@@ -57,7 +57,7 @@ LeaderElector::LeaderElector(LeaseOptions options, LeaderCallbacks callbacks, Ap
       slow_path_metric_(
           metrics.counter(slowPathFamily().name, slowPathFamily().help, {{"name", options_.name}})),
       machine_(options_),
-      complaints_(kComplainAgain),
+      complaints_(kRepeatLeaseWarning),
       wakeup_(clock) {
   status_metric_.set(0);
 }

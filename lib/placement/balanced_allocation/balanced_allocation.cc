@@ -10,7 +10,7 @@
 namespace stowage::placement {
 namespace {
 
-constexpr std::int64_t kMaxScore = 100;
+constexpr std::int64_t kMaxNodeScore = 100;
 
 double fractionOf(std::int64_t used, std::int64_t whole) {
   return std::min(static_cast<double>(used) / static_cast<double>(whole), 1.0);
@@ -34,7 +34,7 @@ std::int64_t evenness(std::span<const double> fractions) {
     }
     deviation = std::sqrt(squares / count);
   }
-  return static_cast<std::int64_t>((1 - deviation) * static_cast<double>(kMaxScore));
+  return static_cast<std::int64_t>((1 - deviation) * static_cast<double>(kMaxNodeScore));
 }
 
 std::int64_t balancedAllocation(const ClusterState& state, NodeIndex node, const Requests& requests,
@@ -59,7 +59,7 @@ std::int64_t balancedAllocation(const ClusterState& state, NodeIndex node, const
   const std::int64_t even = evenness(with.first(count));
   if (score == BalanceScore::kEvenness) return even;
   const std::int64_t gain = even - evenness(without.first(count));
-  return kMaxScore / 2 + (kMaxScore / 2 + gain) / 2;
+  return kMaxNodeScore / 2 + (kMaxNodeScore / 2 + gain) / 2;
 }
 
 }  // namespace stowage::placement

@@ -7,16 +7,16 @@
 namespace stowage::scheduling {
 namespace {
 
-using Labels = std::array<std::string_view, 3>;  // add, update, delete
+using EventLabels = std::array<std::string_view, 3>;  // add, update, delete
 
-constexpr Labels kAssigned = {"AssignedPodAdd", "AssignedPodUpdate", "AssignedPodDelete"};
-constexpr Labels kUnscheduled = {"UnscheduledPodAdd", "UnscheduledPodUpdate",
-                                 "UnscheduledPodDelete"};
-constexpr Labels kNode = {"NodeAdd", "NodeUpdate", "NodeDelete"};
+constexpr EventLabels kAssigned = {"AssignedPodAdd", "AssignedPodUpdate", "AssignedPodDelete"};
+constexpr EventLabels kUnscheduled = {"UnscheduledPodAdd", "UnscheduledPodUpdate",
+                                      "UnscheduledPodDelete"};
+constexpr EventLabels kNode = {"NodeAdd", "NodeUpdate", "NodeDelete"};
 
 std::string_view labelOf(const PodChange& change) {
   if (change.latest() == nullptr) return "";
-  const Labels& labels = change.latest()->spec.node_name.empty() ? kUnscheduled : kAssigned;
+  const EventLabels& labels = change.latest()->spec.node_name.empty() ? kUnscheduled : kAssigned;
   if (change.after == nullptr) return labels[2];
   // The update that binds a pod adds it to the assigned ones.
   const bool known = change.before != nullptr &&
@@ -39,7 +39,7 @@ std::string_view eventLabel(const SchedulerInput& input) {
 
 EventTimes::EventTimes(base::MetricSink& sink, const base::Clock& clock)
     : sink_(sink), clock_(clock) {
-  for (const Labels& labels : {kUnscheduled, kAssigned, kNode}) {
+  for (const EventLabels& labels : {kUnscheduled, kAssigned, kNode}) {
     for (const std::string_view label : labels) histogram(label);
   }
 }

@@ -9,7 +9,6 @@ namespace {
 
 using base::WallTime;
 using kubeapi::Pod;
-using Failure = NodeOutcomes::Failure;
 
 // A pod that fails later has run there: the node is not why.
 constexpr base::Duration kSoon = std::chrono::minutes(5);
@@ -89,13 +88,15 @@ void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const Pod
                      const Pod& after) {
   const Symbol& node = after.spec.node_name;
   if (gaveUpUnready(before, after, clock.wallNow())) {
-    outcomes.failed(workloadOf(after), nameOf(after), node, Failure::kUnready, clock.now());
+    outcomes.failed(workloadOf(after), nameOf(after), node, NodeOutcomes::Failure::kUnready,
+                    clock.now());
     return;
   }
   if (after.meta.deletion_time) return;
   const bool crashes = after.status.restarts >= kCrashLoop;
   if (crashes && before.status.restarts < kCrashLoop && failedSoon(after, clock.wallNow()))
-    outcomes.failed(workloadOf(after), nameOf(after), node, Failure::kPod, clock.now());
+    outcomes.failed(workloadOf(after), nameOf(after), node, NodeOutcomes::Failure::kPod,
+                    clock.now());
   if (outcomes.empty()) return;
   const bool ready = isTrue(readyOf(after));
   if (crashes) outcomes.restarted(workloadOf(after), node, ready, clock.now());
@@ -107,7 +108,7 @@ void learnFromEnd(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& l
   if (last.meta.deletion_time) return;  // a deleted pod may end with any exit code
   if (last.status.phase.view() == "Failed") {
     if (!failedSoon(last, clock.wallNow())) return;
-    outcomes.failed(workloadOf(last), nameOf(last), node, Failure::kPod, clock.now());
+    outcomes.failed(workloadOf(last), nameOf(last), node, NodeOutcomes::Failure::kPod, clock.now());
   } else if (!outcomes.empty() && isTrue(readyOf(last))) {
     // A pod that is deleted by force ends without a deletion time, like one that completes: only
     // one that was ready has shown that the node is good.
@@ -117,7 +118,7 @@ void learnFromEnd(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& l
 
 void learnFromRefusal(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& pod,
                       const Symbol& node) {
-  outcomes.failed(workloadOf(pod), nameOf(pod), node, Failure::kBinding, clock.now());
+  outcomes.failed(workloadOf(pod), nameOf(pod), node, NodeOutcomes::Failure::kBinding, clock.now());
 }
 
 }  // namespace stowage::scheduling

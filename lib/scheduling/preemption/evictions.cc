@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view kVictimDeleted = "AssignedPodDelete";
 
-std::string keyOf(const PodRef& pod) { return pod.ns.str() + "/" + pod.name.str(); }
+std::string namespacedName(const PodRef& pod) { return pod.ns.str() + "/" + pod.name.str(); }
 
 }  // namespace
 
@@ -153,7 +153,7 @@ void Evictions::evictionFinished(const Eviction& eviction, WriteOutcome outcome,
                         pending.preemptor, pending.node,
                         context_.profiles[pending.profile]->schedulerName(), false);
   } else if (outcome == WriteOutcome::kFailed) {
-    pending.failure = keyOf(eviction.victim) + ": " + message;
+    pending.failure = namespacedName(eviction.victim) + ": " + message;
   }
   if (--pending.unanswered == 0) finish(eviction.preemptor.uid);
 }
@@ -197,7 +197,7 @@ void Evictions::finish(const Symbol& uid) {
 }
 
 void Evictions::giveUp(QueuedPod& entry, const PendingPreemption& pending) {
-  base::log().warn("a preemption failed", {{"pod", keyOf(pending.preemptor)},
+  base::log().warn("a preemption failed", {{"pod", namespacedName(pending.preemptor)},
                                            {"node", pending.node.view()},
                                            {"error", pending.failure}});
   context_.metrics.preemptionFailed();

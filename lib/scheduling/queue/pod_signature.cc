@@ -16,7 +16,7 @@ constexpr base::Duration kJustNow = std::chrono::seconds(1);
 constexpr std::size_t kMaxFailures = 16;
 
 // Owners may be barred from evicting each other's pods, and name the siblings for spreading.
-Symbol controllerOf(const kubeapi::Pod& pod) {
+Symbol controllerUid(const kubeapi::Pod& pod) {
   for (const kubeapi::OwnerReference& owner : pod.meta.owners) {
     if (owner.controller) return owner.uid;
   }
@@ -68,7 +68,7 @@ std::size_t hashOf(std::uint32_t profile, const ShapeSpec& spec, const kubeapi::
     hash.add(key);
     hash.add(value);
   }
-  hash.add(controllerOf(pod));
+  hash.add(controllerUid(pod));
   hash.add(static_cast<std::uint64_t>(pod.spec.priority));
   const kubeapi::Affinity& affinity = pod.spec.affinity;
   for (const auto* terms :
@@ -116,7 +116,7 @@ bool operator==(const PodSignature& a, const PodSignature& b) {
   return a.hash_ == b.hash_ && a.profile_ == b.profile_ && one.meta.ns == other.meta.ns &&
          one.spec.priority == other.spec.priority &&
          one.spec.preempt_never == other.spec.preempt_never && a.labels_ == b.labels_ &&
-         controllerOf(one) == controllerOf(other) && one.spec.node_name == other.spec.node_name &&
+         controllerUid(one) == controllerUid(other) && one.spec.node_name == other.spec.node_name &&
          one.spec.node_selector == other.spec.node_selector &&
          rules.node_required == others.node_required &&
          one.spec.tolerations == other.spec.tolerations && a.ports_ == b.ports_ &&

@@ -5,7 +5,9 @@
 namespace stowage::scheduling {
 namespace {
 
-std::string keyOf(const Symbol& ns, const Symbol& name) { return ns.str() + "/" + name.str(); }
+std::string namespacedName(const Symbol& ns, const Symbol& name) {
+  return ns.str() + "/" + name.str();
+}
 
 }  // namespace
 
@@ -15,8 +17,8 @@ void StatusReporter::scheduled(const BindRequest& request, std::string_view reso
   PodEvent event;
   event.reason = "Scheduled";
   event.action = "Binding";
-  event.note = "Successfully assigned " + keyOf(request.pod.ns, request.pod.name) + " to " +
-               request.node.str();
+  event.note = "Successfully assigned " + namespacedName(request.pod.ns, request.pod.name) +
+               " to " + request.node.str();
   event.pod = request.pod;
   event.resource_version = resource_version;
   event.reporting_controller = scheduler_name;
@@ -46,7 +48,8 @@ void StatusReporter::warn(const kubeapi::Pod& pod, const std::string& note,
 }
 
 void StatusReporter::skippedDeleting(const kubeapi::Pod& pod, const std::string& scheduler_name) {
-  warn(pod, "skip schedule deleting pod: " + keyOf(pod.meta.ns, pod.meta.name), scheduler_name);
+  warn(pod, "skip schedule deleting pod: " + namespacedName(pod.meta.ns, pod.meta.name),
+       scheduler_name);
 }
 
 // `changes`: whether the server would see anything new in it.
@@ -171,8 +174,9 @@ void StatusReporter::preemptionLoop(const kubeapi::Pod& preemptor, const kubeapi
   event.reason = "PreemptionLoop";
   event.action = "Preempting";
   event.note = "Pods of scheduler " + victim.spec.scheduler_name.str() + " such as " +
-               keyOf(victim.meta.ns, victim.meta.name) + " were preempted on node " + node.str() +
-               " but their successors took the resources again, " + std::to_string(rounds) +
+               namespacedName(victim.meta.ns, victim.meta.name) + " were preempted on node " +
+               node.str() + " but their successors took the resources again, " +
+               std::to_string(rounds) +
                " times in a row: that scheduler does not honour nominatedNodeName. Pods of that "
                "owner are not preempted for " +
                std::to_string(seconds) + " s";
