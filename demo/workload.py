@@ -53,7 +53,6 @@ def node_list():
                         "topology.kubernetes.io/zone": zone,
                         "node.kubernetes.io/instance-type": shape,
                     },
-                    "annotations": {"kwok.x-k8s.io/node": "fake"},
                 },
                 "status": {"allocatable": resources, "capacity": resources},
             })

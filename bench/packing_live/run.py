@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Gives the pods of an openb trace to the real scheduler, on a real kube-apiserver with KWOK's nodes, and compares their nodes and
+"""Gives the pods of an openb trace to the real scheduler, on a real kube-apiserver with simulated nodes, and compares their nodes and
 GPUs with the replay of the same pods in the same order. It fails if the allocation differs by more than 0.3 points.
 
 Only pods that ask for whole GPUs or none take part. Started by `make bench-packing-live`. Settings are environment variables:
@@ -90,7 +90,7 @@ def place(workload: Json, mode: str, folder: Path) -> Places:
         config.write_text(CONFIG.format(kubeconfig, mode), encoding="utf-8")
         with Api(tool(CONTROLPLANE, "path", "kubectl"), admin) as api:
             api.all("POST", [("/api/v1/nodes", node_object(i, node)) for i, node in enumerate(workload["nodes"])])
-            tool(TOOLS, "kwok-start", plane / "kwok", admin, os.getpid())
+            tool(TOOLS, "kubelets-start", plane / "kubelets", admin, os.getpid())
             # Waiting pods are tried by the time of their creation, to the second, then by name. Parallel requests overtake each
             # other at the turn of a second, and a few pods in another order lead to other nodes for all that follow.
             for number, shape in enumerate(workload["pods"]):
@@ -106,7 +106,7 @@ def place(workload: Json, mode: str, folder: Path) -> Places:
                 until("every pod has a node or a condition", decided)
             return places_of(items())
     finally:
-        subprocess.run([TOOLS, "kwok-stop", str(plane / "kwok")], check=False, capture_output=True)
+        subprocess.run([TOOLS, "kubelets-stop", str(plane / "kubelets")], check=False, capture_output=True)
         tool(CONTROLPLANE, "stop", plane)
 
 
@@ -116,7 +116,6 @@ def main() -> None:
         sys.exit(__doc__)
     workload = json.loads(tool(WORKLOAD, "--data", env["DATA"], "--list", env.get("LIST", "default"), "--percent",
                                env.get("PERCENT", "100"), "--seed", env.get("SEED", "1")))
-    tool(TOOLS, "build", "kwok")
     print(f"{len(workload['nodes'])} nodes, {len(workload['pods'])} pods\n\n"
           "| mode | GPUs allocated by the scheduler | by the replay | pods placed alike |\n|---|---|---|---|", flush=True)
     differing = []

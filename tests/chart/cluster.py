@@ -1,4 +1,4 @@
-"""A real API server (with controllers and KWOK when asked for) that the chart is installed on, and the real programs as the
+"""A real API server (with controllers and simulated kubelets when asked for) that the chart is installed on, and the real programs as the
 accounts that the chart makes. One per test program; everything is ended and removed by close()."""
 import json
 import os
@@ -27,11 +27,11 @@ def wait_for(what, condition, limit=LIMIT):
 
 
 class Cluster:
-    def __init__(self, *options, kwok=False):
+    def __init__(self, *options, kubelets=False):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-chart."))
         self.helm = chart.helms()["helm"]
         self.processes = {}
-        self._kwok = kwok
+        self._kubelets = kubelets
         self._dir = self.folder / "cp"
         try:
             chart.command(chart.CONTROLPLANE, "build", "all")
@@ -39,9 +39,9 @@ class Cluster:
             self.admin = str(self._dir / "admin.kubeconfig")
             self.audit = self._dir / "audit.log"
             self.kubectl = chart.command(chart.CONTROLPLANE, "path", "kubectl").stdout.strip()
-            if kwok:
+            if kubelets:
                 self.k("create", "-f", "-", stdin=chart.command("python3", chart.ROOT / "demo/workload.py", "nodes").stdout)
-                chart.command(chart.TOOLS, "kwok-start", self.folder / "kwok", self.admin, os.getpid())
+                chart.command(chart.TOOLS, "kubelets-start", self.folder / "kubelets", self.admin, os.getpid())
         except BaseException:
             self.close()
             raise
@@ -51,8 +51,8 @@ class Cluster:
             process.terminate()
         for process in self.processes.values():
             process.wait(30)
-        if self._kwok:
-            chart.command(chart.TOOLS, "kwok-stop", self.folder / "kwok", check=False)
+        if self._kubelets:
+            chart.command(chart.TOOLS, "kubelets-stop", self.folder / "kubelets", check=False)
         chart.command(chart.CONTROLPLANE, "stop", self._dir)
         shutil.rmtree(self.folder)
 

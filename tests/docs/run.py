@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Runs the commands of the pages on a real kube-apiserver with kube-controller-manager, kube-scheduler and 20 nodes of KWOK.
+"""Runs the commands of the pages on a real kube-apiserver with kube-controller-manager, kube-scheduler and 20 simulated nodes.
 
 A block of commands (```sh) under <!-- run --> is run as it stands, the blocks of a page in one shell, the pages of PAGES one after
 another. The lines of a text block under <!-- output --> must be in what the block before it prints, in that order; `...` stands
-for anything. A block that only reads is read again until it prints them, since events and status come a moment later. What is different from a reader's cluster: KWOK does not run the processes of pods. So after `helm install` the
+for anything. A block that only reads is read again until it prints them, since events and status come a moment later. What is different from a reader's cluster: simulated kubelets do not run the processes of pods. So after `helm install` the
 programs are started here, with the accounts, the configuration and the arguments of the release; the configuration follows its
 ConfigMap as a kubelet's volume does; and their ports 10259 and 8443 are free ones.
 
@@ -61,7 +61,7 @@ class Cluster:
 
     def start(self):
         command(CONTROLPLANE, "build", "all")
-        command(TOOLS, "build", "kwok", "helm")
+        command(TOOLS, "build", "helm")
         self.bin.mkdir()
         for path in (command(CONTROLPLANE, "path", "kubectl"), command(TOOLS, "path", "helm"),
                      BUILD / "cmd/scheduler/stowage-scheduler", BUILD / "cmd/operator/stowage-operator",
@@ -69,7 +69,7 @@ class Cluster:
             (self.bin / pathlib.Path(path).name.split("-v")[0]).symlink_to(path)
         command(CONTROLPLANE, "start", self.folder / "cp", "--with-controller-manager", "--with-scheduler", "--owner-pid", os.getpid())
         self.k("create", "-f", "-", stdin=command("python3", ROOT / "demo/workload.py", "nodes"))
-        command(TOOLS, "kwok-start", self.folder / "kwok", self.admin, os.getpid())
+        command(TOOLS, "kubelets-start", self.folder / "kubelets", self.admin, os.getpid())
         self.k("wait", "--for=condition=Ready", "node", "--all", "--timeout=60s")
         self.k("wait", "--for=create", "serviceaccount/default", "--timeout=60s")
         self.make_volumes()
@@ -148,7 +148,7 @@ class Cluster:
         finally:
             for log in self.logs:
                 log.close()
-            for tool, folder in ((f"{TOOLS} kwok-stop", "kwok"), (f"{CONTROLPLANE} stop", "cp")):
+            for tool, folder in ((f"{TOOLS} kubelets-stop", "kubelets"), (f"{CONTROLPLANE} stop", "cp")):
                 subprocess.run([*tool.split(), str(self.folder / folder)], capture_output=True, check=False)
 
 

@@ -91,23 +91,22 @@ class Collector(http.server.ThreadingHTTPServer):
 
 
 class Cluster:
-    """The control plane, KWOK's nodes, and the processes under test; everything ends with close()."""
+    """The control plane, simulated nodes, and the processes under test; everything ends with close()."""
 
     def __init__(self, build):
         self.build = build
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-monitoring."))
         self.processes = {}
-        self.kwok = False
+        self.kubelets = False
 
     def start(self):
         run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager")
-        run(TOOLS, "build", "kwok")
         self.kubectl = run(CONTROLPLANE, "path", "kubectl")
         run(CONTROLPLANE, "start", str(self.folder / "cp"), "--with-controller-manager", "--owner-pid", str(os.getpid()))
         self.admin = str(self.folder / "cp/admin.kubeconfig")
         self.create(run("python3", str(ROOT / "demo/workload.py"), "nodes"))
-        run(TOOLS, "kwok-start", str(self.folder / "kwok"), self.admin, str(os.getpid()))
-        self.kwok = True
+        run(TOOLS, "kubelets-start", str(self.folder / "kubelets"), self.admin, str(os.getpid()))
+        self.kubelets = True
         self.k("apply", "-f", str(ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"))
         self.k("create", "namespace", "shop")
         wait_for("the service account of shop", lambda: self.k("get", "sa", "default", "-n", "shop", check=False))
@@ -155,8 +154,8 @@ class Cluster:
             process.send_signal(signal.SIGTERM)
         for process in self.processes.values():
             process.wait(timeout=30)
-        if self.kwok:
-            run(TOOLS, "kwok-stop", str(self.folder / "kwok"), check=False)
+        if self.kubelets:
+            run(TOOLS, "kubelets-stop", str(self.folder / "kubelets"), check=False)
         run(CONTROLPLANE, "stop", str(self.folder / "cp"), check=False)
 
 

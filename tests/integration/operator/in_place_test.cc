@@ -1,5 +1,5 @@
 // Updates of running pods, on a real API server: through the pod itself and through pods/resize,
-// while budgets prevent evictions. KWOK simulates the node: see tests/tools/stages/pod.yaml.
+// while budgets prevent evictions. The node is simulated: see tests/tools/hollow_status.py.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"

@@ -70,7 +70,7 @@ void OperatorWorld::SetUpTestSuite() {
   std::vector<Json> nodes;
   for (int i = 0; i < 6; ++i) nodes.push_back(zonedNode(i));
   createAll(cluster, nodes);
-  tools({"kwok-start", cluster.logDir() + "/kwok", cluster.adminKubeconfig(),
+  tools({"kubelets-start", cluster.logDir() + "/kubelets", cluster.adminKubeconfig(),
          std::to_string(getpid())});
   SchedulerFlags flags;
   flags.verify_caches = false;
@@ -81,7 +81,7 @@ void OperatorWorld::SetUpTestSuite() {
 void OperatorWorld::TearDownTestSuite() {
   scheduler().reset();
   ControlPlane& cluster = ControlPlane::instance();
-  tools({"kwok-stop", cluster.logDir() + "/kwok"});
+  tools({"kubelets-stop", cluster.logDir() + "/kubelets"});
   deleteNodes(cluster);
   cluster.stopControllers();
 }

@@ -1,4 +1,4 @@
-// OperatorWorld: a fixture with a real etcd, kube-apiserver and controllers, KWOK as the kubelets
+// OperatorWorld: a fixture with a real etcd, kube-apiserver and controllers, simulated kubelets
 // of six nodes in three zones, stowage-scheduler, and stowage-operator with the permissions of its
 // role. After every test it checks that the API server refused nothing for a missing permission,
 // that no pod was deleted by force, and that HistoryJudge finds no violation.
@@ -39,8 +39,8 @@ class OperatorWorld : public GroupApi {
   static std::unique_ptr<OperatorProcess> startOperator(
       std::vector<std::string> flags = {}, const std::vector<std::string>& environment = {});
 
-  // A group whose pods the scheduler places and KWOK runs; podUpdatePolicy is Recreate unless the
-  // patch has another.
+  // A group whose pods the scheduler places and the kubelets run; podUpdatePolicy is Recreate
+  // unless the patch has another.
   void createGroup(const std::string& name, const Json& spec_patch);
   void changeGroup(const std::string& name, const Json& spec_patch);
   Json getGroup(const std::string& name);
