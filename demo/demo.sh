@@ -31,7 +31,7 @@ cleanup() {
     kill -TERM "$pid" 2>/dev/null || true
     wait "$pid" 2>/dev/null || true
   done
-  "$tools" kwok-stop "$dir/kwok" >/dev/null 2>&1 || true
+  "$tools" kubelets-stop "$dir/kubelets" >/dev/null 2>&1 || true
   "$controlplane" stop "$dir/cp" >/dev/null 2>&1 || true
   if [[ $code -ne 0 && $code -ne 130 ]]; then
     echo "The demo failed (exit $code). Logs: $dir" >&2
@@ -89,29 +89,16 @@ wait_bound() {
   printf '\n  done in about %d s\n' $((SECONDS - start))
 }
 
-# Prebuilt programs take the place of those that the tests have not built yet.
-use_prebuilt() {
-  local name path
-  local -a wanted=()
-  for name in etcd kube-apiserver kubectl kube-controller-manager kube-scheduler; do
-    path=$(KUBEBUILDER_ASSETS='' "$controlplane" path "$name")
-    [[ -x $path && ! -x ${KUBEBUILDER_ASSETS:-/nonexistent}/$name ]] || wanted+=("$name")
-  done
-  KUBEBUILDER_ASSETS=$("$root/demo/prebuilt.py" "$("$controlplane" version)" "${STOWAGE_CACHE:-$HOME/.cache/stowage}/prebuilt" "${wanted[@]}")
-  export KUBEBUILDER_ASSETS
-}
-
-say "Starting a control plane (first time: its programs are downloaded, or built in about 10 minutes)"
-use_prebuilt
-"$controlplane" build all
-"$tools" build kwok
+assets=$("$controlplane" provide)
+eval "$assets"
+say "Starting a control plane: $("$controlplane" describe)"
 "$controlplane" start "$dir/cp" --with-controller-manager --with-scheduler --owner-pid $$
 kubectl=$("$controlplane" path kubectl)
 
-say "Creating 20 nodes of three shapes in three zones (KWOK keeps them ready)"
+say "Creating 20 nodes of three shapes in three zones (their kubelets are simulated)"
 python3 "$root/demo/workload.py" nodes >"$dir/nodes.list.json"
 k create -f "$dir/nodes.list.json" >/dev/null
-"$tools" kwok-start "$dir/kwok" "$dir/cp/admin.kubeconfig" $$
+"$tools" kubelets-start "$dir/kubelets" "$dir/cp/admin.kubeconfig" $$
 k wait --for=condition=Ready node --all --timeout=60s >/dev/null
 until [[ -z $(k get nodes -o jsonpath='{.items[*].spec.taints}') ]]; do read -rt 0.3 <> <(:) || true; done
 k get nodes -L topology.kubernetes.io/zone -L node.kubernetes.io/instance-type | sed -n 1,4p

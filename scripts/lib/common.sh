@@ -15,10 +15,13 @@ own_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
 readonly STOWAGE_GO_MIN_MINOR=26
 
-# The command that installs a Go that is new enough, as one line to type.
+# The command that installs a Go that is new enough, as one line to type. Unpacking over an old Go breaks both (go.dev/doc/install).
 go_install_command() {
+  local archive
+  archive="go1.26.8.linux-$(own_architecture).tar.gz"
   # shellcheck disable=SC2016  # the reader's shell expands PATH, not this one
-  printf 'curl -fsSL https://go.dev/dl/go1.26.8.linux-%s.tar.gz | sudo tar -C /usr/local -xz && export PATH=/usr/local/go/bin:$PATH\n' "$(own_architecture)"
+  printf 'curl -fLO https://go.dev/dl/%s && sudo rm -rf /usr/local/go && sudo tar -C /usr/local -xzf %s && export PATH=/usr/local/go/bin:$PATH\n' \
+    "$archive" "$archive"
 }
 
 # True when a Go of at least 1.STOWAGE_GO_MIN_MINOR is on the PATH, in /usr/local/go, or one that fetches
@@ -44,7 +47,13 @@ require_go() {
   exit 1
 }
 
-# build_go_binary MODULE_DIR PACKAGE OUT LDFLAGS HINT
+# exec_go_build ARGUMENT...: `go build` in place of this shell. All builds have the same settings, and so share compiled packages.
+# Debug information and garbage collection are much of the compiler's time.
+exec_go_build() {
+  CGO_ENABLED=0 GOWORK=off GOGC=400 GOMEMLIMIT=2GiB exec go build -gcflags=all=-dwarf=false "$@"
+}
+
+# build_go_binary MODULE_DIR PACKAGE OUT LDFLAGS HINT [FLAG...]
 # Builds PACKAGE of the module into OUT unless it is there; OUT appears atomically. HINT is what to
 # expect of a first build. The caller holds the lock of OUT's folder.
 build_go_binary() {
@@ -56,7 +65,7 @@ build_go_binary() {
   log="$out.log"
   begin=$SECONDS
   say "building $name (once; $hint)"
-  (cd "$module" && CGO_ENABLED=0 exec go build -ldflags "$ldflags" -o "$out.tmp.$$" "$package") >"$log" 2>&1 9>&- &
+  (cd "$module" && exec_go_build -ldflags "$ldflags" "${@:6}" -o "$out.tmp.$$" "$package") >"$log" 2>&1 9>&- &
   pid=$!
   # A background command of a script ignores Ctrl-C: end it ourselves.
   # shellcheck disable=SC2064  # the id and the name of now

@@ -12,9 +12,10 @@ source "$here/pki.sh"
 # shellcheck source=tests/controlplane/versions.sh
 source "$here/versions.sh"
 
+readonly WANTED_K8S="${K8S:-}"
 K8S="${K8S:-$(default_k8s)}"
-readonly K8S
 readonly ETCD_PACKAGE=go.etcd.io/etcd/server/v3
+readonly ALL=(etcd kube-apiserver kubectl kube-controller-manager kube-scheduler)
 
 usage() {
   cat <<'HELP'
@@ -26,8 +27,12 @@ loopback ports, with TLS, RBAC, an audit log and certificates of their own. Ever
 commands
   build [NAME...]          build what is missing into the cache: etcd kube-apiserver kubectl (default),
                            kube-controller-manager, kube-scheduler, or "all"; of a node: kubelet, kube-proxy
+  provide                  find a whole control plane, prebuilt and of any supported version if one can be had
+                           (tests/tools/prebuilt.py), else build it; print K8S and KUBEBUILDER_ASSETS for eval.
+                           If K8S is set, it builds that version
   path NAME                print where the binary NAME is (or would be built to)
   version                  print the Kubernetes version that it builds
+  describe                 print the versions of the API server and the etcd that it starts
   start DIR [OPTIONS]      start; ready when it returns (about 5 s); builds what is missing first
   stop DIR                 end every process of DIR by its process id; logs and data stay
   env DIR                  print shell assignments: KUBECONFIG, KUBECTL, AUDIT_LOG, APISERVER
@@ -85,8 +90,8 @@ build_one() {
   local name="$1" package hint
   case "$name" in
     etcd) package="$ETCD_PACKAGE" hint='about 1 minute on 2 cores' ;;
-    kube-apiserver) package="k8s.io/kubernetes/cmd/$name" hint='about 5 minutes on 2 cores' ;;
-    kube-controller-manager | kubectl) package="k8s.io/kubernetes/cmd/$name" hint='about 1 minute on 2 cores' ;;
+    kube-apiserver) package="k8s.io/kubernetes/cmd/$name" hint='5 to 10 minutes on 2 cores' ;;
+    kube-controller-manager | kubectl) package="k8s.io/kubernetes/cmd/$name" hint='1 or 2 minutes on 2 cores' ;;
     kube-scheduler | kube-proxy) package="k8s.io/kubernetes/cmd/$name" hint='seconds' ;;
     kubelet) package="k8s.io/kubernetes/cmd/$name" hint='half a minute on 2 cores' ;;
     *) die "no such binary: $name" ;;
@@ -115,11 +120,32 @@ build() {
 command_build() {
   local -a names=(etcd kube-apiserver kubectl)
   if [[ "${1:-}" == all ]]; then
-    names+=(kube-controller-manager kube-scheduler)
+    names=("${ALL[@]}")
   elif (($#)); then
     names=("$@")
   fi
   build "${names[@]}"
+}
+
+command_provide() {
+  local found name
+  local -a missing=()
+  if [[ -z "$WANTED_K8S" ]]; then
+    found="$("$here/../tools/prebuilt.py" control-plane "$(oldest_k8s)" "$(default_k8s)" "$(stowage_cache)")"
+    read -r K8S KUBEBUILDER_ASSETS <<<"$found"
+    for name in "${ALL[@]}"; do [[ -x "$(binary_path "$name")" ]] || missing+=("$name"); done
+  fi
+  if ((${#missing[@]})); then
+    say "No prebuilt control plane can be had. Compiling Kubernetes $K8S is the last resort: it needs Go, and up to 15 minutes on 2 cores."
+    say "Missing: ${missing[*]}. To avoid it, name their folder in KUBEBUILDER_ASSETS, or put micromamba on the PATH."
+  fi
+  build "${ALL[@]}"
+  printf 'export K8S=%q KUBEBUILDER_ASSETS=%q\n' "$K8S" "${KUBEBUILDER_ASSETS:-}"
+}
+
+# The versions that the programs report themselves.
+command_describe() {
+  printf '%s with etcd %s\n' "$("$(binary_path kube-apiserver)" --version)" "$(etcd_version)"
 }
 
 # --- start ---------------------------------------------------------------------------------------
@@ -141,12 +167,23 @@ start_etcd() {
     --initial-cluster "test=http://127.0.0.1:$peer" --quota-backend-bytes 8589934592 --log-level warn
 }
 
+etcd_version() { "$(binary_path etcd)" --version | sed -n 's/^etcd Version: //p'; }
+
+# Streamed lists need the progress notifications of etcd 3.4.31 or 3.5.13 (k8s.io/apiserver, pkg/storage/feature); conda-forge has
+# 3.4.16. Beside an older etcd the API server would offer them and then fail, which delays the start of each client by seconds.
+etcd_reports_progress() {
+  local major minor patch
+  IFS=.- read -r major minor patch _ <<<"$(etcd_version)"
+  ((major > 3 || minor > 5 || (minor == 5 && patch >= 13) || (minor == 4 && patch >= 31)))
+}
+
 # Writes the API server's arguments, one a line, so that a restart uses the very same ones.
 write_apiserver_args() {
   local dir="$1" pki="$1/pki" disabled="$2" policy="$3" advertise="$4"
   local -a address=(--bind-address=127.0.0.1 --advertise-address=127.0.0.1 --endpoint-reconciler-type=none)
   shift 4
   [[ -z "$advertise" ]] || address=(--bind-address=0.0.0.0 "--advertise-address=$advertise" --endpoint-reconciler-type=lease)
+  etcd_reports_progress || set -- --feature-gates=WatchList=false "$@"
   free_port >"$dir/apiserver.port"
   cp "$policy" "$dir/audit-policy.yaml"
   printf '%s\n' \
@@ -386,6 +423,8 @@ main() {
   case "$command" in
     help | --help | -h) usage ;;
     build) command_build "$@" ;;
+    provide) command_provide ;;
+    describe) command_describe ;;
     path) binary_path "${1:?path needs a name}" ;;
     version) printf '%s\n' "$K8S" ;;
     start) command_start "$@" ;;

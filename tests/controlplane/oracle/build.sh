@@ -16,5 +16,4 @@ version="${K8S:-$(default_k8s)}"
 require_go
 module="$(k8s_module "$version")"
 cd "$here/.."
-export CGO_ENABLED=0 # as the control plane is built: most packages have been compiled for it
-exec go build -modfile "$module/go.mod" -tags "kube${version%.*}" -o "$out" "./oracle/$name"
+exec_go_build -ldflags '-s -w' -modfile "$module/go.mod" -tags "kube${version%.*}" -o "$out" "./oracle/$name"

@@ -28,11 +28,8 @@ using namespace std::chrono_literals;
 std::string build() {
   static const std::string binary = [] {
     std::string file = builtPath("standin");
-    // Without cgo, as the control plane's binaries: what they have compiled is used again.
     const CommandResult built =
-        runCommand({"env", "CGO_ENABLED=0", "go", "build", "-C", sourcePath("tests/controlplane"),
-                    "-o", file, "./standin"},
-                   {}, 900s);
+        runCommand({"bash", sourcePath("tests/controlplane/standin/build.sh"), file}, {}, 900s);
     if (built.exit_code != 0)
       die("The stand-in could not be built. It needs Go (see tests/controlplane/go.mod for the "
           "version).",
