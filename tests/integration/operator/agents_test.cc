@@ -196,7 +196,7 @@ TEST_F(AgentsIt, HangingAgentsDelayNeitherHealingNorOtherShards) {
   changeGroup("db", next);
   ASSERT_TRUE(waitFor([&] { return !takeAsked().empty(); }, kPatience));
   const std::string before = uids("db").at("db-3-0");
-  ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-3-0", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pod", {"db-3-0"});
   const Clock::time_point deleted = Clock::now();
   EXPECT_TRUE(waitFor(
       [&] {

@@ -85,7 +85,7 @@ TEST_F(RetainedClaimsIt, TheVolumeOfAFormerMemberIsNotReusedWithoutConsent) {
   patchClaim(3, {{"annotations", {{"stowage.dev/quarantined", nullptr}}}});
   awaitPod("db-0-3");
   EXPECT_EQ(claimUid(3), fourth);
-  ASSERT_EQ(cluster_.kubectl({"delete", "pvc", "data-db-0-4", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pvc", {"data-db-0-4"});
   awaitRest("db");
   EXPECT_NE(claimUid(4), fifth);
   EXPECT_NE(claimUid(4), "");

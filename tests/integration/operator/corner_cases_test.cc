@@ -196,7 +196,7 @@ TEST_F(CornerCasesIt, ATerminatingClaimIsWaitedForAndAMissingOneIsCreated) {
   const Json second = claim("data-db-0-2");
   mergeInto("pvc", "data-db-0-1", {{"metadata", {{"finalizers", {"example.test/hold"}}}}});
   kubectl({"delete", "pvc", "data-db-0-1", "data-db-0-2", "--wait=false"});
-  kubectl({"delete", "pod", "db-0-1", "db-0-2"});
+  deleteByUid(cluster_, ns_, "pod", {"db-0-1", "db-0-2"});
   EXPECT_TRUE(waitFor(
       [&] {
         const Json now = getObject(cluster_, {"pvc", "data-db-0-2", "-n", ns_});
@@ -231,7 +231,7 @@ TEST_F(CornerCasesIt, MinReadySecondsHoldTheNextMember) {
   awaitRest("db");
   const std::string old = uids("db").at("db-0-0");
   GroupWatcher watcher(*api_, ns_);
-  kubectl({"delete", "pod", "db-0-0"});
+  deleteByUid(cluster_, ns_, "pod", {"db-0-0"});
   awaitAnother("db-0-0", old);
   changeGroup("db", {{"replicas", 3}});
   awaitRest("db");
@@ -279,7 +279,7 @@ TEST_F(CornerCasesIt, WithOrderedReadyAFailedMemberIsRecreatedBeforeItsSuccessor
   ASSERT_TRUE(waitFor([&] { return pods("db").contains("db-0-1"); }, kPatience));
   EXPECT_THAT(pods("db"), SizeIs(2));
   const std::string before = uids("db").at("db-0-0");
-  kubectl({"delete", "pod", "db-0-0"});
+  deleteByUid(cluster_, ns_, "pod", {"db-0-0"});
   awaitAnother("db-0-0", before);
   open("db-0-1");
   // The second is available, the first is not: the third waits for the first.
@@ -321,7 +321,7 @@ TEST_F(CornerCasesIt, APodThatToleratesTheTaintOfAFencedNodeIsRecreatedElsewhere
                                      {"lastTransitionTime", "2026-01-01T00:00:00Z"}}})}}}};
   ASSERT_EQ(cluster_.kubectl({"cordon", node}).exit_code, 0);
   setReady("db-0-1", false);
-  // As when its kubelet says nothing; KWOK would at once (tests/tools/stages/node.yaml).
+  // As when its kubelet says nothing; the simulated one would at once (hollow_status.py).
   ASSERT_EQ(cluster_.kubectl({"annotate", "node", node, "example.test/silent=yes"}).exit_code, 0);
   ASSERT_EQ(cluster_
                 .kubectl({"patch", "node", node, "--subresource=status", "--type=strategic", "-p",

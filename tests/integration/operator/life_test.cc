@@ -194,7 +194,7 @@ TEST_F(GroupLifeIt, APausedGroupIsNotChanged) {
   await("db", "Paused", "True/Paused");
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
-  ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-0-1", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pod", {"db-0-1"});
   await("db", "Ready", "False/Paused");
   for (const std::string& write : operatorWrites(mark))
     EXPECT_EQ(write, "update statefulgroups db");  // its status
@@ -241,7 +241,7 @@ TEST_F(GroupLifeIt, ManualChangesToServicesAndBudgetsAreReverted) {
   EXPECT_TRUE(waitFor(
       [&] { return getObject(cluster_, {"pdb", "db-0", "-n", ns_})["spec"]["minAvailable"] == 2; },
       30s));
-  ASSERT_EQ(cluster_.kubectl({"delete", "service", "db-0-peers", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "service", {"db-0-peers"});
   EXPECT_TRUE(waitFor(
       [&] { return getObject(cluster_, {"service", "db-0-peers", "-n", ns_}).is_object(); }, 30s));
   // A budget of somebody's own makes every eviction fail: that is told.
@@ -297,7 +297,7 @@ TEST_F(GroupLifeIt, APodOfAnotherOwnerIsNotTouched) {
       EXPECT_EQ(now.value(field, Json()), pod.value(field, Json())) << pod["name"] << field;
   }
   EXPECT_THAT(removals(mark), IsEmpty());
-  ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-0-1", "db-1-1", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pod", {"db-0-1", "db-1-1"});
   await("db", "Ready", "True/AllReady");
 }
 

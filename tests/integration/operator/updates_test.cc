@@ -96,7 +96,7 @@ TEST_F(GroupUpdatesIt, PartitionsHoldMembersAtTheirRevision) {
   changeGroup("db", canary);
   EXPECT_TRUE(waitFor([&] { return imageOf("db-1-2") == "example.test/db:2"; }, 30s));
   // What is held back comes back as it was.
-  ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-0-2", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pod", {"db-0-2"});
   EXPECT_TRUE(waitFor([&] { return pods("db").size() == 6; }, 30s));
   EXPECT_EQ(imageOf("db-0-2"), "example.test/db:1");
   EXPECT_EQ(imageOf("db-1-1"), "example.test/db:1");
@@ -113,7 +113,7 @@ TEST_F(GroupUpdatesIt, WithOnDeleteMembersAreUpdatedWhenAUserDeletesThem) {
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
   EXPECT_TRUE(waitFor([&] { return namesOf("controllerrevisions", "db").size() == 2; }, 30s));
-  ASSERT_EQ(cluster_.kubectl({"delete", "pod", "db-0-1", "-n", ns_}).exit_code, 0);
+  deleteByUid(cluster_, ns_, "pod", {"db-0-1"});
   EXPECT_TRUE(waitFor(
       [&] { return pods("db").contains("db-0-1") && imageOf("db-0-1") == "example.test/db:2"; },
       30s));

@@ -86,10 +86,9 @@ void VolumeWorld::loseVolume(int ordinal) {
 }
 
 void VolumeWorld::deletePods(std::initializer_list<int> ordinals) {
-  std::vector<std::string> words = {"delete", "pod", "-n", ns_};
-  for (const int ordinal : ordinals) words.push_back("db-0-" + std::to_string(ordinal));
-  const CommandResult done = cluster_.kubectl(words);
-  ASSERT_EQ(done.exit_code, 0) << done.output;
+  std::vector<std::string> names;
+  for (const int ordinal : ordinals) names.push_back("db-0-" + std::to_string(ordinal));
+  deleteByUid(cluster_, ns_, "pod", names);
 }
 
 }  // namespace stowage::testing

@@ -1,6 +1,6 @@
 #include "integration/scenarios/manifests.h"
 
-#include "integration/scenarios/rest.h"
+#include "integration/scheduler/rest.h"
 
 namespace stowage::testing {
 

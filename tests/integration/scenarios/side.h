@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "integration/scenarios/rest.h"
 #include "integration/scenarios/scenario.h"
+#include "integration/scheduler/rest.h"
 
 namespace stowage::testing {
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "integration/scenarios/rest.h"
+#include "integration/scheduler/rest.h"
 
 namespace stowage::testing {
 

@@ -2,13 +2,63 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <fstream>
+#include <optional>
 
 #include "base/text.h"
+#include "integration/scheduler/rest.h"
 #include "kubeapi/quantity.h"
 
 namespace stowage::testing {
+
+namespace {
+
+// What `kubectl get -o json` prints, without its process: tests poll these kinds, and kubectl would
+// take a third of their CPU time. nullopt: only kubectl understands `what`.
+std::optional<Json> getWithoutKubectl(ControlPlane& cluster, const std::vector<std::string>& what) {
+  static const std::map<std::string, std::string> kKinds = {{"pod", "Pod"},
+                                                            {"pods", "Pod"},
+                                                            {"pvc", "PersistentVolumeClaim"},
+                                                            {"pv", "PersistentVolume"},
+                                                            {"node", "Node"},
+                                                            {"nodes", "Node"},
+                                                            {"pdb", "PodDisruptionBudget"},
+                                                            {"events.events.k8s.io", "Event"}};
+  if (!kKinds.contains(what.front())) return std::nullopt;
+  const std::string& kind = kKinds.at(what.front());
+  std::string ns;
+  std::string suffix;  // a name or a selector
+  for (std::size_t i = 1; i < what.size(); ++i) {
+    if (what[i] == "-n") {
+      ns = what.at(++i);
+    } else if (what[i] == "-l" && suffix.empty()) {
+      suffix = "?labelSelector=" + what.at(++i);
+    } else if (!what[i].starts_with('-') && suffix.empty()) {
+      suffix = "/" + what[i];
+    } else {
+      return std::nullopt;
+    }
+  }
+  if (ns.empty() && namespaced(kind)) return std::nullopt;
+
+  Rest::Answer answer = Rest(cluster).get(collectionPath(kind, ns) + suffix);
+  if (!answer.ok()) return Json(Json::value_t::discarded);
+  const auto as_printed = [&](Json& object) {
+    object["apiVersion"] = apiVersionOf(kind);
+    object["kind"] = kind;
+    object["metadata"].erase("managedFields");
+  };
+  if (suffix.starts_with('/')) {
+    as_printed(answer.body);
+  } else {
+    std::ranges::for_each(answer.body["items"], as_printed);
+  }
+  return std::move(answer.body);
+}
+
+}  // namespace
 
 Json nodeManifest(const std::string& name, const std::string& cpu, const std::string& memory,
                   const std::string& pods) {
@@ -59,14 +109,30 @@ std::string metricsToken(ControlPlane& cluster, const std::string& ns) {
 void deleteNodes(ControlPlane& cluster) {
   const CommandResult result = cluster.kubectl({"delete", "nodes", "--all", "--wait=false"});
   ASSERT_EQ(result.exit_code, 0) << result.output;
-  // Nodes of the same names may come at once. A KWOK that finds a lease of the old one takes it,
-  // and when the garbage collector has ended that lease, it renews what is not there for ever.
-  const CommandResult leases =
-      cluster.kubectl({"delete", "leases", "-n", "kube-node-lease", "--all", "--wait=false"});
-  ASSERT_EQ(leases.exit_code, 0) << leases.output;
+}
+
+void deleteByUid(ControlPlane& cluster, const std::string& ns, const std::string& kind,
+                 const std::vector<std::string>& names) {
+  const auto uids = [&] {
+    std::map<std::string, Json> found;
+    for (Json& object : listObjects(cluster, {kind, "-n", ns}))
+      found[object["metadata"]["name"]] = object["metadata"]["uid"];
+    return found;
+  };
+  std::map<std::string, Json> before = uids();
+  std::vector<std::string> words = {"delete", kind, "-n", ns, "--wait=false"};
+  words.insert(words.end(), names.begin(), names.end());
+  const CommandResult result = cluster.kubectl(words);
+  ASSERT_EQ(result.exit_code, 0) << result.output;
+  const auto are_gone = [&] {
+    std::map<std::string, Json> now = uids();
+    return std::ranges::none_of(names, [&](const auto& name) { return now[name] == before[name]; });
+  };
+  ASSERT_TRUE(waitFor(are_gone, std::chrono::minutes(2))) << kind << " " << names.front();
 }
 
 Json getObject(ControlPlane& cluster, const std::vector<std::string>& what) {
+  if (std::optional<Json> found = getWithoutKubectl(cluster, what)) return *std::move(found);
   std::vector<std::string> arguments = {"get", "-o", "json", "--ignore-not-found"};
   arguments.insert(arguments.end(), what.begin(), what.end());
   const CommandResult result = cluster.kubectl(arguments);

@@ -32,6 +32,10 @@ profiles:
 // kubectl create -f - for many objects at once; ends the test program's test on failure.
 void createAll(ControlPlane& cluster, const std::vector<Json>& objects);
 void deleteNodes(ControlPlane& cluster);
+// Deletes objects that a controller recreates, and waits until their UIDs are gone. kubectl's own
+// wait can take the successor for the deleted object, and then never ends.
+void deleteByUid(ControlPlane& cluster, const std::string& ns, const std::string& kind,
+                 const std::vector<std::string>& names);
 // A token that may read /metrics, /configz, /statusz and /flagz.
 std::string metricsToken(ControlPlane& cluster, const std::string& ns);
 

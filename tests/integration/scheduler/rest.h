@@ -1,5 +1,5 @@
 // Rest: JSON over HTTPS to one API server as its administrator, on a connection that is kept. A
-// scenario makes dozens of calls; a kubectl process for each would take most of the time.
+// test makes hundreds of calls; a kubectl process for each would take most of the time.
 // Not thread safe.
 #pragma once
 

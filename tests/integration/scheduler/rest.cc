@@ -1,4 +1,4 @@
-#include "integration/scenarios/rest.h"
+#include "integration/scheduler/rest.h"
 
 #define CPPHTTPLIB_OPENSSL_SUPPORT
 #include <httplib.h>
@@ -46,7 +46,7 @@ const Resource& resourceOf(const std::string& kind) {
   };
   const auto found = table.find(kind);
   if (found == table.end()) {
-    std::fprintf(stderr, "scenarios: kind %s is not in the table of rest.cc\n", kind.c_str());
+    std::fprintf(stderr, "kind %s is not in the table of rest.cc\n", kind.c_str());
     std::abort();
   }
   return found->second;
