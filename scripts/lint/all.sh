@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# All lints, each with its time. Ends with 1 when any of them failed.
+# All lints, each with its time. Ends with 1 when any of them failed. `all.sh tidy` runs only clang-tidy, on all sources.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
@@ -36,8 +36,13 @@ planted_bugs() {
 }
 # Each source by itself (cmake/batches.cmake).
 tidy() {
-  cmake --preset dev -B "$build" -DSTOWAGE_BATCH=1 >/dev/null && ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build"
+  cmake --preset dev -B "$build" -DSTOWAGE_BATCH=1 >/dev/null && ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"
 }
+
+if [[ ${1:-} == tidy ]]; then
+  tidy --all
+  exit
+fi
 
 step format format
 step include-direction python3 scripts/lint/include_direction.py

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy over lib/ and cmd/, files in parallel, and remembers what was clean.
+"""Runs clang-tidy on changed sources, files in parallel, and remembers what was clean.
+
+  clang_tidy.py BUILD_DIR [--all]       (needs BUILD_DIR/compile_commands.json)
+
+changed_sources.py says which sources have changed. In tests, only findings on changed lines count. Of a large change the MOST_FILES
+newest sources are checked, and the others are named. --all checks those, too, and all of lib/ and cmd/.
 
 A file is checked again only when it, a project header it includes, the configuration or the tool
-changed: the key of the memory is the content of all of these. Usage:
-  clang_tidy.py BUILD_DIR        (needs BUILD_DIR/compile_commands.json)
-With STOWAGE_TIDY_SECONDS=N no file is begun after N seconds: those that changed last come first, those that are
-left are counted, and the next run goes on with them. For CI that begins with an empty memory.
+changed: the key of the memory is the content of all of these.
 """
 import concurrent.futures
 import hashlib
@@ -17,8 +19,11 @@ import subprocess
 import sys
 import time
 
+import changed_sources
+
 TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19")
 CACHE = pathlib.Path(os.environ.get("STOWAGE_CACHE", pathlib.Path.home() / ".cache/stowage")) / "tidy"
+MOST_FILES = 24  # keeps the time of CI bounded
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.M)
 
 
@@ -28,77 +33,66 @@ def closure(path, root, seen):
         return seen
     seen.add(path)
     for name in INCLUDE.findall(path.read_text(errors="replace")):
-        for base in (root / "lib", root, path.parent):
+        for base in (root / "lib", root, root / "tests", path.parent):
             if (base / name).is_file():
                 closure((base / name).resolve(), root, seen)
                 break
     return seen
 
 
-def key_of(path, root, salt):
+def key_of(parts, root, salt):
     digest = hashlib.sha256(salt)
-    for part in sorted(closure(path, root, set())):
+    for part in sorted(parts):
         digest.update(str(part.relative_to(root)).encode() + b"\0" + part.read_bytes() + b"\0")
     return digest.hexdigest()
 
 
-def last_changes(root):
-    """When each file was changed last, as the commits tell; what is not committed yet is newest."""
-    log = subprocess.run(["git", "log", "--format=@%ct", "--name-only", "--", "lib", "cmd"], cwd=root, capture_output=True,
-                         text=True, check=False).stdout
-    changes, now = {}, 0
-    for line in log.splitlines():
-        if line.startswith("@"):
-            now = int(line[1:])
-        elif line:
-            changes.setdefault(root / line, now)
-    dirty = subprocess.run(["git", "diff", "--name-only", "HEAD"], cwd=root, capture_output=True, text=True, check=False)
-    changes.update((root / line, time.time()) for line in dirty.stdout.splitlines())
-    return changes
-
-
-def tidy(path, build, until):
+def tidy(path, build, options):
     started = time.monotonic()
-    if started > until:
-        return None, "", "", 0
     result = subprocess.run(
         [TIDY, "-p", str(build), "--quiet", "--extra-arg=-Wno-unknown-warning-option",
-         "--extra-arg=-Wno-error", "--extra-arg=-Wthread-safety", str(path)],
+         "--extra-arg=-Wno-error", "--extra-arg=-Wthread-safety", *options, str(path)],
         capture_output=True, text=True, check=False)
     return result.returncode, result.stdout, result.stderr, time.monotonic() - started
 
 
 def main():
-    if len(sys.argv) != 2:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--all"]):
         sys.exit(__doc__)
     root = pathlib.Path.cwd().resolve()
     build = pathlib.Path(sys.argv[1]).resolve()
     CACHE.mkdir(parents=True, exist_ok=True)
     salt = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout
     salt += (root / ".clang-tidy").read_bytes()
-    wanted = {}
-    for entry in json.loads((build / "compile_commands.json").read_text()):
-        path = pathlib.Path(entry["directory"], entry["file"]).resolve()
-        if path.is_relative_to(root / "lib") or path.is_relative_to(root / "cmd"):
-            wanted[path] = key_of(path, root, salt)
-    todo = [p for p in sorted(wanted) if not (CACHE / wanted[p]).exists()]
-    print(f"clang-tidy: {len(wanted)} files, {len(todo)} changed since last clean", flush=True)
-    until = time.monotonic() + float(os.environ.get("STOWAGE_TIDY_SECONDS", "inf"))
-    changes = last_changes(root)
-    todo.sort(key=lambda path: changes.get(path, time.time()), reverse=True)
-    failed = left = 0
+    entries = json.loads((build / "compile_commands.json").read_text())
+    paths = {pathlib.Path(entry["directory"], entry["file"]).resolve() for entry in entries}
+    includes = {path: closure(path, root, set()) for path in paths if path.suffix == ".cc" and not path.is_relative_to(build)}
+    base = changed_sources.base_of(root)
+    lines = changed_sources.changed_lines(root, base)
+    sources = changed_sources.sources_for(list(lines), includes)
+    if "--all" in sys.argv:
+        sources += sorted(path for path in includes if path not in sources and not path.is_relative_to(root / "tests"))
+    options = {path: [] for path in sources}
+    for path in sources:
+        if path.is_relative_to(root / "tests"):
+            ranges = [{"name": str(part.relative_to(root)), "lines": lines[part]} for part in sorted(includes[path]) if part in lines]
+            options[path] = [f"--line-filter={json.dumps(ranges)}"]
+    wanted = {path: key_of(includes[path], root, salt + "".join(options[path]).encode()) for path in sources}
+    todo = [path for path in sources if not (CACHE / wanted[path]).exists()]
+    print(f"clang-tidy: {len(sources)} sources (changes since {base[:8]}), {len(sources) - len(todo)} known to be clean", flush=True)
+    todo, left = (todo, []) if "--all" in sys.argv else (todo[:MOST_FILES], todo[MOST_FILES:])
+    failed = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, (code, out, err, took) in zip(todo, pool.map(lambda p: tidy(p, build, until), todo)):
-            if code is None:
-                left += 1
-            elif code == 0:
+        for path, (code, out, err, took) in zip(todo, pool.map(lambda p: tidy(p, build, options[p]), todo)):
+            if code == 0:
                 (CACHE / wanted[path]).touch()
                 print(f"  ok {took:5.1f} s {path.relative_to(root)}", flush=True)
             else:
                 failed += 1
                 print(f"  FAILED {path.relative_to(root)}\n{out}{err if not out else ''}", flush=True)
     if left:
-        print(f"clang-tidy: no time for {left} files that have not changed lately; the next run goes on", flush=True)
+        names = " ".join(str(path.relative_to(root)) for path in left)
+        print(f"clang-tidy: {len(left)} more are left for the next run, or for make tidy: {names}", flush=True)
     sys.exit(1 if failed else 0)
 
 
