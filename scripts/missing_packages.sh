@@ -1,10 +1,32 @@
 #!/usr/bin/env bash
 # Prints those of the named Debian packages (NAME or NAME:ARCHITECTURE) that are not installed, on one line.
+# A system without Debian's packages gets none: it fails if a program is missing there, and CMake looks for the libraries.
 set -euo pipefail
-command -v dpkg-query >/dev/null || { echo "This is not a Debian system: install the equivalents of: $*" >&2; exit 1; }
-installed=$(dpkg-query -W -f='${Package} ${Architecture} ${db:Status-Status}\n' 2>/dev/null | awk '$3 == "installed" { print $1; print $1 ":" $2 }')
+
+# has_program PACKAGE: false if the package stands for a program that the build needs, and that program is not there.
+has_program() {
+  case $1 in
+    g++) command -v "${CXX:-c++}" ;;
+    ninja-build) command -v ninja ;;
+    cmake | git | python3 | openssl | clang-tidy-19 | clang-format-19 | shellcheck) command -v "$1" ;;
+    python3-yaml) python3 -c 'import yaml' ;;
+  esac >/dev/null 2>&1
+}
+
 missing=()
-for package in "$@"; do
-  grep -qxF "$package" <<<"$installed" || missing+=("$package")
-done
+if command -v dpkg-query >/dev/null && command -v apt-get >/dev/null; then
+  installed=$(dpkg-query -W -f='${Package} ${Architecture} ${db:Status-Status}\n' 2>/dev/null | awk '$3 == "installed" { print $1; print $1 ":" $2 }')
+  for package in "$@"; do grep -qxF "$package" <<<"$installed" || missing+=("$package"); done
+else
+  for package in "$@"; do has_program "$package" || missing+=("$package"); done
+  if ((${#missing[@]})); then
+    echo "Programs are missing: ${missing[*]} (by Debian's names). Install them, and repeat your command." >&2
+    exit 1
+  fi
+fi
+# An older CMake would only say that it cannot read the presets.
+if version=$(cmake --version 2>/dev/null) && [[ $version =~ version\ (3\.([0-9]+)[0-9.]*) ]] && ((BASH_REMATCH[2] < 25)); then
+  echo "CMake 3.25 or newer is needed; this is ${BASH_REMATCH[1]}. README.md names the supported systems." >&2
+  exit 1
+fi
 echo "${missing[*]}"
