@@ -22,6 +22,7 @@ option(STOWAGE_BUILD_TESTS "Build unit and integration tests" ON)
 option(STOWAGE_BUILD_BENCH "Build benchmarks" OFF)
 option(STOWAGE_BUILD_FUZZ "Build libFuzzer targets (clang only)" OFF)
 option(STOWAGE_FAILPOINTS "Compile failpoints in (never in release builds)" ON)
+option(STOWAGE_QUICK_BUILD "Compile larger batches, and the code of tests without optimisation" OFF)
 set(STOWAGE_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,undefined or thread")
 
 include(cmake/batches.cmake)

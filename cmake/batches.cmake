@@ -1,6 +1,11 @@
 # Sources are compiled several at a time: most of a compiler's time goes into headers that all of them read (docs/decisions).
 # CMake's own CMAKE_UNITY_BUILD names them by absolute paths, and ccache would compile them again in every other checkout.
-set(STOWAGE_BATCH 8 CACHE STRING "How many sources are compiled together; 1: each alone, as clang-tidy and editors want them")
+# Releases are also built on small machines and in containers: their batches need less memory.
+set(default_batch 8)
+if(STOWAGE_QUICK_BUILD)
+  set(default_batch 24)
+endif()
+set(STOWAGE_BATCH ${default_batch} CACHE STRING "How many sources are compiled together; 1: each alone, as clang-tidy and editors want them")
 
 # stowage_batches(out name [TESTS] sources...): sources for target `name` that are `sources`, several in each.
 function(stowage_batches out name)

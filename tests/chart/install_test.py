@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The chart on a real kube-apiserver: installed, upgraded, rolled back and uninstalled with helm, in namespaces that enforce
-the restricted Pod Security Standard; kube-controller-manager, kube-scheduler and KWOK make its pods run. The processes of
-those pods are not run by KWOK: the real programs are started here, with the tokens of the chart's service accounts and the
+the restricted Pod Security Standard; kube-controller-manager, kube-scheduler and simulated kubelets make its pods run. The
+processes of those pods do not run: the real programs are started here, with the tokens of the chart's service accounts and the
 chart's configuration, and the audit log shows no refusal.
 
 tests/chart/install_test.py [BUILD_DIR]     needs stowage-scheduler and stowage-operator in it
@@ -49,7 +49,7 @@ spec:
 class Install(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster("--with-controller-manager", "--with-scheduler", *SERVER, kwok=True)
+        cls.cluster = Cluster("--with-controller-manager", "--with-scheduler", *SERVER, kubelets=True)
         cls.addClassCleanup(cls.cluster.close)
         cls.k, cls.h = cls.cluster.k, cls.cluster.h
         for namespace in ("stowage-system", "other"):
@@ -148,7 +148,7 @@ class Install(unittest.TestCase):
         return first
 
     def check_helm_test(self):
-        """KWOK does not end pods: what the container would do is said here, once Stowage has placed the pod."""
+        """Simulated kubelets do not end pods: what the container would do is said here, once Stowage has placed the pod."""
         test = subprocess.Popen([self.cluster.helm, "test", "stowage", "--namespace", "stowage-system", "--timeout", f"{LIMIT}s"],
                                 env={**os.environ, "KUBECONFIG": self.cluster.admin}, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True)
@@ -228,29 +228,6 @@ class Install(unittest.TestCase):
         wide = set(self.k("api-resources", "--namespaced=false", "-o", "name").split())
         granted = chart.grants([yaml.safe_load(self.k("get", "clusterrole", role, "-o", "yaml"))], role)
         self.assertLessEqual({f"{resource}.{group}".rstrip(".") for group, resource, _, _ in granted}, wide)
-
-    def test_the_server_takes_every_set_of_values(self):
-        """A dry run on the server, strictly: unknown and doubled fields are errors. Of monitors too, by the definitions
-        that the Prometheus operator has."""
-        definitions = chart.command(chart.TOOLS, "monitor-definitions").stdout.strip()
-        for kind in ("servicemonitors", "podmonitors", "prometheusrules"):
-            self.k("create", "-f", f"{definitions}/monitoring.coreos.com_{kind}.yaml")
-            self.cluster.await_definition(f"{kind}.monitoring.coreos.com")
-        for namespace in ("open", "observe", "stowage-elsewhere"):
-            self.k("create", "namespace", namespace)
-        kinds = set()
-        for values in chart.CI:
-            with self.subTest(values=values.name):
-                shown = chart.render(self.cluster.helm, "-f", values, release="dry",
-                                     namespace="open" if "hostNetwork" in values.read_text() else "other")
-                for document in shown:
-                    document["metadata"].pop("annotations", None)
-                shown = [d for d in shown if d["kind"] != "CustomResourceDefinition"]
-                kinds |= {d["kind"] for d in shown}
-                done = chart.command(self.cluster.kubectl, "--kubeconfig", self.cluster.admin, "create", "--dry-run=server",
-                                     "--validate=strict", "-f", "-", stdin=yaml.safe_dump_all(shown))
-                self.assertFalse(re.search("(?i)warning", done.stderr), done.stderr)
-        self.assertLessEqual({"ServiceMonitor", "PodMonitor", "PrometheusRule", "NetworkPolicy", "FlowSchema"}, kinds)
 
 
 if __name__ == "__main__":

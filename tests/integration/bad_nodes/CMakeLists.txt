@@ -1,2 +1,1 @@
-add_test(NAME stowage_bad_nodes_it COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bad_nodes_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(stowage_bad_nodes_it PROPERTIES LABELS integration TIMEOUT 900 COST 30)
+stowage_script_test(stowage_bad_nodes_it bad_nodes_test.py LABEL integration TIMEOUT 900 SECONDS 30 PROGRAMS stowage-scheduler)

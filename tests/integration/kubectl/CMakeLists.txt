@@ -1,4 +1,4 @@
-stowage_test(stowage_kubectl_it LABEL integration TIMEOUT 600
+stowage_test(stowage_kubectl_it MAIN LABEL integration TIMEOUT 600
   SOURCES kubectl_test.cc
   DEPS stowage_it_operator stowage_kubectl_cmd)
 add_dependencies(stowage_kubectl_it kubectl-stowage stowage-operator stowage-scheduler)

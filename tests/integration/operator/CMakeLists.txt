@@ -3,15 +3,17 @@ stowage_test_helpers(stowage_it_operator
   SOURCES operator_world.cc group_watcher.cc ../statefulgroup/group_api.cc
   DEPS stowage_it_scheduler stowage_testing_http stowage_testing_statefulgroup stowage_k8sclient stowage_statefulgroup)
 
+file(GLOB tests CONFIGURE_DEPENDS *_test.cc)
 # Where the operator dies is compiled into builds with failpoints only.
-if(STOWAGE_FAILPOINTS)
-  set(crash_table crash_table_test.cc)
+if(NOT STOWAGE_FAILPOINTS)
+  list(FILTER tests EXCLUDE REGEX crash_table_test)
 endif()
 
-stowage_test(stowage_operator_it LABEL integration TIMEOUT 1800 SHARDS 4 SECONDS 70
-  SOURCES agent_world.cc volume_world.cc agents_test.cc budgets_test.cc claim_rights_test.cc claims_test.cc corner_cases_test.cc drain_test.cc
-          features_test.cc hook_tokens_test.cc in_place_test.cc leftovers_test.cc life_test.cc older_revision_test.cc
-          own_nodes_test.cc placement_test.cc policies_test.cc recreation_test.cc resilience_test.cc scale_test.cc updates_test.cc volumes_test.cc
-          ${crash_table}
+stowage_test(stowage_operator_it LABEL integration TIMEOUT 1800 SECONDS 170
+  PARTS life:GroupLifeIt updates:GroupUpdatesIt,DrainIt agents:AgentsIt,HookTokensIt crashes:CrashTableIt,OperatorResilienceIt
+        volumes:GroupVolumesIt,ClaimRightsIt,RetainedClaimsIt
+  SOURCES agent_world.cc volume_world.cc ${tests}
   DEPS stowage_it_operator)
+set_property(TEST stowage_operator_it_life stowage_operator_it_updates APPEND PROPERTY LABELS main)
+add_dependencies(main-tests stowage_operator_it)
 add_dependencies(stowage_operator_it stowage-operator stowage-scheduler)

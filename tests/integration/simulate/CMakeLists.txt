@@ -1,2 +1,2 @@
-add_test(NAME stowage_simulate_it COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/simulate_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(stowage_simulate_it PROPERTIES LABELS integration TIMEOUT 900 COST 40)
+stowage_script_test(stowage_simulate_it simulate_test.py MAIN LABEL integration TIMEOUT 900 SECONDS 40
+  PROGRAMS stowage-scheduler kubectl-stowage)
