@@ -4,11 +4,13 @@ set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
 # shellcheck source=scripts/lib/steps.sh
 source scripts/lib/steps.sh
+# shellcheck source=tests/controlplane/versions.sh
+source tests/controlplane/versions.sh
 readonly BUILD=${BUILD:-build/dev}
-readonly OLDEST=${OLDEST:-1.34.4}
+readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it asan tsan fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it asan tsan tidy release fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -17,6 +19,7 @@ usage: full.sh [PART...]        make full PARTS="PART..."
 Without a part, all of them: ${PARTS[*]}
 A part that fails does not stop the others. The last lines say what ran, how long it took and what failed.
 
+  tidy     clang-tidy on all sources of the programs     release   the optimised programs, whose warnings are errors
   conformance  300,000 generated cases beside kube-scheduler's own code, of each version: ${versions[*]}
   scenarios    the scenarios beside kube-scheduler of each of these versions
   model    every interleaving of passes, writes, deaths and pods' lives, two steps deeper than in make test
@@ -78,7 +81,7 @@ part() {
   local it=$BUILD/tests/integration
   case $1 in
     asan) step "$1" env STOWAGE_MODEL_DEPTH=0 make asan ;;
-    unit | it | tsan | fuzz | bench | chart) step "$1" make "$1" ;;
+    unit | it | tsan | tidy | release | fuzz | bench | chart) step "$1" make "$1" ;;
     conformance) for version in "${versions[@]}"; do step "$1-$version" conformance_with "$version"; done ;;
     scenarios) for version in "${versions[@]}"; do step "$1-$version" scenarios_on "$version"; done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;
@@ -93,7 +96,7 @@ part() {
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;
-    demo) step "$1" env STOWAGE_DOWNLOAD=no demo/demo.sh ;;
+    demo) step "$1" make demo ;;
     install | package) step "$1" make "$1-test" ;;
     arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;

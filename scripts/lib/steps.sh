@@ -14,9 +14,7 @@ step() {
   shift
   echo "=== $name: $*"
   "$@" </dev/null 2>&1 | tee "$results/${name// /-}.log" || code=1
-  # A command that was ended for lack of time has said so in the table.
-  grep -qs "^=== $name: not finished" "$results/times" ||
-    printf '=== %s: %s in %d s\n' "$name" "$([[ $code == 0 ]] && echo ok || echo FAILED)" $((SECONDS - begin)) | tee -a "$results/times"
+  printf '=== %s: %s in %d s\n' "$name" "$([[ $code == 0 ]] && echo ok || echo FAILED)" $((SECONDS - begin)) | tee -a "$results/times"
   # shellcheck disable=SC2034
   [[ $code == 0 ]] || status=1
   return "$code"
