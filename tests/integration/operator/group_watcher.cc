@@ -34,7 +34,7 @@ std::vector<Change> GroupWatcher::stop() {
 
 bool GroupWatcher::sawGo(const std::string& uid) {
   const std::scoped_lock lock(mutex_);
-  return going_.contains(uid);
+  return going_.contains(uid) || missing_.contains(uid);
 }
 
 void GroupWatcher::watch(const k8sclient::ResourceType& type, const std::stop_token& stop) {
@@ -72,8 +72,11 @@ bool GroupWatcher::take(const std::string& resource, std::string_view line, std:
   change.resource = resource;
   change.object = std::move(event["object"]);
   const Json& metadata = change.object["metadata"];
+  const std::string uid = metadata["uid"];
+  seen_[uid] = resource;
+  missing_.erase(uid);
   if (change.kind == Change::Kind::kGone || metadata.contains("deletionTimestamp"))
-    going_.insert(metadata["uid"].get<std::string>());
+    going_.insert(uid);
   changes_.push_back(std::move(change));
   return true;
 }
@@ -83,6 +86,9 @@ void GroupWatcher::lost(const std::string& resource, std::string& version) {
   version.clear();
   const std::scoped_lock lock(mutex_);
   gaps_[resource] = newest_;
+  for (const auto& [uid, of] : seen_) {
+    if (of == resource) missing_.insert(uid);
+  }
   changes_.push_back({newest_, Change::Kind::kLost, resource, Json()});
 }
 

@@ -24,7 +24,7 @@ class GroupWatcher {
   GroupWatcher(const GroupWatcher&) = delete;
   GroupWatcher& operator=(const GroupWatcher&) = delete;
 
-  // The object with that uid was deleted or is terminating.
+  // The object with that uid was deleted, is terminating, or has not returned after a gap.
   [[nodiscard]] bool sawGo(const std::string& uid);
   // Ends the watches. Returns the changes in the order of the API server.
   std::vector<Change> stop();
@@ -40,6 +40,8 @@ class GroupWatcher {
   std::mutex mutex_;  // guards what follows
   std::vector<Change> changes_;
   std::set<std::string> going_;               // uids
+  std::map<std::string, std::string> seen_;   // resources by uid
+  std::set<std::string> missing_;             // uids that were seen before a gap, and not since
   std::int64_t newest_ = 0;                   // version
   std::map<std::string, std::int64_t> gaps_;  // by resource: the version of the list after a gap
   std::vector<std::jthread> threads_;

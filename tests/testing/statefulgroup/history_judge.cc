@@ -95,8 +95,11 @@ bool isWanted(const Json& object, const Json& spec) {
 void HistoryJudge::see(const Change& change) {
   Objects& objects = objects_[change.resource];
   if (change.kind == Change::Kind::kLost) {
+    // Other objects stay as last seen. Their new list may show only versions that are newer than
+    // the removal of a pod, which cannot be judged without its group.
+    if (change.resource != "pods") return;
     objects.clear();
-    if (change.resource == "pods") holders_.clear();
+    holders_.clear();
     return;
   }
   const auto known = objects.find(nameOf(change.object));

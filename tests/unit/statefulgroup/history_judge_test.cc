@@ -424,7 +424,16 @@ TEST_F(HistoryJudgeTest, AllowsDeletedClaimsOfLostVolumesWithVolumeLossReplace) 
   EXPECT_THAT(judge_.violations(), ElementsAre(HasSubstr("data-2 deleted: its member is wanted")));
 }
 
-TEST_F(HistoryJudgeTest, AssumesNothingAfterAGap) {
+TEST_F(HistoryJudgeTest, JudgesByTheLastSeenGroupDuringAGap) {
+  newRevision();
+  judge_.see({0, Kind::kLost, "statefulgroups", {}});
+  gone("pods", pod(2));
+  EXPECT_THAT(judge_.violations(), IsEmpty());
+  gone("pods", pod(1));  // the quorum is lost
+  EXPECT_EQ(judge_.violations().size(), 1U);
+}
+
+TEST_F(HistoryJudgeTest, AssumesNothingAboutPodsAfterAGap) {
   judge_.see({0, Kind::kLost, "pods", {}});
   put("pods", pod(0, "anew"));
   gone("pods", pod(1));  // gone before, for all that is known
