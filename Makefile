@@ -34,9 +34,9 @@ PACKAGES := $(BUILD_PACKAGES) $(TEST_PACKAGES)
 # own, whose Go programs get memory in return for CPU time. The audit logs and the broken invariants stay in the build folder.
 define integration
 echo "Integration tests on $$($(CONTROLPLANE) describe)"
-export STOWAGE_AUDIT_KEEP=$(abspath $(BUILD))/audit STOWAGE_VIOLATIONS=$(abspath $(BUILD))/violations
+export STOWAGE_AUDIT_KEEP="$(abspath $(BUILD))/audit" STOWAGE_VIOLATIONS="$(abspath $(BUILD))/violations"
 GOGC=300 $(CTEST) --test-dir $(BUILD) $(1) -j $(IT_JOBS) --repeat until-pass:$(IT_TRIES)
-if [[ -s $$STOWAGE_VIOLATIONS ]]; then echo "the operator broke an invariant:"; cat $$STOWAGE_VIOLATIONS; exit 1; fi
+if [[ -s $$STOWAGE_VIOLATIONS ]]; then echo "the operator broke an invariant:"; cat "$$STOWAGE_VIOLATIONS"; exit 1; fi
 endef
 
 ##@ Every day
@@ -65,8 +65,9 @@ test: check-deps ## run all unit tests, and the main jobs on a real kube-apiserv
 lint: check-lint-deps ## check format, includes, scripts, pages and alerts; run clang-tidy on changed files
 	@scripts/lint/all.sh
 
-fmt: check-lint-deps ## format all C++ sources in place
-	@git ls-files --cached --others --exclude-standard -- '*.h' '*.cc' | xargs clang-format-19 -i
+fmt: ## format all C++ sources in place
+	@$(MAKE) --no-print-directory check-deps PACKAGES=clang-format-19
+	git ls-files --cached --others --exclude-standard -- '*.h' '*.cc' | xargs clang-format-19 -i
 
 ##@ More tests
 
@@ -86,6 +87,7 @@ it: build controlplane ## run all integration tests on a real kube-apiserver and
 	@tests/tools/tools.sh build helm helm4 helm-unittest kube-score
 	rm -rf $(BUILD)/audit $(BUILD)/violations
 	$(call integration,-L integration)
+	touch $(BUILD)/audit/complete
 	tests/chart/rights_test.py $(BUILD)/audit
 
 chart: check-deps check-go ## lint and render the Helm chart, and install it on a real kube-apiserver
@@ -98,7 +100,7 @@ chart: check-deps check-go ## lint and render the Helm chart, and install it on 
 	tests/chart/dry_run_test.py
 	tests/chart/install_test.py $(BUILD)
 	tests/chart/flood_test.py $(BUILD)
-	@[[ -d $(BUILD)/audit ]] || $(MAKE) --no-print-directory it
+	[[ -e $(BUILD)/audit/complete ]] || $(MAKE) --no-print-directory it
 	tests/chart/rights_test.py $(BUILD)/audit
 
 monitoring: check-deps check-go ## test metrics, rules and dashboards with a real Prometheus

@@ -9,7 +9,6 @@ has_program() {
     g++) command -v "${CXX:-c++}" ;;
     ninja-build) command -v ninja ;;
     cmake | git | python3 | openssl | clang-tidy-19 | clang-format-19 | shellcheck) command -v "$1" ;;
-    python3-yaml) python3 -c 'import yaml' ;;
   esac >/dev/null 2>&1
 }
 
@@ -27,6 +26,12 @@ fi
 # An older CMake would only say that it cannot read the presets.
 if version=$(cmake --version 2>/dev/null) && [[ $version =~ version\ (3\.([0-9]+)[0-9.]*) ]] && ((BASH_REMATCH[2] < 25)); then
   echo "CMake 3.25 or newer is needed; this is ${BASH_REMATCH[1]}. README.md names the supported systems." >&2
+  exit 1
+fi
+# The scripts of tests and demo run with the python3 of the PATH, which may be another one than Debian's.
+if [[ " $* " == *" python3-yaml "* && " ${missing[*]} " != *" python3"* ]] &&
+  ! python3 -c 'import sys, yaml; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+  echo "Python 3.11 or newer with PyYAML is needed, and $(command -v python3) is not that. Install PyYAML, or change your PATH." >&2
   exit 1
 fi
 echo "${missing[*]}"

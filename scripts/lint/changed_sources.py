@@ -5,6 +5,8 @@ import re
 import subprocess
 
 DAY = 24 * 3600
+# Whatever the user has configured.
+PLAIN_DIFF = ("--find-renames", "--unified=0", "--no-prefix", "--no-color", "--no-ext-diff")
 Lines = list[tuple[int, int]]
 
 
@@ -17,6 +19,8 @@ def base_of(root: pathlib.Path) -> str:
 
     CI has a fresh clone, which does not know where the change began.
     """
+    if not git(root, "rev-parse", "--verify", "--quiet", "HEAD"):
+        raise SystemExit("error: clang-tidy finds the changed files with git. Run it in a clone")
     if wanted := os.environ.get("STOWAGE_TIDY_BASE"):
         if base := git(root, "rev-parse", "--verify", "--quiet", f"{wanted}^{{commit}}"):
             return base
@@ -25,7 +29,11 @@ def base_of(root: pathlib.Path) -> str:
     if upstream and upstream != git(root, "rev-parse", "HEAD"):
         return upstream
     before = int(git(root, "log", "-1", "--format=%ct")) - DAY
-    return git(root, "rev-list", "-1", f"--before={before} +0000", "HEAD") or git(root, "rev-list", "--max-parents=0", "HEAD").split()[0]
+    if base := git(root, "rev-list", "-1", f"--before={before} +0000", "HEAD"):
+        return base
+    if git(root, "rev-parse", "--is-shallow-repository") == "true":
+        print("clang-tidy: this clone is too shallow to show all changes of the last day. Type: git fetch --unshallow", flush=True)
+    return git(root, "rev-list", "--max-parents=0", "HEAD").split()[0]
 
 
 def changed_lines(root: pathlib.Path, base: str) -> dict[pathlib.Path, Lines]:
@@ -35,7 +43,7 @@ def changed_lines(root: pathlib.Path, base: str) -> dict[pathlib.Path, Lines]:
         lines[root / name] = [(1, len((root / name).read_bytes().splitlines()))]
     order = [*lines]
     path = root
-    for line in git(root, "diff", "--find-renames", "--unified=0", "--no-prefix", base, "--", "*.h", "*.cc").splitlines():
+    for line in git(root, "diff", *PLAIN_DIFF, base, "--", "*.h", "*.cc").splitlines():
         if line.startswith("+++ "):
             path = root / line[4:]
         elif (hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line)) and hunk[2] != "0":

@@ -14,6 +14,10 @@ source "$here/versions.sh"
 
 readonly WANTED_K8S="${K8S:-}"
 K8S="${K8S:-$(default_k8s)}"
+# Tests run in other folders.
+[[ -z "${KUBEBUILDER_ASSETS:-}" ]] || KUBEBUILDER_ASSETS="$(realpath -m "$KUBEBUILDER_ASSETS")"
+# etcd 3.4 refuses to run on arm64 without it.
+[[ "$(own_architecture)" != arm64 ]] || export ETCD_UNSUPPORTED_ARCH=arm64
 readonly ETCD_PACKAGE=go.etcd.io/etcd/server/v3
 readonly ALL=(etcd kube-apiserver kubectl kube-controller-manager kube-scheduler)
 
@@ -140,12 +144,16 @@ command_provide() {
     say "Missing: ${missing[*]}. To avoid it, name their folder in KUBEBUILDER_ASSETS, or put micromamba on the PATH."
   fi
   build "${ALL[@]}"
+  command_describe >/dev/null
   printf 'export K8S=%q KUBEBUILDER_ASSETS=%q\n' "$K8S" "${KUBEBUILDER_ASSETS:-}"
 }
 
 # The versions that the programs report themselves.
 command_describe() {
-  printf '%s with etcd %s\n' "$("$(binary_path kube-apiserver)" --version)" "$(etcd_version)"
+  local kubernetes etcd
+  kubernetes="$("$(binary_path kube-apiserver)" --version)" || die "$(binary_path kube-apiserver) does not run on this machine"
+  etcd="$(etcd_version)" || die "$(binary_path etcd) does not run on this machine"
+  printf '%s with etcd %s\n' "$kubernetes" "$etcd"
 }
 
 # --- start ---------------------------------------------------------------------------------------

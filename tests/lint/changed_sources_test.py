@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """scripts/lint/changed_sources.py, on a repository of its own."""
+import contextlib
+import io
 import os
 import pathlib
 import subprocess
@@ -42,12 +44,23 @@ class ChangedSources(unittest.TestCase):
         self.assertRaisesRegex(SystemExit, "mian is not a commit", base_of, self.root)
 
     def test_changed_lines_come_newest_file_first_and_without_moved_files(self) -> None:
+        git(self.root, "config", "color.ui", "always")
+        git(self.root, "config", "diff.external", "true")
         git(self.root, "mv", "moved.cc", "there.cc")
         self.commit("2026-01-02T12:00:00Z", {"a.cc": "1\nx\ny\n3\nz\n"})
         self.commit("2026-01-03T12:00:00Z", {"b.cc": "x\n", "notes.md": "x\n"})
         (self.root / "new.h").write_text("1\n2\n")
         self.assertEqual([(path.name, lines) for path, lines in changed_lines(self.root, self.first).items()],
                          [("new.h", [(1, 2)]), ("b.cc", [(1, 1)]), ("a.cc", [(2, 3), (5, 5)])])
+
+    def test_a_missing_history_is_named(self) -> None:
+        self.commit("2026-01-05T12:00:00Z", {"a.cc": "x\n"})
+        shallow = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.assertRaisesRegex(SystemExit, "Run it in a clone", base_of, shallow)
+        git(shallow, "clone", "--depth=1", self.root.as_uri(), ".")
+        with contextlib.redirect_stdout(io.StringIO()) as said:
+            base_of(shallow)
+        self.assertIn("git fetch --unshallow", said.getvalue())
 
     def test_a_header_is_checked_with_one_source(self) -> None:
         a, b, header, alone = (pathlib.Path(name) for name in ("a.cc", "b.cc", "b.h", "alone.h"))

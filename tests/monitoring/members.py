@@ -5,7 +5,7 @@ import json
 import threading
 
 GROUP = "quorum"
-REFUSED = "127.0.0.13"  # quorum-0-3 by tests/tools/stages/pod.yaml
+REFUSED = "127.0.0.13"  # quorum-0-3 by tests/tools/hollow_status.py
 
 
 class Agents(http.server.ThreadingHTTPServer):

@@ -44,6 +44,12 @@ class WithoutDpkg(unittest.TestCase):
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("CMake 3.25 or newer is needed; this is 3.22.1.", done.stderr)
 
+    def test_names_a_python_that_cannot_run_the_scripts(self) -> None:
+        self.script("python3", f'exec "{sys.executable}" -S -E "$@"')  # without installed packages
+        done = self.make("check-deps")
+        self.assertNotEqual(done.returncode, 0)
+        self.assertIn(f"with PyYAML is needed, and {self.bin}/python3 is not that", done.stderr)
+
     def test_make_deps_does_not_claim_that_all_is_there(self) -> None:
         done = self.make("deps")
         self.assertNotEqual(done.returncode, 0)

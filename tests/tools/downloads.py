@@ -66,8 +66,9 @@ def keep(path: pathlib.Path, content: bytes) -> None:
     partial.replace(path)
 
 
-def has_conda() -> bool:
-    return shutil.which("micromamba") is not None
+def micromamba() -> str:
+    """Its installer may define only a shell function, and MAMBA_EXE."""
+    return shutil.which("micromamba") or shutil.which(os.environ.get("MAMBA_EXE", "")) or ""
 
 
 @contextlib.contextmanager
@@ -76,7 +77,7 @@ def conda_packages(cache: pathlib.Path, *packages: str) -> Iterator[pathlib.Path
     say(f"installing from conda-forge: {' '.join(packages)}")
     cache.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=cache, prefix=".conda.") as root:
-        done = subprocess.run(["micromamba", "create", "--yes", "--quiet", "--root-prefix", root, "--prefix", f"{root}/env",
+        done = subprocess.run([micromamba(), "create", "--yes", "--quiet", "--root-prefix", root, "--prefix", f"{root}/env",
                                "--override-channels", "--channel", "conda-forge", *packages], capture_output=True, text=True, check=False)
         if done.returncode:
             raise ValueError((done.stderr or done.stdout).strip())

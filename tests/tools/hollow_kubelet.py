@@ -11,7 +11,6 @@ import http.client
 import json
 import os
 import pathlib
-import select
 import ssl
 import sys
 import tempfile
@@ -148,6 +147,7 @@ class Kubelets:
         for informer in (self.nodes, self.pods):
             threading.Thread(target=informer.run, daemon=True).start()
             informer.synced.wait()
+        print("ready", flush=True)
 
     def queue_of(self, thing: Json) -> DelayingQueue:
         return self.queues[hash(thing["metadata"]["uid"]) % WORKERS]
@@ -199,13 +199,20 @@ def end_with_thread(failure: threading.ExceptHookArgs) -> None:
     os._exit(1)
 
 
+def is_running(pid: str) -> bool:
+    try:
+        return pathlib.Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2][0] != "Z"
+    except OSError:
+        return False
+
+
 def main() -> None:
     if len(sys.argv) not in (2, 3) or sys.argv[1].startswith("-"):
         sys.exit(__doc__)
     threading.excepthook = end_with_thread
-    owners = [os.pidfd_open(int(pid)) for pid in sys.argv[2:]]
-    threading.Thread(target=lambda: (Kubelets(Api(sys.argv[1])).start(), print("ready", flush=True)), daemon=True).start()
-    select.select(owners, [], [])
+    threading.Thread(target=Kubelets(Api(sys.argv[1])).start, daemon=True).start()
+    while all(is_running(owner) for owner in sys.argv[2:]):
+        time.sleep(RETRY_SECONDS)
 
 
 if __name__ == "__main__":

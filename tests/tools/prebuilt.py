@@ -17,10 +17,12 @@ prebuilt.py helm VERSION EXACT OTHER
 
 STOWAGE_DOWNLOAD=no turns off downloads and conda-forge.
 """
+import contextlib
 import hashlib
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 from typing import NamedTuple
@@ -51,10 +53,11 @@ def version_in(text: str, before: str = "", after: str = "") -> Version | None:
 
 
 def version_of(apiserver: pathlib.Path) -> Version:
-    done = subprocess.run([apiserver, "--version"], capture_output=True, text=True, check=False)
-    if version := version_in(done.stdout.strip(), "Kubernetes v", r"([-+].*)?"):
-        return version
-    raise ValueError(f"{apiserver} --version names no version of Kubernetes")
+    with contextlib.suppress(OSError):
+        done = subprocess.run([apiserver, "--version"], capture_output=True, text=True, check=False)
+        if version := version_in(done.stdout.strip(), "Kubernetes v", r"([-+].*)?"):
+            return version
+    raise ValueError(f"{apiserver} does not run on this machine, or names no version of Kubernetes. Remove or replace its folder")
 
 
 class ControlPlanes:
@@ -111,7 +114,7 @@ class ControlPlanes:
                 downloads.keep(self.download_folder(version) / name, content)
 
     def install_from_conda(self) -> None:
-        if not downloads.has_conda():
+        if not downloads.micromamba():
             return
         server = f"kubernetes-server>=1.{self.minors[-1]},<1.{self.minors[0] + 1}"
         with attempt("install from conda-forge"), downloads.conda_packages(self.cache, server, "kubernetes-client", "etcd>=3.4.13") as folder:
@@ -132,10 +135,10 @@ def link(programs: dict[str, pathlib.Path], cache: pathlib.Path) -> pathlib.Path
 
 
 def control_plane(oldest: Version, pinned: Version, cache: pathlib.Path) -> None:
-    given = pathlib.Path(folder) if (folder := os.environ.get("KUBEBUILDER_ASSETS")) else None
+    given = pathlib.Path(folder).absolute() if (folder := os.environ.get("KUBEBUILDER_ASSETS")) else None
     minors, fallback = list(range(pinned.minor, oldest.minor - 1, -1)), pinned
     if given and not any(os.access(given / name, os.X_OK) for name in PROGRAMS):
-        raise ValueError(f"KUBEBUILDER_ASSETS={given} has none of {', '.join(PROGRAMS)}. Name their folder, or unset the variable")
+        raise ValueError(f"KUBEBUILDER_ASSETS={given} has none of the executables {', '.join(PROGRAMS)}. Name their folder, or unset the variable")
     if given and os.access(given / "kube-apiserver", os.X_OK):
         fallback = version_of(given / "kube-apiserver")
         if fallback.minor not in minors:
@@ -161,12 +164,15 @@ def helm(version: str, exact: pathlib.Path, other: pathlib.Path) -> None:
             raise ValueError(f"{url} has no helm")
         downloads.keep(exact, files["helm"])
         return
-    if downloads.has_conda():
+    if downloads.micromamba():
         with attempt("install from conda-forge"), downloads.conda_packages(other.parent, f"kubernetes-helm={version.split('.')[0]}") as folder:
             downloads.keep(other, (folder / "helm").read_bytes())
 
 
 def main() -> None:
+    # As an exception, so that temporary folders are removed.
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda *_: sys.exit(130))
     match sys.argv[1:]:
         case ["control-plane", first, last, cache] if (oldest := version_in(first)) and (pinned := version_in(last)):
             try:

@@ -47,7 +47,7 @@ class Prebuilt(unittest.TestCase):
         # A PATH without this machine's micromamba and Go.
         self.bin = self.folder / "bin"
         self.bin.mkdir()
-        for name in ("bash", "basename", "cp", "dirname", "flock", "mkdir", "sed"):
+        for name in ("bash", "basename", "cp", "dirname", "flock", "mkdir", "realpath", "sed", "uname"):
             (self.bin / name).symlink_to(shutil.which(name))
         self.script("python3", f'exec "{sys.executable}" "$@"')
         self.files = files = {}
@@ -105,7 +105,7 @@ class Prebuilt(unittest.TestCase):
     def run_script(self, *words: object, **more: str) -> subprocess.CompletedProcess[str]:
         env = {"PATH": str(self.bin), "HOME": str(self.folder), "STOWAGE_CACHE": str(self.folder / "cache"),
                "ENVTEST_INDEX_URL": f"{self.url}/index", "KUBERNETES_RELEASE_URL": f"{self.url}/release", "HELM_RELEASE_URL": self.url, **more}
-        done = subprocess.run([ROOT / str(words[0]), *words[1:]], env=env, capture_output=True, text=True, check=False)
+        done = subprocess.run([ROOT / str(words[0]), *words[1:]], env=env, cwd=self.folder, capture_output=True, text=True, check=False)
         self.said = done.stderr
         return done
 
@@ -154,10 +154,36 @@ class Prebuilt(unittest.TestCase):
 
     def test_given_programs_that_cannot_be_used_are_named(self) -> None:
         for folder, message in ((self.put("old", "1.30.0", "given", *ENVTEST), "has Kubernetes 1.30.0, and Stowage supports 1.34 to 1.37"),
-                                (str(self.folder / "mistyped"), "mistyped has none of etcd, ")):
+                                (str(self.folder / "mistyped"), "mistyped has none of the executables etcd, ")):
             with self.subTest(message):
                 self.assertEqual(self.find(KUBEBUILDER_ASSETS=folder).returncode, 1)
                 self.assertIn(message, self.said)
+
+    def test_a_relative_folder_is_made_absolute(self) -> None:
+        folder = self.put("mine", "1.36.3", "given", *ALL)
+        done = self.run_script("tests/controlplane/controlplane.sh", "provide", KUBEBUILDER_ASSETS="mine", K8S="1.36.3")
+        self.assertEqual(done.stdout, f"export K8S=1.36.3 KUBEBUILDER_ASSETS={os.path.realpath(folder)}\n", self.said)
+
+    def test_a_program_that_does_not_run_is_named_before_the_build(self) -> None:
+        for name in ("etcd", "kube-apiserver"):
+            with self.subTest(name):
+                broken = pathlib.Path(self.put(name, "1.36.3", "given", *(set(ALL) - {name})), name)
+                broken.write_bytes(b"\x7fELF of another architecture\0")
+                broken.chmod(0o755)
+                self.assertEqual(self.run_script("tests/controlplane/controlplane.sh", "provide", KUBEBUILDER_ASSETS=name).returncode, 1)
+                self.assertIn(f"/{name} does not run on this machine", self.said)
+
+    def test_micromamba_is_found_by_its_variable(self) -> None:
+        self.stop_server()
+        self.offer_conda()
+        self.assertEqual(self.collect(MAMBA_EXE=str((self.bin / "micromamba").rename(self.folder / "micromamba")))[0], "1.34.3")
+
+    def test_an_interrupted_installation_leaves_nothing(self) -> None:
+        self.stop_server()
+        self.script("micromamba", "kill -HUP $PPID")
+        self.assertEqual(self.find().returncode, 130)
+        self.assertNotIn("Traceback", self.said)
+        self.assertEqual(os.listdir(self.folder / "cache"), [])
 
     def test_fetches_nothing_if_downloads_are_off(self) -> None:
         self.offer_conda()

@@ -11,7 +11,7 @@ namespace stowage::testing {
 
 namespace {
 
-// By its address (tests/tools/stages/pod.yaml).
+// By its address (tests/tools/hollow_status.py).
 std::string podAt(const std::string& host) {
   int shard = 0;
   int ordinal = 0;
