@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it asan tsan tidy release fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance chart flood prometheus3 model lives groups etcd soak nodes warm snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -81,7 +81,7 @@ part() {
   local it=$BUILD/tests/integration
   case $1 in
     asan) step "$1" env STOWAGE_MODEL_DEPTH=0 make asan ;;
-    unit | it | tsan | tidy | release | fuzz | bench | chart) step "$1" make "$1" ;;
+    unit | it | lint | tsan | tidy | release | fuzz | bench | chart) step "$1" make "$1" ;;
     conformance) for version in "${versions[@]}"; do step "$1-$version" conformance_with "$version"; done ;;
     scenarios) for version in "${versions[@]}"; do step "$1-$version" scenarios_on "$version"; done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;

@@ -3,8 +3,8 @@
 
   clang_tidy.py BUILD_DIR [--all]       (needs BUILD_DIR/compile_commands.json)
 
-changed_sources.py says which sources have changed. In tests, only findings on changed lines count. Of a large change the MOST_FILES
-newest sources are checked, and the others are named. --all checks those, too, and all of lib/ and cmd/.
+changed_sources.py says which sources have changed. In tests, only findings on changed lines count. --all adds all of lib/ and cmd/.
+With STOWAGE_TIDY_FILES=N it checks the N most recently changed sources, and names the others. For CI, whose time must be bounded.
 
 A file is checked again only when it, a project header it includes, the configuration or the tool
 changed: the key of the memory is the content of all of these.
@@ -23,7 +23,6 @@ import changed_sources
 
 TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19")
 CACHE = pathlib.Path(os.environ.get("STOWAGE_CACHE", pathlib.Path.home() / ".cache/stowage")) / "tidy"
-MOST_FILES = 24  # keeps the time of CI bounded
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.M)
 
 
@@ -51,7 +50,7 @@ def tidy(path, build, options):
     started = time.monotonic()
     result = subprocess.run(
         [TIDY, "-p", str(build), "--quiet", "--extra-arg=-Wno-unknown-warning-option",
-         "--extra-arg=-Wno-error", "--extra-arg=-Wthread-safety", *options, str(path)],
+         "--extra-arg=-Wno-error", "--extra-arg=-fshow-overloads=best", "--extra-arg=-Wthread-safety", *options, str(path)],
         capture_output=True, text=True, check=False)
     return result.returncode, result.stdout, result.stderr, time.monotonic() - started
 
@@ -72,6 +71,8 @@ def main():
     sources = changed_sources.sources_for(list(lines), includes)
     if "--all" in sys.argv:
         sources += sorted(path for path in includes if path not in sources and not path.is_relative_to(root / "tests"))
+    most = int(os.environ.get("STOWAGE_TIDY_FILES") or len(sources))
+    sources, left = sources[:most], sources[most:]
     options = {path: [] for path in sources}
     for path in sources:
         if path.is_relative_to(root / "tests"):
@@ -80,7 +81,6 @@ def main():
     wanted = {path: key_of(includes[path], root, salt + "".join(options[path]).encode()) for path in sources}
     todo = [path for path in sources if not (CACHE / wanted[path]).exists()]
     print(f"clang-tidy: {len(sources)} sources (changes since {base[:8]}), {len(sources) - len(todo)} known to be clean", flush=True)
-    todo, left = (todo, []) if "--all" in sys.argv else (todo[:MOST_FILES], todo[MOST_FILES:])
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         for path, (code, out, err, took) in zip(todo, pool.map(lambda p: tidy(p, build, options[p]), todo)):
@@ -92,7 +92,7 @@ def main():
                 print(f"  FAILED {path.relative_to(root)}\n{out}{err if not out else ''}", flush=True)
     if left:
         names = " ".join(str(path.relative_to(root)) for path in left)
-        print(f"clang-tidy: {len(left)} more are left for the next run, or for make tidy: {names}", flush=True)
+        print(f"clang-tidy: {len(left)} earlier changes are not checked, because of STOWAGE_TIDY_FILES: {names}", flush=True)
     sys.exit(1 if failed else 0)
 
 

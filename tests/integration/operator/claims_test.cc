@@ -138,7 +138,7 @@ TEST_F(RetainedClaimsIt, AnExistingClaimIsAdoptedUnlessItHasAnOwner) {
   // Nobody's any more: it is the member's, with what is in it.
   patchClaim(1, {{"ownerReferences", nullptr}});
   awaitRest("db");
-  EXPECT_EQ(claimUid(1), theirs["uid"]);
+  EXPECT_EQ(theirs["uid"], claimUid(1));
 }
 
 }  // namespace
