@@ -17,13 +17,6 @@ function(stowage_library name)
   target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/lib> PRIVATE ${PROJECT_SOURCE_DIR})
 endfunction()
 
-# stowage_unoptimised(name): for the code of tests. To optimise it takes longer than it saves.
-function(stowage_unoptimised name)
-  if(STOWAGE_QUICK_BUILD)
-    target_compile_options(${name} PRIVATE -O0)
-  endif()
-endfunction()
-
 # stowage_link_first(name libraries...): of several copies of a template or an inline function the linker keeps the first. If
 # that were the unoptimised one of a test, the libraries would run four times as long.
 function(stowage_link_first name)
@@ -50,15 +43,16 @@ if(PROJECT_IS_TOP_LEVEL)
   add_custom_target(main-tests)
 endif()
 
-# stowage_test(name [THREADED] [MAIN] DEPS ...): one test program from every .cc of the calling folder.
+# stowage_test(name [THREADED] [MAIN] [OPTIMISED] DEPS ...): one test program from every .cc of the calling folder.
 # LABEL unit (default) or integration; integration tests need the control plane's binaries.
 # MAIN integration tests show a main job, and run in `make test`. They must need no Go, and pass on every supported Kubernetes.
+# OPTIMISED programs compute much in their own code. To optimise the others takes longer than it saves.
 # THREADED programs also run under ThreadSanitizer.
 # SHARDS n: its tests are dealt out to n runs of the program, side by side (googletest's GTEST_TOTAL_SHARDS): for those that take
 # longest, lest all others are done and wait for them. SECONDS: about what one run takes; the longest are started first.
 # PARTS name:Suite,Suite...: instead of shards, a run for each of these lists and one for the other suites. Each suite is set up once.
 function(stowage_test name)
-  cmake_parse_arguments(ARG "THREADED;MAIN" "LABEL;TIMEOUT;SHARDS;SECONDS" "DEPS;SOURCES;PARTS" ${ARGN})
+  cmake_parse_arguments(ARG "THREADED;MAIN;OPTIMISED" "LABEL;TIMEOUT;SHARDS;SECONDS" "DEPS;SOURCES;PARTS" ${ARGN})
   if(NOT ARG_SOURCES)
     file(GLOB_RECURSE ARG_SOURCES CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   endif()
@@ -80,7 +74,9 @@ function(stowage_test name)
   add_executable(${name} ${tests} ${others})
   target_link_libraries(${name} PRIVATE stowage_options ${ARG_DEPS} stowage_testing_paths GTest::gmock GTest::gtest_main ${RAPIDCHECK_LIBRARY} Threads::Threads)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/tests)
-  stowage_unoptimised(${name})
+  if(STOWAGE_QUICK_BUILD AND NOT ARG_OPTIMISED)
+    target_compile_options(${name} PRIVATE -O0)
+  endif()
   stowage_link_first(${name} ${ARG_DEPS})
   if(ARG_LABEL STREQUAL unit)
     add_dependencies(unit-tests ${name})

@@ -7,6 +7,6 @@ stowage_test(stowage_pod_oracle_test LABEL integration TIMEOUT 1200
   SOURCES apimachinery_oracle.cc pod_oracle_test.cc
   DEPS stowage_kubeapi stowage_testing_process stowage_testing_controlplane)
 file(GLOB scheduler_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/scheduler/*.cc)
-stowage_test(stowage_scheduler_conformance_test LABEL integration TIMEOUT 1800
+stowage_test(stowage_scheduler_conformance_test OPTIMISED LABEL integration TIMEOUT 1800 SECONDS 120
   SOURCES apimachinery_oracle.cc scheduler_conformance_test.cc explain_conformance_test.cc ${scheduler_sources}
   DEPS stowage_scheduler_cmd stowage_testing_scheduling stowage_testing_process stowage_testing_controlplane nlohmann_json::nlohmann_json)

@@ -4,7 +4,7 @@ if(STOWAGE_FAILPOINTS)
 endif()
 
 # Real etcd members under the real operator, on nodes that run pods as processes. Needs what the stand-in needs.
-stowage_test(stowage_etcd_group_it LABEL integration TIMEOUT 1800 SECONDS 180
+stowage_test(stowage_etcd_group_it LABEL integration TIMEOUT 1800 SECONDS 600
   SOURCES etcd_group_world.cc numbered_writer.cc etcd_group_test.cc absence_test.cc tls_test.cc primary_replica_test.cc ${crashes}
   DEPS stowage_it_operator stowage_it_standin)
 add_dependencies(stowage_etcd_group_it stowage-etcd-agent stowage-operator stowage-scheduler kubectl-stowage)
