@@ -2,7 +2,7 @@
 # manifests.sh OUT: the chart as stowage-VERSION.tgz, and what it renders as plain manifests for kubectl apply.
 #
 # REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
-# HELM       the helm to use; default: the one in PATH, else one that tests/tools/tools.sh builds
+# HELM       the helm to use; default: the one in PATH, else the one of tests/tools/tools.sh
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # shellcheck source=scripts/lib/common.sh
