@@ -115,7 +115,7 @@ void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
   const Symbol& uid = pod->meta.uid;
   const CachedPod* known = context_.cache.find(uid);
   preemption_.onPodUpdate(known == nullptr ? nullptr : known->pod.get(), *pod);
-  if (known != nullptr) learnFromUpdate(context_.outcomes, context_.clock, *known->pod, *pod);
+  learnFromUpdate(context_.outcomes, context_.clock, known, *pod);
   const ClusterCache::PlacedChange change = context_.cache.setPlaced(pod);
   binding_.onAssignedPod(uid);
   evictions_.onAssignedPod(*pod);
@@ -179,10 +179,9 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
-  if (left.node != nullptr) {
-    learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node->name);
-    if (profileOf(*last_known)) reserveForRestart(context_, last_known, left.node->name);
-  }
+  learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
+  if (left.node != nullptr && profileOf(*last_known))
+    reserveForRestart(context_, last_known, left.node->name);
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);
   if (left.node != nullptr) requeueNominated(context_, left.node->name);
 }

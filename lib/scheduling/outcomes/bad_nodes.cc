@@ -23,8 +23,15 @@ const char* whoAvoids(NodeOutcomes::Scope scope) {
 }
 
 std::string noteOf(const NodeOutcomes::BadNode& bad) {
+  if (bad.controllers == 0) {
+    return std::to_string(bad.pods) + " pods failed here in a row, of different owners such as " +
+           bad.example +
+           ", and then a pod of their namespace ran on another node. Pods of the namespace go to "
+           "other nodes first, until 10 minutes after the last failure";
+  }
   return std::to_string(bad.pods) +
-         " pods failed here soon after they were bound, or their binding was refused, of " +
+         " pods failed here soon after they were bound, did not start, or their binding was "
+         "refused, of " +
          std::to_string(bad.controllers) + " controllers whose pods run on other nodes, such as " +
          bad.example + ". " + whoAvoids(bad.avoided_by) +
          " go to other nodes first, until 10 minutes after the last failure";
@@ -51,7 +58,8 @@ void BadNodes::report(bool leading, const ClusterCache& cache, base::SteadyTime 
   for (const NodeOutcomes::BadNode& bad : bad_nodes) {
     const placement::NodeIndex index = cache.state().findNode(bad.node);
     if (index == placement::kNoNode) continue;
-    ++counts[static_cast<std::size_t>(bad.avoided_by)];
+    // Neither a slow image nor a Job that its user repairs at the fourth try must raise an alert.
+    if (!bad.suspected) ++counts[static_cast<std::size_t>(bad.avoided_by)];
     bad_now.insert(bad.node);
     if (reported_.contains(bad.node)) continue;
     const std::string note = noteOf(bad);

@@ -1,7 +1,9 @@
 #include "scheduling/outcomes/node_outcomes.h"
 
 #include <algorithm>
+#include <bit>
 #include <iterator>
+#include <set>
 #include <utility>
 
 namespace stowage::scheduling {
@@ -12,6 +14,26 @@ using base::SteadyTime;
 // Asking all witnesses costs a pass over the table: not for every pod.
 constexpr base::Duration kHearAgain = std::chrono::seconds(1);
 constexpr std::uint32_t kOften = 3;  // failures on one node; more of them say nothing new
+// A workload that fails everywhere tries three nodes, and one more after 5, 10, 20 ... minutes.
+constexpr std::size_t kAvoidedAtOnce = 2;
+constexpr base::Duration kFirstWidening = std::chrono::minutes(5);
+
+std::size_t mostAvoided(base::Duration fails_for) {
+  return kAvoidedAtOnce + std::bit_width(static_cast<std::uint64_t>(fails_for / kFirstWidening));
+}
+
+Workload wholeNamespace(const Symbol& ns) { return {ns, Symbol()}; }
+bool isWholeNamespace(const Workload& workload) { return workload.controller.empty(); }
+
+// Where pods failed often, a node that was bad a while ago is the better guess.
+template <typename OnNode>
+void sortLeastBadFirst(std::vector<OnNode>& nodes) {
+  const auto badness = [](const OnNode& on) {
+    return std::pair(std::min(on.failures + on.stuck, kOften), on.last);
+  };
+  std::stable_sort(nodes.begin(), nodes.end(),
+                   [&](const OnNode& a, const OnNode& b) { return badness(a) < badness(b); });
+}
 
 template <typename Nodes>
 auto findNode(Nodes& nodes, const Symbol& node) {
@@ -33,7 +55,9 @@ NodeOutcomes::Record& NodeOutcomes::recordOf(const Workload& workload, SteadyTim
   if (known != records_.end()) return known->second;
   if (records_.size() >= limits_.max_workloads) forgetExpired(now);
   if (records_.size() >= limits_.max_workloads) forgetOneOfTheLargestNamespace();
-  return records_[workload];
+  Record& record = records_[workload];
+  record.first = now;
+  return record;
 }
 
 // A tenant that floods the table with controllers loses its own ones.
@@ -51,7 +75,8 @@ void NodeOutcomes::forgetOneOfTheLargestNamespace() {
 }
 
 bool NodeOutcomes::isExpired(const OnNode& on, SteadyTime now) const {
-  return now - on.last >= limits_.memory ||
+  if (on.stuck > 0) return false;
+  return on.failures == 0 || now - on.last >= limits_.memory ||
          (on.ready_since && now - *on.ready_since >= limits_.proof);
 }
 
@@ -60,11 +85,22 @@ void NodeOutcomes::forgetExpired(SteadyTime now) {
 }
 
 void NodeOutcomes::failed(const Workload& workload, const std::string& name, const Symbol& node,
-                          Failure failure, SteadyTime now) {
+                          Failure failure, SteadyTime now, bool sibling_runs) {
+  const OnNode& on = addFailure(workload, name, node, failure, now, sibling_runs);
+  // Owners with a single pod, such as Jobs with one try, learn only from each other.
+  if (on.failures - on.refused == 1 && failure != Failure::kBinding && !on.beside_success)
+    addFailure(wholeNamespace(workload.ns), name, node, failure, now, false);
+}
+
+const NodeOutcomes::OnNode& NodeOutcomes::addFailure(const Workload& workload,
+                                                     const std::string& name, const Symbol& node,
+                                                     Failure failure, SteadyTime now,
+                                                     bool sibling_runs) {
   Record& record = recordOf(workload, now);
   record.name = name;
   record.last = now;
-  if (record.runs_on == node) record.runs_since.reset();
+  // For a namespace, only a success after its failures is proof.
+  if (record.runs_on == node || isWholeNamespace(workload)) record.runs_since.reset();
   OnNode on{.node = node};
   if (const auto known = findNode(record.nodes, node); known != record.nodes.end()) {
     if (!isExpired(*known, now)) on = *known;
@@ -73,11 +109,60 @@ void NodeOutcomes::failed(const Workload& workload, const std::string& name, con
     record.nodes.erase(record.nodes.begin());
   }
   ++on.failures;
-  if (failure == Failure::kPod) ++on.failed_pods;
+  if (failure == Failure::kPod || failure == Failure::kRejected) ++on.failed_pods;
+  if (failure == Failure::kRejected) on.rejected = true;
   if (failure == Failure::kBinding) ++on.refused;
+  const auto completion = completions_.last(workload, node);
+  on.beside_success = sibling_runs || (completion && now - *completion < limits_.memory);
   on.ready_since.reset();
   on.last = now;
-  record.nodes.push_back(std::move(on));
+  return record.nodes.emplace_back(std::move(on));
+}
+
+void NodeOutcomes::waits(const Symbol& uid, Waiting pod) {
+  if (!waiting_.contains(uid)) waiting_[uid] = std::move(pod);
+}
+
+bool NodeOutcomes::endWait(const Symbol& uid, SteadyTime now) {
+  const auto found = waiting_.find(uid);
+  if (found == waiting_.end()) return false;
+  const bool too_long = now - found->second.since >= limits_.start;
+  waiting_.erase(found);
+  return too_long;
+}
+
+// Takes no room from others in a full table: that would happen again with each count.
+bool NodeOutcomes::addStuck(const Workload& workload, const Waiting& pod, SteadyTime now) {
+  const auto completion = completions_.last(workload, pod.node);
+  const SteadyTime stuck_at = pod.since + limits_.start;
+  if (completion && *completion >= stuck_at && now - *completion < limits_.memory) return false;
+  if (records_.size() >= limits_.max_workloads && !records_.contains(workload)) return false;
+  Record& record = recordOf(workload, now);
+  auto on = findNode(record.nodes, pod.node);
+  if (on == record.nodes.end()) {
+    if (record.nodes.size() >= limits_.max_nodes) return false;
+    on = record.nodes.insert(on, {.node = pod.node});
+  }
+  if (record.runs_on == pod.node) record.runs_since.reset();
+  if (record.name.empty()) record.name = pod.name;
+  on->last = std::max(on->last, stuck_at);
+  record.last = std::max(record.last, stuck_at);
+  ++on->stuck;
+  return true;
+}
+
+void NodeOutcomes::countStuckPods(SteadyTime now) {
+  for (auto& [workload, record] : records_) {
+    for (OnNode& on : record.nodes) on.stuck = 0;
+  }
+  std::set<std::pair<Workload, Symbol>> told_namespace;
+  for (const auto& [uid, pod] : waiting_) {
+    const base::Duration late = now - pod.since - limits_.start;
+    if (late < base::Duration::zero() || !addStuck(pod.workload, pod, now)) continue;
+    // A pod that lacks a Secret waits for ever: its namespace must not avoid the node for as long.
+    if (late < limits_.memory && told_namespace.emplace(pod.workload, pod.node).second)
+      addStuck(wholeNamespace(pod.workload.ns), pod, now);
+  }
 }
 
 void NodeOutcomes::seen(const Workload& workload, const Symbol& node, bool ready, SteadyTime now) {
@@ -106,7 +191,19 @@ void NodeOutcomes::restarted(const Workload& workload, const Symbol& node, bool 
   }
 }
 
+void NodeOutcomes::readinessChanged(const Symbol& ns, const Symbol& node, bool ready,
+                                    SteadyTime now) {
+  restarted(wholeNamespace(ns), node, ready, now);
+  seen(wholeNamespace(ns), node, ready, now);
+}
+
 void NodeOutcomes::completed(const Workload& workload, const Symbol& node, SteadyTime now) {
+  addCompletion(workload, node, now);
+  addCompletion(wholeNamespace(workload.ns), node, now);
+}
+
+void NodeOutcomes::addCompletion(const Workload& workload, const Symbol& node, SteadyTime now) {
+  completions_.add(workload, node, now);
   const auto found = records_.find(workload);
   if (found == records_.end()) return;
   Record& record = found->second;
@@ -121,35 +218,57 @@ void NodeOutcomes::completed(const Workload& workload, const Symbol& node, Stead
 
 void NodeOutcomes::forgetNode(const Symbol& node) {
   forgetWhere(records_, [&](const OnNode& on) { return on.node == node; });
+  std::erase_if(waiting_, [&](const auto& item) { return item.second.node == node; });
+  completions_.forgetNode(node);
   accused_.erase(node);
 }
 
-bool NodeOutcomes::failsOnOneNode(const Record& record, SteadyTime now) const {
-  return record.nodes.size() == 1 && !isExpired(record.nodes.front(), now) && record.runs_since &&
-         now - *record.runs_since >= limits_.proof;
+bool NodeOutcomes::counts(const Workload& workload, const OnNode& on, SteadyTime now) const {
+  std::size_t needed = isWholeNamespace(workload) ? limits_.witnesses : 1;
+  // Earlier successes do not explain a refused binding or a pod that does not start.
+  if (on.beside_success && on.failures == on.failed_pods && on.stuck == 0) needed *= kOften;
+  return !isExpired(on, now) && on.failures + on.stuck >= needed;
+}
+
+bool NodeOutcomes::runsElsewhere(const Record& record, SteadyTime now) const {
+  return record.runs_since && now - *record.runs_since >= limits_.proof;
+}
+
+bool NodeOutcomes::failsOnOneNode(const Workload& workload, const Record& record,
+                                  SteadyTime now) const {
+  return record.nodes.size() == 1 && counts(workload, record.nodes.front(), now) &&
+         runsElsewhere(record, now);
 }
 
 // A policy may refuse the pods of some controllers only: that keeps no others off the node.
-bool NodeOutcomes::isWitness(const Record& record, SteadyTime now) const {
-  return failsOnOneNode(record, now) && record.nodes.front().failed_pods > 0;
+bool NodeOutcomes::isWitness(const Workload& workload, const Record& record, SteadyTime now) const {
+  return !isWholeNamespace(workload) && failsOnOneNode(workload, record, now) &&
+         record.nodes.front().failed_pods + record.nodes.front().stuck > 0;
 }
 
 void NodeOutcomes::hearWitnesses(SteadyTime now) {
   if (now < heard_until_) return;
   heard_until_ = now + kHearAgain;
+  countStuckPods(now);
   forgetExpired(now);
   accused_.clear();
+  std::map<Symbol, std::size_t> certain;  // failures, by node
   for (const auto& [workload, record] : records_) {
-    if (!failsOnOneNode(record, now)) continue;
+    if (isWholeNamespace(workload) || !failsOnOneNode(workload, record, now)) continue;
     const OnNode& on = record.nodes.front();
-    if (on.failed_pods + on.refused == 0) continue;
+    const std::size_t pods = on.failed_pods + on.refused + on.stuck;
+    if (pods == 0) continue;
     Accused& accused = accused_[on.node];
-    if (isWitness(record, now)) ++accused.controllers[workload.ns];
+    if (isWitness(workload, record, now)) ++accused.controllers[workload.ns];
     BadNode& summary = accused.summary;
     summary.node = on.node;
-    summary.pods += on.failed_pods + on.refused;
+    summary.pods += pods;
+    // The pull of a large image takes minutes.
+    certain[on.node] += now - on.last >= limits_.memory ? pods : pods - on.stuck;
+    summary.suspected = certain[on.node] < limits_.witnesses;
     if (++summary.controllers == 1) summary.example = record.name;
   }
+  hearNamespaces(now);
   for (auto& [node, accused] : accused_) {
     const auto& controllers = accused.controllers;
     if (controllers.size() >= limits_.witnesses) {
@@ -161,30 +280,57 @@ void NodeOutcomes::hearWitnesses(SteadyTime now) {
   }
 }
 
+// The failed pods may all be broken themselves, so a namespace is no witness for others.
+void NodeOutcomes::hearNamespaces(SteadyTime now) {
+  for (const auto& [workload, record] : records_) {
+    if (!isWholeNamespace(workload) || !failsOnOneNode(workload, record, now)) continue;
+    const OnNode& on = record.nodes.front();
+    if (on.failed_pods < limits_.witnesses) continue;
+    BadNode& summary = accused_[on.node].summary;
+    if (summary.pods >= limits_.witnesses) continue;
+    summary = {on.node, Scope::kNamespaces, on.failed_pods, 0, record.name, true};
+  }
+}
+
 bool NodeOutcomes::avoidedByNamespace(const Accused& accused, const Symbol& ns) const {
   const auto of = accused.controllers.find(ns);
   return of != accused.controllers.end() && of->second >= limits_.witnesses;
 }
 
+std::vector<NodeOutcomes::OnNode> NodeOutcomes::ownNodes(const Workload& workload,
+                                                         SteadyTime now) const {
+  std::vector<OnNode> nodes;
+  const auto found = records_.find(workload);
+  if (found == records_.end()) return nodes;
+  const Record& record = found->second;
+  std::copy_if(record.nodes.begin(), record.nodes.end(), std::back_inserter(nodes),
+               [&](const OnNode& on) { return counts(workload, on, now); });
+  sortLeastBadFirst(nodes);
+  const bool runs = !isWholeNamespace(workload) && runsElsewhere(record, now);
+  // A refusal is the word of the node. A pod that has only not started may be pulling its image.
+  const auto doubtful = [&](const OnNode& on) {
+    return on.refused == 0 && !on.rejected && (!runs || on.failures == 0 || on.beside_success);
+  };
+  auto doubts = static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(), doubtful));
+  const std::size_t most = mostAvoided(now - record.first);
+  for (auto on = nodes.begin(); doubts > most; --doubts)
+    on = nodes.erase(std::find_if(on, nodes.end(), doubtful));
+  return nodes;
+}
+
 std::vector<Symbol> NodeOutcomes::avoidedBy(const Workload& workload, SteadyTime now) {
   if (empty()) return {};
   hearWitnesses(now);
-  std::vector<OnNode> avoided;
-  if (const auto own = records_.find(workload); own != records_.end()) {
-    std::copy_if(own->second.nodes.begin(), own->second.nodes.end(), std::back_inserter(avoided),
-                 [&](const OnNode& on) { return !isExpired(on, now); });
-  }
-  for (const auto& [node, accused] : accused_) {
-    const bool by_this =
-        accused.summary.avoided_by == Scope::kAll || avoidedByNamespace(accused, workload.ns);
-    if (by_this && findNode(avoided, node) == avoided.end()) avoided.push_back({.node = node});
-  }
-  // Where it failed often, a node that was bad a while ago is the better guess.
-  const auto badness = [](const OnNode& on) {
-    return std::pair(std::min(on.failures, kOften), on.last);
+  std::vector<OnNode> avoided = ownNodes(workload, now);
+  const auto add = [&](const Symbol& node) {
+    if (findNode(avoided, node) == avoided.end()) avoided.push_back({.node = node});
   };
-  std::stable_sort(avoided.begin(), avoided.end(),
-                   [&](const OnNode& a, const OnNode& b) { return badness(a) < badness(b); });
+  for (const OnNode& on : ownNodes(wholeNamespace(workload.ns), now)) add(on.node);
+  for (const auto& [node, accused] : accused_) {
+    if (accused.summary.avoided_by == Scope::kAll || avoidedByNamespace(accused, workload.ns))
+      add(node);
+  }
+  sortLeastBadFirst(avoided);
   std::vector<Symbol> nodes;
   for (OnNode& on : avoided) nodes.push_back(std::move(on.node));
   return nodes;
@@ -199,12 +345,14 @@ std::vector<NodeOutcomes::BadNode> NodeOutcomes::badNodes(SteadyTime now) {
   return bad;
 }
 
-std::vector<NodeOutcomes::Remembered> NodeOutcomes::on(const Symbol& node, SteadyTime now) const {
+std::vector<NodeOutcomes::Remembered> NodeOutcomes::on(const Symbol& node, SteadyTime now) {
+  hearWitnesses(now);
   std::vector<Remembered> all;
   for (const auto& [workload, record] : records_) {
     const auto on = findNode(record.nodes, node);
-    if (on == record.nodes.end() || isExpired(*on, now)) continue;
-    all.push_back({record.name, on->failures, now - on->last, isWitness(record, now)});
+    if (on == record.nodes.end() || !counts(workload, *on, now)) continue;
+    all.push_back({isWholeNamespace(workload) ? "Namespace " + workload.ns.str() : record.name,
+                   on->failures + on->stuck, now - on->last, isWitness(workload, record, now)});
   }
   return all;
 }
@@ -215,9 +363,11 @@ std::vector<NodeOutcomes::Saved> NodeOutcomes::save(SteadyTime now) const {
     Saved& saved = all.emplace_back();
     saved.workload = workload;
     saved.name = record.name;
+    saved.fails_for = now - record.first;
     for (const OnNode& on : record.nodes) {
-      if (!isExpired(on, now))
-        saved.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.last});
+      if (isExpired(on, now)) continue;
+      saved.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.last,
+                             on.rejected, on.beside_success});
     }
     if (!record.runs_since) continue;
     saved.runs_on = record.runs_on;
@@ -236,8 +386,10 @@ void NodeOutcomes::restore(const std::vector<Saved>& saved, SteadyTime now) {
     record.name = each.name;
     for (const Saved::OnNode& on : each.nodes) {
       if (record.nodes.size() == limits_.max_nodes) break;
-      record.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.age});
+      record.nodes.push_back({on.node, on.failures, on.failed_pods, on.refused, now - on.age,
+                              on.rejected, on.beside_success});
     }
+    record.first = now - each.fails_for;
     record.last = record.nodes.back().last;
     record.runs_on = each.runs_on;
     if (!each.runs_on.empty()) record.runs_since = now - each.runs_for;

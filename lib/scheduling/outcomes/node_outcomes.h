@@ -1,16 +1,21 @@
 // NodeOutcomes: what happened to pods after their decision, where the Node object does not show it:
-// a kubelet that refuses pods, containers that fail at once, bindings that a policy refuses.
-// A node where that happened is avoided for a while: other nodes on which the pod fits go first. It
-// is a preference and never a filter.
+// a kubelet that rejects pods, pods that do not start, containers that fail at once, bindings that
+// a policy refuses. A node where that happened is avoided for a while: other nodes on which the pod
+// fits go first. It is a preference and never a filter.
 //
 // Which pods avoid a node:
 //   1. the pods of a controller, from the first failure of one of them there;
-//   2. all pods of a namespace, when three controllers of it are witnesses against the node;
+//   2. all pods of a namespace, when three of its controllers failed there in a row, or are
+//      witnesses against the node;
 //   3. all pods, when there are witnesses against the node in three namespaces.
 // A controller is a witness against a node when its pods failed there and on no other node, and one
 // of them runs elsewhere: it has been ready for a minute or has completed. So a workload that fails
 // everywhere does not count against any node. A tenant whose pods fail on purpose keeps only pods
 // of the tenant's own namespaces off a good node.
+//
+// Failures may be the workload's own. Two rules keep them from driving it over all nodes:
+//   - beside successes on the same node, it takes three times as many failures in a row;
+//   - without a pod that runs elsewhere, it avoids two nodes, and more only as time passes.
 //
 // Single-threaded, pure: time comes in. Memory is bounded: a full table forgets a controller of the
 // namespace that has most of them.
@@ -25,22 +30,16 @@
 
 #include "base/clock.h"
 #include "base/symbols.h"
+#include "scheduling/outcomes/recent_completions.h"
 
 namespace stowage::scheduling {
 
 using base::Symbol;
 
-// Whose pods are alike: a controller, by its uid.
-struct Workload {
-  Symbol ns;
-  Symbol controller;
-  friend auto operator<=>(const Workload&, const Workload&) = default;
-  friend bool operator==(const Workload&, const Workload&) = default;
-};
-
 struct OutcomeLimits {
   base::Duration memory = std::chrono::minutes(10);  // after the last failure of a controller
   base::Duration proof = std::chrono::minutes(1);    // a pod that was ready for so long runs
+  base::Duration start = std::chrono::minutes(1);    // that a pod may take to start
   std::size_t witnesses = 3;                         // that others believe
   std::size_t max_workloads = 1024;
   std::size_t max_nodes = 64;  // of one controller
@@ -49,28 +48,43 @@ struct OutcomeLimits {
 class NodeOutcomes {
  public:
   enum class Failure : std::uint8_t {
-    kPod,      // the pod failed there
-    kUnready,  // the pod was deleted there without having become ready
-    kBinding,  // the binding to the node was refused
+    kPod,       // the pod failed there
+    kUnready,   // the pod was deleted there without having become ready
+    kBinding,   // the binding to the node was refused
+    kRejected,  // the kubelet did not admit the pod
   };
 
   explicit NodeOutcomes(OutcomeLimits limits = {}) : limits_(limits) {}
 
-  // `name` is for people: "Job default/report".
+  // `name` is for people: "Job default/report". `sibling_runs`: another pod of the workload runs on
+  // the node.
   void failed(const Workload& workload, const std::string& name, const Symbol& node,
-              Failure failure, base::SteadyTime now);
+              Failure failure, base::SteadyTime now, bool sibling_runs = false);
+  // The pod waits on the node for its first container. After a minute it counts as a failure, for
+  // as long as it waits.
+  struct Waiting {
+    Workload workload;
+    std::string name;
+    Symbol node;
+    base::SteadyTime since{};
+  };
+  void waits(const Symbol& uid, Waiting pod);
+  // The pod has started or is gone. True: it had waited for too long.
+  bool endWait(const Symbol& uid, base::SteadyTime now);
   // A pod of the workload is on the node, ready or not.
   void seen(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
   // A pod that has failed on the node by restarts is ready, or not. If it stays ready, the node was
   // not the cause, and the failures there are forgotten.
   void restarted(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
+  // A pod of the namespace has become ready on the node, or has ceased to be.
+  void readinessChanged(const Symbol& ns, const Symbol& node, bool ready, base::SteadyTime now);
   // A pod of the workload has succeeded on the node.
   void completed(const Workload& workload, const Symbol& node, base::SteadyTime now);
   // The node has been deleted. A new one of the same name starts without failures.
   void forgetNode(const Symbol& node);
 
-  // Nothing is remembered: the usual case, in which nothing else needs to be asked.
-  [[nodiscard]] bool empty() const { return records_.empty(); }
+  // No pod has failed or waits: nothing else needs to be asked.
+  [[nodiscard]] bool empty() const { return records_.empty() && waiting_.empty(); }
   [[nodiscard]] std::size_t workloads() const { return records_.size(); }
 
   // The nodes that pods of the workload avoid, the least bad one first: the one with the fewest
@@ -84,21 +98,24 @@ class NodeOutcomes {
     Symbol node;
     Scope avoided_by = Scope::kControllers;
     std::size_t pods = 0;         // that failed
-    std::size_t controllers = 0;  // of these pods
+    std::size_t controllers = 0;  // of these pods; 0: only a pod of their namespace runs
     std::string example;          // the name of one of the controllers
+    // The node may be good: the pods may still be pulling an image, or all be broken themselves.
+    bool suspected = false;
   };
   [[nodiscard]] std::vector<BadNode> badNodes(base::SteadyTime now);
 
-  // What is remembered of one node, for its debug page.
+  // What counts against one node, for its debug page.
   struct Remembered {
     std::string workload;
     std::uint32_t failures = 0;
     base::Duration age{};  // since the last one
     bool witness = false;
   };
-  [[nodiscard]] std::vector<Remembered> on(const Symbol& node, base::SteadyTime now) const;
+  [[nodiscard]] std::vector<Remembered> on(const Symbol& node, base::SteadyTime now);
 
-  // All that is remembered of one workload, with ages instead of times: for snapshots.
+  // All that is remembered of one workload, with ages instead of times: for snapshots. Pods that
+  // wait are not in it: their objects show them.
   struct Saved {
     struct OnNode {
       Symbol node;
@@ -106,15 +123,18 @@ class NodeOutcomes {
       std::uint32_t failed_pods = 0;  // of these
       std::uint32_t refused = 0;      // likewise
       base::Duration age{};           // of the last one
+      bool rejected = false;
+      bool beside_success = false;
     };
     Workload workload;
     std::string name;
     std::vector<OnNode> nodes;  // the oldest first
     Symbol runs_on;             // a pod runs on this other node; empty: none does
     base::Duration runs_for{};
+    base::Duration fails_for{};  // since the first failure
   };
   [[nodiscard]] std::vector<Saved> save(base::SteadyTime now) const;
-  // Replaces all that is remembered. What exceeds the limits is left out.
+  // Replaces all failures. What exceeds the limits is left out.
   void restore(const std::vector<Saved>& saved, base::SteadyTime now);
 
  private:
@@ -124,12 +144,17 @@ class NodeOutcomes {
     std::uint32_t failed_pods = 0;  // of these
     std::uint32_t refused = 0;      // likewise: bindings
     base::SteadyTime last{};
+    bool rejected = false;        // the kubelet did not admit one of the pods
+    bool beside_success = false;  // the workload also succeeds on the node
+    std::uint32_t stuck = 0;      // pods that have waited too long and still wait; no `failures`
     std::optional<base::SteadyTime> ready_since = {};  // a pod that had failed there by restarts
   };
+  // The record of a namespace counts one failure for each controller that fails on a node.
   struct Record {
     std::string name;
     std::vector<OnNode> nodes;  // those with failures; the oldest first
-    base::SteadyTime last{};    // failure
+    base::SteadyTime first{};   // failure
+    base::SteadyTime last{};
     // A pod runs on this node, which is none of the above, since then.
     Symbol runs_on;
     std::optional<base::SteadyTime> runs_since;
@@ -142,16 +167,32 @@ class NodeOutcomes {
   Record& recordOf(const Workload& workload, base::SteadyTime now);
   void forgetOneOfTheLargestNamespace();
   void forgetExpired(base::SteadyTime now);
+  const OnNode& addFailure(const Workload& workload, const std::string& name, const Symbol& node,
+                           Failure failure, base::SteadyTime now, bool sibling_runs);
+  // False: the pod does not count.
+  bool addStuck(const Workload& workload, const Waiting& pod, base::SteadyTime now);
+  void countStuckPods(base::SteadyTime now);
+  void addCompletion(const Workload& workload, const Symbol& node, base::SteadyTime now);
   [[nodiscard]] bool isExpired(const OnNode& on, base::SteadyTime now) const;
+  // These failures are enough for the workload to avoid the node.
+  [[nodiscard]] bool counts(const Workload& workload, const OnNode& on, base::SteadyTime now) const;
+  [[nodiscard]] bool runsElsewhere(const Record& record, base::SteadyTime now) const;
   // Its pods failed on one node only, and one of them runs elsewhere.
-  [[nodiscard]] bool failsOnOneNode(const Record& record, base::SteadyTime now) const;
-  [[nodiscard]] bool isWitness(const Record& record, base::SteadyTime now) const;
+  [[nodiscard]] bool failsOnOneNode(const Workload& workload, const Record& record,
+                                    base::SteadyTime now) const;
+  [[nodiscard]] bool isWitness(const Workload& workload, const Record& record,
+                               base::SteadyTime now) const;
+  // The nodes that the workload avoids for its own failures, the least bad one first.
+  [[nodiscard]] std::vector<OnNode> ownNodes(const Workload& workload, base::SteadyTime now) const;
   [[nodiscard]] bool avoidedByNamespace(const Accused& accused, const Symbol& ns) const;
-  // Brings accused_ up to date; it may be a second old.
+  // Brings accused_ and the numbers of stuck pods up to date; they may be a second old.
   void hearWitnesses(base::SteadyTime now);
+  void hearNamespaces(base::SteadyTime now);
 
   const OutcomeLimits limits_;
   std::map<Workload, Record> records_;
+  std::map<Symbol, Waiting> waiting_;  // by uid
+  RecentCompletions completions_;
   std::map<Symbol, Accused> accused_;  // by node
   base::SteadyTime heard_until_{};     // accused_ is good until then
 };

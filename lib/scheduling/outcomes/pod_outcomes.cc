@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 namespace stowage::scheduling {
 namespace {
@@ -16,6 +17,10 @@ constexpr base::Duration kSoon = std::chrono::minutes(5);
 constexpr base::Duration kLongUnready = std::chrono::minutes(1);
 // The kubelet has restarted a container so often after about a minute of CrashLoopBackOff.
 constexpr std::int32_t kCrashLoop = 3;
+// A pod that has been ready for so long runs.
+constexpr base::Duration kLongReady = std::chrono::minutes(1);
+// CronJobs append the minutes since 1970.
+constexpr std::size_t kDigitsOfRun = 8;
 
 const kubeapi::OwnerReference* controllerOf(const Pod& pod) {
   const auto& owners = pod.meta.owners;
@@ -75,44 +80,124 @@ bool gaveUpUnready(const Pod& before, const Pod& after, WallTime now) {
          now - *ready->last_transition_time >= kLongUnready && !isTrue(disruptedOf(after));
 }
 
-}  // namespace
-
-Workload workloadOf(const Pod& pod) {
-  if (const kubeapi::OwnerReference* controller = controllerOf(pod)) {
-    return {pod.meta.ns, controller->uid};
-  }
-  return {pod.meta.ns, Symbol(withoutRandomSuffix(pod.meta.name.view()))};
+// The watch leaves out phase Succeeded, so this is the state before it. A kubelet reports the end
+// of the containers first, and the phase when it has stopped the sandbox.
+bool hasCompleted(const Pod& pod) {
+  const kubeapi::Condition* ready = readyOf(pod);
+  return pod.status.phase.view() == "Succeeded" ||
+         (ready != nullptr && ready->reason == "PodCompleted");
 }
 
-void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& before,
+// The kubelet has admitted the pod and has created none of its containers. It reports the resources
+// only of containers that exist, so a pod whose init container runs does not wait.
+bool waitsForContainers(const Pod& pod) {
+  if (pod.status.phase.view() != "Pending" || pod.meta.deletion_time) return false;
+  const auto any_exists = [](const std::vector<kubeapi::ContainerStatus>& statuses) {
+    return std::any_of(statuses.begin(), statuses.end(),
+                       [](const auto& status) { return status.has_resources; });
+  };
+  return readyOf(pod) != nullptr && !hasCompleted(pod) &&
+         !any_exists(pod.status.init_container_statuses) &&
+         !any_exists(pod.status.container_statuses);
+}
+
+base::Duration timeInState(const kubeapi::Condition& condition, WallTime now) {
+  constexpr std::chrono::hours kLongest(24);  // a node's clock may show any time
+  const WallTime since = condition.last_transition_time.value_or(now);
+  return now - std::clamp<WallTime>(since, now - kLongest, now);
+}
+
+// The time of PodScheduled is the API server's: it holds if the node's clock is behind.
+base::Duration timeWaited(const Pod& pod, WallTime now) {
+  const base::Duration unready = timeInState(*readyOf(pod), now);
+  const kubeapi::Condition* scheduled = scheduledOf(pod);
+  return scheduled == nullptr ? unready : std::min(unready, timeInState(*scheduled, now));
+}
+
+bool siblingRuns(const Pod& pod, const Workload& workload, const NodeInfo& node, WallTime now) {
+  return std::any_of(node.pods.begin(), node.pods.end(), [&](const CachedPod* cached) {
+    const Pod& other = *cached->pod;
+    if (other.meta.ns != pod.meta.ns || other.meta.uid == pod.meta.uid) return false;
+    const kubeapi::Condition* ready = readyOf(other);
+    return isTrue(ready) && timeInState(*ready, now) >= kLongReady && workloadOf(other) == workload;
+  });
+}
+
+void learnFailure(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& pod,
+                  const NodeInfo& node, NodeOutcomes::Failure failure) {
+  const Workload workload = workloadOf(pod);
+  outcomes.failed(workload, nameOf(pod), node.name, failure, clock.now(),
+                  siblingRuns(pod, workload, node, clock.wallNow()));
+}
+
+}  // namespace
+
+std::string_view withoutRun(std::string_view name) {
+  const std::size_t end = name.find_last_not_of("0123456789");
+  const bool numbered =
+      end != std::string_view::npos && name[end] == '-' && name.size() - end > kDigitsOfRun;
+  return numbered && end > 0 ? name.substr(0, end) : name;
+}
+
+Workload workloadOf(const Pod& pod) {
+  const kubeapi::OwnerReference* controller = controllerOf(pod);
+  if (controller == nullptr) {
+    return {pod.meta.ns, Symbol(withoutRandomSuffix(pod.meta.name.view()))};
+  }
+  if (controller->kind.view() == "Job") {
+    const std::string_view name = withoutRun(controller->name.view());
+    if (name != controller->name.view())
+      return {pod.meta.ns, Symbol("CronJob/" + std::string(name))};
+  }
+  return {pod.meta.ns, controller->uid};
+}
+
+void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const CachedPod* known,
                      const Pod& after) {
+  using enum NodeOutcomes::Failure;
   const Symbol& node = after.spec.node_name;
-  if (gaveUpUnready(before, after, clock.wallNow())) {
-    outcomes.failed(workloadOf(after), nameOf(after), node, NodeOutcomes::Failure::kUnready,
-                    clock.now());
+  bool was_stuck = false;
+  if (waitsForContainers(after)) {
+    const base::SteadyTime since = clock.now() - timeWaited(after, clock.wallNow());
+    outcomes.waits(after.meta.uid, {workloadOf(after), nameOf(after), node, since});
+  } else {
+    was_stuck = outcomes.endWait(after.meta.uid, clock.now());
+  }
+  if (known == nullptr || known->node->name != node) return;
+  const Pod& before = *known->pod;
+  if (after.meta.deletion_time) {
+    if (was_stuck || gaveUpUnready(before, after, clock.wallNow()))
+      learnFailure(outcomes, clock, after, *known->node, kUnready);
     return;
   }
-  if (after.meta.deletion_time) return;
   const bool crashes = after.status.restarts >= kCrashLoop;
   if (crashes && before.status.restarts < kCrashLoop && failedSoon(after, clock.wallNow()))
-    outcomes.failed(workloadOf(after), nameOf(after), node, NodeOutcomes::Failure::kPod,
-                    clock.now());
-  if (outcomes.empty()) return;
+    learnFailure(outcomes, clock, after, *known->node, kPod);
+  if (outcomes.workloads() == 0) return;
   const bool ready = isTrue(readyOf(after));
-  if (crashes) outcomes.restarted(workloadOf(after), node, ready, clock.now());
-  outcomes.seen(workloadOf(after), node, ready, clock.now());
+  const Workload workload = workloadOf(after);
+  if (crashes) outcomes.restarted(workload, node, ready, clock.now());
+  outcomes.seen(workload, node, ready, clock.now());
+  if (ready != isTrue(readyOf(before)))
+    outcomes.readinessChanged(after.meta.ns, node, ready, clock.now());
 }
 
 void learnFromEnd(NodeOutcomes& outcomes, const base::Clock& clock, const Pod& last,
-                  const Symbol& node) {
-  if (last.meta.deletion_time) return;  // a deleted pod may end with any exit code
-  if (last.status.phase.view() == "Failed") {
-    if (!failedSoon(last, clock.wallNow())) return;
-    outcomes.failed(workloadOf(last), nameOf(last), node, NodeOutcomes::Failure::kPod, clock.now());
-  } else if (!outcomes.empty() && isTrue(readyOf(last))) {
-    // A pod that is deleted by force ends without a deletion time, like one that completes: only
-    // one that was ready has shown that the node is good.
-    outcomes.completed(workloadOf(last), node, clock.now());
+                  const NodeInfo* node) {
+  using enum NodeOutcomes::Failure;
+  const bool was_stuck = outcomes.endWait(last.meta.uid, clock.now());
+  if (node == nullptr) return;
+  const bool failed = last.status.phase.view() == "Failed";
+  const bool deleted = last.meta.deletion_time.has_value();  // it may end with any exit code
+  if (!deleted && failed && failedSoon(last, clock.wallNow())) {
+    // The kubelet sets no conditions for a pod that it rejects.
+    learnFailure(outcomes, clock, last, *node, readyOf(last) == nullptr ? kRejected : kPod);
+  } else if (!deleted && !failed && (hasCompleted(last) || isTrue(readyOf(last)))) {
+    // A pod that is deleted by force ends without a deletion time, too. If it was ready, it has
+    // shown as well that the node is good.
+    outcomes.completed(workloadOf(last), node->name, clock.now());
+  } else if (was_stuck) {
+    learnFailure(outcomes, clock, last, *node, kUnready);
   }
 }
 

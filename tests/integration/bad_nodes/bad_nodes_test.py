@@ -150,6 +150,8 @@ class BadNodes(unittest.TestCase):
             set_status(name, {"phase": "Running", "containerStatuses": [crashing]})
         self.assertNotEqual(self.place("etl-fffff"), bad)
         set_status("etl-fffff", {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]})
+        # A kubelet reports the end of the containers before the phase.
+        set_status("etl-fffff", {"conditions": [{"type": "Ready", "status": "False", "reason": "PodCompleted"}]})
         set_status("etl-fffff", {"phase": "Succeeded"})
         path = "/api/v1/namespaces/default/events?fieldSelector=reason%3DPodsFailOnNode"
         (event,) = wait_for("the node has an event", lambda: self.api.must("GET", path)["items"])

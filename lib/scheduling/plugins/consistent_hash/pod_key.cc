@@ -11,8 +11,6 @@ namespace {
 
 // Of Deployments, and "rollouts-pod-template-hash" of Argo Rollouts.
 constexpr std::string_view kTemplateHash = "pod-template-hash";
-// CronJobs append the minutes since 1970.
-constexpr std::size_t kDigitsOfRun = 8;
 
 std::string_view withoutTemplateHash(std::string_view name, const kubeapi::Labels& labels) {
   for (const auto& [key, value] : labels) {
@@ -23,13 +21,6 @@ std::string_view withoutTemplateHash(std::string_view name, const kubeapi::Label
     }
   }
   return name;
-}
-
-std::string_view withoutRun(std::string_view name) {
-  const std::size_t end = name.find_last_not_of("0123456789");
-  const bool numbered =
-      end != std::string_view::npos && name[end] == '-' && name.size() - end > kDigitsOfRun;
-  return numbered && end > 0 ? name.substr(0, end) : name;
 }
 
 std::string_view repositoryOf(std::string_view image) {

@@ -168,6 +168,26 @@ TEST_F(NodeOutcomesTest, ARestoredTableAvoidsTheSameNodes) {
   EXPECT_THAT(restored.avoidedBy(workload("shop", "web"), later + 8min), IsEmpty());
 }
 
+TEST_F(NodeOutcomesTest, APodThatWaitsIsForgottenWithItsNode) {
+  const Workload web = workload("shop", "web");
+  outcomes_.waits(Symbol("uid"), {web, "Job web", Symbol("bad"), now_ - 1min});
+  EXPECT_THAT(avoidedBy(web), ElementsAre("bad"));
+  outcomes_.forgetNode(Symbol("bad"));
+  EXPECT_TRUE(outcomes_.empty());
+}
+
+TEST_F(NodeOutcomesTest, PodsThatWaitPushNothingOutOfAFullTable) {
+  const Workload web = workload("shop", "web");
+  fail(web, "bad");
+  for (int i = 0; i < 2000; ++i) {
+    const std::string name = std::to_string(i);
+    outcomes_.waits(Symbol(name), {workload("shop", name), name, Symbol("node"), now_});
+  }
+  now_ += 1min;
+  EXPECT_THAT(avoidedBy(web), ElementsAre("bad", "node"));
+  EXPECT_EQ(outcomes_.workloads(), OutcomeLimits().max_workloads);
+}
+
 TEST_F(NodeOutcomesTest, ANodeOfTheSameNameBeginsAnew) {
   const Workload web = workload("shop", "web");
   fail(web, "bad");
@@ -197,7 +217,7 @@ RC_GTEST_PROP(NodeOutcomesProperty, TwoNamespacesDecideNothingForAThird, (std::u
     const Symbol node("n" + std::to_string(rng.below(6)));
     switch (rng.below(4)) {
       case 0:
-        outcomes.failed(workload, "Job", node, static_cast<Failure>(rng.below(3)), now);
+        outcomes.failed(workload, "Job", node, static_cast<Failure>(rng.below(4)), now);
         break;
       case 1:
         outcomes.completed(workload, node, now);
