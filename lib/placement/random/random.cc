@@ -1,7 +1,9 @@
 #include "placement/random/random.h"
 
 #include <algorithm>
+#include <cmath>
 #include <numeric>
+#include <utility>
 
 namespace stowage::placement {
 
@@ -23,6 +25,33 @@ std::vector<std::size_t> drawPositions(std::size_t size, std::size_t count, base
       drawn.insert(at, position);
     }
   }
+  return drawn;
+}
+
+std::vector<NodeIndex> drawNodes(const Candidates& nodes, std::size_t count, base::Rng& rng) {
+  std::vector<NodeIndex> drawn;
+  drawn.reserve(std::min(count, nodes.size()));
+  for (const std::size_t position : drawPositions(nodes.size(), count, rng))
+    drawn.push_back(nodes.at(position));
+  return drawn;
+}
+
+// A weighted sample of a larger uniform one: each node draws an exponential time with its capacity
+// as the rate, and the earliest ones win.
+std::vector<NodeIndex> drawNodesByCapacity(const Candidates& nodes, std::size_t count,
+                                           base::Rng& rng,
+                                           const std::function<std::int64_t(NodeIndex)>& capacity) {
+  constexpr std::size_t kMoreNodes = 30;
+  std::vector<NodeIndex> drawn = drawNodes(nodes, count + kMoreNodes, rng);
+  if (drawn.size() <= count) return drawn;
+  std::vector<std::pair<double, NodeIndex>> times;
+  times.reserve(drawn.size());
+  for (const NodeIndex node : drawn)
+    times.emplace_back(-std::log(1 - rng.uniform()) / static_cast<double>(capacity(node)), node);
+  std::nth_element(times.begin(), times.begin() + static_cast<std::ptrdiff_t>(count), times.end());
+  drawn.resize(count);
+  for (std::size_t i = 0; i < count; ++i) drawn[i] = times[i].second;
+  std::sort(drawn.begin(), drawn.end());
   return drawn;
 }
 

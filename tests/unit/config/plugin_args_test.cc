@@ -69,6 +69,15 @@ TEST(PluginArgs, RandomTakesTheNumberOfNodesTheSeedAndWhatIsBest) {
   EXPECT_THAT(schedulerConfigYaml(*config), HasSubstr("best: \"Packing\""));
 }
 
+TEST(PluginArgs, RandomCountsPodsWithAndWithoutCapacity) {
+  EXPECT_EQ(RandomArgs().best, "FewestPodsPerCapacity");
+  for (const std::string best : {"FewestPods", "FewestPodsPerCapacity"}) {
+    const auto config = loadArgs("Random", "{best: " + best + "}");
+    ASSERT_TRUE(config.has_value()) << config.error().message();
+    EXPECT_EQ(config->profiles[0].args.get<RandomArgs>().best, best);
+  }
+}
+
 TEST(PluginArgs, RandomNamesTheScoresThatItTakes) {
   const auto unknown = loadArgs("Random", "{best: Pack}");
   ASSERT_FALSE(unknown.has_value());

@@ -61,6 +61,30 @@ TEST(Random, KeepsTheNumberOfPodsEven) {
   EXPECT_LE(mostOf(podsByNode(h)), kPodsPerNode + 3);
 }
 
+// How many of these pods without requests go to the large nodes, which have 16 times the size.
+int podsOnLargeNodes(const scheduling::RandomArgs& args, int small, int large, int pods) {
+  SchedulerHarness h(withRandom(args));
+  for (int i = 0; i < small; ++i)
+    h.add(makeNode("small" + std::to_string(i)).cpu("2").memory("4Gi"));
+  for (int i = 0; i < large; ++i)
+    h.add(makeNode("large" + std::to_string(i)).cpu("32").memory("128Gi"));
+  for (int i = 0; i < pods; ++i) h.add(makePod("p" + std::to_string(i)));
+  h.settle();
+  return static_cast<int>(
+      std::count_if(h.binder.requests.begin(), h.binder.requests.end(),
+                    [](const auto& request) { return request.node.view().starts_with("large"); }));
+}
+
+TEST(Random, CountsPodsPerCapacity) {
+  EXPECT_EQ(podsOnLargeNodes({}, 1, 1, 68), 64);
+  EXPECT_EQ(podsOnLargeNodes({.best = "FewestPods"}, 1, 1, 68), 34);
+}
+
+// Two uniform draws would include a large node for only 95 of these pods.
+TEST(Random, FindsAFewLargeNodesAmongManySmallOnes) {
+  EXPECT_NEAR(podsOnLargeNodes({}, 90, 10, 500), 320, 50);
+}
+
 TEST(Random, ASeedGivesTheSameNodesAndAnotherOneOthers) {
   const auto nodesWith = [](std::int64_t seed) {
     SchedulerHarness h(withRandom({.seed = seed}));
@@ -120,8 +144,9 @@ TEST(Random, TellsWhyItSelectedTheNode) {
   addNodes(h, 10);
   const kubeapi::PodPtr pod = makePod("p");
   const auto found = h.scheduler->inspect(pod);
-  EXPECT_THAT(found.selection, StartsWith("Random: best of 3 random nodes of 10 by FewestPods: " +
-                                          found.chosen.str() + " (0)"));
+  EXPECT_THAT(found.selection,
+              StartsWith("Random: best of 3 random nodes of 10 by FewestPodsPerCapacity: " +
+                         found.chosen.str() + " (0 of 640)"));
   ASSERT_EQ(found.scores.back().plugin, "Random");
   const auto& raw = found.scores.back().raw;
   EXPECT_EQ(std::count(raw.begin(), raw.end(), 0), 7);

@@ -15,7 +15,7 @@ bool ratesNodes(const PluginDefinition& plugin) {
 }
 
 std::string choices() {
-  std::string names = kFewestPods;
+  std::string names = fmt::format("{}, {}", kFewestPods, kFewestPodsPerCapacity);
   for (const PluginDefinition& plugin : knownPlugins()) {
     if (ratesNodes(plugin)) names.append(", ").append(plugin.name);
   }
@@ -27,7 +27,7 @@ std::string choices() {
 void RandomArgs::read(config::ObjectReader& reader) {
   reader.integer("d", d, std::int64_t{1}, std::int64_t{1000});
   reader.integer("seed", seed, std::int64_t{0}, std::numeric_limits<std::int64_t>::max());
-  if (!reader.text("best", best) || best == kFewestPods) return;
+  if (!reader.text("best", best) || best == kFewestPods || best == kFewestPodsPerCapacity) return;
   const auto id = findPlugin(best);
   if (id && ratesNodes(knownPlugins()[*id])) return;
   const bool preference = id && knownPlugins()[*id].score_role == config::ScoreRole::kPreference;

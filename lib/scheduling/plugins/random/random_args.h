@@ -9,13 +9,14 @@
 
 namespace stowage::scheduling {
 
+inline constexpr const char* kFewestPodsPerCapacity = "FewestPodsPerCapacity";
 inline constexpr const char* kFewestPods = "FewestPods";
 
 // See docs/configuration.md.
 struct RandomArgs {
-  std::int64_t d = 2;              // nodes drawn for each pod
-  std::int64_t seed = 0;           // another seed, other nodes
-  std::string best = kFewestPods;  // or the name of a score that rates nodes
+  std::int64_t d = 2;                         // nodes drawn for each pod
+  std::int64_t seed = 0;                      // another seed, other nodes
+  std::string best = kFewestPodsPerCapacity;  // or kFewestPods, or a score that rates nodes
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;

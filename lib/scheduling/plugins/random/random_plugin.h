@@ -1,13 +1,13 @@
 // Random: the best of d feasible nodes drawn at random (placement/random/random.h), for load that
-// requests do not show. "Best" is the node with the fewest pods, or the one that a score rates
-// highest. The seed and the pod's uid decide which nodes are drawn.
-// Cost: d nodes for each pod, however many nodes are feasible. Single-threaded; reads the
-// ClusterCache, which outlives it.
+// requests do not show. "Best" is the node with the fewest pods for its capacity, the one with the
+// fewest pods, or the one that a score rates highest. The seed and the pod's uid decide which nodes
+// are drawn. Cost: about d nodes for each pod, however many nodes are feasible. Single-threaded;
+// reads the ClusterCache, which outlives it.
 #pragma once
 
 #include <memory>
+#include <vector>
 
-#include "base/rng.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/plugins/random/random_args.h"
 
@@ -34,11 +34,14 @@ class RandomPlugin final : public SelectionPlugin {
   }
 
  private:
-  [[nodiscard]] base::Rng rngFor(const kubeapi::Pod& pod) const;
+  [[nodiscard]] std::vector<placement::NodeIndex> draw(const kubeapi::Pod& pod,
+                                                       const placement::Candidates& nodes) const;
+  [[nodiscard]] std::int64_t capacity(placement::NodeIndex node) const;
   // The higher, the better.
   std::int64_t worth(const Shape& shape, placement::NodeIndex node);
 
   const RandomArgs args_;
+  const bool per_capacity_;
   const ClusterCache& cache_;
   std::unique_ptr<ScorePlugin> score_;  // null: the fewest pods
 };
