@@ -114,7 +114,10 @@ CheckInput CheckReader::read(base::WallTime now) {
 }
 
 void CheckReader::readVersion() {
-  const std::string minor = textAt(parsed(get("/version", "the version of Kubernetes")), "/minor");
+  const Json version = parsed(get("/version", "the version of Kubernetes"));
+  // An API server with --emulated-version serves the APIs of that version.
+  std::string minor = textAt(version, "/emulationMinor");
+  if (minor.empty()) minor = textAt(version, "/minor");
   // Some providers write "37+".
   std::from_chars(minor.data(), minor.data() + minor.size(), input_.server_minor);
 }

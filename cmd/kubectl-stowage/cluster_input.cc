@@ -13,6 +13,7 @@
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/group_reader.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
+#include "config/feature_gates.h"
 #include "config/scheduler_config.h"
 #include "k8sclient/config/client_config.h"
 #include "kubeapi/decode.h"
@@ -92,18 +93,25 @@ std::size_t podsWithoutClaims(const simulation::ClusterObjects& objects) {
   }));
 }
 
-// 36 for 1.36; 0: not known.
-int minorVersion(k8sclient::ApiClient& api) {
-  const auto answer = api.get("/version", {}, {});
-  if (!answer) return 0;
+// `field` of the answer to /version: 36 for 1.36; 0: not known.
+int minorVersion(std::string_view answer, std::string_view field) {
   int minor = 0;
-  kubeapi::JsonScan scan(*answer);
+  kubeapi::JsonScan scan(answer);
   while (scan.next()) {
-    if (scan.key() != "minor") continue;
+    if (scan.key() != field) continue;
     const std::string text = kubeapi::decodeJsonString(scan.value()).value_or("");
     std::from_chars(text.data(), text.data() + text.size(), minor);
   }
   return minor;
+}
+
+void readServerFeatures(k8sclient::ApiClient& api, kubeapi::SchedulerFeatures& features) {
+  const auto answer = api.get("/version", {}, {});
+  const int binary = answer ? minorVersion(*answer, "minor") : 0;
+  if (binary <= 0) return;
+  const int emulated = minorVersion(*answer, "emulationMinor");
+  features =
+      config::FeatureGates().features(emulated > 0 ? std::min(emulated, binary) : binary, binary);
 }
 
 }  // namespace
@@ -131,8 +139,7 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
       k8sclient::resourcePath({"scheduling.k8s.io", "v1", "priorityclasses"}, "");
   if (const auto answer = api.get(classes, {}, {}))
     simulation::readPriorityClasses(*answer, snapshot.priorities);
-  if (const int minor = minorVersion(api); minor > 0)
-    snapshot.features = kubeapi::schedulerFeatures(minor);
+  readServerFeatures(api, snapshot.features);
   return snapshot;
 }
 

@@ -55,7 +55,7 @@ void EmulatedVersion::start() {
   if (settings_.pinned) {
     base::log().info("emulating kube-scheduler",
                      {{"version", versionName(*settings_.pinned)}, {"why", "--emulated-version"}});
-    take(*settings_.pinned);
+    take(*settings_.pinned, *settings_.pinned);
     return;
   }
   thread_ = std::jthread([this](const std::stop_token& stop) {
@@ -92,18 +92,19 @@ void EmulatedVersion::look(const std::stop_token& stop) {
 }
 
 void EmulatedVersion::follow(const ServerVersion& server) {
-  server_minor_.set(server.minor);
+  server_minor_.set(server.minors.binary);
   const bool first = !choice_.followed();
-  if (!choice_.answered(server.minor, clock_.now())) return;
-  const int minor = std::clamp(server.minor, kOldestSchedulerMinor, kNewestSchedulerMinor);
+  if (!choice_.answered(server.minors, clock_.now())) return;
+  const int served = server.minors.emulated;
+  const int minor = std::clamp(served, kOldestSchedulerMinor, kNewestSchedulerMinor);
   base::log().info("emulating kube-scheduler",
                    {{"version", versionName(minor)}, {"apiServer", server.name}});
-  if (minor != server.minor) {
+  if (minor != served) {
     const std::string note = fmt::format(
         "the API server is {}; the scheduler emulates kube-scheduler 1.{}, the {} version that it "
         "knows",
-        server.name, minor, minor < server.minor ? "newest" : "oldest");
-    if (minor < server.minor || server.minor < kOldestServerMinor) {
+        server.name, minor, minor < served ? "newest" : "oldest");
+    if (minor < served || served < kOldestServerMinor) {
       base::log().warn("unsupported version of Kubernetes", {{"what", note}});
       events_.tell(EventType::kWarning, "KubernetesVersionUnsupported", kVersionAction, note);
     } else {
@@ -115,7 +116,7 @@ void EmulatedVersion::follow(const ServerVersion& server) {
                              "from now on",
                              server.name, minor));
   }
-  take(minor);
+  take(minor, server.minors.binary);
 }
 
 // Later answers take effect at once: no server has been followed yet.
@@ -126,10 +127,10 @@ void EmulatedVersion::failed(const std::string& why, bool for_good) {
       kNewestSchedulerMinor, why);
   base::log().warn("unknown version of Kubernetes", {{"what", note}});
   events_.tell(EventType::kWarning, "KubernetesVersionUnknown", kVersionAction, note);
-  take(kNewestSchedulerMinor);
+  take(kNewestSchedulerMinor, kNewestSchedulerMinor);
 }
 
-void EmulatedVersion::take(int minor) {
+void EmulatedVersion::take(int minor, int binary_minor) {
   const std::vector<std::string> ignored = settings_.gates.ignored(minor);
   for (const std::string& what : ignored) {
     base::log().warn("a feature gate is ignored", {{"what", what}});
@@ -139,7 +140,7 @@ void EmulatedVersion::take(int minor) {
                  fmt::format("--feature-gates: {}", fmt::join(ignored, "; ")));
   }
   emulated_minor_.set(minor);
-  const kubeapi::SchedulerFeatures next = settings_.gates.features(minor);
+  const kubeapi::SchedulerFeatures next = settings_.gates.features(minor, binary_minor);
   {
     const base::MutexLock lock(mutex_);
     features_ = next;

@@ -1,5 +1,6 @@
 // EmulatedVersion: the version of kube-scheduler as which the scheduler decides, with the feature
 // gates. It is the version of the API server (server_version.h), unless --emulated-version pins it.
+// If the API server emulates an older version, the gates are those of that version.
 // For a server outside the supported versions, the nearest supported one holds. Each change is
 // logged, recorded as an event, and shown by metrics and /statusz.
 // Thread safety: start() and stop() from one owner, look() from one thread; the rest from any.
@@ -57,7 +58,7 @@ class EmulatedVersion {
  private:
   void follow(const ServerVersion& server);
   void failed(const std::string& why, bool for_good);
-  void take(int minor);
+  void take(int minor, int binary_minor);
 
   const Settings settings_;
   k8sclient::ApiClient& api_;

@@ -17,9 +17,16 @@
 
 namespace stowage::scheduler_cmd {
 
+// 36 is 1.36. They differ for an API server with --emulated-version.
+struct ServerMinors {
+  int binary = 0;
+  int emulated = 0;
+  friend bool operator==(const ServerMinors&, const ServerMinors&) = default;
+};
+
 struct ServerVersion {
-  int minor = 0;     // 36 is 1.36
-  std::string name;  // "v1.36.3"
+  ServerMinors minors;
+  std::string name;  // "v1.36.3", or "v1.37.3 and emulates 1.36"
 };
 
 // The answer to GET /version. An error: this is no version of Kubernetes 1.
@@ -33,14 +40,14 @@ class VersionChoice {
 
   // A server of that version answered. True: it is the one to follow from now on. That is so for
   // the first answer.
-  bool answered(int minor, base::SteadyTime now);
-  [[nodiscard]] std::optional<int> followed() const { return followed_; }
+  bool answered(ServerMinors minors, base::SteadyTime now);
+  [[nodiscard]] std::optional<ServerMinors> followed() const { return followed_; }
 
  private:
   const base::Duration patience_;
-  std::optional<int> followed_;
+  std::optional<ServerMinors> followed_;
   // The other version, if the last answers were all of it.
-  std::optional<int> next_;
+  std::optional<ServerMinors> next_;
   base::SteadyTime next_since_;
   base::SteadyTime last_answer_;
 };

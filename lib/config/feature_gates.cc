@@ -253,12 +253,25 @@ bool FeatureGates::asked(const FeatureGate& gate, int minor) const {
   return stage != values_.end() ? stage->second : spec->on;
 }
 
-SchedulerFeatures FeatureGates::features(int minor) const {
-  SchedulerFeatures features = kubeapi::schedulerFeatures(minor);
+SchedulerFeatures FeatureGates::features(int minor) const { return features(minor, minor); }
+
+SchedulerFeatures FeatureGates::features(int minor, int binary_minor) const {
+  SchedulerFeatures features = kubeapi::schedulerFeatures(binary_minor);
+  features.minor = kubeapi::schedulerFeatures(minor).minor;
   for (const Effect& effect : kEffects) {
     features.*effect.feature = enabled(*find(effect.gate), features.minor);
   }
   return features;
+}
+
+int binaryMinorOf(const SchedulerFeatures& features) {
+  for (int minor = features.minor; minor <= kubeapi::kNewestSchedulerMinor; ++minor) {
+    SchedulerFeatures of_binary = kubeapi::schedulerFeatures(minor);
+    of_binary.minor = features.minor;
+    for (const Effect& effect : kEffects) of_binary.*effect.feature = features.*effect.feature;
+    if (of_binary == features) return minor;
+  }
+  return features.minor;
 }
 
 std::vector<std::string> FeatureGates::ignored(int minor) const {

@@ -52,6 +52,9 @@ class FeatureGates {
   [[nodiscard]] bool enabled(const FeatureGate& gate, int minor) const;
   // The features of that version with these gates.
   [[nodiscard]] kubeapi::SchedulerFeatures features(int minor) const;
+  // Of a program of 1.`binary_minor` that emulates 1.`minor`. It has the gates of the emulated
+  // version, and its own behaviour where no gate guards a change.
+  [[nodiscard]] kubeapi::SchedulerFeatures features(int minor, int binary_minor) const;
   // Values that do not count in that version: it lacks the gate, locks another value or misses a
   // dependency, or what the gate is for is not built. Sentences.
   [[nodiscard]] std::vector<std::string> ignored(int minor) const;
@@ -69,5 +72,8 @@ class FeatureGates {
 
   std::map<std::string, bool, std::less<>> values_;  // as typed
 };
+
+// The `binary_minor` that FeatureGates::features() was given.
+int binaryMinorOf(const kubeapi::SchedulerFeatures& features);
 
 }  // namespace stowage::config

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "cmd/kubectl-stowage/cluster_input.h"
 #include "testing/api/scripted_api_client.h"
 
 namespace stowage::kubectl {
@@ -62,6 +63,22 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   ASSERT_TRUE(input.definition.has_value());
   EXPECT_TRUE(input.definition->established && input.definition->serves_version);
   EXPECT_THAT(input.unread, ::testing::ElementsAre(HasSubstr("the events could not be read")));
+}
+
+TEST(CheckReaderTest, CommandsFollowTheVersionThatTheServerEmulates) {
+  testing::ScriptedApiClient api;
+  api.otherwise([](const testing::AskedCall& call, const std::stop_token&) {
+    return call.path == "/version" ? R"({"major": "1", "minor": "37", "emulationMinor": "36"})"
+                                   : R"({"metadata": {}, "items": []})";
+  });
+  EXPECT_EQ(CheckReader(api).read({}).server_minor, 36);
+  base::ManualClock clock;
+  std::vector<std::string> remarks;
+  const auto snapshot = readCluster(api, clock, remarks, {});
+  ASSERT_TRUE(snapshot.has_value()) << snapshot.error().message();
+  EXPECT_EQ(snapshot->features.minor, 36);
+  EXPECT_FALSE(snapshot->features.volume_limit_scaling) << "a gate of 1.37";
+  EXPECT_TRUE(snapshot->features.counts_image_volumes) << "no gate guards it";
 }
 
 TEST(CheckReaderTest, RemembersWhatItMayNotRead) {

@@ -32,10 +32,12 @@ class EmulatedVersionTest : public ::testing::Test {
             metrics_};
   }
   // The API server answers with that version for so long, asked every ten seconds.
-  void answerFor(EmulatedVersion& version, int minor, base::Duration time) {
+  void answerFor(EmulatedVersion& version, int minor, base::Duration time, int emulated = 0) {
     const std::string text = std::to_string(minor);
+    const std::string emulation = std::to_string(emulated == 0 ? minor : emulated);
     for (base::Duration passed{}; passed < time; passed += 10s) {
-      api_.answer(R"({"major":"1","minor":")" + text + R"(","gitVersion":"v1.)" + text + R"(.3"})");
+      api_.answer(R"({"major":"1","minor":")" + text + R"(","emulationMinor":")" + emulation +
+                  R"(","gitVersion":"v1.)" + text + R"(.3"})");
       version.look({});
       clock_.advance(10s);
     }
@@ -87,6 +89,27 @@ TEST_F(EmulatedVersionTest, ChangesOnceWithAnUpgradeAndTellsIt) {
   EXPECT_EQ(events[0]["reason"], "KubernetesVersionChanged");
   EXPECT_EQ(events[0]["note"],
             "the API server is v1.37.3; the scheduler emulates kube-scheduler 1.37 from now on");
+}
+
+TEST_F(EmulatedVersionTest, FollowsBothStepsOfAnUpgradeWithEmulation) {
+  EmulatedVersion version = make();
+  answerFor(version, 36, 10s);
+  answerFor(version, 37, 6min, 36);
+  ASSERT_THAT(minors(), ElementsAre(36, 36));
+  EXPECT_FALSE(applied_.back().volume_limit_scaling) << "a gate of 1.37";
+  EXPECT_TRUE(applied_.back().repeats_bindings) << "no gate guards it";
+  EXPECT_THAT(gate(version, "VolumeLimitScaling"), Pair("ALPHA", 0));
+  EXPECT_EQ(metrics_.value("stowage_emulated_minor_version"), 36);
+  EXPECT_EQ(metrics_.value("stowage_server_minor_version"), 37);
+  answerFor(version, 37, 6min);
+  EXPECT_EQ(applied_.back(), kubeapi::schedulerFeatures(37));
+}
+
+TEST_F(EmulatedVersionTest, OfANewerServerThatEmulatesAKnownVersionIsThatVersion) {
+  EmulatedVersion version = make();
+  answerFor(version, 38, 10s, 37);
+  EXPECT_THAT(applied_, ElementsAre(kubeapi::schedulerFeatures(37)));
+  EXPECT_THAT(events_.written(), IsEmpty());
 }
 
 TEST_F(EmulatedVersionTest, OfANewerServerIsTheNewest) {

@@ -14,15 +14,25 @@ TEST(ServerVersion, IsReadFromTheAnswer) {
   const auto version = readServerVersion(
       R"({"major":"1","minor":"36","gitVersion":"v1.36.3","goVersion":"go1.26"})");
   ASSERT_TRUE(version);
-  EXPECT_EQ(version->minor, 36);
+  EXPECT_EQ(version->minors, (ServerMinors{36, 36}));
   EXPECT_EQ(version->name, "v1.36.3");
 }
 
 TEST(ServerVersion, OfAProviderMayHaveAPlus) {
   const auto version = readServerVersion(R"({"major":"1","minor":"37+"})");
   ASSERT_TRUE(version);
-  EXPECT_EQ(version->minor, 37);
+  EXPECT_EQ(version->minors, (ServerMinors{37, 37}));
   EXPECT_EQ(version->name, "v1.37+");
+}
+
+TEST(ServerVersion, MayEmulateAnOlderOne) {
+  const auto with = [](const std::string& emulation) {
+    return readServerVersion(R"({"major":"1","minor":"37","emulationMinor":)" + emulation + "}");
+  };
+  EXPECT_EQ(with(R"("36")")->minors, (ServerMinors{37, 36}));
+  EXPECT_EQ(with(R"("36")")->name, "v1.37 and emulates 1.36");
+  for (const char* other : {R"("37")", R"("38")", R"("")", R"("-1")", R"("x")", "36", "null"})
+    EXPECT_EQ(with(other)->minors, (ServerMinors{37, 37})) << other;
 }
 
 TEST(ServerVersion, AnythingElseIsAnError) {
@@ -43,7 +53,7 @@ class VersionChoiceTest : public ::testing::Test {
     int changes = 0;
     for (const int minor : minors) {
       now_ += 10s;
-      changes += choice_.answered(minor, now_) ? 1 : 0;
+      changes += choice_.answered({minor, minor}, now_) ? 1 : 0;
     }
     return changes;
   }
@@ -58,7 +68,7 @@ class VersionChoiceTest : public ::testing::Test {
 TEST_F(VersionChoiceTest, TheFirstAnswerCountsAtOnce) {
   EXPECT_FALSE(choice_.followed());
   EXPECT_EQ(answers({36}), 1);
-  EXPECT_EQ(choice_.followed(), 36);
+  EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
   EXPECT_EQ(answers(times(100, 36)), 0);
 }
 
@@ -68,14 +78,14 @@ TEST_F(VersionChoiceTest, WhileBothVersionsAnswerTheOldOneStays) {
     EXPECT_EQ(answers(times(30, 37)), 0) << "290 s of 1.37 alone";
     EXPECT_EQ(answers({36}), 0);
   }
-  EXPECT_EQ(choice_.followed(), 36);
+  EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
 }
 
 TEST_F(VersionChoiceTest, ChangesOnceWhenOnlyTheNewVersionHasAnsweredForTheWholeTime) {
   answers({36, 37, 36, 37, 37, 36});
   EXPECT_EQ(answers(times(30, 37)), 0);
   EXPECT_EQ(answers(times(1, 37)), 1);
-  EXPECT_EQ(choice_.followed(), 37);
+  EXPECT_EQ(choice_.followed(), (ServerMinors{37, 37}));
   EXPECT_EQ(answers(times(100, 37)), 0);
 }
 
@@ -83,7 +93,7 @@ TEST_F(VersionChoiceTest, FollowsADowngradeInTheSameWay) {
   answers({37});
   EXPECT_EQ(answers(times(30, 36)), 0);
   EXPECT_EQ(answers({36}), 1);
-  EXPECT_EQ(choice_.followed(), 36);
+  EXPECT_EQ(choice_.followed(), (ServerMinors{36, 36}));
 }
 
 TEST_F(VersionChoiceTest, AThirdVersionStartsTheTimeAgain) {
@@ -91,7 +101,7 @@ TEST_F(VersionChoiceTest, AThirdVersionStartsTheTimeAgain) {
   answers(times(20, 36));
   EXPECT_EQ(answers(times(30, 37)), 0);
   EXPECT_EQ(answers({37}), 1);
-  EXPECT_EQ(choice_.followed(), 37);
+  EXPECT_EQ(choice_.followed(), (ServerMinors{37, 37}));
 }
 
 // The servers that did not answer may have been of the old version.
