@@ -64,22 +64,29 @@ NodeOutcomes::Saved failuresOf(const nlohmann::json& object) {
   for (const nlohmann::json& on : arrayAt(object, "nodes")) {
     saved.nodes.push_back({on.value("name", ""), on.value("failures", 0U),
                            on.value("failedPods", 0U), on.value("refusedBindings", 0U),
-                           ageAt(on, "millisecondsAgo")});
+                           ageAt(on, "millisecondsAgo"), on.value("rejectedByKubelet", false),
+                           on.value("besideSuccess", false)});
   }
   saved.runs_on = object.value("runsOn", "");
   saved.runs_for = ageAt(object, "runsForMilliseconds");
+  saved.fails_for = ageAt(object, "failsForMilliseconds");
   return saved;
+}
+
+std::optional<int> minorIn(const std::string& version) {
+  return version.starts_with("1.") ? base::parseNumber<int>(version.substr(2)) : std::nullopt;
 }
 
 base::Status readFeatures(const nlohmann::json& state, Snapshot& snapshot) {
   const std::string version = state.value("emulatedVersion", "");
-  const auto minor =
-      version.starts_with("1.") ? base::parseNumber<int>(version.substr(2)) : std::nullopt;
+  const auto minor = minorIn(version);
   if (!minor) return base::invalid("emulatedVersion: give a version such as \"1.37\"");
+  const auto binary = minorIn(state.value("binaryVersion", version));
+  if (!binary) return base::invalid("binaryVersion: give a version such as \"1.37\"");
   snapshot.feature_gates = state.value("featureGates", "");
   const auto gates = config::FeatureGates::parse(snapshot.feature_gates);
   if (!gates) return gates.error().withPrefix("featureGates");
-  snapshot.features = gates->features(*minor);
+  snapshot.features = gates->features(*minor, *binary);
   return {};
 }
 

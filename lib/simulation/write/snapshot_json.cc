@@ -2,6 +2,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "config/feature_gates.h"
 #include "config/scheduler_config.h"
 #include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/registry.h"
@@ -54,9 +55,12 @@ void encodeFailures(const NodeOutcomes::Saved& saved, JsonOut& out) {
     out.number("failedPods", on.failed_pods);
     out.number("refusedBindings", on.refused);
     out.number("millisecondsAgo", inMilliseconds(on.age));
+    out.flag("rejectedByKubelet", on.rejected);
+    out.flag("besideSuccess", on.beside_success);
   });
   out.text("runsOn", saved.runs_on.view());
   out.number("runsForMilliseconds", inMilliseconds(saved.runs_for));
+  out.number("failsForMilliseconds", inMilliseconds(saved.fails_for));
 }
 
 void encodeState(const Snapshot& snapshot, JsonOut& out) {
@@ -66,6 +70,9 @@ void encodeState(const Snapshot& snapshot, JsonOut& out) {
   out.present("metadata", [&] { out.text("name", "stowage-scheduler"); });
   encodeTime("time", snapshot.taken, out);
   out.text("emulatedVersion", "1." + std::to_string(snapshot.features.minor));
+  if (const int binary = config::binaryMinorOf(snapshot.features);
+      binary != snapshot.features.minor)
+    out.text("binaryVersion", "1." + std::to_string(binary));
   out.text("featureGates", snapshot.feature_gates);
   if (!snapshot.profiles.empty()) out.text("configuration", configurationOf(snapshot));
   out.objects("arrivals", memory.arrivals, [&](const auto& each) { encodeArrivals(each, out); });

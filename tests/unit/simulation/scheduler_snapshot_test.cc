@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/rng.h"
+#include "config/feature_gates.h"
 #include "simulation/policies.h"
 #include "simulation/read_cluster.h"
 #include "testing/scheduling/scheduler_harness.h"
@@ -135,6 +136,28 @@ TEST(SchedulerSnapshot, KeepsTheVersionAndTheGates) {
   const Snapshot read = throughAFile(written);
   EXPECT_TRUE(read.features == written.features);
   EXPECT_EQ(read.taken, written.taken);
+}
+
+TEST(SchedulerSnapshot, KeepsBothVersionsOfAServerThatEmulatesOne) {
+  for (const int emulated : {35, 36}) {
+    Snapshot written;
+    written.features = config::FeatureGates().features(emulated, emulated + 1);
+    EXPECT_TRUE(throughAFile(written).features == written.features) << emulated;
+  }
+}
+
+TEST(SchedulerSnapshot, KeepsWhatLimitsTheAvoidanceOfNodes) {
+  Snapshot written;
+  auto& saved = written.memory.failures.emplace_back();
+  saved.workload.ns = "shop";
+  saved.fails_for = std::chrono::minutes(7);
+  saved.nodes.push_back({.node = "a", .failures = 1, .rejected = true, .beside_success = true});
+  const Snapshot read = throughAFile(written);
+  ASSERT_EQ(read.memory.failures.size(), 1U);
+  EXPECT_EQ(read.memory.failures[0].workload, saved.workload);
+  EXPECT_EQ(read.memory.failures[0].fails_for, saved.fails_for);
+  EXPECT_TRUE(read.memory.failures[0].nodes.at(0).rejected);
+  EXPECT_TRUE(read.memory.failures[0].nodes.at(0).beside_success);
 }
 
 TEST(SchedulerSnapshot, HasWaitingPodsOfOtherSchedulersButNoNodeThatOnlyTheInformerKnows) {
