@@ -9,7 +9,6 @@ function(stowage_bench name)
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/bench)
 endfunction()
 
-stowage_bench(placement_decisions_bench DEPS stowage_placement)
 stowage_bench(kubeapi_decode_bench DEPS stowage_kubeapi nlohmann_json::nlohmann_json)
 stowage_bench(scheduling_cycle_bench DEPS stowage_scheduling)
 stowage_bench(preemption_bench DEPS stowage_scheduling)
@@ -19,10 +18,10 @@ file(GLOB transport_bench_server CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/tes
 stowage_bench(transport_bench DEPS stowage_k8sclient SOURCES transport_bench.cc ${transport_bench_server})
 target_include_directories(transport_bench PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 
-# Not a benchmark of speed: prints how many nodes each placement policy needs.
+# Not a benchmark of speed: prints what the nodes in use cost with each placement policy.
 file(GLOB packing_quality_sources CONFIGURE_DEPENDS packing_quality/*.cc)
 add_executable(packing_quality ${packing_quality_sources})
-target_link_libraries(packing_quality PRIVATE stowage_options stowage_replay)
+target_link_libraries(packing_quality PRIVATE stowage_options stowage_replay stowage_scenarios)
 target_include_directories(packing_quality PRIVATE ${CMAKE_SOURCE_DIR}/bench)
 
 # The pods of a trace for a real scheduler, with what the replay makes of them.

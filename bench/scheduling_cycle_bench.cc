@@ -63,6 +63,14 @@ std::shared_ptr<kubeapi::Pod> makePod(std::uint64_t number) {
   return pod;
 }
 
+// The same, as Deployments of ten replicas.
+std::shared_ptr<kubeapi::Pod> makeReplica(std::uint64_t number) {
+  auto pod = makePod(number / 10);
+  pod->meta.owners.push_back({"apps/v1", "ReplicaSet", pod->meta.name, pod->meta.uid, true});
+  pod->meta.name = pod->meta.uid = "replica-" + std::to_string(number);
+  return pod;
+}
+
 // The same, of 50 applications; a quarter spreads over zones, a quarter keeps one pod per host.
 std::shared_ptr<kubeapi::Pod> makeMixedPod(std::uint64_t number) {
   auto pod = makePod(number);
@@ -129,6 +137,7 @@ void sizes(benchmark::internal::Benchmark* bench) {
   bench->Arg(100)->Arg(1000)->Arg(5000)->Arg(15000)->Unit(benchmark::kMicrosecond);
 }
 BENCHMARK_CAPTURE(scheduleAPod, plain, &makePod)->Apply(sizes)->Iterations(50000);
+BENCHMARK_CAPTURE(scheduleAPod, replicas, &makeReplica)->Apply(sizes)->Iterations(50000);
 BENCHMARK_CAPTURE(scheduleAPod, mixed, &makeMixedPod)->Apply(sizes)->Iterations(10000);
 
 // Unschedulable pods wait while others come and go: the price of wake-ups.

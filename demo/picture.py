@@ -85,11 +85,14 @@ def main():
     for node in nodes:
         zone = node["metadata"]["labels"].get("topology.kubernetes.io/zone", "-")
         print(f"{node['metadata']['name']:<12}{zone:<10}  {cell(pen, node, left)}   {cell(pen, node, right)}")
-    totals = [(title, sum(1 for n in nodes if used.get(n["metadata"]["name"], (0, 0, 0))[2]),
+    totals = [(title, [n["status"]["allocatable"] for n in nodes if n["metadata"]["name"] in used],
                sum(u[2] for u in used.values())) for title, used in ((left_title, left), (right_title, right))]
     print()
     for title, in_use, pods in totals:
-        print(f"{title:<18} {pods} pods on {in_use} of {len(nodes)} nodes, {len(nodes) - in_use} empty")
+        cores = sum(amount(node["cpu"]) for node in in_use)
+        cost = cores + sum(amount(node["memory"]) for node in in_use) / 2**30 / 8
+        print(f"{title:<18} {pods} pods on {len(in_use)} of {len(nodes)} nodes, {len(nodes) - len(in_use)} empty; "
+              f"{cores:.0f} cores in use, cost {cost:.0f} (cores + GiB / 8)")
 
 
 if __name__ == "__main__":

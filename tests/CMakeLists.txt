@@ -4,7 +4,7 @@ if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/testing/CMakeLists.txt AND STOWAGE_BUILD_T
   add_subdirectory(testing)
 endif()
 if(STOWAGE_BUILD_TESTS)
-  foreach(folder base kubeapi k8sclient tracing config placement replay scheduling simulation explain controlloop statefulgroup serving program scheduler_cmd operator_cmd etcdagent etcd_agent kubectl docs)
+  foreach(folder base kubeapi k8sclient tracing config placement replay scheduling simulation scenarios explain controlloop statefulgroup serving program scheduler_cmd operator_cmd etcdagent etcd_agent kubectl docs)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${folder}/CMakeLists.txt)
       add_subdirectory(unit/${folder})
     endif()

@@ -1,7 +1,7 @@
 // packing_quality: replays workloads by every placement policy, and prints how much each of them
-// places on how many nodes. Progress goes to standard error.
+// places, and at which cost. Progress goes to standard error.
 //   packing_quality [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]
-//                   [--policies NAME,NAME] [--parts openb,compaction,dlrm,generated,selection]
+//                   [--policies NAME,NAME] [--parts openb,compaction,dlrm,clusters,selection]
 //                   [--threads N]
 #include <algorithm>
 #include <cstdint>
@@ -16,11 +16,11 @@
 #include <thread>
 #include <vector>
 
+#include "packing_quality/clusters.h"
 #include "packing_quality/parallel.h"
 #include "packing_quality/report.h"
 #include "packing_quality/selection.h"
 #include "replay/dlrm.h"
-#include "replay/generated.h"
 #include "replay/measures.h"
 #include "replay/openb.h"
 #include "replay/policy.h"
@@ -36,7 +36,7 @@ struct Options {
   std::vector<const replay::PolicyEntry*> policies;
   // Each value takes dozens of replays.
   std::vector<const replay::PolicyEntry*> compacting;
-  std::string parts = "openb,compaction,dlrm,generated,selection";
+  std::string parts = "openb,compaction,dlrm,clusters,selection";
   std::size_t threads = std::max(std::thread::hardware_concurrency(), 1U);
 
   [[nodiscard]] bool has(const std::string& part) const {
@@ -74,6 +74,7 @@ Entry replayOpenb(const replay::OpenbTrace& trace, const replay::PolicyEntry& po
     }
     for (std::size_t k = 0; k < filling.nodes.size(); ++k) {
       entry.mean.nodes[k] += filling.nodes[k] / seeds;
+      entry.mean.cost[k] += filling.cost[k] / seeds;
     }
   }
   entry.decisions_per_second =
@@ -184,35 +185,6 @@ bool runDlrm(const Options& options) {
   return true;
 }
 
-void runGenerated(const Options& options) {
-  std::printf("\nGenerated workloads on 200 nodes: nodes in use (pods that fitted nowhere)\n%-26s",
-              "");
-  for (const replay::PolicyEntry* policy : options.policies) {
-    std::printf("%24s", policy->name.c_str());
-  }
-  std::printf("\n");
-  for (const replay::Recipe& recipe : replay::allRecipes()) {
-    std::printf("%-26s", replay::nameOf(recipe).c_str());
-    for (const replay::PolicyEntry* policy : options.policies) {
-      std::vector<replay::NodeUse> uses(options.seeds);
-      forEach(replay::nameOf(recipe) + ", " + policy->name, uses.size(), options.threads,
-              [&](std::size_t i) {
-                const replay::Workload workload = replay::generate(recipe, options.first_seed + i);
-                uses[i] = replay::useNodes(workload, *policy, i, recipe.departures ? 0.4 : 0);
-              });
-      double nodes = 0;
-      std::uint32_t nowhere = 0;
-      for (const replay::NodeUse& use : uses) {
-        nodes += use.mean_nodes / static_cast<double>(uses.size());
-        nowhere += use.failed;
-      }
-      std::printf("%16.2f (%5u)", nodes, nowhere);
-      std::fflush(stdout);
-    }
-    std::printf("\n");
-  }
-}
-
 bool choosePolicies(const std::string& names, Options& options) {
   std::stringstream stream(names);
   for (std::string name; std::getline(stream, name, ',');) {
@@ -265,14 +237,14 @@ int main(int argc, char** argv) {
     std::fprintf(stderr,
                  "usage: %s [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]\n"
                  "       [--policies NAME,NAME] "
-                 "[--parts openb,compaction,dlrm,generated,selection]\n"
+                 "[--parts openb,compaction,dlrm,clusters,selection]\n"
                  "       [--threads N]\n",
                  argv[0]);
     return 2;
   }
   if (!options.data.empty() && !runOpenb(options)) return 1;
   if (!options.data.empty() && options.has("dlrm") && !runDlrm(options)) return 1;
-  if (options.has("generated")) runGenerated(options);
+  if (options.has("clusters")) printClusters(options.first_seed, options.seeds, options.threads);
   if (options.has("selection")) printSelection(options.first_seed, options.seeds);
   return 0;
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Draws what `make bench-packing OUT=file.json` measured, as an SVG: for one workload, how much each policy places and
-on how many nodes.
+at which cost.
 
 plot.py RESULTS.json OUTPUT.svg [WORKLOAD]
 """
@@ -45,7 +45,7 @@ def draw(results: list[Entry], workload: str) -> str:
         sys.exit(f"no results for workload {workload}")
     height = 70 + ROW * len(entries)
     allocated = [float(entry["allocated"]["100"]) for entry in entries]
-    nodes = [float(entry["nodesInUse"]["50"]) for entry in entries]
+    costs = [float(entry["costInUse"]["50"]) for entry in entries]
     start = float(int(min(allocated)) // 5 * 5)
     second = LABEL + PANEL + GAP
     parts = [
@@ -56,7 +56,7 @@ def draw(results: list[Entry], workload: str) -> str:
     for row, entry in enumerate(entries):
         parts.append(text(LABEL - 8, 71 + row * ROW, str(entry["policy"]), "end"))
     parts += bars(entries, allocated, LABEL, f"% of GPUs allocated (bars from {start:g})", "{:.1f}", start)
-    parts += bars(entries, nodes, second, "nodes in use at half load", "{:.0f}", 0)
+    parts += bars(entries, costs, second, "% of the cluster's cost in use at half load", "{:.0f}", 0)
     return "\n".join([*parts, "</svg>", ""])
 
 

@@ -47,6 +47,7 @@ std::string toJson(const std::vector<Entry>& entries) {
     text += "  {\"workload\": " + quoted(entry.workload) + ", \"policy\": " + quoted(entry.policy) +
             ",\n   \"allocated\": " + byPercent(replay::kArrivedPercents, entry.mean.allocated) +
             ",\n   \"nodesInUse\": " + byPercent(replay::kLoadPercents, entry.mean.nodes) +
+            ",\n   \"costInUse\": " + byPercent(replay::kLoadPercents, entry.mean.cost) +
             ", \"decisionsPerSecond\": " + rate + "}";
   }
   return text + "\n]\n";
@@ -57,7 +58,7 @@ void printHeader() {
   for (const int percent : replay::kArrivedPercents) std::printf("%7d%%", percent);
   std::printf("   nodes at");
   for (const int percent : replay::kLoadPercents) std::printf("%5d%%", percent);
-  std::printf("  decisions/s\n");
+  std::printf("  cost at 50%%  decisions/s\n");
 }
 
 void print(const Entry& entry) {
@@ -65,7 +66,7 @@ void print(const Entry& entry) {
   for (const double allocated : entry.mean.allocated) std::printf("%8.2f", allocated);
   std::printf("           ");
   for (const double nodes : entry.mean.nodes) std::printf("%6.0f", nodes);
-  std::printf("%13.0f\n", entry.decisions_per_second);
+  std::printf("%12.1f%%%13.0f\n", entry.mean.cost[1], entry.decisions_per_second);
   std::fflush(stdout);
 }
 

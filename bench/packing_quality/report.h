@@ -17,7 +17,7 @@ struct Entry {
 };
 
 // [{"workload": "cpu250", "policy": "Packing/Pack", "allocated": {"90": 0, ...},
-//   "nodesInUse": {"25": 0, ...}, "decisionsPerSecond": 0}, ...]
+//   "nodesInUse": {"25": 0, ...}, "costInUse": {"25": 0, ...}, "decisionsPerSecond": 0}, ...]
 std::string toJson(const std::vector<Entry>& entries);
 
 // Prints to standard output.

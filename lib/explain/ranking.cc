@@ -8,7 +8,12 @@ namespace stowage::explain {
 
 void rankNodes(const scheduling::PodInspection& found, const Symbol& also, Explanation& out) {
   constexpr std::size_t kShown = 5;
-  for (const auto& score : found.scores) out.scores.push_back({score.plugin, score.weight});
+  for (const auto& score : found.scores) {
+    out.scores.push_back({score.plugin, score.weight});
+    if (score.terms.empty()) continue;
+    out.notes.push_back(fmt::format("The cost of {} for {} (lower is better): {}",
+                                    found.chosen.view(), score.plugin, score.terms));
+  }
   std::size_t feasible = 0;  // scores are in the order of the feasible nodes
   for (const auto& node : found.nodes) {
     if (node.fit != placement::Fit::kFits) continue;

@@ -49,8 +49,8 @@ std::int64_t normalised(Normalise how, std::int64_t raw, std::int64_t lowest,
       return highest <= 0 ? kMaxScore : saturate(Wide{kMaxScore} - percent(raw, highest));
     case Normalise::kMinMax:
       return percentOfRange(raw, lowest, highest);
-    case Normalise::kSteps:
-      return percentOfRange(raw >> kStepBits, lowest >> kStepBits, highest >> kStepBits);
+    case Normalise::kNearMax:
+      return Wide{highest} - raw <= kNearMaxRange ? kMaxScore : 0;
   }
   return 0;
 }

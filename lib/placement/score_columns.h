@@ -19,9 +19,9 @@ enum class Normalise : std::uint8_t {
   kMax,          // 100 * raw / max; all 0 when max is 0
   kMaxReversed,  // 100 - 100 * raw / max; all 100 when max is 0
   kMinMax,       // 100 * (raw - min) / (max - min); all 100 when equal
-  kSteps,        // kMinMax of raw >> kStepBits: the lowest bits only break ties
+  kNearMax,      // 100 if raw is at most kNearMaxRange below max, else 0
 };
-inline constexpr int kStepBits = 10;
+inline constexpr std::int64_t kNearMaxRange = 2000;
 
 // One raw value on the scale 0..100, given the range of the column over the feasible nodes.
 // Truncating; exact for every input (products that do not fit 64 bits are formed wider). Monotone

@@ -85,7 +85,7 @@ void ScoreIndex::summariseGroup(std::size_t group) {
   }
 }
 
-Choice ScoreIndex::best() const {
+Choice ScoreIndex::best(NodeIndex except) const {
   const std::size_t width = columns_.size();
   Choice choice;
   std::vector<ScoreRange> total(width);
@@ -97,7 +97,7 @@ Choice ScoreIndex::best() const {
   const ScoreSums sums(columns_, std::move(total));
   FirstOfBest best;
   for (std::size_t group = 0; group < groups_.counts.size(); ++group) {
-    if (mayWin(groups_, group, sums, best)) searchGroup(group, sums, best);
+    if (mayWin(groups_, group, sums, best)) searchGroup(group, sums, except, best);
   }
   choice.node = best.selected().node;
   choice.score = best.selected().score;
@@ -112,17 +112,19 @@ bool ScoreIndex::mayWin(const Level& level, std::size_t part, const ScoreSums& s
   return best.beatenBy(sums.bound(ranges), tie);
 }
 
-void ScoreIndex::searchGroup(std::size_t group, const ScoreSums& sums, FirstOfBest& best) const {
+void ScoreIndex::searchGroup(std::size_t group, const ScoreSums& sums, NodeIndex except,
+                             FirstOfBest& best) const {
   const std::size_t end = std::min((group + 1) * kGroup, blocks_.counts.size());
   for (std::size_t block = group * kGroup; block < end; ++block) {
-    if (mayWin(blocks_, block, sums, best)) searchBlock(block, sums, best);
+    if (mayWin(blocks_, block, sums, best)) searchBlock(block, sums, except, best);
   }
 }
 
-void ScoreIndex::searchBlock(std::size_t block, const ScoreSums& sums, FirstOfBest& best) const {
+void ScoreIndex::searchBlock(std::size_t block, const ScoreSums& sums, NodeIndex except,
+                             FirstOfBest& best) const {
   const std::size_t end = std::min((block + 1) * kBlock, feasible_.size());
   for (std::size_t node = block * kBlock; node < end; ++node) {
-    if (feasible_[node] == 0) continue;
+    if (feasible_[node] == 0 || node == except) continue;
     const std::int64_t* raw = raw_.data() + node * columns_.size();
     best.offer({static_cast<NodeIndex>(node), sums.of(raw), tieValue(raw)});
   }

@@ -37,8 +37,9 @@ class ScoreIndex {
   std::span<std::int64_t> change(NodeIndex node);
   void summarise();
 
-  // What selectFirst selects among all feasible nodes.
-  [[nodiscard]] Choice best() const;
+  // What selectFirst selects among all feasible nodes. `except` counts for the range of each score,
+  // but is not selected.
+  [[nodiscard]] Choice best(NodeIndex except = kNoNode) const;
   // Replaces `out` by the total scores of `candidates`: feasible nodes in the order of slots.
   // `extra` is added to their sums (same length, or empty). Costs a pass over the candidates.
   void totals(std::span<const NodeIndex> candidates, std::span<const std::int64_t> extra,
@@ -67,8 +68,10 @@ class ScoreIndex {
   void summariseGroup(std::size_t group);
   [[nodiscard]] bool mayWin(const Level& level, std::size_t part, const ScoreSums& sums,
                             const FirstOfBest& best) const;
-  void searchGroup(std::size_t group, const ScoreSums& sums, FirstOfBest& best) const;
-  void searchBlock(std::size_t block, const ScoreSums& sums, FirstOfBest& best) const;
+  void searchGroup(std::size_t group, const ScoreSums& sums, NodeIndex except,
+                   FirstOfBest& best) const;
+  void searchBlock(std::size_t block, const ScoreSums& sums, NodeIndex except,
+                   FirstOfBest& best) const;
   [[nodiscard]] std::int64_t tieValue(const std::int64_t* raw) const {
     return tie_column_ < columns_.size() ? raw[tie_column_] : 0;
   }

@@ -25,6 +25,7 @@ placement::ResourceId devicesOf(const Workload& workload, placement::ClusterStat
 Cluster::Cluster(const Workload& workload)
     : workload_(workload),
       devices_(devicesOf(workload, state_), kDeviceShares),
+      running_(workload.shapes.size()),
       placed_(workload.pods.size()),
       groups_(workload.nodes.size()) {
   for (const std::string& name : workload.resources) {
@@ -79,6 +80,7 @@ FilterResult Cluster::check(std::uint32_t shape, NodeIndex node) const {
 void Cluster::place(std::uint32_t pod, NodeIndex node, std::uint32_t device) {
   const std::uint32_t shape = workload_.pods[pod].shape;
   placed_[pod].node = node;
+  ++running_[shape];
   if (devices() != nullptr) {
     placed_[pod].devices =
         devices_.take(node, workload_.shapes[shape].amounts[workload_.devices], device);
@@ -97,6 +99,7 @@ void Cluster::remove(std::uint32_t pod) {
   }
   countLimited(workload_.shapes[shape], placed.node, -1);
   state_.remove(placed.node, requests_[shape]);
+  --running_[shape];
   placed = {};
 }
 

@@ -42,6 +42,8 @@ class Cluster {
   // A pod of the workload, by its number. A share of a device takes `device`.
   void place(std::uint32_t pod, NodeIndex node, std::uint32_t device);
   void remove(std::uint32_t pod);
+  // How many pods of the shape are on nodes.
+  [[nodiscard]] std::uint32_t running(std::uint32_t shape) const { return running_[shape]; }
   // kNoNode: the pod is nowhere.
   [[nodiscard]] NodeIndex nodeOf(std::uint32_t pod) const { return placed_[pod].node; }
 
@@ -64,6 +66,7 @@ class Cluster {
   std::vector<placement::ResourceId> columns_;      // [resource]
   std::vector<placement::Requests> requests_;       // [shape]
   std::vector<std::vector<std::uint8_t>> accepts_;  // [shape][kind]; empty: all
+  std::vector<std::uint32_t> running_;              // [shape]
   std::vector<Placed> placed_;                      // [pod]
   std::vector<std::vector<OnNode>> groups_;         // [node]; only groups that have a limit
 };

@@ -63,6 +63,7 @@ base::Result<Workload> readDlrm(const std::string& folder, const std::string& ro
   Workload workload;
   workload.name = "dlrm/" + role;
   workload.resources = {"cpu", "memory", "ephemeral-storage", "rdma", "gpu"};
+  workload.weights = {kMilliCoreWeight, kByteWeight, 0, 0, kGpuWeight};
   std::map<std::string, std::uint32_t> groups;
   std::map<std::tuple<std::uint32_t, Workload::Amounts, std::int64_t>, std::uint32_t> known;
   for (std::size_t row = 0; row < instances->rows(); ++row) {

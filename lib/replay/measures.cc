@@ -78,7 +78,8 @@ std::size_t leastFirstNodes(const Workload& workload) {
 
 Filling fill(const Workload& workload, std::size_t resource, const PolicyEntry& policy,
              std::uint64_t seed) {
-  const std::int64_t capacity = capacityOf(workload)[resource];
+  const Workload::Amounts whole = capacityOf(workload);
+  const std::int64_t capacity = whole[resource];
   Filling filling;
   std::array<double, kArrivedPercents.size()> samples{};
   std::size_t loads = 0;
@@ -93,6 +94,7 @@ Filling fill(const Workload& workload, std::size_t resource, const PolicyEntry& 
              samples[i] += 1;
            }
            while (loads < kLoadPercents.size() && arrived >= kLoadPercents[loads]) {
+             filling.cost[loads] = 100 * progress.cost / workload.costOf(whole);
              filling.nodes[loads++] = progress.nodes;
            }
            ++filling.decisions;

@@ -23,6 +23,8 @@ struct Filling {
   std::array<double, kArrivedPercents.size()> allocated{};
   // Nodes with a pod, when so much demand has arrived (kLoadPercents).
   std::array<double, kLoadPercents.size()> nodes{};
+  // Their price, as per cent of that of all nodes.
+  std::array<double, kLoadPercents.size()> cost{};
   std::uint32_t decisions = 0;
 };
 Filling fill(const Workload& workload, std::size_t resource, const PolicyEntry& policy,

@@ -80,6 +80,7 @@ base::Result<OpenbTrace> readOpenb(const std::string& folder, const std::string&
   trace.name = name;
   trace.cluster.name = name;
   trace.cluster.resources = {"cpu", "memory", "gpu"};
+  trace.cluster.weights = {kMilliCoreWeight, kByteWeight, kGpuWeight / kDeviceShares};
   trace.cluster.devices = kOpenbGpu;
   Kinds known;
   for (std::size_t row = 0; row < nodes->rows(); ++row) {

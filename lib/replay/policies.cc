@@ -9,6 +9,7 @@
 #include "placement/packing/packing.h"
 #include "replay/policies/best_score.h"
 #include "replay/policies/fgd.h"
+#include "replay/policies/packing.h"
 #include "replay/policies/random_choice.h"
 #include "replay/policy.h"
 
@@ -94,41 +95,6 @@ class KubeDefault final : public Score {
   const Cluster& cluster_;
 };
 
-// The models that a pod accepts, as the scheduler's labels.
-class AcceptedKinds final : public placement::AcceptedNodes {
- public:
-  AcceptedKinds(const Cluster& cluster, std::uint32_t shape) : cluster_(cluster), shape_(shape) {}
-  [[nodiscard]] bool accepts(NodeIndex node) const override {
-    return cluster_.accepts(shape_, node);
-  }
-
- private:
-  const Cluster& cluster_;
-  const std::uint32_t shape_;
-};
-
-class Packing final : public Score {
- public:
-  Packing(Cluster& cluster, const PackingWeights& weights)
-      : cluster_(cluster), score_(cluster.state(), weights, cluster.devices()) {}
-  void arrived(std::uint32_t shape) override {
-    std::uint64_t key = 0;
-    for (const Workload::Kind kind : cluster_.workload().shapes[shape].kinds) {
-      key = (key + kind + 1) * 0x9e3779b97f4a7c15ULL;
-    }
-    score_.arrived(cluster_.requests(shape), key,
-                   [&] { return std::make_unique<AcceptedKinds>(cluster_, shape); });
-  }
-  bool renewed() override { return score_.renewIfStale(); }
-  std::int64_t score(std::uint32_t shape, NodeIndex node) override {
-    return score_.score(node, cluster_.requests(shape));
-  }
-
- private:
-  Cluster& cluster_;
-  placement::PackingScore score_;
-};
-
 template <typename Compared>
 PolicyEntry byScore(const char* name) {
   return {name, [](Cluster& cluster, std::uint64_t /*seed*/) -> std::unique_ptr<Policy> {
@@ -146,12 +112,9 @@ PolicyEntry packing(const char* name, const PackingWeights& weights) {
 }  // namespace
 
 std::span<const PolicyEntry> policies() {
-  // The first form of Packing: it sees no devices, and the order of slots decides between equals.
-  static const PackingWeights kFirstForm{.devices = 0, .stranding = 0, .large_first = false};
   static const std::vector<PolicyEntry> kAll = {
       packing("Packing/Consolidate", packingWeights(PackingMode::kConsolidate)),
       packing("Packing/Pack", packingWeights(PackingMode::kPack)),
-      packing("Packing (first form)", kFirstForm),
       byScore<FirstFit>("FirstFit"),
       byScore<BestFit>("BestFit"),
       byScore<Fgd>("FGD"),

@@ -20,6 +20,10 @@ Progress replay(const Workload& workload, const PolicyEntry& entry, std::uint64_
   Progress progress;
   progress.arrived.resize(workload.resources.size());
   progress.allocated.resize(workload.resources.size());
+  const auto countNode = [&](NodeIndex node, int sign) {
+    progress.nodes += sign;
+    progress.cost += sign * workload.costOf(workload.nodes[node].amounts);
+  };
   for (const Workload::Event& event : workload.events) {
     const Workload::Pod& pod = workload.pods[event.pod];
     const Workload::Amounts& amounts = workload.shapes[pod.shape].amounts;
@@ -27,7 +31,7 @@ Progress replay(const Workload& workload, const PolicyEntry& entry, std::uint64_
       const NodeIndex node = cluster.nodeOf(event.pod);
       if (node == placement::kNoNode) continue;
       cluster.remove(event.pod);
-      if (isEmpty(cluster, node)) --progress.nodes;
+      if (isEmpty(cluster, node)) countNode(node, -1);
       add(progress.allocated, amounts, -1);
     } else {
       add(progress.arrived, amounts, 1);
@@ -35,7 +39,7 @@ Progress replay(const Workload& workload, const PolicyEntry& entry, std::uint64_
       if (selected.node == placement::kNoNode) {
         ++progress.failed;
       } else {
-        if (isEmpty(cluster, selected.node)) ++progress.nodes;
+        if (isEmpty(cluster, selected.node)) countNode(selected.node, 1);
         cluster.place(event.pod, selected.node, selected.device);
         add(progress.allocated, amounts, 1);
         ++progress.placed;

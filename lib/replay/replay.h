@@ -14,7 +14,8 @@ namespace stowage::replay {
 struct Progress {
   Workload::Amounts arrived;    // [resource], asked for by all pods that have arrived
   Workload::Amounts allocated;  // [resource], of the pods that are on nodes
-  std::uint32_t nodes = 0;      // with at least one pod
+  double cost = 0;              // of the nodes in use
+  int nodes = 0;                // with at least one pod
   std::uint32_t placed = 0;     // pods so far
   std::uint32_t failed = 0;     // pods that fitted nowhere
 };

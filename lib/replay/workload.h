@@ -12,6 +12,10 @@ namespace stowage::replay {
 // Shares of one device, where a resource consists of devices.
 inline constexpr std::int64_t kDeviceShares = 1000;
 inline constexpr std::int64_t kMiB = 1024 * 1024;
+// The default weights of Packing: cores + GiB / 8 + 32 for each GPU.
+inline constexpr double kMilliCoreWeight = 0.001;
+inline constexpr double kByteWeight = 1.0 / (8 * 1024 * kMiB);
+inline constexpr double kGpuWeight = 32;
 inline constexpr std::size_t kNoResource = ~std::size_t{0};
 
 struct Workload {
@@ -38,9 +42,18 @@ struct Workload {
     std::uint32_t pod = 0;
   };
 
+  // The price of a node.
+  [[nodiscard]] double costOf(const Amounts& amounts) const {
+    double cost = 0;
+    for (std::size_t r = 0; r < weights.size(); ++r)
+      cost += weights[r] * static_cast<double>(amounts[r]);
+    return cost;
+  }
+
   std::string name;
   std::vector<std::string> resources;  // "cpu" and "memory" come first
   std::size_t devices = kNoResource;   // the resource that consists of devices
+  std::vector<double> weights;         // [resource]: the price of one unit
   std::vector<Node> nodes;             // in slot order, which decides between equal nodes
   std::vector<Shape> shapes;
   std::vector<Pod> pods;

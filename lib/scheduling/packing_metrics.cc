@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "scheduling/plugins/packing/cache_facts.h"
+
 namespace stowage::scheduling {
 namespace {
 
@@ -19,15 +21,9 @@ constexpr std::array<double, kPackedResources> kUnits = {1000, 1, 1, 1};
 // What can keep an average pod away.
 constexpr std::array<std::size_t, 3> kNeeds = {0, 1, 3};
 
-bool comesWithNode(const kubeapi::Pod& pod) {
-  return std::any_of(pod.meta.owners.begin(), pod.meta.owners.end(), [](const auto& owner) {
-    return owner.controller && (owner.kind.view() == "DaemonSet" || owner.kind.view() == "Node");
-  });
-}
-
 bool isUsed(const NodeInfo& info) {
   return std::any_of(info.pods.begin(), info.pods.end(),
-                     [](const CachedPod* pod) { return !comesWithNode(*pod->pod); });
+                     [](const CachedPod* pod) { return pod->role != PodRole::kDaemon; });
 }
 
 using Amounts = std::array<double, kPackedResources>;
@@ -48,7 +44,8 @@ bool lacksAnother(const Amounts& free, const Amounts& typical, std::size_t resou
 
 }  // namespace
 
-PackingReport packingOf(const ClusterCache& cache) {
+PackingReport packingOf(const ClusterCache& cache, const PriceArgs& price_args) {
+  const Prices prices = pricesIn(cache, price_args);
   const ClusterState& state = cache.state();
   PackingReport report;
   std::vector<NodeIndex> used;
@@ -58,6 +55,7 @@ PackingReport packingOf(const ClusterCache& cache) {
     if (is_used) used.push_back(node);
     PackingReport::Nodes& nodes = is_used ? report.used : report.empty;
     ++nodes.count;
+    nodes.cost += prices.of(*cache.nodeAt(node).node);
     for (std::size_t r = 0; r < kPackedResources; ++r) {
       nodes.allocatable[r] +=
           static_cast<double>(state.allocatable(kDimensions[r], node)) / kUnits[r];
@@ -83,6 +81,10 @@ PackingMetrics::PackingMetrics(base::MetricSink& sink) {
                               "Nodes by state: used (at least one pod that is neither static nor "
                               "of a DaemonSet) or empty.",
                               {{"state", name}});
+    state.cost = &sink.gauge("stowage_packing_cost",
+                             "Price of used and empty nodes, by the prices in the "
+                             "arguments of Packing: by default cores + GiB / 8 + 32 for each GPU.",
+                             {{"state", name}});
     for (std::size_t r = 0; r < kPackedResources; ++r) {
       const base::MetricLabels labels = {{"resource", kNames[r]}, {"state", name}};
       state.allocatable[r] = &sink.gauge(
@@ -106,6 +108,7 @@ PackingMetrics::PackingMetrics(base::MetricSink& sink) {
 void PackingMetrics::show(const PackingReport& report) {
   const auto set = [](const State& state, const PackingReport::Nodes& nodes) {
     state.nodes->set(nodes.count);
+    state.cost->set(nodes.cost);
     for (std::size_t r = 0; r < kPackedResources; ++r) {
       state.allocatable[r]->set(nodes.allocatable[r]);
       state.requested[r]->set(nodes.requested[r]);

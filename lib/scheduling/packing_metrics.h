@@ -1,7 +1,8 @@
 // PackingMetrics: how well the cluster is filled, in numbers that kube-scheduler does not have:
-// nodes used and empty, their allocatable and requested resources, and free resources that no pod
-// can use. Pods that come with a node (DaemonSets' and static ones) do not make it used. Used by
-// the scheduling thread; what it sets is thread safe. One look is linear in the nodes.
+// nodes used and empty, their price, their allocatable and requested resources, and free resources
+// that no pod can use. Pods that come with a node (DaemonSets' and static ones) do not make it
+// used. Used by the scheduling thread; what it sets is thread safe. One look is linear in the
+// nodes.
 #pragma once
 
 #include <array>
@@ -9,6 +10,7 @@
 
 #include "base/metric_sink.h"
 #include "scheduling/cache/cluster_cache.h"
+#include "scheduling/plugins/packing/prices.h"
 
 namespace stowage::scheduling {
 
@@ -18,6 +20,7 @@ inline constexpr std::size_t kPackedResources = 4;  // cpu, memory, ephemeral st
 struct PackingReport {
   struct Nodes {
     double count = 0;
+    double cost = 0;
     std::array<double, kPackedResources> allocatable{};  // cores, bytes, bytes, pods
     std::array<double, kPackedResources> requested{};
   };
@@ -28,7 +31,7 @@ struct PackingReport {
   std::array<double, 2> stranded{};
 };
 
-PackingReport packingOf(const ClusterCache& cache);
+PackingReport packingOf(const ClusterCache& cache, const PriceArgs& price_args = {});
 
 class PackingMetrics {
  public:
@@ -38,6 +41,7 @@ class PackingMetrics {
  private:
   struct State {
     base::Gauge* nodes = nullptr;
+    base::Gauge* cost = nullptr;
     std::array<base::Gauge*, kPackedResources> allocatable{};
     std::array<base::Gauge*, kPackedResources> requested{};
   };

@@ -17,6 +17,7 @@
 #include "scheduling/events/event_handlers.h"
 #include "scheduling/outcomes/bad_nodes.h"
 #include "scheduling/packing_metrics.h"
+#include "scheduling/plugins/packing/packing_args.h"
 #include "scheduling/preemption/evictions.h"
 #include "scheduling/preemption/preemption_state.h"
 #include "scheduling/report/status_reporter.h"
@@ -222,7 +223,11 @@ void Scheduler::runTimers() {
 }
 
 void Scheduler::reportPacking(bool leading) {
-  impl_->packing.show(leading ? packingOf(impl_->cache) : PackingReport());
+  std::vector<Profile> profiles;
+  for (const auto& runner : impl_->profiles) {
+    if (!runner->retired()) profiles.push_back(runner->profile());
+  }
+  impl_->packing.show(leading ? packingOf(impl_->cache, priceArgsOf(profiles)) : PackingReport());
 }
 
 void Scheduler::reportBadNodes(bool leading) {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/mutex.h"
+#include "scheduling/plugins/packing/packing_args.h"
 #include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 #include "simulation/virtual_cluster.h"
@@ -18,11 +19,18 @@ bool counts(const kubeapi::Pod& pod) {
   return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
 }
 
-void sumUp(const NodeLoads& loads, Occupation& occupation) {
+void sumUp(const Snapshot& snapshot, const NodeLoads& loads, Occupation& occupation) {
+  static const Symbol cpu("cpu");
+  const auto& nodes = snapshot.objects.all<kubeapi::Node>();
+  const scheduling::Prices prices(scheduling::priceArgsOf(snapshot.profiles), nodes);
   occupation.loads = loads.all();
-  occupation.nodes_in_use =
-      static_cast<std::size_t>(std::count_if(occupation.loads.begin(), occupation.loads.end(),
-                                             [](const NodeLoad& load) { return load.pods > 0; }));
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (occupation.loads[i].pods == 0) continue;
+    ++occupation.nodes_in_use;
+    occupation.cost_in_use += prices.of(*nodes[i]);
+    if (const kubeapi::Quantity* cores = kubeapi::findResource(nodes[i]->allocatable, cpu))
+      occupation.cores_in_use += static_cast<double>(kubeapi::amountOf(cpu, *cores)) / 1000;
+  }
 }
 
 bool isRescheduled(const kubeapi::Pod& pod, const ClusterObjects& objects) {
@@ -70,7 +78,7 @@ void reschedule(const Snapshot& snapshot, const Arrivals& arrivals,
     }
     if (++occupation.waiting == 1) occupation.example = result.message;
   }
-  sumUp(loads, occupation);
+  sumUp(snapshot, loads, occupation);
 }
 
 void countPods(const ClusterObjects& objects, Comparison& comparison) {
@@ -115,7 +123,7 @@ Occupation occupationToday(const Snapshot& snapshot) {
   today.waiting = static_cast<std::size_t>(std::count_if(pods.begin(), pods.end(), [](auto& pod) {
     return counts(*pod) && pod->spec.node_name.empty();
   }));
-  sumUp(loadsToday(snapshot.objects, snapshot.features), today);
+  sumUp(snapshot, loadsToday(snapshot.objects, snapshot.features), today);
   return today;
 }
 
@@ -132,7 +140,13 @@ Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
     occupation.title = title;
     profiles.push_back(std::move(profile));
   };
-  for (const Policy& policy : policies) add(policy.name, policy.title, profileOf(policy, ""));
+  for (const Policy& policy : policies) {
+    scheduling::Profile profile = profileOf(policy, "");
+    // Each policy is judged by these prices, so Packing must know them.
+    profile.args.edit<scheduling::PackingArgs>().prices =
+        scheduling::priceArgsOf(snapshot.profiles);
+    add(policy.name, policy.title, std::move(profile));
+  }
   if (!snapshot.profiles.empty())
     add("configured", "Stowage, as configured", snapshot.profiles.front());
 

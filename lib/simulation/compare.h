@@ -1,5 +1,5 @@
-// Compares policies: on how many nodes would the pods of a cluster run if each policy had placed
-// them? DaemonSet pods and static pods stay on their nodes, and so do pods that cannot be
+// Compares policies: what would the nodes in use cost if each policy had placed the pods of a
+// cluster? DaemonSet pods and static pods stay on their nodes, and so do pods that cannot be
 // simulated. The scheduler reschedules all others in the order of the scheduling queue, without
 // preemption. Pure functions.
 #pragma once
@@ -20,6 +20,8 @@ struct Occupation {
   std::string name;              // of the policy; "today": as the pods run now
   std::string title;             // for people
   std::size_t nodes_in_use = 0;  // that hold a pod other than those that stay
+  double cores_in_use = 0;       // allocatable on these
+  double cost_in_use = 0;        // their price (scheduling::Prices)
   std::size_t waiting = 0;       // pods that fit nowhere
   std::string example;           // why the first of them waits
   std::vector<NodeLoad> loads;   // in the order of the nodes

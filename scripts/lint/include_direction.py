@@ -17,6 +17,7 @@ ALLOWED = {
     "lib/config": {"base", "kubeapi"},
     "lib/scheduling": {"base", "kubeapi", "placement", "config"},
     "lib/simulation": {"base", "kubeapi", "placement", "config", "scheduling"},
+    "lib/scenarios": {"base", "kubeapi", "scheduling", "simulation"},
     "lib/explain": {"base", "kubeapi", "placement", "scheduling", "simulation"},
     "lib/controlloop": {"base"},
     "lib/statefulgroup": {"base", "kubeapi", "controlloop"},

@@ -71,10 +71,12 @@ void showAnswer(HtmlPage& page, const simulation::Comparison& comparison,
   for (const auto& each : comparison.occupations) {
     rows.push_back({each.title, std::to_string(each.nodes_in_use),
                     std::to_string(comparison.nodes - each.nodes_in_use),
-                    std::to_string(each.waiting)});
+                    fmt::format("{:.0f}", each.cores_in_use),
+                    fmt::format("{:.2f}", each.cost_in_use), std::to_string(each.waiting)});
     curves.push_back(fullnessCurve(each));
   }
-  page.table({"Policy", "Nodes in use", "Empty", "Pods waiting"}, rows);
+  page.table({"Policy", "Nodes in use", "Empty", "Cores in use", "Cost in use", "Pods waiting"},
+             rows);
   page.curves("How full the nodes are, the fullest on the left", "nodes", "full", curves);
   for (const auto& each : comparison.occupations)
     page.heading(each.title).heatMap(kFullness, cellsOf(each.loads));

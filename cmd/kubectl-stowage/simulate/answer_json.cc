@@ -39,6 +39,8 @@ Fields fieldsOf(const simulation::Comparison& comparison) {
              Fields json = {{"name", each.name},
                             {"title", each.title},
                             {"nodesInUse", each.nodes_in_use},
+                            {"coresInUse", each.cores_in_use},
+                            {"costInUse", each.cost_in_use},
                             {"podsWaiting", each.waiting}};
              if (!each.example.empty()) json["message"] = each.example;
              return json;

@@ -55,14 +55,18 @@ std::string describeAnswer(const simulation::Comparison& comparison, bool colour
       "{}. The scheduler reschedules {} with each policy. DaemonSet pods and static "
       "pods that stay on their nodes: {}.\n\n",
       nodes(comparison.nodes), pods(comparison.rescheduled), comparison.stay);
-  Table table({"POLICY", "NODES IN USE", "EMPTY", "PODS WAITING"});
+  Table table({"POLICY", "NODES IN USE", "EMPTY", "CORES IN USE", "COST IN USE", "PODS WAITING"});
   for (const simulation::Occupation& each : comparison.occupations) {
     table.add({each.title,
                std::to_string(each.nodes_in_use),
                std::to_string(comparison.nodes - each.nodes_in_use),
+               fmt::format("{:.0f}", each.cores_in_use),
+               fmt::format("{:.2f}", each.cost_in_use),
                {std::to_string(each.waiting), each.waiting > 0 ? Tint::kCare : Tint::kPlain}});
   }
   text += table.text("", colours);
+  text +=
+      "\nCost is cores + GiB / 8 + 32 for each GPU, unless --config or a snapshot has prices.\n";
   if (comparison.not_simulated > 0) text += "\n" + notSimulatedText(comparison) + "\n";
   return text + whyPodsWait(comparison);
 }

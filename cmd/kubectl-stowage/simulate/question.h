@@ -12,7 +12,7 @@
 
 namespace stowage::kubectl {
 
-// On how many nodes would the pods run with each policy?
+// What would the nodes in use cost with each policy?
 struct CompareQuestion {
   std::size_t threads = 1;
 };

@@ -1,199 +1,214 @@
 #include "placement/packing/packing.h"
 
 #include <algorithm>
+#include <cmath>
 
-#include "placement/packing/counted_requests.h"
+#include "placement/packing/stranding.h"
+#include "placement/score_columns.h"
 
 namespace stowage::placement {
 namespace {
 
-constexpr std::int64_t kUnit = TargetWorkload::kUnit;
-
-// Price of a node that the pod overcommits by the count of scores, above any other cost; with a
-// factor for how much, so that the least overcommitted such node is the first of them.
-constexpr std::int64_t kOvercommitted = 100'000;
-constexpr std::int64_t kOvercommitment = 10;
-constexpr double kMostOvercommitment = 10'000;  // thousandths of the node
-
-std::int64_t scaled(std::int64_t room, std::int64_t thousandths) {
-  return room * thousandths / 1000;
-}
-
-std::int64_t floorDiv(std::int64_t a, std::int64_t b) {
-  return a / b - ((a % b != 0 && a < 0) ? 1 : 0);
-}
-
-PackingWeights clamped(PackingWeights weights) {
-  constexpr std::int64_t kMost = 1'000'000;
-  for (std::int64_t* value :
-       {&weights.imbalance_permille, &weights.opening, &weights.opening_size, &weights.fullness,
-        &weights.scarcity, &weights.devices, &weights.stranding}) {
-    *value = std::clamp<std::int64_t>(*value, 0, kMost);
-  }
-  weights.quantum = std::clamp<std::int64_t>(weights.quantum, 1, kMost);
-  weights.window = std::clamp<std::uint32_t>(weights.window, 1, kMost);
-  return weights;
-}
+// In mode Consolidate, how well a pod fits a node counts between these. All nodes in use thus get
+// the same points beside the pod's preferences (Normalise::kNearMax).
+constexpr double kBestFit = -600;
+constexpr double kWorstFit = 1400;
+static_assert(kWorstFit - kBestFit <= kNearMaxRange);
+// More than the other terms can add up to, in this order.
+constexpr double kOvercommitted = 100'000;
+constexpr double kStrandsScarceResource = 300'000;
+// Demand counts from the first value to the second. Below it, the nodes will have room to spare
+// even if twice as many pods come for them.
+constexpr double kLeastDemand = 0.4;
+constexpr double kMostDemand = 2;
 
 }  // namespace
 
-PackingWeights packingWeights(PackingMode mode) {
-  if (mode == PackingMode::kConsolidate) return {};
-  return {.quantum = 50,
-          .opening = 0,
-          .opening_size = 0,
-          .fullness = 0,
-          .scarcity = 0,
-          .devices = 6000,
-          .stranding = 0,
-          .large_first = false,
-          .mode = PackingMode::kPack};
-}
-
-PackingScore::PackingScore(ClusterState& state, const PackingWeights& weights,
+PackingScore::PackingScore(ClusterState& state, ClusterFacts& facts, const PackingWeights& weights,
                            const Devices* devices)
     : state_(state),
-      weights_(clamped(weights)),
-      mix_(state, weights_.window),
-      target_(state, devices, weights_.mode) {}
+      facts_(facts),
+      weights_(weights),
+      typical_pods_(state, std::max<std::size_t>(weights.window, 1)),
+      scale_(state),
+      usage_(state, facts, scale_),
+      fragmentation_(scale_, devices),
+      scarcity_(scale_),
+      opening_(scale_) {}
 
-void PackingScore::arrived(const Requests& requests, std::uint64_t nodes_key,
-                           const ArrivalMix::MakeNodes& nodes) {
-  Requests counted;
-  for (const ResourceId resource : {kCpu, kMemory}) {
-    if (const std::int64_t value = countedFor(resource, requests); value > 0)
-      counted.amounts.push_back({resource, value});
-  }
-  for (const Amount& amount : requests.amounts) {
-    if (amount.resource > kMemory) counted.amounts.push_back(amount);
-  }
-  mix_.add(counted, nodes_key, nodes);
+void PackingScore::arrived(const Requests& requests, const NodeSelection& selection) {
+  typical_pods_.arrived(requests, selection);
+  ++arrivals_;
 }
 
 bool PackingScore::renewIfStale() {
-  constexpr std::uint64_t kMaxArrivals = 8192;
-  const std::size_t nodes = state_.nodeCount();
-  const std::size_t node_drift = nodes > nodes_at_ ? nodes - nodes_at_ : nodes_at_ - nodes;
-  const bool filling = mix_.size() > window_at_;
-  const bool stale = snapshot_ == 0 || node_drift > nodes_at_ / 16 ||
-                     mix_.arrivals() - renewed_at_ >= kMaxArrivals ||
-                     (filling ? mix_.size() >= 2 * window_at_ || mix_.size() == weights_.window
-                              : mix_.drift() > mix_.noise() + 2 * mix_.size() / 7);
+  const bool stale = snapshot_ == 0 || !usage_.update() || isStale();
   if (stale) renew();
   return stale;
 }
 
+bool PackingScore::isStale() const {
+  constexpr std::int64_t kParts = 64;
+  const auto has_moved = [&](NodeClass of) {
+    const NodeUsage::Sums& then = sums_then_[of];
+    const NodeUsage::Sums& now = usage_.sums()[of];
+    return std::max({std::abs(now.capacity - then.capacity), std::abs(now.in_use - then.in_use),
+                     std::abs(now.requested - then.requested)}) > then.capacity / kParts;
+  };
+  return arrivals_ >= renewal_due_ || has_moved(kPlain) || has_moved(kAccelerated);
+}
+
 void PackingScore::renew() {
-  target_.renew(mix_.byPopularity(), mix_.size());
-  mix_.mark();
-  renewed_at_ = mix_.arrivals();
-  window_at_ = mix_.size();
-  nodes_at_ = state_.nodeCount();
-  empty_kinds_.clear();
+  facts_.renew();
+  const std::vector<TypicalPod> pods = typical_pods_.estimate(facts_);
+  scale_.renew(facts_, pods);
+  usage_.renew();
+  fragmentation_.renew(pods);
+  scarcity_.renew(facts_, usage_.all(), pods);
+  if (weights_.price > 0) opening_.renew(usage_.all());
   ++snapshot_;
+  sums_then_ = usage_.sums();
+  // A snapshot reads all nodes and pods: so many arrivals share that work.
+  const auto running = static_cast<std::uint64_t>(usage_.workloadPods());
+  const auto longest =
+      std::max<std::uint64_t>({weights_.window, running / 8, state_.nodeCount(), 1});
+  renewal_due_ = arrivals_ + std::clamp<std::uint64_t>(std::max(arrivals_, running), 1, longest);
 }
 
-// Zero where the pod fits by its count. Pods that request cpu and memory always do, on a node
-// where all others do so, too: the filter has let them in.
-std::int64_t PackingScore::overcommitment(NodeIndex node, const Requests& requests) const {
-  double most = 0;
-  for (const ResourceId resource : {kCpu, kMemory}) {
-    const std::int64_t asked = countedFor(resource, requests);
-    const std::int64_t whole = state_.allocatable(resource, node);
-    if (asked <= 0 || whole <= 0) continue;
-    const double lacking =
-        static_cast<double>(asked) - static_cast<double>(countedFree(state_, resource, node));
-    most = std::max(most, 1000 * lacking / static_cast<double>(whole));
-  }
-  if (most <= 0) return 0;
-  return kOvercommitted +
-         kOvercommitment * static_cast<std::int64_t>(std::min(most, kMostOvercommitment));
+void PackingScore::setPod(const Requests& requests) {
+  if (pod_.snapshot == snapshot_ && pod_.requests == requests) return;
+  pod_.requests = requests;
+  ++pod_.number;
+  pod_.snapshot = snapshot_;
+  pod_.amounts = scale_.requested(requests.amounts);
+  pod_.pod_class = scale_.classOf(pod_.amounts);
+  pod_.best_effort = requests.amounts.empty() || requests.amounts.front().resource > kMemory;
 }
 
-std::int64_t PackingScore::costOf(const TargetWorkload::Free& free, std::int64_t size) const {
-  return target_.wasteOf(free) +
-         scaled(target_.imbalanceOf(free, size), weights_.imbalance_permille);
-}
-
-std::size_t PackingScore::emptyKindOf(NodeIndex node) {
-  if (state_.requested(kPods, node) > 0) return kMostKinds;
-  const TargetWorkload::Kind kind = target_.kindOf(node);
-  const auto known = std::ranges::find(empty_kinds_, kind, &EmptyKind::kind);
-  const auto index = static_cast<std::size_t>(known - empty_kinds_.begin());
-  if (known == empty_kinds_.end() && index < kMostKinds) {
-    const TargetWorkload::Free free = target_.freeOn(node);
-    const std::int64_t size = target_.sizeOf(free);
-    empty_kinds_.push_back({.kind = kind, .cost = costOf(free, size), .size = size, .scored = {}});
-  }
-  return index;
-}
-
-const PackingScore::NodeTerms& PackingScore::termsOf(NodeIndex node) {
-  if (terms_.size() < state_.slots()) terms_.resize(state_.slots());
-  NodeTerms& terms = terms_[node];
-  if (terms.snapshot == snapshot_ && terms.version == state_.nodeVersion(node)) return terms;
-  terms.snapshot = snapshot_;
-  terms.version = state_.nodeVersion(node);
-  terms.empty_kind = emptyKindOf(node);
-  if (terms.empty_kind < kMostKinds) {
-    terms.size = empty_kinds_[terms.empty_kind].size;
-    terms.cost = empty_kinds_[terms.empty_kind].cost;
+PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests) {
+  if (snapshot_ == 0) renew();
+  setPod(requests);
+  const NodeUsage::Node& node = usage_.at(index);
+  const Scarcity::Node& scarce = scarcity_.at(index);
+  PackingTerms terms;
+  if (node.empty_kind < by_kind_.size()) {
+    KindTerms& known = by_kind_[node.empty_kind];
+    if (known.pod != pod_.number || known.refusing != scarce.refusing)
+      known = {pod_.number, scarce.refusing, fitOf(index, node, scarce.refusing)};
+    terms = known.terms;
   } else {
-    const TargetWorkload::Free free = target_.freeOn(node);
-    terms.size = target_.sizeOf(free);
-    terms.cost = costOf(free, terms.size);
+    terms = fitOf(index, node, scarce.refusing);
+  }
+  terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
+  if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);
+  return terms;
+}
+
+// The terms that follow from the node's resources.
+PackingTerms PackingScore::fitOf(NodeIndex index, const NodeUsage::Node& node,
+                                 std::uint64_t refusing) {
+  PackingTerms terms;
+  terms.fragmentation = fragmentationOf(index, node, refusing);
+  terms.stranding = strandingOf(node);
+  if (scarcity_.strands(node, pod_.amounts)) terms.scarcity = kStrandsScarceResource;
+  if (weights_.mode == PackingMode::kPack) return terms;
+  const double whole = scale_.worth(node.allocatable);
+  if (!node.in_use) {
+    const double doublings = std::log2(opening_.relativePrice(node, pod_.amounts));
+    terms.opening = weights_.opening + weights_.price * doublings;
+  } else if (whole > 0 && pod_.pod_class == node.node_class) {
+    terms.fullness = -weights_.fullness * (1 - scale_.worth(node.free) / whole);
+  }
+  // Stranded accelerators are worth opening a node.
+  if (node.node_class == kPlain) {
+    terms.stranding =
+        std::clamp(terms.stranding, kBestFit - terms.fullness, kWorstFit - terms.fullness);
   }
   return terms;
 }
 
+double PackingScore::fragmentationOf(NodeIndex index, const NodeUsage::Node& node,
+                                     std::uint64_t refusing) {
+  if (weights_.fragmentation == 0 && !fragmentation_.hasDevices()) return 0;
+  Fragmentation::Free free = fragmentation_.freeOn(index, node.node_class, node.free, refusing);
+  if (weights_.fragmentation == 0)
+    return weights_.device_shares * fragmentation_.take(free, pod_.amounts);
+  if (index >= fragmentation_of_.size()) fragmentation_of_.resize(state_.slots());
+  KnownFragmentation& before = fragmentation_of_[index];
+  if (before.snapshot != snapshot_ || before.version != node.version)
+    before = {node.version, snapshot_, fragmentation_.of(free)};
+  const double spoiled = fragmentation_.take(free, pod_.amounts);
+  return weights_.fragmentation * (fragmentation_.of(free) - before.value) +
+         weights_.device_shares * spoiled;
+}
+
+// Consolidate weighs it against opening a node, which must not depend on the size of the pod.
+double PackingScore::strandingOf(const NodeUsage::Node& node) const {
+  constexpr double kSmallestPod = 0.1;  // of the mean pod
+  const PackingWeights::Stranding& weights = weights_.stranding[node.node_class];
+  const double pods = strandedBy(scale_, node, pod_.amounts, weights.tolerance);
+  if (pods == 0) return 0;
+  const ResourceScale::Amounts& mean = scale_.meanPod(node.node_class);
+  if (weights_.mode == PackingMode::kPack)
+    return weights.points * pods * scale_.capacity(mean, node.node_class);
+  const double worth = scale_.worth(mean);
+  if (worth <= 0) return 0;
+  return weights.points * pods / std::max(scale_.worth(pod_.amounts) / worth, kSmallestPod);
+}
+
+// A pod without accelerators takes none of a node's.
+double PackingScore::demandOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
+  if (scarce.demand <= kLeastDemand || pod_.pod_class != node.node_class) return 0;
+  return weights_.demand * (std::min(scarce.demand, kMostDemand) - kLeastDemand);
+}
+
+double PackingScore::lastOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
+  if (node.in_use) return 0;
+  // A GPU cluster fills best when nodes of all kinds are left until the end.
+  if (weights_.mode == PackingMode::kPack && node.node_class == kAccelerated)
+    return scarce.rare_size ? weights_.last_of_size * scarce.last_of_size : 0;
+  return weights_.last_of_size * scarce.last_of_size + weights_.last_of_pool * scarce.last_of_pool;
+}
+
+// By the count of kube-scheduler's scores: 100m and 200Mi for a container without requests. Of
+// nodes that are full by it, the least overcommitted one is best.
+double PackingScore::overcommitmentOf(NodeIndex node) const {
+  constexpr double kMost = 10;  // times the node
+  const auto beyond = [&](ResourceId resource, std::int64_t counted, std::int64_t asked) {
+    const auto whole = static_cast<double>(state_.allocatable(resource, node));
+    return whole > 0 ? (static_cast<double>(counted) + static_cast<double>(asked)) / whole - 1 : 0;
+  };
+  const double most =
+      std::max(beyond(kCpu, state_.nonZeroCpu(node), pod_.requests.non_zero_cpu),
+               beyond(kMemory, state_.nonZeroMemory(node), pod_.requests.non_zero_memory));
+  return most <= 0 ? 0 : kOvercommitted * (1 + std::min(most / kMost, 1.0));
+}
+
 std::int64_t PackingScore::score(NodeIndex node, const Requests& requests) {
-  const NodeTerms& terms = termsOf(node);
-  if (terms.empty_kind == kMostKinds) return scoreWith(terms, node, requests);
-  EmptyKind& empty = empty_kinds_[terms.empty_kind];
-  if (empty.scored != requests) {
-    empty.scored = requests;
-    empty.score = scoreWith(terms, node, requests);
-  }
-  return empty.score;
+  constexpr double kMostCost = 1e15;
+  // Many pods cost nothing on many nodes: 0 must not be the border between two steps.
+  constexpr double kOffset = 0.25;
+  const std::int64_t quantum = std::max<std::int64_t>(weights_.quantum, 1);
+  const double cost = std::clamp(terms(node, requests).sum(), -kMostCost, kMostCost);
+  return -quantum *
+         static_cast<std::int64_t>(std::floor(cost / static_cast<double>(quantum) + kOffset));
 }
 
-std::int64_t PackingScore::scoreWith(const NodeTerms& before, NodeIndex node,
-                                     const Requests& requests) const {
-  TargetWorkload::Free free = target_.freeOn(node);
-  const TargetWorkload::Amounts had = free.amounts;
-  const bool empty = state_.requested(kPods, node) == 0;
-  std::int64_t spoiled = 0;
-  const std::uint32_t asked = target_.take(free, requests, spoiled);
-  std::int64_t cost = costOf(free, before.size) - before.cost + scaled(spoiled, weights_.devices);
-  if (weights_.scarcity > 0) cost += scaled(target_.scarceRoom(free, asked), weights_.scarcity);
-  if (weights_.stranding > 0) {
-    // A pod that opens a node for its GPUs leaves the others to pods that need less beside them.
-    // If it paid for these, it would open the nodes that have the fewest GPUs.
-    const std::uint32_t exempt = empty ? asked : 0;
-    cost += scaled(target_.strandedOf(free.amounts, exempt) - target_.strandedOf(had, exempt),
-                   weights_.stranding);
-  }
-  if (weights_.opening > 0 && empty) {
-    cost += weights_.opening * kUnit - scaled(target_.sizeFor(free, asked), weights_.opening_size);
-  }
-  const std::int64_t used = std::max<std::int64_t>(before.size - target_.roomOf(free), 0);
-  cost -= scaled(used, weights_.fullness);
-  cost += overcommitment(node, requests) * kUnit;
-  const std::int64_t quantum = weights_.quantum * kUnit;
-  // A pod that wastes nothing costs zero in mode Pack: that is no border between two steps.
-  if (weights_.mode == PackingMode::kPack) cost += quantum / 4;
-  const bool ranked = weights_.large_first && !(empty && target_.isSpare(node));
-  const std::int64_t front = ranked ? target_.rankOf(node, kTies - 1) : 0;
-  return -floorDiv(cost, quantum) * kTies + front;
-}
-
-double PackingScore::waste(NodeIndex node) const {
-  return static_cast<double>(target_.wasteOf(target_.freeOn(node))) / kUnit;
-}
-
-double PackingScore::imbalance(NodeIndex node) const {
-  const TargetWorkload::Free free = target_.freeOn(node);
-  return static_cast<double>(target_.imbalanceOf(free, target_.sizeOf(free))) / kUnit;
+bool PackingScore::isAlternative(const Requests& requests, NodeIndex best, NodeIndex other,
+                                 bool may_open) {
+  const PackingTerms here = terms(best, requests);
+  const PackingTerms there = terms(other, requests);
+  const NodeUsage::Node& node = usage_.at(other);
+  const double last = lastOf(node, scarcity_.at(other));
+  const bool consolidates = weights_.mode == PackingMode::kConsolidate;
+  // Demand that the pod itself is part of, since it has no other nodes, is on both.
+  const double tolerated = weights_.demand / 10 + (consolidates ? last : 0);
+  if (there.scarcity > here.scarcity + tolerated) return false;
+  if (there.overcommitment > 0 && here.overcommitment == 0) return false;
+  if (node.in_use) return true;
+  if (scarcity_.hasScarceResource(node) || (!consolidates && node.node_class == kAccelerated))
+    return false;
+  return may_open || there.sum() - here.scarcity <= kWorstFit;
 }
 
 }  // namespace stowage::placement

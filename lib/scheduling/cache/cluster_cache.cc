@@ -89,6 +89,7 @@ ClusterCache::NodeChange ClusterCache::setNode(const kubeapi::NodePtr& node) {
     return change;
   }
   ++changes_;
+  ++node_changes_;
   const std::uint32_t taint_class = taint_classes_.acquire(node->taints);
   if (info.node != nullptr) taint_classes_.release(info.node->taints);
   info.taint_class = taint_class;
@@ -136,6 +137,7 @@ bool ClusterCache::removeNode(const Symbol& name) {
   const auto found = nodes_.find(name);
   if (found == nodes_.end() || found->second->node == nullptr) return false;
   ++changes_;
+  ++node_changes_;
   NodeInfo& info = *found->second;
   for (const CachedPod* pod : info.pods) peers_.podLeft(*pod);
   peers_.removeNode(info.index);
@@ -184,6 +186,7 @@ void ClusterCache::attach(CachedPod& pod, NodeInfo& info) {
   pod.position = static_cast<std::uint32_t>(info.pods.size());
   info.pods.push_back(&pod);
   info.ports.add(pod.ports);
+  pod.role = roleOf(*pod.pod);
   pod.priority = pod.pod->spec.priority;
   info.priorities.add(pod.priority);
   if (info.index != kNoNode) {
@@ -269,13 +272,17 @@ ClusterCache::PlacedChange ClusterCache::setPlaced(const kubeapi::PodPtr& pod) {
 void ClusterCache::replaceObject(CachedPod& pod, const kubeapi::PodPtr& fresh) {
   const kubeapi::ObjectMeta& before = pod.pod->meta;
   const bool counts_alike =
-      before.labels == fresh->meta.labels &&
+      before.labels == fresh->meta.labels && before.owners == fresh->meta.owners &&
       before.deletion_time.has_value() == fresh->meta.deletion_time.has_value();
   const bool recount = !counts_alike && pod.node->index != kNoNode;
   if (recount) peers_.podLeft(pod);
   pod.pod = fresh;
-  if (recount) peers_.podPlaced(pod);
-  if (!counts_alike) ++changes_;
+  if (counts_alike) return;
+  pod.role = roleOf(*fresh);
+  ++changes_;
+  if (!recount) return;
+  peers_.podPlaced(pod);
+  state_.touch(pod.node->index);
 }
 
 void ClusterCache::assume(const kubeapi::PodPtr& pod, placement::NodeIndex node,

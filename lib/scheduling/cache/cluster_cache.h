@@ -115,6 +115,8 @@ class ClusterCache {
   [[nodiscard]] std::uint64_t changes() const {
     return changes_ + storage_.version() + workloads_.version();
   }
+  // Rises when a node comes or goes, or changes what filters read of it.
+  [[nodiscard]] std::uint64_t nodeChanges() const { return node_changes_; }
   [[nodiscard]] std::size_t podCount() const { return pods_.size(); }
   [[nodiscard]] std::size_t assumedCount() const { return assumed_; }
   [[nodiscard]] std::size_t nodeCount() const { return state_.nodeCount(); }
@@ -163,6 +165,7 @@ class ClusterCache {
   std::unordered_set<CachedPod*> with_absent_;  // ask for resources that no node offers
   std::size_t assumed_ = 0;
   std::uint64_t changes_ = 0;  // of nodes, their pods and namespaces
+  std::uint64_t node_changes_ = 0;
 };
 
 }  // namespace stowage::scheduling

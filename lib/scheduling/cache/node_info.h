@@ -16,12 +16,21 @@ namespace stowage::scheduling {
 
 struct NodeInfo;
 
+// What a pod is to its node.
+enum class PodRole : std::uint8_t {
+  kWorkload,     // it keeps the node in use
+  kDaemon,       // of a DaemonSet, or static: it comes and goes with the node
+  kTerminating,  // a workload pod that is being deleted
+};
+PodRole roleOf(const kubeapi::Pod& pod);
+
 // A pod that occupies a node: bound, or decided by us and not yet seen bound ("assumed").
 struct CachedPod {
   kubeapi::PodPtr pod;
   NodeInfo* node = nullptr;
   std::uint32_t position = 0;  // in node->pods
   bool assumed = false;
+  PodRole role = PodRole::kWorkload;
   std::int32_t priority = 0;  // as counted on the node
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;

@@ -70,12 +70,29 @@ class FilterPlugin {
   }
 };
 
+// Keeps a score from giving one node most of a workload. It is asked after the scores.
+class ReplicaSpreading {
+ public:
+  virtual ~ReplicaSpreading() = default;
+  // How many of the pod's replicas the node has. With kMost or kAll it should not get this one.
+  enum class Share : std::uint8_t { kFair, kMost, kAll };
+  [[nodiscard]] virtual Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const = 0;
+  // Whether a pod goes to `other`, which it likes as much, instead of a node with this share.
+  [[nodiscard]] virtual bool isAlternative(const Shape& shape, Share share,
+                                           placement::NodeIndex best,
+                                           placement::NodeIndex other) = 0;
+};
+
 class ScorePlugin {
  public:
   virtual ~ScorePlugin() = default;
   // How the raw values of all feasible nodes become 0 to 100. kNone: score() returns 0 to 100.
   [[nodiscard]] virtual placement::Normalise normalise() const {
     return placement::Normalise::kNone;
+  }
+  // The same in a profile whose other scores are all preferences.
+  [[nodiscard]] virtual placement::Normalise normaliseBesidePreferences() const {
+    return normalise();
   }
   // False: all nodes are equal for the shape, with a raw value of 0. score() is then not called.
   [[nodiscard]] virtual bool applies(const Shape& /*shape*/) const { return true; }
@@ -96,6 +113,12 @@ class ScorePlugin {
   // If this number changes for a shape, all scores for it are void: for scores that read more than
   // the node. 0: never. Must be cheap.
   [[nodiscard]] virtual std::uint64_t epoch(const Shape& /*shape*/) const { return 0; }
+  // The terms of score(), for people. Empty: it has none.
+  [[nodiscard]] virtual std::string describe(const Shape& /*shape*/, const NodeView& /*node*/) {
+    return {};
+  }
+  // Null: the plugin does not care where the replicas of a workload are.
+  [[nodiscard]] virtual ReplicaSpreading* replicaSpreading() { return nullptr; }
 };
 
 // The result of a filter that rejects a node for its only reason.

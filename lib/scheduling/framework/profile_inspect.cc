@@ -65,6 +65,10 @@ PodInspection ProfileRunner::inspect(const Attempt& attempt,
   } else {
     found.chosen = cache_.state().nodeName(choice.node);
   }
+  if (crowded_ != placement::kNoNode) {
+    found.selection = "Packing: " + cache_.state().nodeName(crowded_).str() +
+                      " scores best, but has more than half of the replicas (spreadReplicas)";
+  }
   std::vector<NodeIndex> feasible;
   peers_.prepare(attempt, shape);
   const auto results = cached_results_->verdicts(attempt.shape);
@@ -77,6 +81,8 @@ PodInspection ProfileRunner::inspect(const Attempt& attempt,
     found.nodes.push_back(findingOf(shape, node, result));
   }
   found.scores = localScores(attempt.shape, feasible);
+  for (std::size_t i = 0; i < found.scores.size() && choice.node != placement::kNoNode; ++i)
+    found.scores[i].terms = scores_[i]->describe(shape, cache_.view(cache_.nodeAt(choice.node)));
   peers_.inspectScores(feasible, found.scores);
   inspectSelection(attempt, blocked, feasible, found);
   return found;
@@ -110,8 +116,7 @@ std::vector<ScoreFinding> ProfileRunner::localScores(ShapeId id,
   for (std::size_t i = 0; i < findings.size(); ++i) {
     const auto [low, high] = std::minmax_element(findings[i].raw.begin(), findings[i].raw.end());
     for (const std::int64_t value : findings[i].raw) {
-      findings[i].normalised.push_back(
-          placement::normalised(scores_[i]->normalise(), value, *low, *high));
+      findings[i].normalised.push_back(placement::normalised(normalise_[i], value, *low, *high));
     }
   }
   return findings;

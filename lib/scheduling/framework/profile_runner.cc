@@ -98,9 +98,16 @@ std::vector<placement::ScoreColumn> ProfileRunner::addScores(const Handle& handl
     column.weight = use.weight;
     column.raw_breaks_ties = plugin->rawBreaksTies();
     columns.push_back(column);
+    if (isPreference(definition)) preferences_.push_back(scores_.size());
+    if (spreading_ == nullptr) spreading_ = plugin->replicaSpreading();
     reads_images_ |= plugin->readsImages();
     score_names_.push_back(use.name);
     scores_.push_back(std::move(plugin));
+  }
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (columns.size() == preferences_.size() + 1)
+      columns[i].normalise = scores_[i]->normaliseBesidePreferences();
+    normalise_.push_back(columns[i].normalise);
   }
   // Their names stand behind those of the cached scores.
   for (const auto& [definition, use] : inter_pod) {
@@ -319,6 +326,7 @@ Choice ProfileRunner::choose(const Attempt& attempt, std::span<const NodeFilterR
   const Shape& shape = shapes_.at(id);
   forgetIfStale(id);
   forgetScoresIfStale(id);
+  crowded_ = kNoNode;
   const bool peers = peers_.prepare(attempt, shape);
   if (namesNodes(shape) && shape.required_nodes.nodeNames()->size() <= kFewNames) {
     bool several = false;
@@ -328,7 +336,7 @@ Choice ProfileRunner::choose(const Attempt& attempt, std::span<const NodeFilterR
   const bool all =
       peers || !blocked.empty() || attempt.advice != nullptr || !attempt.avoided.empty();
   if (all) return decideAmongAll(attempt, blocked);
-  return selection_ == nullptr ? cached_results_->choose(id) : selectFromIndex(attempt);
+  return selection_ == nullptr ? selectAndSpread(attempt) : selectFromIndex(attempt);
 }
 
 FilterResult ProfileRunner::checkNow(const Attempt& attempt, NodeIndex node) {

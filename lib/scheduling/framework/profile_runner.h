@@ -149,6 +149,11 @@ class ProfileRunner final : private placement::NodeRules {
   placement::Choice selectFromTotals(const Attempt& attempt, std::size_t feasible);
   placement::Choice selectFromIndex(const Attempt& attempt);
   placement::Choice selectByPlugin(const Attempt& attempt, const placement::Candidates& nodes);
+  // The rule of ReplicaSpreading (profile_spreading.cc).
+  placement::Choice selectAndSpread(const Attempt& attempt);
+  void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
+  [[nodiscard]] bool isLikedAsMuch(const placement::ScoreIndex& index, placement::NodeIndex node,
+                                   placement::NodeIndex as) const;
   void inspectSelection(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
                         std::span<const placement::NodeIndex> feasible, PodInspection& found);
   void keepCandidates(const Attempt& attempt, std::span<const NodeFilterResult> blocked);
@@ -168,6 +173,11 @@ class ProfileRunner final : private placement::NodeRules {
   ClusterCache& cache_;
   std::vector<LocalFilter> filters_;  // by rule, i.e. position in the profile
   std::vector<std::unique_ptr<ScorePlugin>> scores_;
+  std::vector<placement::Normalise> normalise_;  // of each of scores_
+  std::vector<std::size_t> preferences_;         // positions in scores_
+  ReplicaSpreading* spreading_ = nullptr;        // of one of scores_
+  // The node that the last decision has passed over for its replicas.
+  placement::NodeIndex crowded_ = placement::kNoNode;
   InterPodRules peers_;
   std::unique_ptr<SelectionPlugin> selection_;  // null: the highest sum of scores decides
   RecentArrivals arrivals_;

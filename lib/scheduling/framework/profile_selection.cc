@@ -28,7 +28,10 @@ std::string ProfileRunner::addSelection(const Handle& handle) {
 Choice ProfileRunner::selectFromTotals(const Attempt& attempt, std::size_t feasible) {
   const ScoredNode first = placement::selectFirst(totals_);
   Choice choice{.node = first.node, .score = first.score, .feasible = feasible, .evaluated = 0};
-  if (selection_ == nullptr) return choice;
+  if (selection_ == nullptr) {
+    spreadFromTotals(attempt, choice);
+    return choice;
+  }
   candidates_.clear();
   for (const ScoredNode& node : totals_) {
     if (node.score == first.score) candidates_.push_back(node.node);

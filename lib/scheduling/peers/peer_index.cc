@@ -11,6 +11,7 @@ void PeerIndex::podPlaced(const CachedPod& pod) {
   pods_[pod.pod->meta.ns].insert(pod);
   counters_.podPlaced(*pod.pod, pod.node->index);
   terms_.podPlaced(*pod.pod, pod.node->index);
+  replicas_.podPlaced(*pod.pod, pod.node->index);
 }
 
 void PeerIndex::podLeft(const CachedPod& pod) {
@@ -19,6 +20,7 @@ void PeerIndex::podLeft(const CachedPod& pod) {
   if (found->second.empty()) pods_.erase(found);
   counters_.podLeft(*pod.pod, pod.node->index);
   terms_.podLeft(*pod.pod, pod.node->index);
+  replicas_.podLeft(*pod.pod, pod.node->index);
 }
 
 bool PeerIndex::setNamespace(const kubeapi::NamespacePtr& ns) {
@@ -35,11 +37,15 @@ bool PeerIndex::removeNamespace(const Symbol& name) {
 
 bool PeerIndex::consistent() const {
   TermIndex terms(namespaces_);
+  ReplicaCounts replicas;
   for (const auto& [ns, pods] : pods_) {
-    pods.candidates(std::nullopt,
-                    [&](const CachedPod& pod) { terms.podPlaced(*pod.pod, pod.node->index); });
+    pods.candidates(std::nullopt, [&](const CachedPod& pod) {
+      terms.podPlaced(*pod.pod, pod.node->index);
+      replicas.podPlaced(*pod.pod, pod.node->index);
+    });
   }
-  return counters_.consistent() && terms.sameAs(terms_) && topology_.consistent();
+  return counters_.consistent() && terms.sameAs(terms_) && replicas == replicas_ &&
+         topology_.consistent();
 }
 
 void PeerIndex::forPods(const PodTerm& term, const PodCounters::Visit& visit) const {

@@ -11,6 +11,7 @@
 #include "scheduling/peers/pod_counters.h"
 #include "scheduling/peers/pod_terms.h"
 #include "scheduling/peers/pods_by_labels.h"
+#include "scheduling/peers/replica_counts.h"
 #include "scheduling/peers/term_index.h"
 
 namespace stowage::scheduling {
@@ -36,6 +37,7 @@ class PeerIndex {
   NodeTopology& topology() { return topology_; }
   PodCounters& counters() { return counters_; }
   [[nodiscard]] const TermIndex& terms() const { return terms_; }
+  [[nodiscard]] const ReplicaCounts& replicas() const { return replicas_; }
   [[nodiscard]] const NamespaceLabels& namespaces() const { return namespaces_; }
 
   // Recounts everything; false when something differs (debug and tests).
@@ -48,6 +50,7 @@ class PeerIndex {
   NodeTopology topology_;
   PodCounters counters_;
   TermIndex terms_;
+  ReplicaCounts replicas_;
   std::unordered_map<Symbol, PodsByLabels> pods_;  // by namespace
 };
 

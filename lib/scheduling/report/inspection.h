@@ -27,6 +27,7 @@ struct ScoreFinding {
   std::int64_t weight = 1;
   std::vector<std::int64_t> raw;
   std::vector<std::int64_t> normalised;  // 0..100
+  std::string terms = {};                // of the raw value of the chosen node, if it has any
 };
 
 // What preemption would do for a pod that no node takes.

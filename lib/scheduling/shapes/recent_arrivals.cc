@@ -22,33 +22,24 @@ std::size_t nodeRulesIn(const ShapeSpec& spec) {
   return rules;
 }
 
-// Of cpu and memory, what scores count: they have a default for containers without requests.
-kubeapi::ResourceList countedRequests(const ShapeSpec& spec) {
+kubeapi::ResourceList requestsOf(const ShapeSpec& spec) {
   using kubeapi::Quantity;
   static const Symbol cpu("cpu");
   static const Symbol memory("memory");
-  std::int64_t milli_cpu = spec.non_zero_cpu;
-  std::int64_t bytes = spec.non_zero_memory;
   kubeapi::ResourceList list;
   for (const auto& [name, amount] : spec.amounts) {
     if (name == cpu) {
-      milli_cpu = std::max(milli_cpu, amount);
-    } else if (name == memory) {
-      bytes = std::max(bytes, amount);
-    } else if (list.size() < kMostArrivalResources) {
+      list.emplace_back(name, Quantity::fromMilli(amount));
+    } else if (name == memory || list.size() < kMostArrivalResources) {
       list.emplace_back(name, Quantity::fromInteger(amount));
     }
   }
-  list.emplace_back(cpu, Quantity::fromMilli(milli_cpu));
-  list.emplace_back(memory, Quantity::fromInteger(bytes));
-  std::sort(list.begin(), list.end(),
-            [](const auto& a, const auto& b) { return a.first < b.first; });
   return list;
 }
 
 kubeapi::PodPtr arrivalOf(const ShapeSpec& spec) {
   auto pod = std::make_shared<kubeapi::Pod>();
-  pod->spec.containers.emplace_back().requests = countedRequests(spec);
+  pod->spec.containers.emplace_back().requests = requestsOf(spec);
   if (nodeRulesIn(spec) <= kMostArrivalRules) {
     pod->spec.node_selector = spec.node_selector;
     pod->spec.affinity.node_required = spec.node_required;

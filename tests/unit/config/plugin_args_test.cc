@@ -10,7 +10,7 @@
 #include "scheduling/plugins/inter_pod_affinity/inter_pod_affinity.h"
 #include "scheduling/plugins/node_affinity/node_affinity_args.h"
 #include "scheduling/plugins/node_resources_fit/node_resources_fit_args.h"
-#include "scheduling/plugins/packing/packing_plugin.h"
+#include "scheduling/plugins/packing/packing_args.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/plugins/random/random_args.h"
 #include "scheduling/plugins/volume_binding/volume_binding_args.h"
@@ -46,6 +46,17 @@ TEST(PluginArgs, PackingConsolidatesUnlessItIsToldToPack) {
   const auto pack = loadArgs("Packing", "{mode: Pack}");
   ASSERT_TRUE(pack.has_value()) << pack.error().message();
   EXPECT_EQ(pack->profiles[0].args.get<PackingArgs>().mode, placement::PackingMode::kPack);
+}
+
+TEST(PluginArgs, PackingTakesPricesAndWritesThemAgain) {
+  const auto config = loadArgs("Packing",
+                               "{spreadReplicas: false, resourceWeights: {example.com/fpga: 8}, "
+                               "instanceTypePrices: {m5.large: 0.096}}");
+  ASSERT_TRUE(config.has_value());
+  const auto& args = config->profiles[0].args.get<PackingArgs>();
+  EXPECT_FALSE(args.spread_replicas);
+  EXPECT_EQ(scheduling::Prices(args.prices).weightOf("example.com/fpga"), 8);
+  EXPECT_THAT(schedulerConfigYaml(*config), HasSubstr("\"m5.large\": 0.096"));
 }
 
 TEST(PluginArgs, PackingTakesItsThreeSettings) {
@@ -292,6 +303,9 @@ struct BadArgs {
 const BadArgs kBadArgs[] = {
     {"Packing", "{window: 0}", "args.window: is 0; give 1 to 65536"},
     {"Packing", "{mode: pack}", "args.mode: is \"pack\"; give Consolidate or Pack"},
+    {"Packing", "{resourceWeights: {gpu: 1}}", "resourceWeights.gpu: is no resource of nodes"},
+    {"Packing", "{resourceWeights: {cpu: 0}}", "resourceWeights.cpu: is 0"},
+    {"Packing", "{instanceTypePrices: {a: -1}}", "instanceTypePrices.a: is -1; give 0 to"},
     {"Packing", "{quantum: -1}", "args.quantum: is -1"},
     {"Packing", "{imbalanceWeight: -0.5}", "args.imbalanceWeight: is -0.5; give 0 to 1000"},
     {"Packing", "{imbalanceWeight: .inf}", "args.imbalanceWeight: is the text \".inf\""},

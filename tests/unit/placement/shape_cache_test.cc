@@ -68,8 +68,9 @@ TEST(Normalised, FollowsUpstreamsArithmeticAndSurvivesExtremes) {
       {Normalise::kMinMax, 13, -7, 13, 100},
       {Normalise::kMinMax, 0, -7, 13, 35},
       {Normalise::kMinMax, 5, 5, 5, 100},
-      {Normalise::kSteps, 5, 0, 1023, 100},  // one step: the rest only breaks ties
-      {Normalise::kSteps, 1024, -1, 2048, 66},
+      {Normalise::kNearMax, 0, -1, kNearMaxRange, 100},
+      {Normalise::kNearMax, -1, -1, kNearMaxRange, 0},
+      {Normalise::kNearMax, kLeast, kLeast, kMost, 0},
       {Normalise::kMinMax, kMost, kLeast, kMost, 100},
       {Normalise::kMinMax, kLeast, kLeast, kMost, 0},
       {Normalise::kMinMax, 0, kLeast, kMost, 50},

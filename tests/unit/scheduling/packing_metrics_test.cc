@@ -35,6 +35,15 @@ TEST(PackingMetrics, PodsThatComeWithANodeDoNotMakeItUsed) {
   EXPECT_EQ(report.empty.requested[3], 2);
 }
 
+TEST(PackingMetrics, CostIsCoresAndAnEighthOfTheGibAnd32ForEachGpu) {
+  ClusterCache cache;
+  cache.setNode(makeNode("used").cpu("4").memory("16Gi").allocatable("nvidia.com/gpu", "2"));
+  cache.setNode(makeNode("empty").cpu("2").memory("8Gi"));
+  cache.setPlaced(makePod("a").node("used"));
+  EXPECT_DOUBLE_EQ(packingOf(cache).used.cost, 70);
+  EXPECT_DOUBLE_EQ(packingOf(cache).empty.cost, 3);
+}
+
 // An average pod asks for 2 cores and 3 Gi: "full" has cores to spare, but not the memory.
 TEST(PackingMetrics, RoomIsStrandedWhereSomethingElseIsUsedUp) {
   ClusterCache cache;

@@ -2,21 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "scheduling/framework/registry.h"
-#include "scheduling/hashing.h"
 
 namespace stowage::scheduling {
-namespace {
 
-constexpr const char* kConsolidate = "Consolidate";
-constexpr const char* kPack = "Pack";
-
-// Longer lists of rules are not kept: a pod that has them counts as one that accepts every node.
-constexpr std::size_t kMostRules = 32;
-
-}  // namespace
+using placement::NodeIndex;
 
 PluginDefinition definePacking() {
   using enum ExtensionPoint;
@@ -30,112 +24,57 @@ PluginDefinition definePacking() {
   return plugin;
 }
 
-void PackingArgs::read(config::ObjectReader& reader) {
-  std::string name;
-  if (reader.text("mode", name)) {
-    if (name == kPack) {
-      mode = placement::PackingMode::kPack;
-    } else if (name == kConsolidate) {
-      mode = placement::PackingMode::kConsolidate;
-    } else {
-      reader.problem("mode", fmt::format("is \"{}\"", name), "give Consolidate or Pack");
-    }
-  }
-  // Above a million thousandths every node would look alike; longer windows would never forget.
-  reader.integer("quantum", quantum, std::int64_t{0}, std::int64_t{1'000'000});
-  double weight = imbalance_weight;
-  if (reader.number("imbalanceWeight", weight)) {
-    if (weight < 0 || weight > 1000) {
-      reader.problem("imbalanceWeight", fmt::format("is {}", weight), "give 0 to 1000");
-    } else {
-      imbalance_weight = weight;
-    }
-  }
-  reader.integer("window", window, std::int64_t{1}, std::int64_t{65'536});
-}
-
-void PackingArgs::write(config::YamlWriter& out) const {
-  out.text(0, "apiVersion", config::kStowageArgsVersion);
-  out.text(0, "mode", mode == placement::PackingMode::kPack ? kPack : kConsolidate);
-  out.value(0, "quantum", quantum);
-  out.value(0, "imbalanceWeight", imbalance_weight);
-  out.value(0, "window", window);
-}
-
-namespace {
-
-placement::PackingWeights weightsOf(const PackingArgs& args) {
-  placement::PackingWeights weights = placement::packingWeights(args.mode);
-  if (args.quantum > 0) weights.quantum = args.quantum;
-  weights.imbalance_permille = std::llround(args.imbalance_weight * 1000);
-  weights.window = static_cast<std::uint32_t>(args.window);
-  return weights;
-}
-
-// Node selector and required affinity of a pod, kept as long as its kind counts.
-class NodesByLabels final : public placement::AcceptedNodes {
- public:
-  NodesByLabels(const ClusterCache& cache, const RequiredNodes& required)
-      : cache_(cache), required_(required) {}
-  [[nodiscard]] bool accepts(placement::NodeIndex node) const override {
-    const NodeInfo& info = cache_.nodeAt(node);
-    return info.node == nullptr || required_.matches(info.node->meta.labels, info.name);
-  }
-
- private:
-  const ClusterCache& cache_;
-  const RequiredNodes required_;
-};
-
-std::size_t rulesIn(const ShapeSpec& spec) {
-  std::size_t rules = spec.node_selector.size();
-  if (!spec.node_required) return rules;
-  for (const kubeapi::NodeSelectorTerm& term : spec.node_required->terms) {
-    for (const auto& requirement : term.match_expressions) rules += 1 + requirement.values.size();
-  }
-  return rules;
-}
-
-// Equal for pods that accept the same nodes; never 0.
-std::uint64_t hashOfNodes(const ShapeSpec& spec) {
-  HashBuilder hash;
-  for (const auto& [key, value] : spec.node_selector) {
-    hash.add(key);
-    hash.add(value);
-  }
-  if (spec.node_required) {
-    for (const kubeapi::NodeSelectorTerm& term : spec.node_required->terms) {
-      hash.add(term.match_expressions.size());
-      for (const auto& requirement : term.match_expressions) {
-        hash.add(requirement.key);
-        hash.add(static_cast<std::uint64_t>(requirement.op));
-        for (const auto& value : requirement.values) hash.add(value);
-      }
-    }
-  }
-  return std::uint64_t{hash.value()} | 1U;
-}
-
-}  // namespace
-
 PackingPlugin::PackingPlugin(ClusterCache& cache, const PackingArgs& args)
     : cache_(cache),
-      weights_(weightsOf(args)),
-      score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), weights_)) {}
+      weights_(args.weights()),
+      spread_replicas_(args.spread_replicas),
+      facts_(cache, args.prices),
+      score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), facts_, weights_)) {}
 
 void PackingPlugin::setArrivals(std::span<const Shape* const> shapes) {
-  score_ = std::make_unique<placement::PackingScore>(cache_.stateForScores(), weights_);
+  score_ = std::make_unique<placement::PackingScore>(cache_.stateForScores(), facts_, weights_);
   for (const Shape* shape : shapes) arrived(*shape);
   score_->renewIfStale();
 }
 
 void PackingPlugin::arrived(const Shape& shape) {
-  const RequiredNodes& required = shape.required_nodes;
-  // Pods that name their node (DaemonSets') say nothing about others.
-  const bool by_labels =
-      !required.empty() && !required.nodeNames() && rulesIn(shape.spec) <= kMostRules;
-  score_->arrived(shape.requests->amounts(), by_labels ? hashOfNodes(shape.spec) : 0,
-                  [&] { return std::make_unique<NodesByLabels>(cache_, required); });
+  score_->arrived(shape.requests->amounts(),
+                  facts_.selectionOf(shape.spec.node_selector, shape.spec.node_required));
+}
+
+std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
+  const placement::PackingTerms terms = score_->terms(node.info.index, shape.requests->amounts());
+  std::string text;
+  for (const auto& [name, points] : {std::pair("fragmentation", terms.fragmentation),
+                                     {"stranding", terms.stranding},
+                                     {"fullness", terms.fullness},
+                                     {"opening", terms.opening},
+                                     {"scarcity", terms.scarcity},
+                                     {"overcommitment", terms.overcommitment}}) {
+    if (const long long whole = std::llround(points); whole != 0)
+      text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, whole);
+  }
+  return text;
+}
+
+// A node with more than half of the replicas would have more than half, rounded up, with this pod.
+ReplicaSpreading::Share PackingPlugin::shareOf(const kubeapi::Pod& pod, NodeIndex node) const {
+  const ReplicaCounts::Count siblings = cache_.peers().replicas().siblingsOf(pod, node);
+  if (2 * siblings.on_node <= siblings.all || sharesSingleNodeClaim(pod)) return Share::kFair;
+  return siblings.on_node == siblings.all ? Share::kAll : Share::kMost;
+}
+
+// No filter keeps such pods together, but on a second node the volume would not attach.
+bool PackingPlugin::sharesSingleNodeClaim(const kubeapi::Pod& pod) const {
+  return std::ranges::any_of(pod.spec.volumes, [&](const kubeapi::PodVolume& volume) {
+    if (volume.kind != kubeapi::PodVolume::Kind::kClaim) return false;
+    const ClaimKey key{pod.meta.ns, volume.claim_name};
+    if (cache_.claimUsers().count(key) == 0) return false;
+    const auto* claim = cache_.storage().claim(key);
+    return claim == nullptr ||
+           std::ranges::none_of(claim->object->access_modes,
+                                [](const Symbol& mode) { return mode.view().ends_with("Many"); });
+  });
 }
 
 }  // namespace stowage::scheduling

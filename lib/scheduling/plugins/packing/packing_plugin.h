@@ -1,37 +1,30 @@
-// Packing: prefers the node on which the pod wastes least (placement/packing/packing.h). It learns
-// the workload from the pods that arrive in its profile: their requests, and the nodes that they
-// accept by their labels.
-// Single-threaded.
+// Packing: prefers the node on which the pod costs least (placement/packing/packing.h), and keeps
+// the replicas of a workload from sharing one node. Single-threaded.
 #pragma once
 
 #include <cstdint>
 #include <memory>
+#include <string>
 
-#include "config/object_reader.h"
-#include "config/yaml_writer.h"
 #include "placement/packing/packing.h"
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/framework/plugin.h"
+#include "scheduling/plugins/packing/cache_facts.h"
+#include "scheduling/plugins/packing/packing_args.h"
 
 namespace stowage::scheduling {
 
-// See docs/configuration.md.
-struct PackingArgs {
-  placement::PackingMode mode = placement::PackingMode::kConsolidate;
-  std::int64_t quantum = 0;       // thousandths of the mean node; 0: the built-in default
-  double imbalance_weight = 2.0;  // factor of the change of imbalance
-  std::int64_t window = 1024;     // arrivals that make up the target workload
-
-  void read(config::ObjectReader& reader);
-  void write(config::YamlWriter& out) const;
-};
-
-class PackingPlugin final : public ScorePlugin {
+class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
  public:
   // `cache` outlives the plugin.
   PackingPlugin(ClusterCache& cache, const PackingArgs& args);
+
   [[nodiscard]] placement::Normalise normalise() const override {
-    return placement::Normalise::kSteps;
+    return placement::Normalise::kMinMax;
+  }
+  // Nodes in use get equal points, so that the pod's preferences decide among them.
+  [[nodiscard]] placement::Normalise normaliseBesidePreferences() const override {
+    return placement::Normalise::kNearMax;
   }
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
     return score_->score(node.info.index, shape.requests->amounts());
@@ -41,10 +34,24 @@ class PackingPlugin final : public ScorePlugin {
   [[nodiscard]] std::size_t window() const override { return weights_.window; }
   void setArrivals(std::span<const Shape* const> shapes) override;
   bool renewed() override { return score_->renewIfStale(); }
+  [[nodiscard]] std::string describe(const Shape& shape, const NodeView& node) override;
+  [[nodiscard]] ReplicaSpreading* replicaSpreading() override {
+    return spread_replicas_ ? this : nullptr;
+  }
 
  private:
+  [[nodiscard]] Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const override;
+  // A node is opened only for a workload that has no second node yet.
+  [[nodiscard]] bool isAlternative(const Shape& shape, Share share, placement::NodeIndex best,
+                                   placement::NodeIndex other) override {
+    return score_->isAlternative(shape.requests->amounts(), best, other, share == Share::kAll);
+  }
+  [[nodiscard]] bool sharesSingleNodeClaim(const kubeapi::Pod& pod) const;
+
   ClusterCache& cache_;
   const placement::PackingWeights weights_;
+  const bool spread_replicas_;
+  CacheFacts facts_;
   std::unique_ptr<placement::PackingScore> score_;
 };
 

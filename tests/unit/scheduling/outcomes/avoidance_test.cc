@@ -5,6 +5,7 @@
 
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "testing/scheduling/scheduler_harness.h"
+#include "unit/scheduling/outcomes/packed_harness.h"
 
 namespace stowage::testing {
 namespace {
@@ -54,7 +55,7 @@ class AvoidanceTest : public ::testing::Test {
     return h.metrics.value("stowage_nodes_failing_pods", "avoided_by=" + avoided_by);
   }
 
-  SchedulerHarness h;
+  SchedulerHarness h{withReplicasTogether()};
 };
 
 TEST_F(AvoidanceTest, TheReplacementOfAFailedPodGoesElsewhere) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "testing/scheduling/scheduler_harness.h"
+#include "unit/scheduling/outcomes/packed_harness.h"
 
 namespace stowage::testing {
 namespace {
@@ -93,7 +94,7 @@ class KubeletReportsTest : public ::testing::Test {
     return h.metrics.value("stowage_nodes_failing_pods", "avoided_by=" + avoided_by);
   }
 
-  SchedulerHarness h;
+  SchedulerHarness h{withReplicasTogether()};
 
  private:
   int pods_ = 0;

@@ -1,0 +1,86 @@
+#include "placement/packing/node_usage.h"
+
+#include <algorithm>
+
+namespace stowage::placement {
+
+void NodeUsage::renew() {
+  nodes_.assign(state_.slots(), {});
+  kinds_.clear();
+  sums_ = {};
+  workload_pods_ = 0;
+  for (NodeIndex node = 0; node < state_.slots(); ++node) read(node);
+  version_ = state_.version();
+}
+
+bool NodeUsage::update() {
+  changed_.clear();
+  if (!state_.changedSince(version_, changed_)) {
+    for (NodeIndex node = 0; node < state_.slots(); ++node) changed_.push_back(node);
+  }
+  version_ = state_.version();
+  bool known = true;
+  for (const NodeIndex node : changed_) {
+    at(node);
+    known = known && !scale_.hasNewResource(node);
+  }
+  return known;
+}
+
+void NodeUsage::read(NodeIndex index) {
+  if (index >= nodes_.size()) nodes_.resize(state_.slots());
+  Node& node = nodes_[index];
+  count(node, -1);
+  node = {.version = state_.nodeVersion(index)};
+  if (!state_.present(index)) return;
+  occupancy_.workload_pods = 0;
+  occupancy_.terminating.clear();
+  facts_.occupancyOf(index, occupancy_);
+  node.present = true;
+  node.workload_pods = occupancy_.workload_pods;
+  node.in_use = node.workload_pods > 0;
+  node.price = facts_.priceOf(index);
+  node.allocatable = scale_.allocatable(index);
+  node.node_class = scale_.classOf(node.allocatable);
+  node.free = scale_.free(index);
+  for (const Requests* requests : occupancy_.terminating) {
+    const ResourceScale::Amounts freed = scale_.requested(requests->amounts);
+    for (std::size_t r = 0; r < freed.size(); ++r)
+      node.free[r] = std::min(node.free[r] + freed[r], node.allocatable[r]);
+  }
+  node.free_capacity = scale_.capacity(node.free, node.node_class);
+  if (!node.in_use) {
+    node.tainted = facts_.isTainted(index);
+    node.empty_kind = kindOf(node);
+  }
+  count(node, 1);
+}
+
+std::size_t NodeUsage::kindOf(const Node& node) {
+  const auto known = std::ranges::find_if(kinds_, [&](const Node& kind) {
+    return kind.price == node.price && kind.free == node.free &&
+           kind.allocatable == node.allocatable;
+  });
+  const auto kind = static_cast<std::size_t>(known - kinds_.begin());
+  if (known == kinds_.end() && kind < kMostKinds) kinds_.push_back(node);
+  return kind;
+}
+
+void NodeUsage::count(const Node& node, std::int64_t sign) {
+  if (!node.present) return;
+  // A node that came after the scale was made may be any number of mean nodes.
+  constexpr double kMostCapacity = 1e12;
+  const auto capacity = [&](const ResourceScale::Amounts& amounts) {
+    const double exact = std::min(scale_.capacity(amounts, node.node_class), kMostCapacity);
+    return sign * static_cast<std::int64_t>(exact);
+  };
+  Sums& sums = sums_[node.node_class];
+  const std::int64_t whole = capacity(node.allocatable);
+  sums.capacity += whole;
+  if (!node.in_use) return;
+  sums.in_use += whole;
+  sums.requested += whole - capacity(node.free);
+  workload_pods_ += sign * node.workload_pods;
+}
+
+}  // namespace stowage::placement

@@ -1,0 +1,28 @@
+#include "placement/packing/packing_weights.h"
+
+namespace stowage::placement {
+
+PackingWeights packingWeights(PackingMode mode) {
+  if (mode == PackingMode::kConsolidate) {
+    return {.mode = mode,
+            .stranding = {{{.points = 1000, .tolerance = 2}, {.points = 2000, .tolerance = 1.5}}},
+            .device_shares = 6,
+            .fullness = 200,
+            .opening = 400,
+            .price = 2000,
+            .demand = 20'000,
+            .last_of_size = 4000,
+            .last_of_pool = 2000,
+            .quantum = 20};
+  }
+  return {.mode = mode,
+          .stranding = {{{.points = 0.7}, {.points = 0.7}}},
+          .fragmentation = 1,
+          .device_shares = 6,
+          .demand = 500,
+          .last_of_size = 1000,
+          .last_of_pool = 500,
+          .quantum = 50};
+}
+
+}  // namespace stowage::placement

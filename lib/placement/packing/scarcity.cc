@@ -1,0 +1,179 @@
+#include "placement/packing/scarcity.h"
+
+#include <algorithm>
+#include <map>
+
+#include "placement/packing/fragmentation.h"
+
+namespace stowage::placement {
+namespace {
+
+using Amounts = ResourceScale::Amounts;
+using Nodes = std::span<const NodeUsage::Node>;
+
+// Each is asked about every node. Pods with other selectors count as if they accepted all nodes.
+constexpr std::size_t kMostSelectors = 32;
+constexpr std::size_t kMostShapes = 256;
+// Shares of all nodes that are few: the largest ones, those of a pool, and those that a pod
+// refuses.
+constexpr double kFewLarge = 0.15;
+constexpr double kFewInPool = 0.25;
+constexpr double kFewOthers = 0.25;
+// So many larger nodes with accelerators are few, however small their pool is.
+constexpr double kFewGpuNodes = 8;
+// Nodes of one type differ a little in what they reserve.
+constexpr double kSameSize = 1.05;
+
+// Which nodes each selector accepts, asked once.
+class Selectors {
+ public:
+  explicit Selectors(Nodes nodes) : nodes_(nodes) {}
+  // By slot. Null: all.
+  const std::vector<std::uint8_t>* acceptedBy(const TypicalPod& pod) {
+    if (pod.nodes == nullptr) return nullptr;
+    if (const auto known = accepted_.find(pod.nodes_key); known != accepted_.end())
+      return &known->second;
+    if (accepted_.size() == kMostSelectors) return nullptr;
+    std::vector<std::uint8_t>& accepted = accepted_[pod.nodes_key];
+    for (NodeIndex node = 0; node < nodes_.size(); ++node)
+      accepted.push_back(nodes_[node].present && pod.nodes->accepts(node) ? 1 : 0);
+    return &accepted;
+  }
+
+ private:
+  Nodes nodes_;
+  std::map<std::uint64_t, std::vector<std::uint8_t>> accepted_;
+};
+
+struct ClassTotals {
+  double nodes = 0;
+  double free = 0;     // capacity
+  Amounts smallest{};  // of each resource on one node
+};
+
+std::array<ClassTotals, kNodeClasses> totalsOf(const ResourceScale& scale, Nodes nodes) {
+  std::array<ClassTotals, kNodeClasses> all;
+  for (const NodeUsage::Node& node : nodes) {
+    if (!node.present) continue;
+    ClassTotals& totals = all[node.node_class];
+    if (++totals.nodes == 1) totals.smallest = node.allocatable;
+    totals.free += node.free_capacity;
+    for (std::size_t r = 0; r < scale.resources().size(); ++r)
+      totals.smallest[r] = std::min(totals.smallest[r], node.allocatable[r]);
+  }
+  return all;
+}
+
+// A pod cannot count on an empty node with a taint.
+bool counts(const NodeUsage::Node& node, NodeClass of) {
+  return node.present && node.node_class == of && !node.tainted;
+}
+
+}  // namespace
+
+void Scarcity::renew(const ClusterFacts& facts, Nodes nodes, std::span<const TypicalPod> pods) {
+  nodes_.assign(nodes.size(), {});
+  addDemand(nodes, pods.first(std::min(pods.size(), kMostShapes)));
+  for (const NodeClass of : {kPlain, kAccelerated}) {
+    rankBySize(nodes, of);
+    for (const ClusterFacts::PoolLabel& label : facts.poolLabels()) rankByPool(nodes, of, label);
+  }
+}
+
+// The pods of a shape will take their share of all free capacity, from the nodes that can have
+// them.
+void Scarcity::addDemand(Nodes nodes, std::span<const TypicalPod> pods) {
+  const std::array<ClassTotals, kNodeClasses> totals = totalsOf(scale_, nodes);
+  std::array<double, kNodeClasses> all_asked{};
+  for (const TypicalPod& pod : pods) {
+    const Amounts requests = scale_.requested(pod.amounts);
+    const NodeClass of = scale_.classOf(requests);
+    all_asked[of] += pod.share * scale_.capacity(requests, of);
+  }
+  Selectors selectors(nodes);
+  std::vector<NodeIndex> hosts;
+  for (std::size_t shape = 0; shape < pods.size(); ++shape) {
+    const Amounts requests = scale_.requested(pods[shape].amounts);
+    const NodeClass of = scale_.classOf(requests);
+    const std::vector<std::uint8_t>* accepted = selectors.acceptedBy(pods[shape]);
+    if (accepted == nullptr && scale_.holds(totals[of].smallest, requests)) continue;
+    hosts.clear();
+    double hosts_free = 0;
+    for (NodeIndex n = 0; n < nodes.size(); ++n) {
+      if (accepted != nullptr && (*accepted)[n] == 0) {
+        if (shape < Fragmentation::kMaxShapes) nodes_[n].refusing |= std::uint64_t{1} << shape;
+      } else if (nodes[n].present && nodes[n].node_class == of &&
+                 scale_.holds(nodes[n].allocatable, requests)) {
+        hosts.push_back(n);
+        hosts_free += nodes[n].free_capacity;
+      }
+    }
+    const double asked = pods[shape].share * scale_.capacity(requests, of);
+    if (hosts_free <= 0 || asked <= 0) continue;
+    // A selector that nearly all nodes match, such as that for Linux, makes none of them scarce.
+    const double others = 1 - static_cast<double>(hosts.size()) / totals[of].nodes;
+    const double demand =
+        std::min(others / kFewOthers, 1.0) * asked / all_asked[of] * totals[of].free / hosts_free;
+    for (const NodeIndex n : hosts) nodes_[n].demand += demand;
+  }
+}
+
+// Pods that need a whole large node are too rare to wait for one to come.
+void Scarcity::rankBySize(Nodes nodes, NodeClass of) {
+  std::vector<std::pair<double, NodeIndex>> largest_first;
+  for (NodeIndex n = 0; n < nodes.size(); ++n) {
+    if (counts(nodes[n], of))
+      largest_first.emplace_back(scale_.capacity(nodes[n].allocatable, of), n);
+  }
+  if (largest_first.empty()) return;
+  std::ranges::sort(largest_first, std::greater<>());
+  const double common = largest_first[largest_first.size() / 3].first;
+  const double few = std::max(kFewLarge * static_cast<double>(largest_first.size()),
+                              of == kAccelerated ? kFewGpuNodes : 0);
+  double left = 0;
+  for (const auto& [size, n] : largest_first) {
+    if (left >= few || size <= kSameSize * largest_first.back().first) return;
+    if (nodes[n].in_use) continue;
+    nodes_[n].last_of_size = 1 - left++ / few;
+    nodes_[n].rare_size = size > kSameSize * common || left <= kFewGpuNodes;
+  }
+}
+
+// Pools that are about equal, such as zones, are not scarce.
+void Scarcity::rankByPool(Nodes nodes, NodeClass of, const ClusterFacts::PoolLabel& pool_of) {
+  std::array<double, ClusterFacts::kMostPools> empty{};
+  double all = 0;
+  for (NodeIndex n = 0; n < nodes.size(); ++n) {
+    if (!counts(nodes[n], of)) continue;
+    ++all;
+    if (!nodes[n].in_use) ++empty[pool_of[n]];
+  }
+  const double few = std::min(kFewInPool * all, std::ranges::max(empty) / 2);
+  if (std::ranges::none_of(empty, [&](double left) { return left > 0 && left < few; })) return;
+  for (NodeIndex n = 0; n < nodes.size(); ++n) {
+    if (!counts(nodes[n], of) || nodes[n].in_use) continue;
+    nodes_[n].last_of_pool = std::max(nodes_[n].last_of_pool, 1 - empty[pool_of[n]] / few);
+  }
+}
+
+bool Scarcity::strands(const NodeUsage::Node& node, const Amounts& pod) const {
+  const std::vector<ResourceScale::Resource>& resources = scale_.resources();
+  for (std::size_t scarce = ResourceScale::kPodsAt + 1; scarce < resources.size(); ++scarce) {
+    if (!resources[scarce].scarce || pod[scarce] > 0 || node.free[scarce] <= 0) continue;
+    const double share = node.free[scarce] / node.allocatable[scarce];
+    for (std::size_t r = 0; r <= ResourceScale::kPodsAt; ++r) {
+      if (pod[r] > 0 && node.free[r] - pod[r] < share * node.allocatable[r]) return true;
+    }
+  }
+  return false;
+}
+
+bool Scarcity::hasScarceResource(const NodeUsage::Node& node) const {
+  const std::vector<ResourceScale::Resource>& resources = scale_.resources();
+  for (std::size_t r = 0; r < resources.size(); ++r) {
+    if (resources[r].scarce && node.allocatable[r] > 0) return true;
+  }
+  return false;
+}
+
+}  // namespace stowage::placement

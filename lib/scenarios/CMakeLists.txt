@@ -1,0 +1,1 @@
+stowage_library(stowage_scenarios DEPS stowage_simulation)

@@ -1,0 +1,155 @@
+#include "scheduling/plugins/packing/cache_facts.h"
+
+#include <algorithm>
+#include <memory>
+#include <unordered_map>
+#include <utility>
+
+#include "placement/selection/text_hash.h"
+#include "scheduling/hashing.h"
+#include "scheduling/plugins/node_affinity/required_nodes.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using placement::NodeIndex;
+
+// A pod with a longer list of rules counts as one that accepts every node.
+constexpr std::size_t kMostRules = 32;
+// Nodes can label themselves, and each label costs a byte for every node.
+constexpr std::size_t kMostLabelKeys = 256;
+
+class NodesByLabels final : public placement::AcceptedNodes {
+ public:
+  NodesByLabels(const ClusterCache& cache, RequiredNodes required)
+      : cache_(cache), required_(std::move(required)) {}
+  [[nodiscard]] bool accepts(NodeIndex node) const override {
+    const NodeInfo& info = cache_.nodeAt(node);
+    return required_.matches(info.node->meta.labels, info.name);
+  }
+
+ private:
+  const ClusterCache& cache_;
+  const RequiredNodes required_;
+};
+
+// The same in every process. 0: the pod counts as one that accepts every node.
+std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
+                             const std::optional<kubeapi::NodeSelector>& required) {
+  HashBuilder hash;
+  std::size_t rules = 0;
+  const auto add = [&](const Symbol& text) {
+    if (++rules <= kMostRules) hash.add(placement::hashOfText(text.view()));
+  };
+  for (const auto& [key, value] : node_selector) {
+    add(key);
+    add(value);
+  }
+  if (required) {
+    for (const kubeapi::NodeSelectorTerm& term : required->terms) {
+      // Pods that name their node say nothing about others.
+      if (!term.match_fields.empty()) return 0;
+      hash.add(term.match_expressions.size());
+      for (const auto& requirement : term.match_expressions) {
+        add(requirement.key);
+        hash.add(static_cast<std::uint64_t>(requirement.op));
+        for (const Symbol& value : requirement.values) add(value);
+        if (rules > kMostRules) return 0;
+      }
+    }
+  }
+  return rules == 0 || rules > kMostRules ? 0 : std::uint64_t{hash.value()} | 1U;
+}
+
+}  // namespace
+
+Prices pricesIn(const ClusterCache& cache, const PriceArgs& args) {
+  std::vector<kubeapi::NodePtr> nodes;
+  for (NodeIndex node = 0; node < cache.state().slots() && !args.instance_types.empty(); ++node) {
+    if (cache.state().present(node)) nodes.push_back(cache.nodeAt(node).node);
+  }
+  return Prices(args, nodes);
+}
+
+placement::NodeSelection CacheFacts::selectionOf(
+    const kubeapi::Labels& node_selector,
+    const std::optional<kubeapi::NodeSelector>& required) const {
+  const std::uint64_t key = keyOfSelection(node_selector, required);
+  if (key == 0) return {};
+  return {key, [this, &node_selector, &required] {
+            return std::make_shared<NodesByLabels>(cache_, RequiredNodes(node_selector, required));
+          }};
+}
+
+void CacheFacts::renew() {
+  if (std::exchange(node_changes_, cache_.nodeChanges()) == cache_.nodeChanges()) return;
+  prices_ = pricesIn(cache_, args_);
+  node_prices_.assign(cache_.state().slots(), 0);
+  for (NodeIndex node = 0; node < node_prices_.size(); ++node) {
+    if (cache_.state().present(node)) node_prices_[node] = prices_.of(*cache_.nodeAt(node).node);
+  }
+  findPoolLabels();
+}
+
+double CacheFacts::priceOf(NodeIndex node) const {
+  return node_changes_ == cache_.nodeChanges() ? node_prices_[node]
+                                               : prices_.of(*cache_.nodeAt(node).node);
+}
+
+// A label with many values, such as a rack or the hostname, makes no pools. Instance types count by
+// their size and price.
+void CacheFacts::findPoolLabels() {
+  struct Label {
+    std::vector<Symbol> values;  // pool 0 is the nodes without the label
+    PoolLabel pool_of;
+  };
+  const placement::ClusterState& state = cache_.state();
+  std::unordered_map<Symbol, Label> labels;
+  for (NodeIndex node = 0; node < state.slots(); ++node) {
+    if (!state.present(node)) continue;
+    for (const auto& [key, value] : cache_.nodeAt(node).node->meta.labels) {
+      if (labels.size() == kMostLabelKeys && !labels.contains(key)) continue;
+      Label& label = labels[key];
+      if (label.values.size() == kMostPools) continue;
+      const auto pool = std::ranges::find(label.values, value) - label.values.begin();
+      if (pool == std::ssize(label.values)) label.values.push_back(value);
+      label.pool_of.resize(state.slots());
+      label.pool_of[node] = static_cast<std::uint8_t>(pool + 1);
+    }
+  }
+  pool_labels_.clear();
+  for (auto& [key, label] : labels) {
+    const bool all_alike = std::cmp_equal(std::ranges::count(label.pool_of, 1), state.nodeCount());
+    const bool one_each = label.values.size() == state.nodeCount();
+    if (label.values.size() < kMostPools && !all_alike && !one_each && !isInstanceTypeLabel(key))
+      pool_labels_.push_back(std::move(label.pool_of));
+  }
+}
+
+void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
+  for (const CachedPod* pod : cache_.nodeAt(node).pods) {
+    if (pod->role == PodRole::kWorkload) ++out.workload_pods;
+    if (pod->role == PodRole::kTerminating) out.terminating.push_back(&pod->requests->amounts());
+  }
+}
+
+void CacheFacts::visitWorkloadPods(const VisitPod& visit) const {
+  for (NodeIndex node = 0; node < cache_.state().slots(); ++node) {
+    if (!cache_.state().present(node)) continue;
+    for (const CachedPod* pod : cache_.nodeAt(node).pods) {
+      if (pod->role != PodRole::kWorkload) continue;
+      const kubeapi::PodSpec& spec = pod->pod->spec;
+      visit(pod->requests->amounts(), selectionOf(spec.node_selector, spec.affinity.node_required));
+    }
+  }
+}
+
+bool CacheFacts::isTainted(NodeIndex node) const {
+  const kubeapi::Node& object = *cache_.nodeAt(node).node;
+  return object.unschedulable ||
+         std::ranges::any_of(object.taints, [](const kubeapi::Taint& taint) {
+           return taint.effect != kubeapi::TaintEffect::kPreferNoSchedule;
+         });
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,52 @@
+// CacheFacts: what Packing asks about the cluster, answered from the ClusterCache. Single-threaded.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "placement/packing/cluster_facts.h"
+#include "scheduling/cache/cluster_cache.h"
+#include "scheduling/plugins/packing/prices.h"
+
+namespace stowage::scheduling {
+
+class CacheFacts final : public placement::ClusterFacts {
+ public:
+  // `cache` outlives it.
+  CacheFacts(const ClusterCache& cache, PriceArgs args) : cache_(cache), args_(std::move(args)) {}
+
+  // Valid as long as the arguments.
+  [[nodiscard]] placement::NodeSelection selectionOf(
+      const kubeapi::Labels& node_selector,
+      const std::optional<kubeapi::NodeSelector>& required) const;
+
+  void renew() override;
+  void occupancyOf(placement::NodeIndex node, Occupancy& out) const override;
+  void visitWorkloadPods(const VisitPod& visit) const override;
+  [[nodiscard]] const std::vector<PoolLabel>& poolLabels() const override { return pool_labels_; }
+  [[nodiscard]] bool isTainted(placement::NodeIndex node) const override;
+  [[nodiscard]] double weightOf(placement::ResourceId resource) const override {
+    return prices_.weightOf(cache_.state().resourceName(resource).view());
+  }
+  [[nodiscard]] double scarceUpTo(placement::ResourceId resource) const override {
+    return prices_.scarceUpTo(cache_.state().resourceName(resource).view());
+  }
+  [[nodiscard]] double priceOf(placement::NodeIndex node) const override;
+
+ private:
+  void findPoolLabels();
+
+  const ClusterCache& cache_;
+  const PriceArgs args_;
+  Prices prices_;
+  // As of so many changes of nodes.
+  std::optional<std::uint64_t> node_changes_;
+  std::vector<double> node_prices_;  // [slot]
+  std::vector<PoolLabel> pool_labels_;
+};
+
+// The prices of the nodes in the cache.
+Prices pricesIn(const ClusterCache& cache, const PriceArgs& args);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,70 @@
+#include "scheduling/plugins/packing/packing_args.h"
+
+#include <fmt/format.h>
+
+#include <string>
+
+#include "config/plugin_args.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr const char* kConsolidate = "Consolidate";
+constexpr const char* kPack = "Pack";
+
+}  // namespace
+
+void PackingArgs::read(config::ObjectReader& reader) {
+  std::string name;
+  if (reader.text("mode", name)) {
+    if (name == kPack) {
+      mode = placement::PackingMode::kPack;
+    } else if (name == kConsolidate) {
+      mode = placement::PackingMode::kConsolidate;
+    } else {
+      reader.problem("mode", fmt::format("is \"{}\"", name), "give Consolidate or Pack");
+    }
+  }
+  reader.boolean("spreadReplicas", spread_replicas);
+  prices.read(reader);
+  // Above a million points every node would look alike; longer windows would never forget.
+  reader.integer("quantum", quantum, std::int64_t{0}, std::int64_t{1'000'000});
+  double weight = imbalance_weight;
+  if (reader.number("imbalanceWeight", weight)) {
+    if (weight < 0 || weight > 1000) {
+      reader.problem("imbalanceWeight", fmt::format("is {}", weight), "give 0 to 1000");
+    } else {
+      imbalance_weight = weight;
+    }
+  }
+  reader.integer("window", window, std::int64_t{1}, std::int64_t{65'536});
+}
+
+void PackingArgs::write(config::YamlWriter& out) const {
+  out.text(0, "apiVersion", config::kStowageArgsVersion);
+  out.text(0, "mode", mode == placement::PackingMode::kPack ? kPack : kConsolidate);
+  out.value(0, "spreadReplicas", spread_replicas);
+  prices.write(out);
+  out.value(0, "quantum", quantum);
+  out.value(0, "imbalanceWeight", imbalance_weight);
+  out.value(0, "window", window);
+}
+
+placement::PackingWeights PackingArgs::weights() const {
+  placement::PackingWeights weights = placement::packingWeights(mode);
+  if (quantum > 0) weights.quantum = quantum;
+  for (auto& stranding : weights.stranding)
+    stranding.points *= imbalance_weight / PackingArgs().imbalance_weight;
+  weights.window = static_cast<std::size_t>(window);
+  return weights;
+}
+
+PriceArgs priceArgsOf(std::span<const config::Profile> profiles) {
+  for (const config::Profile& profile : profiles) {
+    const PriceArgs& prices = profile.args.get<PackingArgs>().prices;
+    if (!prices.resources.empty() || !prices.instance_types.empty()) return prices;
+  }
+  return {};
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,31 @@
+// The arguments of Packing: see docs/configuration.md. Plain values.
+#pragma once
+
+#include <cstdint>
+#include <span>
+
+#include "config/object_reader.h"
+#include "config/profile.h"
+#include "config/yaml_writer.h"
+#include "placement/packing/packing_weights.h"
+#include "scheduling/plugins/packing/prices.h"
+
+namespace stowage::scheduling {
+
+struct PackingArgs {
+  placement::PackingMode mode = placement::PackingMode::kConsolidate;
+  bool spread_replicas = true;
+  PriceArgs prices;
+  std::int64_t quantum = 0;  // 0: that of the mode
+  double imbalance_weight = 2.0;
+  std::int64_t window = 1024;
+
+  void read(config::ObjectReader& reader);
+  void write(config::YamlWriter& out) const;
+  [[nodiscard]] placement::PackingWeights weights() const;
+};
+
+// The prices of a scheduler: those of its first profile that has any.
+PriceArgs priceArgsOf(std::span<const config::Profile> profiles);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,153 @@
+#include "scheduling/plugins/packing/prices.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "kubeapi/resources.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr double kBytesInGib = 1024.0 * 1024 * 1024;
+constexpr double kHighestPrice = 1e9;
+
+// A core is 1. The ratios are near those of the on-demand prices of the large clouds.
+constexpr double kMemoryWeight = 0.125;
+constexpr double kAcceleratorWeight = 32;
+
+double defaultWeight(std::string_view resource) {
+  constexpr std::array<std::string_view, 7> kAccelerators = {
+      "aws.amazon.com/neuron", "google.com/tpu",       "gpu.intel.com/i915",  "gpu.intel.com/xe",
+      "habana.ai/gaudi",       "huawei.com/Ascend310", "huawei.com/Ascend910"};
+  // "nvidia.com/mig-3g.40gb" has three of the seven parts of a GPU.
+  constexpr std::string_view kMig = "nvidia.com/mig-";
+  constexpr double kMigParts = 7;
+  if (resource == "cpu") return 1;
+  if (resource == "memory") return kMemoryWeight;
+  if (resource.ends_with("/gpu") || std::ranges::count(kAccelerators, resource) > 0)
+    return kAcceleratorWeight;
+  if (resource.starts_with(kMig) && resource.size() > kMig.size())
+    return kAcceleratorWeight * std::clamp(resource[kMig.size()] - '0', 1, 7) / kMigParts;
+  return 0;
+}
+
+// `check` reports what else is wrong with an entry.
+template <typename Check>
+void readPriceTable(config::ObjectReader& reader, std::string_view field, PriceArgs::Table& table,
+                    const Check& check) {
+  const config::YamlNode* map = reader.object(field);
+  if (map == nullptr) return;
+  config::ObjectReader entries(*map, reader.pathOf(field), reader.problems());
+  for (const config::YamlMember& member : map->members) {
+    double value = 0;
+    if (!entries.number(member.key, value)) continue;
+    if (value >= 0 && value <= kHighestPrice) {
+      check(entries, member.key, value);
+      table[member.key] = value;
+    } else {
+      entries.problem(member.key, fmt::format("is {}", value), "give 0 to 1000000000");
+    }
+  }
+  entries.finish();
+}
+
+void writePriceTable(config::YamlWriter& out, std::string_view field,
+                     const PriceArgs::Table& table) {
+  if (table.empty()) return;
+  out.line(0, fmt::format("{}:", field));
+  for (const auto& [name, value] : table) out.value(1, base::jsonString(name), value);
+}
+
+}  // namespace
+
+void PriceArgs::read(config::ObjectReader& reader) {
+  using config::ObjectReader;
+  readPriceTable(reader, "resourceWeights", resources,
+                 [](ObjectReader& entries, const std::string& name, double weight) {
+                   if (!kubeapi::isCountedResource(name)) {
+                     entries.problem(name, "is no resource of nodes",
+                                     "give cpu, memory, ephemeral-storage or an extended resource "
+                                     "such as nvidia.com/gpu");
+                   } else if (name == "cpu" && weight == 0) {
+                     entries.problem(name, "is 0", "give more: nodes would cost nothing");
+                   }
+                 });
+  readPriceTable(reader, "instanceTypePrices", instance_types,
+                 [](ObjectReader& entries, const std::string& name, double price) {
+                   if (price == 0)
+                     entries.problem(name, "is 0", "give a small price to a node that is paid for");
+                 });
+}
+
+void PriceArgs::write(config::YamlWriter& out) const {
+  writePriceTable(out, "resourceWeights", resources);
+  writePriceTable(out, "instanceTypePrices", instance_types);
+}
+
+bool isInstanceTypeLabel(const base::Symbol& key) {
+  static const base::Symbol stable("node.kubernetes.io/instance-type");
+  static const base::Symbol beta("beta.kubernetes.io/instance-type");
+  return key == stable || key == beta;
+}
+
+Prices::Prices(PriceArgs args, std::span<const kubeapi::NodePtr> nodes) : args_(std::move(args)) {
+  double listed = 0;
+  double weighted = 0;
+  for (const kubeapi::NodePtr& node : nodes) {
+    const double* price = listedPrice(*node);
+    if (price == nullptr) continue;
+    listed += *price;
+    weighted += weightedSum(*node);
+  }
+  if (weighted > 0) unit_ = listed / weighted;
+}
+
+double Prices::weightOf(std::string_view resource) const {
+  const auto given = args_.resources.find(resource);
+  const double weight =
+      unit_ * (given != args_.resources.end() ? given->second : defaultWeight(resource));
+  if (resource == "cpu") return weight / 1000;
+  const bool bytes =
+      resource == "memory" || resource == "ephemeral-storage" || resource.starts_with("hugepages-");
+  return bytes ? weight / kBytesInGib : weight;
+}
+
+double Prices::scarceUpTo(std::string_view resource) const {
+  // Limits that come with an instance type or a driver: no node is bought for them.
+  constexpr std::array<std::string_view, 4> kLimits = {
+      "attachable-volumes-", "devices.kubevirt.io/", "vpc.amazonaws.com/pod-eni",
+      "vpc.amazonaws.com/PrivateIPv4Address"};
+  const auto names_it = [&](std::string_view prefix) { return resource.starts_with(prefix); };
+  if (args_.resources.contains(resource) || std::ranges::any_of(kLimits, names_it)) return 0;
+  // Parts of GPUs, in units that tell no price: nvidia.com/gpu.shared, volcano.sh/vgpu-number.
+  return resource.find("gpu") != std::string_view::npos ? 1 : 0.5;
+}
+
+const double* Prices::listedPrice(const kubeapi::Node& node) const {
+  if (args_.instance_types.empty()) return nullptr;
+  for (const auto& [key, value] : node.meta.labels) {
+    if (!isInstanceTypeLabel(key)) continue;
+    const auto found = args_.instance_types.find(value.view());
+    if (found != args_.instance_types.end()) return &found->second;
+  }
+  return nullptr;
+}
+
+double Prices::weightedSum(const kubeapi::Node& node) const {
+  double sum = 0;
+  for (const auto& [name, quantity] : node.allocatable) {
+    const double weight = weightOf(name.view());
+    if (weight > 0) sum += weight * static_cast<double>(kubeapi::amountOf(name, quantity));
+  }
+  return sum;
+}
+
+double Prices::of(const kubeapi::Node& node) const {
+  const double* listed = listedPrice(node);
+  return listed != nullptr ? *listed : weightedSum(node);
+}
+
+}  // namespace stowage::scheduling

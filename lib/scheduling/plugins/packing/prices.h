@@ -1,0 +1,51 @@
+// Prices: what a node costs, for Packing, the metrics and simulate. It is the sum of the node's
+// allocatable resources by their weights, unless its instance type has a price. Only ratios matter.
+// Plain values.
+#pragma once
+
+#include <map>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "config/object_reader.h"
+#include "config/yaml_writer.h"
+#include "kubeapi/node.h"
+
+namespace stowage::scheduling {
+
+// See docs/configuration.md.
+struct PriceArgs {
+  using Table = std::map<std::string, double, std::less<>>;
+  Table resources;  // for a core, a GiB or one of an extended resource; others have their default
+  Table instance_types;
+
+  // The fields `resourceWeights` and `instanceTypePrices`.
+  void read(config::ObjectReader& reader);
+  void write(config::YamlWriter& out) const;
+};
+
+class Prices {
+ public:
+  // `nodes`: those of the cluster. The ones that have a price of their own tell in which unit it
+  // is, and the weights are converted to that unit.
+  explicit Prices(PriceArgs args = {}, std::span<const kubeapi::NodePtr> nodes = {});
+
+  // Of the unit in which the scheduler counts: a millicore, a byte.
+  [[nodiscard]] double weightOf(std::string_view resource) const;
+  // Of a resource without a weight: placement::ClusterFacts::scarceUpTo().
+  [[nodiscard]] double scarceUpTo(std::string_view resource) const;
+  [[nodiscard]] double of(const kubeapi::Node& node) const;
+
+ private:
+  [[nodiscard]] const double* listedPrice(const kubeapi::Node& node) const;
+  [[nodiscard]] double weightedSum(const kubeapi::Node& node) const;
+
+  PriceArgs args_;
+  double unit_ = 1;  // of weights, in that of the instance types
+};
+
+// Whether a label of nodes names their instance type.
+bool isInstanceTypeLabel(const base::Symbol& key);
+
+}  // namespace stowage::scheduling

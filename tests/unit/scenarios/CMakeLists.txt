@@ -1,0 +1,1 @@
+stowage_test(stowage_scenarios_test SECONDS 15 DEPS stowage_scenarios)

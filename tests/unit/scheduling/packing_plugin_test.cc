@@ -1,0 +1,232 @@
+// Packing in ordinary clusters, through the whole scheduler.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <memory>
+#include <string>
+
+#include "scheduling/plugins/packing/packing_args.h"
+#include "testing/builders/storage_builder.h"
+#include "testing/scheduling/scheduler_harness.h"
+
+namespace stowage::testing {
+namespace {
+
+using PodsByNode = std::map<std::string, int>;
+
+class PackingCluster : public ::testing::Test {
+ protected:
+  static constexpr const char* kGpu = "nvidia.com/gpu";
+
+  // To be changed before the first node.
+  scheduling::PackingArgs& args() { return options_.profile.args.edit<scheduling::PackingArgs>(); }
+  SchedulerHarness& harness() {
+    if (harness_ == nullptr) harness_ = std::make_unique<SchedulerHarness>(options_);
+    return *harness_;
+  }
+  static NodeBuilder sized(const std::string& name, int cores) {
+    return makeNode(name).cpu(std::to_string(cores)).memory(std::to_string(4 * cores) + "Gi");
+  }
+  static PodBuilder wanting(int millicores, const std::string& name = "") {
+    return makePod(name)
+        .cpu(std::to_string(millicores) + "m")
+        .memory(std::to_string(4 * millicores) + "Mi");
+  }
+  void add(const kubeapi::NodePtr& node) { harness().add(node); }
+  void run(int millicores, const std::string& node) {
+    harness().add(wanting(millicores, "running-" + std::to_string(++pods_)).node(node));
+  }
+  // Pods of a new controller. Those that wait count for the node "".
+  PodsByNode place(int count, PodBuilder pod, const char* controller = "Job") {
+    pod.owner(controller, "workload-" + std::to_string(++pods_));
+    PodsByNode placed;
+    for (int i = 0; i < count; ++i) {
+      const std::string name = "pod-" + std::to_string(++pods_);
+      pod.edit().meta.name = name;
+      harness().add(pod.uid(name).build());
+      harness().settle();
+      ++placed[harness().boundTo(name)];
+    }
+    return placed;
+  }
+  PodsByNode deploy(int count, const PodBuilder& pod) { return place(count, pod, "ReplicaSet"); }
+
+ private:
+  HarnessOptions options_;
+  std::unique_ptr<SchedulerHarness> harness_;
+  int pods_ = 0;
+};
+
+class PackingInBothModes : public PackingCluster,
+                           public ::testing::WithParamInterface<placement::PackingMode> {
+ protected:
+  void SetUp() override { args().mode = GetParam(); }
+};
+INSTANTIATE_TEST_SUITE_P(Modes, PackingInBothModes,
+                         ::testing::Values(placement::PackingMode::kConsolidate,
+                                           placement::PackingMode::kPack));
+
+TEST_P(PackingInBothModes, PodsWithoutGpusLeaveThemUsableBeforeAnyGpuPodHasCome) {
+  add(sized("gpu", 32).allocatable(kGpu, "4"));
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  EXPECT_EQ(deploy(14, wanting(2000)).count("gpu"), 0U);
+  EXPECT_EQ(deploy(4, wanting(4000).request(kGpu, "1")), (PodsByNode{{"gpu", 4}}));
+}
+
+TEST_P(PackingInBothModes, PodsOfOneGpuLeaveWholeNodesFree) {
+  for (const char* name : {"a", "b", "c", "d"})
+    add(makeNode(name).cpu("96").memory("1024Gi").allocatable(kGpu, "8"));
+  EXPECT_EQ(deploy(16, wanting(4000).request(kGpu, "1")), (PodsByNode{{"a", 8}, {"b", 8}}));
+}
+
+TEST_P(PackingInBothModes, APodOfOneGpuTakesTheSmallGpuNode) {
+  for (const char* name : {"eight-a", "eight-b"}) add(sized(name, 96).allocatable(kGpu, "8"));
+  for (const char* name : {"one-a", "one-b"}) add(sized(name, 8).allocatable(kGpu, "1"));
+  EXPECT_EQ(place(1, wanting(4000).request(kGpu, "1")), (PodsByNode{{"one-a", 1}}));
+}
+
+TEST_F(PackingCluster, SharedGpusAreScarceAndNetworkInterfacesAreNot) {
+  for (const char* name : {"a", "b", "c"})
+    add(sized(name, 8).allocatable("nvidia.com/gpu.shared", "4"));
+  add(sized("plain", 8));
+  add(sized("in-use", 8).allocatable("vpc.amazonaws.com/pod-eni", "18"));
+  for (const char* name : {"a", "in-use"}) run(1000, name);
+  EXPECT_EQ(place(1, wanting(200)), (PodsByNode{{"in-use", 1}}));
+}
+
+TEST_F(PackingCluster, PodsThatNeedMemoryOpenNodesThatHaveIt) {
+  for (int i = 0; i < 6; ++i) add(makeNode("c" + std::to_string(i)).cpu("8").memory("16Gi"));
+  for (int i = 0; i < 6; ++i) add(makeNode("r" + std::to_string(i)).cpu("8").memory("64Gi"));
+  EXPECT_EQ(place(12, makePod("").cpu("1").memory("7Gi")), (PodsByNode{{"r0", 8}, {"r1", 4}}));
+}
+
+TEST_P(PackingInBothModes, SmallPodsLeaveTheOnlyLargeNodeFree) {
+  add(sized("large", 32));
+  for (const char* name : {"a", "b", "c", "d"}) add(sized(name, 8));
+  EXPECT_EQ(deploy(16, wanting(1000)).count("large"), 0U);
+}
+
+TEST_P(PackingInBothModes, ALabelThatFewNodesHaveIsScarceBeforeAnyPodHasSelectedIt) {
+  add(sized("special", 8).label("pool", "special"));
+  for (int i = 0; i < 9; ++i) add(sized("n" + std::to_string(i), 8));
+  EXPECT_EQ(place(32, wanting(1000)).count("special"), 0U);
+}
+
+TEST_F(PackingCluster, PodsOfOtherSchedulersShowWhichNodesAreInDemand) {
+  add(sized("wanted", 16).label("pool", "a"));
+  add(sized("other", 16).label("pool", "b"));
+  harness().add(wanting(8000, "db").scheduler("other").nodeSelector("pool", "a").node("wanted"));
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"other", 1}}));
+}
+
+TEST_F(PackingCluster, ANodeWithOnlyDaemonSetAndStaticPodsIsEmpty) {
+  add(sized("idle", 4));
+  add(sized("in-use", 32));
+  run(1000, "in-use");
+  harness().add(wanting(1000, "agent").owner("DaemonSet", "agent").node("idle"));
+  harness().add(wanting(1000, "static").owner("Node", "idle").node("idle"));
+  EXPECT_EQ(place(2, wanting(500)), (PodsByNode{{"in-use", 2}}));
+}
+
+TEST_F(PackingCluster, ContainersWithoutRequestsKeepNoPodWithRequestsOffANode) {
+  for (const std::string name : {"a", "b", "c", "d", "e", "f"}) {
+    add(makeNode(name).cpu("1930m").memory("8Gi"));
+    PodBuilder agent = makePod("agent-" + name).owner("DaemonSet", "agent").node(name);
+    for (int i = 0; i < 6; ++i) agent.container("c" + std::to_string(i));
+    harness().add(agent);
+  }
+  EXPECT_THAT(place(12, wanting(450)), ::testing::SizeIs(3));
+}
+
+TEST_F(PackingCluster, TerminatingPodsDoNotAttract) {
+  for (const char* name : {"drained", "stays"}) add(sized(name, 8));
+  run(6000, "drained");
+  run(1000, "stays");
+  EXPECT_EQ(harness().scheduler->inspect(wanting(1000, "probe")).chosen.str(), "drained");
+  harness().update(wanting(6000, "running-1").node("drained").terminating());
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"stays", 1}}));
+}
+
+TEST_F(PackingCluster, SoftSpreadingIsKeptAmongNodesInUse) {
+  for (const char* zone : {"x", "y", "z"}) add(sized(zone, 16).zone(zone));
+  run(6000, "x");
+  for (const char* zone : {"y", "z"}) run(100, zone);
+  const PodBuilder pod =
+      wanting(200).label("app", "web").spread(1, "topology.kubernetes.io/zone", "app=web", false);
+  EXPECT_EQ(deploy(24, pod), (PodsByNode{{"x", 8}, {"y", 8}, {"z", 8}}));
+}
+
+TEST_F(PackingCluster, ThePriceOfAnInstanceTypeDecidesWhichNodeIsOpened) {
+  args().prices.instance_types = {{"old", 0.4}, {"new", 0.3}};
+  for (const char* type : {"unlisted", "old", "new"})
+    add(sized(type, 8).label("node.kubernetes.io/instance-type", type));
+  EXPECT_EQ(place(16, wanting(1000)), (PodsByNode{{"new", 8}, {"unlisted", 8}}))
+      << "a type without a price costs the mean for its size";
+}
+
+TEST_F(PackingCluster, ReplicasOpenASecondNodeAndNoThird) {
+  for (const char* name : {"a", "b", "c"}) add(sized(name, 16));
+  EXPECT_EQ(deploy(5, wanting(100)), (PodsByNode{{"a", 3}, {"b", 2}}));
+  EXPECT_EQ(place(2, wanting(100), "StatefulSet"), (PodsByNode{{"a", 1}, {"b", 1}}));
+  EXPECT_THAT(place(5, wanting(100), "Job"), ::testing::SizeIs(1));
+}
+
+TEST_F(PackingCluster, NoNodeIsOpenedForReplicasThatHaveTwo) {
+  for (const char* name : {"a", "b", "c"}) add(sized(name, 16));
+  run(15000, "a");
+  EXPECT_EQ(deploy(5, wanting(1000)), (PodsByNode{{"a", 1}, {"b", 4}}));
+}
+
+TEST_F(PackingCluster, AnArgumentTurnsTheSpreadingOfReplicasOff) {
+  args().spread_replicas = false;
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  EXPECT_EQ(deploy(4, wanting(100)), (PodsByNode{{"a", 4}}));
+}
+
+TEST_F(PackingCluster, ReplicasStayTogetherRatherThanTakeATaintedOrAGpuNode) {
+  add(sized("a", 16));
+  add(sized("leaving", 16).taint("candidate", "", kubeapi::TaintEffect::kPreferNoSchedule));
+  add(sized("gpu", 16).allocatable(kGpu, "1"));
+  EXPECT_EQ(deploy(3, wanting(100)), (PodsByNode{{"a", 3}}));
+}
+
+TEST_F(PackingCluster, ReplicasStayTogetherRatherThanTakeANodeOnWhichTheyFailed) {
+  for (const char* name : {"bad", "good"}) add(sized(name, 16));
+  const auto replica = [&](const char* name) {
+    harness().add(wanting(100, name).owner("ReplicaSet", "web"));
+    harness().settle();
+    harness().confirmAll();
+    return harness().boundTo(name);
+  };
+  ASSERT_EQ(replica("web-0"), "bad");
+  kubeapi::Pod failed = *harness().seen("web-0");
+  failed.status.phase = "Failed";
+  harness().update(std::make_shared<const kubeapi::Pod>(failed));
+  EXPECT_EQ(replica("web-1"), "good");
+  EXPECT_EQ(replica("web-2"), "good");
+}
+
+TEST_F(PackingCluster, ReplicasStayOnTheNodesThatTheyPrefer) {
+  add(sized("a", 16).label("disk", "ssd"));
+  add(sized("b", 16));
+  run(1000, "b");
+  const PodBuilder pod =
+      wanting(100).preferNode(1, "disk", kubeapi::SelectorOperator::kIn, {"ssd"});
+  EXPECT_EQ(deploy(2, pod), (PodsByNode{{"a", 2}}));
+  add(sized("c", 16).label("disk", "ssd"));
+  EXPECT_EQ(deploy(2, pod), (PodsByNode{{"a", 1}, {"c", 1}}));
+}
+
+TEST_F(PackingCluster, ReplicasThatShareAReadWriteOnceClaimStayTogether) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  for (const auto& [name, mode] : {std::pair("once", "ReadWriteOnce"), {"many", "ReadWriteMany"}}) {
+    harness().see(makeVolume(name).modes({mode}).claimedBy("default", name));
+    harness().see(makeClaim(name).modes({mode}).boundTo(name));
+  }
+  EXPECT_EQ(deploy(2, wanting(100).claim("once")), (PodsByNode{{"a", 2}}));
+  EXPECT_EQ(deploy(2, wanting(100).claim("many")), (PodsByNode{{"a", 1}, {"b", 1}}));
+}
+
+}  // namespace
+}  // namespace stowage::testing
