@@ -72,7 +72,8 @@ void PackingScore::renew() {
   const auto running = static_cast<std::uint64_t>(usage_.workloadPods());
   const auto longest =
       std::max<std::uint64_t>({weights_.window, running / 8, state_.nodeCount(), 1});
-  renewal_due_ = arrivals_ + std::clamp<std::uint64_t>(std::max(arrivals_, running), 1, longest);
+  renewal_due_ =
+      arrivals_ + std::clamp<std::uint64_t>(3 * std::max(arrivals_, running), 1, longest);
 }
 
 void PackingScore::setPod(const Requests& requests) {
@@ -91,13 +92,16 @@ PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests) {
   const NodeUsage::Node& node = usage_.at(index);
   const Scarcity::Node& scarce = scarcity_.at(index);
   PackingTerms terms;
+  // Only fragmentation depends on the labels that typical pods ask for.
+  const std::uint64_t refusing = weights_.fragmentation > 0 ? scarce.refusing : 0;
   if (node.empty_kind < by_kind_.size()) {
-    KindTerms& known = by_kind_[node.empty_kind];
-    if (known.pod != pod_.number || known.refusing != scarce.refusing)
-      known = {pod_.number, scarce.refusing, fitOf(index, node, scarce.refusing)};
+    // Kinds with the same labels get different places, and those with other labels mostly do.
+    KindTerms& known = by_kind_[(node.empty_kind + refusing % 61) % by_kind_.size()];
+    if (known.pod != pod_.number || known.refusing != refusing)
+      known = {pod_.number, refusing, fitOf(index, node, refusing)};
     terms = known.terms;
   } else {
-    terms = fitOf(index, node, scarce.refusing);
+    terms = fitOf(index, node, refusing);
   }
   terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
   if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);

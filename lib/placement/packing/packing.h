@@ -47,7 +47,7 @@ class PackingScore {
   void arrived(const Requests& requests, const NodeSelection& selection = {});
 
   // To be called before each decision. True: there is a new snapshot, and all earlier scores are
-  // void. That happens when the number of pods has doubled, a window of them has arrived (more in a
+  // void. That happens when the number of pods is fourfold, a window of them has arrived (more in a
   // large cluster), or the nodes or their use have changed by a 64th of the cluster.
   bool renewIfStale();
 

@@ -195,7 +195,7 @@ TEST_F(PackingTest, SnapshotIsTakenAnewAsPodsArriveAndWhenTheClusterChanges) {
     score.arrived(pod(1000, 2000));
     if (score.renewIfStale()) renewed.push_back(arrivals);
   }
-  EXPECT_EQ(renewed, (std::vector<int>{1, 2, 4, 8, 16, 32, 64, 128, 256, 384}));
+  EXPECT_EQ(renewed, (std::vector<int>{1, 4, 16, 64, 192, 320}));
   state_.place(0, pod(1, 1));
   EXPECT_FALSE(score.renewIfStale());
   for (const NodeIndex node : {1, 2}) state_.place(node, pod(1, 1));
