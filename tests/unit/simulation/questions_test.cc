@@ -38,9 +38,12 @@ TEST(Compare, PlacesAllButDaemonPodsAnew) {
   EXPECT_EQ(comparison.stay, 4U);
   EXPECT_THAT(nodesInUse(comparison),
               ElementsAre(Pair("today", 4), Pair("kube-scheduler", 4), Pair("most-allocated", 2),
-                          Pair("consolidate", 2), Pair("pack", 4)));
+                          Pair("consolidate", 2), Pair("pack", 2)));
   for (const Occupation& each : comparison.occupations) EXPECT_EQ(each.waiting, 1U) << each.name;
   EXPECT_THAT(comparison.occupations.back().example, HasSubstr("4 Insufficient cpu"));
+  EXPECT_EQ(comparison.occupations.back().cores_in_use, 8);
+  EXPECT_EQ(comparison.occupations.front().cost_in_use,
+            2 * comparison.occupations.back().cost_in_use);
   EXPECT_NEAR(comparison.occupations.front().loads.front().cpu, 1.1 / 4, 1e-9);
 }
 

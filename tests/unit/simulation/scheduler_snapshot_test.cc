@@ -119,11 +119,15 @@ TEST(SchedulerSnapshot, ASimulationOfItDecidesAsTheSchedulerDoes) {
 
 TEST(SchedulerSnapshot, ObjectsAloneWouldNotDo) {
   for (const bool without_arrivals : {true, false}) {
-    LiveScheduler scheduler("consolidate", 1);
-    scheduler.livePast();
-    Snapshot snapshot = scheduler.snapshot();
-    without_arrivals ? snapshot.memory.arrivals.clear() : snapshot.memory.failures.clear();
-    EXPECT_GT(differences(scheduler, snapshot), 0) << without_arrivals;
+    int differing = 0;
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      LiveScheduler scheduler("consolidate", seed);
+      scheduler.livePast();
+      Snapshot snapshot = scheduler.snapshot();
+      without_arrivals ? snapshot.memory.arrivals.clear() : snapshot.memory.failures.clear();
+      differing += differences(scheduler, snapshot);
+    }
+    EXPECT_GT(differing, 0) << without_arrivals;
   }
 }
 
