@@ -175,7 +175,7 @@ class Snapshots(World):
         status, snapshot = self.get("/debug/snapshot", token)
         self.assertEqual(status, 200, snapshot)
         self.assertNotIn("hunter2", snapshot)
-        self.assertEqual(len(json.loads(snapshot)["items"][0]["failures"]), 1)
+        self.assertEqual(len(json.loads(snapshot)["items"][0]["failures"]), 2, "of the pod's workload, and of its namespace")
         (self.folder / "snapshot.json").write_text(snapshot)
         pods = [random_pod(f"new-{i:05}", chance) for i in range(FORETOLD)]
         (self.folder / "pods.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": pods}))
