@@ -18,7 +18,7 @@ PackingWeights packingWeights(PackingMode mode) {
   return {.mode = mode,
           .stranding = {{{.points = 0.7}, {.points = 0.7}}},
           .fragmentation = 1,
-          .device_shares = 6,
+          .device_shares = 9,
           .demand = 500,
           .last_of_size = 1000,
           .last_of_pool = 500,
