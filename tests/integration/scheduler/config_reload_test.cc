@@ -175,7 +175,8 @@ TEST_F(ConfigReloadIt, ANewExtenderIsCalledAndFieldsThatNeedARestartAreNamed) {
   ASSERT_TRUE(waitFor(
       [&] {
         const Json told = scheduledCondition(cluster_, ns_, "p-0");
-        return told.value("message", "").find("127.0.0.1:1") != std::string::npos;
+        return told.is_object() &&
+               told.value("message", "").find("127.0.0.1:1") != std::string::npos;
       },
       20s))
       << scheduledCondition(cluster_, ns_, "p-0");
