@@ -132,7 +132,7 @@ bool readNeedsField(JsonReading& reading, std::string_view key, JsonElement valu
   } else if (key == "initContainers") {
     readContainers(reading, value, out.init_containers);
   } else if (key == "volumes") {
-    readVolumes(reading, value, out.volumes);
+    readVolumes(reading, value, out);
   } else if (key == "overhead") {
     readResources(reading, value, out.overhead);
   } else if (key == "resources") {

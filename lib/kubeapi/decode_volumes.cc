@@ -60,18 +60,29 @@ void readSource(JsonReading& reading, JsonElement element, const VolumeSource& s
   }
 }
 
-// False for a kind of volume that placement does not look at.
-bool readVolume(JsonReading& reading, JsonElement element, PodVolume& out) {
+void readVolume(JsonReading& reading, JsonElement element, PodSpec& out) {
+  PodVolume volume;
   bool matters = false;
+  bool empty_dir = false;
+  bool host_path = false;
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "name") {
-      readValue(reading, value, out.name);
-    } else if (const VolumeSource* source = sourceOf(key); source != nullptr && !value.is_null()) {
+      readValue(reading, value, volume.name);
+    } else if (value.is_null()) {
+      return;
+    } else if (const VolumeSource* source = sourceOf(key)) {
       matters = true;
-      readSource(reading, value, *source, out);
+      readSource(reading, value, *source, volume);
+    } else {
+      empty_dir |= key == "emptyDir";
+      host_path |= key == "hostPath";
     }
   });
-  return matters;
+  if (matters) {
+    out.volumes.push_back(std::move(volume));
+  } else if (empty_dir || host_path) {
+    out.local_volumes.push_back({volume.name, host_path});
+  }
 }
 
 }  // namespace
@@ -83,12 +94,10 @@ bool isUnmanagedAzureKind(std::string_view kind) {
                      [](char a, char b) { return (a >= 'A' && a <= 'Z' ? a + 32 : a) == b; });
 }
 
-void readVolumes(JsonReading& reading, JsonElement element, std::vector<PodVolume>& out) {
-  out.clear();
-  readArray(reading, element, [&](JsonElement item) {
-    PodVolume volume;
-    if (readVolume(reading, item, volume)) out.push_back(std::move(volume));
-  });
+void readVolumes(JsonReading& reading, JsonElement element, PodSpec& out) {
+  out.volumes.clear();
+  out.local_volumes.clear();
+  readArray(reading, element, [&](JsonElement item) { readVolume(reading, item, out); });
 }
 
 }  // namespace stowage::kubeapi

@@ -63,7 +63,7 @@ void readTopologySpread(JsonReading& reading, JsonElement element, TopologySprea
 bool isUnmanagedAzureKind(std::string_view kind);
 // A value that is passed on unread, without blanks; null leaves `out` as it is.
 void readRaw(JsonReading& reading, JsonElement element, group::RawJson& out);
-void readVolumes(JsonReading& reading, JsonElement element, std::vector<PodVolume>& out);
+void readVolumes(JsonReading& reading, JsonElement element, PodSpec& out);
 void readClaimSpec(JsonReading& reading, JsonElement element, PersistentVolumeClaim& out);
 
 }  // namespace stowage::kubeapi

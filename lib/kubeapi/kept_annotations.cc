@@ -7,9 +7,23 @@ namespace stowage::kubeapi {
 
 bool isKeptAnnotation(std::string_view key) {
   if (key.starts_with(kOwnPrefix) || key.starts_with(kKoordinatorGangPrefix)) return true;
-  static constexpr std::array kKeys = {kInitialEventsEnd, kBindCompleted,   kBoundByController,
-                                       kSelectedNode,     kVolcanoGroup,    kStorageProvisioner,
-                                       kBetaStorageClass, kMigratedPlugins, kDefaultStorageClass};
+  static constexpr std::array kKeys = {kInitialEventsEnd,
+                                       kBindCompleted,
+                                       kBoundByController,
+                                       kSelectedNode,
+                                       kVolcanoGroup,
+                                       kStorageProvisioner,
+                                       kBetaStorageClass,
+                                       kMigratedPlugins,
+                                       kDefaultStorageClass,
+                                       kBetaDefaultStorageClass,
+                                       kMirrorPod,
+                                       kSafeToEvict,
+                                       kSafeToEvictLocalVolumes,
+                                       kScaleDownDisabled,
+                                       kDoNotDisrupt,
+                                       kPreferNoEviction,
+                                       kRemovalDisabled};
   return std::find(kKeys.begin(), kKeys.end(), key) != kKeys.end();
 }
 

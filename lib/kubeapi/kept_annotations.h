@@ -15,6 +15,19 @@ inline constexpr std::string_view kBetaStorageClass = "volume.beta.kubernetes.io
 inline constexpr std::string_view kMigratedPlugins = "storage.alpha.kubernetes.io/migrated-plugins";
 inline constexpr std::string_view kDefaultStorageClass =
     "storageclass.kubernetes.io/is-default-class";
+inline constexpr std::string_view kBetaDefaultStorageClass =
+    "storageclass.beta.kubernetes.io/is-default-class";
+inline constexpr std::string_view kMirrorPod = "kubernetes.io/config.mirror";
+// How owners tell autoscalers and the descheduler what may be evicted.
+inline constexpr std::string_view kSafeToEvict = "cluster-autoscaler.kubernetes.io/safe-to-evict";
+inline constexpr std::string_view kSafeToEvictLocalVolumes =
+    "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+inline constexpr std::string_view kScaleDownDisabled =
+    "cluster-autoscaler.kubernetes.io/scale-down-disabled";
+inline constexpr std::string_view kDoNotDisrupt = "karpenter.sh/do-not-disrupt";
+inline constexpr std::string_view kPreferNoEviction =
+    "descheduler.alpha.kubernetes.io/prefer-no-eviction";
+inline constexpr std::string_view kRemovalDisabled = "autoscaling.cast.ai/removal-disabled";
 inline constexpr std::string_view kVolcanoGroup = "scheduling.k8s.io/group-name";
 inline constexpr std::string_view kOwnPrefix = "stowage.dev/";
 inline constexpr std::string_view kKoordinatorGangPrefix = "gang.scheduling.koordinator.sh/";

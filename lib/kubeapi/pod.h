@@ -83,7 +83,7 @@ struct TopologySpreadConstraint {
 };
 
 // One entry of spec.volumes, reduced to what filters look at. Kinds that never matter to placement
-// (configMap, secret, emptyDir, ...) are dropped while decoding.
+// (configMap, secret, ...) are dropped while decoding.
 struct PodVolume {
   enum class Kind {
     kClaim,
@@ -108,6 +108,13 @@ struct PodVolume {
   friend bool operator==(const PodVolume&, const PodVolume&) = default;
 };
 
+// An emptyDir or hostPath volume: its data does not follow the pod to another node.
+struct LocalVolume {
+  Symbol name;
+  bool host_path = false;
+  friend bool operator==(const LocalVolume&, const LocalVolume&) = default;
+};
+
 struct PodSpec {
   Symbol node_name;
   Symbol scheduler_name;
@@ -125,8 +132,9 @@ struct PodSpec {
   ResourceList overhead;
   std::optional<ResourceList> pod_requests;  // spec.resources.requests (pod-level resources)
   std::vector<Symbol> scheduling_gates;
-  bool has_resource_claims = false;  // spec.resourceClaims is not empty
-  Symbol scheduling_group;           // spec.schedulingGroup.podGroupName
+  bool has_resource_claims = false;             // spec.resourceClaims is not empty
+  Symbol scheduling_group;                      // spec.schedulingGroup.podGroupName
+  std::vector<LocalVolume> local_volumes = {};  // they are not in `volumes`
 };
 
 struct PodStatus {

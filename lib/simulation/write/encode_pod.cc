@@ -1,3 +1,5 @@
+#include <ranges>
+
 #include "simulation/write/encode.h"
 
 namespace stowage::simulation {
@@ -158,6 +160,16 @@ void encodeVolume(const kubeapi::PodVolume& volume, JsonOut& out) {
   });
 }
 
+void encodeVolumes(const kubeapi::PodSpec& spec, JsonOut& out) {
+  const std::size_t local = spec.local_volumes.size();
+  out.objects("volumes", std::views::iota(std::size_t{0}, local + spec.volumes.size()),
+              [&](std::size_t i) {
+                if (i >= local) return encodeVolume(spec.volumes[i - local], out);
+                out.text("name", spec.local_volumes[i].name.view());
+                out.present(spec.local_volumes[i].host_path ? "hostPath" : "emptyDir", [] {});
+              });
+}
+
 void encodeStatuses(std::string_view name, const std::vector<kubeapi::ContainerStatus>& statuses,
                     JsonOut& out) {
   out.objects(name, statuses, [&](const kubeapi::ContainerStatus& status) {
@@ -187,8 +199,7 @@ void encode(const kubeapi::Pod& object, JsonOut& out) {
     out.flag("hostNetwork", spec.host_network);
     if (spec.own_users) out.flagAlways("hostUsers", false);
     encodeRules(spec, out);
-    out.objects("volumes", spec.volumes,
-                [&](const kubeapi::PodVolume& volume) { encodeVolume(volume, out); });
+    encodeVolumes(spec, out);
     encodeContainers("containers", spec.containers, out);
     encodeContainers("initContainers", spec.init_containers, out);
     encodeResources("overhead", spec.overhead, out);
