@@ -35,8 +35,8 @@ int CheckCommand::run(Session& session) {
     if (!api) return Session::complain(api.error().message(), 2);
     findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), *snapshot);
   }
-  for (const std::string& remark : input_.remarks())
-    findings.push_back({Severity::kNote, "not-checked", remark, ""});
+  for (const simulation::MissingInput& each : snapshot->input.missing)
+    findings.push_back({Severity::kNote, "not-checked", each.message, ""});
   const int printed =
       Session::print(json_ ? checkJson(findings) : checkText(findings, Session::showsColours()));
   return printed != 0 ? 2 : anyWrong(findings) ? 1 : 0;

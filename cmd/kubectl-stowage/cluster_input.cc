@@ -22,11 +22,8 @@
 #include "simulation/pod_moves.h"
 #include "simulation/read_cluster.h"
 #include "simulation/scheduler_snapshot.h"
-#include "simulation/workload.h"
 
 namespace stowage::kubectl {
-
-using nlohmann::literals::operator""_json_pointer;
 
 namespace {
 
@@ -63,16 +60,6 @@ base::Status listAll(k8sclient::ApiClient& api, const scheduling::WatchedResourc
       progress(std::string(resource.plural) + " listed", objects.all<T>().size(), 0);
   } while (!next.empty());
   return {};
-}
-
-constexpr std::array<std::pair<const char*, const char*>, 2> kAdmissionKinds = {
-    {{"ResourceQuota", "resourcequotas"}, {"LimitRange", "limitranges"}}};
-
-// "" if it has none.
-std::string namespaceIn(std::string_view json) {
-  const nlohmann::json object = nlohmann::json::parse(json, nullptr, false);
-  const auto at = "/metadata/namespace"_json_pointer;
-  return object.contains(at) && object[at].is_string() ? object[at].get<std::string>() : "";
 }
 
 // Files say when they were saved by their times alone.
@@ -135,10 +122,15 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
     }
   });
   if (!status.ok()) return base::fail(status);
-  const std::string classes =
-      k8sclient::resourcePath({"scheduling.k8s.io", "v1", "priorityclasses"}, "");
-  if (const auto answer = api.get(classes, {}, {}))
-    simulation::readPriorityClasses(*answer, snapshot.priorities);
+  for (const auto& resource : simulation::kAdmissionResources) {
+    const auto answer =
+        api.get(k8sclient::resourcePath({resource.group, "v1", resource.plural}, ""), {}, {});
+    if (!answer) continue;
+    const auto list = nlohmann::json::parse(*answer, nullptr, false);
+    if (!list.contains("items")) continue;
+    for (const auto& item : list["items"])
+      snapshot.admission.push_back({resource.kind, item.dump()});
+  }
   readServerFeatures(api, snapshot.features);
   return snapshot;
 }
@@ -166,12 +158,11 @@ base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
       state = simulation::readSchedulerState(object.json, snapshot);
       return true;
     }
-    for (const auto& [kind, plural] : kAdmissionKinds) {
-      if (object.kind == kind) admission_.emplace(namespaceIn(object.json), kind);
-    }
-    if (object.kind != "PriorityClass") return false;
-    simulation::readPriorityClasses(object.json, snapshot.priorities);
-    return true;
+    const bool admits = std::ranges::any_of(simulation::kAdmissionResources, [&](const auto& each) {
+      return object.kind == each.kind;
+    });
+    if (admits) snapshot.admission.push_back({std::string(object.kind), std::string(object.json)});
+    return admits;
   });
   for (const std::string& path : paths_) {
     if (base::Status status = reader.readPath(path); !status.ok()) return status;
@@ -192,24 +183,21 @@ base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
   return {};
 }
 
-std::vector<std::string> ClusterInput::admissionKindsOf(const std::string& ns,
-                                                        Session& session) const {
-  const auto exists = [&](const char* kind, const char* plural) {
-    if (fromFiles()) return admission_.contains({ns, kind});
-    const auto api = session.connect();
-    if (!api) return false;
-    const auto answer = (*api)->get(k8sclient::resourcePath({"", "v1", plural}, ns), {}, {});
-    return answer &&
-           nlohmann::json::parse(*answer, nullptr, false).contains("/items/0"_json_pointer);
-  };
-  std::vector<std::string> kinds;
-  for (const auto& [kind, plural] : kAdmissionKinds) {
-    if (exists(kind, plural)) kinds.emplace_back(kind);
-  }
-  return kinds;
+void noteMissingInput(const simulation::Snapshot& snapshot) {
+  for (const simulation::MissingInput& each : snapshot.input.missing)
+    Session::complain(
+        "note: " + each.message + (each.command.empty() ? "" : "; save it with: " + each.command),
+        0);
 }
 
 base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {
+  auto snapshot = loadWithConfig(session);
+  if (!snapshot) return snapshot;
+  for (const std::string& remark : remarks_) snapshot->input.missing.push_back({remark});
+  return snapshot;
+}
+
+base::Result<simulation::Snapshot> ClusterInput::loadWithConfig(Session& session) {
   if (config_.empty()) return readObjects(session);
   const auto text = k8sclient::readFile(config_);
   if (!text) return base::fail(text.error().withPrefix("--config"));

@@ -2,9 +2,7 @@
 // names, or the cluster of the kubeconfig, which is only read. Belongs to one thread.
 #pragma once
 
-#include <set>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "cmd/kubectl-stowage/command.h"
@@ -24,21 +22,19 @@ class ClusterInput {
 
   // `session` is used only without files. An error says what is missing or wrong.
   base::Result<simulation::Snapshot> load(Session& session);
-  // What the answer may lack, a line each, after load(): objects that cannot be read, resources
-  // that the API server refuses.
-  [[nodiscard]] const std::vector<std::string>& remarks() const { return remarks_; }
-  // Which of ResourceQuota and LimitRange the namespace is known to have, after load().
-  std::vector<std::string> admissionKindsOf(const std::string& ns, Session& session) const;
 
  private:
+  base::Result<simulation::Snapshot> loadWithConfig(Session& session);
   base::Result<simulation::Snapshot> readObjects(Session& session);
   base::Status readFiles(simulation::Snapshot& snapshot);
 
   std::vector<std::string> paths_;
   std::string config_;
   std::vector<std::string> remarks_;
-  std::set<std::pair<std::string, std::string>> admission_;  // in the files: namespace and kind
 };
+
+// Writes what the input lacks to standard error, a line each.
+void noteMissingInput(const simulation::Snapshot& snapshot);
 
 // Lists everything that scheduling reads. Pods, nodes and namespaces are needed; of other resources
 // that are refused, `remarks` gets a line each.

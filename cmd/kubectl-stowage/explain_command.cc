@@ -88,7 +88,7 @@ base::Result<explain::Explanation> ExplainCommand::explainInMemory(Session& sess
                                         "; without this permission, ask the scheduler with "
                                         "--scheduler-url: your administrator knows its address");
   }
-  for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
+  noteMissingInput(*snapshot);
   const auto pod = findPod(snapshot->objects, session.ns(), pod_);
   if (!pod) return base::fail(pod.error());
   return explain::explain(*snapshot, *pod, as_kube_);

@@ -22,7 +22,7 @@ Snapshot snapshotOf(scheduling::SchedulerState state, ClusterObjects watched);
 // One object on each line. Objects have only what scheduling reads (write/encode.h).
 std::string snapshotJson(const Snapshot& snapshot);
 
-// Reads an object of kind SchedulerState into all members but the objects and the priorities.
+// Reads an object of kind SchedulerState into the members that come from a running scheduler.
 base::Status readSchedulerState(std::string_view json, Snapshot& snapshot);
 
 }  // namespace stowage::simulation

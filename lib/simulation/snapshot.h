@@ -2,26 +2,26 @@
 // type.
 #pragma once
 
-#include <cstdint>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "base/clock.h"
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/report/scheduler_state.h"
+#include "simulation/admission_objects.h"
 #include "simulation/cluster_objects.h"
+#include "simulation/input_report.h"
 
 namespace stowage::simulation {
 
 struct Snapshot {
   ClusterObjects objects;
-  // Values of PriorityClasses by name, for pods that are not created yet.
-  std::vector<std::pair<std::string, std::int32_t>> priorities;
+  std::vector<AdmissionObject> admission;
   // Of the API server. Files do not say its version: then those of a middle one.
   kubeapi::SchedulerFeatures features;
   base::WallTime taken{};
+  InputReport input;
 
   // The rest comes from a running scheduler (scheduler_snapshot.h).
   std::vector<scheduling::Profile> profiles;  // empty: its configuration is not known

@@ -283,7 +283,9 @@ bool isWorkload(const ObjectText& object) {
 ManifestOptions manifestOptions(const Snapshot& snapshot) {
   static const base::Symbol is_default(kubeapi::kDefaultStorageClass);
   ManifestOptions options;
-  options.priorities = snapshot.priorities;
+  for (const AdmissionObject& each : snapshot.admission) {
+    if (each.kind == "PriorityClass") readPriorityClasses(each.json, options.priorities);
+  }
   options.cluster = &snapshot.objects;
   for (const auto& each : snapshot.objects.all<kubeapi::StorageClass>()) {
     const base::Symbol* mark = each->meta.annotations.find(is_default);

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "cmd/kubectl-stowage/commands.h"
-#include "cmd/kubectl-stowage/simulate/group_workload.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
 #include "simulation/manifest.h"
 
@@ -27,13 +26,6 @@ std::size_t usableCores() {
   cpu_set_t cores;
   if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;
   return static_cast<std::size_t>(CPU_COUNT(&cores));
-}
-
-std::optional<base::Result<simulation::Workload>> otherWorkload(
-    const simulation::ObjectText& object, const simulation::ManifestOptions& options) {
-  if (object.kind != "StatefulGroup" || object.api_version != "stowage.dev/v1alpha1")
-    return std::nullopt;
-  return workloadOfGroup(object, options);
 }
 
 }  // namespace
@@ -56,11 +48,7 @@ CommandText SimulateCommand::text() const {
 void SimulateCommand::addFlags(CLI::App& app) {
   app.add_flag("--compare", compare_, "reschedule the pods with each policy, and compare")
       ->check(program::trueOrFalse());
-  app.add_option("-f,--filename", manifests_,
-                 "manifest of Pods, Deployments, StatefulSets, DaemonSets, Jobs, CronJobs or "
-                 "StatefulGroups; repeatable")
-      ->type_name("PATH")
-      ->allow_extra_args(false);
+  manifests_.addFlags(app);
   app.add_option("--remove-node", nodes_, "node that is drained and removed; repeatable")
       ->type_name("NODE")
       ->allow_extra_args(false);
@@ -81,7 +69,7 @@ void SimulateCommand::addFlags(CLI::App& app) {
 
 std::string SimulateCommand::settle() {
   const int questions = static_cast<int>(compare_) + static_cast<int>(consolidate_) +
-                        static_cast<int>(!manifests_.empty()) + static_cast<int>(!nodes_.empty());
+                        static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty());
   if (questions == 0)
     return "a question is missing; give --compare, -f FILE, --remove-node NODE or --consolidate";
   if (questions > 1)
@@ -95,22 +83,8 @@ base::Result<Question> SimulateCommand::question(const simulation::Snapshot& sna
   if (compare_) return CompareQuestion{usableCores()};
   if (consolidate_) return ConsolidateQuestion{};
   if (!nodes_.empty()) return RemoveQuestion{{nodes_.begin(), nodes_.end()}};
-  simulation::ManifestOptions options = simulation::manifestOptions(snapshot);
-  if (!session.ns().empty()) options.ns = session.ns();
-  options.other = otherWorkload;
-  auto manifest = simulation::readManifestFiles(manifests_, options);
+  auto manifest = manifests_.load(snapshot, session.ns());
   if (!manifest) return base::fail(manifest.error());
-  std::set<std::string> namespaces;
-  for (const simulation::Workload& workload : manifest->workloads) {
-    if (!workload.pods.empty()) namespaces.insert(workload.pods.front()->meta.ns.str());
-  }
-  for (const std::string& ns : namespaces) {
-    for (const std::string& kind : input_.admissionKindsOf(ns, session)) {
-      manifest->notes.push_back(fmt::format(
-          "namespace {} has a {}, which may refuse these pods; the simulation does not apply it",
-          ns, kind));
-    }
-  }
   for (const std::string& note : manifest->notes) Session::complain("note: " + note, 0);
   return FitQuestion{std::move(manifest->workloads)};
 }
@@ -118,7 +92,7 @@ base::Result<Question> SimulateCommand::question(const simulation::Snapshot& sna
 int SimulateCommand::run(Session& session) {
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
-  for (const std::string& remark : input_.remarks()) Session::complain("note: " + remark, 0);
+  noteMissingInput(*snapshot);
   const auto asked = question(*snapshot, session);
   if (!asked) return Session::complain(asked.error().message(), 2);
   const simulation::Policy* policy = policy_.empty() ? nullptr : simulation::findPolicy(policy_);

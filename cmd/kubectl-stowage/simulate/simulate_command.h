@@ -7,6 +7,7 @@
 
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/command.h"
+#include "cmd/kubectl-stowage/simulate/manifest_input.h"
 #include "cmd/kubectl-stowage/simulate/question.h"
 
 namespace stowage::kubectl {
@@ -24,7 +25,7 @@ class SimulateCommand final : public Command {
   ClusterInput input_;
   bool compare_ = false;
   bool consolidate_ = false;
-  std::vector<std::string> manifests_;
+  ManifestInput manifests_;
   std::vector<std::string> nodes_;
   std::string policy_;
   bool json_ = false;

@@ -106,7 +106,8 @@ TEST(Fit, KubeSchedulerSpreadsThePodsOfADeploymentByDefault) {
 TEST(Fit, SaysWhatPreemptionWouldDo) {
   SmallCluster cluster;
   cluster.node("n1").pod("low", "n1", "3");
-  cluster.snapshot.priorities = {{"high", 1000}};
+  cluster.snapshot.admission = {
+      {"PriorityClass", R"({"metadata": {"name": "high"}, "value": 1000})"}};
   const std::string yaml = std::string(kDeployment) + "      priorityClassName: high\n";
   const Fit found = fit(cluster.snapshot, workloads(yaml, cluster.snapshot), nullptr);
   EXPECT_EQ(found.unplaced, 3U);

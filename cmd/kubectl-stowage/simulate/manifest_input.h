@@ -1,0 +1,24 @@
+// ManifestInput: the files that `simulate -f` asks about. Belongs to one thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cmd/kubectl-stowage/command.h"
+#include "simulation/manifest.h"
+
+namespace stowage::kubectl {
+
+class ManifestInput {
+ public:
+  void addFlags(CLI::App& app);
+  [[nodiscard]] bool given() const { return !paths_.empty(); }
+  // `ns`: of objects that name none; empty: default.
+  [[nodiscard]] base::Result<simulation::Manifest> load(const simulation::Snapshot& snapshot,
+                                                        const std::string& ns) const;
+
+ private:
+  std::vector<std::string> paths_;
+};
+
+}  // namespace stowage::kubectl
