@@ -113,7 +113,8 @@ class Running {
     sigemptyset(&defaults);
     sigaddset(&defaults, SIGPIPE);
     posix_spawnattr_setsigdefault(&attributes, &defaults);
-    own_group_ = !child.share_stdin;  // a background group could not read the terminal
+    // A background group could not read the terminal.
+    own_group_ = !child.share_stdin && !child.share_terminal;
     if (own_group_) {
       flags |= POSIX_SPAWN_SETPGROUP;
       posix_spawnattr_setpgroup(&attributes, 0);
@@ -127,8 +128,8 @@ class Running {
     return error;
   }
 
-  // Waits for the end until `deadline`; nullopt when it still runs.
-  std::optional<int> waitUntil(base::SteadyTime deadline) {
+  // Waits for the end until `deadline` or `stop`; nullopt when it still runs.
+  std::optional<int> waitUntil(base::SteadyTime deadline, const std::stop_token& stop) {
     // A pid has no waitable handle before pidfd_open; closing its output is nearly always its end,
     // so this rarely polls more than once.
     for (;;) {
@@ -138,7 +139,7 @@ class Running {
         pid_ = -1;
         return ended < 0 ? -1 : status;
       }
-      if (socketNow() >= deadline) return std::nullopt;
+      if (socketNow() >= deadline || stop.stop_requested()) return std::nullopt;
       ::poll(nullptr, 0, 5);
     }
   }
@@ -208,7 +209,8 @@ base::Result<std::string> runChild(const ChildProcess& child, base::Duration tim
   const base::Status status =
       readAll(from_child.get(), wake.get(), deadline, max_output, stop, output);
   if (!status.ok()) return base::fail(status);
-  const std::optional<int> ended = running.waitUntil(deadline);
+  const std::optional<int> ended = running.waitUntil(deadline, stop);
+  if (!ended && stop.stop_requested()) return base::fail(base::Code::kCancelled, "stopped");
   if (!ended) return base::fail(base::Code::kTimeout, "did not end in time");
   if (WIFSIGNALED(*ended)) {
     return base::fail(base::Code::kUnavailable,

@@ -16,6 +16,7 @@ struct ChildProcess {
   std::vector<std::string> args;
   std::vector<std::pair<std::string, std::string>> env;  // on top of our own environment
   bool share_stdin = false;                              // else standard input is empty
+  bool share_terminal = false;  // it may open /dev/tty, even if standard input is empty
 };
 
 // Standard output of the program once it ended with status 0. It runs in a process group of its

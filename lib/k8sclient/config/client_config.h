@@ -27,6 +27,10 @@ struct ExecPlugin {
   Interactive interactive = Interactive::kIfAvailable;
   bool provide_cluster_info = false;
   std::string cluster_config_json;  // extension client.authentication.k8s.io/exec; "" when absent
+  // Not of the kubeconfig: a person has started the program, and the plugin may ask that person.
+  // It then runs as under kubectl: without a time limit, in our process group so that it can read
+  // /dev/tty, and again only once its credential has expired.
+  bool attended = false;
 };
 
 struct Impersonation {

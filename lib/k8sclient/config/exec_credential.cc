@@ -100,7 +100,9 @@ base::Result<ExecCredential> runExecPlugin(const ExecPlugin& plugin, const Endpo
   child.env = plugin.env;
   child.env.emplace_back("KUBERNETES_EXEC_INFO", execInfo(plugin, endpoint, interactive));
   child.share_stdin = interactive;
-  const base::Result<std::string> output = runChild(child, limits.timeout, limits.max_output, stop);
+  child.share_terminal = plugin.attended;
+  const base::Duration timeout = plugin.attended ? base::Duration::max() : limits.timeout;
+  const base::Result<std::string> output = runChild(child, timeout, limits.max_output, stop);
   if (!output) {
     base::Status status = output.error().withPrefix(name);
     if (status.code() == base::Code::kNotFound && !plugin.install_hint.empty()) {

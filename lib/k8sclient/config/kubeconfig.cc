@@ -5,6 +5,7 @@
 
 #include "k8sclient/config/client_config.h"
 #include "k8sclient/config/kubeconfig_file.h"
+#include "k8sclient/config/overrides.h"
 #include "k8sclient/config/proxy_environment.h"
 #include "k8sclient/transport/proxy.h"
 #include "k8sclient/transport/server_url.h"
@@ -114,40 +115,167 @@ base::Status useUser(const KubeconfigUser& user, const KubeconfigCluster& cluste
   return user.exec ? useExec(user, cluster, config) : base::Status();
 }
 
-base::Result<ClientConfig> selectContext(const KubeconfigFiles& files, const std::string& wanted) {
-  const std::string& name = wanted.empty() ? files.current_context : wanted;
-  const std::string place = fmt::format("kubeconfig {}", fmt::join(files.read, ":"));
-  const auto bad = [&](const base::Status& status) { return base::fail(status.withPrefix(place)); };
-  if (name.empty()) return bad(base::invalid("current-context is not set"));
-  const auto context = files.contexts.find(name);
-  if (context == files.contexts.end()) {
-    return bad(base::invalid(fmt::format("context \"{}\" does not exist", name)));
+void overrideCluster(const ConfigOverrides& flags, KubeconfigCluster& cluster) {
+  if (!flags.server.empty()) cluster.server = flags.server;
+  if (!flags.server.empty() || !flags.tls_server_name.empty())
+    cluster.tls_server_name = flags.tls_server_name;
+  if (flags.insecure || !flags.ca_file.empty()) {
+    cluster.insecure = flags.insecure;
+    cluster.ca_file = flags.ca_file;
+    cluster.ca_data.clear();
   }
-  const auto cluster = files.clusters.find(context->second.cluster);
-  if (cluster == files.clusters.end()) {
-    return bad(base::invalid(fmt::format("context \"{}\": cluster \"{}\" does not exist", name,
-                                         context->second.cluster)));
+  if (!flags.proxy_url.empty()) cluster.proxy_url = flags.proxy_url;
+}
+
+void overrideUser(const ConfigOverrides& flags, KubeconfigUser& user) {
+  const auto replace = [](const std::string& flag, std::string& value, std::string& other_form) {
+    if (flag.empty()) return;
+    value = flag;
+    other_form.clear();
+  };
+  replace(flags.token, user.token, user.token_file);
+  replace(flags.client_cert_file, user.client_cert_file, user.client_cert_data);
+  replace(flags.client_key_file, user.client_key_file, user.client_key_data);
+  if (!flags.username.empty()) user.username = flags.username;
+  if (!flags.password.empty()) user.password = flags.password;
+  const Impersonation& as = flags.impersonate;
+  if (!as.user.empty()) user.impersonate.user = as.user;
+  if (!as.uid.empty()) user.impersonate.uid = as.uid;
+  if (!as.groups.empty()) user.impersonate.groups = as.groups;
+  for (const auto& extra : as.extra) {
+    std::erase_if(user.impersonate.extra,
+                  [&](const auto& old) { return old.first == extra.first; });
+    user.impersonate.extra.push_back(extra);
   }
-  KubeconfigUser user;
-  if (!context->second.user.empty()) {
-    const auto found = files.users.find(context->second.user);
-    if (found == files.users.end()) {
-      return bad(base::invalid(
-          fmt::format("context \"{}\": user \"{}\" does not exist", name, context->second.user)));
-    }
-    user = found->second;
-  }
-  ClientConfig config;
-  config.origin = fmt::format("{} (context {})", place, name);
-  config.kubeconfig_context = name;
-  if (!context->second.ns.empty()) config.ns = context->second.ns;
+}
+
+bool givesCredentials(const ConfigOverrides& flags) {
+  return !flags.token.empty() || !flags.client_cert_file.empty() || !flags.username.empty();
+}
+
+bool changesFields(const ConfigOverrides& flags) {
+  const Impersonation& as = flags.impersonate;
+  const auto texts = {
+      &flags.server,          &flags.tls_server_name, &flags.ca_file, &flags.proxy_url,
+      &flags.client_key_file, &flags.password,        &as.user,       &as.uid};
+  return givesCredentials(flags) || flags.insecure || !as.groups.empty() || !as.extra.empty() ||
+         std::any_of(texts.begin(), texts.end(), [](const auto* text) { return !text->empty(); });
+}
+
+// `names`: for messages.
+base::Status useEntries(KubeconfigCluster cluster, KubeconfigUser user,
+                        const KubeconfigContext& names, const ConfigOverrides& flags,
+                        ClientConfig& config) {
+  overrideCluster(flags, cluster);
+  overrideUser(flags, user);
+  const auto about = [](const base::Status& status, const char* kind, const std::string& name) {
+    return name.empty() ? status : status.withPrefix(fmt::format("{} \"{}\"", kind, name));
+  };
   const bool client_certificate = !user.client_cert_file.empty() || !user.client_cert_data.empty();
-  if (base::Status s = useCluster(cluster->second, client_certificate, config); !s.ok()) {
-    return bad(s.withPrefix(fmt::format("cluster \"{}\"", context->second.cluster)));
+  if (base::Status s = useCluster(cluster, client_certificate, config); !s.ok())
+    return about(s, "cluster", names.cluster);
+  if (base::Status s = useUser(user, cluster, config); !s.ok()) return about(s, "user", names.user);
+  return {};
+}
+
+// The context, with the cluster and the user that the flags name.
+base::Result<KubeconfigContext> contextOf(const KubeconfigFiles& files, const std::string& name,
+                                          const ConfigOverrides& flags) {
+  const auto missing = [](const char* kind, const std::string& entry) {
+    return base::invalid(fmt::format("{} \"{}\" does not exist", kind, entry));
+  };
+  KubeconfigContext context;
+  if (!name.empty()) {
+    const auto found = files.contexts.find(name);
+    if (found == files.contexts.end()) return base::fail(missing("context", name));
+    context = found->second;
+  } else if (flags.server.empty() && flags.cluster.empty()) {
+    return base::fail(base::invalid("current-context is not set"));
   }
-  if (base::Status s = useUser(user, cluster->second, config); !s.ok()) {
-    return bad(s.withPrefix(fmt::format("user \"{}\"", context->second.user)));
+  const std::string in_context = fmt::format("context \"{}\"", name);
+  if (!flags.cluster.empty()) context.cluster = flags.cluster;
+  if (!files.clusters.contains(context.cluster)) {
+    const base::Status status = missing("cluster", context.cluster);
+    if (!flags.cluster.empty()) return base::fail(status);
+    if (flags.server.empty()) return base::fail(status.withPrefix(in_context));
   }
+  if (!flags.user.empty()) context.user = flags.user;
+  if (!context.user.empty() && !files.users.contains(context.user)) {
+    const base::Status status = missing("user", context.user);
+    if (!flags.user.empty()) return base::fail(status);
+    if (!givesCredentials(flags)) return base::fail(status.withPrefix(in_context));
+  }
+  return context;
+}
+
+template <typename Entry>
+Entry entryOrEmpty(const std::map<std::string, Entry>& entries, const std::string& name) {
+  const auto found = entries.find(name);
+  return found == entries.end() ? Entry() : found->second;
+}
+
+base::Result<ClientConfig> selectContext(const KubeconfigFiles& files,
+                                         const ConfigOverrides& flags) {
+  const std::string& name = flags.context.empty() ? files.current_context : flags.context;
+  const std::string place = files.read.empty()
+                                ? std::string("no kubeconfig")
+                                : fmt::format("kubeconfig {}", fmt::join(files.read, ":"));
+  const auto context = contextOf(files, name, flags);
+  if (!context) return base::fail(context.error().withPrefix(place));
+  ClientConfig config;
+  config.origin = name.empty() ? place : fmt::format("{} (context {})", place, name);
+  // A fault may be in the flags as well as in the file.
+  if (changesFields(flags))
+    config.origin = files.read.empty() ? "flags" : "flags and " + config.origin;
+  config.kubeconfig_context = name;
+  if (!context->ns.empty()) config.ns = context->ns;
+  const KubeconfigUser user =
+      context->user.empty() ? KubeconfigUser() : entryOrEmpty(files.users, context->user);
+  const base::Status used =
+      useEntries(entryOrEmpty(files.clusters, context->cluster), user, *context, flags, config);
+  if (!used.ok()) return base::fail(used.withPrefix(changesFields(flags) ? config.origin : place));
+  return config;
+}
+
+base::Result<ClientConfig> loadKubeconfigWith(const std::vector<std::string>& paths,
+                                              bool must_exist, const ConfigOverrides& flags) {
+  KubeconfigFiles merged;
+  for (const std::string& path : paths) {
+    const base::Result<std::string> text = readFile(path);
+    if (!text) {
+      if (text.error().code() == base::Code::kNotFound && !must_exist) continue;
+      return base::fail(text.error().withPrefix("kubeconfig"));
+    }
+    if (base::Status status = mergeKubeconfig(path, *text, merged); !status.ok()) {
+      return base::fail(status);
+    }
+  }
+  const bool empty = merged.clusters.empty() && merged.users.empty() && merged.contexts.empty() &&
+                     merged.current_context.empty();
+  if (empty && !must_exist && flags.server.empty())
+    return base::fail(base::Code::kNotFound, "no kubeconfig");
+  base::Result<ClientConfig> config = selectContext(merged, flags);
+  // After a 401 the context's credentials are read again. They must not replace those of the flags.
+  const bool of_context = flags.user.empty() && flags.cluster.empty() && flags.server.empty() &&
+                          !givesCredentials(flags);
+  if (config && of_context) config->kubeconfig_files = paths;
+  return config;
+}
+
+base::Result<ClientConfig> inClusterConfigWith(const Environment& environment,
+                                               const ConfigOverrides& flags) {
+  base::Result<ClientConfig> config = inClusterConfig(environment);
+  if (!config) return config;
+  const std::string& host = config->endpoint.host;
+  KubeconfigCluster cluster;
+  cluster.server =
+      fmt::format("https://{}:{}", host.find(':') == std::string::npos ? host : "[" + host + "]",
+                  config->endpoint.port);
+  cluster.ca_file = config->ca_file;
+  KubeconfigUser user;
+  user.token_file = config->token_file;
+  if (base::Status used = useEntries(cluster, user, {}, flags, *config); !used.ok())
+    return base::fail(used.withPrefix(config->origin));
   return config;
 }
 
@@ -180,46 +308,43 @@ std::vector<std::string> splitPaths(const std::string& list) {
 
 base::Result<ClientConfig> loadKubeconfig(const std::vector<std::string>& paths, bool must_exist,
                                           const std::string& context) {
-  KubeconfigFiles merged;
-  for (const std::string& path : paths) {
-    const base::Result<std::string> text = readFile(path);
-    if (!text) {
-      if (text.error().code() == base::Code::kNotFound && !must_exist) continue;
-      return base::fail(text.error().withPrefix("kubeconfig"));
-    }
-    if (base::Status status = mergeKubeconfig(path, *text, merged); !status.ok()) {
-      return base::fail(status);
-    }
-  }
-  const bool empty = merged.clusters.empty() && merged.users.empty() && merged.contexts.empty() &&
-                     merged.current_context.empty();
-  if (empty && !must_exist) return base::fail(base::Code::kNotFound, "no kubeconfig");
-  base::Result<ClientConfig> config = selectContext(merged, context);
-  if (config) config->kubeconfig_files = paths;
-  return config;
+  ConfigOverrides overrides;
+  overrides.context = context;
+  return loadKubeconfigWith(paths, must_exist, overrides);
 }
 
 base::Result<ClientConfig> loadClientConfig(const std::string& kubeconfig_flag,
                                             const Environment& environment,
                                             const std::string& context) {
-  if (!kubeconfig_flag.empty()) {
-    return withEnvironmentProxy(loadKubeconfig({kubeconfig_flag}, true, context), environment);
-  }
+  ConfigOverrides overrides;
+  overrides.context = context;
+  return loadOverriddenConfig(kubeconfig_flag, environment, overrides);
+}
+
+base::Result<ClientConfig> loadOverriddenConfig(const std::string& kubeconfig_flag,
+                                                const Environment& environment,
+                                                const ConfigOverrides& overrides) {
+  if (!kubeconfig_flag.empty())
+    return withEnvironmentProxy(loadKubeconfigWith({kubeconfig_flag}, true, overrides),
+                                environment);
   const std::string variable = environment("KUBECONFIG").value_or("");
   std::vector<std::string> paths = splitPaths(variable);
   const bool from_variable = !paths.empty();
   if (!from_variable) {
     if (const auto home = environment("HOME")) paths.push_back(*home + "/.kube/config");
   }
-  base::Result<ClientConfig> config = loadKubeconfig(paths, false, context);
+  base::Result<ClientConfig> config = loadKubeconfigWith(paths, false, overrides);
   if (config || config.error().code() != base::Code::kNotFound) {
     return withEnvironmentProxy(std::move(config), environment);
   }
-  if (!context.empty()) {
+  for (const auto& [kind, name] :
+       {std::pair{"context", overrides.context}, std::pair{"cluster", overrides.cluster},
+        std::pair{"user", overrides.user}}) {
+    if (name.empty()) continue;
     return base::fail(base::Code::kNotFound,
-                      fmt::format("context \"{}\": no kubeconfig to look it up in", context));
+                      fmt::format("{} \"{}\": no kubeconfig to look it up in", kind, name));
   }
-  config = inClusterConfig(environment);
+  config = inClusterConfigWith(environment, overrides);
   if (config || config.error().code() != base::Code::kNotFound) return config;
   if (from_variable) {
     return base::fail(

@@ -34,6 +34,12 @@ base::Status checkOidc(const ClientConfig& config, const base::Clock& clock) {
   return is_sent ? checkIdToken(config.token, *config.oidc, clock.wallNow()) : base::Status();
 }
 
+// Then client-go does not run the plugin (plugin/pkg/client/auth/exec/exec.go, v0.37.3).
+bool hasOwnCredentials(const ClientConfig& config) {
+  return !config.token.empty() || !config.token_file.empty() || !config.username.empty() ||
+         !config.client_cert_file.empty() || !config.endpoint.client_cert_pem.empty();
+}
+
 bool hasRepeatedNames(const std::vector<Header>& headers) {
   std::set<std::string_view> names;
   return std::any_of(headers.begin(), headers.end(),
@@ -56,6 +62,7 @@ base::Result<std::unique_ptr<ConfigSessions>> ConfigSessions::open(ClientConfig 
     config.exec.reset();
     config.token_file.clear();
   }
+  if (hasOwnCredentials(config)) config.exec.reset();
   const std::string origin = config.origin;
   if (base::Status status = checkOidc(config, clock); !status.ok()) {
     return base::fail(status.withPrefix(origin));
@@ -206,7 +213,8 @@ base::Status ConfigSessions::refreshExec(base::SteadyTime now, const std::stop_t
   exec_ = std::move(*fresh);
   exec_due_ = base::SteadyTime::max();
   if (exec_->expires) {
-    const base::Duration left = *exec_->expires - clock_.wallNow() - kExecLeeway;
+    const base::Duration leeway = config_.exec->attended ? base::Duration::zero() : kExecLeeway;
+    const base::Duration left = *exec_->expires - clock_.wallNow() - leeway;
     exec_due_ = done + std::clamp<base::Duration>(left, kRetryAfterFailure, std::chrono::hours(24));
   }
   if (!exec_->client_cert_pem.empty()) {

@@ -167,7 +167,10 @@ RestApiClient::RestApiClient(std::unique_ptr<SessionSource> sessions, base::Cloc
                                              : std::move(options.user_agent)),
       metrics_(sink),
       log_outages_(options.log_outages),
-      fresh_connections_(options.fresh_connections) {
+      fresh_connections_(options.fresh_connections),
+      timeout_(options.timeout),
+      untimed_login_(options.untimed_login),
+      log_requests_(options.log_requests) {
   if (options.qps > 0) {
     const int burst =
         options.burst >= 1 ? options.burst : std::max(1, static_cast<int>(2 * options.qps));
@@ -267,15 +270,25 @@ ApiResult<HttpResponse> RestApiClient::attempt(Call& call, const std::stop_token
   call.lost_connection = false;
   base::Duration waited{0};
   if (auto error = throttle(call, waited, stop)) return tl::unexpected(*error);
+  const base::SteadyTime before_login = clock_.now();
   auto session = openSession(stop);
   if (!session) return tl::unexpected(session.error());
+  if (untimed_login_) call.deadline += clock_.now() - before_login;
   call.host = (*session)->host;
   if (limit_) metrics_.throttled(call.method, call.host, waited);
   addHeaders(**session, call.request);
   HttpTransport& transport = transportOf(**session, call.lane);
   const base::SteadyTime started = clock_.now();
   auto response = transport.send(call.request, call.deadline - started, stop);
-  metrics_.request(call.method, call.host, response ? response->status : 0, clock_.now() - started);
+  const base::Duration took = clock_.now() - started;
+  const int status = response ? response->status : 0;
+  metrics_.request(call.method, call.host, status, took);
+  if (log_requests_) {
+    base::log().info("request", {{"verb", methodName(call.method)},
+                                 {"url", call.host + call.request.target},
+                                 {"status", status},
+                                 {"seconds", base::inSeconds(took)}});
+  }
   if (response) {
     metrics_.sizes(call.method, call.host, call.request.body.size(), response->body.size());
     observe(*response, started);
@@ -295,7 +308,7 @@ ApiResult<std::string> RestApiClient::call(Method method, const std::string& pat
   Call call{.method = method,
             .request = {},
             .lane = options.lane,
-            .deadline = clock_.now() + options.timeout,
+            .deadline = clock_.now() + timeout_.value_or(options.timeout),
             .host = {}};
   call.request.method = method;
   call.request.target = path;

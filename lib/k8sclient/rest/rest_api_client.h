@@ -27,6 +27,9 @@ struct RestOptions {
   bool log_outages = false;  // once for all calls that fail
   // A connection for each call: behind a load balancer, each may reach another server.
   bool fresh_connections = false;
+  std::optional<base::Duration> timeout = std::nullopt;  // of every call, in place of its own
+  bool untimed_login = false;  // the wait for credentials does not count against a call's timeout
+  bool log_requests = false;   // a line for each exchange of a call, without headers and bodies
 };
 
 // "stowage-scheduler/0.1.0 (linux/amd64) 1234abcd": what audit logs, priority-and-fairness and
@@ -47,6 +50,8 @@ class RestApiClient final : public ApiClient {
   ApiResult<StreamEnd> stream(const std::string& path, const StreamOptions& options,
                               const std::stop_token& stop,
                               const std::function<bool(std::string_view)>& on_data) override;
+  // The server has sent a Warning header.
+  [[nodiscard]] bool wasWarned() const { return warnings_.seen() > 0; }
 
  private:
   struct Call;  // one call() over its attempts
@@ -72,6 +77,9 @@ class RestApiClient final : public ApiClient {
   std::optional<TokenBucket> limit_;
   const bool log_outages_;
   const bool fresh_connections_;
+  const std::optional<base::Duration> timeout_;
+  const bool untimed_login_;
+  const bool log_requests_;
   Outage outage_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 #include <future>
 
@@ -87,6 +88,7 @@ TEST(ExecCredentialTest, ThePluginGetsTheClusterOnlyWhenItAsks) {
 class RunExecTest : public ::testing::Test {
  protected:
   TempFolder folder_;
+  bool attended_ = false;
 
   base::Result<ExecCredential> run(const std::string& script, const ExecLimits& limits = {},
                                    const std::stop_token& stop = {}) {
@@ -96,6 +98,7 @@ class RunExecTest : public ::testing::Test {
     plugin.command = folder_.script("plugin", script);
     plugin.args = {"a b", "$HOME"};
     plugin.env = {{"EXTRA", "extra"}};
+    plugin.attended = attended_;
     return runExecPlugin(plugin, Endpoint{}, limits, stop);
   }
 };
@@ -156,6 +159,17 @@ TEST_F(RunExecTest, FailuresSayWhatHappened) {
   ExecPlugin always = missing;
   always.interactive = ExecPlugin::Interactive::kAlways;
   EXPECT_FALSE(runExecPlugin(always, Endpoint{}, {}, {}));
+}
+
+TEST_F(RunExecTest, APluginThatMayAskAPersonHasNoLimitAndStaysInOurProcessGroup) {
+  const std::string token_is_group = "read -r _ _ _ _ group _ < /proc/$$/stat\ncat <<END\n" +
+                                     credential(R"({"token":"$group"})") + "\nEND\n";
+  const ExecLimits no_time = {.timeout = seconds(0)};
+  const std::string ours = std::to_string(getpgrp());
+  EXPECT_FALSE(run(token_is_group, no_time));
+  EXPECT_NE(run(token_is_group).value().token, ours);
+  attended_ = true;
+  EXPECT_EQ(run(token_is_group, no_time).value().token, ours);
 }
 
 }  // namespace

@@ -382,5 +382,27 @@ TEST_F(SessionsTest, ABrokenAuthorityKeepsTheOldOneAndNotTheOldToken) {
   EXPECT_FALSE(first->replaced.stop_requested());
 }
 
+TEST_F(SessionsTest, APersonIsAskedAgainOnlyOnceTheTokenHasExpired) {
+  ClientConfig with = execConfig("cat " + folder_.path("answer"));
+  with.exec->attended = true;
+  folder_.write("answer", credential("one", "2023-11-14T22:14:00Z"));  // in 40 s
+  const auto sessions = open(with);
+  EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer one");
+  folder_.write("answer", credential("two"));
+  clock_.advance(seconds(39));
+  EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer one");
+  clock_.advance(seconds(1));
+  EXPECT_EQ(authorizationOf(*sessionOf(*sessions)), "Bearer two");
+}
+
+TEST_F(SessionsTest, AUserWithATokenDoesNotRunThePlugin) {
+  ClientConfig with = execConfig("exit 1");
+  with.token = "inline";
+  EXPECT_EQ(authorizationOf(*sessionOf(*open(with))), "Bearer inline");
+  with.token.clear();
+  with.token_file = folder_.write("token", "of-file");
+  EXPECT_EQ(authorizationOf(*sessionOf(*open(with))), "Bearer of-file");
+}
+
 }  // namespace
 }  // namespace stowage::k8sclient

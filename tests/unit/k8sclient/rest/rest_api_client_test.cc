@@ -422,5 +422,23 @@ TEST(WarningsTest, ATextIsRememberedOnceAndTheirNumberIsBounded) {
   EXPECT_EQ(log.seen(), 5U);
 }
 
+TEST_F(RestApiClientTest, ALoginCountsAgainstTheTimeoutUnlessItIsUntimed) {
+  for (const bool untimed : {false, true}) {
+    RestOptions options;
+    options.untimed_login = untimed;
+    const auto api = client(options);
+    sessions_->on_session = [this] { clock_.advance(std::chrono::seconds(20)); };
+    EXPECT_TRUE(api->get("/version", {}, {}));
+  }
+  EXPECT_THAT(calls_->timeouts, ::testing::ElementsAre(10'000, 30'000));
+}
+
+TEST_F(RestApiClientTest, TheTimeoutOfTheClientReplacesThatOfTheCall) {
+  RestOptions options;
+  options.timeout = std::chrono::minutes(2);
+  EXPECT_TRUE(client(options)->get("/version", {}, {}));
+  EXPECT_THAT(calls_->timeouts, ::testing::ElementsAre(120'000));
+}
+
 }  // namespace
 }  // namespace stowage::k8sclient

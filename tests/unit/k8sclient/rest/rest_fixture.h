@@ -60,11 +60,13 @@ class FakeTransport final : public HttpTransport {
 class FakeSessions final : public SessionSource {
  public:
   base::Result<std::shared_ptr<const Session>> session(const std::stop_token& /*stop*/) override {
+    if (on_session) on_session();
     if (!error.ok()) return base::fail(error);
     return current;
   }
   void unauthorized(base::SteadyTime started) override { refused.push_back(started); }
   std::shared_ptr<Session> current = std::make_shared<Session>();
+  std::function<void()> on_session;
   base::Status error;
   std::vector<base::SteadyTime> refused;
 };
