@@ -66,6 +66,53 @@ void checkShared(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
        "one pod; taints or a nodeSelector keep their nodes apart"});
 }
 
+// A node without the condition Ready, as in a hand-written file, counts as ready.
+bool reportsNotReady(const kubeapi::Node& node) {
+  const kubeapi::Condition* ready = kubeapi::findCondition(node.conditions, "Ready");
+  return ready != nullptr && ready->status != "True";
+}
+
+bool isKeptForControlPlane(const kubeapi::Node& node) {
+  static const std::set<std::string_view> kRoles = {
+      "node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/controlplane",
+      "node-role.kubernetes.io/master", "node-role.kubernetes.io/etcd"};
+  return std::any_of(node.taints.begin(), node.taints.end(), [](const kubeapi::Taint& taint) {
+    return kRoles.contains(taint.key.view()) &&
+           taint.effect != kubeapi::TaintEffect::kPreferNoSchedule;
+  });
+}
+
+// Some nodes are unavailable during every upgrade. It is wrong if no other is left for new pods.
+void checkUnavailable(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
+  std::vector<std::string> not_ready;
+  std::vector<std::string> cordoned;
+  bool any_left = false;
+  for (const explain::NodeFacts& each : facts.nodes()) {
+    const kubeapi::Node& node = *each.node;
+    if (reportsNotReady(node)) {
+      not_ready.push_back(node.meta.name.str());
+    } else if (node.unschedulable) {
+      cordoned.push_back(node.meta.name.str());
+    } else if (!isKeptForControlPlane(node)) {
+      any_left = true;
+    }
+  }
+  const auto text = [&](const std::vector<std::string>& names, const char* state) {
+    return fmt::format("{} of {} {} {}{}: {}", names.size(),
+                       explain::counted(facts.nodes().size(), "node"),
+                       names.size() == 1 ? "is" : "are", state,
+                       any_left ? "" : ", and no node is left for new pods",
+                       someOf(names, [](const std::string& name) { return name; }));
+  };
+  if (!not_ready.empty())
+    out.push_back({any_left ? Severity::kNote : Severity::kWrong, "nodes-not-ready",
+                   text(not_ready, "not ready"),
+                   "read the conditions: kubectl describe node " + not_ready.front()});
+  if (!cordoned.empty() && !any_left)
+    out.push_back({Severity::kWrong, "nodes-cordoned", text(cordoned, "cordoned"),
+                   "if its maintenance is over: kubectl uncordon " + cordoned.front()});
+}
+
 void checkOverfull(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
   for (const explain::NodeFacts& node : facts.nodes()) {
     for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
@@ -160,6 +207,7 @@ void checkPods(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& 
 
 void checkNodes(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out) {
   const explain::ClusterFacts facts(snapshot.objects, snapshot.features);
+  checkUnavailable(facts, out);
   checkOverfull(facts, out);
   checkShared(facts, out);
   checkPlaces(facts, out);

@@ -190,6 +190,41 @@ TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   EXPECT_THAT(textsOf(run()), ::testing::Not(noted));
 }
 
+TEST_F(CheckTest, ItIsWrongIfNoNodeIsLeftForNewPods) {
+  const auto texts = [this] { return textsOf(checkObjects(snapshot_)); };
+  using ::testing::ElementsAre;
+  objects_.put(makeNode("n1").notReady().build());
+  auto lost = makeNode("n2");
+  lost.edit().conditions.front().status = "Unknown";
+  objects_.put(lost.build());
+  EXPECT_THAT(
+      texts(),
+      ElementsAre("wrong: 2 of 2 nodes are not ready, and no node is left for new pods: n1, n2"));
+  objects_.put(makeNode("control").taint("node-role.kubernetes.io/control-plane", "").build());
+  EXPECT_TRUE(anyWrong(run()));
+  objects_.put(makeNode("n2").build());
+  EXPECT_THAT(texts(), ElementsAre("note: 1 of 3 nodes is not ready: n1"));
+  objects_.put(makeNode("n1").unschedulable().build());
+  EXPECT_THAT(texts(), ElementsAre(HasSubstr("good: nothing is wrong")));
+  objects_.put(makeNode("n2").unschedulable().build());
+  EXPECT_THAT(texts(), ElementsAre(HasSubstr("wrong: 2 of 3 nodes are cordoned")));
+}
+
+TEST_F(CheckTest, ANodeWithoutConditionsCountsAsReady) {
+  auto node = makeNode("n1");
+  node.edit().conditions.clear();
+  objects_.put(node.build());
+  EXPECT_EQ(checkObjects(snapshot_).front().severity, Severity::kGood);
+}
+
+TEST_F(CheckTest, NoNameTouchesTheTerminal) {
+  objects_.put(makeNode("n\x1b[2J\n\u202e\u009b\x7f\xff").notReady().build());
+  const auto findings = checkObjects(snapshot_);
+  EXPECT_THAT(checkText(findings), HasSubstr("pods: n [2J    \ufffd\n"));
+  EXPECT_THAT(checkText(findings), HasSubstr("describe node n [2J    \ufffd\n"));
+  EXPECT_THAT(checkJson(findings), HasSubstr(R"(n\u001b[2J\n\u202e\u009b\u007f)"));
+}
+
 kubeapi::EventPtr scheduledBy(const std::string& instance, int second) {
   auto event = std::make_shared<kubeapi::Event>();
   event->reason = "Scheduled";
