@@ -28,7 +28,7 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr base::Duration kAskAgain = std::chrono::seconds(1);
-constexpr std::size_t kWidestLine = 1000;  // bytes of one line about a revision
+constexpr std::size_t kWidestLine = 1000;  // bytes of one line with text of others
 
 k8sclient::CallOptions writing() {
   k8sclient::CallOptions options;
@@ -106,9 +106,10 @@ base::Result<std::string> Verbs::rollback(const Options& options) {
   if (plan->patch.empty() && !plan->remarks.empty())
     return base::fail(base::Code::kConflict, fmt::format("group {}: nothing was done: {}",
                                                          options.name, plan->remarks.front()));
+  const std::string revision = base::oneLine(plan->name, kWidestLine);
   if (plan->patch.empty())
     return fmt::format("{} is at revision {} ({}) already; nothing was done\n", options.name,
-                       plan->number, plan->name);
+                       plan->number, revision);
   const auto answer = api_.patch(groupPath(ns_, options.name), k8sclient::PatchType::kJson,
                                  plan->patch, writing(), {});
   if (!answer) {
@@ -117,7 +118,7 @@ base::Result<std::string> Verbs::rollback(const Options& options) {
     return base::fail(failed("rolling " + options.name + " back", answer.error()));
   }
   std::string text = fmt::format("{}: the spec is at revision {} ({}) again. Changed:\n",
-                                 options.name, plan->number, plan->name);
+                                 options.name, plan->number, revision);
   // Any user with the permission to write revisions chooses the names of these fields.
   for (const std::string& change : plan->changes)
     text += "  " + base::oneLine(change, kWidestLine) + "\n";
@@ -125,7 +126,7 @@ base::Result<std::string> Verbs::rollback(const Options& options) {
     text += fmt::format(
         "Note: values of environment variables are hidden. To see them: kubectl get "
         "controllerrevision {} -n {} -o yaml\n",
-        plan->name, ns_);
+        revision, ns_);
   for (const std::string& remark : plan->remarks)
     text += "Note: " + base::oneLine(remark, kWidestLine) + "\n";
   return text +
@@ -223,8 +224,9 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   std::string text = fmt::format(
       "{}: the operator replaces the pod as soon as the shard can spare the member; name and "
       "claims stay: kubectl stowage status {} -n {} --watch\n",
-      name, owner->name.view(), ns_);
-  for (const std::string& remark : verdict.remarks) text += "Note: " + remark + "\n";
+      name, base::oneLine(owner->name.view()), ns_);
+  for (const std::string& remark : verdict.remarks)
+    text += "Note: " + base::oneLine(remark, kWidestLine) + "\n";
   return text;
 }
 

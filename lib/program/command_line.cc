@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/near_name.h"
+#include "base/one_line.h"
 #include "base/parse_number.h"
 #include "base/text.h"
 #include "kubeapi/label_syntax.h"
@@ -88,7 +89,8 @@ std::string missing(const CLI::App& app, const std::string& what) {
 
 EarlyExit wrongCommandLine(const std::string& program, const std::string& what,
                            const std::string& all) {
-  return {2, fmt::format("{}: {}\nType {} --help to see every {}.\n", program, what, program, all)};
+  return {2, fmt::format("{}: {}\nType {} --help to see every {}.\n", program, base::oneLine(what),
+                         program, all)};
 }
 
 std::optional<EarlyExit> parse(CLI::App& app, const std::string& program,

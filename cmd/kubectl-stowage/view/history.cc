@@ -96,7 +96,7 @@ std::string historyText(const statefulgroup::Observed& observed, base::WallTime 
     text += fmt::format(
         "Values of environment variables are hidden. To see them: kubectl get controllerrevision "
         "NAME -n {} -o yaml\n",
-        observed.group->meta.ns.view());
+        base::oneLine(observed.group->meta.ns.view()));
   return text;
 }
 

@@ -76,7 +76,7 @@ std::string conditions(const GroupReport& report, bool colours) {
 std::string headline(const GroupReport& report, bool colours) {
   std::string line =
       fmt::format("{}: {} {} of {} {}",
-                  painted(fmt::format("{}/{}", report.ns, report.name), Tint::kHead, colours),
+                  painted(base::oneLine(report.ns + "/" + report.name), Tint::kHead, colours),
                   report.shards.size(), report.shards.size() == 1 ? "shard" : "shards",
                   report.replicas, report.replicas == 1 ? "replica" : "replicas");
   if (report.deleting) line += ", being deleted";
@@ -227,7 +227,7 @@ std::string statusText(const GroupReport& report, bool colours) {
         "  Members have become unavailable since the operator updated the status; does "
         "stowage-operator run?\n";
   if (const std::string advice = adviceFor(report); !advice.empty())
-    out += "  " + painted("To do: " + advice, Tint::kHead, colours) + "\n";
+    out += "  " + painted("To do: " + base::oneLine(advice), Tint::kHead, colours) + "\n";
   return out + "\n" + shards(report, colours) + "\n" + members(report, colours);
 }
 

@@ -9,6 +9,10 @@ namespace stowage::kubectl {
 
 namespace {
 
+// By Tint, of ISO 6429: plain, green, yellow, bold red, bold.
+constexpr std::array<std::string_view, 5> kTintCodes = {"\033[0m", "\033[32m", "\033[33m",
+                                                        "\033[1;31m", "\033[1m"};
+
 // Characters, not bytes: the first byte of each counts.
 std::size_t widthOf(std::string_view text) {
   return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
@@ -24,12 +28,26 @@ Table::Table(const std::vector<std::string>& head) {
 }
 
 std::string painted(std::string_view text, Tint tint, bool colours) {
-  // Of ISO 6429: green, yellow, bold red, bold.
-  constexpr std::array<std::string_view, 5> kCodes = {"", "\033[32m", "\033[33m", "\033[1;31m",
-                                                      "\033[1m"};
-  const std::string_view code = kCodes.at(static_cast<std::size_t>(tint));
-  if (!colours || code.empty() || text.empty()) return std::string(text);
-  return std::string(code) + std::string(text) + "\033[0m";
+  const std::string_view code = kTintCodes.at(static_cast<std::size_t>(tint));
+  if (!colours || tint == Tint::kPlain || text.empty()) return std::string(text);
+  return std::string(code) + std::string(text) + std::string(kTintCodes.front());
+}
+
+std::string harmless(std::string_view text, bool colours) {
+  std::string out;
+  out.reserve(text.size());
+  while (true) {
+    const std::size_t at = text.find_first_of("\n\033");
+    out += base::oneLine(text.substr(0, at));
+    if (at == std::string_view::npos) return out;
+    text.remove_prefix(at);
+    std::string_view kept = text.front() == '\n' ? "\n" : " ";
+    for (const std::string_view code : kTintCodes) {
+      if (colours && text.starts_with(code)) kept = code;
+    }
+    out += kept;
+    text.remove_prefix(kept.size());
+  }
 }
 
 std::string Table::text(std::string_view indent, bool colours) const {

@@ -26,6 +26,11 @@ struct Cell {
 // As it is, or with the codes of its tint around it.
 std::string painted(std::string_view text, Tint tint, bool colours);
 
+// `text` with no control characters but line ends and, if `colours`, the codes of tints. The last
+// step before the terminal. Text of others needs base::oneLine all the same, or it can forge a
+// line.
+std::string harmless(std::string_view text, bool colours);
+
 class Table {
  public:
   explicit Table(const std::vector<std::string>& head);

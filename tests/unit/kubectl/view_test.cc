@@ -42,6 +42,14 @@ TEST(TableTest, WhatTheClusterSaysCannotMoveTheCursor) {
   EXPECT_EQ(table.text(), "A\na [2J b  no 2J\n");
 }
 
+TEST(TableTest, OnlyLineEndsAndTintsReachTheTerminal) {
+  const std::string own = painted("gut ü", Tint::kBad, true) + "\n\n";
+  EXPECT_EQ(harmless(own, true), own);
+  EXPECT_EQ(harmless(own, false), " [1;31mgut ü [0m\n\n");
+  EXPECT_EQ(harmless("a\x1b[2Jb\rc\x7f-\u009b-\u202e-\xff\x1b", true), "a [2Jb c - - -\ufffd ");
+  EXPECT_EQ(harmless(std::string("a\0b", 3), true), "a b");
+}
+
 TEST(TableTest, AgesAreRough) {
   EXPECT_EQ(roughly(-1s), "0s");
   EXPECT_EQ(roughly(119s), "119s");
@@ -123,6 +131,10 @@ TEST_F(StatusTest, NoNameInAStatusTouchesTheTerminal) {
   GroupReport report = reportOf(observed(), now());
   report.update_revision = "db-\x1b[2J\n\u202e";
   EXPECT_THAT(statusText(report), HasSubstr("(db- [2J  )"));
+  report.name = "db\x1b[2J\nx";
+  report.paused = true;
+  EXPECT_THAT(statusText(report), HasSubstr("ns/db [2J x: "));
+  EXPECT_THAT(statusText(report), HasSubstr("resume db [2J x -n ns"));
 }
 
 TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
