@@ -23,7 +23,7 @@ class Command {
   [[nodiscard]] virtual CommandText text() const = 0;
   // Adds the verb's arguments and flags, which write into this object.
   virtual void addFlags(CLI::App& app) = 0;
-  // False: it takes no --namespace, --kubeconfig and --context.
+  // False: kubectl's global flags have no effect on it, and its --help shows none.
   [[nodiscard]] virtual bool usesCluster() const { return true; }
   // After parsing: what is wrong and what to type instead. Empty: nothing.
   virtual std::string settle() { return {}; }

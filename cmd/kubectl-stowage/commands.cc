@@ -4,28 +4,46 @@
 #include <vector>
 
 #include "base/version.h"
+#include "cmd/kubectl-stowage/connection_flags.h"
 
 namespace stowage::kubectl {
 namespace {
 
 constexpr const char* kDescription =
-    "Shows and manages StatefulGroups (sfg), and simulates the scheduler.\n\n"
-    "A StatefulGroup is a replicated stateful service: shards of replicas that keep their quorum\n"
-    "while stowage-operator updates, moves and replaces their pods.";
+    R"(Simulates and explains scheduling, and manages StatefulGroups.
 
-constexpr const char* kFooter =
-    "Examples:\n"
-    "  kubectl stowage status db                     # shards, members, what the group waits for\n"
-    "  kubectl stowage status db --watch             # show it again after every change\n"
-    "  kubectl stowage history db                    # what each revision changed\n"
-    "  kubectl stowage rollback db                   # return to the previous revision\n"
-    "  kubectl stowage rollback db --to-revision 3\n"
-    "  kubectl stowage replace db-0-2                # a new pod, once the shard can spare it\n"
-    "  kubectl stowage simulate --compare            # nodes in use with each scheduling policy\n\n"
-    "Without --kubeconfig: $KUBECONFIG, then ~/.kube/config, then the service account of the pod.\n"
-    "A kubeconfig without proxy-url uses HTTPS_PROXY and NO_PROXY, as kubectl does.\n"
+Ask any cluster. These verbs only read, and work without Stowage in the cluster:
+  kubectl stowage simulate --compare          # what would the nodes in use cost?
+  kubectl stowage simulate --consolidate      # which nodes can go, in which order?
+  kubectl stowage simulate --remove-node n1   # where do the pods of n1 go?
+  kubectl stowage simulate -f job.yaml        # does it fit?
+  kubectl stowage explain web-0               # why is this pod pending, and what would help?
+  kubectl stowage check                       # is anything wrong with schedulers and nodes?
+
+Manage a StatefulGroup (sfg), a replicated service that keeps its quorum through updates:
+  kubectl stowage status db                   # shards, members, what the group waits for
+  kubectl stowage history db                  # what each revision changed
+  kubectl stowage rollback db                 # return to the previous revision
+  kubectl stowage restart db                  # new pods, one after another
+  kubectl stowage pause db                    # the operator changes nothing
+  kubectl stowage resume db                   # the operator goes on
+  kubectl stowage replace db-0-2              # a new pod, once the shard can spare it
+)";
+
+constexpr const char* kOtherFlags =
+    "The other global flags of kubectl, such as --as, work too: see kubectl stowage options.";
+
+constexpr const char* kExitCodes =
     "Exit codes: 0 done, 1 failed or refused (with the reason), 2 wrong command line or\n"
     "configuration.";
+
+constexpr const char* kAboutOptions =
+    "They stand before or after the verb, and mean what they mean in kubectl.\n"
+    "  kubectl stowage simulate --compare --context staging --as auditor\n"
+    "Without --kubeconfig: $KUBECONFIG, then ~/.kube/config, then the service account of the pod.\n"
+    "A kubeconfig without proxy-url uses HTTPS_PROXY and NO_PROXY.\n"
+    "Accepted without effect: --cache-dir, --disable-compression, --log-flush-frequency, "
+    "--vmodule.";
 
 std::vector<std::unique_ptr<Command>> allCommands() {
   std::vector<std::unique_ptr<Command>> commands;
@@ -35,15 +53,13 @@ std::vector<std::unique_ptr<Command>> allCommands() {
   return commands;
 }
 
-// Before and after the verb.
-void addConnection(CLI::App& app, Connection& connection) {
-  app.add_option("-n,--namespace", connection.ns,
-                 "namespace (default: the namespace of the context)")
-      ->check(program::emptyOr(program::namespaceName()));
-  app.add_option("--kubeconfig", connection.kubeconfig, "kubeconfig to use; must exist when given")
-      ->type_name("FILE");
-  app.add_option("--context", connection.context,
-                 "context of the kubeconfig (default: the current context)");
+// As `kubectl options`. scripts/package/completion.py offers its flags for the other verbs.
+CLI::App* addOptionsVerb(CLI::App& app, Connection& connection) {
+  CLI::App* verb = app.add_subcommand("options", "list the global flags of kubectl that work here");
+  verb->footer(kAboutOptions);
+  addEverydayFlags(*verb, connection);
+  addOtherKubectlFlags(*verb, connection, true);
+  return verb;
 }
 
 }  // namespace
@@ -52,22 +68,28 @@ std::variant<ParsedCommand, program::EarlyExit> parseCommand(int argc, const cha
   ParsedCommand parsed;
   std::vector<std::unique_ptr<Command>> commands = allCommands();
   CLI::App app(kDescription, kProgram);
-  app.footer(kFooter);
+  app.footer(std::string(kOtherFlags) + "\n" + kExitCodes);
   app.set_version_flag("--version", base::versionLine("kubectl-stowage"),
                        "print version and commit");
   app.require_subcommand(1);
-  addConnection(app, parsed.connection);
+  addEverydayFlags(app, parsed.connection);
+  addOtherKubectlFlags(app, parsed.connection, false);
   for (std::unique_ptr<Command>& command : commands) {
     const CommandText text = command->text();
     CLI::App* verb = app.add_subcommand(text.name, text.what);
     verb->footer(text.more);
     verb->callback([&parsed, &command] { parsed.command = std::move(command); });
     command->addFlags(*verb);
-    if (command->usesCluster()) addConnection(*verb, parsed.connection);
+    verb->fallthrough();  // to the flags of `app`
+    if (!command->usesCluster()) continue;
+    addEverydayFlags(*verb, parsed.connection);
+    verb->footer(std::string(text.more) + "\n" + kOtherFlags);
   }
+  const CLI::App* options = addOptionsVerb(app, parsed.connection);
   if (auto early =
           program::parse(app, kProgram, base::versionLine("kubectl-stowage"), "verb", argc, argv))
     return *early;
+  if (options->parsed()) return program::EarlyExit{0, app.help()};
   if (const std::string wrong = parsed.command->settle(); !wrong.empty())
     return program::wrongCommandLine(kProgram, wrong, "verb");
   return parsed;

@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/verbs.h"
+#include "cmd/kubectl-stowage/view/table.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -29,7 +30,7 @@ bool isType(const std::string& text, bool pod) {
 void show(const std::string& text) {
   const bool terminal = isatty(STDOUT_FILENO) != 0;
   std::fputs(terminal ? "\033[H\033[2J" : "", stdout);
-  std::fputs(text.c_str(), stdout);
+  std::fputs(harmless(text, Session::showsColours()).c_str(), stdout);
   std::fputs(terminal ? "" : "\n", stdout);
   std::fflush(stdout);
 }
@@ -90,6 +91,7 @@ std::unique_ptr<Command> statusCommand() {
       Verb::kStatus,
       CommandText{"status",
                   "show shards, members, allowed disruptions, and what the group waits for",
+                  "  kubectl stowage status db --watch   # show it again after every change\n"
                   "MIN AVAILABLE: voters of the shard that must stay available.\n"
                   "ALLOWED DISRUPTIONS: pods that a drain or an update may evict now.\n"
                   "RULE: of the operator, that acts or waits now (docs/planner-rules.md).\n"
@@ -100,6 +102,7 @@ std::unique_ptr<Command> historyCommand() {
   return std::make_unique<GroupCommand>(
       Verb::kHistory,
       CommandText{"history", "show the revisions, newest first, and what each changed",
+                  "  kubectl stowage history db\n"
                   "current: the last revision that was fully rolled out.\n"
                   "update: the revision that the operator updates pods to.\n"
                   "PODS: how many pods are at this revision."});
@@ -110,6 +113,7 @@ std::unique_ptr<Command> rollbackCommand() {
       Verb::kRollback,
       CommandText{
           "rollback", "return to an earlier revision",
+          "  kubectl stowage rollback db --to-revision 3\n"
           "Writes template, shardOverrides, topology and restartTime of that revision into the "
           "spec.\n"
           "The operator then updates the pods. The API server refuses the write if the spec has\n"
@@ -121,6 +125,7 @@ std::unique_ptr<Command> restartCommand() {
       Verb::kRestart,
       CommandText{
           "restart", "restart all members, one after another",
+          "  kubectl stowage restart db\n"
           "Sets spec.restartTime to the current time. The operator replaces the pods as in an "
           "update,\n"
           "leaders last."});
@@ -131,6 +136,7 @@ std::unique_ptr<Command> pauseCommand() {
       Verb::kPause,
       CommandText{
           "pause", "stop the operator from changing the group",
+          "  kubectl stowage pause db\n"
           "Sets spec.managementPolicy to Paused. PodDisruptionBudgets stay in force, and the "
           "operator\n"
           "still updates the status."});
@@ -139,6 +145,7 @@ std::unique_ptr<Command> pauseCommand() {
 std::unique_ptr<Command> resumeCommand() {
   return std::make_unique<GroupCommand>(
       Verb::kResume, CommandText{"resume", "let the operator manage the group again",
+                                 "  kubectl stowage resume db\n"
                                  "Sets spec.managementPolicy to Managed."});
 }
 
@@ -146,6 +153,7 @@ std::unique_ptr<Command> replaceCommand() {
   return std::make_unique<GroupCommand>(
       Verb::kReplace,
       CommandText{"replace", "replace the pod of one member; its claims stay",
+                  "  kubectl stowage replace db-0-2\n"
                   "Sets an annotation on this pod. The operator replaces it as in an update, and "
                   "respects the\n"
                   "shard's PodDisruptionBudget. Refused if the shard cannot spare the member."});

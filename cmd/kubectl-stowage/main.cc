@@ -3,6 +3,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/log.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "program/process.h"
 
@@ -14,6 +15,7 @@ int main(int argc, char** argv) {
     return early->code;
   }
   auto& [connection, command] = std::get<kubectl::ParsedCommand>(parsed);
+  base::setLogVerbosity(connection.verbosity);
   kubectl::Session session(std::move(connection));
-  program::leave(command->run(session));
+  program::leave(session.finish(command->run(session)));
 }

@@ -9,6 +9,7 @@ namespace stowage::kubectl {
 
 CommandText ReadyCommand::text() const {
   return {"ready", "check whether stowage-scheduler and stowage-operator are ready",
+          "  kubectl stowage ready stowage-scheduler.stowage-system.svc:10259\n"
           "Requests /readyz at every address of the name, every second until all are ready. It "
           "needs\n"
           "no kubeconfig and no permissions. Like a probe, it does not verify certificates."};

@@ -7,27 +7,51 @@
 #include <string_view>
 #include <utility>
 
+#include "base/log.h"
 #include "base/metric_sink.h"
 #include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/view/table.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "program/cluster.h"
 #include "program/process.h"
 
 namespace stowage::kubectl {
 
-base::Result<k8sclient::ApiClient*> Session::connect() {
-  if (api_ != nullptr) return api_.get();
-  auto config = k8sclient::loadClientConfig(connection_.kubeconfig, k8sclient::processEnvironment(),
-                                            connection_.context);
-  if (!config) return base::fail(config.error());
-  k8sclient::initializeCpprest(2);
+base::Result<k8sclient::ClientConfig> Session::clientConfig() const {
+  auto config = k8sclient::loadOverriddenConfig(connection_.kubeconfig,
+                                                k8sclient::processEnvironment(), connection_);
+  if (!config) return config;
+  if (config->exec) config->exec->attended = true;
+  base::log().debug("configuration read", {{"from", config->origin}});
+  return config;
+}
+
+k8sclient::RestOptions Session::restOptions() const {
+  constexpr int kShowsRequests = 6;  // as in kubectl
   k8sclient::RestOptions rest;
   rest.user_agent = k8sclient::userAgent("kubectl-stowage");
-  auto api = program::connect(*config, rest, clock_, base::nullMetricSink());
+  rest.timeout = connection_.request_timeout;
+  rest.untimed_login = true;
+  rest.log_requests = connection_.verbosity >= kShowsRequests;
+  return rest;
+}
+
+base::Result<k8sclient::ApiClient*> Session::connect() {
+  if (api_ != nullptr) return api_.get();
+  const auto config = clientConfig();
+  if (!config) return base::fail(config.error());
+  k8sclient::initializeCpprest(2);
+  auto api = program::connect(*config, restOptions(), clock_, base::nullMetricSink());
   if (!api) return base::fail(api.error());
   if (connection_.ns.empty()) connection_.ns = config->ns;
   api_ = std::move(*api);
   return api_.get();
+}
+
+int Session::finish(int code) const {
+  if (code != 0 || !connection_.warnings_as_errors || api_ == nullptr || !api_->wasWarned())
+    return code;
+  return complain("the API server has sent a warning, and --warnings-as-errors is set", 1);
 }
 
 // https://no-color.org: any value turns colours off.
@@ -40,7 +64,7 @@ bool Session::showsColours() {
 
 int Session::print(const base::Result<std::string>& text) {
   if (!text) return complain(text.error().message(), 1);
-  std::fputs(text->c_str(), stdout);
+  std::fputs(harmless(*text, showsColours()).c_str(), stdout);
   return std::fflush(stdout) == 0 ? 0 : 1;
 }
 

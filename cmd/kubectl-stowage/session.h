@@ -7,32 +7,34 @@
 
 #include "base/clock.h"
 #include "base/status.h"
+#include "cmd/kubectl-stowage/connection.h"
 #include "k8sclient/rest/rest_api_client.h"
 
 namespace stowage::kubectl {
-
-struct Connection {
-  std::string ns;  // empty: of the context
-  std::string kubeconfig;
-  std::string context;
-};
 
 class Session {
  public:
   explicit Session(Connection connection) : connection_(std::move(connection)) {}
 
+  // The kubeconfig with the flags applied. Its credential plugin may wait for a person.
+  [[nodiscard]] base::Result<k8sclient::ClientConfig> clientConfig() const;
+  // For every client that a verb opens.
+  [[nodiscard]] k8sclient::RestOptions restOptions() const;
   // Reads the kubeconfig and opens the client, once. An error is one of the configuration.
   base::Result<k8sclient::ApiClient*> connect();
   // The namespace that was typed, else that of the context. After connect().
   [[nodiscard]] const std::string& ns() const { return connection_.ns; }
   [[nodiscard]] const Connection& connection() const { return connection_; }
   base::Clock& clock() { return clock_; }
+  // The exit code of the program, after a verb has returned `code`.
+  [[nodiscard]] int finish(int code) const;
 
   // Standard output is a terminal that shows colours.
   [[nodiscard]] static bool showsColours();
   // Writes the text to standard output, or the error to standard error. Returns the exit code.
+  // Of the control characters only line ends and the codes of tints pass.
   static int print(const base::Result<std::string>& text);
-  // Writes one line to standard error and returns `code`.
+  // Writes one line without control characters to standard error and returns `code`.
   static int complain(const std::string& message, int code);
 
  private:

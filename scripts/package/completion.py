@@ -1,11 +1,12 @@
 """Writes the completion of a program's verbs, flags and values: for bash, zsh and fish, and for kubectl."""
+import dataclasses
 from shlex import quote
 
 from help_text import Command, Flag, first_sentence
 
 # What kubectl completes with names from the cluster: {a flag, its type, or an argument: the words for `kubectl __complete`}
-FROM_CLUSTER = {"--namespace": "get --namespace", "--context": "get --context", "NODE": "get nodes", "POD": "get pods",
-                "GROUP": "get statefulgroups"}
+FROM_CLUSTER = {"--namespace": "get --namespace", "--context": "get --context", "--user": "get --user", "--cluster": "get --cluster",
+                "NODE": "get nodes", "POD": "get pods", "GROUP": "get statefulgroups"}
 
 
 def header(program: Command) -> str:
@@ -14,7 +15,16 @@ def header(program: Command) -> str:
 
 def scopes(program: Command) -> list[tuple[str, Command]]:
     """(verb, command); the verb is empty for the program itself."""
-    return [("", program), *((verb.name, verb) for verb in program.verbs)]
+    shared = [flag for verb in program.verbs if verb.name == "options" for flag in verb.flags]
+
+    def with_shared(command: Command) -> Command:
+        """Only the verb `options` lists kubectl's global flags. They concern every command that has --kubeconfig."""
+        if not any("--kubeconfig" in flag.names for flag in command.flags):
+            return command
+        known = {flag.names for flag in command.flags}
+        return dataclasses.replace(command, flags=command.flags + [flag for flag in shared if flag.names not in known])
+
+    return [("", with_shared(program)), *((verb.name, with_shared(verb)) for verb in program.verbs)]
 
 
 def valued(program: Command) -> list[tuple[str, Flag]]:
@@ -72,10 +82,10 @@ def zsh(program: Command) -> str:
         *lines,
         'local curcontext=$curcontext state line',
         f"local -a verbs=({' '.join(quote(f'{verb.name}:{verb.summary}') for verb in program.verbs)})",
-        f"_arguments -C {specs(program)} ': :->verb' '*:: :->rest' && return",
+        f"_arguments -C {specs(dict(scopes(program))[''])} ': :->verb' '*:: :->rest' && return",
         "case $state:$words[1] in",
         "  verb:*) _describe verb verbs ;;",
-        *(f"  rest:{verb.name}) _arguments {specs(verb)} ;;" for verb in program.verbs),
+        *(f"  rest:{verb}) _arguments {specs(command)} ;;" for verb, command in scopes(program) if verb),
         "esac", ""])
 
 

@@ -113,7 +113,8 @@ class Completion:
 
     def test_flags_of_each_verb(self) -> None:
         for verb in verbs_of("kubectl-stowage"):
-            self.assertEqual(self.complete(f"kubectl-stowage {verb} --"), long_flags("kubectl-stowage", verb), verb)
+            of_kubectl = set() if verb == "ready" else long_flags("kubectl-stowage", "options")
+            self.assertEqual(self.complete(f"kubectl-stowage {verb} --"), long_flags("kubectl-stowage", verb) | of_kubectl, verb)
 
     def test_values(self) -> None:
         self.assertEqual(self.complete("kubectl-stowage status db -o "), {"json"})

@@ -12,7 +12,9 @@
 namespace stowage::kubectl {
 namespace {
 
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
+using ::testing::Not;
 
 std::variant<ParsedCommand, program::EarlyExit> parse(std::vector<const char*> words) {
   words.insert(words.begin(), "kubectl-stowage");
@@ -75,11 +77,82 @@ TEST(OptionsTest, TheLastNamespaceWinsAndAnEmptyOneIsTheContexts) {
   EXPECT_FALSE(understood(words).watch);
 }
 
+TEST(OptionsTest, TheFlagsOfKubectlStandBeforeAndAfterTheVerb) {
+  const Understood line({"--as-group",
+                         "a",
+                         "-s",
+                         "https://h",
+                         "--as",
+                         "check",
+                         "-v6",
+                         "status",
+                         "--as-group=b",
+                         "--as-user-extra",
+                         "k=x=1",
+                         "--insecure-skip-tls-verify",
+                         "db",
+                         "--as-user-extra=k=y",
+                         "--token=-t",
+                         "--user",
+                         "u",
+                         "--cluster",
+                         "c",
+                         "--cache-dir",
+                         "/c",
+                         "--disable-compression",
+                         "--match-server-version=false",
+                         "--warnings-as-errors",
+                         "-w"});
+  EXPECT_EQ(line.verb().options().name, "db");
+  EXPECT_TRUE(line.verb().options().watch);
+  const Connection& connection = line.connection();
+  EXPECT_EQ(connection.server, "https://h");
+  EXPECT_EQ(connection.token, "-t");
+  EXPECT_EQ(connection.user, "u");
+  EXPECT_EQ(connection.cluster, "c");
+  EXPECT_EQ(connection.verbosity, 6);
+  EXPECT_TRUE(connection.insecure);
+  EXPECT_TRUE(connection.warnings_as_errors);
+  EXPECT_EQ(connection.impersonate.user, "check");
+  EXPECT_THAT(connection.impersonate.groups, ElementsAre("a", "b"));
+  EXPECT_THAT(connection.impersonate.extra,
+              ElementsAre(::testing::Pair("k", ElementsAre("x=1", "y"))));
+  EXPECT_EQ(connectionOf({"--as=a", "check", "--as=b"}).impersonate.user, "b");
+}
+
+TEST(OptionsTest, ARequestTimeoutIsSecondsOrADurationAndZeroIsNone) {
+  const auto timeout = [](const char* flag) {
+    return connectionOf({"check", flag}).request_timeout;
+  };
+  EXPECT_EQ(timeout("--request-timeout=5"), std::chrono::seconds(5));
+  EXPECT_EQ(timeout("--request-timeout=1m30s"), std::chrono::seconds(90));
+  EXPECT_EQ(timeout("--request-timeout="), std::nullopt);
+  EXPECT_GT(timeout("--request-timeout=0"), std::chrono::hours(24));
+}
+
+TEST(OptionsTest, HelpBeginsWithSimulateAndOnlyOptionsListsTheFlagsOfKubectl) {
+  const std::string help = refused({"--help"}).text;
+  std::size_t last = 0;
+  for (const std::string verb : {"simulate", "explain", "check", "status", "history", "rollback",
+                                 "restart", "pause", "resume", "replace"}) {
+    const std::size_t example = help.find("  kubectl stowage " + verb + " ");
+    ASSERT_NE(example, std::string::npos) << verb;
+    EXPECT_GT(example, last) << verb;
+    last = example;
+    const std::string own = refused({verb.c_str(), "--help"}).text;
+    EXPECT_THAT(own, HasSubstr("see kubectl stowage options"));
+    EXPECT_THAT(own, Not(HasSubstr("--token")));
+  }
+  EXPECT_THAT(help, Not(HasSubstr("--token")));
+  EXPECT_EQ(refused({"options"}).code, 0);
+  EXPECT_THAT(refused({"options"}).text, HasSubstr("--token"));
+}
+
 TEST(OptionsTest, ReadyTakesServersAndNoGroup) {
   const Understood<ReadyCommand> ready({"ready", "a.ns.svc:10259", "[::1]:8443"});
   EXPECT_EQ(ready.verb().servers(), (std::vector<Server>{{"a.ns.svc", "10259"}, {"::1", "8443"}}));
   EXPECT_EQ(ready.verb().timeoutSeconds(), 60);
-  const Understood<ReadyCommand> quick({"ready", "a:1", "--timeout-seconds=5"});
+  const Understood<ReadyCommand> quick({"ready", "a:1", "--timeout-seconds=5", "--token=x"});
   EXPECT_EQ(quick.verb().timeoutSeconds(), 5);
   EXPECT_THAT(refused({"ready"}).text, HasSubstr("SERVER is missing; give HOST:PORT"));
   EXPECT_THAT(refused({"ready", "a"}).text, HasSubstr("SERVER: \"a\": give HOST:PORT"));
@@ -95,11 +168,11 @@ TEST(OptionsTest, NamesAreTakenAsKubectlPrintsThem) {
 
 TEST(OptionsTest, AWrongCommandLineIsToldInALineThatSaysWhatToType) {
   const std::vector<std::pair<std::vector<const char*>, const char*>> table = {
-      {{}, "a verb is missing; the verbs are status, history"},
+      {{}, "a verb is missing; the verbs are simulate, explain, check, status"},
       {{"status"}, "GROUP is missing; kubectl get statefulgroups lists them"},
       {{"replace"}, "POD is missing; kubectl get pods -l stowage.dev/group lists them"},
       {{"statu", "db"}, "there is no verb \"statu\"; did you mean status?"},
-      {{"nonsense", "db"}, "there is no verb \"nonsense\"; the verbs are status"},
+      {{"nonsense", "db"}, "there is no verb \"nonsense\"; the verbs are simulate"},
       {{"--wathc"}, "there is no flag \"--wathc\""},
       {{"status", "db", "--wathc"}, "did you mean --watch?"},
       {{"status", "db", "-A"}, "there is no flag \"-A\""},
@@ -111,6 +184,14 @@ TEST(OptionsTest, AWrongCommandLineIsToldInALineThatSaysWhatToType) {
       {{"rollback", "db", "--to-revision", "99999999999999999999"}, "give a whole number"},
       {{"pause", "db", "extra"}, "\"extra\" is one word too many"},
       {{"status", "db", "-n", "X"}, "--namespace: \"X\": give lower-case letters"},
+      {{"status", "db", "history"}, "\"history\" is one word too many"},
+      {{"status", "db", "--tokn", "x"}, "did you mean --token?"},
+      {{"status", "db", "--request-timeout=soon"}, "\"soon\": give a duration such as 10s"},
+      {{"status", "db", "--request-timeout=-1s"}, "give a duration"},
+      {{"status", "db", "--as-user-extra=scope"}, "\"scope\": give KEY=VALUE"},
+      {{"status", "db", "--match-server-version"}, "no version of Kubernetes; leave the flag out"},
+      {{"status", "db", "--kuberc=file"}, "only kubectl itself reads its preferences"},
+      {{"status", "db", "-o", "a\x1b[2J\nb"}, "a [2J b"},
   };
   for (const auto& [words, says] : table) {
     const program::EarlyExit exit = refused(words);

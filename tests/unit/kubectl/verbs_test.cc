@@ -1,6 +1,7 @@
 // What is asked of the API server, and what is said of its answers.
 #include "cmd/kubectl-stowage/verbs.h"
 
+#include "cmd/kubectl-stowage/session.h"
 #include "testing/api/scripted_api_client.h"
 #include "unit/kubectl/kubectl_harness.h"
 
@@ -163,6 +164,27 @@ TEST_F(VerbsTest, ReplaceTellsWhyItCouldNotAsk) {
   answerEverything();
   api_.fail(testing::apiError(403, "Forbidden", "pods is forbidden"));
   EXPECT_EQ(run(Verb::kReplace, "db-0-1"), "error: db-0-1 is not replaced: pods is forbidden");
+}
+
+TEST_F(VerbsTest, TheNameOfAnOwnerCannotForgeALine) {
+  Json member = Json::parse(pod("db-0-1"));
+  member["metadata"]["ownerReferences"][0]["name"] = "db\x1b[2J\nx";
+  api_.answer(member.dump());
+  answerEverything();
+  api_.answer("{}");
+  EXPECT_THAT(run(Verb::kReplace, "db-0-1"), HasSubstr("status db [2J x -n ns"));
+}
+
+TEST(SessionTest, NeitherAnswersNorErrorsTouchTheTerminal) {
+  ::testing::internal::CaptureStdout();
+  ::testing::internal::CaptureStderr();
+  const int printed = Session::print(std::string("a\x1b[2J\u202e\nb\n"));
+  const int failed = Session::print(base::fail(base::invalid("denied\x1b[2J\n\u009b\xff")));
+  const std::string out = ::testing::internal::GetCapturedStdout();
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "kubectl stowage: denied [2J  \ufffd\n");
+  EXPECT_EQ(out, "a [2J \nb\n");
+  EXPECT_EQ(printed, 0);
+  EXPECT_EQ(failed, 1);
 }
 
 }  // namespace
