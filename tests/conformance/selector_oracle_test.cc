@@ -5,8 +5,8 @@
 #include <string>
 
 #include "conformance/apimachinery_oracle.h"
+#include "kubeapi/selector_text.h"
 #include "kubeapi/selectors.h"
-#include "testing/builders/selector_text.h"
 
 namespace stowage::conformance {
 namespace {
@@ -78,7 +78,7 @@ TEST(SelectorOracle, AcceptsTheSameTextsWithTheSameMeaning) {
     }
     const auto answers = askApimachinery(questions);
     for (std::size_t i = 0; i < cases.size(); ++i) {
-      const auto ours = testing::parseLabelSelector(cases[i].first);
+      const auto ours = kubeapi::parseLabelSelector(cases[i].first);
       if (ours.has_value() != (answers[i][0] == "ok")) {
         RC_FAIL("'" + cases[i].first + "': upstream says " + answers[i][0]);
       }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "testing/builders/selector_text.h"
+#include "kubeapi/selector_text.h"
 
 namespace stowage::testing {
 
@@ -59,7 +59,7 @@ kubeapi::Labels labels(const std::vector<std::pair<std::string, std::string>>& e
 }
 
 kubeapi::LabelSelector selector(std::string_view text) {
-  auto parsed = parseLabelSelector(text);
+  auto parsed = kubeapi::parseLabelSelector(text);
   STOWAGE_CHECK(parsed.has_value(), std::string(text).c_str());
   return *parsed;
 }

@@ -4,14 +4,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "kubeapi/selector_text.h"
 #include "testing/builders/pod_builder.h"
-#include "testing/builders/selector_text.h"
 
 namespace stowage::kubeapi {
 namespace {
 
 using testing::labels;
-using testing::parseLabelSelector;
 using testing::selector;
 using Op = SelectorOperator;
 

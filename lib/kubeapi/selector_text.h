@@ -6,8 +6,8 @@
 #include "base/status.h"
 #include "kubeapi/selectors.h"
 
-namespace stowage::testing {
+namespace stowage::kubeapi {
 
-base::Result<kubeapi::LabelSelector> parseLabelSelector(std::string_view text);
+base::Result<LabelSelector> parseLabelSelector(std::string_view text);
 
-}  // namespace stowage::testing
+}  // namespace stowage::kubeapi

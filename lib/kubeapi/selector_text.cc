@@ -1,52 +1,48 @@
 // The grammar of apimachinery labels/selector.go (v0.36.3): tokens first, then one pass over them.
-#include "testing/builders/selector_text.h"
+#include "kubeapi/selector_text.h"
 
 #include <algorithm>
 #include <charconv>
 
 #include "kubeapi/label_syntax.h"
 
-namespace stowage::testing {
+namespace stowage::kubeapi {
 
 namespace {
 
-using base::Symbol;
-using kubeapi::isLabelKey;
-using kubeapi::isLabelValue;
-using kubeapi::LabelSelector;
-using kubeapi::SelectorOperator;
-using kubeapi::SelectorRequirement;
-
 constexpr std::size_t kMaxSelectorText = 256 * 1024;
 
-enum class TokenKind { kEnd, kText, kSymbol };
+enum class SelectorTokenKind { kEnd, kText, kSymbol };
 
-struct Token {
-  TokenKind kind = TokenKind::kEnd;
+struct SelectorToken {
+  SelectorTokenKind kind = SelectorTokenKind::kEnd;
   std::string_view text;
   [[nodiscard]] bool is(std::string_view symbol) const {
-    return kind == TokenKind::kSymbol && text == symbol;
+    return kind == SelectorTokenKind::kSymbol && text == symbol;
   }
 };
 
-bool isSpace(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
-bool isSymbol(char c) { return std::string_view("=!(),><").find(c) != std::string_view::npos; }
+bool isSelectorSpace(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; }
+bool isSelectorSymbol(char c) {
+  return std::string_view("=!(),><").find(c) != std::string_view::npos;
+}
 
-std::vector<Token> tokenize(std::string_view text) {
-  std::vector<Token> tokens;
+std::vector<SelectorToken> tokenize(std::string_view text) {
+  std::vector<SelectorToken> tokens;
   for (std::size_t at = 0; at < text.size();) {
-    if (isSpace(text[at])) {
+    if (isSelectorSpace(text[at])) {
       ++at;
       continue;
     }
     std::size_t end = at + 1;
-    if (isSymbol(text[at])) {
+    if (isSelectorSymbol(text[at])) {
       const std::string_view two = text.substr(at, 2);
       if (two == "==" || two == "!=") end = at + 2;
-      tokens.push_back({TokenKind::kSymbol, text.substr(at, end - at)});
+      tokens.push_back({SelectorTokenKind::kSymbol, text.substr(at, end - at)});
     } else {
-      while (end < text.size() && !isSpace(text[end]) && !isSymbol(text[end])) ++end;
-      tokens.push_back({TokenKind::kText, text.substr(at, end - at)});
+      while (end < text.size() && !isSelectorSpace(text[end]) && !isSelectorSymbol(text[end]))
+        ++end;
+      tokens.push_back({SelectorTokenKind::kText, text.substr(at, end - at)});
     }
     at = end;
   }
@@ -60,13 +56,13 @@ class SelectorParser {
 
   base::Result<LabelSelector> parse() {
     LabelSelector selector;
-    while (peek().kind != TokenKind::kEnd) {
+    while (peek().kind != SelectorTokenKind::kEnd) {
       auto requirement = parseRequirement();
       if (!requirement) return base::fail(requirement.error());
       selector.requirements.push_back(std::move(*requirement));
-      if (peek().kind == TokenKind::kEnd) break;
+      if (peek().kind == SelectorTokenKind::kEnd) break;
       if (!take().is(",")) return error("expected ',' or the end");
-      if (peek().kind == TokenKind::kEnd) return error("expected a requirement after ','");
+      if (peek().kind == SelectorTokenKind::kEnd) return error("expected a requirement after ','");
     }
     std::stable_sort(selector.requirements.begin(), selector.requirements.end(),
                      [](const auto& a, const auto& b) { return a.key < b.key; });
@@ -74,10 +70,10 @@ class SelectorParser {
   }
 
  private:
-  [[nodiscard]] const Token& peek() const { return tokens_[at_]; }
-  const Token& take() {
-    const Token& token = tokens_[at_];
-    if (token.kind != TokenKind::kEnd) ++at_;
+  [[nodiscard]] const SelectorToken& peek() const { return tokens_[at_]; }
+  const SelectorToken& take() {
+    const SelectorToken& token = tokens_[at_];
+    if (token.kind != SelectorTokenKind::kEnd) ++at_;
     return token;
   }
   static tl::unexpected<base::Status> error(std::string_view what) {
@@ -88,15 +84,15 @@ class SelectorParser {
     SelectorRequirement requirement;
     const bool negated = peek().is("!");
     if (negated) take();
-    const Token& key = take();
-    if (key.kind != TokenKind::kText) return error("expected a label key");
+    const SelectorToken& key = take();
+    if (key.kind != SelectorTokenKind::kText) return error("expected a label key");
     if (!isLabelKey(key.text)) return error("invalid label key");
     requirement.key = Symbol(key.text);
     if (negated) {
       requirement.op = SelectorOperator::kDoesNotExist;
       return requirement;
     }
-    if (peek().kind == TokenKind::kEnd || peek().is(",")) {
+    if (peek().kind == SelectorTokenKind::kEnd || peek().is(",")) {
       requirement.op = SelectorOperator::kExists;
       return requirement;
     }
@@ -104,10 +100,10 @@ class SelectorParser {
   }
 
   base::Result<SelectorRequirement> parseOperatorAndValues(SelectorRequirement requirement) {
-    const Token op = take();
+    const SelectorToken op = take();
     std::vector<std::string_view> values;
     bool parsed = false;
-    if (op.kind == TokenKind::kText && (op.text == "in" || op.text == "notin")) {
+    if (op.kind == SelectorTokenKind::kText && (op.text == "in" || op.text == "notin")) {
       requirement.op = op.text == "in" ? SelectorOperator::kIn : SelectorOperator::kNotIn;
       parsed = parseValueSet(values);
     } else if (op.is("=") || op.is("==") || op.is("!=") || op.is(">") || op.is("<")) {
@@ -142,31 +138,31 @@ class SelectorParser {
 
   // "a", or nothing at all before a comma or the end: the empty value.
   bool parseOneValue(std::vector<std::string_view>& values) {
-    if (peek().kind == TokenKind::kEnd || peek().is(",")) {
+    if (peek().kind == SelectorTokenKind::kEnd || peek().is(",")) {
       values.emplace_back("");
       return true;
     }
-    const Token& value = take();
+    const SelectorToken& value = take();
     values.push_back(value.text);
-    return value.kind == TokenKind::kText;
+    return value.kind == SelectorTokenKind::kText;
   }
 
   // "(a,b)"; an empty place between commas or parentheses is the empty value.
   bool parseValueSet(std::vector<std::string_view>& values) {
     if (!take().is("(")) return false;
     while (true) {
-      if (peek().kind == TokenKind::kText) {
+      if (peek().kind == SelectorTokenKind::kText) {
         values.push_back(take().text);
       } else {
         values.emplace_back("");
       }
-      const Token& next = take();
+      const SelectorToken& next = take();
       if (next.is(")")) return true;
       if (!next.is(",")) return false;
     }
   }
 
-  std::vector<Token> tokens_;
+  std::vector<SelectorToken> tokens_;
   std::size_t at_ = 0;
 };
 
@@ -179,4 +175,4 @@ base::Result<LabelSelector> parseLabelSelector(std::string_view text) {
   return SelectorParser(text).parse();
 }
 
-}  // namespace stowage::testing
+}  // namespace stowage::kubeapi
