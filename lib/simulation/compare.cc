@@ -1,5 +1,7 @@
 #include "simulation/compare.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <atomic>
 #include <functional>
@@ -7,91 +9,31 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "scheduling/plugins/packing/packing_args.h"
-#include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
-#include "simulation/virtual_cluster.h"
 
 namespace stowage::simulation {
 namespace {
 
-bool counts(const kubeapi::Pod& pod) {
-  return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
-}
-
-void sumUp(const Snapshot& snapshot, const NodeLoads& loads, Occupation& occupation) {
-  static const Symbol cpu("cpu");
-  const auto& nodes = snapshot.objects.all<kubeapi::Node>();
-  const scheduling::Prices prices(scheduling::priceArgsOf(snapshot.profiles), nodes);
-  occupation.loads = loads.all();
-  for (std::size_t i = 0; i < nodes.size(); ++i) {
-    if (occupation.loads[i].pods == 0) continue;
-    ++occupation.nodes_in_use;
-    occupation.cost_in_use += prices.of(*nodes[i]);
-    if (const kubeapi::Quantity* cores = kubeapi::findResource(nodes[i]->allocatable, cpu))
-      occupation.cores_in_use += static_cast<double>(kubeapi::amountOf(cpu, *cores)) / 1000;
-  }
-}
-
-bool isRescheduled(const kubeapi::Pod& pod, const ClusterObjects& objects) {
-  if (mobilityOf(pod) == Mobility::kStays) return false;
-  return pod.spec.node_name.empty() || whyNotSimulated(pod, objects).empty();
-}
-
-// The same for every policy.
-struct Arrivals {
-  ClusterObjects before;  // the cluster with the pods that stay
-  std::vector<kubeapi::PodPtr> pods;
-};
-
-Arrivals arrivalsOf(const ClusterObjects& objects) {
-  Arrivals arrivals{objects, {}};
-  arrivals.before.removeWhere<kubeapi::Pod>(
-      [&](const kubeapi::Pod& pod) { return isRescheduled(pod, objects); });
+// Returns how many pods wait today.
+std::size_t countPods(const SavingScope& scope, Comparison& comparison) {
+  const ClusterObjects& objects = scope.snapshot().objects;
+  std::size_t waiting = 0;
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
-    if (counts(*pod) && arrivals.before.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
-      arrivals.pods.push_back(pod);
-  }
-  return arrivals;
-}
-
-// All pods are placed by `profile`, whatever their scheduler is. `placed` gets their number so far.
-void reschedule(const Snapshot& snapshot, const Arrivals& arrivals,
-                const scheduling::Profile& profile, const std::function<void(std::size_t)>& placed,
-                Occupation& occupation) {
-  VirtualClusterOptions options = optionsFor(snapshot, nullptr);
-  options.memory = nullptr;
-  for (scheduling::Profile& each : options.profiles) {
-    const std::string name = each.scheduler_name;
-    each = profile;
-    each.scheduler_name = name;
-  }
-  VirtualCluster cluster(arrivals.before, options);
-  std::uint64_t number = 0;
-  for (const auto& pod : arrivals.pods)
-    createPod(cluster, arrivals.before, recreated(*pod, ++number));
-  NodeLoads loads = loadsToday(arrivals.before, snapshot.features);
-  for (const PodResult& result : cluster.schedule(placed)) {
-    if (!result.node.empty()) {
-      loads.add(*result.pod, result.node);
+    if (!isActive(*pod)) continue;
+    if (pod->spec.node_name.empty()) ++waiting;
+    if (!scope.stays(*pod, Staying::kNotSimulated)) {
+      ++comparison.rescheduled;
       continue;
     }
-    if (++occupation.waiting == 1) occupation.example = result.message;
-  }
-  sumUp(snapshot, loads, occupation);
-}
-
-void countPods(const ClusterObjects& objects, Comparison& comparison) {
-  for (const auto& pod : objects.all<kubeapi::Pod>()) {
-    if (!counts(*pod)) continue;
-    if (mobilityOf(*pod) == Mobility::kStays) {
+    const std::string why =
+        mobilityOf(*pod) == Mobility::kStays ? "" : whyNotSimulated(*pod, objects);
+    if (why.empty()) {
       ++comparison.stay;
-    } else if (isRescheduled(*pod, objects)) {
-      ++comparison.rescheduled;
     } else if (++comparison.not_simulated == 1) {
-      comparison.example = kubeapi::objectKey(pod->meta) + ": " + whyNotSimulated(*pod, objects);
+      comparison.example = kubeapi::objectKey(pod->meta) + ": " + why;
     }
   }
+  return waiting;
 }
 
 // Calls `work` with each number below `count`, on up to `threads` threads. The caller is one.
@@ -106,62 +48,94 @@ void inParallel(std::size_t count, std::size_t threads,
   worker();
 }
 
+// The reschedulings of a comparison. Those that would end alike are made once.
+class Reschedulings {
+ public:
+  explicit Reschedulings(const SavingScope& scope) : scope_(scope) {}
+
+  // `policy`: as for SavingScope::profile(). Returns the position of the result.
+  std::size_t add(const Policy* policy, Staying staying) {
+    Run run{policy, staying, 0, {}};
+    for (const auto& pod : scope_.snapshot().objects.all<kubeapi::Pod>())
+      run.pods += isActive(*pod) && !scope_.stays(*pod, staying) ? 1U : 0U;
+    // Each value of Staying holds the pods of the next one, so equal numbers are equal pods.
+    const auto same = std::ranges::find_if(
+        runs_, [&](const Run& each) { return each.policy == policy && each.pods == run.pods; });
+    if (same != runs_.end()) return static_cast<std::size_t>(same - runs_.begin());
+    runs_.push_back(std::move(run));
+    return runs_.size() - 1;
+  }
+
+  void runAll(const Progress& progress, std::size_t threads) {
+    std::size_t all = 0;
+    for (const Run& run : runs_) all += run.pods;
+    base::Mutex mutex;
+    std::size_t placed = 0;
+    inParallel(runs_.size(), threads, [&](std::size_t i) {
+      std::size_t reported = 0;
+      const auto report = [&](std::size_t done) {
+        const base::MutexLock lock(mutex);
+        placed += done - std::exchange(reported, done);
+        if (progress) progress("pods placed", placed, all);
+      };
+      runs_[i].result =
+          reschedule(scope_, scope_.profile(runs_[i].policy), runs_[i].staying, report);
+    });
+  }
+
+  [[nodiscard]] const Rescheduling& at(std::size_t position) const {
+    return runs_[position].result;
+  }
+
+ private:
+  struct Run {
+    const Policy* policy;
+    Staying staying;
+    std::size_t pods;
+    Rescheduling result;
+  };
+  const SavingScope& scope_;
+  std::vector<Run> runs_;
+};
+
 }  // namespace
 
-NodeLoads loadsToday(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features) {
-  NodeLoads loads(objects, features);
-  for (const auto& pod : objects.all<kubeapi::Pod>()) {
-    if (counts(*pod)) loads.add(*pod, pod->spec.node_name);
-  }
-  return loads;
-}
-
-Occupation occupationToday(const Snapshot& snapshot) {
-  const auto& pods = snapshot.objects.all<kubeapi::Pod>();
-  Occupation today;
-  today.name = today.title = "today";
-  today.waiting = static_cast<std::size_t>(std::count_if(pods.begin(), pods.end(), [](auto& pod) {
-    return counts(*pod) && pod->spec.node_name.empty();
-  }));
-  sumUp(snapshot, loadsToday(snapshot.objects, snapshot.features), today);
-  return today;
-}
-
-Comparison compare(const Snapshot& snapshot, std::span<const Policy> policies,
-                   const Progress& progress, std::size_t threads) {
+Comparison compare(const Snapshot& snapshot, const SavingOptions& options, const Progress& progress,
+                   std::size_t threads) {
+  const SavingScope scope(snapshot, options);
   Comparison comparison;
-  comparison.nodes = snapshot.objects.all<kubeapi::Node>().size();
-  countPods(snapshot.objects, comparison);
-  comparison.occupations.push_back(occupationToday(snapshot));
-  std::vector<scheduling::Profile> profiles;
-  const auto add = [&](const char* name, const char* title, scheduling::Profile profile) {
-    Occupation& occupation = comparison.occupations.emplace_back();
-    occupation.name = name;
-    occupation.title = title;
-    profiles.push_back(std::move(profile));
-  };
-  for (const Policy& policy : policies) {
-    scheduling::Profile profile = profileOf(policy, "");
-    // Each policy is judged by these prices, so Packing must know them.
-    profile.args.edit<scheduling::PackingArgs>().prices =
-        scheduling::priceArgsOf(snapshot.profiles);
-    add(policy.name, policy.title, std::move(profile));
-  }
-  if (!snapshot.profiles.empty())
-    add("configured", "Stowage, as configured", snapshot.profiles.front());
+  Saving& saving = comparison.saving = scope.today();
+  std::vector<Occupation>& rows = comparison.occupations;
+  rows.push_back({{saving.before, countPods(scope, comparison), {}, {}}, "today", "today", {}});
 
-  const Arrivals arrivals = arrivalsOf(snapshot.objects);
-  base::Mutex mutex;
-  std::size_t placed = 0;  // by all policies together
-  inParallel(profiles.size(), threads, [&](std::size_t i) {
-    std::size_t reported = 0;
-    const auto report = [&](std::size_t done) {
-      const base::MutexLock lock(mutex);
-      placed += done - std::exchange(reported, done);
-      if (progress) progress("pods placed", placed, profiles.size() * comparison.rescheduled);
-    };
-    reschedule(snapshot, arrivals, profiles[i], report, comparison.occupations[i + 1]);
-  });
+  Reschedulings runs(scope);
+  for (const Policy& policy : knownPolicies()) {
+    runs.add(&policy, Staying::kNotSimulated);
+    rows.push_back({{}, policy.name, policy.title, {}});
+  }
+  const Policy* stowage = snapshot.profiles.empty() ? findPolicy("consolidate") : nullptr;
+  if (stowage == nullptr) {
+    runs.add(stowage, Staying::kNotSimulated);
+    rows.push_back({{}, "configured", "Stowage, as configured", {}});
+  }
+  const std::size_t by_rules = runs.add(stowage, Staying::kByRules);
+  const std::size_t if_marked = runs.add(stowage, Staying::kIfMarked);
+  runs.runAll(progress, threads);
+
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (i > 0) static_cast<Rescheduling&>(rows[i]) = runs.at(i - 1);
+    rows[i].in_use = capacityOf(saving.nodes, rows[i].loads, true);
+  }
+  saving.after = scope.settled(runs.at(by_rules).loads, Staying::kByRules);
+  saving.freed = capacityOf(saving.nodes, saving.after, false);
+  if (scope.marksMatter()) {
+    saving.freed_if_marked = capacityOf(
+        saving.nodes, scope.settled(runs.at(if_marked).loads, Staying::kIfMarked), false);
+  }
+  if (const Rescheduling& run = runs.at(by_rules); run.waiting > 0) {
+    saving.notes.push_back(fmt::format("pods that Stowage finds no node for: {}, such as {}: {}",
+                                       run.waiting, run.example, run.why));
+  }
   return comparison;
 }
 

@@ -1,15 +1,16 @@
 #include "simulation/evacuation.h"
 
-#include <fmt/format.h>
-
-#include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
+#include "simulation/saving.h"
 
 namespace stowage::simulation {
 namespace {
+
+using PodUpdate = kubeapi::ObjectChange<kubeapi::Pod>;
 
 ClusterObjects withoutWaiting(const ClusterObjects& objects) {
   ClusterObjects running = objects;
@@ -18,62 +19,27 @@ ClusterObjects withoutWaiting(const ClusterObjects& objects) {
   return running;
 }
 
-kubeapi::Node asCordoned(const kubeapi::Node& node) {
-  kubeapi::Node copy = node;
-  copy.unschedulable = true;
-  const kubeapi::Taint taint{
-      "node.kubernetes.io/unschedulable", {}, kubeapi::TaintEffect::kNoSchedule};
-  if (std::find(copy.taints.begin(), copy.taints.end(), taint) == copy.taints.end())
-    copy.taints.push_back(taint);
-  return copy;
+// Such a pod may find a node once the other pods of its node have one.
+bool dependsOnLaterPods(const kubeapi::Pod& pod) {
+  return !pod.spec.affinity.pod_affinity.required.empty() || !pod.spec.spread.empty();
 }
 
 }  // namespace
 
-Evacuation::Evacuation(const Snapshot& snapshot, const Policy* policy)
-    : snapshot_(snapshot),
-      cluster_(withoutWaiting(snapshot.objects), optionsFor(snapshot, policy)) {
-  for (const auto& budget : snapshot.objects.all<kubeapi::PodDisruptionBudget>())
-    budgets_.set(budget);
-  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (!pod->spec.node_name.empty() && !kubeapi::isTerminal(*pod) && !pod->meta.deletion_time)
-      pods_[pod->spec.node_name].push_back(pod);
+Evacuation::Evacuation(const ClusterObjects& objects, const VirtualClusterOptions& options)
+    : objects_(objects), cluster_(withoutWaiting(objects), options) {
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (isActive(*pod) && mobilityOf(*pod) != Mobility::kStays)
+      pods_[pod->spec.node_name].push_back({pod, pod});
   }
-}
-
-// What the eviction API would answer. Source: pkg/registry/core/pod/storage/eviction.go, v1.36.
-std::string Evacuation::whyNotEvicted(const kubeapi::Pod& pod) const {
-  if (mobilityOf(pod) == Mobility::kEnds) return "no controller creates it again";
-  std::size_t budgets = 0;
-  std::string why;
-  const bool all = budgets_.visitProtecting(pod, [&](const kubeapi::PodDisruptionBudget& budget) {
-    ++budgets;
-    if (budget.disruptions_allowed <= 0 && why.empty())
-      why = fmt::format("PodDisruptionBudget {} allows no disruption", budget.meta.name.view());
-  });
-  if (budgets > 1 || !all) return "more than one PodDisruptionBudget protects it";
-  return why;
-}
-
-std::vector<Obstacle> Evacuation::obstaclesOn(const Symbol& node) const {
-  std::vector<Obstacle> obstacles;
-  const auto found = pods_.find(node);
-  if (found == pods_.end()) return obstacles;
-  for (const auto& pod : found->second) {
-    if (mobilityOf(*pod) == Mobility::kStays) continue;
-    if (std::string why = whyNotEvicted(*pod); !why.empty())
-      obstacles.push_back({pod, std::move(why)});
-  }
-  return obstacles;
 }
 
 void Evacuation::setUnschedulable(const Symbol& node, bool unschedulable) {
-  const auto original = snapshot_.objects.find<kubeapi::Node>({}, node);
+  const auto original = objects_.find<kubeapi::Node>({}, node);
   if (original == nullptr) return;
   const auto known = cordoned_.find(node);
   const kubeapi::NodePtr before = known == cordoned_.end() ? original : known->second;
-  const kubeapi::NodePtr after =
-      unschedulable ? std::make_shared<const kubeapi::Node>(asCordoned(*original)) : original;
+  const kubeapi::NodePtr after = unschedulable ? cordoned(*original) : original;
   if (unschedulable) {
     cordoned_[node] = after;
   } else {
@@ -82,34 +48,91 @@ void Evacuation::setUnschedulable(const Symbol& node, bool unschedulable) {
   cluster_.apply(kubeapi::ObjectChange<kubeapi::Node>{before, after});
 }
 
-std::vector<Move> Evacuation::drain(const Symbol& node) {
-  std::vector<Move> moves;
-  std::unordered_map<Symbol, std::size_t> places;  // in `moves`, by uid of the new pod
-  const std::vector<kubeapi::PodPtr> pods = std::exchange(pods_[node], {});
-  for (const auto& pod : pods) {
-    if (mobilityOf(*pod) == Mobility::kStays) continue;
-    cluster_.apply(kubeapi::ObjectChange<kubeapi::Pod>{pod, nullptr});
-  }
-  for (const auto& pod : pods) {
-    if (mobilityOf(*pod) != Mobility::kMoves) continue;
-    moves.push_back({pod, node, {}, whyNotSimulated(*pod, snapshot_.objects)});
-    if (!moves.back().why.empty()) continue;
-    const kubeapi::PodPtr next = recreated(*pod, ++last_number_);
-    places.emplace(next->meta.uid, moves.size() - 1);
-    createPod(cluster_, snapshot_.objects, next);
-  }
+void Evacuation::evictAll(const Symbol& node) {
+  source_ = node;
+  evicted_ = std::exchange(pods_[node], {});
+  moves_.clear();
+  created_.clear();
+  places_.clear();
+  if (node.empty()) return;
+  for (const Resident& pod : evicted_) cluster_.apply(PodUpdate{pod.now, nullptr});
+}
+
+void Evacuation::recreate(const kubeapi::PodPtr& read) {
+  const Symbol& from = read->spec.node_name;
+  moves_.push_back({read, from, {}, from.empty() ? "" : whyNotSimulated(*read, objects_)});
+  created_.push_back(moves_.back().why.empty() ? recreated(*read, ++last_number_) : nullptr);
+  if (created_.back() == nullptr) return;
+  places_.emplace(created_.back()->meta.uid, moves_.size() - 1);
+  createPod(cluster_, objects_, created_.back());
+}
+
+void Evacuation::schedule() {
   for (PodResult& result : cluster_.schedule()) {
-    const auto place = places.find(result.pod->meta.uid);
-    if (place == places.end()) continue;
-    Move& move = moves[place->second];
-    if (cordoned_.contains(result.node)) {
+    const auto place = places_.find(result.pod->meta.uid);
+    if (place == places_.end()) continue;
+    Move& move = moves_[place->second];
+    const bool closed =
+        !result.node.empty() && (cordoned_.contains(result.node) ||
+                                 objects_.find<kubeapi::Node>({}, result.node)->unschedulable);
+    if (closed) {
       move.why = "it tolerates cordoned nodes, and goes to " + result.node.str();
     } else {
       move.to = result.node;
       move.why = std::move(result.message);
     }
   }
-  return moves;
+}
+
+std::vector<Move> Evacuation::finishMoves() {
+  for (std::size_t i = 0; i < moves_.size(); ++i) {
+    if (!moves_[i].to.empty()) {
+      pods_[moves_[i].to].push_back({moves_[i].pod, created_[i]});
+    } else if (created_[i] != nullptr) {
+      cluster_.apply(PodUpdate{created_[i], nullptr});
+    }
+  }
+  return moves_;
+}
+
+std::vector<Move> Evacuation::placeWaitingPods() { return drain({}); }
+
+std::vector<Move> Evacuation::drain(const Symbol& node) {
+  evictAll(node);
+  for (const Resident& pod : evicted_) {
+    if (node.empty() || mobilityOf(*pod.read) == Mobility::kMoves) recreate(pod.read);
+  }
+  schedule();
+  return finishMoves();
+}
+
+std::vector<Move> Evacuation::drainUntilStuck(const Symbol& node) {
+  evictAll(node);
+  for (const Resident& pod : evicted_) {
+    recreate(pod.read);
+    schedule();
+    if (moves_.back().to.empty() && !dependsOnLaterPods(*pod.read)) break;
+  }
+  return finishMoves();
+}
+
+void Evacuation::undoDrain() {
+  for (std::size_t i = moves_.size(); i-- > 0;) {
+    if (moves_[i].to.empty()) continue;
+    pods_[moves_[i].to].pop_back();
+    cluster_.apply(PodUpdate{created_[i], nullptr});
+  }
+  for (Resident& pod : evicted_) {
+    if (pod.now->spec.node_name.empty()) {
+      auto bound = std::make_shared<kubeapi::Pod>(*pod.now);
+      bound->spec.node_name = source_;
+      bound->status.phase = "Running";
+      pod.now = std::move(bound);
+    }
+    cluster_.apply(PodUpdate{nullptr, pod.now});
+  }
+  pods_[source_] = std::exchange(evicted_, {});
+  moves_.clear();
 }
 
 }  // namespace stowage::simulation

@@ -1,7 +1,6 @@
 // Evacuation: nodes are cordoned and drained in a VirtualCluster, as an administrator would do it:
-// controllers create the evicted pods again, and the scheduler finds other nodes for them. Pods
-// that wait already take no part, and none is preempted. Belongs to one thread. Ownership: the
-// snapshot outlives it.
+// controllers create the evicted pods again, and the scheduler finds other nodes for them. No pod
+// is preempted. Belongs to one thread. Ownership: the objects outlive it.
 #pragma once
 
 #include <cstdint>
@@ -9,48 +8,62 @@
 #include <unordered_map>
 #include <vector>
 
-#include "scheduling/preemption/disruption_budgets.h"
-#include "simulation/policies.h"
-#include "simulation/snapshot.h"
 #include "simulation/virtual_cluster.h"
 
 namespace stowage::simulation {
 
 struct Move {
-  kubeapi::PodPtr pod;  // as it ran before
+  kubeapi::PodPtr pod;  // as it was read
   Symbol from;
   Symbol to;        // empty: no other node takes it
   std::string why;  // then, in the scheduler's words
 };
 
-// A pod that cannot be evicted, or that nobody creates again.
-struct Obstacle {
-  kubeapi::PodPtr pod;
-  std::string why;
-};
-
 class Evacuation {
  public:
-  // `policy`: as for optionsFor().
-  Evacuation(const Snapshot& snapshot, const Policy* policy);
+  // Pods that wait take no part until placeWaitingPods().
+  Evacuation(const ClusterObjects& objects, const VirtualClusterOptions& options);
 
-  [[nodiscard]] std::vector<Obstacle> obstaclesOn(const Symbol& node) const;
+  // Once. Those that get no node take no further part.
+  std::vector<Move> placeWaitingPods();
 
   void cordon(const Symbol& node) { setUnschedulable(node, true); }
   void uncordon(const Symbol& node) { setUnschedulable(node, false); }
-  // Evicts the pods of a cordoned node. At most once for each node.
+
+  struct Resident {
+    kubeapi::PodPtr read;
+    kubeapi::PodPtr now;  // itself, or the pod that stands for it in the cluster
+  };
+  // Those that a drain evicts: not the pods of DaemonSets and static pods.
+  [[nodiscard]] std::vector<Resident>& podsOn(const Symbol& node) { return pods_[node]; }
+
+  // Evicts the pods of a cordoned node at once.
   std::vector<Move> drain(const Symbol& node);
+  // The same, but the pods come back one by one in their order, up to the first that finds no node.
+  std::vector<Move> drainUntilStuck(const Symbol& node);
+  // Takes back the last drain. The node stays cordoned.
+  void undoDrain();
 
  private:
   void setUnschedulable(const Symbol& node, bool unschedulable);
-  [[nodiscard]] std::string whyNotEvicted(const kubeapi::Pod& pod) const;
+  void evictAll(const Symbol& node);
+  void recreate(const kubeapi::PodPtr& read);
+  // Lets the scheduler decide, and notes the results in `moves_`.
+  void schedule();
+  std::vector<Move> finishMoves();
 
-  const Snapshot& snapshot_;
+  const ClusterObjects& objects_;
   VirtualCluster cluster_;
-  scheduling::DisruptionBudgets budgets_;
-  std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>> pods_;  // that run, by node
-  std::unordered_map<Symbol, kubeapi::NodePtr> cordoned_;          // as the VirtualCluster has them
+  std::unordered_map<Symbol, std::vector<Resident>> pods_;  // by node
+  std::unordered_map<Symbol, kubeapi::NodePtr> cordoned_;   // as the VirtualCluster has them
   std::uint64_t last_number_ = 0;
+
+  // Of the last drain.
+  Symbol source_;
+  std::vector<Resident> evicted_;
+  std::vector<Move> moves_;
+  std::vector<kubeapi::PodPtr> created_;            // as `moves_`; null: it is not simulated
+  std::unordered_map<Symbol, std::size_t> places_;  // in both, by uid of the new pod
 };
 
 }  // namespace stowage::simulation

@@ -1,7 +1,6 @@
 #include "simulation/node_loads.h"
 
 #include <algorithm>
-#include <map>
 
 #include "simulation/pod_moves.h"
 
@@ -15,7 +14,6 @@ NodeLoads::NodeLoads(const ClusterObjects& objects, const kubeapi::SchedulerFeat
     added.name = node->meta.name;
     added.allocatable = kubeapi::nodeAllocatable(*node);
     added.requested.resize(added.allocatable.size());
-    added.staying.resize(added.allocatable.size());
   }
 }
 
@@ -23,8 +21,7 @@ void NodeLoads::count(const kubeapi::Pod& pod, const Symbol& node, int sign) {
   const auto found = places_.find(node);
   if (found == places_.end()) return;
   Node& counted = nodes_[found->second];
-  const bool stays = mobilityOf(pod) == Mobility::kStays;
-  if (!stays) counted.pods += static_cast<std::size_t>(sign);
+  if (mobilityOf(pod) != Mobility::kStays) counted.pods += static_cast<std::size_t>(sign);
   const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpecOrStatus, features_);
   // Both are sorted by name.
   auto at = counted.allocatable.begin();
@@ -34,8 +31,6 @@ void NodeLoads::count(const kubeapi::Pod& pod, const Symbol& node, int sign) {
     if (at->first != resource) continue;
     const auto place = static_cast<std::size_t>(at - counted.allocatable.begin());
     counted.requested[place] = kubeapi::saturatingAdd(counted.requested[place], sign * amount);
-    if (stays)
-      counted.staying[place] = kubeapi::saturatingAdd(counted.staying[place], sign * amount);
   }
 }
 
@@ -48,6 +43,7 @@ std::vector<NodeLoad> NodeLoads::all() const {
     NodeLoad& load = loads.emplace_back();
     load.node = node.name;
     load.pods = node.pods;
+    load.in_use = node.pods > 0;
     for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
       const auto& [resource, amount] = node.allocatable[i];
       if (amount <= 0) continue;
@@ -61,27 +57,12 @@ std::vector<NodeLoad> NodeLoads::all() const {
   return loads;
 }
 
-std::vector<Symbol> NodeLoads::removable(const std::vector<Symbol>& order) const {
-  std::map<Symbol, std::int64_t> free;
-  for (const Node& node : nodes_) {
-    for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
-      const auto& [resource, amount] = node.allocatable[i];
-      free[resource] = kubeapi::saturatingAdd(free[resource], amount - node.requested[i]);
-    }
+NodeLoads loadsToday(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features) {
+  NodeLoads loads(objects, features);
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (isActive(*pod)) loads.add(*pod, pod->spec.node_name);
   }
-  std::vector<Symbol> going;
-  for (const Symbol& name : order) {
-    const Node& node = nodes_[places_.at(name)];
-    const auto lost = [&](std::size_t i) { return node.allocatable[i].second - node.staying[i]; };
-    bool spare = true;
-    for (std::size_t i = 0; i < node.allocatable.size(); ++i)
-      spare &= node.allocatable[i].second <= 0 || free[node.allocatable[i].first] >= lost(i);
-    if (!spare) continue;
-    for (std::size_t i = 0; i < node.allocatable.size(); ++i)
-      free[node.allocatable[i].first] -= lost(i);
-    going.push_back(name);
-  }
-  return going;
+  return loads;
 }
 
 }  // namespace stowage::simulation

@@ -16,7 +16,8 @@ struct NodeLoad {
   std::size_t pods = 0;  // of those that can move: the others do not keep a node in use
   double cpu = 0;        // requested share of what is allocatable
   double memory = 0;
-  double fullest = 0;  // of cpu, memory and extended resources
+  double fullest = 0;   // of cpu, memory and extended resources
+  bool in_use = false;  // it has such pods, or stays for another reason
 };
 
 class NodeLoads {
@@ -29,9 +30,6 @@ class NodeLoads {
 
   // In the order of the nodes.
   [[nodiscard]] std::vector<NodeLoad> all() const;
-  // The nodes of `order` that could go, one after another, if pods were liquid: the other nodes
-  // would have enough resources for all requests. A node that cannot go is skipped.
-  [[nodiscard]] std::vector<Symbol> removable(const std::vector<Symbol>& order) const;
 
  private:
   struct Node {
@@ -39,7 +37,6 @@ class NodeLoads {
     std::size_t pods = 0;
     kubeapi::ResourceAmounts allocatable;
     std::vector<std::int64_t> requested;  // as `allocatable`
-    std::vector<std::int64_t> staying;    // of it, what goes with the node
   };
   void count(const kubeapi::Pod& pod, const Symbol& node, int sign);
 
@@ -47,5 +44,8 @@ class NodeLoads {
   std::vector<Node> nodes_;
   std::unordered_map<Symbol, std::size_t> places_;
 };
+
+// As the pods run now.
+NodeLoads loadsToday(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features);
 
 }  // namespace stowage::simulation

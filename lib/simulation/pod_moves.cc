@@ -3,20 +3,34 @@
 #include <algorithm>
 #include <memory>
 
+#include "kubeapi/kept_annotations.h"
+#include "scheduling/cache/node_info.h"
 #include "scheduling/cycle/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
 
 namespace stowage::simulation {
 
+const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod) {
+  const auto found = std::ranges::find_if(pod.meta.owners, &kubeapi::OwnerReference::controller);
+  return found == pod.meta.owners.end() ? nullptr : &*found;
+}
+
+std::string controllerKeyOf(const kubeapi::Pod& pod) {
+  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  return owner == nullptr ? ""
+                          : owner->kind.str() + " " + pod.meta.ns.str() + "/" + owner->name.str();
+}
+
 Mobility mobilityOf(const kubeapi::Pod& pod) {
-  static const base::Symbol daemon_set("DaemonSet");
-  static const base::Symbol node("Node");
-  const auto& owners = pod.meta.owners;
-  const auto controller = std::find_if(owners.begin(), owners.end(),
-                                       [](const auto& owner) { return owner.controller; });
-  if (controller == owners.end()) return Mobility::kEnds;
-  const bool stays = controller->kind == daemon_set || controller->kind == node;
-  return stays ? Mobility::kStays : Mobility::kMoves;
+  static const Symbol mirror(kubeapi::kMirrorPod);
+  if (scheduling::roleOf(pod) == scheduling::PodRole::kDaemon ||
+      pod.meta.annotations.find(mirror) != nullptr)
+    return Mobility::kStays;
+  return controllerOf(pod) == nullptr ? Mobility::kEnds : Mobility::kMoves;
+}
+
+bool isActive(const kubeapi::Pod& pod) {
+  return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
 }
 
 Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
@@ -28,10 +42,28 @@ Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   return {};
 }
 
+std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
+    const Symbol name = scheduling::claimNameOf(pod, volume);
+    if (name.empty()) continue;
+    const auto claim = objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, name);
+    if (claim == nullptr) return "its PersistentVolumeClaim " + name.str() + " was not read";
+    if (!claim->volume_name.empty() &&
+        objects.find<kubeapi::PersistentVolume>({}, claim->volume_name) == nullptr)
+      return "its PersistentVolume " + claim->volume_name.str() + " was not read";
+  }
+  return {};
+}
+
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   if (const auto refusal = scheduling::unsupportedFeature(pod)) return refusal->message;
-  const Symbol claim = missingClaimOf(pod, objects);
-  return claim.empty() ? "" : "its PersistentVolumeClaim " + claim.str() + " was not read";
+  if (objects.find<kubeapi::Node>({}, pod.spec.node_name) == nullptr)
+    return "its node " + pod.spec.node_name.str() + " was not read";
+  // Longhorn binds one such pod to each node, without a scheduler.
+  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  if (owner != nullptr && owner->kind.view() == "InstanceManager")
+    return "its InstanceManager creates it for this node alone";
+  return unreadStorageOf(pod, objects);
 }
 
 kubeapi::PodPtr recreated(const kubeapi::Pod& pod, std::uint64_t number) {

@@ -16,12 +16,21 @@ enum class Mobility : std::uint8_t {
   kEnds,   // it has no controller: nobody creates it again
 };
 Mobility mobilityOf(const kubeapi::Pod& pod);
+// Null: it has none.
+const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
+// "ReplicaSet shop/web"; empty: it has none.
+std::string controllerKeyOf(const kubeapi::Pod& pod);
+// It has not ended, and is not being deleted.
+bool isActive(const kubeapi::Pod& pod);
 
 // The first claim of the pod that is not among the objects; empty: there is none.
 Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
-// Why no simulation can place this running pod again, although its own scheduler has placed it: it
-// uses what Stowage does not support, or the objects lack its claim. Empty: the pod can be placed.
+// Names the first claim or volume of the pod that is not among the objects; empty: there is none.
+std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
+
+// Why no simulation can place this running pod again: it uses what Stowage does not support, it is
+// made for its node, or the objects lack its node or storage. Empty: the pod can be placed.
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // The pod as its controller creates it again: without node, status and age. `number` tells it from

@@ -3,113 +3,100 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <iterator>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
-#include "simulation/compare.h"
+#include "simulation/eviction_api.h"
+#include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
 namespace {
 
-// Passes in which the next nodes of the order are tried in place of those that stay. Later passes
-// only give up nodes, all of those behind the first one that stays.
-constexpr int kPatientPasses = 3;
-constexpr std::size_t kNodesPerProgress = 16;
+class KubectlDrain {
+ public:
+  KubectlDrain(const ClusterObjects& objects, const DrainOptions& options, Removal& removal)
+      : evictions_(objects), options_(options), removal_(removal) {}
 
-std::string keyOf(const kubeapi::PodPtr& pod) { return kubeapi::objectKey(pod->meta); }
-
-bool isControlPlane(const kubeapi::Node& node) {
-  static const Symbol now("node-role.kubernetes.io/control-plane");
-  static const Symbol formerly("node-role.kubernetes.io/master");
-  return node.meta.labels.find(now) != nullptr || node.meta.labels.find(formerly) != nullptr;
-}
-
-// Nodes whose pods may all be evicted, the emptiest first; `kept` gets the others.
-std::vector<Symbol> candidates(const Snapshot& snapshot, const NodeLoads& today,
-                               const Evacuation& evacuation, std::vector<RemovalPlan::Kept>& kept) {
-  std::vector<NodeLoad> loads = today.all();
-  std::stable_sort(loads.begin(), loads.end(), [](const NodeLoad& a, const NodeLoad& b) {
-    return std::pair(a.pods > 0, a.fullest) < std::pair(b.pods > 0, b.fullest);
-  });
-  std::vector<Symbol> found;
-  for (const NodeLoad& load : loads) {
-    const std::vector<Obstacle> obstacles = evacuation.obstaclesOn(load.node);
-    if (isControlPlane(*snapshot.objects.find<kubeapi::Node>({}, load.node))) {
-      kept.push_back({load.node, "it belongs to the control plane"});
-    } else if (!obstacles.empty()) {
-      const Obstacle& first = obstacles.front();
-      kept.push_back({load.node, fmt::format("pod {}: {}", keyOf(first.pod), first.why)});
-    } else {
-      found.push_back(load.node);
+  // `replaced`: a controller creates the pod again, and a node takes it.
+  void evict(const kubeapi::PodPtr& pod, bool replaced) {
+    std::vector<std::string> stops;
+    std::vector<std::string> losses;
+    const auto unless = [&](bool allowed, const std::string& what, std::string_view flag) {
+      allowed ? losses.push_back(what) : stops.push_back(fmt::format("{} (needs {})", what, flag));
+    };
+    if (mobilityOf(*pod) == Mobility::kEnds)
+      unless(options_.force, "no controller creates it again", "--force");
+    const auto& volumes = pod->spec.local_volumes;
+    const auto data = std::ranges::find(volumes, false, &kubeapi::LocalVolume::host_path);
+    if (data != volumes.end()) {
+      unless(options_.delete_emptydir_data, "it loses the data of emptyDir " + data->name.str(),
+             "--delete-emptydir-data");
+    }
+    if (std::string why = whyBudgetRefuses(*pod, replaced); !why.empty())
+      stops.push_back(std::move(why));
+    if (!stops.empty()) {
+      removal_.obstacles.push_back({pod, fmt::format("{}", fmt::join(stops, "; "))});
+    } else if (!losses.empty()) {
+      removal_.losses.push_back({pod, fmt::format("{}", fmt::join(losses, "; "))});
     }
   }
-  return found;
-}
+
+ private:
+  // kubectl repeats a refused eviction, so a budget recovers as soon as a replacement is ready.
+  std::string whyBudgetRefuses(const kubeapi::Pod& pod, bool replaced) {
+    EvictionApi::Answer answer = evictions_.dryRun(pod);
+    if (answer.budget == nullptr) return std::move(answer.refusal);
+    std::int32_t& used = used_for_good_[answer.budget.get()];
+    if (used >= answer.budget->disruptions_allowed) {
+      return fmt::format("PodDisruptionBudget {} is used up by pods that do not come back",
+                         answer.budget->meta.name.view());
+    }
+    if (!replaced) ++used;
+    return {};
+  }
+
+  const EvictionApi evictions_;
+  const DrainOptions options_;
+  Removal& removal_;
+  std::unordered_map<const kubeapi::PodDisruptionBudget*, std::int32_t> used_for_good_;
+};
 
 }  // namespace
 
 base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Symbol>& nodes,
-                                  const Policy* policy, const Progress& progress) {
-  Evacuation evacuation(snapshot, policy);
+                                  const Policy* policy, const DrainOptions& options,
+                                  const Progress& progress) {
+  Removal removal;
+  Evacuation evacuation(snapshot.objects, optionsFor(snapshot, policy));
+  std::unordered_set<Symbol> named;
   for (const Symbol& node : nodes) {
     if (snapshot.objects.find<kubeapi::Node>({}, node) == nullptr)
       return base::fail(base::Code::kNotFound, "there is no node " + node.str());
+    if (named.insert(node).second) removal.nodes.push_back(node);
     evacuation.cordon(node);
   }
-  Removal removal;
-  std::unordered_set<Symbol> done;
-  for (const Symbol& node : nodes) {
-    if (progress) progress("nodes drained", done.size(), nodes.size());
-    if (!done.insert(node).second) continue;
-    std::ranges::move(evacuation.obstaclesOn(node), std::back_inserter(removal.obstacles));
-    std::ranges::move(evacuation.drain(node), std::back_inserter(removal.moves));
+  for (const MissingInput& missing : snapshot.input.missing) {
+    if (missing.effect != MissingInput::Effect::kKeepsNodes) continue;
+    for (const Symbol& node : missing.nodes) evacuation.cordon(node);
   }
-  removal.unplaced =
-      static_cast<std::size_t>(std::count_if(removal.moves.begin(), removal.moves.end(),
-                                             [](const Move& move) { return move.to.empty(); }));
-  return removal;
-}
-
-RemovalPlan planRemovals(const Snapshot& snapshot, const Policy* policy, const Progress& progress) {
-  RemovalPlan plan;
-  const NodeLoads today = loadsToday(snapshot.objects, snapshot.features);
-  std::vector<Symbol> left = candidates(snapshot, today, Evacuation(snapshot, policy), plan.kept);
-  std::vector<Symbol> going;
-  // A node whose pods do not fit elsewhere stays and takes them back. Others may go there, too:
-  // with that node from the beginning the decisions would have been others, so they are made again.
-  for (int pass = 1;; ++pass) {
-    const bool patient = pass <= kPatientPasses;
-    if (patient) going = today.removable(left);
-    plan.steps.clear();
-    Evacuation evacuation(snapshot, policy);
-    for (const Symbol& node : going) evacuation.cordon(node);
-    std::vector<Symbol> gone;
-    for (const Symbol& node : going) {
-      if (progress && plan.steps.size() % kNodesPerProgress == 0)
-        progress("nodes drained", plan.steps.size(), going.size());
-      std::vector<Move> moves = evacuation.drain(node);
-      const auto stuck = std::find_if(moves.begin(), moves.end(),
-                                      [](const Move& move) { return move.to.empty(); });
-      if (stuck == moves.end()) {
-        plan.steps.push_back({node, std::move(moves)});
-        gone.push_back(node);
-        continue;
+  evacuation.placeWaitingPods();
+  KubectlDrain kubectl(snapshot.objects, options, removal);
+  for (std::size_t i = 0; i < removal.nodes.size(); ++i) {
+    if (progress) progress("nodes drained", i, removal.nodes.size());
+    const std::vector<Evacuation::Resident> pods = evacuation.podsOn(removal.nodes[i]);
+    std::unordered_set<const kubeapi::Pod*> replaced;
+    for (Move& move : evacuation.drain(removal.nodes[i])) {
+      if (move.to.empty()) {
+        ++removal.unplaced;
+      } else {
+        replaced.insert(move.pod.get());
       }
-      plan.kept.push_back({node, fmt::format("pod {}: {}", keyOf(stuck->pod), stuck->why)});
-      std::erase(left, node);
-      if (!patient) break;
-      evacuation.uncordon(node);
+      removal.moves.push_back(std::move(move));
     }
-    if (gone.size() == going.size()) break;
-    going = std::move(gone);
+    for (const auto& pod : pods) kubectl.evict(pod.read, replaced.contains(pod.read.get()));
   }
-  for (const Symbol& node : left) {
-    if (std::find(going.begin(), going.end(), node) == going.end())
-      plan.kept.push_back({node, "the other nodes have no room for its pods"});
-  }
-  for (const RemovalPlan::Step& step : plan.steps) plan.moves += step.moves.size();
-  return plan;
+  return removal;
 }
 
 }  // namespace stowage::simulation

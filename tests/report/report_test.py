@@ -28,8 +28,8 @@ document.querySelector("iframe").onload = ({target}) => {
     text: page.body.innerText,
     loaded: view.performance.getEntriesByType("resource").length + all("script, link, img").length,
     viewport: all("meta[name=viewport]").length,
-    cells: all("svg rect").filter(cell => cell.getBoundingClientRect().width >= 4).length,
-    curves: all("svg polyline, svg path").length,
+    cells: all(".node").filter(cell => cell.getBoundingClientRect().width >= 4).length,
+    curves: all("svg polyline").length,
     smallest: Math.min(...all("svg text").map(height), ...all("p, td, th").map(each => parseFloat(view.getComputedStyle(each).fontSize))),
   });
 };</script>"""
@@ -79,6 +79,7 @@ class Report(unittest.TestCase):
 
     def test_a_comparison(self):
         seen = self.check("compare", "--compare")
+        self.assertRegex(seen["text"], r"^Stowage could save \d+ % of the cost")
         self.assertIn("Stowage, Consolidate", seen["text"])
         self.assertGreaterEqual(seen["curves"], 5)
 

@@ -1,4 +1,4 @@
-// Answers of simulations as one page with drawings.
+// Answers of simulations as one page: the outline, with drawings.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,26 +6,57 @@
 
 #include "base/text.h"
 #include "cmd/kubectl-stowage/simulate/html_page.h"
-#include "cmd/kubectl-stowage/simulate/question.h"
+#include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
 namespace {
 
 using simulation::NodeLoad;
+using Look = NodeTile::Look;
 
 constexpr std::size_t kMostPageRows = 500;
 constexpr std::size_t kCurvePoints = 200;
-constexpr const char* kFullness =
-    "How full each node is: the largest share of cpu, memory or an extended resource that its pods "
-    "request";
 
-std::vector<HeatCell> cellsOf(const std::vector<NodeLoad>& loads,
-                              const std::unordered_set<base::Symbol>& marked = {}) {
-  std::vector<HeatCell> cells;
-  cells.reserve(loads.size());
-  for (const NodeLoad& load : loads)
-    cells.push_back({load.node.str(), load.fullest, load.pods == 0, marked.contains(load.node)});
-  return cells;
+NodeTile tileOf(const NodeLoad& load, Look unused) {
+  return {load.node.str(), load.in_use ? load.fullest : 0, load.in_use ? Look::kInUse : unused};
+}
+
+std::string poolTitle(const simulation::Pool& pool) {
+  return pool.name.empty() ? pool.type : pool.name + ": " + pool.type;
+}
+
+void drawSaving(HtmlPage& page, const simulation::Saving& saving, std::string_view afterwards) {
+  std::vector<TileRow> rows;
+  for (const simulation::Pool& pool : poolsOf(saving.nodes, saving.after)) {
+    TileRow& row = rows.emplace_back(TileRow{poolTitle(pool), {{}, {}}});
+    for (const std::size_t i : pool.nodes) {
+      row.columns[0].push_back(tileOf(saving.before[i], Look::kEmpty));
+      row.columns[1].push_back(tileOf(saving.after[i], Look::kGoes));
+    }
+  }
+  if (rows.empty()) return;
+  const simulation::Capacity& all = saving.workers;
+  page.nodeMap({fmt::format("Today: {}, {:.0f} cores", counted(all.nodes, "node"), all.cores),
+                fmt::format("{}: {}, {:.0f} cores", afterwards,
+                            counted(all.nodes - saving.freed.nodes, "node"),
+                            all.cores - saving.freed.cores)},
+               rows);
+}
+
+// All nodes as they are; those in `marked` get `look`.
+void drawNodes(HtmlPage& page, const simulation::Snapshot& snapshot,
+               const std::unordered_set<base::Symbol>& marked, Look look) {
+  const auto loads = simulation::loadsToday(snapshot.objects, snapshot.features).all();
+  std::vector<TileRow> rows;
+  for (const simulation::Pool& pool :
+       poolsOf(simulation::pricedNodes(snapshot.objects, {}), loads)) {
+    TileRow& row = rows.emplace_back(TileRow{poolTitle(pool), {{}}});
+    for (const std::size_t i : pool.nodes) {
+      NodeTile& tile = row.columns[0].emplace_back(tileOf(loads[i], Look::kEmpty));
+      if (marked.contains(loads[i].node)) tile.look = look;
+    }
+  }
+  page.nodeMap({"The nodes today"}, rows);
 }
 
 // As many points as a curve can show, the first and the last among them.
@@ -37,120 +68,73 @@ std::vector<double> sampled(const std::vector<double>& values) {
   return points;
 }
 
-Curve fullnessCurve(const simulation::Occupation& occupation) {
-  std::vector<double> shares;
-  for (const NodeLoad& load : occupation.loads) shares.push_back(load.pods == 0 ? 0 : load.fullest);
-  std::sort(shares.rbegin(), shares.rend());
-  return {occupation.title, sampled(shares)};
-}
-
-using Rows = std::vector<std::vector<std::string>>;
-
-void showMoves(HtmlPage& page, const std::vector<simulation::Move>& moves) {
-  if (moves.empty()) return;
-  Rows rows;
-  for (std::size_t i = 0; i < std::min(moves.size(), kMostPageRows); ++i) {
-    const simulation::Move& move = moves[i];
-    rows.push_back({kubeapi::objectKey(move.pod->meta), move.from.str(),
-                    move.to.empty() ? "none: " + move.why : move.to.str()});
-  }
-  page.heading("Pods that move").table({"Pod", "From", "To"}, rows);
-  if (moves.size() > kMostPageRows)
-    page.paragraph(fmt::format("... and {} more", moves.size() - kMostPageRows));
-}
-
-void showAnswer(HtmlPage& page, const simulation::Comparison& comparison,
-                const simulation::Snapshot& /*snapshot*/) {
-  page.paragraph(fmt::format(
-      "The scheduler reschedules {} pods on {} nodes with each policy. DaemonSet pods and static "
-      "pods that stay on their nodes: {}.",
-      comparison.rescheduled, comparison.nodes, comparison.stay));
-  if (comparison.not_simulated > 0) page.paragraph(notSimulatedText(comparison));
-  Rows rows;
+void drawPolicies(HtmlPage& page, const simulation::Comparison& comparison) {
+  const simulation::Saving& saving = comparison.saving;
+  if (saving.workers.cost <= 0) return;
+  std::vector<Bar> bars;
   std::vector<Curve> curves;
-  for (const auto& each : comparison.occupations) {
-    rows.push_back({each.title, std::to_string(each.nodes_in_use),
-                    std::to_string(comparison.nodes - each.nodes_in_use),
-                    fmt::format("{:.0f}", each.cores_in_use),
-                    fmt::format("{:.2f}", each.cost_in_use), std::to_string(each.waiting)});
-    curves.push_back(fullnessCurve(each));
-  }
-  page.table({"Policy", "Nodes in use", "Empty", "Cores in use", "Cost in use", "Pods waiting"},
-             rows);
-  page.curves("How full the nodes are, the fullest on the left", "nodes", "full", curves);
-  for (const auto& each : comparison.occupations)
-    page.heading(each.title).heatMap(kFullness, cellsOf(each.loads));
-}
-
-void showAnswer(HtmlPage& page, const simulation::Fit& fit, const simulation::Snapshot& snapshot) {
-  std::unordered_set<base::Symbol> used;
-  Rows rows;
-  for (const auto& result : fit.pods) {
-    if (!result.node.empty()) used.insert(result.node);
-    if (rows.size() < kMostPageRows)
-      rows.push_back({kubeapi::objectKey(result.pod->meta),
-                      result.node.empty() ? "none: " + result.message : result.node.str()});
-  }
-  page.paragraph(
-      fmt::format("{} of {} pods fit.", fit.pods.size() - fit.unplaced, fit.pods.size()));
-  if (fit.counted_more)
-    page.paragraph(fmt::format("{}{} more {}fit.", fit.more_than_that ? "At least " : "", fit.more,
-                               fit.counts_copies ? "of all of them together " : ""));
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, used),
-               "gets new pods");
-  page.heading("Pods").table({"Pod", "Node"}, rows);
-}
-
-void showAnswer(HtmlPage& page, const simulation::Removal& removal,
-                const simulation::Snapshot& snapshot) {
-  page.paragraph(fmt::format("{} of {} pods that have to move find another node.",
-                             removal.moves.size() - removal.unplaced, removal.moves.size()));
-  if (!removal.obstacles.empty()) {
-    Rows rows;
-    for (const auto& each : removal.obstacles) {
-      if (rows.size() < kMostPageRows)
-        rows.push_back(
-            {kubeapi::objectKey(each.pod->meta), each.pod->spec.node_name.str(), each.why});
+  for (const simulation::Occupation& each : comparison.occupations) {
+    bars.push_back(
+        {each.title, each.in_use.cost / saving.workers.cost, each.title.starts_with("Stowage")});
+    std::vector<double> shares;
+    for (std::size_t i = 0; i < each.loads.size(); ++i) {
+      if (saving.nodes[i].isWorker()) shares.push_back(tileOf(each.loads[i], Look::kEmpty).share);
     }
-    page.heading("A drain would stop at these pods").table({"Pod", "Node", "Why"}, rows);
+    std::sort(shares.rbegin(), shares.rend());
+    shares.insert(shares.begin(), shares.front());
+    curves.push_back({each.title, sampled(shares)});
   }
-  std::unordered_set<base::Symbol> going;
-  for (const auto& move : removal.moves) going.insert(move.from);
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, going),
-               "is removed");
-  showMoves(page, removal.moves);
+  page.bars("The cost of the nodes in use, as a share of that of all workers", bars);
+  page.curves("How full the nodes are, the fullest on the left",
+              {"nodes", static_cast<double>(saving.workers.nodes)}, {"% full", 100}, curves);
 }
 
-void showAnswer(HtmlPage& page, const simulation::RemovalPlan& plan,
-                const simulation::Snapshot& snapshot) {
-  page.paragraph(fmt::format("{} of {} nodes can go. {} pods find another node.", plan.steps.size(),
-                             plan.steps.size() + plan.kept.size(), plan.moves));
-  std::unordered_set<base::Symbol> going;
-  std::vector<double> moved;
-  std::vector<simulation::Move> moves;
-  Rows rows;
+Section moveSection(const simulation::RemovalPlan& plan) {
+  Section section{"Pods that move", {}, {"Pod", "From", "To"}};
   for (const auto& step : plan.steps) {
-    going.insert(step.node);
-    moves.insert(moves.end(), step.moves.begin(), step.moves.end());
-    moved.push_back(
-        plan.moves == 0 ? 0 : static_cast<double>(moves.size()) / static_cast<double>(plan.moves));
-    if (rows.size() < kMostPageRows)
-      rows.push_back({step.node.str(), std::to_string(step.moves.size())});
+    for (const simulation::Move& move : step.moves)
+      section.rows.push_back({kubeapi::objectKey(move.pod->meta), move.from.str(), move.to.str()});
   }
-  page.heatMap(kFullness, cellsOf(simulation::occupationToday(snapshot).loads, going), "can go");
-  if (plan.steps.empty()) return;
-  page.curves("How many pods have moved when so many nodes are gone", "nodes removed", "pods moved",
-              {{"pods moved", sampled(moved)}});
-  page.heading("Cordon all of these nodes, then drain them in this order")
-      .table({"Node", "Pods that move"}, rows);
-  showMoves(page, moves);
+  return section;
+}
+
+void showSection(HtmlPage& page, const Section& section) {
+  page.heading(section.heading);
+  for (const std::string& line : section.lines) page.paragraph(line);
+  std::vector<std::vector<std::string>> rows(std::min(section.rows.size(), kMostPageRows));
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    for (const Cell& cell : section.rows[i]) rows[i].push_back(cell.text);
+  }
+  if (!rows.empty()) page.table(section.columns, rows);
+  if (section.rows.size() > rows.size())
+    page.paragraph(fmt::format("... and {} more", section.rows.size() - rows.size()));
 }
 
 }  // namespace
 
 std::string answerHtml(const Answer& answer, const simulation::Snapshot& snapshot) {
-  HtmlPage page("Stowage simulation, " + base::formatTime(snapshot.taken));
-  std::visit([&](const auto& each) { showAnswer(page, each, snapshot); }, answer);
+  Outline outline = outlineOf(answer, snapshot);
+  HtmlPage page(outline.headline);
+  const auto* comparison = std::get_if<simulation::Comparison>(&answer.found);
+  if (comparison != nullptr) {
+    drawSaving(page, comparison->saving, "With Stowage");
+  } else if (const auto* plan = std::get_if<simulation::RemovalPlan>(&answer.found)) {
+    drawSaving(page, plan->saving, "After the plan");
+    if (plan->moves > 0) outline.sections.push_back(moveSection(*plan));
+  } else if (const auto* removal = std::get_if<simulation::Removal>(&answer.found)) {
+    drawNodes(page, snapshot, {removal->nodes.begin(), removal->nodes.end()}, Look::kRemoved);
+  } else if (const auto* fit = std::get_if<simulation::Fit>(&answer.found)) {
+    std::unordered_set<base::Symbol> used;
+    for (const simulation::PodResult& result : fit->pods) used.insert(result.node);
+    drawNodes(page, snapshot, used, Look::kGetsPods);
+  }
+  page.notes(outline.notes);
+  for (const Section& section : outline.sections) {
+    showSection(page, section);
+    if (comparison != nullptr && section.heading == "Policies") drawPolicies(page, *comparison);
+  }
+  outline.basis.push_back("The objects are those of " + base::formatTime(snapshot.taken) + ".");
+  showSection(page, {"What this is based on", outline.basis});
   return page.text();
 }
 

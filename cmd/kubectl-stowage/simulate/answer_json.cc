@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/one_line.h"
-#include "cmd/kubectl-stowage/simulate/question.h"
+#include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -29,27 +29,78 @@ Fields moveFields(const simulation::Move& move) {
   return json;
 }
 
+Fields capacityFields(const simulation::Capacity& capacity, const simulation::Saving& saving) {
+  return {{"nodes", capacity.nodes},
+          {"cores", capacity.cores},
+          {"memoryGiB", capacity.memory_gib},
+          {"gpus", capacity.gpus},
+          {"cost", capacity.cost},
+          {"shareOfCost", saving.workers.cost > 0 ? capacity.cost / saving.workers.cost : 0}};
+}
+
+Fields blockerFields(const simulation::Blocker& blocker) {
+  Fields json = {{"node", blocker.node.view()}, {"reason", causeText(blocker.cause).name}};
+  if (blocker.pod != nullptr) json["pod"] = podFields(*blocker.pod);
+  json["message"] = blocker.why;
+  if (simulation::yieldsToMark(blocker.cause)) json["movesIfMarked"] = true;
+  return json;
+}
+
+Fields savingFields(const simulation::Saving& saving, const std::string& currency) {
+  Fields json = {{"saving", capacityFields(saving.freed, saving)},
+                 {"workers", capacityFields(saving.workers, saving)},
+                 {"priced", saving.priced}};
+  if (!currency.empty()) json["currency"] = currency;
+  if (saving.freed_if_marked)
+    json["savingIfMarked"] = capacityFields(*saving.freed_if_marked, saving);
+  json["pools"] = listOf(poolsOf(saving.nodes, saving.after), [&](const simulation::Pool& pool) {
+    return Fields{{"name", pool.name},
+                  {"type", pool.type},
+                  {"workers", capacityFields(pool.all, saving)},
+                  {"saving", capacityFields(pool.freed, saving)}};
+  });
+  json["blockers"] = listOf(saving.blockers, blockerFields);
+  return json;
+}
+
+Fields inputFields(const simulation::Snapshot& snapshot) {
+  const InputCounts read = inputCountsOf(snapshot);
+  return {{"source", snapshot.input.source},
+          {"nodes", read.nodes},
+          {"pods", read.pods},
+          {"namespaces", read.namespaces},
+          {"podDisruptionBudgets", read.budgets},
+          {"missing", listOf(snapshot.input.missing, [](const simulation::MissingInput& each) {
+             return Fields{{"message", each.message}, {"command", each.command}};
+           })}};
+}
+
+Fields fieldsOf(const Withheld& withheld) {
+  return {{"withheld",
+           Fields{{"message", withheld.missing.message}, {"command", withheld.missing.command}}}};
+}
+
 Fields fieldsOf(const simulation::Comparison& comparison) {
-  return {{"question", "compare"},
-          {"nodes", comparison.nodes},
+  return {{"nodes", comparison.saving.nodes.size()},
           {"podsRescheduled", comparison.rescheduled},
           {"podsThatStay", comparison.stay},
           {"podsNotSimulated", comparison.not_simulated},
           {"policies", listOf(comparison.occupations, [](const simulation::Occupation& each) {
              Fields json = {{"name", each.name},
                             {"title", each.title},
-                            {"nodesInUse", each.nodes_in_use},
-                            {"coresInUse", each.cores_in_use},
-                            {"costInUse", each.cost_in_use},
+                            {"nodesInUse", each.in_use.nodes},
+                            {"coresInUse", each.in_use.cores},
+                            {"memoryGiBInUse", each.in_use.memory_gib},
+                            {"gpusInUse", each.in_use.gpus},
+                            {"costInUse", each.in_use.cost},
                             {"podsWaiting", each.waiting}};
-             if (!each.example.empty()) json["message"] = each.example;
+             if (!each.why.empty()) json["message"] = each.why;
              return json;
            })}};
 }
 
 Fields fieldsOf(const simulation::Fit& fit) {
-  Fields json = {{"question", "fit"},
-                 {"fits", fit.unplaced == 0},
+  Fields json = {{"fits", fit.unplaced == 0},
                  {"podsWithoutNode", fit.unplaced},
                  {"pods", listOf(fit.pods, [](const simulation::PodResult& result) {
                     Fields pod = podFields(*result.pod);
@@ -70,36 +121,45 @@ Fields fieldsOf(const simulation::Fit& fit) {
   return json;
 }
 
+Fields obstacleFields(const simulation::Obstacle& obstacle) {
+  Fields json = podFields(*obstacle.pod);
+  json["node"] = obstacle.pod->spec.node_name.view();
+  json["message"] = obstacle.why;
+  return json;
+}
+
 Fields fieldsOf(const simulation::Removal& removal) {
-  return {{"question", "removeNodes"},
-          {"podsWithoutNode", removal.unplaced},
+  return {{"podsWithoutNode", removal.unplaced},
           {"moves", listOf(removal.moves, moveFields)},
-          {"obstacles", listOf(removal.obstacles, [](const simulation::Obstacle& each) {
-             Fields json = podFields(*each.pod);
-             json["node"] = each.pod->spec.node_name.view();
-             json["message"] = each.why;
-             return json;
-           })}};
+          {"obstacles", listOf(removal.obstacles, obstacleFields)},
+          {"losses", listOf(removal.losses, obstacleFields)}};
 }
 
 Fields fieldsOf(const simulation::RemovalPlan& plan) {
-  return {{"question", "consolidate"},
-          {"nodesThatGo", plan.steps.size()},
+  return {{"nodesThatGo", plan.steps.size()},
           {"podsThatMove", plan.moves},
           {"steps", listOf(plan.steps,
                            [](const auto& step) {
                              return Fields{{"node", step.node.view()},
                                            {"moves", listOf(step.moves, moveFields)}};
                            })},
-          {"nodesThatStay", listOf(plan.kept, [](const auto& kept) {
-             return Fields{{"node", kept.node.view()}, {"message", kept.why}};
+          {"nodesThatStay", listOf(plan.kept, [](const simulation::Blocker& kept) {
+             Fields json = blockerFields(kept);
+             if (kept.pod != nullptr)
+               json["message"] = "pod " + kubeapi::objectKey(kept.pod->meta) + ": " + kept.why;
+             return json;
            })}};
 }
 
 }  // namespace
 
-std::string answerJson(const Answer& answer) {
-  const Fields json = std::visit([](const auto& each) { return fieldsOf(each); }, answer);
+std::string answerJson(const Answer& answer, const simulation::Snapshot& snapshot) {
+  Fields json = {{"question", answer.question}};
+  json.update(std::visit([](const auto& each) { return fieldsOf(each); }, answer.found));
+  if (const simulation::Saving* saving = savingOf(answer))
+    json.update(savingFields(*saving, answer.currency));
+  json["input"] = inputFields(snapshot);
+  json["notes"] = answer.notes;
   return base::escapeInJson(json.dump(2, ' ', false, Fields::error_handler_t::replace)) + "\n";
 }
 

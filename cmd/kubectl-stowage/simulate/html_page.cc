@@ -3,41 +3,61 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <iterator>
+#include <set>
 
 #include "base/one_line.h"
 
 namespace stowage::kubectl {
 namespace {
 
-constexpr int kSteps = 10;                 // of a heat map's colours
-constexpr double kWidth = 640;             // of a drawing; the page scales it
-constexpr double kHeight = 260;            // of curves
-constexpr double kMargin = 36;             // for the labels of their axes
-constexpr std::size_t kColours = 6;        // of curves
-constexpr std::size_t kNamedCells = 2000;  // more names would make the page slow on a phone
+constexpr double kWidth = 640;  // of curves; the page scales them
+constexpr double kHeight = 300;
+constexpr double kMargin = 64;       // for the labels of their axes
+constexpr int kTicks = 4;            // of an axis, beside 0
+constexpr std::size_t kColours = 6;  // of curves
+// With more nodes a tile is a small square, which shows its name under the pointer.
+constexpr std::size_t kMostNamedTiles = 120;
+constexpr std::size_t kLongestTileName = 16;
 
 // The colours are readable on both backgrounds, also for people who cannot tell red from green.
 constexpr std::string_view kStyle = R"(
 :root{color-scheme:light dark;--ink:#1b1f24;--paper:#fff;--faint:#d5dae0;--soft:#57606a;
---c0:#0b62c4;--c1:#b34700;--c2:#0f7b6c;--c3:#8a3ab9;--c4:#6b6f76;--c5:#b3125c}
+--fill:#9cc6f5;--note:#fff6e0;
+--c0:#6b6f76;--c1:#b34700;--c2:#8a3ab9;--c3:#0f7b6c;--c4:#0b62c4;--c5:#b3125c}
 @media(prefers-color-scheme:dark){:root{--ink:#e6e9ed;--paper:#14171b;--faint:#3a4149;
---soft:#a3abb5;--c0:#6cb0ff;--c1:#ff9a5c;--c2:#4fd1bd;--c3:#d59cf5;--c4:#a9aeb6;
---c5:#ff8fbd}}
+--soft:#a3abb5;--fill:#24558f;--note:#352c14;
+--c0:#a9aeb6;--c1:#ff9a5c;--c2:#d59cf5;--c3:#4fd1bd;--c4:#6cb0ff;--c5:#ff8fbd}}
 body{font:16px/1.5 system-ui,sans-serif;color:var(--ink);background:var(--paper);
-max-width:60rem;margin:0 auto;padding:1rem}
-h1{font-size:1.4rem}h2{font-size:1.1rem;margin-top:2rem}
+max-width:62rem;margin:0 auto;padding:1rem;overflow-wrap:break-word}
+h1{font-size:1.55rem;line-height:1.3}h2{font-size:1.1rem;margin-top:2rem}
 .wide{overflow-x:auto}table{border-collapse:collapse}
 th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--faint);
-vertical-align:top}td.n,th.n{text-align:right}
-figure{margin:1rem 0}figcaption,.key{color:var(--soft);font-size:.9rem}
-svg{width:100%;height:auto;display:block}svg text{fill:var(--soft);font-size:13px}
-@media(max-width:36rem){svg text{font-size:23px}}
-.key i{display:inline-block;width:.8em;height:.8em;margin:0 .3em 0 .9em;vertical-align:-.05em;
-border:1px solid var(--soft)}
+vertical-align:top}td.n,th.n{text-align:right;white-space:nowrap}
+figure{margin:1rem 0}figcaption,.key,.pool,.scale{color:var(--soft);font-size:.9rem}
+svg{width:100%;max-width:44rem;height:auto;display:block}svg text{fill:var(--soft);font-size:13px}
+@media(max-width:36rem){svg text{font-size:23px}h1{font-size:1.25rem}}
+.key i{display:inline-block;width:.8em;height:.8em;margin:0 .3em 0 .9em;vertical-align:-.05em}
 .axis{stroke:var(--faint)}.line{fill:none;stroke-width:2.5}
-.u{fill:none;stroke:var(--faint)}.m{stroke:var(--c1);stroke-width:1.6}
+.notes{background:var(--note);padding:.6rem .8rem .6rem 1.8rem;border-radius:4px}
+.sides{display:grid;grid-auto-flow:column;grid-auto-columns:minmax(0,1fr);gap:1.5rem}
+.pool{margin-top:.6rem}.tiles{display:flex;flex-wrap:wrap;gap:3px;align-content:start}
+.node,.key i.t{border:1px solid var(--soft);border-radius:3px;box-sizing:border-box;
+background:linear-gradient(to right,var(--fill) var(--f),transparent var(--f))}
+.node{width:14px;height:14px}
+.named .node{width:7.1rem;height:auto;padding:.15rem .3rem;font-size:12px;white-space:nowrap;
+overflow:hidden}
+.node.e,.key i.e{border-color:var(--faint);color:var(--soft)}
+.node.g,.key i.g{border:1px dashed var(--c3);color:var(--c3)}
+.node.p,.key i.p{border:2px solid var(--c1)}
+.bars{display:grid;grid-template-columns:minmax(7rem,max-content) 1fr;gap:.25rem .8rem;
+align-items:center;font-size:.9rem}
+.track{background:linear-gradient(to right,var(--faint) var(--f),transparent var(--f));
+padding:.1rem .4rem;border-right:1px solid var(--faint)}
+.track.s{background:linear-gradient(to right,var(--fill) var(--f),transparent var(--f));
+font-weight:600}.scale{display:flex;justify-content:space-between}
 )";
 
 std::string escaped(std::string_view text) {
@@ -64,31 +84,45 @@ std::string escaped(std::string_view text) {
 }
 
 bool isNumber(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789.,%") == std::string_view::npos;
+  return !text.empty() && text.find_first_not_of("0123456789.,% ") == std::string_view::npos;
 }
 
-int stepOf(double share) {
-  return std::clamp(static_cast<int>(std::lround(share * kSteps)), 0, kSteps);
+// Generated names differ at their ends, but for the domain.
+std::string tileName(std::string_view name) {
+  const bool address = name.find_first_not_of("0123456789.") == std::string_view::npos;
+  if (!address && name.size() > kLongestTileName) name = name.substr(0, name.find('.'));
+  if (name.size() <= kLongestTileName) return escaped(name);
+  return "&hellip;" + escaped(name.substr(name.size() - kLongestTileName + 1));
 }
 
-// From light to dark blue, from yellow for those that are full.
-std::string colourOf(int step) {
-  const double at = static_cast<double>(step) / kSteps;
-  return fmt::format("hsl({:.0f} {:.0f}% {:.0f}%)", 205 + 15 * at, 60 + 20 * at, 88 - 56 * at);
+double percentOf(double share) { return std::clamp(share, 0.0, 1.0) * 100; }
+
+struct TileStyle {
+  const char* css;
+  const char* meaning;
+};
+TileStyle styleOf(NodeTile::Look look) {
+  constexpr std::array<TileStyle, 5> kStyles = {{{"", "in use"},
+                                                 {" e", "empty"},
+                                                 {" g", "can go"},
+                                                 {" p", "is drained"},
+                                                 {" p", "gets new pods"}}};
+  return kStyles.at(static_cast<std::size_t>(look));
 }
 
-std::string styleOfSteps() {
-  std::string style;
-  for (int step = 0; step <= kSteps; ++step)
-    style += fmt::format(".h{}{{fill:{};background:{}}}", step, colourOf(step), colourOf(step));
-  return style;
+std::string tileHtml(const NodeTile& tile, bool named) {
+  const TileStyle style = styleOf(tile.look);
+  return fmt::format(
+      "<div class=\"node{}\" style=\"--f:{:.0f}%\" title=\"{}: {}, {:.0f} % full\">{}</div>",
+      style.css, percentOf(tile.share), escaped(tile.name), style.meaning, tile.share * 100,
+      named ? tileName(tile.name) : "");
 }
 
 }  // namespace
 
 HtmlPage::HtmlPage(std::string_view title) {
-  body_ = fmt::format("<title>{0}</title>\n<style>{1}{2}</style>\n</head>\n<body>\n<h1>{0}</h1>\n",
-                      escaped(title), kStyle, styleOfSteps());
+  body_ = fmt::format("<title>{0}</title>\n<style>{1}</style>\n</head>\n<body>\n<h1>{0}</h1>\n",
+                      escaped(title), kStyle);
 }
 
 HtmlPage& HtmlPage::heading(std::string_view text) {
@@ -120,49 +154,87 @@ HtmlPage& HtmlPage::table(const std::vector<std::string>& head,
   return *this;
 }
 
-HtmlPage& HtmlPage::heatMap(std::string_view caption, const std::vector<HeatCell>& cells,
-                            std::string_view marks) {
-  const auto columns = static_cast<std::size_t>(
-      std::clamp(std::ceil(std::sqrt(static_cast<double>(cells.size()) * 2.5)), 8.0, 120.0));
-  const std::size_t rows = (cells.size() + columns - 1) / columns;
-  auto out = std::back_inserter(body_);
-  fmt::format_to(out, "<figure><svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n",
-                 columns * 10, rows * 10, escaped(caption));
-  const bool named = cells.size() <= kNamedCells;
-  for (std::size_t i = 0; i < cells.size(); ++i) {
-    const HeatCell& cell = cells[i];
-    const std::string look = cell.unused ? "u" : fmt::format("h{}", stepOf(cell.share));
-    fmt::format_to(out, "<rect class=\"{}{}\" x=\"{}\" y=\"{}\" width=\"8\" height=\"8\"", look,
-                   cell.marked ? " m" : "", i % columns * 10 + 1, i / columns * 10 + 1);
-    if (named) {
-      fmt::format_to(out, "><title>{}: {}</title></rect>\n", escaped(cell.name),
-                     cell.unused ? "empty" : fmt::format("{:.0f}% full", cell.share * 100));
-    } else {
-      body_ += "/>\n";
-    }
-  }
-  fmt::format_to(out,
-                 "</svg><figcaption>{}</figcaption>\n<div class=\"key\"><i></i>empty<i "
-                 "class=\"h1\"></i>10%<i class=\"h5\"></i>50%<i class=\"h10\"></i>full{}{}</div>"
-                 "</figure>\n",
-                 escaped(caption),
-                 marks.empty() ? "" : "<i style=\"border:2px solid var(--c1)\"></i>",
-                 escaped(marks));
+HtmlPage& HtmlPage::notes(const std::vector<std::string>& lines) {
+  if (lines.empty()) return *this;
+  body_ += "<ul class=\"notes\">\n";
+  for (const std::string& line : lines) body_ += "<li>" + escaped(line) + "</li>\n";
+  body_ += "</ul>\n";
   return *this;
 }
 
-HtmlPage& HtmlPage::curves(std::string_view caption, std::string_view across, std::string_view up,
+HtmlPage& HtmlPage::nodeMap(const std::vector<std::string>& head,
+                            const std::vector<TileRow>& rows) {
+  std::size_t nodes = 0;
+  for (const TileRow& row : rows) nodes += row.columns.front().size();
+  const bool named = nodes <= kMostNamedTiles;
+  body_ += named ? "<figure class=\"named\">" : "<figure>";
+  body_ += "<div class=\"sides\">";
+  for (const std::string& name : head) body_ += "<b>" + escaped(name) + "</b>";
+  body_ += "</div>\n";
+  std::set<NodeTile::Look> looks;
+  for (const TileRow& row : rows) {
+    body_ += "<div class=\"pool\">" + escaped(row.name) + "</div><div class=\"sides\">";
+    for (const std::vector<NodeTile>& tiles : row.columns) {
+      body_ += "<div class=\"tiles\">\n";
+      for (const NodeTile& tile : tiles) {
+        body_ += tileHtml(tile, named) + "\n";
+        looks.insert(tile.look);
+      }
+      body_ += "</div>";
+    }
+    body_ += "</div>\n";
+  }
+  body_ +=
+      "<figcaption class=\"key\"><p>The colour shows how much of a node's cpu, memory or GPUs is "
+      "requested, whichever is most.";
+  for (const NodeTile::Look look : looks) {
+    body_ += fmt::format("<i class=\"t{}\" style=\"--f:{}%\"></i>{}", styleOf(look).css,
+                         look == NodeTile::Look::kInUse ? 60 : 0, styleOf(look).meaning);
+  }
+  body_ += "</p></figcaption></figure>\n";
+  return *this;
+}
+
+HtmlPage& HtmlPage::bars(std::string_view caption, const std::vector<Bar>& bars) {
+  body_ += "<figure><div class=\"bars\">\n";
+  for (const Bar& bar : bars) {
+    body_ += fmt::format(
+        "<div>{0}</div><div class=\"track{1}\" style=\"--f:{2:.1f}%\">{2:.0f} %</div>\n",
+        escaped(bar.name), bar.stressed ? " s" : "", percentOf(bar.share));
+  }
+  body_ +=
+      "<div></div><div class=\"scale\"><span>0</span><span>50 %</span><span>100 "
+      "%</span></div></div><figcaption>" +
+      escaped(caption) + "</figcaption></figure>\n";
+  return *this;
+}
+
+HtmlPage& HtmlPage::curves(std::string_view caption, const Axis& across, const Axis& up,
                            const std::vector<Curve>& curves) {
   auto out = std::back_inserter(body_);
-  const double right = kWidth - 8;
+  const double right = kWidth - 32;
   const double bottom = kHeight - kMargin;
+  const double top = 40;
   fmt::format_to(out,
                  "<figure><svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{}\">\n"
-                 "<path class=\"axis\" fill=\"none\" d=\"M{} 8V{}H{}\"/>\n"
                  "<text x=\"{}\" y=\"{}\" text-anchor=\"end\">{}</text>\n"
-                 "<text x=\"{}\" y=\"20\">{}</text>\n",
-                 kWidth, kHeight, escaped(caption), kMargin, bottom, right, right, kHeight - 12,
-                 escaped(across), kMargin + 8, escaped(up));
+                 "<text x=\"0\" y=\"20\">{}</text>\n",
+                 kWidth, kHeight, escaped(caption), right, kHeight - 12, escaped(across.name),
+                 escaped(up.name));
+  for (int tick = 0; tick <= kTicks; ++tick) {
+    // A tick stands at a whole number.
+    const auto share = [&](const Axis& axis) {
+      return axis.end > 0 ? std::round(axis.end * tick / kTicks) / axis.end : 0;
+    };
+    const double y = bottom - share(up) * (bottom - top);
+    fmt::format_to(out,
+                   "<path class=\"axis\" d=\"M{} {:.1f}H{}\"/>"
+                   "<text x=\"{}\" y=\"{:.1f}\" text-anchor=\"end\">{:.0f}</text>"
+                   "<text x=\"{:.1f}\" y=\"{}\" text-anchor=\"middle\">{:.0f}</text>\n",
+                   kMargin, y, right, kMargin - 6, y + 5, share(up) * up.end,
+                   kMargin + share(across) * (right - kMargin), bottom + 24,
+                   share(across) * across.end);
+  }
   for (std::size_t i = 0; i < curves.size(); ++i) {
     const std::vector<double>& values = curves[i].values;
     const double step =
@@ -170,7 +242,7 @@ HtmlPage& HtmlPage::curves(std::string_view caption, std::string_view across, st
     fmt::format_to(out, "<polyline class=\"line\" stroke=\"var(--c{})\" points=\"", i % kColours);
     for (std::size_t at = 0; at < values.size(); ++at) {
       fmt::format_to(out, "{:.1f},{:.1f} ", kMargin + step * static_cast<double>(at),
-                     bottom - std::clamp(values[at], 0.0, 1.0) * (bottom - 28));
+                     bottom - std::clamp(values[at], 0.0, 1.0) * (bottom - top));
     }
     body_ += "\"/>\n";
   }

@@ -3,22 +3,39 @@
 // escaped. Not thread safe.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace stowage::kubectl {
 
-struct HeatCell {
-  std::string name;  // of the node
+struct NodeTile {
+  std::string name;
   double share = 0;  // 0 to 1, how full it is
-  bool unused = false;
-  bool marked = false;
+  enum class Look : std::uint8_t { kInUse, kEmpty, kGoes, kRemoved, kGetsPods } look = Look::kInUse;
+};
+
+// The nodes of one pool, in each column of a map.
+struct TileRow {
+  std::string name;
+  std::vector<std::vector<NodeTile>> columns;
+};
+
+struct Bar {
+  std::string name;
+  double share = 0;  // 0 to 1
+  bool stressed = false;
+};
+
+struct Axis {
+  std::string name;
+  double end = 0;  // it begins at 0
 };
 
 struct Curve {
   std::string name;
-  std::vector<double> values;  // evenly spaced from left to right, 0 to 1
+  std::vector<double> values;  // evenly spaced from left to right, 0 to 1 of the upright axis
 };
 
 class HtmlPage {
@@ -30,10 +47,12 @@ class HtmlPage {
   // `rows` have as many cells as `head`. Cells that are numbers stand on the right.
   HtmlPage& table(const std::vector<std::string>& head,
                   const std::vector<std::vector<std::string>>& rows);
-  // A square for each node. `marks`: what marked ones are; empty: there are none.
-  HtmlPage& heatMap(std::string_view caption, const std::vector<HeatCell>& cells,
-                    std::string_view marks = {});
-  HtmlPage& curves(std::string_view caption, std::string_view across, std::string_view up,
+  // In a frame that catches the eye.
+  HtmlPage& notes(const std::vector<std::string>& lines);
+  // A tile for each node, with the columns side by side.
+  HtmlPage& nodeMap(const std::vector<std::string>& head, const std::vector<TileRow>& rows);
+  HtmlPage& bars(std::string_view caption, const std::vector<Bar>& bars);
+  HtmlPage& curves(std::string_view caption, const Axis& across, const Axis& up,
                    const std::vector<Curve>& curves);
 
   [[nodiscard]] std::string text() const;

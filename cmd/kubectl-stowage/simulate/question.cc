@@ -1,48 +1,99 @@
 #include "cmd/kubectl-stowage/simulate/question.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
 #include <utility>
+
+#include "simulation/pod_moves.h"
 
 namespace stowage::kubectl {
 namespace {
 
-template <typename... Handlers>
-struct Overloaded : Handlers... {
-  using Handlers::operator()...;
-};
-template <typename... Handlers>
-Overloaded(Handlers...) -> Overloaded<Handlers...>;
+using simulation::MissingInput;
+
+// What the input lacks of these nodes and their pods.
+std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
+                                      const simulation::Snapshot& snapshot) {
+  const auto is_named = [&](const base::Symbol& node) {
+    return std::ranges::count(nodes, node) > 0;
+  };
+  std::string command;
+  for (const MissingInput& missing : snapshot.input.missing) {
+    if (missing.effect == MissingInput::Effect::kKeepsNodes &&
+        std::ranges::any_of(missing.nodes, is_named))
+      return missing;
+    if (command.empty()) command = missing.command;
+  }
+  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!simulation::isActive(*pod) || !is_named(pod->spec.node_name) ||
+        simulation::mobilityOf(*pod) != simulation::Mobility::kMoves)
+      continue;
+    const std::string unread = simulation::unreadStorageOf(*pod, snapshot.objects);
+    if (unread.empty()) continue;
+    return MissingInput{fmt::format("pod {}: {}", kubeapi::objectKey(pod->meta), unread),
+                        MissingInput::Effect::kNoAnswer,
+                        {},
+                        command};
+  }
+  return std::nullopt;
+}
+
+std::optional<MissingInput> whyWithheld(const Question& question,
+                                        const simulation::Snapshot& snapshot) {
+  if (std::holds_alternative<FitQuestion>(question)) return std::nullopt;
+  const std::vector<MissingInput>& missing = snapshot.input.missing;
+  const auto grave =
+      std::ranges::find(missing, MissingInput::Effect::kNoAnswer, &MissingInput::effect);
+  if (grave != missing.end()) return *grave;
+  const auto* removal = std::get_if<RemoveQuestion>(&question);
+  return removal != nullptr ? missingOn(removal->nodes, snapshot) : std::nullopt;
+}
 
 }  // namespace
 
 base::Result<Answer> answer(const Question& question, const simulation::Snapshot& snapshot,
                             const simulation::Policy* policy,
                             const simulation::Progress& progress) {
-  return std::visit(Overloaded{
-                        [&](const CompareQuestion& asked) -> base::Result<Answer> {
-                          return simulation::compare(snapshot, simulation::knownPolicies(),
-                                                     progress, asked.threads);
-                        },
-                        [&](const FitQuestion& asked) -> base::Result<Answer> {
-                          return simulation::fit(snapshot, asked.workloads, policy, progress);
-                        },
-                        [&](const RemoveQuestion& asked) -> base::Result<Answer> {
-                          auto removal =
-                              simulation::removeNodes(snapshot, asked.nodes, policy, progress);
-                          if (!removal) return base::fail(removal.error());
-                          return std::move(*removal);
-                        },
-                        [&](const ConsolidateQuestion&) -> base::Result<Answer> {
-                          return simulation::planRemovals(snapshot, policy, progress);
-                        },
-                    },
-                    question);
+  constexpr std::array kNames = {"compare", "fit", "removeNodes", "consolidate"};
+  Answer made{kNames.at(question.index()), {}};
+  if (auto missing = whyWithheld(question, snapshot)) {
+    made.found = Withheld{std::move(*missing)};
+  } else if (const auto* compare = std::get_if<CompareQuestion>(&question)) {
+    made.found = simulation::compare(snapshot, compare->options, progress, compare->threads);
+  } else if (const auto* fit = std::get_if<FitQuestion>(&question)) {
+    made.found = simulation::fit(snapshot, fit->workloads, policy, progress);
+    made.notes = fit->notes;
+  } else if (const auto* drain = std::get_if<RemoveQuestion>(&question)) {
+    auto removal =
+        simulation::removeNodes(snapshot, drain->nodes, policy, drain->options, progress);
+    if (!removal) return base::fail(removal.error());
+    made.found = std::move(*removal);
+  } else {
+    made.found = simulation::planRemovals(
+        snapshot, policy, std::get<ConsolidateQuestion>(question).options, progress);
+    if (policy != nullptr) made.placed_by = policy->title;
+  }
+  if (const simulation::Saving* saving = savingOf(made)) made.notes = saving->notes;
+  return made;
 }
 
-bool isRefusal(const Answer& answer) {
-  if (const auto* fit = std::get_if<simulation::Fit>(&answer)) return fit->unplaced > 0;
-  if (const auto* removal = std::get_if<simulation::Removal>(&answer))
-    return removal->unplaced > 0 || !removal->obstacles.empty();
-  return false;
+int exitCodeOf(const Answer& answer) {
+  if (std::holds_alternative<Withheld>(answer.found)) return 2;
+  if (const auto* fit = std::get_if<simulation::Fit>(&answer.found))
+    return fit->unplaced > 0 ? 1 : 0;
+  if (const auto* removal = std::get_if<simulation::Removal>(&answer.found))
+    return removal->unplaced > 0 || !removal->obstacles.empty() ? 1 : 0;
+  return 0;
+}
+
+const simulation::Saving* savingOf(const Answer& answer) {
+  if (const auto* comparison = std::get_if<simulation::Comparison>(&answer.found))
+    return &comparison->saving;
+  const auto* plan = std::get_if<simulation::RemovalPlan>(&answer.found);
+  return plan != nullptr ? &plan->saving : nullptr;
 }
 
 }  // namespace stowage::kubectl

@@ -1,4 +1,4 @@
-// What `kubectl stowage simulate` is asked, and the answer. Plain values; answer() is pure.
+// What `kubectl stowage simulate` is asked, and the answer. Plain values; the functions are pure.
 #pragma once
 
 #include <cstddef>
@@ -7,44 +7,63 @@
 #include <vector>
 
 #include "simulation/compare.h"
+#include "simulation/consolidation.h"
 #include "simulation/fit.h"
 #include "simulation/removal.h"
 
 namespace stowage::kubectl {
 
-// What would the nodes in use cost with each policy?
+// What could Stowage save?
 struct CompareQuestion {
+  simulation::SavingOptions options = {};
   std::size_t threads = 1;
 };
 // Do these workloads fit?
 struct FitQuestion {
   std::vector<simulation::Workload> workloads;
+  std::vector<std::string> notes = {};  // of the manifest
 };
 // Where do the pods of these nodes go?
 struct RemoveQuestion {
   std::vector<base::Symbol> nodes;
+  simulation::DrainOptions options = {};
 };
 // Which nodes can go?
-struct ConsolidateQuestion {};
-
+struct ConsolidateQuestion {
+  simulation::SavingOptions options = {};
+};
 using Question = std::variant<CompareQuestion, FitQuestion, RemoveQuestion, ConsolidateQuestion>;
-using Answer = std::variant<simulation::Comparison, simulation::Fit, simulation::Removal,
-                            simulation::RemovalPlan>;
 
-// `policy`: as for simulation::optionsFor(); a comparison does not use it.
+// The input lacks so much that any answer would be a guess.
+struct Withheld {
+  simulation::MissingInput missing;
+};
+
+struct Answer {
+  const char* question = "";  // its name in JSON
+  std::variant<Withheld, simulation::Comparison, simulation::Fit, simulation::Removal,
+               simulation::RemovalPlan>
+      found;
+  std::vector<std::string> notes = {};  // beside what the input lacks
+  std::string placed_by = {};           // of a plan: the scheduler that it assumes
+  std::string currency = {};            // of prices; empty: it is not known
+};
+
+// `policy`: null for the default of the question; a comparison does not use it.
 base::Result<Answer> answer(const Question& question, const simulation::Snapshot& snapshot,
                             const simulation::Policy* policy,
                             const simulation::Progress& progress = {});
 
-// Some pod fits nowhere: what was asked for cannot be done.
-bool isRefusal(const Answer& answer);
+// 0: yes. 1: some pod fits nowhere, or a drain would stop. 2: the answer is withheld.
+int exitCodeOf(const Answer& answer);
+// Null: the answer is about no saving.
+const simulation::Saving* savingOf(const Answer& answer);
 
-// A sentence about the pods that a comparison leaves on their nodes.
-std::string notSimulatedText(const simulation::Comparison& comparison);
 // For people; `colours`: for a terminal that shows them.
-std::string answerText(const Answer& answer, bool colours = false);
+std::string answerText(const Answer& answer, const simulation::Snapshot& snapshot,
+                       bool colours = false);
 // Its fields are those of docs/simulate.md.
-std::string answerJson(const Answer& answer);
+std::string answerJson(const Answer& answer, const simulation::Snapshot& snapshot);
 // One page without any outside address.
 std::string answerHtml(const Answer& answer, const simulation::Snapshot& snapshot);
 

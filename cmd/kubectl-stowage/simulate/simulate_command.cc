@@ -3,13 +3,17 @@
 #include <fmt/format.h>
 #include <sched.h>
 
+#include <algorithm>
+#include <charconv>
+#include <cstdio>
 #include <fstream>
-#include <set>
+#include <optional>
 #include <utility>
 
 #include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
-#include "simulation/manifest.h"
+#include "kubeapi/selector_text.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -28,32 +32,65 @@ std::size_t usableCores() {
   return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
+// "m5.large=0.096".
+std::optional<std::pair<std::string, double>> parseInstancePrice(const std::string& text) {
+  constexpr double kHighest = 1e9;
+  const std::size_t sign = text.rfind('=');
+  if (sign == 0 || sign == std::string::npos) return std::nullopt;
+  double price = 0;
+  const char* last = text.data() + text.size();
+  const auto [end, error] = std::from_chars(text.data() + sign + 1, last, price);
+  const bool in_range = price > 0 && price <= kHighest;
+  if (error != std::errc() || end != last || !in_range) return std::nullopt;
+  return std::pair(text.substr(0, sign), price);
+}
+
 }  // namespace
 
 CommandText SimulateCommand::text() const {
   return {
-      "simulate", "show how many nodes pods need, whether a manifest fits, and which nodes can go",
+      "simulate", "show what Stowage would save, which nodes can go, and whether a manifest fits",
+      "Examples:\n"
+      "  kubectl stowage simulate --compare              # what would Stowage save?\n"
+      "  kubectl stowage simulate --compare --html report.html --price m5.xlarge=0.192\n"
+      "  kubectl stowage simulate --consolidate          # which nodes can go, in which order?\n"
+      "  kubectl stowage simulate --consolidate -l pool=web --max-fullness 80\n"
+      "  kubectl stowage simulate -f job.yaml            # does it fit, and how many more of it?\n"
+      "  kubectl stowage simulate --remove-node n1       # would kubectl drain succeed?\n\n"
       "Ask one question. The cluster is only read: --from reads it from files instead.\n"
-      "  kubectl stowage simulate --compare                # nodes in use with each policy\n"
-      "  kubectl stowage simulate -f job.yaml              # does it fit, and how many more of "
-      "it?\n"
-      "  kubectl stowage simulate --remove-node n1         # where do the pods of n1 go?\n"
-      "  kubectl stowage simulate --consolidate            # which nodes can go, in which order?\n"
-      "The scheduler of Stowage decides, in memory. Pods of default-scheduler are placed as by\n"
-      "kube-scheduler.\n"
-      "Exit codes: 0 yes; 1 some pod fits nowhere, or a drain would stop at it; 2 there is no "
-      "answer."};
+      "The scheduler of Stowage decides, in memory. With -f and --remove-node, pods of\n"
+      "default-scheduler are placed as by kube-scheduler.\n"
+      "Exit codes: 0 yes; 1 some pod fits nowhere, or a drain would stop at it;\n"
+      "2 there is no answer, also if the input lacks what it would depend on."};
 }
 
 void SimulateCommand::addFlags(CLI::App& app) {
-  app.add_flag("--compare", compare_, "reschedule the pods with each policy, and compare")
+  app.add_flag("--compare", compare_, "show the saving, and compare the policies")
+      ->check(program::trueOrFalse());
+  app.add_flag("--consolidate", consolidate_, "plan which nodes go, so that the others cost least")
       ->check(program::trueOrFalse());
   manifests_.addFlags(app);
   app.add_option("--remove-node", nodes_, "node that is drained and removed; repeatable")
       ->type_name("NODE")
+      ->delimiter(',')
       ->allow_extra_args(false);
-  app.add_flag("--consolidate", consolidate_, "remove as many nodes as possible")
+  app.add_flag("--force", drain_.force, "as for kubectl drain: delete pods without a controller")
       ->check(program::trueOrFalse());
+  app.add_flag("--delete-emptydir-data", drain_.delete_emptydir_data,
+               "as for kubectl drain: evict pods that have an emptyDir")
+      ->check(program::trueOrFalse());
+  app.add_option("-l,--selector", selector_,
+                 "only nodes with these labels may go or take pods, such as pool=web")
+      ->type_name("LABELS");
+  app.add_option("--max-fullness", max_fullness_,
+                 "fill nodes only up to this share of their cpu and memory (default: 100)")
+      ->type_name("PERCENT");
+  app.add_option("--price", prices_, "what a node of an instance type costs; repeatable")
+      ->type_name("TYPE=PRICE")
+      ->delimiter(',')
+      ->allow_extra_args(false);
+  app.add_option("--currency", currency_, "the unit of your prices, such as USD/h")
+      ->type_name("UNIT");
   app.add_option("--policy", policy_,
                  "place pods by this policy: " + fmt::format("{}", fmt::join(policyNames(), ", ")))
       ->check(CLI::IsMember(policyNames()));
@@ -67,6 +104,32 @@ void SimulateCommand::addFlags(CLI::App& app) {
       ->type_name("FILE");
 }
 
+std::string SimulateCommand::settleSavingFlags() {
+  const bool given =
+      !selector_.empty() || !max_fullness_.empty() || !prices_.empty() || !currency_.empty();
+  if (given && !compare_ && !consolidate_)
+    return "-l, --max-fullness, --price and --currency belong to --compare and --consolidate";
+  auto selector = kubeapi::parseLabelSelector(selector_);
+  if (!selector) return "-l: " + selector.error().message() + "; write it as for kubectl get -l";
+  saving_.node_selector = std::move(*selector);
+  if (!max_fullness_.empty()) {
+    if (max_fullness_.ends_with('%')) max_fullness_.pop_back();
+    int percent = 0;
+    const char* last = max_fullness_.data() + max_fullness_.size();
+    if (std::from_chars(max_fullness_.data(), last, percent).ptr != last || percent < 1 ||
+        percent > 100)
+      return "--max-fullness: give whole percent from 1 to 100, such as 80";
+    saving_.max_fullness = percent / 100.0;
+  }
+  for (const std::string& text : prices_) {
+    const auto price = parseInstancePrice(text);
+    if (!price)
+      return "--price: give an instance type and a price above 0, such as m5.xlarge=0.192";
+    saving_.instance_prices[price->first] = price->second;
+  }
+  return {};
+}
+
 std::string SimulateCommand::settle() {
   const int questions = static_cast<int>(compare_) + static_cast<int>(consolidate_) +
                         static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty());
@@ -75,37 +138,69 @@ std::string SimulateCommand::settle() {
   if (questions > 1)
     return "these are several questions; give one of --compare, -f, --remove-node, --consolidate";
   if (compare_ && !policy_.empty()) return "--compare tries all policies; leave out --policy";
-  return {};
+  if ((drain_.force || drain_.delete_emptydir_data) && nodes_.empty())
+    return "--force and --delete-emptydir-data belong to --remove-node";
+  for (std::string& node : nodes_) {
+    for (const std::string_view type : {"node/", "nodes/", "no/"}) {
+      if (node.starts_with(type)) node.erase(0, type.size());
+    }
+  }
+  return settleSavingFlags();
 }
 
 base::Result<Question> SimulateCommand::question(const simulation::Snapshot& snapshot,
                                                  Session& session) {
-  if (compare_) return CompareQuestion{usableCores()};
-  if (consolidate_) return ConsolidateQuestion{};
-  if (!nodes_.empty()) return RemoveQuestion{{nodes_.begin(), nodes_.end()}};
+  const auto is_selected = [&](const kubeapi::NodePtr& node) {
+    return kubeapi::matches(saving_.node_selector, node->meta.labels);
+  };
+  if (!selector_.empty() &&
+      std::ranges::none_of(snapshot.objects.all<kubeapi::Node>(), is_selected)) {
+    return base::fail(base::Code::kNotFound,
+                      "-l: no node has these labels; kubectl get nodes --show-labels lists them");
+  }
+  if (compare_) return CompareQuestion{saving_, usableCores()};
+  if (consolidate_) return ConsolidateQuestion{saving_};
+  if (!nodes_.empty()) return RemoveQuestion{{nodes_.begin(), nodes_.end()}, drain_};
   auto manifest = manifests_.load(snapshot, session.ns());
   if (!manifest) return base::fail(manifest.error());
-  for (const std::string& note : manifest->notes) Session::complain("note: " + note, 0);
-  return FitQuestion{std::move(manifest->workloads)};
+  return FitQuestion{std::move(manifest->workloads), std::move(manifest->notes)};
+}
+
+int SimulateCommand::show(const Answer& found, const simulation::Snapshot& snapshot) const {
+  if (!html_.empty()) {
+    std::ofstream file(html_);
+    file << answerHtml(found, snapshot) << std::flush;
+    if (!file) return Session::complain(html_ + " cannot be written", 2);
+  }
+  const int code = exitCodeOf(found);
+  if (code == 2) {
+    std::fputs(answerText(found, snapshot).c_str(), stderr);
+    if (!json_) return code;
+  } else if (json_) {
+    for (const std::string& note : notesOf(found, snapshot)) Session::complain("note: " + note, 0);
+  }
+  const int printed = Session::print(json_ ? answerJson(found, snapshot)
+                                           : answerText(found, snapshot, Session::showsColours()));
+  return printed != 0 ? 2 : code;
 }
 
 int SimulateCommand::run(Session& session) {
+  const bool names_namespace = !session.ns().empty();
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
-  noteMissingInput(*snapshot);
   const auto asked = question(*snapshot, session);
   if (!asked) return Session::complain(asked.error().message(), 2);
   const simulation::Policy* policy = policy_.empty() ? nullptr : simulation::findPolicy(policy_);
-  const auto found = answer(*asked, *snapshot, policy, TerminalProgress().report());
+  auto found = answer(*asked, *snapshot, policy, TerminalProgress().report());
   if (!found) return Session::complain(found.error().message(), 2);
-  if (!html_.empty()) {
-    std::ofstream file(html_);
-    file << answerHtml(*found, *snapshot) << std::flush;
-    if (!file) return Session::complain(html_ + " cannot be written", 2);
+  found->currency = currency_;
+  if (names_namespace && !manifests_.given())
+    found->notes.emplace_back("-n has no effect: the pods of all namespaces share the nodes");
+  if (saving_.max_fullness < 1) {
+    found->notes.push_back(
+        fmt::format("nodes take pods up to {} % of their cpu and memory", max_fullness_));
   }
-  const int printed =
-      Session::print(json_ ? answerJson(*found) : answerText(*found, Session::showsColours()));
-  return printed != 0 ? 2 : isRefusal(*found) ? 1 : 0;
+  return show(*found, *snapshot);
 }
 
 std::unique_ptr<Command> simulateCommand() { return std::make_unique<SimulateCommand>(); }

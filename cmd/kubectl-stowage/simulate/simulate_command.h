@@ -20,6 +20,9 @@ class SimulateCommand final : public Command {
   int run(Session& session) override;
 
  private:
+  std::string settleSavingFlags();
+  // Returns the exit code.
+  [[nodiscard]] int show(const Answer& found, const simulation::Snapshot& snapshot) const;
   base::Result<Question> question(const simulation::Snapshot& snapshot, Session& session);
 
   ClusterInput input_;
@@ -27,6 +30,12 @@ class SimulateCommand final : public Command {
   bool consolidate_ = false;
   ManifestInput manifests_;
   std::vector<std::string> nodes_;
+  simulation::DrainOptions drain_;
+  std::string selector_;
+  std::string max_fullness_;
+  std::vector<std::string> prices_;
+  simulation::SavingOptions saving_;  // from the three above
+  std::string currency_;
   std::string policy_;
   bool json_ = false;
   std::string html_;  // path of the report; empty: none

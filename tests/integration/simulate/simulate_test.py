@@ -293,5 +293,66 @@ class Plans(World):
         self.assertEqual(evictions, plan["podsThatMove"])
 
 
+class Drains(World):
+    def budget(self, chance, ns, app):
+        """With any status that the controller may have written."""
+        selector = chance.choice([{"matchLabels": {"app": app}}] * 4 + [{}, None, {"matchExpressions": [{"key": "tier", "operator": "DoesNotExist"}]}])
+        policy = chance.choice([None, "IfHealthyBudget", "AlwaysAllow"])
+        path = f"/apis/policy/v1/namespaces/{ns}/poddisruptionbudgets"
+        self.api.must("POST", path, {"metadata": {"name": app}, "spec": {"minAvailable": 1, "selector": selector, "unhealthyPodEvictionPolicy": policy}})
+        status = {"observedGeneration": chance.choice([1, 1, 1, 0]), "disruptionsAllowed": chance.choice([0, 0, 1]), "expectedPods": 3,
+                  "currentHealthy": chance.randrange(3), "desiredHealthy": chance.randrange(3)}
+        self.api.must("PATCH", f"{path}/{app}/status", {"status": status}, MERGE)
+
+    def add(self, ns, name, labels=None, owned=True, **spec):
+        body = pod(name, "10m", "1Mi", labels, nodeName="old", **spec)
+        if owned:
+            body["metadata"]["ownerReferences"] = [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "app", "uid": "app", "controller": True}]
+        self.api.must("POST", f"/api/v1/namespaces/{ns}/pods", body)
+
+    def stops(self, *flags):
+        done = self.plugin("simulate", "--remove-node", "node/old", "-o", "json", *flags)
+        found = {f"{each['namespace']}/{each['name']}" for each in json.loads(done.stdout)["obstacles"]}
+        self.assertEqual(done.returncode, 1 if found else 0, done.stderr)
+        return found
+
+    def test_a_drain_stops_where_kubectl_and_the_eviction_api_stop(self):
+        for name in "old", "new":
+            self.api.must("POST", NODES, node(name, 8, 32))
+        self.add("default", "plain", volumes=[{"name": "logs", "hostPath": {"path": "/var/log"}}])
+        self.add("default", "bare", owned=False)
+        self.add("default", "scratch", volumes=[{"name": "tmp", "emptyDir": {"medium": "Memory"}}])
+        for flags in [], ["--force"], ["--delete-emptydir-data"], ["--force", "--delete-emptydir-data"]:
+            drain = subprocess.run([(self.cluster / "kubectl.path").read_text().strip(), "--kubeconfig", self.cluster / "admin.kubeconfig",
+                                    "drain", "old", "--ignore-daemonsets", "--dry-run=client", *flags], capture_output=True, text=True, check=False)
+            named = {f"default/{name}" for name in ("plain", "bare", "scratch") if drain.returncode and f"default/{name}" in drain.stderr}
+            self.assertEqual(self.stops(*flags), named, drain.stderr)
+
+        chance, refused, count = random.Random(3), set(), 0
+        for ns in (f"ns{i}" for i in range(25)):
+            self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": ns}})
+            for app in chance.sample("ab", chance.choice([1, 1, 2])):
+                self.budget(chance, ns, app)
+            for name in "p0", "p1", "p2", "p3":
+                self.add(ns, name, chance.choice([{}, {"app": "a"}, {"app": "b"}, {"app": "a", "tier": "x"}]))
+                path = f"/api/v1/namespaces/{ns}/pods/{name}"
+                status = {"phase": chance.choice(["Running"] * 6 + ["Pending", "Succeeded"]),
+                          "conditions": chance.choice([[], *([{"type": "Ready", "status": value}] for value in ("True", "True", "False"))])}
+                self.api.must("PATCH", f"{path}/status", {"status": status}, MERGE)
+                eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
+                count += 1
+                if self.api("POST", f"{path}/eviction?dryRun=All", eviction)[0] != 201:
+                    refused.add(f"{ns}/{name}")
+        self.assertEqual(self.stops("--force", "--delete-emptydir-data"), refused)
+        self.assertTrue(count / 5 < len(refused) < count * 4 / 5, len(refused))
+
+        # Without the budgets, the answer would be yes.
+        token = self.token("viewer", may("list", "pods"), may("list", "nodes"), may("list", "namespaces"))
+        for question in ["--remove-node", "old", "--force", "--delete-emptydir-data"], ["--consolidate"], ["--compare"]:
+            done = self.plugin("simulate", *question, token=token)
+            self.assertEqual((done.returncode, done.stdout), (2, ""))
+            self.assertRegex(done.stderr, "(?i)There is no answer: .*disruptionbudgets")
+
+
 if __name__ == "__main__":
     unittest.main()

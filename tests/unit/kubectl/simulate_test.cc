@@ -14,6 +14,8 @@ namespace stowage::kubectl {
 namespace {
 
 using simulation::SmallCluster;
+using ::testing::AllOf;
+using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -33,6 +35,19 @@ TEST(SimulateCommand, TakesOneQuestion) {
   EXPECT_THAT(refused({"--compare", "--policy", "pack"}).text, HasSubstr("leave out --policy"));
   EXPECT_THAT(refused({"--consolidate", "--policy", "best"}).text, HasSubstr("best"));
   EXPECT_EQ(refused({"--help"}).code, 0);
+}
+
+TEST(SimulateCommand, FlagsBelongToTheirQuestions) {
+  EXPECT_EQ(refused({"--consolidate", "-l", "pool in (a,b)", "--max-fullness", "80%", "--price",
+                     "m5.large=0.096,c5.large=0.085", "--currency", "USD/h"})
+                .code,
+            -1);
+  EXPECT_EQ(refused({"--remove-node", "node/a,b", "--force", "--delete-emptydir-data"}).code, -1);
+  EXPECT_THAT(refused({"--consolidate", "--force"}).text, HasSubstr("belong to --remove-node"));
+  EXPECT_THAT(refused({"--remove-node=a", "-l", "a=b"}).text, HasSubstr("belong to --compare"));
+  EXPECT_THAT(refused({"--compare", "-l", "a in b"}).text, HasSubstr("as for kubectl get -l"));
+  EXPECT_THAT(refused({"--compare", "--max-fullness", "0.8"}).text, HasSubstr("such as 80"));
+  EXPECT_THAT(refused({"--compare", "--price", "a=$1"}).text, HasSubstr("m5.xlarge=0.192"));
 }
 
 SmallCluster someCluster() {
@@ -55,44 +70,123 @@ FitQuestion podOf(const std::string& cpu) {
   return {{workload}};
 }
 
-TEST(SimulateAnswer, TextsAnswerTheQuestionInTheFirstLine) {
-  const SmallCluster cluster = someCluster();
-  const Answer compared = answered(CompareQuestion{}, cluster.snapshot);
-  expectGolden("simulate_compare.txt", answerText(compared));
-  const Answer fits = answered(podOf("2"), cluster.snapshot);
-  expectGolden("simulate_fit.txt", answerText(fits));
-  EXPECT_FALSE(isRefusal(fits));
-  const Answer too_large = answered(podOf("5"), cluster.snapshot);
-  expectGolden("simulate_no_fit.txt", answerText(too_large));
-  EXPECT_TRUE(isRefusal(too_large));
-  expectGolden("simulate_remove.txt",
-               answerText(answered(RemoveQuestion{{"n1", "n3"}}, cluster.snapshot)));
-  expectGolden("simulate_consolidate.txt",
-               answerText(answered(ConsolidateQuestion{}, cluster.snapshot)));
+std::vector<Question> allQuestions() {
+  return {CompareQuestion{}, podOf("2"), RemoveQuestion{{"n1"}}, ConsolidateQuestion{}};
 }
 
-TEST(SimulateAnswer, PoliciesWithTheSameReasonShareOneLine) {
+std::vector<std::string> allForms(const Answer& answer, const simulation::Snapshot& snapshot) {
+  return {answerText(answer, snapshot), answerJson(answer, snapshot), answerHtml(answer, snapshot)};
+}
+
+TEST(SimulateAnswer, TextsAnswerTheQuestionInTheFirstLine) {
+  SmallCluster cluster = someCluster();
+  cluster.snapshot.input.source = "cluster.json";
+  const auto expect = [&](const char* golden, const Question& question, int code) {
+    const Answer found = answered(question, cluster.snapshot);
+    expectGolden(golden, answerText(found, cluster.snapshot));
+    EXPECT_EQ(exitCodeOf(found), code) << golden;
+  };
+  expect("simulate_compare.txt", CompareQuestion{}, 0);
+  expect("simulate_fit.txt", podOf("2"), 0);
+  expect("simulate_no_fit.txt", podOf("5"), 1);
+  expect("simulate_remove.txt", RemoveQuestion{{"n1", "n3"}}, 0);
+  expect("simulate_consolidate.txt", ConsolidateQuestion{}, 0);
+}
+
+TEST(SimulateAnswer, PoliciesWithTheSameWaitingPodShareOneLine) {
   SmallCluster cluster = someCluster();
   cluster.pod("large", "", "5");
   Answer compared = answered(CompareQuestion{}, cluster.snapshot);
-  const auto reasons = [&] {
-    const std::string text = answerText(compared);
-    return text.substr(text.rfind("\n\n", text.find(": a pod waits: ")) + 2);
-  };
-  EXPECT_EQ(reasons(), "Every policy: a pod waits: 0/3 nodes are available: 3 Insufficient cpu.\n");
-
-  auto& occupations = std::get<simulation::Comparison>(compared).occupations;
-  occupations[2].example = "another reason";
+  EXPECT_THAT(answerText(compared, cluster.snapshot),
+              HasSubstr("\nEvery policy: default/large waits: 0/3 nodes are available: 3 "
+                        "Insufficient cpu.\n"));
+  auto& occupations = std::get<simulation::Comparison>(compared.found).occupations;
+  occupations[2].example = "default/other";
   occupations[3].example.clear();
-  EXPECT_EQ(reasons(),
-            "kube-scheduler, default; Stowage, Pack: a pod waits: 0/3 nodes are available: 3 "
-            "Insufficient cpu.\n\nkube-scheduler, MostAllocated: a pod waits: another reason\n");
+  const std::string text = answerText(compared, cluster.snapshot);
+  EXPECT_THAT(text, HasSubstr("\nkube-scheduler, default; Stowage, Pack: default/large waits"));
+  EXPECT_THAT(text, HasSubstr("\nkube-scheduler, MostAllocated: default/other waits"));
+}
+
+TEST(SimulateAnswer, EveryFormSaysWhatWasReadAndWhatIsMissing) {
+  SmallCluster cluster = someCluster();
+  cluster.snapshot.input = {"dump.txt", {{.message = "no budgets", .command = "kubectl get pdb"}}};
+  for (const Question& question : allQuestions()) {
+    for (const std::string& form : allForms(answered(question, cluster.snapshot), cluster.snapshot))
+      EXPECT_THAT(form,
+                  AllOf(HasSubstr("dump.txt"), HasSubstr("no budgets"), HasSubstr("get pdb")));
+  }
+}
+
+TEST(SimulateAnswer, SavingsAndPlansAreWithheldIfTheyWouldBeAGuess) {
+  using Effect = simulation::MissingInput::Effect;
+  SmallCluster cluster = someCluster();
+  const auto codes = [&] {
+    std::vector<int> all;
+    for (const Question& question : allQuestions())
+      all.push_back(exitCodeOf(answered(question, cluster.snapshot)));
+    return all;
+  };
+  cluster.snapshot.input.missing = {{"one namespace", Effect::kNoAnswer, {}, "kubectl get -A"}};
+  EXPECT_THAT(codes(), ElementsAre(2, 0, 2, 2));
+  for (const std::string& form :
+       allForms(answered(ConsolidateQuestion{}, cluster.snapshot), cluster.snapshot))
+    EXPECT_THAT(form, AllOf(HasSubstr("one namespace"), HasSubstr("get -A"), Not(HasSubstr("n3"))));
+  cluster.snapshot.input.missing = {{"a broken pod", Effect::kKeepsNodes, {"n1"}}};
+  EXPECT_THAT(codes(), ElementsAre(0, 0, 2, 0));
+  cluster.snapshot.input.missing.clear();
+  cluster.snapshot.objects.put(
+      testing::makePod("db").owner("StatefulSet", "db").claim("data").node("n1").build());
+  EXPECT_THAT(codes(), ElementsAre(0, 0, 2, 0));
+}
+
+TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndGroupsMany) {
+  SmallCluster cluster;
+  for (int i = 0; i < 20; ++i) {
+    const std::string node = "n" + std::to_string(i);
+    cluster.node(node).pod("job-" + node, node, "1", "Job");
+    const std::string text =
+        answerText(answered(ConsolidateQuestion{}, cluster.snapshot), cluster.snapshot);
+    EXPECT_THAT(text, HasSubstr("default/job-n0"));
+    EXPECT_EQ(text.find("default/job-" + node) != std::string::npos, i < 15) << text;
+  }
+  EXPECT_THAT(answerText(answered(CompareQuestion{}, cluster.snapshot), cluster.snapshot),
+              HasSubstr("on 20 pods, the saving would be 75 % of the cost"));
+}
+
+TEST(SimulateAnswer, PricesGiveTheSavingInTheirCurrency) {
+  SmallCluster cluster = someCluster();
+  cluster.snapshot.objects.put(testing::makeNode("n3")
+                                   .cpu("4")
+                                   .memory("64Gi")
+                                   .label("node.kubernetes.io/instance-type", "r.large")
+                                   .build());
+  Answer plan =
+      answered(ConsolidateQuestion{{.instance_prices = {{"r.large", 0.25}}}}, cluster.snapshot);
+  plan.currency = "EUR/h";
+  EXPECT_THAT(answerText(plan, cluster.snapshot),
+              ::testing::StartsWith("This plan saves 33 % of the cost (0.25 of 0.75 EUR/h)"));
+}
+
+TEST(SimulateAnswer, TextOfOthersIsNoControlCharacterAndNoLine) {
+  const std::string hostile = "x\033[31m\nforged";
+  SmallCluster cluster = someCluster();
+  cluster.snapshot.input = {hostile, {{.message = hostile, .command = hostile}}};
+  cluster.snapshot.objects.put(testing::makePod("waits").claim(hostile).build());
+  cluster.snapshot.objects.put(
+      testing::makePod("db").owner("StatefulSet", "db").claim(hostile).node("n2").build());
+  std::vector<Question> questions = allQuestions();
+  std::get<FitQuestion>(questions[1]).workloads[0].pods = {testing::makePod("p").claim(hostile)};
+  for (const Question& question : questions) {
+    for (const std::string& form : allForms(answered(question, cluster.snapshot), cluster.snapshot))
+      EXPECT_THAT(form, Not(::testing::AnyOf(HasSubstr("\033"), HasSubstr("\nforged"))));
+  }
 }
 
 TEST(SimulateAnswer, JsonHasStableFields) {
   const SmallCluster cluster = someCluster();
   const auto json = [&](const Question& question) {
-    return Json::parse(answerJson(answered(question, cluster.snapshot)));
+    return Json::parse(answerJson(answered(question, cluster.snapshot), cluster.snapshot));
   };
   const Json compared = json(CompareQuestion{});
   EXPECT_EQ(compared["question"], "compare");
@@ -105,16 +199,19 @@ TEST(SimulateAnswer, JsonHasStableFields) {
   const Json removal = json(RemoveQuestion{{"n1"}});
   EXPECT_EQ(removal["moves"][0]["from"], "n1");
   const Json plan = json(ConsolidateQuestion{});
-  EXPECT_EQ(plan["nodesThatGo"], 2);
-  EXPECT_EQ(plan["steps"].size(), 2U);
+  EXPECT_EQ(plan["nodesThatGo"], 1);
+  EXPECT_EQ(plan["steps"].size(), 1U);
+  EXPECT_EQ(plan["nodesThatStay"][0]["reason"], "ReplicasTogether");
+  EXPECT_EQ(plan["saving"]["cores"], 4);
+  EXPECT_EQ(plan["pools"][0]["workers"]["nodes"], 3);
+  EXPECT_EQ(plan["input"]["pods"], 3);
 }
 
 TEST(SimulateAnswer, ThePageNeedsNothingElseAndEscapesNames) {
   const SmallCluster cluster = someCluster();
-  for (const Question& question : std::vector<Question>{
-           CompareQuestion{}, podOf("2"), RemoveQuestion{{"n1"}}, ConsolidateQuestion{}}) {
+  for (const Question& question : allQuestions()) {
     const std::string page = answerHtml(answered(question, cluster.snapshot), cluster.snapshot);
-    EXPECT_THAT(page, HasSubstr("<svg viewBox"));
+    EXPECT_THAT(page, HasSubstr(">n2</div>"));
     EXPECT_THAT(page, HasSubstr("width=device-width"));
     EXPECT_THAT(page, Not(HasSubstr("http")));
     EXPECT_THAT(page, Not(HasSubstr("<script")));

@@ -1,0 +1,162 @@
+#include "cmd/kubectl-stowage/simulate/outline.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <unordered_set>
+
+namespace stowage::kubectl {
+namespace {
+
+std::string moreText(const simulation::Fit& fit) {
+  return fmt::format("{}{} more {}fit.", fit.more_than_that ? "At least " : "", fit.more,
+                     fit.counts_copies ? "of all of them together " : "");
+}
+
+Section preemptionSection(const simulation::Fit& fit) {
+  if (fit.preempted.empty()) return {"Preemption", {"Preemption does not help."}};
+  Section section{"Preemption",
+                  {fmt::format("With preemption {} of them {} no node, and {} would be deleted:",
+                               fit.unplaced_after_preemption,
+                               fit.unplaced_after_preemption == 1 ? "has" : "have",
+                               counted(fit.preempted.size(), "pod"))},
+                  {"Pod", "Node"}};
+  for (const auto& pod : fit.preempted)
+    section.rows.push_back({kubeapi::objectKey(pod->meta), pod->spec.node_name.str()});
+  return section;
+}
+
+Outline outlineOf(const simulation::Fit& fit, const Answer& /*answer*/) {
+  std::map<base::Symbol, std::size_t> by_node;
+  std::map<std::string, std::vector<const kubeapi::Pod*>> by_reason;
+  for (const simulation::PodResult& result : fit.pods) {
+    if (result.node.empty()) {
+      by_reason[result.message].push_back(result.pod.get());
+    } else {
+      ++by_node[result.node];
+    }
+  }
+  Outline outline{fmt::format("{} of {} pods fit, on {}.", fit.pods.size() - fit.unplaced,
+                              fit.pods.size(), counted(by_node.size(), "node"))};
+  if (fit.counted_more) outline.headline += " " + moreText(fit);
+  if (fit.unplaced > 0) {
+    Section waiting{"Pods that wait"};
+    for (const auto& [reason, pods] : by_reason) {
+      waiting.lines.push_back(fmt::format("{} wait{} {}: {}", counted(pods.size(), "pod"),
+                                          pods.size() == 1 ? "s," : ", such as",
+                                          kubeapi::objectKey(pods.front()->meta), reason));
+    }
+    outline.sections = {waiting, preemptionSection(fit)};
+  }
+  Section placed{"Nodes that get pods", {}, {"Node", "Pods"}};
+  for (const auto& [node, count] : by_node)
+    placed.rows.push_back({node.str(), std::to_string(count)});
+  outline.sections.push_back(std::move(placed));
+  return outline;
+}
+
+Section obstacleSection(const std::string& heading, const std::vector<simulation::Obstacle>& pods) {
+  if (pods.empty()) return {};
+  Section section{heading,
+                  {fmt::format("{} {}:", heading, counted(pods.size(), "pod"))},
+                  {"Pod", "Node", "Why"}};
+  section.heading += " these pods";
+  for (const simulation::Obstacle& each : pods) {
+    section.rows.push_back({kubeapi::objectKey(each.pod->meta),
+                            each.pod->spec.node_name.str(),
+                            {each.why, Tint::kCare}});
+  }
+  return section;
+}
+
+Outline outlineOf(const simulation::Removal& removal, const Answer& answer) {
+  // Pods without a node first: they are why one asks.
+  std::vector<simulation::Move> moves = removal.moves;
+  std::ranges::stable_partition(moves,
+                                [](const simulation::Move& move) { return move.to.empty(); });
+  Section moving{"Pods that move", {}, {"Pod", "From", "To"}};
+  for (const simulation::Move& move : moves) {
+    moving.rows.push_back(
+        {kubeapi::objectKey(move.pod->meta), move.from.str(),
+         move.to.empty() ? Cell("none: " + move.why, Tint::kBad) : Cell(move.to.str())});
+  }
+  return {fmt::format("{} {} be removed: {}{} of {} pods that have to move find another node.",
+                      removal.nodes.size() == 1 ? removal.nodes.front().str()
+                                                : counted(removal.nodes.size(), "node"),
+                      exitCodeOf(answer) == 0 ? "can" : "cannot",
+                      removal.obstacles.empty() ? "" : "a drain would stop, and ",
+                      moves.size() - removal.unplaced, moves.size()),
+          {obstacleSection("A drain would stop at", removal.obstacles),
+           obstacleSection("The drain harms", removal.losses), std::move(moving)},
+          {"The rules are those of kubectl drain --ignore-daemonsets."}};
+}
+
+Outline outlineOf(const Withheld& withheld, const Answer& /*answer*/) {
+  Outline outline{"There is no answer: " + withheld.missing.message};
+  if (!withheld.missing.command.empty())
+    outline.sections = {
+        {"What to do", {"Save what is needed with:", "  " + withheld.missing.command}}};
+  return outline;
+}
+
+}  // namespace
+
+std::string counted(std::size_t count, std::string_view noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
+}
+
+std::string shareText(double part, double whole) {
+  const double percent = whole > 0 ? 100 * part / whole : 0;
+  const bool near_an_end = (percent > 0 && percent < 1) || (percent > 99 && percent < 100);
+  return fmt::format("{:.{}f} %", percent, near_an_end ? 1 : 0);
+}
+
+InputCounts inputCountsOf(const simulation::Snapshot& snapshot) {
+  InputCounts counts{.nodes = snapshot.objects.all<kubeapi::Node>().size(),
+                     .budgets = snapshot.objects.all<kubeapi::PodDisruptionBudget>().size()};
+  std::unordered_set<base::Symbol> namespaces;
+  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (kubeapi::isTerminal(*pod)) continue;
+    ++counts.pods;
+    namespaces.insert(pod->meta.ns);
+  }
+  counts.namespaces = namespaces.size();
+  return counts;
+}
+
+std::vector<std::string> notesOf(const Answer& answer, const simulation::Snapshot& snapshot) {
+  const auto* withheld = std::get_if<Withheld>(&answer.found);
+  std::set<std::string> shown = {"", withheld != nullptr ? withheld->missing.command : ""};
+  std::vector<std::string> notes;
+  std::vector<std::string> commands;
+  for (const simulation::MissingInput& missing : snapshot.input.missing) {
+    if (withheld == nullptr || missing.message != withheld->missing.message)
+      notes.push_back(missing.message);
+    if (shown.insert(missing.command).second)
+      commands.push_back("save what is missing with: " + missing.command);
+  }
+  notes.insert(notes.end(), commands.begin(), commands.end());
+  notes.insert(notes.end(), answer.notes.begin(), answer.notes.end());
+  return notes;
+}
+
+Outline outlineOf(const Answer& answer, const simulation::Snapshot& snapshot) {
+  Outline outline =
+      std::visit([&](const auto& found) { return outlineOf(found, answer); }, answer.found);
+  std::erase_if(outline.sections,
+                [](const Section& each) { return each.lines.empty() && each.rows.empty(); });
+  const InputCounts read = inputCountsOf(snapshot);
+  const std::string& source = snapshot.input.source;
+  outline.basis.insert(
+      outline.basis.begin(),
+      fmt::format("Based on {}, {} in {}, and {}{}{}.", counted(read.nodes, "node"),
+                  counted(read.pods, "pod"), counted(read.namespaces, "namespace"),
+                  counted(read.budgets, "PodDisruptionBudget"), source.empty() ? "" : ", from ",
+                  source));
+  outline.notes = notesOf(answer, snapshot);
+  return outline;
+}
+
+}  // namespace stowage::kubectl

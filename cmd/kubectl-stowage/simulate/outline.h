@@ -1,0 +1,50 @@
+// Outline: the sentences and tables of an answer, which the terminal and the HTML page both show.
+// They hold text of others as it is. Plain values and pure functions.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cmd/kubectl-stowage/simulate/question.h"
+#include "cmd/kubectl-stowage/view/table.h"
+
+namespace stowage::kubectl {
+
+struct Section {
+  std::string heading;  // on the page alone
+  std::vector<std::string> lines = {};
+  std::vector<std::string> columns = {};
+  std::vector<std::vector<Cell>> rows = {};
+};
+
+struct Outline {
+  std::string headline;
+  std::vector<Section> sections = {};
+  std::vector<std::string> basis = {};  // what was read, and what is assumed
+  std::vector<std::string> notes = {};
+};
+
+Outline outlineOf(const Answer& answer, const simulation::Snapshot& snapshot);
+// saving_outline.cc
+Outline outlineOf(const simulation::Comparison& comparison, const Answer& answer);
+Outline outlineOf(const simulation::RemovalPlan& plan, const Answer& answer);
+
+// What the input lacks, then the notes of the answer.
+std::vector<std::string> notesOf(const Answer& answer, const simulation::Snapshot& snapshot);
+
+struct InputCounts {
+  std::size_t nodes = 0;
+  std::size_t pods = 0;        // that have not ended
+  std::size_t namespaces = 0;  // of these pods
+  std::size_t budgets = 0;
+};
+InputCounts inputCountsOf(const simulation::Snapshot& snapshot);
+
+// "1 pod", "2 pods".
+std::string counted(std::size_t count, std::string_view noun);
+// "31 %".
+std::string shareText(double part, double whole);
+
+}  // namespace stowage::kubectl

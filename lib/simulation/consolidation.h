@@ -1,0 +1,30 @@
+// Which nodes can go, so that the others cost least? docs/decisions/0028 explains the search. A
+// pure function.
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "simulation/evacuation.h"
+#include "simulation/progress.h"
+#include "simulation/saving.h"
+
+namespace stowage::simulation {
+
+struct RemovalPlan {
+  struct Step {
+    Symbol node;
+    std::vector<Move> moves;  // each pod has found a node that stays
+  };
+  // First cordon all of these nodes, then drain them in this order: each pod moves at most once.
+  std::vector<Step> steps;
+  std::vector<Blocker> kept;  // one for each other node, in the order of the nodes
+  std::size_t moves = 0;
+  Saving saving;
+};
+// Only pods that DisruptionRules let move are evicted, and the scheduler places them. Pods that
+// wait are placed first. `policy`: as for SavingScope::profile().
+RemovalPlan planRemovals(const Snapshot& snapshot, const Policy* policy,
+                         const SavingOptions& options = {}, const Progress& progress = {});
+
+}  // namespace stowage::simulation

@@ -1,0 +1,99 @@
+// DisruptionRules: whether a pod may move and whether a node may go, with the reason. The table is
+// in docs/simulate.md. Never changes: thread safe. Ownership: the snapshot outlives it.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "simulation/eviction_api.h"
+#include "simulation/snapshot.h"
+
+namespace stowage::simulation {
+
+// Why a node stays.
+enum class Cause : std::uint8_t {
+  // Of the node itself.
+  kControlPlane,
+  kVirtualNode,
+  kNotSelected,
+  kNodeNotReady,
+  kInputMissing,
+  kNodeOptOut,
+  // Of one of its pods.
+  kNotRouted,
+  kOptOut,
+  kNoController,
+  kCritical,
+  kGang,
+  kNotSimulated,
+  kStatefulGroup,
+  kTooYoung,
+  kNotReady,
+  kBudget,
+  kOtherController,
+  kOnlyReplica,
+  kLocalData,
+  // Found by a plan.
+  kWaitingPod,
+  kNoRoom,
+  kReplicasTogether,
+};
+struct CauseText {
+  const char* name;     // in JSON
+  const char* summary;  // for a group of nodes
+};
+CauseText causeText(Cause cause);
+// Such a node is no worker: its cost counts apart.
+inline bool countsApart(Cause cause) { return cause <= Cause::kNodeNotReady; }
+// The annotation stowage.dev/movable: "true" would let the pod move.
+inline bool yieldsToMark(Cause cause) {
+  return cause >= Cause::kOtherController && cause <= Cause::kLocalData;
+}
+
+struct Blocker {
+  Cause cause;
+  Symbol node;
+  kubeapi::PodPtr pod;  // null: the cause is the node's own
+  std::string why;
+};
+
+struct DisruptionOptions {
+  kubeapi::LabelSelector node_selector = {};
+  // Whether the replacement of a pod comes to Stowage. Empty: all do.
+  std::function<bool(const kubeapi::Pod&)> is_routed = {};
+  base::Duration min_pod_age = {};
+};
+
+class DisruptionRules {
+ public:
+  DisruptionRules(const Snapshot& snapshot, DisruptionOptions options);
+
+  // Whatever runs on it. nullopt: the node goes if its pods do.
+  [[nodiscard]] std::optional<Blocker> whyStays(const kubeapi::Node& node) const;
+  // Of an active pod that has a node. nullopt: it may move, or it goes with its node.
+  [[nodiscard]] std::optional<Blocker> whyStays(const kubeapi::PodPtr& pod) const;
+  // Of all nodes, in their order: the node's own cause, else those of its pods.
+  [[nodiscard]] std::vector<Blocker> blockers() const;
+
+ private:
+  struct Reason {
+    Cause cause;
+    std::string why;
+  };
+  [[nodiscard]] std::optional<Reason> optOutOf(const kubeapi::Pod& pod) const;
+  [[nodiscard]] std::optional<Reason> whyNeverMoves(const kubeapi::Pod& pod) const;
+  [[nodiscard]] std::optional<Reason> whyNeedsMark(const kubeapi::Pod& pod) const;
+
+  const Snapshot& snapshot_;
+  const DisruptionOptions options_;
+  const EvictionApi evictions_;
+  std::unordered_map<std::string, std::size_t> ready_pods_;  // by controllerKeyOf()
+  std::unordered_map<Symbol, std::string> input_missing_;    // by node
+};
+
+}  // namespace stowage::simulation

@@ -1,0 +1,34 @@
+// EvictionApi: what the API server answers to the eviction of a pod, by the PodDisruptionBudgets.
+// The scheduler's DisruptionBudgets follow the rules of preemption, which differ. Source:
+// kubernetes pkg/registry/core/pod/storage/eviction.go, v1.37.3. Never changes: thread safe.
+#pragma once
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "simulation/cluster_objects.h"
+
+namespace stowage::simulation {
+
+class EvictionApi {
+ public:
+  explicit EvictionApi(const ClusterObjects& objects);
+
+  struct Answer {
+    std::string refusal;                     // empty: the pod is evicted
+    kubeapi::PodDisruptionBudgetPtr budget;  // for which that counts as a disruption, or null
+  };
+  [[nodiscard]] Answer dryRun(const kubeapi::Pod& pod) const;
+
+ private:
+  [[nodiscard]] std::vector<kubeapi::PodDisruptionBudgetPtr> budgetsOf(
+      const kubeapi::Pod& pod) const;
+
+  // By namespace and a label that their pods must have; empty: the selector demands none.
+  std::map<std::tuple<Symbol, Symbol, Symbol>, std::vector<kubeapi::PodDisruptionBudgetPtr>>
+      budgets_;
+};
+
+}  // namespace stowage::simulation

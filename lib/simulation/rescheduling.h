@@ -1,0 +1,25 @@
+// Where the pods of a cluster would run if a profile had placed them: in the order of the
+// scheduling queue, without preemption. A pure function.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "simulation/saving.h"
+
+namespace stowage::simulation {
+
+struct Rescheduling {
+  std::vector<NodeLoad> loads;  // in the order of the nodes
+  std::size_t waiting = 0;      // pods that fit nowhere; a node on which one runs today is in use
+  std::string example;          // the first of them
+  std::string why;              // it waits
+};
+
+// `placed` is called now and then with the number of pods that have got a node.
+Rescheduling reschedule(const SavingScope& scope, const scheduling::Profile& profile,
+                        Staying staying, const std::function<void(std::size_t)>& placed = {});
+
+}  // namespace stowage::simulation

@@ -1,0 +1,169 @@
+#include "simulation/saving.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <unordered_set>
+#include <utility>
+
+#include "scheduling/plugins/packing/packing_args.h"
+#include "simulation/pod_moves.h"
+
+namespace stowage::simulation {
+namespace {
+
+kubeapi::NodePtr withShareOfRoom(const kubeapi::Node& node, double share) {
+  auto smaller = std::make_shared<kubeapi::Node>(node);
+  for (auto& [name, quantity] : smaller->allocatable) {
+    const bool cpu = name.view() == "cpu";
+    if (!cpu && name.view() != "memory") continue;
+    const auto amount =
+        static_cast<std::int64_t>(share * static_cast<double>(kubeapi::amountOf(name, quantity)));
+    quantity = cpu ? kubeapi::Quantity::fromMilli(amount) : kubeapi::Quantity::fromInteger(amount);
+  }
+  return smaller;
+}
+
+bool keepsItsNode(Cause cause, Staying staying) {
+  return staying == Staying::kByRules || (staying == Staying::kIfMarked && !yieldsToMark(cause));
+}
+
+}  // namespace
+
+kubeapi::NodePtr cordoned(const kubeapi::Node& node) {
+  auto copy = std::make_shared<kubeapi::Node>(node);
+  copy->unschedulable = true;
+  const kubeapi::Taint taint{
+      "node.kubernetes.io/unschedulable", {}, kubeapi::TaintEffect::kNoSchedule};
+  if (std::ranges::count(copy->taints, taint) == 0) copy->taints.push_back(taint);
+  return copy;
+}
+
+SavingScope::SavingScope(const Snapshot& snapshot, const SavingOptions& options)
+    : snapshot_(snapshot),
+      prices_(scheduling::priceArgsOf(snapshot.profiles)),
+      objects_(snapshot.objects) {
+  for (const auto& [type, price] : options.instance_prices) prices_.instance_types[type] = price;
+  today_.blockers = DisruptionRules(snapshot, {.node_selector = options.node_selector}).blockers();
+  for (const Blocker& blocker : today_.blockers) {
+    if (blocker.pod == nullptr) {
+      node_causes_.emplace(blocker.node, blocker.cause);
+    } else {
+      pod_causes_.emplace(blocker.pod.get(), blocker.cause);
+    }
+  }
+  today_.nodes = pricedNodes(snapshot.objects, prices_);
+  for (std::size_t i = 0; i < today_.nodes.size(); ++i) {
+    PricedNode& priced = today_.nodes[i];
+    const kubeapi::Node& node = *snapshot.objects.all<kubeapi::Node>()[i];
+    if (const auto found = node_causes_.find(priced.name); found != node_causes_.end())
+      priced.stays = found->second;
+    if (priced.isWorker()) today_.workers += priced.capacity;
+    if (priced.stays && *priced.stays != Cause::kNodeOptOut) {
+      objects_.put(cordoned(node));
+    } else if (options.max_fullness < 1) {
+      objects_.put(withShareOfRoom(node, options.max_fullness));
+    }
+  }
+  today_.before = today_.after =
+      settled(loadsToday(snapshot.objects, snapshot.features).all(), Staying::kByRules);
+  today_.freed = capacityOf(today_.nodes, today_.after, false);
+  noteOnPrices();
+  noteOnRequests();
+}
+
+void SavingScope::noteOnPrices() {
+  today_.priced = prices_.resources.contains("cpu");
+  if (prices_.instance_types.empty()) return;
+  std::set<std::string> types;
+  std::set<std::string> estimated;
+  for (const PricedNode& node : today_.nodes) {
+    types.insert(node.type);
+    const bool listed = prices_.instance_types.contains(node.type);
+    today_.priced |= listed;
+    if (!listed && node.isWorker()) estimated.insert(node.type);
+  }
+  // A price list may well be longer than the cluster's types; a typo shows when a type has none.
+  if (estimated.empty()) return;
+  std::string note = fmt::format("no price is given for {}: the cost is estimated from the size",
+                                 fmt::join(estimated, "; "));
+  const auto unused = std::ranges::find_if(
+      prices_.instance_types, [&](const auto& entry) { return !types.contains(entry.first); });
+  if (unused != prices_.instance_types.end())
+    note += fmt::format(". No node has the instance type {}", unused->first);
+  today_.notes.push_back(std::move(note));
+}
+
+void SavingScope::noteOnRequests() {
+  std::size_t pods = 0;
+  std::size_t without = 0;
+  std::string example;
+  for (const auto& pod : snapshot_.objects.all<kubeapi::Pod>()) {
+    if (!isActive(*pod) || stays(*pod, Staying::kNotSimulated)) continue;
+    ++pods;
+    const auto requests = kubeapi::podRequests(*pod, kubeapi::RequestSource::kSpec).amounts;
+    const auto named = std::ranges::count_if(requests, [](const auto& each) {
+      return each.second > 0 && (each.first.view() == "cpu" || each.first.view() == "memory");
+    });
+    if (named < 2 && ++without == 1) example = kubeapi::objectKey(pod->meta);
+  }
+  if (without == 0) return;
+  today_.notes.push_back(fmt::format(
+      "{} of {} pods are without requests for cpu or memory, such as {}: the nodes may be fuller "
+      "than they look, and the saving smaller",
+      without, pods, example));
+}
+
+bool SavingScope::stays(const kubeapi::Pod& pod, Staying staying) const {
+  if (mobilityOf(pod) == Mobility::kStays) return true;
+  if (pod.spec.node_name.empty()) return false;
+  if (const auto node = node_causes_.find(pod.spec.node_name); node != node_causes_.end()) {
+    // Kubernetes evicts the pods of a node that stays not ready, so they need room elsewhere.
+    const bool may_leave =
+        node->second == Cause::kNodeNotReady ||
+        (node->second == Cause::kNodeOptOut && staying == Staying::kNotSimulated);
+    if (!may_leave) return true;
+  }
+  const auto found = pod_causes_.find(&pod);
+  return (found != pod_causes_.end() && keepsItsNode(found->second, staying)) ||
+         !whyNotSimulated(pod, snapshot_.objects).empty();
+}
+
+bool SavingScope::marksMatter() const {
+  return std::ranges::any_of(today_.blockers,
+                             [](const Blocker& blocker) { return yieldsToMark(blocker.cause); });
+}
+
+scheduling::Profile SavingScope::profile(const Policy* policy) const {
+  scheduling::Profile chosen =
+      policy == nullptr && !snapshot_.profiles.empty()
+          ? snapshot_.profiles.front()
+          : profileOf(policy != nullptr ? *policy : *findPolicy("consolidate"), "");
+  // Each policy is judged by these prices, so Packing must know them.
+  chosen.args.edit<scheduling::PackingArgs>().prices = prices_;
+  return chosen;
+}
+
+VirtualClusterOptions SavingScope::routedTo(const scheduling::Profile& profile) const {
+  VirtualClusterOptions options = optionsFor(snapshot_, nullptr);
+  options.memory = nullptr;
+  for (scheduling::Profile& each : options.profiles) {
+    std::string name = std::move(each.scheduler_name);
+    each = profile;
+    each.scheduler_name = std::move(name);
+  }
+  return options;
+}
+
+std::vector<NodeLoad> SavingScope::settled(std::vector<NodeLoad> loads, Staying staying) const {
+  std::unordered_set<Symbol> kept;
+  for (const Blocker& blocker : today_.blockers) {
+    if (blocker.pod == nullptr || keepsItsNode(blocker.cause, staying)) kept.insert(blocker.node);
+  }
+  for (NodeLoad& load : loads) load.in_use |= kept.contains(load.node);
+  return loads;
+}
+
+}  // namespace stowage::simulation
