@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator bench-simulate controlplane demo full clean
+.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator bench-simulate bench-plans controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -246,6 +246,11 @@ bench-simulate: check-deps ## measure kubectl stowage simulate and explain on a 
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release kubectl-stowage
 	bench/simulate/run.py
+
+bench-plans: check-deps ## compare the plans of simulate --consolidate with the promise of --compare: DATA=folder SEEDS ONLY
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release kubectl-stowage
+	bench/simulate/plans.py
 
 ##@ Housekeeping
 
