@@ -69,6 +69,7 @@ class Reschedulings {
   void runAll(const Progress& progress, std::size_t threads) {
     std::size_t all = 0;
     for (const Run& run : runs_) all += run.pods;
+    const Arrivals arrivals = arrivalsOf(scope_);
     base::Mutex mutex;
     std::size_t placed = 0;
     inParallel(runs_.size(), threads, [&](std::size_t i) {
@@ -79,7 +80,7 @@ class Reschedulings {
         if (progress) progress("pods placed", placed, all);
       };
       runs_[i].result =
-          reschedule(scope_, scope_.profile(runs_[i].policy), runs_[i].staying, report);
+          reschedule(scope_, arrivals, scope_.profile(runs_[i].policy), runs_[i].staying, report);
     });
   }
 

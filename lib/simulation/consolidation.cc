@@ -69,7 +69,8 @@ class Rehearsal {
                                          ? Blocker{Cause::kNoRoom, node, stuck->pod, stuck->why}
                                          : moveReplicas(node, moves);
     if (!blocker) return moves;
-    if (blocker->pod->spec.node_name != node) blocker->why = "once it has moved here: " + blocker->why;
+    if (blocker->pod->spec.node_name != node)
+      blocker->why = "once it has moved here: " + blocker->why;
     evacuation_.undoDrain();
     evacuation_.uncordon(node);
     return tl::unexpected(std::move(*blocker));
@@ -160,7 +161,7 @@ class Planner {
   // pods.
   std::vector<std::size_t> spareTypesFirst(std::vector<std::size_t> order) const {
     const auto placed = [&](std::size_t pods) { report("pods placed", pods, pods_.size()); };
-    const Rescheduling ideal = reschedule(scope_, profile_, staying_, placed);
+    const Rescheduling ideal = reschedule(scope_, arrivalsOf(scope_), profile_, staying_, placed);
     std::map<std::pair<std::string, std::string>, std::size_t> spare;
     for (const Pool& pool : poolsOf(nodes_, ideal.loads))
       spare[{pool.name, pool.type}] = pool.freed.nodes;

@@ -19,11 +19,6 @@ ClusterObjects withoutWaiting(const ClusterObjects& objects) {
   return running;
 }
 
-// Such a pod may find a node once the other pods of its node have one.
-bool dependsOnLaterPods(const kubeapi::Pod& pod) {
-  return !pod.spec.affinity.pod_affinity.required.empty() || !pod.spec.spread.empty();
-}
-
 }  // namespace
 
 Evacuation::Evacuation(const ClusterObjects& objects, const VirtualClusterOptions& options)
@@ -111,7 +106,7 @@ std::vector<Move> Evacuation::drainUntilStuck(const Symbol& node) {
   for (const Resident& pod : evicted_) {
     recreate(pod.read);
     schedule();
-    if (moves_.back().to.empty() && !dependsOnLaterPods(*pod.read)) break;
+    if (moves_.back().to.empty() && !dependsOnOtherPods(*pod.read)) break;
   }
   return finishMoves();
 }

@@ -33,6 +33,10 @@ bool isActive(const kubeapi::Pod& pod) {
   return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
 }
 
+bool dependsOnOtherPods(const kubeapi::Pod& pod) {
+  return !pod.spec.affinity.pod_affinity.required.empty() || !pod.spec.spread.empty();
+}
+
 Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
     Symbol name = scheduling::claimNameOf(pod, volume);
@@ -69,8 +73,10 @@ std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objec
 kubeapi::PodPtr recreated(const kubeapi::Pod& pod, std::uint64_t number) {
   auto copy = std::make_shared<kubeapi::Pod>();
   copy->meta = pod.meta;
-  const std::string uid = pod.meta.uid.str();
-  copy->meta.uid = uid.substr(0, uid.rfind('~')) + "~" + std::to_string(number);
+  if (number != 0) {
+    const std::string uid = pod.meta.uid.str();
+    copy->meta.uid = uid.substr(0, uid.rfind('~')) + "~" + std::to_string(number);
+  }
   copy->meta.deletion_time.reset();
   copy->spec = pod.spec;
   copy->spec.node_name = {};

@@ -22,6 +22,8 @@ const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
 std::string controllerKeyOf(const kubeapi::Pod& pod);
 // It has not ended, and is not being deleted.
 bool isActive(const kubeapi::Pod& pod);
+// If it fits nowhere, it may fit once other pods have a node.
+bool dependsOnOtherPods(const kubeapi::Pod& pod);
 
 // The first claim of the pod that is not among the objects; empty: there is none.
 Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
@@ -34,7 +36,7 @@ std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objec
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // The pod as its controller creates it again: without node, status and age. `number` tells it from
-// others that stand for the same pod.
+// others that stand for the same pod; 0 keeps its uid.
 kubeapi::PodPtr recreated(const kubeapi::Pod& pod, std::uint64_t number);
 
 }  // namespace stowage::simulation

@@ -7,8 +7,18 @@
 
 namespace stowage::simulation {
 
-Rescheduling reschedule(const SavingScope& scope, const scheduling::Profile& profile,
-                        Staying staying, const std::function<void(std::size_t)>& placed) {
+Arrivals arrivalsOf(const SavingScope& scope) {
+  Arrivals arrivals;
+  for (const auto& pod : scope.objects().all<kubeapi::Pod>()) {
+    if (isActive(*pod) && mobilityOf(*pod) != Mobility::kStays)
+      arrivals.push_back(recreated(*pod, 0));
+  }
+  return arrivals;
+}
+
+Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
+                        const scheduling::Profile& profile, Staying staying,
+                        const std::function<void(std::size_t)>& placed) {
   const Snapshot& snapshot = scope.snapshot();
   ClusterObjects before = scope.objects();
   before.removeWhere<kubeapi::Pod>([&](const kubeapi::Pod& pod) {
@@ -16,14 +26,10 @@ Rescheduling reschedule(const SavingScope& scope, const scheduling::Profile& pro
   });
   VirtualCluster cluster(before, scope.routedTo(profile));
   NodeLoads loads(snapshot.objects, snapshot.features);
-  std::uint64_t number = 0;
-  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (!isActive(*pod)) continue;
-    if (scope.stays(*pod, staying)) {
-      loads.add(*pod, pod->spec.node_name);
-    } else {
-      createPod(cluster, before, recreated(*pod, ++number));
-    }
+  for (const auto& pod : before.all<kubeapi::Pod>()) loads.add(*pod, pod->spec.node_name);
+  for (const kubeapi::PodPtr& pod : arrivals) {
+    if (before.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
+      createPod(cluster, before, pod);
   }
   Rescheduling found;
   std::unordered_set<Symbol> needed;

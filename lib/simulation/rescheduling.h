@@ -1,5 +1,5 @@
 // Where the pods of a cluster would run if a profile had placed them: in the order of the
-// scheduling queue, without preemption. A pure function.
+// scheduling queue, without preemption. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -18,8 +18,14 @@ struct Rescheduling {
   std::string why;              // it waits
 };
 
+// The pods of the snapshot as they arrive, in its order, without those that have ended or belong to
+// their nodes. They are most of the memory of a rescheduling, so several of these share them.
+using Arrivals = std::vector<kubeapi::PodPtr>;
+Arrivals arrivalsOf(const SavingScope& scope);
+
 // `placed` is called now and then with the number of pods that have got a node.
-Rescheduling reschedule(const SavingScope& scope, const scheduling::Profile& profile,
-                        Staying staying, const std::function<void(std::size_t)>& placed = {});
+Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
+                        const scheduling::Profile& profile, Staying staying,
+                        const std::function<void(std::size_t)>& placed = {});
 
 }  // namespace stowage::simulation

@@ -9,8 +9,10 @@
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/cycle/unsupported.h"
+#include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/pod_moves.h"
 #include "simulation/virtual_api.h"
 #include "simulation/virtual_volumes.h"
 
@@ -49,9 +51,14 @@ bool addsRefusedPod(const scheduling::ResourceChange& change) {
 class VirtualCluster::Impl {
  public:
   explicit Impl(const VirtualClusterOptions& options)
-      : clock_(options.now),
+      : any_pod_needs_others_(options.preemption),
+        clock_(options.now),
         scheduler_(schedulerOptions(options), portsFor(options), clock_, base::nullMetricSink()) {
-    for (const auto& profile : options.profiles) ours_.emplace_back(profile.scheduler_name);
+    for (const auto& profile : options.profiles) {
+      ours_.emplace_back(profile.scheduler_name);
+      any_pod_needs_others_ |=
+          !profile.args.get<scheduling::PodTopologySpreadArgs>().default_constraints.empty();
+    }
     if (options.preemption)
       scheduler_.handle(scheduling::ResourceAccess<kubeapi::PodDisruptionBudget>{});
   }
@@ -197,10 +204,13 @@ class VirtualCluster::Impl {
     }
   }
 
-  // Waiting pods may need a pod that is bound now, for example by their affinity. While none waits,
+  // Waiting pods may need a pod that is bound now, for example by their affinity. While none does,
   // the scheduler's own assumption is as good, and costs no copy of the pod.
   bool showBindings() {
-    if (waiting_.empty() || unseen_.empty()) return false;
+    const auto needs_others = [&](const auto& waiting) {
+      return any_pod_needs_others_ || dependsOnOtherPods(*waiting.second);
+    };
+    if (unseen_.empty() || std::ranges::none_of(waiting_, needs_others)) return false;
     for (const Symbol& uid : std::exchange(unseen_, {})) {
       const auto found = pods_.find(uid);
       if (found == pods_.end()) continue;
@@ -263,6 +273,7 @@ class VirtualCluster::Impl {
     return results;
   }
 
+  bool any_pod_needs_others_;  // as victims, or by default constraints
   base::ManualClock clock_;
   VirtualApi api_;
   scheduling::Scheduler scheduler_;
