@@ -35,8 +35,10 @@ int CheckCommand::run(Session& session) {
     if (!api) return Session::complain(api.error().message(), 2);
     findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), *snapshot);
   }
-  for (const simulation::MissingInput& each : snapshot->input.missing)
-    findings.push_back({Severity::kNote, "not-checked", each.message, ""});
+  for (const simulation::MissingInput& each : snapshot->input.missing) {
+    if (!each.only_for_placing)
+      findings.push_back({Severity::kNote, "not-checked", each.message, each.command});
+  }
   const int printed =
       Session::print(json_ ? checkJson(findings) : checkText(findings, Session::showsColours()));
   return printed != 0 ? 2 : anyWrong(findings) ? 1 : 0;

@@ -1,65 +1,59 @@
 #include "cmd/kubectl-stowage/cluster_input.h"
 
-#include <fmt/format.h>
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <array>
 #include <charconv>
-#include <nlohmann/json.hpp>
-#include <type_traits>
 #include <utility>
 
-#include "base/one_line.h"
 #include "cmd/kubectl-stowage/group_reader.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
 #include "config/feature_gates.h"
 #include "config/scheduler_config.h"
 #include "k8sclient/config/client_config.h"
-#include "kubeapi/decode.h"
 #include "kubeapi/json_scan.h"
 #include "scheduling/framework/registry.h"
-#include "simulation/pod_moves.h"
+#include "simulation/missing_input.h"
+#include "simulation/read/object_kinds.h"
 #include "simulation/read_cluster.h"
-#include "simulation/scheduler_snapshot.h"
 
 namespace stowage::kubectl {
 
 namespace {
 
 constexpr std::size_t kPage = 500;
-constexpr std::size_t kLongestRemark = 400;
-constexpr const char* kSaveCommand =
-    "kubectl get nodes,pods,namespaces,pdb,pvc,pv,storageclasses,csinodes,priorityclasses -A "
-    "-o json > cluster.json";
 
-// One resource, page by page.
-template <typename T>
-base::Status listAll(k8sclient::ApiClient& api, const scheduling::WatchedResource<T>& resource,
-                     simulation::ClusterObjects& objects, std::vector<std::string>& remarks,
-                     const simulation::Progress& progress) {
-  const std::string path = k8sclient::resourcePath({resource.group, "v1", resource.plural}, "");
-  kubeapi::Decoder<T> decoder;
+// One resource, page by page. `ns` is empty for all namespaces.
+base::Status listAll(k8sclient::ApiClient& api, const simulation::KnownKind& kind,
+                     const std::string& ns, simulation::ClusterReader& reader) {
+  const std::string plural(kind.plural);
+  const std::string what = "listing " + plural;
+  const std::string path = k8sclient::resourcePath({std::string(kind.group), "v1", plural}, ns);
   std::string next;
   do {
     k8sclient::CallOptions options;
     options.timeout = std::chrono::seconds(60);
     options.query = {{"limit", std::to_string(kPage)}};
-    if (!next.empty()) options.query.emplace_back("continue", next);
-    if constexpr (std::is_same_v<T, kubeapi::Pod>)
+    if (!next.empty()) options.query.emplace_back("continue", std::exchange(next, {}));
+    if (kind.kind == "Pod")
       options.query.emplace_back("fieldSelector", "status.phase!=Succeeded,status.phase!=Failed");
     const auto answer = api.get(path, options, {});
-    if (!answer) return failed(std::string("listing ") + resource.plural, answer.error());
-    auto page = decoder.list(*answer);
-    if (!page) return page.error().withPrefix(std::string("listing ") + resource.plural);
-    for (const auto& object : page->items) objects.put(object);
-    for (const auto& bad : page->bad)
-      remarks.push_back(fmt::format("{} {}: {}", resource.plural, bad.key, bad.message));
-    next = page->meta.continue_token;
-    if (progress && !next.empty())
-      progress(std::string(resource.plural) + " listed", objects.all<T>().size(), 0);
+    if (!answer) return failed(what, answer.error());
+    kubeapi::JsonScan page(*answer);
+    while (page.next()) {
+      if (page.key() == "metadata") next = simulation::textMember(page.value(), "continue");
+      if (page.key() != "items" || page.peek() == 'n') continue;
+      kubeapi::JsonScan items = page.enter();
+      while (items.next()) reader.take({kind.api_version, kind.kind, items.value()}, what);
+      page.leave(items);
+    }
+    if (!page.ok() || !page.isObject()) return base::invalid(what + ": malformed JSON");
   } while (!next.empty());
   return {};
+}
+
+bool isRefused(const base::Status& listed) {
+  return listed.code() == base::Code::kForbidden || listed.code() == base::Code::kNotFound;
 }
 
 // Files say when they were saved by their times alone.
@@ -70,14 +64,6 @@ base::WallTime savedAt(const std::vector<std::string>& paths, base::WallTime now
       now = std::min(now, base::WallTime(std::chrono::seconds(file.st_mtime)));
   }
   return now;
-}
-
-std::size_t podsWithoutClaims(const simulation::ClusterObjects& objects) {
-  const auto& pods = objects.all<kubeapi::Pod>();
-  return static_cast<std::size_t>(std::count_if(pods.begin(), pods.end(), [&](const auto& pod) {
-    return !pod->spec.node_name.empty() && !kubeapi::isTerminal(*pod) &&
-           !simulation::missingClaimOf(*pod, objects).empty();
-  }));
 }
 
 // `field` of the answer to /version: 36 for 1.36; 0: not known.
@@ -101,45 +87,50 @@ void readServerFeatures(k8sclient::ApiClient& api, kubeapi::SchedulerFeatures& f
       config::FeatureGates().features(emulated > 0 ? std::min(emulated, binary) : binary, binary);
 }
 
+std::string nameOfCluster(const Session& session) {
+  const auto config = session.clientConfig();
+  if (!config) return "the API server";
+  const bool of_context = !config->kubeconfig_context.empty() &&
+                          session.connection().server.empty() &&
+                          session.connection().cluster.empty();
+  return of_context ? "context " + config->kubeconfig_context : "server " + config->endpoint.host;
+}
+
 }  // namespace
 
 base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::Clock& clock,
-                                               std::vector<std::string>& remarks,
+                                               const std::string& own_namespace,
                                                const simulation::Progress& progress) {
   simulation::Snapshot snapshot;
   snapshot.taken = clock.wallNow();
-  base::Status status;
-  scheduling::forEachWatchedResource([&](const auto& resource) {
-    if (!status.ok()) return;
-    base::Status listed = listAll(api, resource, snapshot.objects, remarks, progress);
-    if (listed.ok()) return;
-    const bool refused =
-        listed.code() == base::Code::kForbidden || listed.code() == base::Code::kNotFound;
-    if (refused && resource.needed_for != scheduling::NeededFor::kScheduling) {
-      remarks.push_back(listed.message());
-    } else {
-      status = std::move(listed);
-    }
-  });
-  if (!status.ok()) return base::fail(status);
-  for (const auto& resource : simulation::kAdmissionResources) {
-    const auto answer =
-        api.get(k8sclient::resourcePath({resource.group, "v1", resource.plural}, ""), {}, {});
-    if (!answer) continue;
-    const auto list = nlohmann::json::parse(*answer, nullptr, false);
-    if (!list.contains("items")) continue;
-    for (const auto& item : list["items"])
-      snapshot.admission.push_back({resource.kind, item.dump()});
+  simulation::ClusterReader reader(
+      snapshot.objects,
+      [&](const auto& object) { return simulation::takeAdmissionObject(object, snapshot); },
+      progress);
+  simulation::Refusals refusals{.own_namespace = own_namespace};
+  for (const simulation::KnownKind& kind : simulation::knownKinds()) {
+    if (kind.need == simulation::KnownKind::Need::kNone) continue;
+    const base::Status listed = listAll(api, kind, "", reader);
+    if (listed.ok()) continue;
+    if (!isRefused(listed) || kind.need == simulation::KnownKind::Need::kRequired)
+      return base::fail(listed);
+    const bool partly =
+        kind.namespaced && !own_namespace.empty() && listAll(api, kind, own_namespace, reader).ok();
+    (partly ? refusals.elsewhere : refusals.everywhere).emplace_back(kind.plural);
   }
   readServerFeatures(api, snapshot.features);
+  simulation::ReadReport report = reader.report();
+  report.refusals = std::move(refusals);
+  snapshot.input.missing =
+      simulation::missingInput(snapshot.objects, report, simulation::Origin::kApiServer);
   return snapshot;
 }
 
 void ClusterInput::addFlags(CLI::App& app) {
   app.add_option("--from", paths_,
-                 "read the cluster from this file or folder instead: what `kubectl get ... -o json`"
-                 " or `-o yaml` printed, or the scheduler's /debug/snapshot; - is standard input; "
-                 "repeatable")
+                 "read the cluster from this file or folder instead: what `kubectl get` or "
+                 "`kubectl cluster-info dump` printed as JSON or YAML, a support bundle, or the "
+                 "scheduler's /debug/snapshot; - is standard input; repeatable")
       ->type_name("PATH")
       ->allow_extra_args(false);
 }
@@ -150,54 +141,16 @@ void ClusterInput::addConfigFlag(CLI::App& app) {
       ->type_name("FILE");
 }
 
-base::Status ClusterInput::readFiles(simulation::Snapshot& snapshot) {
-  base::Status state;
-  simulation::ClusterReader reader(snapshot.objects, [&](const simulation::ObjectText& object) {
-    if (object.kind == simulation::kStateKind &&
-        object.api_version == simulation::kStateApiVersion) {
-      state = simulation::readSchedulerState(object.json, snapshot);
-      return true;
-    }
-    const bool admits = std::ranges::any_of(simulation::kAdmissionResources, [&](const auto& each) {
-      return object.kind == each.kind;
-    });
-    if (admits) snapshot.admission.push_back({std::string(object.kind), std::string(object.json)});
-    return admits;
-  });
-  for (const std::string& path : paths_) {
-    if (base::Status status = reader.readPath(path); !status.ok()) return status;
-    if (!state.ok()) return state.withPrefix(path + ": SchedulerState");
-  }
-  const simulation::ReadReport& report = reader.report();
-  for (const std::string& problem : report.problems)
-    remarks_.push_back(base::oneLine(problem, kLongestRemark));
-  if (report.bad > report.problems.size())
-    remarks_.push_back(fmt::format("{} objects cannot be read", report.bad));
-  if (snapshot.objects.all<kubeapi::Node>().empty())
-    return base::invalid(fmt::format("no nodes in these files; save them with: {}", kSaveCommand));
-  if (const std::size_t pods = podsWithoutClaims(snapshot.objects); pods > 0) {
-    remarks_.push_back(
-        fmt::format("these files lack the claims of running pods ({}); save them with: {}", pods,
-                    kSaveCommand));
-  }
-  return {};
-}
-
 void noteMissingInput(const simulation::Snapshot& snapshot) {
-  for (const simulation::MissingInput& each : snapshot.input.missing)
-    Session::complain(
-        "note: " + each.message + (each.command.empty() ? "" : "; save it with: " + each.command),
-        0);
+  std::string command;
+  for (const simulation::MissingInput& each : snapshot.input.missing) {
+    Session::complain("note: " + each.message, 0);
+    if (command.empty()) command = each.command;
+  }
+  if (!command.empty()) Session::complain("note: save what is missing with: " + command, 0);
 }
 
 base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {
-  auto snapshot = loadWithConfig(session);
-  if (!snapshot) return snapshot;
-  for (const std::string& remark : remarks_) snapshot->input.missing.push_back({remark});
-  return snapshot;
-}
-
-base::Result<simulation::Snapshot> ClusterInput::loadWithConfig(Session& session) {
   if (config_.empty()) return readObjects(session);
   const auto text = k8sclient::readFile(config_);
   if (!text) return base::fail(text.error().withPrefix("--config"));
@@ -206,21 +159,26 @@ base::Result<simulation::Snapshot> ClusterInput::loadWithConfig(Session& session
   auto snapshot = readObjects(session);
   if (!snapshot) return snapshot;
   snapshot->profiles = std::move(config->profiles);
-  if (!config->extenders.empty()) remarks_.emplace_back("HTTP extenders are not asked");
+  if (!config->extenders.empty())
+    snapshot->input.missing.push_back(
+        {.message = "HTTP extenders are not asked", .only_for_placing = true});
   return snapshot;
 }
 
 base::Result<simulation::Snapshot> ClusterInput::readObjects(Session& session) {
-  remarks_.clear();
   if (fromFiles()) {
     simulation::Snapshot snapshot;
     snapshot.taken = savedAt(paths_, session.clock().wallNow());
-    if (base::Status status = readFiles(snapshot); !status.ok()) return base::fail(status);
+    const base::Status read =
+        simulation::readSnapshot(paths_, snapshot, TerminalProgress().report());
+    if (!read.ok()) return base::fail(read);
     return snapshot;
   }
   const auto api = session.connect();
   if (!api) return base::fail(api.error());
-  return readCluster(**api, session.clock(), remarks_, TerminalProgress().report());
+  auto snapshot = readCluster(**api, session.clock(), session.ns(), TerminalProgress().report());
+  if (snapshot) snapshot->input.source = nameOfCluster(session);
+  return snapshot;
 }
 
 }  // namespace stowage::kubectl

@@ -24,22 +24,19 @@ class ClusterInput {
   base::Result<simulation::Snapshot> load(Session& session);
 
  private:
-  base::Result<simulation::Snapshot> loadWithConfig(Session& session);
   base::Result<simulation::Snapshot> readObjects(Session& session);
-  base::Status readFiles(simulation::Snapshot& snapshot);
 
   std::vector<std::string> paths_;
   std::string config_;
-  std::vector<std::string> remarks_;
 };
 
 // Writes what the input lacks to standard error, a line each.
 void noteMissingInput(const simulation::Snapshot& snapshot);
 
-// Lists everything that scheduling reads. Pods, nodes and namespaces are needed; of other resources
-// that are refused, `remarks` gets a line each.
+// Lists everything that scheduling and admission read. Pods, nodes and namespaces are needed. If
+// another resource is refused, it is tried in `own_namespace`, and reported as missing input.
 base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::Clock& clock,
-                                               std::vector<std::string>& remarks,
+                                               const std::string& own_namespace,
                                                const simulation::Progress& progress = {});
 
 }  // namespace stowage::kubectl

@@ -20,7 +20,8 @@ struct MissingInput {
   std::string message;  // one line, which may hold text of the input
   Effect effect = Effect::kNote;
   std::vector<base::Symbol> nodes = {};
-  std::string command = {};  // that saves what is missing; empty: none does
+  std::string command = {};       // that saves what is missing; empty: none does
+  bool only_for_placing = false;  // the pods and nodes themselves are complete
 };
 
 struct InputReport {

@@ -35,7 +35,7 @@ LIBRARIES = [
     (re.compile(r"^boost/"), ("lib/k8sclient/transport/",), "Boost"),
     (re.compile(r"^prometheus/"), ("lib/serving/", "cmd/"), "prometheus-cpp"),
     (re.compile(r"^httplib\.h$"), ("lib/serving/",), "cpp-httplib"),
-    (re.compile(r"^yaml-cpp/"), ("lib/k8sclient/config/", "lib/config/"), "yaml-cpp"),
+    (re.compile(r"^yaml-cpp/"), ("lib/k8sclient/config/", "lib/config/", "lib/simulation/read/"), "yaml-cpp"),
     (re.compile(r"^simdjson\.h$"), ("lib/kubeapi/",), "simdjson"),
     (re.compile(r"^spdlog/"), ("lib/base/",), "spdlog"),
     (re.compile(r"^CLI/"), ("cmd/", "lib/program/"), "CLI11"),

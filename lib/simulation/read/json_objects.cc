@@ -1,43 +1,33 @@
 #include <fmt/format.h>
 
-#include <cctype>
+#include <array>
+#include <bit>
 #include <optional>
 #include <utility>
 
+#include "kubeapi/json_blocks.h"
 #include "kubeapi/json_scan.h"
 #include "simulation/read/formats.h"
+#include "simulation/read/limits.h"
 
 namespace stowage::simulation {
 namespace {
 
-constexpr std::size_t kLargestObject = std::size_t{16} << 20;
-constexpr const char* kTooLarge = "an object is larger than 16 MiB";
-constexpr const char* kCutOff = "the text is cut off";
 constexpr int kDeepestList = 8;
 
 // Walks through the text and keeps no more of it than the object that it is in.
 class Cutter {
  public:
-  Cutter(TextWindow& text, const std::string& name, const TakeObject& take)
-      : text_(text), name_(name), take_(take) {}
+  Cutter(TextWindow& text, const std::string& name, ObjectSink& sink, std::size_t lines_before)
+      : text_(text), name_(name), sink_(sink), lines_before_(lines_before) {}
 
   base::Status run() {
-    for (char next = peek(); next != 0; next = peek()) {
-      if (next != '{' && next != '[') {
-        return foreignLine(name_, text_.line(at_), lineAt(text_.text(), at_));
-      }
-      if (!value({}, 0)) return failure();
-      done();
-    }
-    return text_.status().ok() ? base::Status() : text_.status().withPrefix(name_);
+    if (!value(0)) return failure();
+    done();
+    return {};
   }
 
  private:
-  struct Type {
-    std::string api_version;
-    std::string kind;
-  };
-
   // The next character that is not blank; 0 at the end.
   char peek() {
     for (;; ++at_) {
@@ -53,15 +43,14 @@ class Cutter {
   }
   // Everything up to here has been dealt with.
   void done() { text_.skip(std::exchange(at_, 0)); }
-  bool fail(const char* what) {
-    if (!problem_) problem_ = what;
+  bool fail(std::string what) {
+    if (problem_.empty()) problem_ = std::move(what);
     return false;
   }
   base::Status failure() {
     if (!text_.status().ok()) return text_.status().withPrefix(name_);
-    const bool cut = peek() == 0;
-    const char* what = problem_ ? *problem_ : cut ? kCutOff : "malformed JSON";
-    return base::invalid(fmt::format("{}:{}: {}", name_, text_.line(at_), what));
+    fail(peek() == 0 ? kCutOff : "malformed JSON, or no Kubernetes object");
+    return errorAt(name_, lines_before_ + text_.line(at_), problem_);
   }
 
   // The bytes of the value that begins here; 0: it has no end.
@@ -71,8 +60,8 @@ class Cutter {
       const std::size_t length = kubeapi::JsonScan::lengthOfValue(rest);
       // At the very end a number may go on.
       if (length > 0 && length < rest.size()) return length;
-      if (rest.size() > kLargestObject) {
-        fail(kTooLarge);
+      if (rest.size() > limits::kObjectBytes) {
+        fail(objectTooLarge());
         return 0;
       }
       // more() ends the view, also at the end of the text.
@@ -83,17 +72,17 @@ class Cutter {
     }
   }
 
-  // An object, a List or an array of them. `outer`: the type of objects that have none.
-  bool value(const Type& outer, int depth) {
+  // An object, a List or an array of them.
+  bool value(int depth) {
     if (depth > kDeepestList) return fail("lists are nested too deep");
-    return peek() == '[' ? elements(outer, depth) : object(outer, depth);
+    return peek() == '[' ? elements(depth) : object(depth);
   }
 
-  bool elements(const Type& type, int depth) {
+  bool elements(int depth) {
     if (!take('[')) return false;
     for (done(); !take(']'); done()) {
       take(',');
-      if (!value(type, depth + 1)) return false;
+      if (!value(depth + 1)) return false;
     }
     done();
     return true;
@@ -114,63 +103,87 @@ class Cutter {
     return value;
   }
 
-  bool object(const Type& outer, int depth) {
+  // Passes the value of a member.
+  bool member(std::string_view name, ObjectType& type) {
+    if (peek() == '"' && (name == "kind" || name == "apiVersion")) {
+      (name == "kind" ? type.kind : type.api_version) = text();
+      return problem_.empty();
+    }
+    const std::size_t size = length();
+    at_ += size;
+    return size > 0;
+  }
+
+  bool object(int depth) {
     if (!take('{')) return false;
     const std::size_t begin = at_ - 1;
-    Type type;
+    ObjectType type;
+    bool has_spec = false;
     while (!take('}')) {
       const auto name = key();
       if (!name) return false;
-      if (at_ - begin > kLargestObject) return fail(kTooLarge);
-      const char next = peek();
-      if (*name == "items" && next == '[') return elements(elementsOf(type), depth) && rest();
-      if (next == '"' && *name == "kind") {
-        type.kind = text();
-      } else if (next == '"' && *name == "apiVersion") {
-        type.api_version = text();
-      } else {
-        const std::size_t size = length();
-        if (size == 0) return false;
-        at_ += size;
-      }
+      if (*name == "items" && peek() == '[') return list(std::move(type), depth);
+      has_spec = has_spec || *name == "spec";
+      if (!member(*name, type)) return false;
+      if (at_ - begin > limits::kObjectBytes) return fail(objectTooLarge());
     }
-    if (type.kind.empty()) type = outer;
-    // An empty list of Go is null.
-    if (type.kind.ends_with("List")) return true;
-    take_(
-        {type.api_version, type.kind, text_.text().substr(begin, at_ - begin), text_.line(begin)});
+    // The items of an empty list of Go are null.
+    if (type.kind.ends_with("List") && !has_spec) {
+      sink_.beginList(type);
+      sink_.endList(type);
+      return true;
+    }
+    const std::string_view json = text_.text().substr(begin, at_ - begin);
+    if (nestedTooDeep(json)) {
+      at_ = begin;
+      return fail(valuesTooDeep());
+    }
+    sink_.object(type, json, lines_before_ + text_.line(begin));
     return true;
   }
 
-  // The members of a List behind its items.
-  bool rest() {
+  // From the items of a List to its end.
+  bool list(ObjectType type, int depth) {
+    sink_.beginList(type);
+    if (!elements(depth)) return false;
     for (; !take('}'); done()) {
-      if (!key()) return false;
-      peek();
-      const std::size_t size = length();
-      if (size == 0) return false;
-      at_ += size;
+      const auto name = key();
+      if (!name || !member(*name, type)) return false;
     }
+    sink_.endList(type);
     return true;
-  }
-
-  // What the API server lists has no type in its items: a PodList has Pods.
-  static Type elementsOf(Type list) {
-    if (list.kind.ends_with("List")) list.kind.resize(list.kind.size() - 4);
-    return list.kind.empty() ? Type() : list;
   }
 
   TextWindow& text_;
   const std::string& name_;
-  const TakeObject& take_;
+  ObjectSink& sink_;
+  const std::size_t lines_before_;
   std::size_t at_ = 0;  // in text_.text()
-  std::optional<const char*> problem_;
+  std::string problem_;
 };
 
 }  // namespace
 
-base::Status eachJsonObject(TextWindow& text, const std::string& name, const TakeObject& take) {
-  return Cutter(text, name, take).run();
+base::Status readJsonValue(TextWindow& text, const std::string& name, ObjectSink& sink,
+                           std::size_t lines_before) {
+  return Cutter(text, name, sink, lines_before).run();
+}
+
+bool nestedTooDeep(std::string_view json) {
+  using kubeapi::JsonBlocks;
+  JsonBlocks blocks;
+  std::array<char, JsonBlocks::kSize> last{};
+  std::int64_t depth = 0;
+  for (std::size_t at = 0; at < json.size(); at += JsonBlocks::kSize) {
+    const bool whole = json.size() - at >= JsonBlocks::kSize;
+    if (!whole) json.copy(last.data(), last.size(), at);
+    const auto [opening, closing] = blocks.next(whole ? &json[at] : last.data());
+    for (std::uint64_t rest = opening | closing; rest != 0; rest &= rest - 1) {
+      depth += ((opening >> std::countr_zero(rest)) & 1) != 0 ? 1 : -1;
+      if (std::cmp_greater(depth, limits::kDepth)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace stowage::simulation

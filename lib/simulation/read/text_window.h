@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
@@ -20,15 +21,19 @@ class TextWindow {
   // "-" is standard input.
   static base::Result<TextWindow> open(const std::string& path);
 
-  // Views of it end with the next call of more(), skip() or decode().
+  // Views of it end with the next call of a function that is not const.
   [[nodiscard]] std::string_view text() const { return std::string_view(text_).substr(begin_); }
   // Reads on, behind text(). False at the end of the text, and after a failure.
   bool more();
+  // The first `bytes` bytes of text(), for which it reads on. Fewer at the end of the text.
+  std::string_view head(std::size_t bytes);
   void skip(std::size_t bytes);
+  // Skips all up to the end of the next `mark`. False: the text ends without one.
+  bool skipPast(std::string_view mark);
   // The line of the first byte of text(), or of the byte `at` in it. Counted from 1.
   [[nodiscard]] std::size_t line(std::size_t at = 0) const;
 
-  // At the beginning: turns text in UTF-16 into UTF-8, and removes a byte-order mark.
+  // At the beginning: unpacks gzip, turns UTF-16 into UTF-8, and removes a byte-order mark.
   base::Status decode();
   // Why the text ends too early.
   [[nodiscard]] const base::Status& status() const { return status_; }
@@ -37,6 +42,7 @@ class TextWindow {
   std::string text_;
   std::size_t begin_ = 0;
   std::size_t lines_before_ = 0;
+  std::uint64_t bytes_read_ = 0;
   Source source_;  // empty: all of the text has been read
   base::Status status_;
 };

@@ -2,64 +2,71 @@
 
 #include <fmt/format.h>
 
-#include <utility>
+#include <algorithm>
+#include <unordered_map>
 
 #include "base/text.h"
 #include "config/object_reader.h"
 #include "config/yaml_number.h"
+#include "kubeapi/json_scan.h"
 
 namespace stowage::simulation {
-namespace {
 
-// Plain text that is no string (config::isText).
-void appendPlain(const std::string& text, std::string& out) {
-  if (const auto number = config::parseYamlNumber(text)) {
-    out += number->whole ? fmt::format("{}", *number->whole) : fmt::format("{}", number->value);
-    return;
-  }
-  const char first = text.front();
-  const bool is_true = first == 't' || first == 'T' || first == 'y' || first == 'Y' ||
-                       text == "on" || text == "On" || text == "ON";
-  out += is_true ? "true" : "false";
+std::string jsonOfScalar(const std::string& text, std::string_view tag) {
+  config::YamlNode node;
+  node.kind = config::YamlNode::Kind::kScalar;
+  node.text = text;
+  node.plain = tag == "?" || tag == "tag:yaml.org,2002:int" || tag == "tag:yaml.org,2002:float" ||
+               tag == "tag:yaml.org,2002:bool";
+  if (tag == "tag:yaml.org,2002:null" || (node.plain && text.empty())) return "null";
+  if (config::isText(node)) return base::jsonString(text);
+  if (const auto number = config::parseYamlNumber(text))
+    return number->whole ? fmt::format("{}", *number->whole) : fmt::format("{}", number->value);
+  const std::string word = base::lowerCase(text);
+  return word == "true" || word == "yes" || word == "on" ? "true" : "false";
 }
 
-// As deep as the tree, which its reader limits.
-// NOLINTNEXTLINE(misc-no-recursion)
-void append(const config::YamlNode& node, std::string& out) {
-  const char* separator = "";
-  switch (node.kind) {
-    case config::YamlNode::Kind::kNull:
-      out += "null";
-      return;
-    case config::YamlNode::Kind::kScalar:
-      config::isText(node) ? base::appendJsonString(out, node.text) : appendPlain(node.text, out);
-      return;
-    case config::YamlNode::Kind::kSequence:
-      out += '[';
-      for (const auto& item : node.items) {
-        out += std::exchange(separator, ",");
-        append(*item, out);
-      }
-      out += ']';
-      return;
-    case config::YamlNode::Kind::kMap:
-      out += '{';
-      for (const auto& member : node.members) {
-        out += std::exchange(separator, ",");
-        base::appendJsonString(out, member.key);
-        out += ':';
-        append(*member.value, out);
-      }
-      out += '}';
-      return;
-  }
+void YamlMap::add(std::string key, std::string json) {
+  bytes_ += key.size() + json.size() + std::string_view(R"("":,)").size();
+  members_.emplace_back(std::move(key), std::move(json));
 }
 
-}  // namespace
+// As go.yaml.in/yaml/v2 does it: merged members also replace those that stand before the `<<`.
+bool YamlMap::merge(std::string_view json) {
+  std::vector<std::string_view> maps;
+  if (json.starts_with('[')) {
+    for (kubeapi::JsonScan list(json); list.next();) maps.push_back(list.value());
+    std::ranges::reverse(maps);  // the first of a list counts
+  } else {
+    maps.push_back(json);
+  }
+  for (const std::string_view map : maps) {
+    if (!map.starts_with('{')) return false;
+    for (kubeapi::JsonScan members(map); members.next();)
+      add(std::string(members.key()), std::string(members.value()));
+  }
+  return true;
+}
 
-std::string jsonOf(const config::YamlNode& node) {
-  std::string out;
-  append(node, out);
+std::string YamlMap::text(std::string_view key) const {
+  const auto found = std::find_if(members_.rbegin(), members_.rend(),
+                                  [&](const auto& member) { return member.first == key; });
+  return found == members_.rend() ? "" : kubeapi::decodeJsonString(found->second).value_or("");
+}
+
+std::string YamlMap::json() const {
+  std::unordered_map<std::string_view, const std::string*> last;
+  for (const auto& [key, value] : members_) last[key] = &value;
+  std::string out = "{";
+  out.reserve(bytes_ + 2);
+  for (const auto& [key, value] : members_) {
+    if (last[key] != &value) continue;
+    if (out.size() > 1) out += ',';
+    base::appendJsonString(out, key);
+    out += ':';
+    out += value;
+  }
+  out += '}';
   return out;
 }
 

@@ -1,13 +1,34 @@
-// A YAML tree as JSON text, by the rules of sigs.k8s.io/yaml, with which kubectl reads manifests: a
-// plain 1 is a number, yes is a boolean, a quoted one is text. Pure function.
+// YAML values as JSON text, by the rules of sigs.k8s.io/yaml, with which kubectl reads manifests.
+// Private to lib/simulation/read. Value types and pure functions.
 #pragma once
 
+#include <cstddef>
 #include <string>
-
-#include "config/yaml_tree.h"
+#include <string_view>
+#include <utility>
+#include <vector>
 
 namespace stowage::simulation {
 
-std::string jsonOf(const config::YamlNode& node);
+// A plain 1 is a number, yes is a boolean, a quoted one is text. `tag`: as yaml-cpp reports it.
+std::string jsonOfScalar(const std::string& text, std::string_view tag);
+
+// Of the members of one name, the last one counts.
+class YamlMap {
+ public:
+  void add(std::string key, std::string json);
+  // The value of the key `<<`. False: it is neither a map nor a list of maps.
+  bool merge(std::string_view json);
+
+  // Empty: there is no such member, or it is no text.
+  [[nodiscard]] std::string text(std::string_view key) const;
+  [[nodiscard]] std::string json() const;
+  // About the size of json().
+  [[nodiscard]] std::size_t bytes() const { return bytes_; }
+
+ private:
+  std::vector<std::pair<std::string, std::string>> members_;
+  std::size_t bytes_ = 0;
+};
 
 }  // namespace stowage::simulation

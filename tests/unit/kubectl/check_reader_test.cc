@@ -73,12 +73,45 @@ TEST(CheckReaderTest, CommandsFollowTheVersionThatTheServerEmulates) {
   });
   EXPECT_EQ(CheckReader(api).read({}).server_minor, 36);
   base::ManualClock clock;
-  std::vector<std::string> remarks;
-  const auto snapshot = readCluster(api, clock, remarks, {});
+  const auto snapshot = readCluster(api, clock, "default");
   ASSERT_TRUE(snapshot.has_value()) << snapshot.error().message();
   EXPECT_EQ(snapshot->features.minor, 36);
   EXPECT_FALSE(snapshot->features.volume_limit_scaling) << "a gate of 1.37";
   EXPECT_TRUE(snapshot->features.counts_image_volumes) << "no gate guards it";
+}
+
+TEST(ClusterInputTest, SaysWhatTheServerRefusesAndTriesTheOwnNamespace) {
+  testing::ScriptedApiClient api;
+  api.otherwise([](const testing::AskedCall& call,
+                   const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+    const std::string path = call.path.substr(0, call.path.find('?'));
+    for (const char* refused : {"/poddisruptionbudgets", "/priorityclasses", "/persistentvolumes",
+                                "/api/v1/limitranges"}) {
+      if (path.ends_with(refused))
+        return tl::unexpected(testing::apiError(403, "Forbidden", "not for you"));
+    }
+    if (path == "/api/v1/pods")
+      return R"({"items": [{"metadata": {"name": "p"}, "spec": {"nodeName": "n1", "priority": ""}}]})";
+    if (path != "/api/v1/namespaces/shop/limitranges") return R"({"items": null})";
+    return call.path.ends_with("continue=x")
+               ? R"({"items": [{"metadata": {"name": "b"}}]})"
+               : R"({"metadata": {"continue": "x"}, "items": [{"metadata": {"name": "a"}}]})";
+  });
+  base::ManualClock clock;
+  const auto snapshot = readCluster(api, clock, "shop");
+  ASSERT_TRUE(snapshot.has_value()) << snapshot.error().message();
+  EXPECT_THAT(snapshot->admission, SizeIs(2));
+  using Effect = simulation::MissingInput::Effect;
+  const auto& missing = snapshot->input.missing;
+  ASSERT_THAT(missing, SizeIs(3));
+  EXPECT_EQ(missing[0].effect, Effect::kNoAnswer);
+  EXPECT_THAT(missing[0].message, HasSubstr("poddisruptionbudgets"));
+  EXPECT_EQ(missing[1].effect, Effect::kKeepsNodes);
+  EXPECT_THAT(missing[1].nodes, ::testing::ElementsAre(base::Symbol("n1")));
+  EXPECT_EQ(missing[2].effect, Effect::kNote);
+  EXPECT_EQ(missing[2].message,
+            "the API server refuses to list persistentvolumes, priorityclasses; and limitranges "
+            "outside namespace shop");
 }
 
 TEST(CheckReaderTest, RemembersWhatItMayNotRead) {

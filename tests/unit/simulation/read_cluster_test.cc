@@ -206,7 +206,8 @@ TEST(ReadCluster, NamesTheLineThatIsNotKubectls) {
       {"NAME   STATUS   AGE\nn1  Ready  1d\n", "begins a table; save what kubectl get prints"},
       {"", "all.txt is empty"},
       {" \n\n", "all.txt is empty"},
-      {std::string("\x1f\x8b\x08\0\0", 5), "all.txt is not text; unpack it"},
+      {std::string("\x1f\x8b\x08\0\0", 5), "all.txt: the gzip data is damaged or cut off"},
+      {std::string("BZh9\x01\0\0", 7), "all.txt is not text; unpack it"},
       {json.substr(0, json.size() / 2), "the text is cut off"},
       {yaml + "---\nkind: Pod\nmetadata:\n  name: [a\n", "all.txt:4"},
       {"{\"items\": [1, 2]}", "all.txt:1: malformed JSON"},
@@ -231,6 +232,32 @@ TEST(ReadCluster, SaysThatAFileIsCutOffWhereverItEnds) {
     const base::Status status = eachObject(file, "all.json", [](const ObjectText&) {});
     ASSERT_THAT(status.message(), HasSubstr("the text is cut off")) << size;
   }
+}
+
+TEST(ReadCluster, FindsTheKindsThatAreMissingOrMisspelt) {
+  const Read odd = read(R"([
+    {"metadata": {"name": "a"}, "status": {"allocatable": {}}},
+    {"kind": "node", "apiVersion": "v1", "metadata": {"name": "b"}},
+    {"kind": "Ndoe", "apiVersion": "v1", "metadata": {"name": "c"}, "status": {"allocatable": {}}},
+    {"kind": "Node", "metadata": {"name": "d"}},
+    {"kind": "Node", "apiVersion": "longhorn.io/v1", "metadata": {"name": "disk"}},
+    {"metadata": {"name": "cluster", "resourceVersion": "1",
+                  "selfLink": "/apis/config.openshift.io/v1/nodes/cluster"}},
+    {"metadata": {"name": "p"}, "spec": {"containers": []}},
+    {"kind": "Revision", "apiVersion": "serving.knative.dev/v1", "metadata": {"name": "r"},
+     "spec": {"containers": []}},
+    {"metadata": {"name": "web", "selfLink": "/apis/apps/v1/namespaces/default/replicasets/web"}},
+    {"kind": "PodDisruptionBudget", "apiVersion": "policy/v1beta1", "metadata": {"name": "old"}},
+    {"metadata": {"name": "what"}},
+    {"verbs": ["get"]}])");
+  ASSERT_TRUE(odd.status.ok()) << odd.status.message();
+  EXPECT_EQ(odd.objects.all<kubeapi::Node>().size(), 4U);
+  EXPECT_EQ(odd.objects.all<kubeapi::Pod>().size(), 1U);
+  EXPECT_EQ(odd.objects.all<kubeapi::ReplicaSet>().size(), 1U);
+  EXPECT_EQ(odd.objects.all<kubeapi::PodDisruptionBudget>().size(), 1U);
+  EXPECT_THAT(odd.report.misspelt, ElementsAre(Pair("Ndoe", "Node")));
+  EXPECT_EQ(odd.report.without_kind, 1U);
+  EXPECT_EQ(odd.report.first_without_kind, "all.txt:14");
 }
 
 TEST(ReadCluster, ReportsABrokenObjectAndTakesTheOthers) {
