@@ -6,14 +6,14 @@
 #include <unordered_set>
 #include <utility>
 
+#include "kubeapi/resources.h"
 #include "simulation/pod_creation.h"
 
 namespace stowage::simulation {
 namespace {
 
-constexpr std::size_t kFirstBatch = 64;
-constexpr std::size_t kLargestBatch = 4096;
-constexpr std::size_t kMostCopies = 100'000;
+constexpr std::size_t kMostCopiedPods = 100'000;
+constexpr std::size_t kCopiesPerProgress = 256;
 
 // What is added again and again to see how much fits.
 using Unit = std::vector<Workload>;
@@ -23,12 +23,6 @@ std::vector<kubeapi::PodPtr> podsOf(const std::vector<Workload>& workloads) {
   for (const Workload& workload : workloads)
     pods.insert(pods.end(), workload.pods.begin(), workload.pods.end());
   return pods;
-}
-
-void createClaimsAndPods(VirtualCluster& cluster, const ClusterObjects& objects,
-                         const Workload& workload) {
-  for (const auto& claim : workload.claims) createClaim(cluster, objects, claim);
-  for (const auto& pod : workload.pods) createPod(cluster, objects, pod, workload.ephemeral);
 }
 
 // The next one of a single workload is like its last pod.
@@ -71,61 +65,156 @@ Workload copyOf(const Workload& workload, std::size_t number) {
   return copy;
 }
 
-void countMore(VirtualCluster& cluster, const ClusterObjects& objects, const Unit& unit,
-               const Progress& progress, Fit& fit) {
-  const std::size_t pods = podsOf(unit).size();
-  std::unordered_map<Symbol, std::size_t> copies;  // by uid of the pod
-  for (std::size_t batch = kFirstBatch; fit.more < kMostCopies;
-       batch = std::min(batch * 2, kLargestBatch)) {
-    copies.clear();
-    for (std::size_t i = 0; i < batch; ++i) {
-      for (const Workload& workload : unit) {
-        const Workload copy = copyOf(workload, fit.more + i);
-        createClaimsAndPods(cluster, objects, copy);
-        for (const auto& pod : copy.pods) copies.emplace(pod->meta.uid, i);
-      }
+// The cluster with all that the manifest brings, except for pods and claims.
+ClusterObjects objectsWith(const Snapshot& snapshot, const std::vector<Workload>& workloads) {
+  ClusterObjects objects = snapshot.objects;
+  std::unordered_set<const kubeapi::Pod*> waiting;
+  for (const Workload& workload : workloads) {
+    for (const scheduling::ResourceChange& change : workload.objects)
+      std::visit([&](const auto& each) { objects.put(each.after); }, change);
+    for (const auto& pod : workload.replaced) {
+      if (pod->spec.node_name.empty()) waiting.insert(pod.get());
     }
-    std::vector<std::size_t> placed(batch);
-    for (const PodResult& result : cluster.schedule()) {
-      const auto found = copies.find(result.pod->meta.uid);
-      if (found == copies.end()) continue;
-      if (!result.node.empty()) {
-        ++placed[found->second];
-      } else if (fit.limit.empty()) {
-        fit.limit = result.message;
-      }
-    }
-    const auto whole = static_cast<std::size_t>(std::count(placed.begin(), placed.end(), pods));
-    fit.more += whole;
-    if (whole < batch) return;
-    if (progress) progress("copies placed", fit.more, kMostCopies);
   }
-  fit.more_than_that = true;
+  objects.removeWhere<kubeapi::Pod>([&](const auto& pod) { return waiting.contains(&pod); });
+  return objects;
 }
 
-// Places the workloads; returns the results of their pods, in their order.
-std::vector<PodResult> place(VirtualCluster& cluster, const ClusterObjects& objects,
-                             const std::vector<Workload>& workloads) {
-  std::vector<PodResult> results;
-  std::unordered_map<Symbol, std::size_t> places;
-  for (const Workload& workload : workloads) {
-    for (const auto& pod : workload.replaced)
-      cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{pod, nullptr});
-    for (const scheduling::ResourceChange& change : workload.controllers)
-      std::visit([&](const auto& each) { cluster.apply(each); }, change);
-    for (const auto& claim : workload.shared_claims) createClaim(cluster, objects, claim);
-    createClaimsAndPods(cluster, objects, workload);
-    for (const auto& pod : workload.pods) {
-      places.emplace(pod->meta.uid, results.size());
-      results.push_back({pod, {}, {}});
+bool asksForNoMore(const kubeapi::Pod& pod, const kubeapi::Pod& old) {
+  const auto had = kubeapi::podRequests(old, kubeapi::RequestSource::kSpec).amounts;
+  const auto asks = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec).amounts;
+  return std::ranges::all_of(asks, [&](const auto& amount) {
+    return std::ranges::any_of(had, [&](const auto& each) {
+      return each.first == amount.first && each.second >= amount.second;
+    });
+  });
+}
+
+// The pods of the workload. One that is no larger than its predecessor is nominated for that node.
+// Otherwise a manifest that changes nothing could lose its room to pods that are placed earlier.
+std::vector<kubeapi::PodPtr> succeeding(const Workload& workload) {
+  std::vector<kubeapi::PodPtr> pods = workload.pods;
+  if (workload.replaced.empty()) return pods;
+  std::unordered_map<Symbol, kubeapi::PodPtr> namesakes;
+  for (const auto& pod : pods) namesakes[pod->meta.name];
+  std::vector<kubeapi::PodPtr> others;
+  for (const auto& old : workload.replaced) {
+    if (old->spec.node_name.empty()) continue;
+    Symbol name = old->meta.name;
+    if (workload.per_node && !pods.empty() && !pods.front()->meta.owners.empty())
+      name = pods.front()->meta.owners.back().name.str() + "-" + old->spec.node_name.str();
+    if (namesakes.contains(name)) {
+      namesakes[name] = old;
+    } else if (!workload.per_node) {
+      others.push_back(old);
     }
   }
-  for (PodResult& result : cluster.schedule()) {
-    const auto place = places.find(result.pod->meta.uid);
-    if (place != places.end()) results[place->second] = std::move(result);
+  std::size_t next = 0;
+  for (kubeapi::PodPtr& pod : pods) {
+    kubeapi::PodPtr old = namesakes[pod->meta.name];
+    if (old == nullptr && next < others.size()) old = others[next++];
+    if (old == nullptr || !asksForNoMore(*pod, *old)) continue;
+    auto nominated = std::make_shared<kubeapi::Pod>(*pod);
+    nominated->status.nominated_node = old->spec.node_name;
+    pod = std::move(nominated);
   }
-  return results;
+  return pods;
 }
+
+// A cluster to which workloads are added. The objects outlive it.
+class FitTrial {
+ public:
+  FitTrial(const ClusterObjects& objects, bool all_classes, const VirtualClusterOptions& options)
+      : objects_(objects), cluster_(objects, options), volumes_(objects, all_classes) {
+    cluster_.schedule();  // pods that wait already
+    preempted_before_ = cluster_.preempted().size();
+  }
+
+  // Returns the results of their pods, in their order.
+  std::vector<PodResult> place(const std::vector<Workload>& workloads) {
+    std::vector<PodResult> results;
+    std::unordered_map<Symbol, std::size_t> places;
+    for (const Workload& workload : workloads) {
+      createClaims(workload.shared_claims);
+      if (!workload.refusal.empty()) {
+        for (const auto& pod : workload.pods)
+          results.push_back({pod, {}, "the API server would refuse it: " + workload.refusal});
+        continue;
+      }
+      for (const auto& pod : workload.replaced) {
+        if (!pod->spec.node_name.empty()) remove(pod);
+      }
+      createClaims(workload.claims);
+      for (const auto& pod : succeeding(workload)) {
+        createPod(cluster_, objects_, pod, workload.ephemeral, &volumes_);
+        places.emplace(pod->meta.uid, results.size());
+        results.push_back({pod, {}, {}});
+      }
+    }
+    waiting_.clear();
+    for (PodResult& result : cluster_.schedule()) {
+      if (const auto place = places.find(result.pod->meta.uid); place != places.end()) {
+        results[place->second] = std::move(result);
+      } else if (result.node.empty() && result.pod->status.nominated_node.empty()) {
+        waiting_.push_back(result.pod);
+      }
+    }
+    return results;
+  }
+
+  // Copy after copy: of several at once, the pods of higher priority would take all the room.
+  void countMore(const Unit& unit, const Progress& progress, Fit& fit) {
+    // They have had their chance, and would be looked at again for each copy.
+    for (const auto& pod : std::exchange(waiting_, {})) remove(pod);
+    std::size_t pods = 0;
+    std::size_t bytes = 0;
+    for (const Workload& workload : unit) {
+      pods += workload.pods.size();
+      if (!workload.pods.empty()) bytes += workload.pods.size() * bytesOf(*workload.pods.front());
+    }
+    if (pods == 0 || bytes == 0) return;
+    fit.counted_more = true;
+    const std::size_t most =
+        std::max<std::size_t>(std::min(kMostCopiedPods / pods, kMostNewBytes / bytes), 1);
+    for (; fit.more < most; ++fit.more) {
+      if (progress && fit.more % kCopiesPerProgress == kCopiesPerProgress - 1)
+        progress("copies placed", fit.more, most);
+      Unit copy;
+      for (const Workload& workload : unit) copy.push_back(copyOf(workload, fit.more));
+      for (const PodResult& result : place(copy)) {
+        if (!result.node.empty()) continue;
+        fit.limit = result.message;
+        return;
+      }
+    }
+    fit.more_than_that = true;
+  }
+
+  // For the workloads.
+  [[nodiscard]] std::vector<kubeapi::PodPtr> preempted() const {
+    const auto& all = cluster_.preempted();
+    return {all.begin() + static_cast<std::ptrdiff_t>(preempted_before_), all.end()};
+  }
+
+ private:
+  // A claim that exists stays as it is, with its volume.
+  void createClaims(const std::vector<kubeapi::PersistentVolumeClaimPtr>& claims) {
+    for (const auto& claim : claims) {
+      if (objects_.find<kubeapi::PersistentVolumeClaim>(claim->meta.ns, claim->meta.name) ==
+          nullptr)
+        createClaim(cluster_, volumes_, claim);
+    }
+  }
+  void remove(const kubeapi::PodPtr& pod) {
+    cluster_.apply(kubeapi::ObjectChange<kubeapi::Pod>{pod, nullptr});
+  }
+
+  const ClusterObjects& objects_;
+  VirtualCluster cluster_;
+  VolumeController volumes_;
+  std::size_t preempted_before_ = 0;
+  std::vector<kubeapi::PodPtr> waiting_;  // of the cluster, after the last place()
+};
 
 std::size_t unplacedIn(const std::vector<PodResult>& results) {
   return static_cast<std::size_t>(std::count_if(
@@ -137,27 +226,25 @@ std::size_t unplacedIn(const std::vector<PodResult>& results) {
 Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const Policy* policy,
         const Progress& progress) {
   VirtualClusterOptions options = optionsFor(snapshot, policy, podsOf(workloads));
+  const ClusterObjects objects = objectsWith(snapshot, workloads);
+  const bool all_classes = !snapshot.objects.all<kubeapi::StorageClass>().empty();
   std::vector<Workload> scalable = workloads;
   std::erase_if(scalable, [](const Workload& each) { return each.per_node; });
   Fit fit;
   fit.counts_copies = scalable.size() > 1;
-  VirtualCluster cluster(snapshot.objects, options);
-  cluster.schedule();  // pods that wait already
-  fit.pods = place(cluster, snapshot.objects, workloads);
-  fit.unplaced = unplacedIn(fit.pods);
-  if (fit.unplaced == 0) {
-    const Unit unit = unitOf(std::move(scalable));
-    fit.counted_more = !podsOf(unit).empty();
-    if (fit.counted_more) countMore(cluster, snapshot.objects, unit, progress, fit);
-    return fit;
+  {
+    FitTrial trial(objects, all_classes, options);
+    fit.pods = trial.place(workloads);
+    fit.unplaced = unplacedIn(fit.pods);
+    if (fit.unplaced == 0) {
+      trial.countMore(unitOf(std::move(scalable)), progress, fit);
+      return fit;
+    }
   }
   options.preemption = true;
-  VirtualCluster with_preemption(snapshot.objects, options);
-  with_preemption.schedule();
-  const std::size_t before = with_preemption.preempted().size();
-  fit.unplaced_after_preemption = unplacedIn(place(with_preemption, snapshot.objects, workloads));
-  const auto& preempted = with_preemption.preempted();
-  fit.preempted.assign(preempted.begin() + static_cast<std::ptrdiff_t>(before), preempted.end());
+  FitTrial trial(objects, all_classes, options);
+  fit.unplaced_after_preemption = unplacedIn(trial.place(workloads));
+  fit.preempted = trial.preempted();
   return fit;
 }
 

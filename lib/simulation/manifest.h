@@ -1,5 +1,5 @@
-// Manifest: what files for `kubectl apply` ask of the scheduler. Their PriorityClasses and
-// PersistentVolumeClaims count for the workloads of all the files, in any order. Not thread safe.
+// Manifest: what files for `kubectl apply` ask of the scheduler. Their classes, claims, volumes
+// and autoscalers count for the workloads of all the files, in any order. Not thread safe.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace stowage::simulation {
 
 struct Manifest {
   std::vector<Workload> workloads;
-  std::vector<std::string> notes;  // what the answer leaves out, a line each
+  std::vector<std::string> notes;  // what the answer assumes or leaves out, a line each
 };
 
 // `name` is what errors call the text. Fails when nothing in it asks for pods.
 base::Result<Manifest> readManifest(TextWindow& text, const std::string& name,
                                     const ManifestOptions& options);
-// "-" is standard input.
+// Files and folders. "-" is standard input.
 base::Result<Manifest> readManifestFiles(const std::vector<std::string>& paths,
                                          const ManifestOptions& options);
 

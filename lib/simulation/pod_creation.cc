@@ -4,7 +4,6 @@
 #include <memory>
 
 #include "scheduling/volumes/volume_needs.h"
-#include "simulation/virtual_volumes.h"
 
 namespace stowage::simulation {
 namespace {
@@ -25,15 +24,18 @@ kubeapi::PersistentVolumeClaimPtr ephemeralClaim(const kubeapi::Pod& pod, const 
 
 }  // namespace
 
-void createClaim(VirtualCluster& cluster, const ClusterObjects& objects,
+void createClaim(VirtualCluster& cluster, VolumeController& volumes,
                  const kubeapi::PersistentVolumeClaimPtr& claim) {
-  const BoundClaim bound = newClaim(objects, claim);
+  const BoundClaim bound = volumes.create(claim).bound;
   if (bound.volume.after != nullptr) cluster.apply(bound.volume);
   cluster.apply(bound.claim);
 }
 
 void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kubeapi::PodPtr& pod,
-               const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates) {
+               const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates,
+               VolumeController* volumes) {
+  VolumeController provisioner(objects);
+  if (volumes == nullptr) volumes = &provisioner;
   for (const kubeapi::PodVolume& volume : pod->spec.volumes) {
     if (volume.kind != kubeapi::PodVolume::Kind::kEphemeral) continue;
     const Symbol name = scheduling::claimNameOf(*pod, volume);
@@ -44,7 +46,7 @@ void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kub
       return each->meta.name == volume.name;
     });
     const auto& like = given != templates.end() ? *given : old;
-    if (like != nullptr) createClaim(cluster, objects, ephemeralClaim(*pod, name, *like));
+    if (like != nullptr) createClaim(cluster, *volumes, ephemeralClaim(*pod, name, *like));
   }
   cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{nullptr, pod});
 }

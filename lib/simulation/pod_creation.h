@@ -5,16 +5,19 @@
 #include <vector>
 
 #include "simulation/virtual_cluster.h"
+#include "simulation/virtual_volumes.h"
 
 namespace stowage::simulation {
 
 // With its volume, unless its storage class waits for the pod.
-void createClaim(VirtualCluster& cluster, const ClusterObjects& objects,
+void createClaim(VirtualCluster& cluster, VolumeController& volumes,
                  const kubeapi::PersistentVolumeClaimPtr& claim);
 
 // With a new claim for each ephemeral volume: like the one of `templates` that has the volume's
-// name, or else like the claim of the pod's predecessor, which is deleted.
+// name, or else like the claim of the pod's predecessor, which is deleted. Without `volumes`, no
+// claim gets a free volume before its pod is scheduled.
 void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kubeapi::PodPtr& pod,
-               const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates = {});
+               const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates = {},
+               VolumeController* volumes = nullptr);
 
 }  // namespace stowage::simulation

@@ -1,8 +1,9 @@
-// What the cluster does when the scheduler has chosen a node for a pod whose claims are not bound:
-// it binds the claim to the chosen volume, or provisions one that the node can use. Pure functions.
+// What the cluster does with a claim that is not bound: it binds the claim to a free volume, or
+// provisions one. For some classes it waits until the scheduler has chosen a node. Not thread safe.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "scheduling/ports.h"
 #include "simulation/cluster_objects.h"
@@ -19,8 +20,32 @@ struct BoundClaim {
 BoundClaim bindClaim(const ClusterObjects& objects, const scheduling::VolumeWrite& write,
                      const std::string& version);
 
-// A new claim as it is when its pod is scheduled: unless its storage class waits for the pod, the
-// cluster has provisioned a volume by then. Of a class that is not known, any node can use it.
-BoundClaim newClaim(const ClusterObjects& objects, const kubeapi::PersistentVolumeClaimPtr& claim);
+// Source of the semantics: kubernetes pkg/controller/volume/persistentvolume, v1.37.3.
+class VolumeController {
+ public:
+  struct NewClaim {
+    BoundClaim bound;
+    std::string note;  // why it never binds, or what was assumed
+  };
+
+  // Only provisions. `objects` outlive it.
+  explicit VolumeController(const ClusterObjects& objects) : objects_(objects) {}
+  // Also binds the free volumes of `objects`. `all_classes`: other classes do not exist.
+  VolumeController(const ClusterObjects& objects, bool all_classes);
+
+  // A new claim as it is when its pod is scheduled. If its class may exist, but is not known, it
+  // gets a volume that any node can use.
+  NewClaim create(const kubeapi::PersistentVolumeClaimPtr& claim);
+
+ private:
+  kubeapi::PersistentVolumePtr takeVolume(const kubeapi::PersistentVolumeClaim& claim);
+
+  const ClusterObjects& objects_;
+  bool all_classes_ = false;
+  std::vector<kubeapi::PersistentVolumePtr> free_;  // reserved ones first, then the smallest
+};
+
+// The newest class that is marked as the default. Empty: there is none.
+Symbol defaultStorageClass(const ClusterObjects& objects);
 
 }  // namespace stowage::simulation

@@ -1,51 +1,53 @@
-// Workload: the pods that a Pod, Deployment, ReplicaSet, StatefulSet, DaemonSet, Job or CronJob
-// asks for, as the API server and its controllers would create them. Not thread safe.
+// Workload: pods that a manifest asks for, as the API server would create them, and what comes with
+// them. Value type.
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/status.h"
 #include "kubeapi/pod.h"
 #include "kubeapi/storage.h"
+#include "simulation/apply/admission.h"
 #include "simulation/read/object_texts.h"
 #include "simulation/snapshot.h"
 
 namespace stowage::simulation {
 
+// Of one manifest. Kubernetes supports that many pods in a cluster.
+inline constexpr std::size_t kMostNewPods = 150'000;
+inline constexpr std::size_t kMostNewBytes = std::size_t{1} << 30;
+
 struct Workload {
   std::string name;  // "Deployment default/web"
   std::vector<kubeapi::PodPtr> pods;
   std::vector<kubeapi::PersistentVolumeClaimPtr> claims;  // of claim templates
-  // Its ReplicaSet or StatefulSet, whose pods default spreading keeps apart.
-  std::vector<scheduling::ResourceChange> controllers = {};
+  // What else the scheduler reads: its controller, and the manifest's volumes, classes and so on.
+  std::vector<scheduling::ResourceChange> objects = {};
   bool per_node = false;                       // a DaemonSet: there cannot be more of its pods
-  std::vector<kubeapi::PodPtr> replaced = {};  // of the DaemonSet that has its name today
+  std::vector<kubeapi::PodPtr> replaced = {};  // of the workload that has its name today
   // Claim templates of the pods' ephemeral volumes. Each has the name of its volume.
   std::vector<kubeapi::PersistentVolumeClaimPtr> ephemeral = {};
-  // Claims of the manifest that the pods name. Further pods use the same ones.
+  // Claims that are objects of the manifest. Further pods use the same ones.
   std::vector<kubeapi::PersistentVolumeClaimPtr> shared_claims = {};
+  std::string refusal = {};  // why the API server creates none of the pods; empty: it does
   std::vector<std::string> notes = {};
 };
 
-// Values of PriorityClasses by name; "" is the global default. The last of a name counts.
-using Priorities = std::vector<std::pair<std::string, std::int32_t>>;
-// Adds a PriorityClass, or a list of them. What cannot be read is left out.
-void readPriorityClasses(std::string_view json, Priorities& priorities);
-
 struct ManifestOptions {
   std::string ns = "default";  // of objects that name none
+  bool recursive = false;      // also read the folders in a folder
   std::string storage_class;   // of claims that name none; empty: there is no default class
-  Priorities priorities;
-  std::size_t most_pods = 100'000;          // of one workload
+  Admission admission;
+  // What is left of the limits.
+  std::size_t most_pods = kMostNewPods;
+  std::size_t most_bytes = kMostNewBytes;
   const ClusterObjects* cluster = nullptr;  // null: it has no objects
-  // Other kinds. nullopt: they are not workloads, and are left out.
+  // Kinds that the caller knows. nullopt: the object is none of them.
   std::function<std::optional<base::Result<Workload>>(const ObjectText&, const ManifestOptions&)>
       other;
 };
@@ -53,17 +55,22 @@ struct ManifestOptions {
 // What the cluster would fill in. The snapshot outlives the options.
 ManifestOptions manifestOptions(const Snapshot& snapshot);
 
-// nullopt: the object is no workload. A CronJob counts as one of its Jobs.
-std::optional<base::Result<Workload>> readWorkload(const ObjectText& object,
-                                                   const ManifestOptions& options);
+// About the memory of the pod and of its claims.
+std::size_t bytesOf(const kubeapi::Pod& pod);
+// kResourceExhausted: that many pods of `bytes` each are beyond the limits.
+base::Status checkLimits(std::size_t pods, std::size_t bytes, const ManifestOptions& options);
 
-// Adds what the pods of a workload have in common, from the JSON of one: `ephemeral` and `notes`.
-base::Status describePods(std::string_view json, const ManifestOptions& options,
-                          Workload& workload);
-
-// A pod or claim that somebody creates with this JSON, with the defaults of the API server.
-base::Result<kubeapi::PodPtr> podFromJson(std::string_view json, const ManifestOptions& options);
-base::Result<kubeapi::PersistentVolumeClaimPtr> claimFromJson(std::string_view json,
-                                                              const ManifestOptions& options);
+// The pod of a Pod or a template, after admission. Sets `ephemeral`, `refusal` and `notes`.
+base::Result<kubeapi::Pod> admittedPod(const JsonField& pod, const std::string& ns,
+                                       const ManifestOptions& options, Workload& workload);
+// Such a pod as it is stored, once it has all its labels.
+kubeapi::PodPtr storedPod(kubeapi::Pod pod, const Symbol& name, const Symbol& uid);
+// The claim of a PersistentVolumeClaim or a template, after admission. Sets `refusal`.
+base::Result<kubeapi::PersistentVolumeClaim> admittedClaim(const JsonField& claim,
+                                                           const std::string& ns,
+                                                           const ManifestOptions& options,
+                                                           Workload& workload);
+kubeapi::PersistentVolumeClaimPtr storedClaim(kubeapi::PersistentVolumeClaim claim,
+                                              const Symbol& name);
 
 }  // namespace stowage::simulation

@@ -30,9 +30,9 @@ base::Result<simulation::Workload> workloadOfGroup(const simulation::ObjectText&
   workload.name = "StatefulGroup " + kubeapi::objectKey(group.meta);
   const auto shards = static_cast<std::size_t>(std::max(group.spec.shards, 0));
   const auto replicas = static_cast<std::size_t>(std::max(group.spec.replicas, 0));
-  if (shards * replicas > options.most_pods)
-    return base::fail(base::invalid(fmt::format("{} pods are too many; at most {} are tried",
-                                                shards * replicas, options.most_pods)));
+  if (base::Status fits = simulation::checkLimits(shards * replicas, 0, options); !fits.ok())
+    return base::fail(fits);
+  const std::string ns = group.meta.ns.str();
   const int voters = statefulgroup::wantedVoters(group.spec);
   for (int shard = 0; shard < group.spec.shards; ++shard) {
     for (int i = 0; i < group.spec.replicas; ++i) {
@@ -43,18 +43,24 @@ base::Result<simulation::Workload> workloadOfGroup(const simulation::ObjectText&
       inputs.shards = group.spec.shards;
       inputs.replicas = group.spec.replicas;
       const std::string json = statefulgroup::renderPod(inputs);
-      auto pod = simulation::podFromJson(json, options);
+      const simulation::JsonField fields(json);
+      auto pod = simulation::admittedPod(fields, ns, options, workload);
       if (!pod) return base::fail(pod.error());
       if (workload.pods.empty()) {
-        if (base::Status status = simulation::describePods(json, options, workload); !status.ok())
-          return base::fail(status);
+        base::Status fits =
+            simulation::checkLimits(shards * replicas, simulation::bytesOf(*pod), options);
+        if (!fits.ok()) return base::fail(fits);
       }
-      workload.pods.push_back(std::move(*pod));
+      const std::string name = fields["metadata"]["name"].text();
+      workload.pods.push_back(
+          simulation::storedPod(std::move(*pod), name, fmt::format("new/{}/{}", ns, name)));
       for (const auto& from : group.spec.claim_templates) {
-        auto claim = simulation::claimFromJson(
-            statefulgroup::renderClaim(group, names, from, replica).json, options);
+        const std::string claim_json = statefulgroup::renderClaim(group, names, from, replica).json;
+        const simulation::JsonField rendered(claim_json);
+        auto claim = simulation::admittedClaim(rendered, ns, options, workload);
         if (!claim) return base::fail(claim.error());
-        workload.claims.push_back(std::move(*claim));
+        workload.claims.push_back(
+            simulation::storedClaim(std::move(*claim), rendered["metadata"]["name"].text()));
       }
     }
   }

@@ -1,10 +1,6 @@
 #include "cmd/kubectl-stowage/simulate/manifest_input.h"
 
-#include <fmt/format.h>
-
-#include <nlohmann/json.hpp>
-#include <set>
-
+#include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/simulate/group_workload.h"
 
 namespace stowage::kubectl {
@@ -17,37 +13,37 @@ std::optional<base::Result<simulation::Workload>> otherWorkload(
   return workloadOfGroup(object, options);
 }
 
+std::string refuseUrl(const std::string& path) {
+  if (!path.starts_with("http://") && !path.starts_with("https://")) return {};
+  return "URLs are not read; run: curl -fsSL URL | kubectl stowage simulate -f -";
+}
+
+std::string refuseKustomize(const std::string& folder) {
+  return "Kustomize is not built in; run: kubectl kustomize " + folder +
+         " | kubectl stowage simulate -f -";
+}
+
 }  // namespace
 
 void ManifestInput::addFlags(CLI::App& app) {
   app.add_option("-f,--filename", paths_,
-                 "manifest of Pods, Deployments, StatefulSets, DaemonSets, Jobs, CronJobs or "
-                 "StatefulGroups; repeatable")
+                 "files or folders as for kubectl apply; - is standard input; repeatable")
       ->type_name("PATH")
-      ->allow_extra_args(false);
+      ->check(CLI::Validator(refuseUrl, ""));
+  app.add_flag("-R,--recursive", recursive_, "with -f: also read the folders in a folder")
+      ->check(program::trueOrFalse());
+  app.add_option("-k,--kustomize", "not built in: pipe `kubectl kustomize` into -f -")
+      ->type_name("FOLDER")
+      ->check(CLI::Validator(refuseKustomize, ""));
 }
 
 base::Result<simulation::Manifest> ManifestInput::load(const simulation::Snapshot& snapshot,
                                                        const std::string& ns) const {
   simulation::ManifestOptions options = simulation::manifestOptions(snapshot);
   if (!ns.empty()) options.ns = ns;
+  options.recursive = recursive_;
   options.other = otherWorkload;
-  auto manifest = simulation::readManifestFiles(paths_, options);
-  if (!manifest) return manifest;
-  std::set<std::string> namespaces;
-  for (const simulation::Workload& workload : manifest->workloads) {
-    if (!workload.pods.empty()) namespaces.insert(workload.pods.front()->meta.ns.str());
-  }
-  const nlohmann::json::json_pointer at("/metadata/namespace");
-  for (const simulation::AdmissionObject& each : snapshot.admission) {
-    const auto object = nlohmann::json::parse(each.json, nullptr, false);
-    if (!object.contains(at) || !object[at].is_string()) continue;
-    if (!namespaces.contains(object[at].get<std::string>())) continue;
-    manifest->notes.push_back(fmt::format(
-        "namespace {} has a {}, which may refuse these pods; the simulation does not apply it",
-        object[at].get<std::string>(), each.kind));
-  }
-  return manifest;
+  return simulation::readManifestFiles(paths_, options);
 }
 
 }  // namespace stowage::kubectl

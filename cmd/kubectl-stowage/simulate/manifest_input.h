@@ -19,6 +19,7 @@ class ManifestInput {
 
  private:
   std::vector<std::string> paths_;
+  bool recursive_ = false;
 };
 
 }  // namespace stowage::kubectl

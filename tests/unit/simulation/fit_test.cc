@@ -210,9 +210,9 @@ apiVersion: batch/v1
 metadata: {name: nightly}
 spec: {jobTemplate: {spec: {parallelism: 2, template: {spec: {containers: [{name: c}]}}}}}
 ---
-kind: Rollout
-apiVersion: argoproj.io/v1alpha1
-spec: {template: {spec: {containers: [{name: c}]}}}
+kind: Prometheus
+apiVersion: monitoring.coreos.com/v1
+spec: {containers: [{name: c}]}
 ---
 kind: ConfigMap
 apiVersion: v1
@@ -220,7 +220,8 @@ apiVersion: v1
   ASSERT_EQ(read.workloads.size(), 1U);
   EXPECT_EQ(read.workloads[0].name, "CronJob default/nightly");
   EXPECT_EQ(read.workloads[0].pods.size(), 2U);
-  EXPECT_THAT(read.notes, ElementsAre(HasSubstr("Rollout is left out")));
+  EXPECT_THAT(read.notes, ElementsAre(HasSubstr("controllers create: Prometheus"),
+                                      HasSubstr("without requests")));
 }
 
 TEST(Manifest, MakesPodsAndClaimsOfAStatefulSetAndAJob) {

@@ -1,0 +1,26 @@
+// RunningPods: finds the pods that a workload has in a cluster today. Thread safe. The objects
+// outlive it.
+#pragma once
+
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "simulation/cluster_objects.h"
+
+namespace stowage::simulation {
+
+class RunningPods {
+ public:
+  explicit RunningPods(const ClusterObjects& cluster);
+
+  // Without pods that have ended or are being deleted. A CronJob has none: its next Job adds pods.
+  [[nodiscard]] std::vector<kubeapi::PodPtr> of(const std::string& kind, const std::string& ns,
+                                                const std::string& name) const;
+
+ private:
+  const ClusterObjects& cluster_;
+  std::unordered_map<std::string, std::vector<kubeapi::PodPtr>> by_owner_;
+};
+
+}  // namespace stowage::simulation
