@@ -1,6 +1,7 @@
 #include "scheduling/algorithm/nominated_pods.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "scheduling/cache/trial.h"
 
@@ -23,13 +24,18 @@ bool yieldsToAny(const kubeapi::Pod& pod, const std::vector<kubeapi::PodPtr>& no
                      [&](const auto& each) { return yieldsTo(pod, *each); });
 }
 
+void putNominatedOn(Trial& trial, const Attempt& attempt, NodeIndex node,
+                    const std::vector<kubeapi::PodPtr>& nominated) {
+  for (const kubeapi::PodPtr& pod : nominated) {
+    if (yieldsTo(attempt.pod, *pod)) trial.putOn(pod, node);
+  }
+}
+
 FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profile,
                                   const Attempt& attempt, NodeIndex node,
                                   const std::vector<kubeapi::PodPtr>& nominated) {
   Trial trial(view.cache);
-  for (const kubeapi::PodPtr& pod : nominated) {
-    if (yieldsTo(attempt.pod, *pod)) trial.putOn(pod, node);
-  }
+  putNominatedOn(trial, attempt, node, nominated);
   return profile.checkNow(attempt, node);
 }
 
@@ -57,6 +63,14 @@ std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, Prof
   std::sort(blocked.begin(), blocked.end(),
             [](const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; });
   return blocked;
+}
+
+FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
+                               const Attempt& attempt, NodeIndex node) {
+  Trial trial(view.cache);
+  putNominatedOn(trial, attempt, node, view.nominator.on(view.cache.nodeAt(node).name));
+  PodInspection found = profile.inspectNode(attempt, {}, node);
+  return found.nodes.empty() ? FilterFacts() : std::move(found.nodes.front().facts);
 }
 
 }  // namespace stowage::scheduling

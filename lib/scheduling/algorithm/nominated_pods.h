@@ -20,4 +20,8 @@ placement::FilterResult checkWithNominated(const ClusterView& view, ProfileRunne
 std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, ProfileRunner& profile,
                                                    const Attempt& attempt);
 
+// The facts of the filters about a node that blockedByNominations() lists, with its nominated pods.
+FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
+                               const Attempt& attempt, placement::NodeIndex node);
+
 }  // namespace stowage::scheduling

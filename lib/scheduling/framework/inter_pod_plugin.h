@@ -14,9 +14,15 @@
 #include "placement/cluster_state.h"
 #include "placement/filter_result.h"
 #include "scheduling/framework/cluster_event.h"
+#include "scheduling/framework/filter_facts.h"
 #include "scheduling/shapes/shape.h"
 
 namespace stowage::scheduling {
+
+struct DescribedNode {
+  placement::NodeIndex index = placement::kNoNode;
+  FilterFacts* facts = nullptr;
+};
 
 class InterPodFilter {
  public:
@@ -34,6 +40,13 @@ class InterPodFilter {
   // Whether a waiting pod that this filter rejected may fit after the event (queueing hint).
   [[nodiscard]] virtual bool queueingHint(const kubeapi::Pod& pod,
                                           const ClusterEvent& event) const = 0;
+
+  // For explanations, as in FilterPlugin. describe() needs no prepare().
+  [[nodiscard]] virtual ReasonCode reasonCode(const placement::FilterResult& /*result*/) const {
+    return ReasonCode::kOther;
+  }
+  virtual void describe(const kubeapi::Pod& /*pod*/, const Shape& /*shape*/,
+                        std::span<const DescribedNode> /*nodes*/) {}
 };
 
 class InterPodScore {

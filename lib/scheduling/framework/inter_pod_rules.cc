@@ -97,6 +97,11 @@ void InterPodRules::inspectScores(std::span<const NodeIndex> nodes,
   }
 }
 
+void InterPodRules::describe(const Attempt& attempt, const Shape& shape,
+                             std::span<const DescribedNode> nodes) {
+  for (const Filter& filter : filters_) filter.plugin->describe(attempt.pod, shape, nodes);
+}
+
 const InterPodFilter* InterPodRules::filterOf(std::uint8_t rule) const {
   for (const Filter& filter : filters_) {
     if (filter.rule == rule) return filter.plugin.get();

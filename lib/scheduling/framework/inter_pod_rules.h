@@ -53,6 +53,9 @@ class InterPodRules {
   void inspectScores(std::span<const placement::NodeIndex> nodes,
                      std::vector<ScoreFinding>& findings);
 
+  // Lets each filter add its facts about these nodes.
+  void describe(const Attempt& attempt, const Shape& shape, std::span<const DescribedNode> nodes);
+
   // The filter behind a rule; nullptr when that rule is node-local.
   [[nodiscard]] const InterPodFilter* filterOf(std::uint8_t rule) const;
   [[nodiscard]] PluginSet queueingHints(const kubeapi::Pod& pod, const ClusterEvent& event) const;

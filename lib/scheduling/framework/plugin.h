@@ -16,6 +16,7 @@
 #include "placement/filter_result.h"
 #include "placement/shape_cache.h"
 #include "scheduling/framework/cluster_event.h"
+#include "scheduling/framework/filter_facts.h"
 #include "scheduling/shapes/shape.h"
 
 namespace stowage::scheduling {
@@ -53,6 +54,15 @@ class FilterPlugin {
   [[nodiscard]] virtual EventSet events() const = 0;
   // Whether a pod that this filter rejected may fit after the event (upstream: queueing hint).
   [[nodiscard]] virtual bool queueingHint(const Shape& shape, const ClusterEvent& event) const = 0;
+
+  // For explanations. A plugin without these two is explained by its reasons() alone.
+
+  [[nodiscard]] virtual ReasonCode reasonCode(const placement::FilterResult& /*result*/) const {
+    return ReasonCode::kOther;
+  }
+  // Sets the plugin's part of `facts`, whether or not check() accepts the node.
+  virtual void describe(const Shape& /*shape*/, const NodeView& /*node*/,
+                        FilterFacts& /*facts*/) const {}
 
   // The rest makes decisions cheaper. A plugin may leave it out.
 

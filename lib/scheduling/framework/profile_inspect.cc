@@ -1,5 +1,6 @@
 // The side of ProfileRunner that tells everything about one pod (inspection.h).
 #include <algorithm>
+#include <bit>
 
 #include "scheduling/framework/profile_runner.h"
 #include "scheduling/report/inspection.h"
@@ -18,46 +19,69 @@ std::int64_t weightOf(const Profile& profile, std::string_view score) {
   return 0;
 }
 
-std::string namesOf(PluginSet set) {
-  std::string names;
-  for (PluginId id = 0; id < knownPlugins().size(); ++id) {
-    if ((set & bitOf(id)) == 0) continue;
-    if (!names.empty()) names += ",";
-    names += knownPlugins()[id].name;
-  }
-  return names;
-}
-
 }  // namespace
 
-bool ProfileRunner::inspectPreFilter(const Attempt& attempt, PodInspection& found) {
+bool ProfileRunner::inspectPreFilter(const Attempt& attempt, std::span<const NodeIndex> nodes,
+                                     PodInspection& found) {
   const Shape& shape = shapes_.at(attempt.shape);
+  NodeFinding finding;
   auto why = preFilter(attempt);
-  if (!why && namesNodes(shape) && shape.required_nodes.conflicting()) why = explain(attempt);
+  if (!why && namesNodes(shape) && shape.required_nodes.conflicting()) {
+    why = explain(attempt);
+    finding.code = ReasonCode::kNodeAffinity;
+  }
   if (!why) return false;
-  found.pre_filter =
-      PodInspection::PreFilter{namesOf(why->unschedulable_plugins), why->unresolvable, why->reason};
+  finding.fit = why->unresolvable ? Fit::kUnresolvable : Fit::kUnschedulable;
+  finding.plugin_id = static_cast<PluginId>(std::countr_zero(why->unschedulable_plugins));
+  finding.plugin = knownPlugins()[*finding.plugin_id].name;
+  finding.reasons = {why->reason};
+  found.pre_filter = PodInspection::PreFilter{finding.plugin, why->unresolvable, why->reason};
   found.message = why->message;
+  for (const NodeIndex node : nodes)
+    found.pre_filter->nodes.emplace_back(finding).node = cache_.state().nodeName(node);
+  addFacts(attempt, nodes, found.pre_filter->nodes);
   return true;
+}
+
+void ProfileRunner::addFacts(const Attempt& attempt, std::span<const NodeIndex> nodes,
+                             std::vector<NodeFinding>& findings) {
+  const Shape& shape = shapes_.at(attempt.shape);
+  std::vector<DescribedNode> rejected;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (findings[i].fit == Fit::kFits) continue;
+    rejected.push_back({nodes[i], &findings[i].facts});
+    const NodeView view = cache_.view(cache_.nodeAt(nodes[i]));
+    for (std::size_t rule = 0; rule < filters_.size(); ++rule) {
+      if ((shape.active_filters >> rule & 1) != 0)
+        filters_[rule].plugin->describe(shape, view, findings[i].facts);
+    }
+  }
+  if (!rejected.empty()) peers_.describe(attempt, shape, rejected);
 }
 
 PodInspection ProfileRunner::inspectNode(const Attempt& attempt,
                                          std::span<const NodeFilterResult> blocked,
                                          NodeIndex node) {
   PodInspection found;
-  if (inspectPreFilter(attempt, found)) return found;
+  const std::span<const NodeIndex> nodes(&node, node == placement::kNoNode ? 0 : 1);
+  if (inspectPreFilter(attempt, nodes, found)) return found;
   decidedBeforehand();
-  if (node == placement::kNoNode) return found;
+  if (nodes.empty()) return found;
   const NodeFilterResult* kept = findNode(blocked, node);
   found.nodes.push_back(findingOf(shapes_.at(attempt.shape), node,
                                   kept != nullptr ? kept->result : checkNow(attempt, node)));
+  addFacts(attempt, nodes, found.nodes);
   return found;
 }
 
 PodInspection ProfileRunner::inspect(const Attempt& attempt,
                                      std::span<const NodeFilterResult> blocked) {
   PodInspection found;
-  if (inspectPreFilter(attempt, found)) return found;
+  std::vector<NodeIndex> nodes;
+  for (NodeIndex node = 0; node < cache_.state().slots(); ++node) {
+    if (cache_.state().present(node)) nodes.push_back(node);
+  }
+  if (inspectPreFilter(attempt, nodes, found)) return found;
   const Shape& shape = shapes_.at(attempt.shape);
   const placement::Choice choice = bestNode(attempt, blocked);
   if (choice.node == placement::kNoNode) {
@@ -72,8 +96,7 @@ PodInspection ProfileRunner::inspect(const Attempt& attempt,
   std::vector<NodeIndex> feasible;
   peers_.prepare(attempt, shape);
   const auto results = cached_results_->verdicts(attempt.shape);
-  for (NodeIndex node = 0; node < results.size(); ++node) {
-    if (!cache_.state().present(node)) continue;
+  for (const NodeIndex node : nodes) {
     const NodeFilterResult* kept = findNode(blocked, node);
     const FilterResult result =
         kept != nullptr ? kept->result : peers_.combined(results[node], node, evaluations_.filters);
@@ -85,6 +108,7 @@ PodInspection ProfileRunner::inspect(const Attempt& attempt,
     found.scores[i].terms = scores_[i]->describe(shape, cache_.view(cache_.nodeAt(choice.node)));
   peers_.inspectScores(feasible, found.scores);
   inspectSelection(attempt, blocked, feasible, found);
+  addFacts(attempt, nodes, found.nodes);
   return found;
 }
 
@@ -94,7 +118,15 @@ NodeFinding ProfileRunner::findingOf(const Shape& shape, NodeIndex node,
   finding.node = cache_.state().nodeName(node);
   finding.fit = result.fit;
   if (result.fit == Fit::kFits) return finding;
-  if (result.rule != kNotNamedRule) finding.plugin = filter_names_[result.rule];
+  if (result.rule == kNotNamedRule) {
+    finding.code = ReasonCode::kNotNamed;
+  } else {
+    const LocalFilter& filter = filters_[result.rule];
+    finding.plugin = filter_names_[result.rule];
+    finding.plugin_id = filter.id;
+    finding.code = filter.plugin != nullptr ? filter.plugin->reasonCode(result)
+                                            : peers_.filterOf(result.rule)->reasonCode(result);
+  }
   ReasonCounts reasons;
   countReasons(shape, node, result, 1, reasons);
   for (const auto& [reason, count] : reasons) finding.reasons.push_back(reason);

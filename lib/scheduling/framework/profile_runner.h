@@ -162,8 +162,12 @@ class ProfileRunner final : private placement::NodeRules {
                     const placement::FilterResult& result, std::size_t times, ReasonCounts& counts);
   Explanation explainNamed(const Attempt& attempt, const Shape& shape,
                            std::span<const NodeFilterResult> blocked);
-  // True: the pod is rejected before any node is checked, and `found` says why.
-  bool inspectPreFilter(const Attempt& attempt, PodInspection& found);
+  // True: the pod is rejected before any node is checked, and `found` says why, also for `nodes`.
+  bool inspectPreFilter(const Attempt& attempt, std::span<const placement::NodeIndex> nodes,
+                        PodInspection& found);
+  // Sets the facts of the findings that are rejections; `nodes` are their slots.
+  void addFacts(const Attempt& attempt, std::span<const placement::NodeIndex> nodes,
+                std::vector<NodeFinding>& findings);
   NodeFinding findingOf(const Shape& shape, placement::NodeIndex node,
                         const placement::FilterResult& result);
   std::vector<ScoreFinding> localScores(ShapeId id,

@@ -50,6 +50,11 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
         options.only_node.empty()
             ? profile.inspect(attempt, blocked)
             : profile.inspectNode(attempt, blocked, view.cache.state().findNode(options.only_node));
+    for (NodeFinding& finding : found.nodes) {
+      const placement::NodeIndex node = view.cache.state().findNode(finding.node);
+      if (findNode(blocked, node) != nullptr)
+        finding.facts = factsWithNominated(view, profile, attempt, node);
+    }
   }
   found.avoided = outcomes.avoidedBy(workloadOf(pod), view.clock.now());
   profile.shapes().release(shape);

@@ -11,6 +11,8 @@
 #include "base/symbols.h"
 #include "kubeapi/pod.h"
 #include "placement/filter_result.h"
+#include "scheduling/framework/filter_facts.h"
+#include "scheduling/framework/plugin_id.h"
 
 namespace stowage::scheduling {
 
@@ -19,6 +21,9 @@ struct NodeFinding {
   placement::Fit fit = placement::Fit::kFits;
   std::string plugin;  // that rejected it; empty: none did, or the node was not checked
   std::vector<std::string> reasons;
+  std::optional<PluginId> plugin_id = {};  // of `plugin`
+  ReasonCode code = ReasonCode::kOther;    // of `reasons`
+  FilterFacts facts = {};                  // empty if the node fits
 };
 
 // One score's values, in the order of the feasible nodes in PodInspection::nodes.
@@ -50,6 +55,8 @@ struct PodInspection {
     std::string plugin;
     bool unresolvable = false;
     std::string message;
+    // The same as a finding for each node, with the facts that the filters have about the node.
+    std::vector<NodeFinding> nodes = {};
   };
   std::optional<PreFilter> pre_filter;
   std::vector<NodeFinding> nodes;

@@ -47,9 +47,7 @@ TaintResult judge(const std::vector<Toleration>& tolerations,
                   const std::vector<kubeapi::Taint>& taints) {
   TaintResult result;
   for (const kubeapi::Taint& taint : taints) {
-    const bool hard =
-        taint.effect == TaintEffect::kNoSchedule || taint.effect == TaintEffect::kNoExecute;
-    if (hard && !isTolerated(taint, tolerations)) result.tolerated = false;
+    if (keepsAway(taint, tolerations)) result.tolerated = false;
     if (taint.effect == TaintEffect::kPreferNoSchedule && !isTolerated(taint, tolerations)) {
       ++result.not_preferred;
     }
@@ -74,6 +72,12 @@ std::vector<Toleration> tolerationsOf(const kubeapi::Pod& pod,
 
 bool isTolerated(const kubeapi::Taint& taint, const std::vector<Toleration>& tolerations) {
   return kubeapi::tolerates(tolerations, taint, kubeapi::ComparisonOperators::kOn);
+}
+
+bool keepsAway(const kubeapi::Taint& taint, const std::vector<Toleration>& tolerations) {
+  const bool hard =
+      taint.effect == TaintEffect::kNoSchedule || taint.effect == TaintEffect::kNoExecute;
+  return hard && !isTolerated(taint, tolerations);
 }
 
 ShapeSpec shapeSpecOf(const kubeapi::Pod& pod, bool with_images,

@@ -53,6 +53,8 @@ std::size_t hashOfRules(const ShapeSpec& spec);
 
 // By the tolerations of a ShapeSpec.
 bool isTolerated(const kubeapi::Taint& taint, const std::vector<kubeapi::Toleration>& tolerations);
+// The taint is NoSchedule or NoExecute, and not tolerated.
+bool keepsAway(const kubeapi::Taint& taint, const std::vector<kubeapi::Toleration>& tolerations);
 
 struct VolumeFacts;
 

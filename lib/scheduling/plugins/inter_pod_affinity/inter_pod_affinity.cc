@@ -144,6 +144,12 @@ std::string_view InterPodAffinity::reason(const FilterResult& result) const {
   }
 }
 
+ReasonCode InterPodAffinity::reasonCode(const FilterResult& result) const {
+  if (result.reasons == kAffinity) return ReasonCode::kPodAffinity;
+  return result.reasons == kAntiAffinity ? ReasonCode::kPodAntiAffinity
+                                         : ReasonCode::kExistingAntiAffinity;
+}
+
 // ---- score ----
 
 void InterPodAffinityScore::add(const Symbol& topology_key, const SparseCounts& counts,

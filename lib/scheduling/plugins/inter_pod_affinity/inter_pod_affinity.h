@@ -32,6 +32,7 @@ class InterPodAffinity final : public InterPodFilter {
   [[nodiscard]] placement::FilterResult check(placement::NodeIndex node,
                                               std::uint8_t rule) const override;
   [[nodiscard]] std::string_view reason(const placement::FilterResult& result) const override;
+  [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& result) const override;
   [[nodiscard]] EventSet events() const override;
   [[nodiscard]] bool queueingHint(const kubeapi::Pod& pod,
                                   const ClusterEvent& event) const override;

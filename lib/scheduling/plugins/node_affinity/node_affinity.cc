@@ -58,6 +58,20 @@ void NodeAffinity::reasons(const Shape&, const NodeView&, const placement::Filte
                        : "node(s) didn't match Pod's node affinity/selector");
 }
 
+ReasonCode NodeAffinity::reasonCode(const placement::FilterResult& result) const {
+  return result.reasons == kEnforced ? ReasonCode::kProfileAffinity : ReasonCode::kNodeAffinity;
+}
+
+void NodeAffinity::describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const {
+  const kubeapi::Labels& labels = node.node.meta.labels;
+  for (const auto& [key, value] : shape.spec.node_selector) {
+    kubeapi::SelectorRequirement entry{key, kubeapi::SelectorOperator::kIn, {value}};
+    if (!kubeapi::matches(entry, labels)) facts.node_selector.push_back(std::move(entry));
+  }
+  facts.node_affinity = !shape.required_nodes.matchesTerms(labels, node.info.name);
+  facts.profile_affinity = !added_.matches(labels, node.info.name);
+}
+
 EventSet NodeAffinity::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeLabel}};

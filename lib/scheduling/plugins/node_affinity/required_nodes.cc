@@ -78,6 +78,10 @@ bool RequiredNodes::matches(const kubeapi::Labels& labels, const Symbol& node_na
     const Symbol* found = labels.find(key);
     if (found == nullptr || !(*found == value)) return false;
   }
+  return matchesTerms(labels, node_name);
+}
+
+bool RequiredNodes::matchesTerms(const kubeapi::Labels& labels, const Symbol& node_name) const {
   if (!has_terms_) return true;
   return std::any_of(terms_.begin(), terms_.end(), [&](const Term& term) {
     if (term.never) return false;

@@ -21,6 +21,9 @@ class RequiredNodes {
   // Nothing is required: every node matches.
   [[nodiscard]] bool empty() const { return node_selector_.empty() && !has_terms_; }
   [[nodiscard]] bool matches(const kubeapi::Labels& labels, const base::Symbol& node_name) const;
+  // The same without the nodeSelector.
+  [[nodiscard]] bool matchesTerms(const kubeapi::Labels& labels,
+                                  const base::Symbol& node_name) const;
 
   // When every term names its nodes (daemon sets): only these can match. nullopt: any may.
   [[nodiscard]] const std::optional<std::unordered_set<base::Symbol>>& nodeNames() const {

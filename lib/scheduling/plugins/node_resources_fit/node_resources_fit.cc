@@ -118,6 +118,23 @@ void NodeResourcesFit::reasons(const Shape& shape, const NodeView& node,
   }
 }
 
+void NodeResourcesFit::describe(const Shape& shape, const NodeView& node,
+                                FilterFacts& facts) const {
+  const auto add = [&](ResourceId resource, std::int64_t asked) {
+    facts.resources.push_back(
+        {node.state.resourceName(resource), asked,
+         std::max<std::int64_t>(node.state.free(resource, node.info.index), 0),
+         node.state.allocatable(resource, node.info.index)});
+  };
+  for (const Amount& amount : shape.fit_requests->amounts().amounts)
+    add(amount.resource, amount.value);
+  for (const auto& [name, value] : shape.fit_requests->absent())
+    facts.resources.push_back({name, value, 0, 0});
+  std::sort(facts.resources.begin(), facts.resources.end(),
+            [](const ResourceFact& a, const ResourceFact& b) { return a.resource < b.resource; });
+  add(placement::kPods, 1);
+}
+
 EventSet NodeResourcesFit::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeAllocatable},

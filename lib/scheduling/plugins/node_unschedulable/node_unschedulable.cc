@@ -25,6 +25,11 @@ void NodeUnschedulable::reasons(const Shape&, const NodeView&, const placement::
   out.emplace_back("node(s) were unschedulable");
 }
 
+void NodeUnschedulable::describe(const Shape& /*shape*/, const NodeView& node,
+                                 FilterFacts& facts) const {
+  facts.cordoned = node.node.unschedulable;
+}
+
 EventSet NodeUnschedulable::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeTaint}};

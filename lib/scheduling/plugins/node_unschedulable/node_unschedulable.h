@@ -14,6 +14,10 @@ class NodeUnschedulable final : public FilterPlugin {
                                               std::uint8_t rule) const override;
   void reasons(const Shape& shape, const NodeView& node, const placement::FilterResult& result,
                std::vector<std::string>& out) const override;
+  [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& /*result*/) const override {
+    return ReasonCode::kCordoned;
+  }
+  void describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const override;
   [[nodiscard]] EventSet events() const override;
   [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
 };

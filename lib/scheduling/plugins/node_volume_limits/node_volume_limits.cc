@@ -175,6 +175,10 @@ void NodeVolumeLimits::reasons(const Shape& shape, const NodeView& /*node*/,
   }
 }
 
+ReasonCode NodeVolumeLimits::reasonCode(const placement::FilterResult& result) const {
+  return result.reasons == kTooMany ? ReasonCode::kVolumeLimit : ReasonCode::kOther;
+}
+
 EventSet NodeVolumeLimits::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd},

@@ -91,8 +91,8 @@ bool PodTopologySpread::prepare(const kubeapi::Pod& pod, const Shape& shape) {
   return true;
 }
 
-void PodTopologySpread::prepareGate(const SpreadConstraint& constraint, const Shape& shape,
-                                    Gate& gate) {
+std::int64_t PodTopologySpread::prepareGate(const SpreadConstraint& constraint, const Shape& shape,
+                                            Gate& gate) {
   const auto& of = gate.domains->of();
   const std::size_t domains = gate.domains->size();
   const auto& counting = nodes_.counting(constraint, shape);
@@ -112,11 +112,12 @@ void PodTopologySpread::prepareGate(const SpreadConstraint& constraint, const Sh
     least = std::min(least, counts_[domain]);
   }
   if (eligible < constraint.min_domains) least = 0;
+  const std::int64_t added = (constraint.self ? 1 : 0) - least;
   gate.closed.resize(domains);
   for (std::size_t domain = 0; domain < domains; ++domain) {
-    const std::int64_t skew = counts_[domain] + (constraint.self ? 1 : 0) - least;
-    gate.closed[domain] = skew > constraint.max_skew ? 1 : 0;
+    gate.closed[domain] = counts_[domain] + added > constraint.max_skew ? 1 : 0;
   }
+  return added;
 }
 
 FilterResult PodTopologySpread::check(NodeIndex node, std::uint8_t rule) const {
@@ -133,6 +134,10 @@ std::string_view PodTopologySpread::reason(const FilterResult& result) const {
   return result.reasons == kMissingLabel
              ? "node(s) didn't match pod topology spread constraints (missing required label)"
              : "node(s) didn't match pod topology spread constraints";
+}
+
+ReasonCode PodTopologySpread::reasonCode(const FilterResult& result) const {
+  return result.reasons == kMissingLabel ? ReasonCode::kNoTopologyLabel : ReasonCode::kSkew;
 }
 
 }  // namespace stowage::scheduling

@@ -45,6 +45,9 @@ class PodTopologySpread final : public InterPodFilter {
   [[nodiscard]] placement::FilterResult check(placement::NodeIndex node,
                                               std::uint8_t rule) const override;
   [[nodiscard]] std::string_view reason(const placement::FilterResult& result) const override;
+  [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& result) const override;
+  void describe(const kubeapi::Pod& pod, const Shape& shape,
+                std::span<const DescribedNode> nodes) override;
   [[nodiscard]] EventSet events() const override;
   [[nodiscard]] bool queueingHint(const kubeapi::Pod& pod,
                                   const ClusterEvent& event) const override;
@@ -54,7 +57,12 @@ class PodTopologySpread final : public InterPodFilter {
     const KeyDomains* domains = nullptr;
     std::vector<std::uint8_t> closed;  // by domain: one more pod would exceed maxSkew
   };
-  void prepareGate(const SpreadConstraint& constraint, const Shape& shape, Gate& gate);
+  // Fills counts_, too. Returns what the count of a domain needs added to give its skew.
+  std::int64_t prepareGate(const SpreadConstraint& constraint, const Shape& shape, Gate& gate);
+  // After prepareGate(). Sets in `common` what holds for all nodes.
+  std::vector<SpreadDomain> countDomains(const kubeapi::Pod& pod, const Shape& shape,
+                                         SpreadConstraint constraint, const KeyDomains& keys,
+                                         SpreadViolation& common);
 
   PeerIndex& peers_;
   const SpreadRules rules_;

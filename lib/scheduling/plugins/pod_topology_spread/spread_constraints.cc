@@ -5,8 +5,6 @@
 namespace stowage::scheduling {
 namespace {
 
-using kubeapi::TaintEffect;
-
 // Requires the pod's own values of the named labels. Labels that it lacks are ignored.
 void addLabelKeys(kubeapi::LabelSelector& selector, const std::vector<Symbol>& keys,
                   const kubeapi::Labels& labels) {
@@ -52,11 +50,8 @@ std::vector<kubeapi::TopologySpreadConstraint> systemDefaults() {
 
 bool toleratesAll(const std::vector<kubeapi::Toleration>& tolerations,
                   const std::vector<kubeapi::Taint>& taints) {
-  return std::all_of(taints.begin(), taints.end(), [&](const kubeapi::Taint& taint) {
-    const bool hard =
-        taint.effect == TaintEffect::kNoSchedule || taint.effect == TaintEffect::kNoExecute;
-    return !hard || isTolerated(taint, tolerations);
-  });
+  return std::none_of(taints.begin(), taints.end(),
+                      [&](const kubeapi::Taint& taint) { return keepsAway(taint, tolerations); });
 }
 
 }  // namespace

@@ -30,6 +30,12 @@ void TaintToleration::reasons(const Shape&, const NodeView&, const placement::Fi
   out.emplace_back("node(s) had untolerated taint(s)");
 }
 
+void TaintToleration::describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const {
+  for (const kubeapi::Taint& taint : node.node.taints) {
+    if (keepsAway(taint, shape.spec.tolerations)) facts.taints.push_back(taint);
+  }
+}
+
 EventSet TaintToleration::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeTaint}};
@@ -39,12 +45,9 @@ bool TaintToleration::queueingHint(const Shape& shape, const ClusterEvent& event
   if (event.node == nullptr) return false;
   if (check(shape, *event.node, 0).fit != placement::Fit::kFits) return false;
   if (event.old_node == nullptr) return true;
-  return std::any_of(event.old_node->taints.begin(), event.old_node->taints.end(),
-                     [&](const kubeapi::Taint& taint) {
-                       return (taint.effect == kubeapi::TaintEffect::kNoSchedule ||
-                               taint.effect == kubeapi::TaintEffect::kNoExecute) &&
-                              !isTolerated(taint, shape.spec.tolerations);
-                     });
+  return std::any_of(
+      event.old_node->taints.begin(), event.old_node->taints.end(),
+      [&](const kubeapi::Taint& taint) { return keepsAway(taint, shape.spec.tolerations); });
 }
 
 std::int64_t TaintTolerationScore::score(const Shape& shape, const NodeView& node) {

@@ -82,6 +82,22 @@ void VolumeBinding::reasons(const Shape& shape, const NodeView& /*node*/,
   }
 }
 
+ReasonCode VolumeBinding::reasonCode(const placement::FilterResult& result) const {
+  if ((result.reasons & kVolumeNodeConflict) != 0) return ReasonCode::kVolumeAffinity;
+  if ((result.reasons & kVolumeNoMatch) != 0) return ReasonCode::kNoVolume;
+  return (result.reasons & kVolumeNoSpace) != 0 ? ReasonCode::kNoStorage : ReasonCode::kOther;
+}
+
+void VolumeBinding::describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const {
+  const kubeapi::CsiNodePtr csi = cache_.storage().csiNode(node.info.name);
+  for (const BoundClaim& bound : volumeFactsOf(cache_.storage(), shape).bound) {
+    if (bound.volume.object != nullptr &&
+        reachOf(bound.volume, {node.info.name, node.node.meta.labels, csi.get()}) ==
+            Reach::kElsewhere)
+      facts.unreachable_claims.push_back(bound.claim.name);
+  }
+}
+
 EventSet VolumeBinding::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeLabel},

@@ -124,6 +124,11 @@ void VolumeRestrictions::reasons(const Shape& shape, const NodeView& /*node*/,
   }
 }
 
+ReasonCode VolumeRestrictions::reasonCode(const placement::FilterResult& result) const {
+  if (result.reasons == kDiskConflict) return ReasonCode::kDiskInUse;
+  return result.reasons == kExclusiveInUse ? ReasonCode::kClaimInUse : ReasonCode::kOther;
+}
+
 EventSet VolumeRestrictions::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd},

@@ -86,6 +86,10 @@ void VolumeZone::reasons(const Shape& shape, const NodeView& /*node*/,
   }
 }
 
+ReasonCode VolumeZone::reasonCode(const placement::FilterResult& result) const {
+  return result.reasons == kConflict ? ReasonCode::kVolumeZone : ReasonCode::kOther;
+}
+
 EventSet VolumeZone::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeLabel},
