@@ -1,5 +1,5 @@
 // ExplainCommand: `explain POD`: why a pod is pending, or why it is on its node, and what would
-// help.
+// help. Without POD: the pending pods.
 #pragma once
 
 #include <string>
@@ -7,6 +7,7 @@
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/command.h"
 #include "cmd/kubectl-stowage/scheduler_endpoint.h"
+#include "explain/pod_selection.h"
 
 namespace stowage::kubectl {
 
@@ -19,11 +20,15 @@ class ExplainCommand final : public Command {
   int run(Session& session) override;
 
  private:
+  base::Result<simulation::Snapshot> load(Session& session);
   base::Result<explain::Explanation> explainInMemory(Session& session);
+  int listPending(Session& session);
 
   ClusterInput input_;
   SchedulerEndpoint scheduler_;
-  std::string pod_;
+  std::string pod_;  // as it was typed; empty: list the pending pods
+  explain::PodReference reference_;
+  bool all_namespaces_ = false;
   bool as_kube_ = false;  // by kube-scheduler's rules, whatever the pod's scheduler is
   bool json_ = false;
 };

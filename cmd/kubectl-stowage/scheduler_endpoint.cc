@@ -6,11 +6,13 @@
 
 #include "base/metric_sink.h"
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/group_reader.h"
 #include "explain/explanation_json.h"
 #include "k8sclient/config/proxy_environment.h"
 #include "k8sclient/config/sessions.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "k8sclient/transport/server_url.h"
+#include "kubeapi/decode.h"
 #include "program/cluster.h"
 #include "program/command_line.h"
 #include "serving/access_review.h"
@@ -42,6 +44,19 @@ std::string adviceAboutScheduler(const k8sclient::ApiError& error) {
   if (error.http_status == 0 && error.message.find("certificate") != std::string::npos)
     return "; name the authority of its certificate with --scheduler-ca";
   return {};
+}
+
+// The scheduler answers about pods only, so the API server has to name those of a workload.
+base::Result<explain::SelectedPod> podOfWorkload(Session& session,
+                                                 const explain::PodReference& reference,
+                                                 const std::string& ns) {
+  const auto api = session.connect();
+  if (!api) return base::fail(api.error());
+  const auto answer = (*api)->get(k8sclient::resourcePath({"", "v1", "pods"}, ns), {}, {});
+  if (!answer) return base::fail(failed("listing the pods of namespace " + ns, answer.error()));
+  const auto page = kubeapi::Decoder<kubeapi::Pod>().list(*answer);
+  if (!page) return base::fail(page.error().withPrefix("listing pods"));
+  return explain::selectPod(page->items, reference, ns);
 }
 
 }  // namespace
@@ -82,25 +97,36 @@ base::Result<k8sclient::ClientConfig> SchedulerEndpoint::configWith(std::string 
   return config;
 }
 
-base::Result<explain::Explanation> SchedulerEndpoint::explainPod(Session& session,
-                                                                 const std::string& pod,
-                                                                 bool as_kube) const {
+base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
+    Session& session, const explain::PodReference& reference, bool as_kube) const {
   const Connection& connection = session.connection();
-  auto user = k8sclient::loadClientConfig(connection.kubeconfig, k8sclient::processEnvironment(),
-                                          connection.context);
+  const auto user = session.clientConfig();
   if (!user) return base::fail(user.error());
+  if (!connection.impersonate.user.empty())
+    return base::fail(base::invalid(
+        "the scheduler answers for the user of the token; leave out --as or --scheduler-url"));
   k8sclient::initializeCpprest(2);
   const auto config = tokenOfUser(*user, session.clock()).and_then([this](std::string token) {
     return configWith(std::move(token));
   });
   if (!config) return base::fail(config.error());
-  k8sclient::RestOptions rest;
-  rest.user_agent = k8sclient::userAgent("kubectl-stowage");
-  const auto client = program::connect(*config, rest, session.clock(), base::nullMetricSink());
+  const auto client =
+      program::connect(*config, session.restOptions(), session.clock(), base::nullMetricSink());
   if (!client) return base::fail(client.error());
+  const std::string& ns = !reference.ns.empty()    ? reference.ns
+                          : !connection.ns.empty() ? connection.ns
+                                                   : user->ns;
+  std::string pod = reference.name;
+  std::string selected;
+  if (reference.kind != "Pod") {
+    const auto one = podOfWorkload(session, reference, ns);
+    if (!one) return base::fail(one.error());
+    pod = one->pod->meta.name.str();
+    selected = one->why;
+  }
   k8sclient::CallOptions options;
   options.timeout = std::chrono::seconds(60);
-  options.query = {{"namespace", connection.ns.empty() ? user->ns : connection.ns}, {"pod", pod}};
+  options.query = {{"namespace", ns}, {"pod", pod}};
   if (as_kube) options.query.emplace_back("scheduler", "kube");
   const auto answer = (*client)->get("/explain", options, {});
   if (!answer)
@@ -109,6 +135,7 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(Session& sessio
                                                        adviceAboutScheduler(answer.error())));
   auto found = explain::explanationFromJson(*answer);
   if (!found) return base::fail(found.error().withPrefix(url_));
+  found->selected = std::move(selected);
   return found;
 }
 

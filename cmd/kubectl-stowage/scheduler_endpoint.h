@@ -7,6 +7,7 @@
 
 #include "cmd/kubectl-stowage/command.h"
 #include "explain/explanation.h"
+#include "explain/pod_selection.h"
 #include "k8sclient/config/client_config.h"
 
 namespace stowage::kubectl {
@@ -19,7 +20,8 @@ class SchedulerEndpoint {
   // After parsing: what is wrong and what to type instead. Empty: nothing.
   [[nodiscard]] std::string settle() const;
 
-  base::Result<explain::Explanation> explainPod(Session& session, const std::string& pod,
+  base::Result<explain::Explanation> explainPod(Session& session,
+                                                const explain::PodReference& reference,
                                                 bool as_kube) const;
 
  private:

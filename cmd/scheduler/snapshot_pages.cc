@@ -53,6 +53,7 @@ std::optional<simulation::Snapshot> SnapshotPages::takeSnapshot(bool replay) {
   // After the state: a pod that is deleted in between must not come back from the informer.
   simulation::Snapshot snapshot = simulation::snapshotOf(std::move(*state), sources_.objects());
   snapshot.taken = clock_.wallNow();
+  snapshot.input.source = "the scheduler";
   snapshot.feature_gates = changedGates(sources_.gates, snapshot.features.minor);
   return snapshot;
 }

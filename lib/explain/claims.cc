@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "explain/words.h"
+#include "explain/object_text.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
 
@@ -28,11 +28,6 @@ std::vector<PodClaim> claimsOf(const simulation::ClusterObjects& objects, const 
     found.waits_for_pod = cls != nullptr && cls->wait_for_first_consumer;
   }
   return claims;
-}
-
-bool reaches(const PodClaim& claim, const kubeapi::Node& node) {
-  return claim.volume == nullptr || !claim.volume->node_affinity ||
-         kubeapi::matches(*claim.volume->node_affinity, node.meta.labels, node.meta.name);
 }
 
 std::string placeOf(const kubeapi::PersistentVolume& volume) {

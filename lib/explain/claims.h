@@ -19,8 +19,6 @@ struct PodClaim {
 
 std::vector<PodClaim> claimsOf(const simulation::ClusterObjects& objects, const kubeapi::Pod& pod);
 
-// Whether the claim's volume can be used from the node; true when there is none yet.
-bool reaches(const PodClaim& claim, const kubeapi::Node& node);
 // "topology.kubernetes.io/zone=a": where the volume can be used; empty: everywhere.
 std::string placeOf(const kubeapi::PersistentVolume& volume);
 

@@ -20,13 +20,6 @@ std::int64_t amountIn(const kubeapi::ResourceAmounts& amounts, const Symbol& res
   return 0;
 }
 
-std::int64_t requestOf(const kubeapi::Pod& pod, const Symbol& resource,
-                       const kubeapi::SchedulerFeatures& features) {
-  if (resource == podCount()) return 1;
-  return amountIn(kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, features).amounts,
-                  resource);
-}
-
 void add(NodeFacts& facts, const kubeapi::Pod& pod) {
   const auto requests = kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, facts.features);
   for (auto& [name, amount] : facts.requested) {
@@ -39,20 +32,6 @@ void add(NodeFacts& facts, const kubeapi::Pod& pod) {
 
 std::int64_t NodeFacts::allocatableOf(const Symbol& resource) const {
   return amountIn(allocatable, resource);
-}
-
-std::int64_t NodeFacts::freeFor(const kubeapi::Pod& pod, const Symbol& resource) const {
-  std::int64_t taken = amountIn(requested, resource);
-  const auto isItself = [&](const kubeapi::PodPtr& other) {
-    return other->meta.uid == pod.meta.uid;
-  };
-  if (pod.spec.node_name == node->meta.name && std::any_of(pods.begin(), pods.end(), isItself))
-    taken = kubeapi::saturatingSub(taken, requestOf(pod, resource, features));
-  for (const kubeapi::PodPtr& other : promised) {
-    if (isItself(other) || other->spec.priority < pod.spec.priority) continue;
-    taken = kubeapi::saturatingAdd(taken, requestOf(*other, resource, features));
-  }
-  return std::max<std::int64_t>(kubeapi::saturatingSub(allocatableOf(resource), taken), 0);
 }
 
 NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods,

@@ -1,6 +1,6 @@
 // ClusterFacts: what an explanation needs to know of a cluster beside the scheduler's answers:
-// which pods are on which node, and how much of each resource they leave. Made once for many pods;
-// linear in the cluster. Never changes. Ownership: the objects outlive it.
+// which pods are on which node, and how much of each resource they request. Made once for many
+// pods; linear in the cluster. Never changes. Ownership: the objects outlive it.
 #pragma once
 
 #include <cstdint>
@@ -24,10 +24,7 @@ struct NodeFacts {
   kubeapi::ResourceAmounts requested;   // in the order of `allocatable`
   kubeapi::SchedulerFeatures features;  // by which requests are counted
 
-  // What a pod could request: promised pods of its priority or a higher one keep their part, the
-  // pod itself none. Zero for a resource that the node lacks; never negative.
-  [[nodiscard]] std::int64_t freeFor(const kubeapi::Pod& pod, const Symbol& resource) const;
-  // The same, as if no other pod were there.
+  // Zero for a resource that the node lacks.
   [[nodiscard]] std::int64_t allocatableOf(const Symbol& resource) const;
 };
 

@@ -5,23 +5,24 @@
 #include <algorithm>
 #include <map>
 #include <string_view>
-#include <unordered_map>
 
+#include "explain/claims.h"
+#include "explain/node_distance.h"
+#include "explain/object_text.h"
 #include "explain/peer_details.h"
-#include "explain/spread_counts.h"
-#include "explain/words.h"
 
 namespace stowage::explain {
 namespace {
 
 using kubeapi::Pod;
+using scheduling::FilterFacts;
 using scheduling::NodeFinding;
 
 constexpr std::size_t kNearest = 3;
 
-std::string ofRoom(const Gap& gap) {
+std::string ofRoom(const FilterFacts& found) {
   std::vector<std::string> parts;
-  for (const Shortage& lack : gap.lacks) {
+  for (const Shortage& lack : shortagesOf(found)) {
     if (lack.resource.view() == "pods") {
       parts.push_back(fmt::format("all {} places for pods are taken", lack.allocatable));
     } else {
@@ -33,28 +34,33 @@ std::string ofRoom(const Gap& gap) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofTaints(const Gap& gap) {
+std::string ofTaints(const FilterFacts& found) {
   std::vector<std::string> parts;
-  for (const kubeapi::Taint& taint : gap.taints) parts.push_back(taintText(taint));
+  for (const kubeapi::Taint& taint : found.taints) parts.push_back(taintText(taint));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofLabels(const Gap& gap, const kubeapi::Node& node) {
+std::string ofLabels(const FilterFacts& found, const kubeapi::Node& node) {
   std::vector<std::string> parts;
-  for (const auto& rule : gap.labels) {
+  for (const auto& rule : found.node_selector) {
     const Symbol* has = node.meta.labels.find(rule.key);
     parts.push_back(has == nullptr ? fmt::format("no label {}", rule.key.view())
                                    : fmt::format("{}={}", rule.key.view(), has->view()));
   }
-  if (gap.affinity) parts.emplace_back("not in its required node affinity");
+  if (found.node_affinity) parts.emplace_back("not in its required node affinity");
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofVolumes(const Gap& gap) {
+std::string ofVolumes(const FilterFacts& found, const std::vector<PodClaim>& claims) {
   std::vector<std::string> parts;
-  for (const PodClaim* claim : gap.volumes)
-    parts.push_back(fmt::format("claim {}: volume {} is in {}", claim->name.view(),
-                                claim->volume->meta.name.view(), placeOf(*claim->volume)));
+  for (const PodClaim& claim : claims) {
+    if (claim.volume == nullptr || std::ranges::count(found.unreachable_claims, claim.name) == 0)
+      continue;
+    const std::string place = placeOf(*claim.volume);
+    parts.push_back(fmt::format("claim {}: volume {} is {}", claim.name.view(),
+                                claim.volume->meta.name.view(),
+                                place.empty() ? "in another zone" : "in " + place));
+  }
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
@@ -70,33 +76,25 @@ std::string ofPorts(const Pod& pod, const NodeFacts& node) {
   return {};
 }
 
-const SpreadDomain* emptiest(const SpreadCounts& counts) {
-  const auto least = std::min_element(
-      counts.domains.begin(), counts.domains.end(),
-      [](const SpreadDomain& a, const SpreadDomain& b) { return a.pods < b.pods; });
-  return least == counts.domains.end() ? nullptr : &*least;
+std::string ofSpreading(const FilterFacts& found) {
+  if (found.spread.empty()) return {};
+  const scheduling::SpreadViolation& first = found.spread.front();
+  if (!first.domain) return fmt::format("no label {}", first.topology_key.view());
+  std::string text =
+      fmt::format("{} has {}", first.domain->value.view(), counted(first.domain->pods, "such pod"));
+  if (first.domain->other_revisions > 0)
+    text += fmt::format(", {} of them of another revision", first.domain->other_revisions);
+  if (first.emptiest && !(first.emptiest->value == first.domain->value))
+    text += fmt::format("; {} has {}{}", first.emptiest->value.view(), first.emptiest->pods,
+                        first.emptiest->tolerated ? "" : ", but only nodes with taints");
+  return text + fmt::format("; maxSkew is {}", first.max_skew);
 }
 
-std::string ofSpreading(const ClusterFacts& facts, const Pod& pod, const kubeapi::Node& node) {
-  for (const auto& constraint : pod.spec.spread) {
-    if (!constraint.do_not_schedule) continue;
-    const std::string_view key = constraint.topology_key.view();
-    if (node.meta.labels.find(constraint.topology_key) == nullptr)
-      return fmt::format("no label {}", key);
-    const SpreadCounts counts = countSpread(facts, pod, constraint);
-    const SpreadDomain* domain = counts.domainOf(node, constraint.topology_key);
-    if (domain == nullptr || counts.skew(*domain) <= constraint.max_skew) continue;
-    std::string text =
-        fmt::format("{} has {}", domain->value.view(), counted(domain->pods, "such pod"));
-    if (domain->old_pods > 0)
-      text += fmt::format(", {} of them of another revision", domain->old_pods);
-    const SpreadDomain* least = emptiest(counts);
-    if (least != nullptr && least != domain)
-      text += fmt::format("; {} has {}{}", least->value.view(), least->pods,
-                          least->tolerated == 0 ? ", but only nodes with taints" : "");
-    return text + fmt::format("; maxSkew is {}", constraint.max_skew);
-  }
-  return {};
+// Whatever is free on such a node is of no use to the pod.
+bool isClosedToPod(ReasonCode code) {
+  using enum ReasonCode;
+  return code == kNotNamed || code == kCordoned || code == kTaints || code == kNodeAffinity ||
+         code == kProfileAffinity || code == kHostPorts;
 }
 
 // The first pod of the node that uses a claim or a disk of the pod.
@@ -123,23 +121,37 @@ std::string ofSharedVolumes(const ClusterFacts& facts, const Pod& pod) {
 
 }  // namespace
 
-std::string detailOf(const ClusterFacts& facts, const PodNeeds& needs, const NodeFacts& node,
+std::string detailOf(const ClusterFacts& facts, const Pod& pod, const NodeFacts& node,
                      const NodeFinding& finding) {
-  const Gap gap = gapOf(needs, node);
-  const std::string_view plugin = finding.plugin;
-  if (plugin == "NodeResourcesFit") return ofRoom(gap);
-  if (plugin == "TaintToleration") return ofTaints(gap);
-  if (plugin == "NodeAffinity" || plugin.empty()) return ofLabels(gap, *node.node);
-  if (plugin == "NodePorts") return ofPorts(needs.pod, node);
-  if (plugin == "VolumeBinding" || plugin == "VolumeZone") return ofVolumes(gap);
-  if (plugin == "VolumeRestrictions") return ofSharedVolumes(facts, needs.pod);
-  if (plugin == "PodTopologySpread") return ofSpreading(facts, needs.pod, *node.node);
-  if (plugin == "InterPodAffinity" && !finding.reasons.empty())
-    return peerDetail(facts, needs.pod, *node.node, finding.reasons.front());
-  return {};
+  switch (finding.code) {
+    case ReasonCode::kResources:
+      return ofRoom(finding.facts);
+    case ReasonCode::kTaints:
+      return ofTaints(finding.facts);
+    case ReasonCode::kNotNamed:
+    case ReasonCode::kNodeAffinity:
+      return ofLabels(finding.facts, *node.node);
+    case ReasonCode::kHostPorts:
+      return ofPorts(pod, node);
+    case ReasonCode::kVolumeAffinity:
+    case ReasonCode::kVolumeZone:
+      return ofVolumes(finding.facts, claimsOf(facts.objects(), pod));
+    case ReasonCode::kDiskInUse:
+    case ReasonCode::kClaimInUse:
+      return ofSharedVolumes(facts, pod);
+    case ReasonCode::kNoTopologyLabel:
+    case ReasonCode::kSkew:
+      return ofSpreading(finding.facts);
+    case ReasonCode::kPodAffinity:
+    case ReasonCode::kPodAntiAffinity:
+    case ReasonCode::kExistingAntiAffinity:
+      return peerDetail(facts, pod, *node.node, finding.code);
+    default:
+      return {};
+  }
 }
 
-std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const PodNeeds& needs,
+std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
                                   const std::vector<NodeFinding>& nodes) {
   struct Member {
     double distance = 0;
@@ -151,13 +163,14 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const PodNeeds& nee
     const NodeFacts* node = facts.find(finding.node);
     if (finding.fit == placement::Fit::kFits || node == nullptr) continue;
     members[{finding.plugin, finding.reasons}].push_back(
-        {gapOf(needs, *node).size, node, &finding});
+        {distanceOf(finding.facts).size, node, &finding});
   }
   std::vector<ReasonGroup> groups;
   for (auto& [key, list] : members) {
     ReasonGroup& group = groups.emplace_back();
     group.plugin = key.first;
     group.reasons = key.second;
+    group.code = list.front().finding->code;
     group.nodes = list.size();
     const auto end = list.begin() + static_cast<std::ptrdiff_t>(std::min(kNearest, list.size()));
     std::partial_sort(list.begin(), end, list.end(), [](const Member& a, const Member& b) {
@@ -165,38 +178,32 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const PodNeeds& nee
              std::pair(b.distance, b.node->node->meta.name);
     });
     for (auto member = list.begin(); member != end; ++member)
-      group.nearest.push_back({member->finding->node, gapOf(needs, *member->node).lacks,
-                               detailOf(facts, needs, *member->node, *member->finding)});
+      group.nearest.push_back({member->finding->node, shortagesOf(member->finding->facts),
+                               detailOf(facts, pod, *member->node, *member->finding)});
   }
   std::stable_sort(groups.begin(), groups.end(),
                    [](const ReasonGroup& a, const ReasonGroup& b) { return a.nodes > b.nodes; });
   return groups;
 }
 
-std::vector<ResourceRoom> roomFor(const ClusterFacts& facts, const PodNeeds& needs,
-                                  const std::vector<NodeFinding>& nodes) {
+std::vector<ResourceRoom> roomFor(const std::vector<NodeFinding>& nodes) {
   std::vector<ResourceRoom> rooms;
-  for (const auto& [resource, asked] : needs.requests) {
-    if (resource.view() == "pods") continue;
-    ResourceRoom& room = rooms.emplace_back();
-    room.resource = resource;
-    room.asked = asked;
-  }
   for (const NodeFinding& finding : nodes) {
-    const std::string_view plugin = finding.plugin;
-    const NodeFacts* node = facts.find(finding.node);
-    const bool closed = plugin == "NodeUnschedulable" || plugin == "TaintToleration" ||
-                        plugin == "NodeAffinity" || plugin == "NodePorts" || plugin == "NodeName" ||
-                        (plugin.empty() && finding.fit != placement::Fit::kFits);
-    if (closed || node == nullptr) continue;
-    for (ResourceRoom& room : rooms) {
-      room.allocatable = std::max(room.allocatable, node->allocatableOf(room.resource));
-      const std::int64_t free = node->freeFor(needs.pod, room.resource);
-      if (free == 0) continue;
+    // Each node has the same resources in its facts, and "pods" last.
+    const auto& resources = finding.facts.resources;
+    for (std::size_t i = 0; i + 1 < resources.size(); ++i) {
+      const scheduling::ResourceFact& there = resources[i];
+      if (i == rooms.size()) rooms.emplace_back();
+      ResourceRoom& room = rooms[i];
+      room.resource = there.resource;
+      room.asked = there.asked;
+      if (isClosedToPod(finding.code)) continue;
+      room.allocatable = std::max(room.allocatable, there.allocatable);
+      if (there.free == 0) continue;
       ++room.nodes;
-      room.sum = kubeapi::saturatingAdd(room.sum, free);
-      if (free <= room.largest) continue;
-      room.largest = free;
+      room.sum = kubeapi::saturatingAdd(room.sum, there.free);
+      if (there.free <= room.largest) continue;
+      room.largest = there.free;
       room.largest_on = finding.node;
     }
   }

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <array>
 
+#include "explain/bound_pods.h"
 #include "explain/details.h"
+#include "explain/missing_input.h"
+#include "explain/object_text.h"
 #include "explain/proposals.h"
 #include "explain/ranking.h"
 #include "explain/scheduler_traces.h"
 #include "explain/sentences.h"
-#include "explain/stories.h"
-#include "explain/words.h"
 #include "simulation/policies.h"
 
 namespace stowage::explain {
@@ -47,34 +48,33 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
 }
 
 Help autoscalerHelp(const Pod& pod, const Advice& advice) {
-  if (!advice.new_node_helps)
-    return {false, advice.new_node_text.empty() ? "no kind of node that is here would take it"
-                                                : advice.new_node_text};
+  if (advice.autoscaler.text.empty()) return {false, "no kind of node that is here would take it"};
+  if (!advice.autoscaler.helps) return advice.autoscaler;
   if (pod.spec.priority < kExpendable)
     return {false, fmt::format("cluster-autoscaler adds no node for a priority below {} by default",
                                kExpendable)};
-  return {true, advice.new_node_text};
+  return advice.autoscaler;
 }
 
 void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
-                    const PodPtr& pod, const PodInspection& found, Explanation& out) {
-  const PodNeeds needs(facts, *pod);
-  out.groups = groupsOf(facts, needs, found.nodes);
-  if (!found.pre_filter && found.refusal.empty()) out.room = roomFor(facts, needs, found.nodes);
-  out.sentence = whyNowhere(out, needs, found);
+                    const PodPtr& pod, const PodInspection& found, Depth depth, Explanation& out) {
+  out.groups = groupsOf(facts, *pod, found.nodes);
+  out.room = roomFor(found.nodes);
+  out.sentence = whyNowhere(out, *pod, found);
   out.preemption = preemptionHelp(facts, *pod, found);
   if (out.preemption->helps) {
     out.outcome = Outcome::kPreempts;
     out.node = found.preemption->chosen;
     out.sentence = fmt::format("{} waits for room: {}", podName(*pod), out.preemption->text);
   }
+  if (depth == Depth::kSentence) return;
   Advice advice = findProposals(cluster, facts, pod, found);
   out.proposals = std::move(advice.proposals);
   out.autoscaler = autoscalerHelp(*pod, advice);
   out.quota = Help{false, "quotas act when a pod is created, and this one exists"};
   const bool about_room =
       std::any_of(out.groups.begin(), out.groups.end(),
-                  [](const ReasonGroup& group) { return group.plugin == "NodeResourcesFit"; });
+                  [](const ReasonGroup& group) { return group.code == ReasonCode::kResources; });
   if (about_room)
     out.notes.emplace_back(
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
@@ -91,18 +91,18 @@ std::string avoidedText(const std::vector<Symbol>& nodes) {
 }
 
 void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
-                    const PodPtr& pod, Explanation& out) {
+                    const PodPtr& pod, Depth depth, Explanation& out) {
   const PodInspection found = cluster.inspect(pod);
   out.nodes = found.nodes;
   out.message = found.message;
   if (found.chosen.empty()) {
-    explainNowhere(cluster, facts, pod, found, out);
+    explainNowhere(cluster, facts, pod, found, depth, out);
     return;
   }
   out.outcome = Outcome::kFits;
   out.node = found.chosen;
   rankNodes(found, found.chosen, out);
-  out.groups = groupsOf(facts, PodNeeds(facts, *pod), found.nodes);
+  out.groups = groupsOf(facts, *pod, found.nodes);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
   if (!found.avoided.empty()) out.notes.push_back(avoidedText(found.avoided));
   out.sentence = fmt::format("{} fits: {} would take it now", podName(*pod), found.chosen.view());
@@ -190,10 +190,11 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     return out;
   }
   if (!pod->spec.node_name.empty()) {
+    if (options.depth == Depth::kSentence && explainNotStarted(facts, *pod, out)) return out;
     explainPlaced(cluster, facts, pod, out);
     return out;
   }
-  explainPending(cluster, facts, pod, out);
+  explainPending(cluster, facts, pod, options.depth, out);
   if (!pod->spec.scheduling_gates.empty()) {
     explainGated(*pod, out);
   } else {
@@ -202,22 +203,37 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   return out;
 }
 
-Explanation explain(const simulation::Snapshot& snapshot, const PodPtr& pod, bool as_kube) {
-  const std::string scheduler = pod->spec.scheduler_name.str();
+simulation::VirtualCluster& SnapshotExplainer::clusterOf(const std::string& scheduler) {
+  if (cluster_ != nullptr && scheduler == scheduler_) return *cluster_;
   simulation::VirtualClusterOptions options{
-      .features = snapshot.features, .now = snapshot.taken, .memory = &snapshot.memory};
-  if (!as_kube && simulation::configuredProfile(snapshot, scheduler) != nullptr) {
-    options.profiles = snapshot.profiles;  // preemption tells their pods from those of others
+      .features = snapshot_.features, .now = snapshot_.taken, .memory = &snapshot_.memory};
+  if (!options_.as_kube && simulation::configuredProfile(snapshot_, scheduler) != nullptr) {
+    options.profiles = snapshot_.profiles;  // preemption tells their pods from those of others
   } else {
-    const auto* policy = as_kube ? simulation::findPolicy("kube-scheduler") : nullptr;
-    options.profiles = {simulation::profileFor(snapshot, policy, scheduler)};
+    const auto* policy = options_.as_kube ? simulation::findPolicy("kube-scheduler") : nullptr;
+    options.profiles = {simulation::profileFor(snapshot_, policy, scheduler)};
   }
-  ExplainOptions known{judgedBy(snapshot, scheduler, as_kube), {}, snapshot.taken};
+  cluster_.reset();  // one copy of the cluster at a time
+  cluster_ = std::make_unique<simulation::VirtualCluster>(snapshot_.objects, options);
+  scheduler_ = scheduler;
+  return *cluster_;
+}
+
+Explanation SnapshotExplainer::explainPod(const PodPtr& pod, Depth depth) {
+  const std::string scheduler = pod->spec.scheduler_name.str();
+  ExplainOptions known{
+      judgedBy(snapshot_, scheduler, options_.as_kube), {}, snapshot_.taken, depth};
   // Only a scheduler that runs has arrivals, for each of its profiles.
-  for (const auto& arrivals : snapshot.memory.arrivals)
+  for (const auto& arrivals : snapshot_.memory.arrivals)
     known.schedulers.push_back(arrivals.scheduler_name);
-  simulation::VirtualCluster cluster(snapshot.objects, options);
-  return explain(cluster, ClusterFacts(snapshot.objects, snapshot.features), pod, known);
+  const JudgedPod judged = withoutUnreadVolumes(snapshot_, pod, options_.from_files);
+  Explanation out = explain(clusterOf(scheduler), facts_, judged.pod, known);
+  addCaveats(snapshot_, judged, out);
+  return out;
+}
+
+Explanation explain(const simulation::Snapshot& snapshot, const PodPtr& pod, bool as_kube) {
+  return SnapshotExplainer(snapshot, {.as_kube = as_kube}).explainPod(pod);
 }
 
 }  // namespace stowage::explain

@@ -1,4 +1,4 @@
-// Explanation: why a pod is on its node, or why no node takes it, and the smallest changes that
+// Explanation: why a pod is on its node, or why no node takes it, and the changes that
 // would place it. Text and JSON are written from it (explanation_json.h). A plain value.
 #pragma once
 
@@ -11,6 +11,7 @@
 #include "base/symbols.h"
 #include "scheduling/events/watched_resources.h"
 #include "scheduling/report/inspection.h"
+#include "simulation/input_report.h"
 
 namespace stowage::explain {
 
@@ -27,13 +28,8 @@ enum class Outcome : std::uint8_t {
 };
 std::string_view nameOf(Outcome outcome);  // "FitsNowhere"
 
-// Amounts count as in kubeapi::ResourceAmounts: cpu in milli-cores, others in whole units.
-struct Shortage {
-  Symbol resource;
-  std::int64_t asked = 0;
-  std::int64_t free = 0;
-  std::int64_t allocatable = 0;
-};
+using scheduling::ReasonCode;
+using Shortage = scheduling::ResourceFact;
 
 // A node that fails for the reason of its group, and by how much.
 struct NearMiss {
@@ -46,6 +42,7 @@ struct NearMiss {
 struct ReasonGroup {
   std::string plugin;
   std::vector<std::string> reasons;  // in kube-scheduler's words
+  ReasonCode code = ReasonCode::kOther;
   std::size_t nodes = 0;
   std::vector<NearMiss> nearest;  // nearest first, not all of them
 };
@@ -96,6 +93,14 @@ struct ScorePart {
   std::int64_t weight = 1;
 };
 
+// What an answer is based on.
+struct InputSummary {
+  std::string source;  // "context prod"; empty: not known
+  std::size_t nodes = 0;
+  std::size_t pods = 0;
+  std::vector<simulation::MissingInput> missing;
+};
+
 struct Explanation {
   Symbol ns;
   Symbol pod;
@@ -104,9 +109,11 @@ struct Explanation {
   Outcome outcome = Outcome::kFitsNowhere;
   Symbol node;  // that has the pod, or would take it
   std::string sentence;
-  std::vector<std::string> notes;  // what else one should know, a sentence each
+  std::string selected;               // which pod of a workload this is; empty: the pod was named
+  std::optional<InputSummary> input;  // nullopt: not known
+  std::vector<std::string> notes;     // what else one should know, a sentence each
 
-  std::vector<Proposal> proposals;  // smallest first
+  std::vector<Proposal> proposals;  // least harmful first
   std::vector<scheduling::NodeFinding> nodes;
   std::vector<ReasonGroup> groups;  // largest first
   std::vector<ResourceRoom> room;

@@ -91,12 +91,25 @@ std::optional<Help> helpAt(const Ordered& object, const char* name) {
   return Help{object.at(name).at("helps").get<bool>(), stringAt(object.at(name), "text")};
 }
 
+InputSummary inputFrom(const Ordered& object) {
+  InputSummary input;
+  input.source = stringAt(object, "source");
+  object.at("nodes").get_to(input.nodes);
+  object.at("pods").get_to(input.pods);
+  for (const Ordered& each : object.at("missing"))
+    input.missing.push_back(
+        {.message = stringAt(each, "message"), .command = stringAt(each, "command")});
+  return input;
+}
+
 Explanation explanationFrom(const Ordered& object) {
   Explanation out;
   out.ns = stringAt(object, "namespace");
   out.pod = stringAt(object, "pod");
   out.scheduler = stringAt(object, "schedulerName");
   out.judged_by = object.value("judgedBy", "");
+  out.selected = object.value("selected", "");
+  if (object.contains("input")) out.input = inputFrom(object.at("input"));
   out.outcome = enumOf(stringAt(object, "outcome"), Outcome::kEnded);
   out.node = stringAt(object, "node");
   out.sentence = stringAt(object, "summary");

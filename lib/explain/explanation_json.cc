@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/one_line.h"
-#include "explain/words.h"
+#include "explain/object_text.h"
 
 namespace stowage::explain {
 namespace {
@@ -78,6 +78,19 @@ Json listOf(const List& list, const Write& write) {
   return out;
 }
 
+Json inputJson(const InputSummary& input) {
+  return {{"source", input.source},
+          {"nodes", input.nodes},
+          {"pods", input.pods},
+          {"missing", listOf(input.missing, [](const simulation::MissingInput& each) {
+             return Json{{"message", each.message}, {"command", each.command}};
+           })}};
+}
+
+std::string documentOf(const Json& json) {
+  return base::escapeInJson(json.dump(2, ' ', false, Json::error_handler_t::replace)) + "\n";
+}
+
 }  // namespace
 
 std::string explanationJson(const Explanation& explanation) {
@@ -90,6 +103,8 @@ std::string explanationJson(const Explanation& explanation) {
               {"notes", explanation.notes},
               {"message", explanation.message}};
   if (!explanation.judged_by.empty()) out["judgedBy"] = explanation.judged_by;
+  if (!explanation.selected.empty()) out["selected"] = explanation.selected;
+  if (explanation.input) out["input"] = inputJson(*explanation.input);
   out["proposals"] = listOf(explanation.proposals, proposalJson);
   out["reasons"] = listOf(explanation.groups, groupJson);
   out["room"] = listOf(explanation.room, roomJson);
@@ -101,7 +116,18 @@ std::string explanationJson(const Explanation& explanation) {
   addHelp("quota", explanation.quota);
   out["scores"] = scoresJson(explanation);
   out["nodes"] = listOf(explanation.nodes, nodeJson);
-  return base::escapeInJson(out.dump(2, ' ', false, Json::error_handler_t::replace)) + "\n";
+  return documentOf(out);
+}
+
+std::string pendingPodsJson(const PendingPods& list) {
+  const Json pods = listOf(list.pods, [](const PendingPod& pod) {
+    return Json{{"namespace", pod.ns.view()},
+                {"pod", pod.name.view()},
+                {"outcome", nameOf(pod.outcome)},
+                {"node", pod.node.view()},
+                {"reason", pod.reason}};
+  });
+  return documentOf({{"pods", pods}, {"input", inputJson(list.input)}});
 }
 
 }  // namespace stowage::explain

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "explain/words.h"
+#include "explain/object_text.h"
 #include "scheduling/peers/pod_terms.h"
 
 namespace stowage::explain {
@@ -77,13 +77,13 @@ class Peers {
 }  // namespace
 
 std::string peerDetail(const ClusterFacts& facts, const Pod& pod, const Node& node,
-                       std::string_view reason) {
+                       scheduling::ReasonCode code) {
   const Peers peers(facts, pod, node);
-  if (reason.find("existing pods") != std::string_view::npos) {
+  if (code == scheduling::ReasonCode::kExistingAntiAffinity) {
     const Pod* other = peers.refusing();
     return other == nullptr ? std::string() : fmt::format("{} keeps it away", podName(*other));
   }
-  if (reason.find("anti-affinity") != std::string_view::npos) {
+  if (code == scheduling::ReasonCode::kPodAntiAffinity) {
     for (const PodAffinityTerm& term : pod.spec.affinity.pod_anti_affinity.required) {
       if (const Pod* other = peers.selectedBy(term))
         return fmt::format("{} runs in {}", podName(*other), domainText(node, term.topology_key));

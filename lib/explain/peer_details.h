@@ -2,14 +2,14 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "explain/cluster_facts.h"
+#include "scheduling/framework/filter_facts.h"
 
 namespace stowage::explain {
 
-// `reason`: of plugin InterPodAffinity. Empty: no pod explains it.
+// `code`: of plugin InterPodAffinity. Empty: no pod explains it.
 std::string peerDetail(const ClusterFacts& facts, const kubeapi::Pod& pod,
-                       const kubeapi::Node& node, std::string_view reason);
+                       const kubeapi::Node& node, scheduling::ReasonCode code);
 
 }  // namespace stowage::explain

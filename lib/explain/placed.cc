@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "explain/bound_pods.h"
 #include "explain/details.h"
+#include "explain/object_text.h"
 #include "explain/ranking.h"
-#include "explain/stories.h"
-#include "explain/words.h"
 
 namespace stowage::explain {
 namespace {
@@ -36,11 +36,10 @@ std::string bornThere(const Pod& pod) {
   return {};
 }
 
-std::string whyNotToday(const ClusterFacts& facts, const PodNeeds& needs,
-                        const NodeFinding& finding) {
+std::string whyNotToday(const ClusterFacts& facts, const Pod& pod, const NodeFinding& finding) {
   std::string text = fmt::format("{}", fmt::join(finding.reasons, ", "));
   const NodeFacts* node = facts.find(finding.node);
-  const std::string detail = node == nullptr ? "" : detailOf(facts, needs, *node, finding);
+  const std::string detail = node == nullptr ? "" : detailOf(facts, pod, *node, finding);
   return detail.empty() ? text : fmt::format("{}: {}", text, detail);
 }
 
@@ -79,6 +78,24 @@ kubeapi::PodPtr asPending(const Pod& pod) {
   return copy;
 }
 
+bool explainNotStarted(const ClusterFacts& facts, const Pod& pod, Explanation& out) {
+  if (pod.status.phase.view() != "Pending") return false;
+  out.outcome = Outcome::kPlaced;
+  out.node = pod.spec.node_name;
+  out.sentence =
+      fmt::format("{} has a node and has not started: it {}", podName(pod),
+                  facts.find(out.node) == nullptr
+                      ? fmt::format("is bound to {}, which is not among the nodes", out.node.view())
+                      : fmt::format("waits for the kubelet of {}", out.node.view()));
+  const std::string command =
+      shellCommand("kubectl describe pod {} -n {}", {pod.meta.name.view(), pod.meta.ns.view()});
+  if (!command.empty())
+    out.notes.insert(
+        out.notes.begin(),
+        "The events of the pod say what it waits for, such as an image or a volume: " + command);
+  return true;
+}
+
 void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                    const kubeapi::PodPtr& pod, Explanation& out) {
   out.outcome = Outcome::kPlaced;
@@ -89,17 +106,17 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   cluster.apply(ObjectChange<Pod>{nullptr, pod});
   out.nodes = found.nodes;
   out.message = found.message;
-  const PodNeeds needs(facts, *pod);
-  out.groups = groupsOf(facts, needs, found.nodes);
+  out.groups = groupsOf(facts, *pod, found.nodes);
   rankNodes(found, out.node, out);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
+  if (explainNotStarted(facts, *pod, out)) return;
   out.sentence = bornThere(*pod);
   if (!out.sentence.empty()) return;
   const auto own = std::find_if(found.nodes.begin(), found.nodes.end(),
                                 [&](const NodeFinding& each) { return each.node == out.node; });
   if (facts.find(out.node) == nullptr) {
-    out.sentence =
-        fmt::format("{} is bound to {}, which does not exist", podName(*pod), out.node.view());
+    out.sentence = fmt::format("{} is bound to {}, which is not among the nodes", podName(*pod),
+                               out.node.view());
   } else if (own == found.nodes.end()) {
     out.sentence =
         fmt::format("{} runs on {}; today it would be rejected: {}", podName(*pod), out.node.view(),
@@ -107,7 +124,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   } else if (own->fit != placement::Fit::kFits) {
     out.sentence = fmt::format(
         "{} runs on {}; today {} would reject it ({}), and running pods stay", podName(*pod),
-        out.node.view(), out.node.view(), whyNotToday(facts, needs, *own));
+        out.node.view(), out.node.view(), whyNotToday(facts, *pod, *own));
   } else {
     out.sentence = whyThere(out, *pod);
   }

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 
-#include "explain/gap.h"
+#include "explain/node_conventions.h"
+#include "explain/node_distance.h"
+#include "explain/object_text.h"
 #include "explain/sandbox.h"
-#include "explain/words.h"
 
 namespace stowage::explain {
 namespace {
@@ -19,15 +21,20 @@ using scheduling::PodInspection;
 constexpr std::size_t kRounds = 8;    // obstacles of one node, one behind the other
 constexpr std::size_t kTargets = 8;   // nodes that are tried
 constexpr std::size_t kAlike = 3;     // of them, with the same reasons
-constexpr std::size_t kShown = 4;     // proposals
+constexpr std::size_t kShown = 5;     // proposals
 constexpr std::size_t kNewNodes = 6;  // kinds of nodes that are tried
 
-struct Way {
+// Remedies after which the scheduler takes a node.
+struct Solution {
   Remedies remedies;
   NodeFacts target;
   Symbol chosen;  // the node that then takes the pod
-  double cost = 0;
 };
+
+bool changesNode(const Remedies& remedies) {
+  return std::ranges::any_of(
+      remedies, [](const Remedy& each) { return each.step.subject == Subject::kNode; });
+}
 
 double costOf(const Remedies& remedies) {
   double cost = 0;
@@ -35,18 +42,18 @@ double costOf(const Remedies& remedies) {
   return cost;
 }
 
+const std::vector<NodeFinding>& findingsOf(const PodInspection& found) {
+  return found.pre_filter ? found.pre_filter->nodes : found.nodes;
+}
+
 // What keeps the pod off the node; empty `plugin` and `reasons`: nothing.
 NodeFinding obstacleAt(const PodInspection& found, const Symbol& node) {
-  if (found.pre_filter)
-    return {
-        {}, placement::Fit::kUnresolvable, found.pre_filter->plugin, {found.pre_filter->message}};
-  const auto at = std::find_if(found.nodes.begin(), found.nodes.end(),
-                               [&](const NodeFinding& each) { return each.node == node; });
-  return at == found.nodes.end() ? NodeFinding{} : *at;
+  const auto at = std::ranges::find(findingsOf(found), node, &NodeFinding::node);
+  return at == findingsOf(found).end() ? NodeFinding{} : *at;
 }
 
 bool differ(const NodeFinding& a, const NodeFinding& b) {
-  return a.fit != b.fit || a.plugin != b.plugin || a.reasons != b.reasons;
+  return a.fit != b.fit || a.plugin_id != b.plugin_id || a.reasons != b.reasons;
 }
 
 class Search {
@@ -54,9 +61,9 @@ class Search {
   Search(simulation::VirtualCluster& cluster, const ClusterFacts& facts, kubeapi::PodPtr pod)
       : cluster_(cluster), facts_(facts), pod_(std::move(pod)) {}
 
-  // Remedies until the scheduler takes a node; those of `preferred` first. nullopt: no way there.
-  std::optional<Way> towards(const NodeFacts& target, const Remedies& first,
-                             std::optional<Subject> preferred) {
+  // Remedies until the scheduler takes a node; those of `preferred` first. nullopt: none help.
+  std::optional<Solution> towards(const NodeFacts& target, const Remedies& first,
+                                  std::optional<Subject> preferred) {
     Sandbox box(cluster_, pod_, target);
     Remedies done = first;
     for (const Remedy& remedy : first) box.apply(remedy);
@@ -66,26 +73,25 @@ class Search {
       if (round == kRounds || !now.refusal.empty() || !step(box, now, is_new, preferred, done))
         return std::nullopt;
     }
-    return Way{done, target, now.chosen, costOf(done)};
+    return Solution{done, target, now.chosen};
   }
 
   // Without the remedies that turn out not to be needed. The last one is: the scheduler took no
   // node before it.
-  Way pruned(Way way) {
-    for (std::size_t i = 0; i + 1 < way.remedies.size();) {
-      Remedies rest = way.remedies;
+  Solution pruned(Solution solution) {
+    for (std::size_t i = 0; i + 1 < solution.remedies.size();) {
+      Remedies rest = solution.remedies;
       rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(i));
-      Sandbox box(cluster_, pod_, way.target);
+      Sandbox box(cluster_, pod_, solution.target);
       for (const Remedy& remedy : rest) box.apply(remedy);
       if (const Symbol chosen = box.inspect().chosen; chosen.empty()) {
         ++i;
       } else {
-        way.remedies = std::move(rest);
-        way.chosen = chosen;
+        solution.remedies = std::move(rest);
+        solution.chosen = chosen;
       }
     }
-    way.cost = costOf(way.remedies);
-    return way;
+    return solution;
   }
 
   // What the scheduler says of the pod on the new node.
@@ -97,14 +103,14 @@ class Search {
                        fmt::join(finding.reasons, ", "));
   }
 
-  Proposal proposalOf(const Way& way) {
+  Proposal proposalOf(const Solution& solution) {
     Proposal proposal;
-    Sandbox box(cluster_, pod_, way.target);
-    for (const Remedy& remedy : way.remedies) {
+    Sandbox box(cluster_, pod_, solution.target);
+    for (const Remedy& remedy : solution.remedies) {
       box.apply(remedy);
       proposal.steps.push_back(remedy.step);
     }
-    proposal.node = way.chosen;
+    proposal.node = solution.chosen;
     proposal.changes = box.changes();
     return proposal;
   }
@@ -114,15 +120,10 @@ class Search {
   bool step(Sandbox& box, PodInspection& now, bool is_new, std::optional<Subject> preferred,
             Remedies& done) {
     const NodeFinding finding = obstacleAt(now, box.target().node->meta.name);
-    std::vector<Remedies> choices = now.pre_filter
-                                        ? beforeNodes(box, finding)
-                                        : remediesFor({facts_, box.pod(), box.target(), finding});
+    std::vector<Remedies> choices =
+        remediesFor({facts_, box.pod(), box.target(), finding, now.pre_filter.has_value()});
     // Nobody can change a node that does not exist yet.
-    const auto ofNode = [](const Remedy& each) { return each.step.subject == Subject::kNode; };
-    if (is_new)
-      std::erase_if(choices, [&](const Remedies& all) {
-        return std::any_of(all.begin(), all.end(), ofNode);
-      });
+    if (is_new) std::erase_if(choices, changesNode);
     std::stable_sort(choices.begin(), choices.end(), [&](const Remedies& a, const Remedies& b) {
       const auto foreign = [&](const Remedies& all) {
         return preferred && std::any_of(all.begin(), all.end(), [&](const Remedy& each) {
@@ -144,12 +145,6 @@ class Search {
     return false;
   }
 
-  std::vector<Remedies> beforeNodes(const Sandbox& box, const NodeFinding& finding) {
-    if (finding.plugin == "NodeAffinity")
-      return remediesFor({facts_, box.pod(), box.target(), finding});
-    return provideClaims(facts_, box.pod());
-  }
-
   simulation::VirtualCluster& cluster_;
   const ClusterFacts& facts_;
   const kubeapi::PodPtr pod_;
@@ -157,47 +152,49 @@ class Search {
 
 struct Target {
   const NodeFacts* node = nullptr;
+  const NodeFinding* finding = nullptr;
+  bool control_plane = false;
   double distance = 0;
   bool node_can_change = false;  // for the better
   std::size_t group = 0;         // of nodes that reject the pod for the same reasons
 };
 
-void sortByDistance(std::vector<Target>& targets) {
-  std::stable_sort(targets.begin(), targets.end(),
-                   [](const Target& a, const Target& b) { return a.distance < b.distance; });
-}
-
-// Filters behind those whose rules a Gap knows.
-bool isBeyondGap(std::string_view plugin) {
-  return plugin == "VolumeBinding" || plugin == "VolumeRestrictions" || plugin == "VolumeZone" ||
-         plugin == "NodeVolumeLimits" || plugin == "PodTopologySpread" ||
-         plugin == "InterPodAffinity" || plugin == "NodeDeclaredFeatures" || plugin == "NodePorts";
-}
-
-// The nodes that are nearest to taking the pod, not all for the same reason.
-std::vector<Target> nearestNodes(const ClusterFacts& facts, const PodNeeds& needs,
-                                 const PodInspection& now) {
-  std::unordered_map<Symbol, const NodeFinding*> findings;
-  for (const NodeFinding& finding : now.nodes) findings.emplace(finding.node, &finding);
+std::vector<Target> allTargets(const ClusterFacts& facts, const PodInspection& now) {
   std::vector<Target> all;
-  for (const NodeFacts& node : facts.nodes()) {
-    const Gap gap = gapOf(needs, node);
-    if (gap.hopeless) continue;
-    double distance = gap.size;
-    const auto finding = findings.find(node.node->meta.name);
-    if (finding != findings.end() && isBeyondGap(finding->second->plugin)) distance += 4;
-    all.push_back({&node, distance, isAboutNode(gap)});
+  for (const NodeFinding& finding : findingsOf(now)) {
+    if (const NodeFacts* node = facts.find(finding.node))
+      all.push_back({node, &finding, isControlPlane(*node->node)});
   }
-  sortByDistance(all);
-  std::map<std::pair<std::string, std::vector<std::string>>, std::size_t> groups;
+  return all;
+}
+
+bool isPartOfDistance(ReasonCode code) {
+  using enum ReasonCode;
+  return code == kNotNamed || code == kCordoned || code == kTaints || code == kNodeAffinity ||
+         code == kResources;
+}
+
+// The nodes that are nearest to taking the pod, not all for the same reason; workers first.
+std::vector<Target> nearestNodes(const ClusterFacts& facts, const PodInspection& now) {
+  std::vector<Target> all;
+  for (Target& target : allTargets(facts, now)) {
+    const NodeDistance distance = distanceOf(target.finding->facts);
+    if (distance.hopeless || target.node->node->meta.deletion_time) continue;
+    target.distance = distance.size + (isPartOfDistance(target.finding->code) ? 0 : 4);
+    target.node_can_change = distance.about_node;
+    all.push_back(target);
+  }
+  std::ranges::stable_sort(
+      all, {}, [](const Target& each) { return std::pair(each.control_plane, each.distance); });
+  std::map<std::tuple<bool, std::string, std::vector<std::string>>, std::size_t> groups;
   std::vector<std::size_t> sizes;
   std::vector<Target> chosen;
   for (Target& target : all) {
     if (chosen.size() == kTargets) break;
-    const auto finding = findings.find(target.node->node->meta.name);
-    if (finding == findings.end()) continue;
     target.group =
-        groups.try_emplace({finding->second->plugin, finding->second->reasons}, groups.size())
+        groups
+            .try_emplace({target.control_plane, target.finding->plugin, target.finding->reasons},
+                         groups.size())
             .first->second;
     sizes.resize(groups.size());
     if (++sizes[target.group] <= kAlike) chosen.push_back(target);
@@ -205,15 +202,14 @@ std::vector<Target> nearestNodes(const ClusterFacts& facts, const PodNeeds& need
   return chosen;
 }
 
-// One example of each kind, the nearest and of them the smallest first.
-std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const PodNeeds& needs) {
+// One example of each kind: workers first, then the nearest, then the smallest.
+std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const PodInspection& now) {
   static const Symbol cpu("cpu");
   static const Symbol zone("topology.kubernetes.io/zone");
-  std::vector<Target> all;
-  for (const NodeFacts& node : facts.nodes()) all.push_back({&node, gapOfEmpty(needs, node).size});
-  std::stable_sort(all.begin(), all.end(), [](const Target& a, const Target& b) {
-    return std::pair(a.distance, a.node->allocatableOf(cpu)) <
-           std::pair(b.distance, b.node->allocatableOf(cpu));
+  std::vector<Target> all = allTargets(facts, now);
+  for (Target& target : all) target.distance = distanceOfNewNode(target.finding->facts);
+  std::ranges::stable_sort(all, {}, [](const Target& each) {
+    return std::tuple(each.control_plane, each.distance, each.node->allocatableOf(cpu));
   });
   std::set<std::pair<std::string, std::int64_t>> seen;
   std::vector<Target> kinds;
@@ -226,38 +222,60 @@ std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const PodNeeds& need
   return kinds;
 }
 
-// The cheapest way of each kind: what is changed, and which plugins made it necessary.
+// The best solution of each kind: what is changed, and which plugins made it necessary.
 class Best {
  public:
-  void offer(Way way) {
+  Best(const ClusterFacts& facts, const PodInspection& now) : facts_(facts), now_(now) {}
+
+  void offer(Solution solution) {
     Kind kind;
-    for (const Remedy& remedy : way.remedies) kind.emplace(remedy.step.subject, remedy.plugin);
-    const auto found = ways_.find(kind);
-    if (found == ways_.end()) {
-      ways_.emplace(std::move(kind), std::move(way));
-    } else if (way.cost < found->second.cost) {
-      found->second = std::move(way);
-    }
+    for (const Remedy& remedy : solution.remedies) kind.emplace(remedy.step.subject, remedy.plugin);
+    const Rank rank(harmOf(solution), costOf(solution.remedies));
+    const auto found = solutions_.find(kind);
+    if (found == solutions_.end() || rank < found->second.rank)
+      solutions_.insert_or_assign(std::move(kind), Ranked{rank, std::move(solution)});
   }
-  // Those that do not include another one, cheapest first.
-  std::vector<Way> take() {
-    std::vector<Way> all;
-    for (auto& [kind, way] : ways_) {
-      const bool superfluous = std::any_of(ways_.begin(), ways_.end(), [&](const auto& other) {
-        return other.first.size() < kind.size() &&
-               std::includes(kind.begin(), kind.end(), other.first.begin(), other.first.end());
+  // Least harmful first, without those that include one that does no more harm.
+  [[nodiscard]] std::vector<Solution> take() const {
+    std::vector<const Ranked*> kept;
+    for (const auto& each : solutions_) {
+      const bool superfluous = std::ranges::any_of(solutions_, [&](const auto& other) {
+        return other.first.size() < each.first.size() &&
+               std::ranges::includes(each.first, other.first) &&
+               other.second.rank.first <= each.second.rank.first;
       });
-      if (!superfluous) all.push_back(way);
+      if (!superfluous) kept.push_back(&each.second);
     }
-    std::stable_sort(all.begin(), all.end(),
-                     [](const Way& a, const Way& b) { return a.cost < b.cost; });
-    if (all.size() > kShown) all.resize(kShown);
+    std::ranges::stable_sort(kept, {}, &Ranked::rank);
+    std::vector<Solution> all;
+    for (std::size_t i = 0; i < std::min(kept.size(), kShown); ++i)
+      all.push_back(kept[i]->solution);
     return all;
   }
 
  private:
-  using Kind = std::set<std::pair<Subject, std::string_view>>;
-  std::map<Kind, Way> ways_;
+  using Kind = std::set<std::pair<Subject, std::optional<scheduling::PluginId>>>;
+  using Rank = std::pair<Harm, double>;
+  struct Ranked {
+    Rank rank;
+    Solution solution;
+  };
+
+  // The scheduler may choose the control plane after a toleration that was meant for a worker. A
+  // control plane without taints takes workloads as it is.
+  [[nodiscard]] Harm harmOf(const Solution& solution) const {
+    const NodeFacts* chosen = facts_.find(solution.chosen);
+    if (chosen != nullptr && isControlPlane(*chosen->node) &&
+        (changesNode(solution.remedies) || !obstacleAt(now_, solution.chosen).facts.taints.empty()))
+      return Harm::kControlPlane;
+    Harm harm = Harm::kOwnWorkload;
+    for (const Remedy& remedy : solution.remedies) harm = std::max(harm, remedy.harm);
+    return harm;
+  }
+
+  const ClusterFacts& facts_;
+  const PodInspection& now_;
+  std::map<Kind, Ranked> solutions_;
 };
 
 }  // namespace
@@ -266,33 +284,31 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
                      const kubeapi::PodPtr& pod, const PodInspection& now) {
   Advice advice;
   if (!now.refusal.empty()) return advice;
-  const PodNeeds needs(facts, *pod);
   Search search(cluster, facts, pod);
-  Best best;
+  Best best(facts, now);
   std::set<std::pair<std::size_t, Subject>> solved;
-  for (const Target& target : nearestNodes(facts, needs, now)) {
+  for (const Target& target : nearestNodes(facts, now)) {
     for (const Subject preferred : {Subject::kPod, Subject::kNode}) {
       if (preferred == Subject::kNode && !target.node_can_change) continue;
       // The nearest node of a group stands for the others.
       if (solved.contains({target.group, preferred})) continue;
-      auto way = search.towards(*target.node, {}, preferred);
-      if (!way) continue;
+      auto solution = search.towards(*target.node, {}, preferred);
+      if (!solution) continue;
       solved.emplace(target.group, preferred);
-      best.offer(search.pruned(std::move(*way)));
+      best.offer(search.pruned(std::move(*solution)));
     }
   }
-  for (const Target& kind : kindsOfNodes(facts, needs)) {
-    const NewNode made = nodeLike(facts, *kind.node, needs);
-    auto way = search.towards(made.facts, {made.remedy}, Subject::kPod);
-    const bool suffices = way && way->remedies.size() == 1;
-    if (way) best.offer(search.pruned(std::move(*way)));
-    advice.new_node_helps = suffices && made.is_known_kind;
-    if (advice.new_node_helps)
-      advice.new_node_text = fmt::format("a new node {} takes it", made.kind);
+  for (const Target& kind : kindsOfNodes(facts, now)) {
+    const NewNode made = nodeLike(facts, *kind.node, *pod, kind.finding->facts);
+    auto solution = search.towards(made.facts, {made.remedy}, Subject::kPod);
+    const bool suffices = solution && solution->remedies.size() == 1;
+    if (solution) best.offer(search.pruned(std::move(*solution)));
+    if (suffices && !made.autoscaler.text.empty()) advice.autoscaler = made.autoscaler;
     if (suffices) break;
-    if (advice.new_node_text.empty()) advice.new_node_text = search.whyNotOn(made);
+    if (advice.autoscaler.text.empty()) advice.autoscaler.text = search.whyNotOn(made);
   }
-  for (const Way& way : best.take()) advice.proposals.push_back(search.proposalOf(way));
+  for (const Solution& solution : best.take())
+    advice.proposals.push_back(search.proposalOf(solution));
   return advice;
 }
 

@@ -1,5 +1,5 @@
-// Proposals: the smallest changes that would place a pod, found by trying remedies on the scheduler
-// itself. Every proposal has been tried: with its changes the scheduler takes a node.
+// Proposals: the least harmful changes that would place a pod, found by trying remedies on the
+// scheduler itself. Every proposal has been tried: with its changes the scheduler takes a node.
 #pragma once
 
 #include <optional>
@@ -13,11 +13,10 @@
 namespace stowage::explain {
 
 struct Advice {
-  std::vector<Proposal> proposals;  // smallest first, each of another kind
+  std::vector<Proposal> proposals;  // least harmful first, each of another kind
   // Whether one more node like those that are there takes the pod as it is: what an autoscaler
-  // does.
-  bool new_node_helps = false;
-  std::string new_node_text;
+  // does. An empty text: no such node would.
+  Help autoscaler;
 };
 
 // The pod has no node, and `now` is what the scheduler says of it. The cluster is the same

@@ -128,6 +128,9 @@ Explanation redacted(Explanation out, const kubeapi::Pod& pod,
   }
   for (ScoredNode& scored : out.ranking) redactor.hide(scored.node);
   for (std::string& note : out.notes) redactor.hide(note);
+  if (out.input) {
+    for (simulation::MissingInput& missing : out.input->missing) redactor.hide(missing.message);
+  }
   if (!viewer.nodes) out.nodes.clear();  // without names, the groups say the same
   return out;
 }

@@ -5,63 +5,71 @@
 #include <algorithm>
 #include <string_view>
 
-#include "explain/words.h"
+#include "explain/object_text.h"
 
 namespace stowage::explain {
 namespace {
 
 struct Phrase {
-  std::string_view reason;  // that kube-scheduler's text contains
-  std::string_view many;    // "3 ..."
-  std::string_view one;     // "1 ..."
+  ReasonCode code;
+  std::string_view many;  // "3 ..."
+  std::string_view one;   // "1 ..."
 };
 constexpr Phrase kPhrases[] = {
-    {"untolerated taint", "have taints that it does not tolerate",
+    {ReasonCode::kTaints, "have taints that it does not tolerate",
      "has taints that it does not tolerate"},
-    {"were unschedulable", "are cordoned", "is cordoned"},
-    {"Pod's node affinity", "lack the labels that it asks for",
+    {ReasonCode::kCordoned, "are cordoned", "is cordoned"},
+    {ReasonCode::kNodeAffinity, "lack the labels that it asks for",
      "lacks the labels that it asks for"},
-    {"[NodeAffinity]", "are not the ones that it names", "is not the one that it names"},
-    {"free ports", "have its host port in use", "has its host port in use"},
-    {"missing required label", "lack the label that it is spread over",
+    {ReasonCode::kNotNamed, "are not the ones that it names", "is not the one that it names"},
+    {ReasonCode::kHostPorts, "have its host port in use", "has its host port in use"},
+    {ReasonCode::kNoTopologyLabel, "lack the label that it is spread over",
      "lacks the label that it is spread over"},
-    {"topology spread", "would break its spread constraints", "would break its spread constraints"},
-    {"existing pods anti-affinity", "run pods that keep it away", "runs pods that keep it away"},
-    {"pod anti-affinity", "run pods that it keeps away from", "runs pods that it keeps away from"},
-    {"pod affinity", "are not near the pods that it must be near",
+    {ReasonCode::kSkew, "would break its spread constraints", "would break its spread constraints"},
+    {ReasonCode::kExistingAntiAffinity, "run pods that keep it away",
+     "runs pods that keep it away"},
+    {ReasonCode::kPodAntiAffinity, "run pods that it keeps away from",
+     "runs pods that it keeps away from"},
+    {ReasonCode::kPodAffinity, "are not near the pods that it must be near",
      "is not near the pods that it must be near"},
-    {"PersistentVolume's node affinity", "cannot use its volume", "cannot use its volume"},
-    {"no available volume zone", "are not in the zone of its volume",
+    {ReasonCode::kVolumeAffinity, "cannot use its volume", "cannot use its volume"},
+    {ReasonCode::kVolumeZone, "are not in the zone of its volume",
      "is not in the zone of its volume"},
-    {"find available persistent volumes", "have no volume for its claim",
-     "has no volume for its claim"},
-    {"enough free storage", "have too little storage for its claim",
+    {ReasonCode::kNoVolume, "have no volume for its claim", "has no volume for its claim"},
+    {ReasonCode::kNoStorage, "have too little storage for its claim",
      "has too little storage for its claim"},
-    {"max volume count", "cannot attach more volumes", "cannot attach more volumes"},
-    {"ReadWriteOncePod", "are out, since another pod uses its claim",
+    {ReasonCode::kVolumeLimit, "cannot attach more volumes", "cannot attach more volumes"},
+    {ReasonCode::kClaimInUse, "are out, since another pod uses its claim",
      "is out, since another pod uses its claim"},
-    {"Too many pods", "have as many pods as they may", "has as many pods as it may"}};
+    {ReasonCode::kDiskInUse, "run pods that use its disk", "runs a pod that uses its disk"},
+    {ReasonCode::kProfileAffinity, "lack the labels that its scheduler's profile asks for",
+     "lacks the labels that its scheduler's profile asks for"}};
+
+// All nodes of the group lack the same resources.
+std::string phraseOfShortage(const ReasonGroup& group) {
+  const bool one = group.nodes == 1;
+  std::vector<std::string> lacking;
+  std::vector<std::string> parts;
+  for (const Shortage& lack : group.nearest.front().lacks) {
+    if (lack.resource.view() == "pods") {
+      parts.emplace_back(one ? "has as many pods as it may" : "have as many pods as they may");
+    } else {
+      lacking.push_back(lack.resource.str());
+    }
+  }
+  if (!lacking.empty())
+    parts.insert(parts.begin(),
+                 fmt::format("{} too little {} free", one ? "has" : "have", listed(lacking)));
+  return listed(parts);
+}
 
 std::string phraseOf(const ReasonGroup& group) {
-  std::vector<std::string> lacking;
-  std::string other;
-  for (const std::string& reason : group.reasons) {
-    constexpr std::string_view kInsufficient = "Insufficient ";
-    if (reason.starts_with(kInsufficient)) {
-      lacking.push_back(reason.substr(kInsufficient.size()));
-      continue;
-    }
-    for (const Phrase& phrase : kPhrases) {
-      if (reason.find(phrase.reason) == std::string::npos) continue;
-      other = group.nodes == 1 ? phrase.one : phrase.many;
-      break;
-    }
-    if (other.empty()) other = fmt::format("say \"{}\"", reason);
+  if (group.code == ReasonCode::kResources) return phraseOfShortage(group);
+  for (const Phrase& phrase : kPhrases) {
+    if (phrase.code == group.code) return std::string(group.nodes == 1 ? phrase.one : phrase.many);
   }
-  if (lacking.empty()) return other;
-  const std::string room =
-      fmt::format("{} too little {} free", group.nodes == 1 ? "has" : "have", listed(lacking));
-  return other.empty() ? room : room + " and " + other;
+  return fmt::format("{} \"{}\"", group.nodes == 1 ? "says" : "say",
+                     fmt::join(group.reasons, ", "));
 }
 
 // One resource keeps the pod from every node that is open to it.
@@ -85,15 +93,15 @@ std::string whyNoRoom(const std::string& pod, const ResourceRoom& room) {
 }
 
 bool isAbout(const ReasonGroup& group, const ResourceRoom& room) {
-  const std::string reason = "Insufficient " + room.resource.str();
-  return std::find(group.reasons.begin(), group.reasons.end(), reason) != group.reasons.end();
+  return group.code == ReasonCode::kResources &&
+         std::ranges::count(group.nearest.front().lacks, room.resource, &Shortage::resource) > 0;
 }
 
 }  // namespace
 
-std::string whyNowhere(const Explanation& explanation, const PodNeeds& needs,
+std::string whyNowhere(const Explanation& explanation, const kubeapi::Pod& pending,
                        const scheduling::PodInspection& found) {
-  const std::string pod = podName(needs.pod);
+  const std::string pod = podName(pending);
   if (!found.refusal.empty()) return fmt::format("{} cannot be scheduled: {}", pod, found.refusal);
   if (found.pre_filter)
     return fmt::format("{} cannot be scheduled on any node: {}", pod, found.pre_filter->message);

@@ -4,12 +4,11 @@
 #include <string>
 
 #include "explain/explanation.h"
-#include "explain/gap.h"
 
 namespace stowage::explain {
 
 // `explanation` has its groups and its room.
-std::string whyNowhere(const Explanation& explanation, const PodNeeds& needs,
+std::string whyNowhere(const Explanation& explanation, const kubeapi::Pod& pending,
                        const scheduling::PodInspection& found);
 
 }  // namespace stowage::explain

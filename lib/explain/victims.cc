@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "explain/stories.h"
-#include "explain/words.h"
+#include "explain/bound_pods.h"
+#include "explain/object_text.h"
 #include "scheduling/preemption/preemption_state.h"
 
 namespace stowage::explain {

@@ -11,8 +11,8 @@
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/view/table.h"
 #include "explain/cluster_facts.h"
+#include "explain/object_text.h"
 #include "explain/scheduler_traces.h"
-#include "explain/words.h"
 
 namespace stowage::kubectl {
 

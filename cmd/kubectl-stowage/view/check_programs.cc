@@ -6,7 +6,7 @@
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/view/check.h"
 #include "cmd/kubectl-stowage/view/table.h"
-#include "explain/words.h"
+#include "explain/object_text.h"
 #include "kubeapi/scheduler_features.h"
 
 namespace stowage::kubectl {

@@ -6,7 +6,7 @@
 
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/view/table.h"
-#include "explain/words.h"
+#include "explain/object_text.h"
 
 namespace stowage::kubectl {
 
@@ -115,19 +115,56 @@ std::string scores(const Explanation& explanation, bool colours) {
   return "\n" + table.text("", colours);
 }
 
+std::string basisOf(const explain::InputSummary& input) {
+  return fmt::format("\nBased on {} and {}{}{}.\n", explain::counted(input.nodes, "node"),
+                     explain::counted(input.pods, "pod"), input.source.empty() ? "" : " of ",
+                     base::oneLine(input.source));
+}
+
 }  // namespace
 
 std::string explanationText(const Explanation& explanation, bool colours) {
   std::string text =
       painted(base::oneLine(explanation.sentence) + ".", tintOf(explanation.outcome), colours) +
       "\n";
+  if (!explanation.selected.empty()) text += base::oneLine(explanation.selected) + "\n";
   if (!explanation.judged_by.empty())
     text += fmt::format("These answers follow {}.\n", base::oneLine(explanation.judged_by));
   text += proposals(explanation, colours) + reasons(explanation, colours) +
           room(explanation, colours) + help(explanation, colours) + scores(explanation, colours);
   if (!explanation.notes.empty()) text += "\n";
   for (const std::string& note : explanation.notes) text += base::oneLine(note) + "\n";
-  return text;
+  return explanation.input ? text + basisOf(*explanation.input) : text;
+}
+
+std::string pendingPodsText(const explain::PendingPods& list, bool colours) {
+  const std::string where = list.ns.empty() ? "" : " in namespace " + base::oneLine(list.ns);
+  if (list.pods.empty()) {
+    std::string text = "No pod is pending" + where;
+    const auto grave =
+        std::ranges::find(list.input.missing, simulation::MissingInput::Effect::kNoAnswer,
+                          &simulation::MissingInput::effect);
+    if (grave != list.input.missing.end())
+      text += ", but this answer may be wrong: " + base::oneLine(grave->message);
+    return text + (list.ns.empty() ? ".\n" : ". -A lists all namespaces.\n") + basisOf(list.input);
+  }
+  std::string text = fmt::format(
+      "{} pending{}:\n",
+      explain::counted(list.pods.size(), "pod") + (list.pods.size() == 1 ? " is" : " are"), where);
+  // No table: it would cut off long reasons.
+  std::vector<std::string> names;
+  std::size_t width = 0;
+  for (const explain::PendingPod& pod : list.pods) {
+    names.push_back(base::oneLine(pod.ns.str() + "/" + pod.name.str()));
+    width = std::max(width, names.back().size());
+  }
+  constexpr std::size_t kWidestName = 64;
+  for (std::size_t i = 0; i < names.size(); ++i)
+    text += fmt::format(
+        "{}{:<{}}  {}\n", kIndent, names[i], std::min(width, kWidestName),
+        painted(base::oneLine(list.pods[i].reason), tintOf(list.pods[i].outcome), colours));
+  return text + "\nkubectl stowage explain NAMESPACE/POD shows what would help.\n" +
+         basisOf(list.input);
 }
 
 }  // namespace stowage::kubectl

@@ -4,8 +4,9 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "explain/node_distance.h"
+#include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "explain/words.h"
 #include "explain/workload.h"
 
 namespace stowage::explain {
@@ -110,8 +111,9 @@ Lowered compare(const Pod& before, const Pod& after, const Symbol& resource,
                                           amountText(resource, was), amountText(resource, is)));
       if (init) continue;
       ++settable;
-      lowered.arguments = fmt::format("-c {} --requests={}={}", old[i].name.view(), resource.view(),
-                                      quantityOf(resource, is).toString());
+      lowered.arguments =
+          shellCommand(" -c {} --requests={}={}",
+                       {old[i].name.view(), resource.view(), quantityOf(resource, is).toString()});
     }
   };
   each(before.spec.containers, after.spec.containers, false);
@@ -137,10 +139,12 @@ Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target,
   const Lowered lowered = compare(pod, after, resource, features);
   remedy.step.text = fmt::format("lower the {} request {}", resource.view(), listed(lowered.words));
   const auto workload = workloadOf(pod);
-  if (workload && canBeSet(*workload) && !lowered.arguments.empty())
-    remedy.step.command =
-        fmt::format("kubectl set resources {}/{} -n {} {}", base::lowerCase(workload->kind),
-                    workload->name, pod.meta.ns.view(), lowered.arguments);
+  if (workload && canBeSet(*workload) && !lowered.arguments.empty()) {
+    const std::string command =
+        shellCommand("kubectl set resources {}/{} -n {}",
+                     {base::lowerCase(workload->kind), workload->name, pod.meta.ns.view()});
+    if (!command.empty()) remedy.step.command = command + lowered.arguments;
+  }
   const auto asked = static_cast<double>(specRequestOf(pod, resource, features));
   remedy.cost = 1 + 8 * (asked - static_cast<double>(target)) / asked;
   return remedy;
@@ -149,16 +153,11 @@ Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target,
 }  // namespace
 
 std::vector<Remedies> lowerRequests(const Obstacle& obstacle) {
-  static const Symbol pods("pods");
-  if (obstacle.target.freeFor(obstacle.pod, pods) < 1) return {};
   Remedies together;
-  const SchedulerFeatures& features = obstacle.facts.features();
-  const auto requests = kubeapi::podRequests(obstacle.pod, kubeapi::RequestSource::kSpec, features);
-  for (const auto& [resource, amount] : requests.amounts) {
-    const std::int64_t free = obstacle.target.freeFor(obstacle.pod, resource);
-    if (amount <= free) continue;
-    if (free < 1) return {};
-    together.push_back(lower(obstacle.pod, resource, rounded(resource, free), features));
+  for (const Shortage& lack : shortagesOf(obstacle.finding.facts)) {
+    if (lack.free < 1) return {};
+    together.push_back(lower(obstacle.pod, lack.resource, rounded(lack.resource, lack.free),
+                             obstacle.facts.features()));
   }
   if (together.empty()) return {};
   return {std::move(together)};

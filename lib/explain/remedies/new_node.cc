@@ -3,9 +3,10 @@
 
 #include <algorithm>
 
-#include "explain/gap.h"
+#include "explain/claims.h"
+#include "explain/node_conventions.h"
+#include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "explain/words.h"
 
 namespace stowage::explain {
 namespace {
@@ -14,10 +15,11 @@ using kubeapi::ObjectChange;
 
 const Symbol kHostname("kubernetes.io/hostname");
 
-// DaemonSets and static pods: every node of its kind has them.
-bool comesWithNode(const kubeapi::Pod& pod) {
+// Every node of its kind has the pods of DaemonSets and the static pods.
+bool comesWithNode(const kubeapi::Pod& pod, bool with_static) {
   const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
-  return owner != nullptr && (owner->kind.view() == "DaemonSet" || owner->kind.view() == "Node");
+  return owner != nullptr &&
+         (owner->kind.view() == "DaemonSet" || (with_static && owner->kind.view() == "Node"));
 }
 
 std::string sizeOf(const NodeFacts& node, const kubeapi::Pod& pod) {
@@ -46,24 +48,47 @@ void addMissing(const kubeapi::NodeSelector& selector, const kubeapi::Node& node
 }
 
 // What the pod or its volumes ask for, and no node has: a zone, a kind of disk.
-Rules missingLabels(const PodNeeds& needs, const kubeapi::Node& node) {
+Rules missingLabels(const ClusterFacts& facts, const kubeapi::Pod& pod, const kubeapi::Node& node) {
   Rules rules;
-  for (const auto& [key, value] : needs.pod.spec.node_selector) {
-    const Symbol* has = node.meta.labels.find(key);
-    if (has == nullptr || !(*has == value))
-      rules.push_back({key, kubeapi::SelectorOperator::kIn, {value}});
+  for (const auto& [key, value] : pod.spec.node_selector) {
+    kubeapi::SelectorRequirement rule{key, kubeapi::SelectorOperator::kIn, {value}};
+    if (!kubeapi::matches(rule, node.meta.labels)) rules.push_back(std::move(rule));
   }
-  if (const auto& required = needs.pod.spec.affinity.node_required)
-    addMissing(*required, node, rules);
-  for (const PodClaim& claim : needs.claims) {
-    if (!reaches(claim, node)) addMissing(*claim.volume->node_affinity, node, rules);
+  if (const auto& required = pod.spec.affinity.node_required) addMissing(*required, node, rules);
+  for (const PodClaim& claim : claimsOf(facts.objects(), pod)) {
+    if (claim.volume != nullptr && claim.volume->node_affinity)
+      addMissing(*claim.volume->node_affinity, node, rules);
   }
+  // Two nodes cannot have one host name.
+  std::erase_if(rules, [&](const auto& rule) {
+    return rule.key == kHostname && std::ranges::any_of(facts.nodes(), [&](const NodeFacts& each) {
+             return kubeapi::matches(rule, each.node->meta.labels);
+           });
+  });
   return rules;
+}
+
+void makeWorker(kubeapi::Node& node) {
+  std::vector<kubeapi::Labels::Entry> labels(node.meta.labels.begin(), node.meta.labels.end());
+  std::erase_if(labels, [](const auto& label) {
+    return isControlPlaneRole(label.first) || label.first.view() == "kubernetes.io/role";
+  });
+  node.meta.labels = kubeapi::Labels(std::move(labels));
+  node.taints.clear();
+}
+
+// `pool`: the label of the pool that the node has to be of, if that is not the example's.
+Help autoscalerOf(const NewNode& made, bool differs, const std::string& pool) {
+  if (!pool.empty())
+    return {false, fmt::format("unless it manages the pool {} and can add a node to it", pool)};
+  if (differs) return {};
+  return {true, fmt::format("a new node {} takes it", made.kind)};
 }
 
 }  // namespace
 
-NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodNeeds& needs) {
+NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kubeapi::Pod& pod,
+                 const scheduling::FilterFacts& found) {
   auto node = std::make_shared<kubeapi::Node>(*example.node);
   node->meta.name = "new-node";
   node->meta.uid = "new-node";
@@ -71,20 +96,22 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodN
   node->meta.deletion_time.reset();
   if (node->meta.labels.find(kHostname) != nullptr) node->meta.labels.set(kHostname, "new-node");
   node->unschedulable = false;
-  std::erase_if(node->taints, [](const kubeapi::Taint& taint) {
-    return taint.key.view().starts_with("node.kubernetes.io/");
-  });
+  std::erase_if(node->taints, isTemporary);
+  const bool like_control_plane = isControlPlane(*example.node);
+  if (like_control_plane) makeWorker(*node);
   std::vector<std::string> differences;
-  for (const auto& rule : missingLabels(needs, *node)) {
+  std::string pool;
+  for (const auto& rule : missingLabels(facts, pod, *node)) {
     node->meta.labels.set(rule.key, rule.values.front());
     differences.push_back(fmt::format("{}={}", rule.key.view(), rule.values.front().view()));
+    if (isPoolLabel(rule.key)) pool = differences.back();
   }
   // Of nodes that offer such a resource, one would have been the example.
-  for (const auto& [resource, asked] : needs.requests) {
-    if (!kubeapi::isScalarResource(resource.view()) || example.allocatableOf(resource) > 0)
-      continue;
-    node->allocatable.emplace_back(resource, quantityOf(resource, asked));
-    differences.push_back(fmt::format("{} {}", amountText(resource, asked), resource.view()));
+  for (const scheduling::ResourceFact& each : found.resources) {
+    if (!kubeapi::isScalarResource(each.resource.view()) || each.allocatable > 0) continue;
+    node->allocatable.emplace_back(each.resource, quantityOf(each.resource, each.asked));
+    differences.push_back(
+        fmt::format("{} {}", amountText(each.resource, each.asked), each.resource.view()));
   }
   std::sort(node->allocatable.begin(), node->allocatable.end(), [](const auto& a, const auto& b) {
     return a.first == b.first ? a.second > b.second : a.first < b.first;
@@ -95,7 +122,7 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodN
       node->allocatable.end());
   std::vector<kubeapi::PodPtr> pods;
   for (const kubeapi::PodPtr& each : example.pods) {
-    if (!comesWithNode(*each)) continue;
+    if (!comesWithNode(*each, !like_control_plane)) continue;
     auto copy = std::make_shared<kubeapi::Pod>(*each);
     copy->meta.name = each->meta.name.str() + "-new-node";
     copy->meta.uid = each->meta.uid.str() + "-new-node";
@@ -105,11 +132,18 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodN
   NewNode made;
   made.remedy.cost = differences.empty() ? 8 : 9;
   made.remedy.step.subject = Subject::kCluster;
-  made.is_known_kind = differences.empty();
-  made.kind =
-      fmt::format("like {} ({}){}{}", example.node->meta.name.view(), sizeOf(example, needs.pod),
-                  differences.empty() ? "" : ", but with ", listed(differences));
-  made.remedy.step.text = "add a node " + made.kind;
+  made.remedy.harm = isControlPlane(*node) ? Harm::kControlPlane : Harm::kAddition;
+  made.kind = fmt::format("like {} ({}){}{}", example.node->meta.name.view(), sizeOf(example, pod),
+                          differences.empty() ? "" : ", but with ", listed(differences));
+  made.remedy.step.text =
+      !pool.empty() ? fmt::format("add a node to the pool {}; tried with one {}", pool, made.kind)
+      : like_control_plane && !isControlPlane(*node) ? "add a worker node " + made.kind
+                                                     : "add a node " + made.kind;
+  made.autoscaler = like_control_plane && pool.empty()
+                        ? Help{false,
+                               "only a worker like the nodes of the control plane would take it, "
+                               "and there is none"}
+                        : autoscalerOf(made, !differences.empty(), pool);
   made.remedy.objects.emplace_back(ObjectChange<kubeapi::Node>{nullptr, node});
   if (const auto csi = facts.objects().find<kubeapi::CsiNode>({}, example.node->meta.name)) {
     auto copy = std::make_shared<kubeapi::CsiNode>(*csi);

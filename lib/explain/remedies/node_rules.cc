@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <string_view>
 
-#include "explain/gap.h"
+#include "explain/node_conventions.h"
+#include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "explain/words.h"
 
 namespace stowage::explain {
 namespace {
@@ -16,27 +16,21 @@ using kubeapi::Pod;
 using kubeapi::SelectorOperator;
 using kubeapi::SelectorRequirement;
 using kubeapi::Taint;
-using kubeapi::TaintEffect;
 
-constexpr std::string_view kCordoned = "node.kubernetes.io/unschedulable";
-
-bool keepsPodsAway(const Taint& taint) {
-  return taint.effect == TaintEffect::kNoSchedule || taint.effect == TaintEffect::kNoExecute;
-}
-
-// Labels that say what a node is, not what it is for: another value would be a lie.
-bool isFact(const Symbol& label) {
-  const std::string_view key = label.view();
-  const std::string_view domain = key.substr(0, std::min(key.find('/'), key.size()));
-  if (domain == "node-role.kubernetes.io") return false;
-  return domain.ends_with("kubernetes.io") || domain.ends_with("k8s.io");
-}
-
-Remedy tolerate(const Taint& taint) {
-  const bool role = taint.key.view().starts_with("node-role.kubernetes.io/");
+Remedy changeOfNode(double cost, std::string text, std::string command) {
   Remedy remedy;
-  remedy.step.text = fmt::format("add a toleration for {}", taintText(taint));
-  remedy.cost = role ? 7 : 4;  // nodes of the control plane are not for everybody
+  remedy.step = {Subject::kNode, std::move(text), std::move(command)};
+  remedy.harm = Harm::kNodes;
+  remedy.cost = cost;
+  return remedy;
+}
+
+Remedy tolerate(const Node& node, const Taint& taint) {
+  Remedy remedy;
+  remedy.step.text =
+      fmt::format("add a toleration for {}{}", taintText(taint),
+                  isControlPlane(node) ? ", which lets the pod run on the control plane" : "");
+  remedy.cost = 4;
   remedy.pod = [taint](Pod& pod) {
     kubeapi::Toleration toleration;
     toleration.key = taint.key;
@@ -48,13 +42,10 @@ Remedy tolerate(const Taint& taint) {
 }
 
 Remedy removeTaint(const Node& node, const Taint& taint) {
-  Remedy remedy;
-  remedy.step.subject = Subject::kNode;
-  remedy.step.text =
-      fmt::format("remove the taint {} from node {}", taintText(taint), node.meta.name.view());
-  remedy.step.command =
-      fmt::format("kubectl taint nodes {} {}-", node.meta.name.view(), taintText(taint));
-  remedy.cost = 5;
+  const std::string_view name = node.meta.name.view();
+  Remedy remedy =
+      changeOfNode(5, fmt::format("remove the taint {} from node {}", taintText(taint), name),
+                   shellCommand("kubectl taint nodes {} {}-", {name, taintText(taint)}));
   remedy.node = [taint](Node& changed) { std::erase(changed.taints, taint); };
   return remedy;
 }
@@ -64,27 +55,26 @@ Remedy recover(const Node& node, const Taint& taint) {
   Remedy remedy = removeTaint(node, taint);
   remedy.step.text =
       fmt::format("node {} recovers: it has the taint {}", node.meta.name.view(), taintText(taint));
-  remedy.step.command = fmt::format("kubectl describe node {}", node.meta.name.view());
+  remedy.step.command = shellCommand("kubectl describe node {}", {node.meta.name.view()});
+  remedy.harm = Harm::kAddition;
   remedy.cost = 6;
   return remedy;
 }
 
 Remedy uncordon(const Node& node) {
-  Remedy remedy;
-  remedy.step.subject = Subject::kNode;
-  remedy.step.text = fmt::format("uncordon node {}", node.meta.name.view());
-  remedy.step.command = fmt::format("kubectl uncordon {}", node.meta.name.view());
-  remedy.cost = 2.5;
+  const std::string_view name = node.meta.name.view();
+  Remedy remedy = changeOfNode(2.5, fmt::format("uncordon node {}", name),
+                               shellCommand("kubectl uncordon {}", {name}));
   remedy.node = [](Node& changed) {
     changed.unschedulable = false;
-    std::erase_if(changed.taints, [](const Taint& t) { return t.key.view() == kCordoned; });
+    std::erase_if(changed.taints, [](const Taint& t) { return t.key.view() == kCordonTaint; });
   };
   return remedy;
 }
 
-// The label that makes the requirement true; the second is absent when it has to go.
+// The label that satisfies the requirement. No value: remove the label.
 std::optional<std::pair<Symbol, std::optional<Symbol>>> labelFor(const SelectorRequirement& rule) {
-  if (isFact(rule.key)) return std::nullopt;
+  if (isManagedLabel(rule.key)) return std::nullopt;
   switch (rule.op) {
     case SelectorOperator::kIn:
       if (rule.values.empty()) return std::nullopt;
@@ -114,16 +104,16 @@ std::optional<Remedy> label(const Node& node, const SelectorRequirement& rule) {
   const auto wanted = labelFor(rule);
   if (!wanted) return std::nullopt;
   const auto& [key, value] = *wanted;
-  Remedy remedy;
-  remedy.step.subject = Subject::kNode;
   const std::string_view name = node.meta.name.view();
-  remedy.step.text = value
-                         ? fmt::format("label node {} with {}={}", name, key.view(), value->view())
-                         : fmt::format("remove the label {} from node {}", key.view(), name);
-  remedy.step.command = value ? fmt::format("kubectl label node {} {}={} --overwrite", name,
-                                            key.view(), value->view())
-                              : fmt::format("kubectl label node {} {}-", name, key.view());
-  remedy.cost = 4;
+  Remedy remedy;
+  if (value) {
+    const std::string entry = fmt::format("{}={}", key.view(), value->view());
+    remedy = changeOfNode(4, fmt::format("label node {} with {}", name, entry),
+                          shellCommand("kubectl label node {} {} --overwrite", {name, entry}));
+  } else {
+    remedy = changeOfNode(4, fmt::format("remove the label {} from node {}", key.view(), name),
+                          shellCommand("kubectl label node {} {}-", {name, key.view()}));
+  }
   remedy.node = [wanted = *wanted](Node& changed) {
     setLabel(changed, wanted.first, wanted.second);
   };
@@ -138,22 +128,10 @@ std::vector<SelectorRequirement> unmet(const std::vector<SelectorRequirement>& r
   return list;
 }
 
-std::vector<SelectorRequirement> unmetSelector(const Pod& pod, const Node& node) {
-  std::vector<SelectorRequirement> rules;
-  for (const auto& [key, value] : pod.spec.node_selector)
-    rules.push_back({key, SelectorOperator::kIn, {value}});
-  return unmet(rules, node.meta.labels);
-}
-
-bool affinityHolds(const Pod& pod, const Node& node) {
-  const auto& required = pod.spec.affinity.node_required;
-  return !required || kubeapi::matches(*required, node.meta.labels, node.meta.name);
-}
-
 // Labels for what the selector asks, and for the term that lacks fewest; empty: impossible.
-Remedies labelNode(const Pod& pod, const Node& node) {
-  std::vector<SelectorRequirement> missing = unmetSelector(pod, node);
-  if (!affinityHolds(pod, node)) {
+Remedies labelNode(const Pod& pod, const Node& node, const scheduling::FilterFacts& found) {
+  std::vector<SelectorRequirement> missing = found.node_selector;
+  if (found.node_affinity) {
     std::optional<std::vector<SelectorRequirement>> best;
     for (const auto& term : pod.spec.affinity.node_required->terms) {
       if (!term.match_fields.empty()) continue;
@@ -176,9 +154,9 @@ Remedies labelNode(const Pod& pod, const Node& node) {
   return labels;
 }
 
-Remedies dropRules(const Pod& pod, const Node& node) {
+Remedies dropRules(const scheduling::FilterFacts& found) {
   Remedies dropped;
-  for (const SelectorRequirement& rule : unmetSelector(pod, node)) {
+  for (const SelectorRequirement& rule : found.node_selector) {
     Remedy& remedy = dropped.emplace_back();
     remedy.step.text = fmt::format("drop {} from its nodeSelector", requirementText(rule));
     remedy.cost = 5;
@@ -189,7 +167,7 @@ Remedies dropRules(const Pod& pod, const Node& node) {
       changed.spec.node_selector = kubeapi::Labels(std::move(rest));
     };
   }
-  if (!affinityHolds(pod, node)) {
+  if (found.node_affinity) {
     Remedy& remedy = dropped.emplace_back();
     remedy.step.text = "make its required node affinity a preferred one";
     remedy.cost = 5;
@@ -208,31 +186,32 @@ std::vector<Remedies> settleTaints(const Obstacle& obstacle) {
   const Node& node = *obstacle.target.node;
   Remedies tolerations;
   Remedies removals;
-  bool symptoms = false;
-  for (const Taint& taint : node.taints) {
-    if (!keepsPodsAway(taint) || kubeapi::tolerates(obstacle.pod.spec.tolerations, taint)) continue;
-    const bool symptom = isSymptom(taint);
-    symptoms = symptoms || symptom;
-    if (taint.key.view() == kCordoned) {
-      removals.push_back(uncordon(node));
-    } else {
-      removals.push_back(symptom ? recover(node, taint) : removeTaint(node, taint));
-    }
-    tolerations.push_back(symptom ? removals.back() : tolerate(taint));
+  bool any_removed = false;
+  for (const Taint& taint : obstacle.finding.facts.taints) {
+    const TaintKind kind = kindOf(taint);
+    if (kind == TaintKind::kLeaving) return {};
+    tolerations.push_back(taint.key.view() == kCordonTaint ? uncordon(node)
+                          : kind == TaintKind::kCondition  ? recover(node, taint)
+                                                           : tolerate(node, taint));
+    // Whatever its key is, a taint of the control plane protects it.
+    const bool removable = kind == TaintKind::kOfAdministrator && !isControlPlane(node);
+    removals.push_back(removable ? removeTaint(node, taint) : tolerations.back());
+    any_removed = any_removed || removable;
   }
-  if (removals.empty()) return {};
+  if (tolerations.empty()) return {};
+  if (!any_removed) return {std::move(tolerations)};
   return {std::move(tolerations), std::move(removals)};
 }
 
 std::vector<Remedies> settleLabels(const Obstacle& obstacle) {
   const Node& node = *obstacle.target.node;
   std::vector<Remedies> choices;
-  if (Remedies labels = labelNode(obstacle.pod, node); !labels.empty())
+  if (Remedies labels = labelNode(obstacle.pod, node, obstacle.finding.facts); !labels.empty())
     choices.push_back(std::move(labels));
   // A DaemonSet names the node of each of its pods there.
   const kubeapi::OwnerReference* owner = controllerOf(obstacle.pod.meta);
   if (owner != nullptr && owner->kind.view() == "DaemonSet") return choices;
-  if (Remedies dropped = dropRules(obstacle.pod, node); !dropped.empty())
+  if (Remedies dropped = dropRules(obstacle.finding.facts); !dropped.empty())
     choices.push_back(std::move(dropped));
   return choices;
 }

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "explain/words.h"
 #include "scheduling/peers/pod_terms.h"
 
 namespace stowage::explain {
@@ -71,6 +71,7 @@ std::vector<Remedies> removeRefusing(const Obstacle& obstacle) {
       if (other->spec.affinity.pod_anti_affinity.required.empty() || !refuses(*other, *node.node))
         continue;
       Remedy& remedy = removals.emplace_back();
+      remedy.harm = Harm::kOtherPods;
       remedy.cost = 8;
       remedy.step.subject = Subject::kCluster;
       remedy.step.text =
@@ -85,11 +86,10 @@ std::vector<Remedies> removeRefusing(const Obstacle& obstacle) {
 }  // namespace
 
 std::vector<Remedies> relaxPodAffinity(const Obstacle& obstacle) {
-  const auto& reasons = obstacle.finding.reasons;
-  const std::string_view reason = reasons.empty() ? std::string_view() : reasons.front();
+  const ReasonCode code = obstacle.finding.code;
   const kubeapi::Affinity& affinity = obstacle.pod.spec.affinity;
-  if (reason.find("existing pods") != std::string_view::npos) return removeRefusing(obstacle);
-  const bool away = reason.find("anti-affinity") != std::string_view::npos;
+  if (code == ReasonCode::kExistingAntiAffinity) return removeRefusing(obstacle);
+  const bool away = code == ReasonCode::kPodAntiAffinity;
   return preferTerms(away ? affinity.pod_anti_affinity : affinity.pod_affinity, away);
 }
 

@@ -1,38 +1,47 @@
 #include "explain/remedies/remedies.h"
 
-#include <algorithm>
-#include <string_view>
-
 namespace stowage::explain {
 namespace {
 
-struct Entry {
-  std::string_view plugin;
-  std::vector<Remedies> (*remedies)(const Obstacle&);
-};
-// Plugins that are not here reject nodes for what only another node can offer.
-constexpr Entry kEntries[] = {
-    {"NodeUnschedulable", openNode},       {"TaintToleration", settleTaints},
-    {"NodeAffinity", settleLabels},        {"NodePorts", dropHostPorts},
-    {"NodeResourcesFit", lowerRequests},   {"VolumeRestrictions", freeVolumes},
-    {"VolumeBinding", provideVolumes},     {"PodTopologySpread", relaxSpreading},
-    {"InterPodAffinity", relaxPodAffinity}};
+std::vector<Remedies> choicesFor(const Obstacle& obstacle) {
+  switch (obstacle.finding.code) {
+    case ReasonCode::kCordoned:
+      return openNode(obstacle);
+    case ReasonCode::kTaints:
+      return settleTaints(obstacle);
+    case ReasonCode::kNotNamed:
+    case ReasonCode::kNodeAffinity:
+      return settleLabels(obstacle);
+    case ReasonCode::kHostPorts:
+      return dropHostPorts(obstacle);
+    case ReasonCode::kResources:
+      return lowerRequests(obstacle);
+    case ReasonCode::kDiskInUse:
+    case ReasonCode::kClaimInUse:
+      return freeVolumes(obstacle);
+    case ReasonCode::kNoVolume:
+    case ReasonCode::kNoStorage:
+      return provideVolumes(obstacle);
+    case ReasonCode::kNoTopologyLabel:
+    case ReasonCode::kSkew:
+      return relaxSpreading(obstacle);
+    case ReasonCode::kPodAffinity:
+    case ReasonCode::kPodAntiAffinity:
+    case ReasonCode::kExistingAntiAffinity:
+      return relaxPodAffinity(obstacle);
+    default:  // only another node can offer what the pod needs
+      return obstacle.before_nodes ? provideClaims(obstacle) : std::vector<Remedies>();
+  }
+}
 
 }  // namespace
 
 std::vector<Remedies> remediesFor(const Obstacle& obstacle) {
-  const std::string& plugin = obstacle.finding.plugin;
-  const auto* const found = std::find_if(std::begin(kEntries), std::end(kEntries),
-                                         [&](const Entry& each) { return each.plugin == plugin; });
-  if (found != std::end(kEntries)) {
-    std::vector<Remedies> choices = found->remedies(obstacle);
-    for (Remedies& choice : choices) {
-      for (Remedy& remedy : choice) remedy.plugin = found->plugin;
-    }
-    return choices;
+  std::vector<Remedies> choices = choicesFor(obstacle);
+  for (Remedies& choice : choices) {
+    for (Remedy& remedy : choice) remedy.plugin = obstacle.finding.plugin_id;
   }
-  // Nodes that the pod's affinity does not name are not checked by any plugin.
-  return plugin.empty() ? settleLabels(obstacle) : std::vector<Remedies>();
+  return choices;
 }
 
 }  // namespace stowage::explain

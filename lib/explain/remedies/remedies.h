@@ -2,21 +2,32 @@
 // they do is for the scheduler to say (proposals.h). Pure functions.
 #pragma once
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "explain/cluster_facts.h"
 #include "explain/explanation.h"
-#include "explain/gap.h"
 
 namespace stowage::explain {
 
+// Whom a change affects. Proposals are ordered by it.
+enum class Harm : std::uint8_t {
+  kOwnWorkload,   // only the workload of the pod changes
+  kAddition,      // the cluster gets a node or a volume, or a node recovers
+  kNodes,         // a node changes for everybody
+  kOtherPods,     // other pods are deleted
+  kControlPlane,  // the pod runs on the control plane
+};
+
 struct Remedy {
   Step step;
-  std::string_view plugin;  // that rejects the node without it
-  // How much it asks of people, to order proposals: from 1 (a number in a manifest) to 10.
+  std::optional<scheduling::PluginId> plugin;  // that rejects the node without it
+  Harm harm = Harm::kOwnWorkload;
+  // How much it asks of people, to order proposals of equal harm: from 1 (a number in a manifest)
+  // to 10.
   double cost = 1;
   // One of these is set.
   std::function<void(kubeapi::Pod&)> pod;
@@ -33,6 +44,7 @@ struct Obstacle {
   const kubeapi::Pod& pod;
   const NodeFacts& target;
   const scheduling::NodeFinding& finding;
+  bool before_nodes = false;  // the pod is rejected whatever the nodes are like
 };
 
 // Each entry may remove the obstacle; the cheapest first. Empty: nothing that one could advise.
@@ -50,16 +62,19 @@ std::vector<Remedies> provideVolumes(const Obstacle& obstacle);    // VolumeBind
 std::vector<Remedies> freeVolumes(const Obstacle& obstacle);       // VolumeRestrictions
 
 // For a pod that is rejected whatever the nodes are like: its claims.
-std::vector<Remedies> provideClaims(const ClusterFacts& facts, const kubeapi::Pod& pod);
+std::vector<Remedies> provideClaims(const Obstacle& obstacle);
 
 // A node like `example` joins the cluster, with the pods that every such node runs, and with the
-// labels and devices that the pod needs.
+// labels and devices that the pod needs. If `example` is of the control plane, the node is a
+// worker.
 struct NewNode {
   Remedy remedy;
   NodeFacts facts;
-  std::string kind;           // "like n1 (4 cpu, 16Gi memory)"
-  bool is_known_kind = true;  // nothing had to differ: an autoscaler can add it
+  std::string kind;  // "like n1 (4 cpu, 16Gi memory)"
+  Help autoscaler;   // if the node takes the pod; an empty text: there is nothing to say
 };
-NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const PodNeeds& needs);
+// `found`: what the filters say of the pod on `example`.
+NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kubeapi::Pod& pod,
+                 const scheduling::FilterFacts& found);
 
 }  // namespace stowage::explain

@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "explain/claims.h"
+#include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "explain/words.h"
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/volumes/storage_state.h"
 
@@ -77,6 +77,7 @@ Remedy createClaim(const Pod& pod, const Symbol& name) {
       kubeapi::Quantity::fromInteger(std::int64_t{1} << 30, kubeapi::Quantity::Format::kBinarySi);
   claim.access_modes = {"ReadWriteOnce"};
   Remedy remedy;
+  remedy.harm = Harm::kAddition;
   remedy.cost = 3;
   remedy.step.subject = Subject::kCluster;
   remedy.step.text = fmt::format("create the PersistentVolumeClaim {} in namespace {}", name.view(),
@@ -87,11 +88,12 @@ Remedy createClaim(const Pod& pod, const Symbol& name) {
 
 Remedy removePod(const Pod& other, const kubeapi::PodPtr& object, std::string_view what) {
   Remedy remedy;
+  remedy.harm = Harm::kOtherPods;
   remedy.cost = 7;
   remedy.step.subject = Subject::kCluster;
   remedy.step.text = fmt::format("remove pod {}, which uses {}", podName(other), what);
   remedy.step.command =
-      fmt::format("kubectl delete pod {} -n {}", other.meta.name.view(), other.meta.ns.view());
+      shellCommand("kubectl delete pod {} -n {}", {other.meta.name.view(), other.meta.ns.view()});
   remedy.objects = {ObjectChange<Pod>{object, nullptr}};
   return remedy;
 }
@@ -114,18 +116,13 @@ std::string shared(const Pod& pod, const Pod& other, bool same_node) {
 }  // namespace
 
 std::vector<Remedies> provideVolumes(const Obstacle& obstacle) {
-  const auto& reasons = obstacle.finding.reasons;
-  const bool can_help = std::any_of(reasons.begin(), reasons.end(), [](const std::string& reason) {
-    return reason.find("didn't find available") != std::string::npos ||
-           reason.find("enough free storage") != std::string::npos;
-  });
-  if (!can_help) return {};
   Remedies volumes;
   for (const PodClaim& claim : claimsOf(obstacle.facts.objects(), obstacle.pod)) {
     if (claim.claim == nullptr || !claim.claim->volume_name.empty()) continue;
     const auto volume = volumeFor(*claim.claim);
     volume->node_affinity = placeFor(*obstacle.target.node);
     Remedy& remedy = volumes.emplace_back();
+    remedy.harm = Harm::kAddition;
     remedy.cost = 6;
     remedy.step.subject = Subject::kCluster;
     remedy.step.text = fmt::format("create a PersistentVolume for claim {}, usable from {}",
@@ -150,18 +147,20 @@ std::vector<Remedies> freeVolumes(const Obstacle& obstacle) {
   return {std::move(removals)};
 }
 
-std::vector<Remedies> provideClaims(const ClusterFacts& facts, const Pod& pod) {
+std::vector<Remedies> provideClaims(const Obstacle& obstacle) {
+  const Pod& pod = obstacle.pod;
   Remedies provided;
-  for (const PodClaim& claim : claimsOf(facts.objects(), pod)) {
+  for (const PodClaim& claim : claimsOf(obstacle.facts.objects(), pod)) {
     if (claim.claim == nullptr) {
       provided.push_back(createClaim(pod, claim.name));
     } else if (claim.claim->volume_name.empty() && !claim.waits_for_pod) {
       Remedy& remedy = provided.emplace_back();
+      remedy.harm = Harm::kAddition;
       remedy.cost = 4;
       remedy.step.subject = Subject::kCluster;
       remedy.step.text = fmt::format("provide a volume for claim {}", describe(*claim.claim));
       remedy.step.command =
-          fmt::format("kubectl describe pvc {} -n {}", claim.name.view(), pod.meta.ns.view());
+          shellCommand("kubectl describe pvc {} -n {}", {claim.name.view(), pod.meta.ns.view()});
       bind(remedy, claim.claim, *claim.claim);
     }
   }

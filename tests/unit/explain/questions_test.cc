@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "explain/explanation_json.h"
+#include "simulation/policies.h"
 #include "unit/explain/explain_harness.h"
 
 namespace stowage::testing {
@@ -74,12 +75,15 @@ TEST_F(Questions, WhichNodeFailedByWhichRule) {
   EXPECT_EQ(found.nodes[0].plugin, "NodeResourcesFit");
   EXPECT_EQ(found.nodes[1].plugin, "TaintToleration");
   EXPECT_EQ(found.nodes[2].plugin, "NodeUnschedulable");
+  EXPECT_EQ(found.nodes[2].plugin_id, scheduling::pluginId("NodeUnschedulable"));
+  EXPECT_EQ(found.nodes[2].code, scheduling::ReasonCode::kCordoned);
   EXPECT_EQ(found.sentence,
             "none of 3 nodes takes default/web: 1 has too little cpu free, 1 is cordoned, 1 has "
             "taints that it does not tolerate");
   EXPECT_THAT(textsOf(found),
-              ElementsAre("uncordon node closed", "add a toleration for dedicated=db:NoSchedule",
+              ElementsAre("add a toleration for dedicated=db:NoSchedule",
                           "lower the cpu request of container main from 2 to 1",
+                          "add a node like closed (4 cpu, 16Gi memory)", "uncordon node closed",
                           "remove the taint dedicated=db:NoSchedule from node tainted"));
 }
 
@@ -236,6 +240,67 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
                                     HasSubstr("most of them by NodeAffinity (+200)")));
   ASSERT_THAT(found.ranking, SizeIs(2));
   EXPECT_EQ(found.ranking[0].node, "n2");
+}
+
+// docs/placement.md names the terms.
+TEST_F(Questions, WhichTermsOfPackingMadeTheCost) {
+  const std::string lead = "The cost of n1 for Packing (lower is better): ";
+  add(node("n1"));
+  add(makePod("web").cpu("1").memory("4Gi").node("n1"));
+  EXPECT_THAT(explainPod("web").notes, ElementsAre(::testing::StartsWith(lead + "opening ")));
+  // A full node gets -200, and the other pod fills a quarter of it.
+  add(makePod("other").cpu("1").memory("4Gi").node("n1"));
+  EXPECT_THAT(explainPod("web").notes, ElementsAre(lead + "fullness -50"));
+}
+
+TEST_F(Questions, WhyAPodWithANodeIsPending) {
+  add(node("n1"));
+  add(makePod("web").node("n1").phase("Pending"));
+  const Explanation found = explainPod("web");
+  EXPECT_EQ(found.outcome, Outcome::kPlaced);
+  EXPECT_EQ(found.sentence,
+            "default/web has a node and has not started: it waits for the kubelet of n1");
+  EXPECT_THAT(found.notes, Contains(HasSubstr("kubectl describe pod web -n default")));
+}
+
+TEST_F(Questions, NominatedPodsKeepTheirPartOfANode) {
+  add(node("n1"));
+  add(makePod("urgent").cpu("3").priority(10).nominated("n1"));
+  add(makePod("web").cpu("2"));
+  EXPECT_EQ(answerAbout(objects_.find<kubeapi::Pod>("default", "web"), {{}, {"stowage-scheduler"}})
+                .sentence,
+            "default/web asks for 2 cpu, and at most 1 is free on a node (n1)");
+}
+
+// A copy of the filters' rules would know neither of these settings.
+TEST_F(Questions, FactsFollowTheProfile) {
+  add(node("n1").zone("a"));
+  add(node("n2").zone("b").taint("dedicated", "db"));
+  add(replica("web-1", "v1").node("n1"));
+  add(replica("web-2", "v1").request("example.test/seat", "1"));
+  auto service = std::make_shared<kubeapi::Service>();
+  service->meta.ns = "default";
+  service->meta.name = service->meta.uid = "web";
+  service->selector = labels({{"app", "web"}});
+  objects_.put(kubeapi::ServicePtr(service));
+  const char* settings = R"(  pluginConfig:
+  - name: NodeResourcesFit
+    args: {ignoredResources: [example.test/seat]}
+  - name: PodTopologySpread
+    args:
+      defaultingType: List
+      defaultConstraints:
+      - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule}
+)";
+  simulation::Snapshot snapshot;
+  snapshot.objects = objects_;
+  snapshot.profiles = {simulation::profileOf({"own", "own", settings}, "stowage-scheduler")};
+  const Explanation found =
+      explain::explain(snapshot, objects_.find<kubeapi::Pod>("default", "web-2"), false);
+  ASSERT_THAT(found.groups, SizeIs(2));
+  EXPECT_EQ(found.groups[0].nearest[0].detail,
+            "a has 1 such pod; b has 0, but only nodes with taints; maxSkew is 1");
+  EXPECT_THAT(found.groups[0].nearest[0].lacks, IsEmpty());
 }
 
 TEST_F(Questions, WhatKubeSchedulerWouldDo) {

@@ -26,8 +26,12 @@ TEST(ExplainCommandTest, TakesAPodAsKubectlDoes) {
   EXPECT_EQ(refusalOf({"explain", "pod/web", "-n", "ns", "-o", "json"}), "");
   EXPECT_EQ(refusalOf({"explain", "web", "--from", "dump.json", "--scheduler", "kube"}), "");
   EXPECT_EQ(refusalOf({"check", "--from", "dump.json"}), "");
-  EXPECT_THAT(refusalOf({"explain"}), HasSubstr("POD is missing"));
-  EXPECT_THAT(refusalOf({"explain", "deployment/web"}), HasSubstr("POD: "));
+  EXPECT_EQ(refusalOf({"explain"}), "");
+  EXPECT_EQ(refusalOf({"explain", "-A"}), "");
+  EXPECT_EQ(refusalOf({"explain", "deployment/web"}), "");
+  EXPECT_THAT(refusalOf({"explain", "a/b/c"}), HasSubstr("POD: give NAME"));
+  EXPECT_THAT(refusalOf({"explain", "web", "-A"}), HasSubstr("without -A"));
+  EXPECT_THAT(refusalOf({"explain", "--help"}), HasSubstr("kubectl stowage explain deploy/web"));
   EXPECT_THAT(refusalOf({"explain", "web", "--scheduler", "mine"}), HasSubstr("kube"));
 }
 
@@ -58,6 +62,43 @@ TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
             "\n"
             "Quota  does not help  it exists\n");
   EXPECT_THAT(explanationText(explanation, true), StartsWith("\033[1;31m"));
+}
+
+TEST(ExplanationTextTest, EndsWithItsBasisAndHasNoControlCharactersOfOthers) {
+  const std::string bad = "a\033]0;b\a\r\nc";
+  Explanation explanation;
+  explanation.sentence = explanation.selected = explanation.judged_by = bad;
+  explanation.notes = {bad};
+  explanation.proposals = {{{{explain::Subject::kNode, bad, bad}}, bad, {}}};
+  explanation.groups = {{bad, {bad}, {}, 1, {{bad, {}, bad}}}};
+  explanation.room = {{bad, 1, 1, bad}};
+  explanation.quota = explain::Help{false, bad};
+  explanation.scores = {{bad}};
+  explanation.ranking = {{bad, 1, {1}}};
+  explanation.input = explain::InputSummary{bad, 3, 1, {}};
+  const explain::PendingPods list{bad, {{bad, bad, {}, bad, bad}}, *explanation.input};
+  for (const std::string& text : {explanationText(explanation), pendingPodsText(list)}) {
+    EXPECT_EQ(text.find_first_of("\033\a\r"), std::string::npos);
+    EXPECT_EQ(text.find("\nc"), std::string::npos);
+    EXPECT_THAT(text, ::testing::EndsWith("\nBased on 3 nodes and 1 pod of a ]0;b   c.\n"));
+  }
+}
+
+TEST(ExplanationTextTest, ListsEachPendingPodInOneLine) {
+  explain::PendingPods list{"shop", {}, {"context prod", 2, 9, {}}};
+  EXPECT_THAT(pendingPodsText(list), StartsWith("No pod is pending in namespace shop. -A lists"));
+  list.input.missing = {{"no pods", simulation::MissingInput::Effect::kNoAnswer}};
+  EXPECT_THAT(pendingPodsText(list), HasSubstr("may be wrong: no pods."));
+  list.pods = {{"shop", "db-0", {}, {}, "it asks for 20 cpu"},
+               {"shop", "report", {}, {}, "it fits"}};
+  EXPECT_EQ(pendingPodsText(list),
+            "2 pods are pending in namespace shop:\n"
+            "  shop/db-0    it asks for 20 cpu\n"
+            "  shop/report  it fits\n"
+            "\n"
+            "kubectl stowage explain NAMESPACE/POD shows what would help.\n"
+            "\n"
+            "Based on 2 nodes and 9 pods of context prod.\n");
 }
 
 }  // namespace

@@ -1,8 +1,10 @@
-// Amounts, taints and selectors as people write them. Pure functions.
+// Amounts, taints, selectors and commands as people write them. Pure functions.
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
+#include <string_view>
 
 #include "kubeapi/pod.h"
 #include "kubeapi/quantity.h"
@@ -28,5 +30,9 @@ std::string counted(std::size_t count, std::string_view noun);
 // "a", "a and b", "a, b and c".
 std::string listed(const std::vector<std::string>& texts);
 std::string podName(const kubeapi::Pod& pod);  // "default/web"
+
+// A command to paste into a shell: each word is quoted as needed, and takes the place of a "{}".
+// Empty: a word would be read as a flag.
+std::string shellCommand(std::string_view pattern, std::initializer_list<std::string_view> words);
 
 }  // namespace stowage::explain

@@ -1,10 +1,12 @@
-#include "explain/words.h"
+#include "explain/object_text.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <string_view>
+
+#include "base/one_line.h"
 
 namespace stowage::explain {
 namespace {
@@ -41,6 +43,22 @@ std::string valuesText(const std::vector<Symbol>& values) {
     text += value.view();
   }
   return text;
+}
+
+std::string shellWord(std::string_view word) {
+  const auto isPlain = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+           std::string_view("-_./:=,").find(c) != std::string_view::npos;
+  };
+  if (!word.empty() && word.front() != '=' && std::ranges::all_of(word, isPlain))
+    return std::string(word);
+  // Shells differ in what a backslash means within single quotes.
+  if (base::oneLine(word) == word && word.find_first_of("'\\") == std::string_view::npos)
+    return fmt::format("'{}'", word);
+  std::string text = "$'";
+  for (const char c : word)
+    text += isPlain(c) ? std::string(1, c) : fmt::format("\\{:03o}", static_cast<unsigned char>(c));
+  return text + "'";
 }
 
 }  // namespace
@@ -127,6 +145,17 @@ std::string listed(const std::vector<std::string>& texts) {
 
 std::string podName(const kubeapi::Pod& pod) {
   return fmt::format("{}/{}", pod.meta.ns.view(), pod.meta.name.view());
+}
+
+std::string shellCommand(std::string_view pattern, std::initializer_list<std::string_view> words) {
+  std::string command;
+  for (const std::string_view word : words) {
+    if (word.starts_with('-')) return {};
+    const std::size_t place = pattern.find("{}");
+    command.append(pattern.substr(0, place)).append(shellWord(word));
+    pattern.remove_prefix(place + 2);
+  }
+  return command.append(pattern);
 }
 
 }  // namespace stowage::explain

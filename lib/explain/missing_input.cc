@@ -1,0 +1,119 @@
+#include "explain/missing_input.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+
+#include "explain/object_text.h"
+#include "scheduling/volumes/storage_state.h"
+#include "scheduling/volumes/volume_needs.h"
+
+namespace stowage::explain {
+namespace {
+
+using kubeapi::PersistentVolume;
+using kubeapi::PersistentVolumeClaim;
+using kubeapi::StorageClass;
+using Effect = simulation::MissingInput::Effect;
+
+// The object behind the claim that is absent, and may only be unread; empty: there is none.
+std::string unreadOfClaim(const simulation::Snapshot& snapshot, const Symbol& ns,
+                          const Symbol& name, bool any_part) {
+  const simulation::ClusterObjects& objects = snapshot.objects;
+  // An API server lists all objects of a resource in a namespace, or refuses.
+  const bool refused = !snapshot.input.missing.empty();
+  const auto claim = objects.find<PersistentVolumeClaim>(ns, name);
+  if (claim == nullptr) {
+    const bool none = std::ranges::none_of(objects.all<PersistentVolumeClaim>(),
+                                           [&](const auto& each) { return each->meta.ns == ns; });
+    const bool unread = any_part || (refused && none);
+    return unread ? "PersistentVolumeClaim " + name.str() : "";
+  }
+  if (!claim->volume_name.empty()) {
+    if (objects.find<PersistentVolume>({}, claim->volume_name) != nullptr) return {};
+    const bool unread = any_part || (refused && objects.all<PersistentVolume>().empty());
+    return unread ? "PersistentVolume " + claim->volume_name.str() : "";
+  }
+  const Symbol cls = scheduling::classOf(*claim);
+  const bool unread = !cls.empty() && (any_part || refused) && objects.all<StorageClass>().empty();
+  return unread ? "StorageClass " + cls.str() : "";
+}
+
+// Why pods that were not read may be on the node; empty: nothing says so.
+std::string whyNodeMayBeFuller(const simulation::Snapshot& snapshot, const Symbol& node) {
+  std::vector<std::string_view> reasons;
+  for (const simulation::MissingInput& each : snapshot.input.missing) {
+    const bool named =
+        each.effect == Effect::kKeepsNodes && std::ranges::count(each.nodes, node) > 0;
+    if (named || each.effect == Effect::kNoAnswer) reasons.push_back(each.message);
+  }
+  return fmt::format("{}", fmt::join(reasons, "; "));
+}
+
+void addUnreadVolumes(const JudgedPod& judged, Explanation& out) {
+  const std::string objects = listed(judged.unread);
+  out.input->missing.push_back(
+      {fmt::format("the input lacks {} of pod {}", objects, podName(*judged.pod)),
+       Effect::kNote,
+       {},
+       "kubectl get pvc,pv,storageclasses -A -o json > volumes.json"});
+  const std::string advice =
+      fmt::format("Save claims and volumes with: {}", out.input->missing.back().command);
+  if (out.outcome != Outcome::kFits) {
+    out.notes.push_back(
+        fmt::format("This answer leaves out {}, which the input lacks. {}", objects, advice));
+    return;
+  }
+  out.notes.push_back(advice);
+  out.sentence = fmt::format(
+      "{} needs {}, which the input lacks, and which may or may not exist; apart from that, {} "
+      "would take the pod",
+      podName(*judged.pod), objects, out.node.view());
+  out.outcome = Outcome::kFitsNowhere;
+  out.node = {};
+  out.ranking.clear();
+}
+
+}  // namespace
+
+InputSummary summaryOf(const simulation::Snapshot& snapshot) {
+  return {snapshot.input.source, snapshot.objects.all<kubeapi::Node>().size(),
+          snapshot.objects.all<kubeapi::Pod>().size(), snapshot.input.missing};
+}
+
+JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
+                               bool from_files) {
+  // Only the file of a running scheduler has arrivals, and it holds all that the scheduler knows.
+  const bool any_part = from_files && snapshot.memory.arrivals.empty();
+  JudgedPod judged{pod, {}};
+  auto copy = std::make_shared<kubeapi::Pod>(*pod);
+  std::erase_if(copy->spec.volumes, [&](const kubeapi::PodVolume& volume) {
+    if (!scheduling::isClaim(volume)) return false;
+    std::string unread =
+        unreadOfClaim(snapshot, pod->meta.ns, scheduling::claimNameOf(*pod, volume), any_part);
+    if (unread.empty()) return false;
+    if (std::ranges::count(judged.unread, unread) == 0) judged.unread.push_back(std::move(unread));
+    return true;
+  });
+  if (!judged.unread.empty()) judged.pod = std::move(copy);
+  return judged;
+}
+
+void addCaveats(const simulation::Snapshot& snapshot, const JudgedPod& judged, Explanation& out) {
+  out.input = summaryOf(snapshot);
+  if (!judged.unread.empty()) addUnreadVolumes(judged, out);
+  if (out.outcome == Outcome::kFits || out.outcome == Outcome::kPreempts) {
+    if (const std::string why = whyNodeMayBeFuller(snapshot, out.node); !why.empty())
+      out.sentence += ", but this answer may be wrong: " + why;
+    return;
+  }
+  for (const Proposal& proposal : out.proposals) {
+    const std::string why = whyNodeMayBeFuller(snapshot, proposal.node);
+    if (why.empty()) continue;
+    out.notes.push_back(fmt::format("The proposed changes may not suffice: {}.", why));
+    return;
+  }
+}
+
+}  // namespace stowage::explain

@@ -1,0 +1,26 @@
+// What an explanation says about objects that were not read. Pure functions.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "explain/explanation.h"
+#include "simulation/snapshot.h"
+
+namespace stowage::explain {
+
+InputSummary summaryOf(const simulation::Snapshot& snapshot);
+
+// A pod as far as the input lets the scheduler judge it.
+struct JudgedPod {
+  kubeapi::PodPtr pod;              // without the volumes that need `unread`
+  std::vector<std::string> unread;  // "PersistentVolumeClaim data": it may exist all the same
+};
+// `from_files`: the snapshot was read from files, which may hold any part of a cluster.
+JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
+                               bool from_files);
+
+// Sets out.input, and says where the answer about `judged` may be wrong.
+void addCaveats(const simulation::Snapshot& snapshot, const JudgedPod& judged, Explanation& out);
+
+}  // namespace stowage::explain

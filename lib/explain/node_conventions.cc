@@ -1,0 +1,91 @@
+#include "explain/node_conventions.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string>
+
+#include "base/text.h"
+
+namespace stowage::explain {
+namespace {
+
+using Texts = std::initializer_list<std::string_view>;
+
+bool startsWithAny(std::string_view key, Texts prefixes) {
+  return std::ranges::any_of(prefixes,
+                             [&](std::string_view each) { return key.starts_with(each); });
+}
+
+// Of the name behind the prefix, whatever its case and its separators.
+bool nameHasAny(const base::Symbol& key, Texts words) {
+  std::string name = base::lowerCase(key.view().substr(key.view().find('/') + 1));
+  std::erase_if(name, [](char c) { return c == '-' || c == '_' || c == '.'; });
+  return std::ranges::any_of(
+      words, [&](std::string_view each) { return name.find(each) != std::string::npos; });
+}
+
+// The prefix of the key belongs to Kubernetes, a cloud, an autoscaler or the vendor of a device.
+bool hasManagedPrefix(const base::Symbol& key) {
+  if (isControlPlaneRole(key)) return true;
+  const std::size_t slash = key.view().find('/');
+  if (slash == std::string_view::npos) return false;
+  const std::string domain = "." + std::string(key.view().substr(0, slash));
+  // Kubernetes leaves these two to administrators.
+  if (domain == ".node-role.kubernetes.io" || domain.ends_with(".node-restriction.kubernetes.io"))
+    return false;
+  const Texts owners = {".kubernetes.io",  ".k8s.io",          ".x-k8s.io",
+                        ".karpenter.sh",   ".k8s.aws",         ".amazonaws.com",
+                        ".aws.com",        ".eksctl.io",       ".google.com",
+                        ".gke.io",         ".azure.com",       ".digitalocean.com",
+                        ".linode.com",     ".oraclecloud.com", ".alibabacloud.com",
+                        ".aliyun.com",     ".tencent.com",     ".scaleway.com",
+                        ".ovh.net",        ".vultr.com",       ".exoscale.net",
+                        ".civo.com",       ".hetzner.cloud",   ".yandex.cloud",
+                        ".gardener.cloud", ".openshift.io",    ".cattle.io",
+                        ".cast.ai",        ".spotinst.io",     ".virtual-kubelet.io",
+                        ".nvidia.com",     ".amd.com",         ".intel.com"};
+  return domain.find(".csi.") != std::string::npos ||
+         std::ranges::any_of(owners, [&](std::string_view each) { return domain.ends_with(each); });
+}
+
+}  // namespace
+
+bool isControlPlaneRole(const base::Symbol& key) {
+  kubeapi::Node node;
+  node.taints.emplace_back().key = key;
+  return isControlPlane(node);
+}
+
+TaintKind kindOf(const kubeapi::Taint& taint) {
+  const std::string_view key = taint.key.view();
+  if (startsWithAny(key, {"ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler",
+                          "karpenter.sh/disrupt", "cloud.google.com/impending-node-termination",
+                          "aws-node-termination-handler/", "autoscaling.cast.ai/draining"}))
+    return TaintKind::kLeaving;
+  if (startsWithAny(key, {"node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
+                          "karpenter.sh/unregistered", "node.cluster.x-k8s.io/uninitialized",
+                          "readiness.k8s.io/"}) ||
+      key.find("-taint.cluster-autoscaler.kubernetes.io/") != std::string_view::npos ||
+      key.ends_with("not-ready"))
+    return TaintKind::kCondition;
+  return key == "CriticalAddonsOnly" || hasManagedPrefix(taint.key) ? TaintKind::kManaged
+                                                                    : TaintKind::kOfAdministrator;
+}
+
+bool isTemporary(const kubeapi::Taint& taint) {
+  const TaintKind kind = kindOf(taint);
+  return kind == TaintKind::kCondition || kind == TaintKind::kLeaving;
+}
+
+bool isPoolLabel(const base::Symbol& key) {
+  return nameHasAny(key, {"pool", "nodegroup", "instancegroup", "machineset", "machinedeployment",
+                          "provisionername"});
+}
+
+bool isManagedLabel(const base::Symbol& key) {
+  return hasManagedPrefix(key) || isPoolLabel(key) ||
+         nameHasAny(key,
+                    {"zone", "region", "hostname", "instancetype", "capacitytype", "lifecycle"});
+}
+
+}  // namespace stowage::explain

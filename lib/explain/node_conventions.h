@@ -1,0 +1,35 @@
+// What the keys of a node's labels and taints say about who sets them. A proposal must leave alone
+// what Kubernetes, a cloud or an autoscaler sets. Pure functions.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "kubeapi/node.h"
+#include "simulation/node_labels.h"
+
+namespace stowage::explain {
+
+// The node controller gives it to each cordoned node, and takes it back.
+inline constexpr std::string_view kCordonTaint = "node.kubernetes.io/unschedulable";
+
+// The key of a label or taint that makes a node one of the control plane.
+bool isControlPlaneRole(const base::Symbol& key);
+using simulation::isControlPlane;
+
+enum class TaintKind : std::uint8_t {
+  kOfAdministrator,  // pods may tolerate it, and an administrator may remove it
+  kManaged,          // pods may tolerate it; it says what the node is
+  kCondition,        // a controller removes it when the node has started or recovered
+  kLeaving,          // the node is being removed
+};
+TaintKind kindOf(const kubeapi::Taint& taint);
+// A new node of the same kind does not keep the taint.
+bool isTemporary(const kubeapi::Taint& taint);
+
+// A kubelet, a cloud or an autoscaler sets the label: another value would be false, or reset.
+bool isManagedLabel(const base::Symbol& key);
+// The label names the node pool.
+bool isPoolLabel(const base::Symbol& key);
+
+}  // namespace stowage::explain

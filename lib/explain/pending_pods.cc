@@ -1,0 +1,69 @@
+#include "explain/pending_pods.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "explain/missing_input.h"
+#include "explain/object_text.h"
+#include "explain/pod_selection.h"
+#include "explain/scheduler_traces.h"
+#include "scheduling/shapes/shape.h"
+
+namespace stowage::explain {
+namespace {
+
+using kubeapi::Pod;
+using kubeapi::PodPtr;
+
+// Replicas of one template get one answer, so thousands of them cost one decision.
+bool waitsLike(const Pod& a, const Pod& b, const simulation::Snapshot& snapshot) {
+  const kubeapi::OwnerReference* owner = controllerOf(a.meta);
+  const kubeapi::OwnerReference* other = controllerOf(b.meta);
+  if (owner == nullptr || other == nullptr || !(owner->uid == other->uid)) return false;
+  const auto state = [&](const Pod& pod) {
+    return std::tuple(pod.meta.ns, pod.spec.node_name, pod.spec.scheduler_name, pod.spec.priority,
+                      pod.spec.scheduling_gates, isOverdue(pod, snapshot.taken),
+                      scheduling::shapeSpecOf(pod, false, snapshot.features));
+  };
+  // Rules between pods select by labels, and a label may be the index of a replica.
+  return a.status.nominated_node.empty() && b.status.nominated_node.empty() &&
+         a.meta.labels == b.meta.labels && state(a) == state(b);
+}
+
+}  // namespace
+
+PendingPods listPendingPods(const simulation::Snapshot& snapshot, const std::string& ns,
+                            const SnapshotOptions& options) {
+  std::vector<PodPtr> pods;
+  for (const PodPtr& pod : snapshot.objects.all<Pod>()) {
+    if (isPending(*pod) && (ns.empty() || pod->meta.ns.view() == ns)) pods.push_back(pod);
+  }
+  // The explainer makes a new cluster whenever the scheduler changes.
+  std::ranges::sort(pods, {}, [](const PodPtr& pod) {
+    return std::tuple(pod->spec.scheduler_name.view(), pod->spec.node_name.view(),
+                      pod->meta.ns.view(), pod->meta.name.view());
+  });
+  PendingPods list{ns, {}, summaryOf(snapshot)};
+  SnapshotExplainer explainer(snapshot, options);
+  for (std::size_t i = 0; i < pods.size(); ++i) {
+    const Pod& pod = *pods[i];
+    PendingPod entry;
+    if (i > 0 && waitsLike(pod, *pods[i - 1], snapshot)) {
+      entry = list.pods.back();
+    } else {
+      const Explanation found = explainer.explainPod(pods[i], Depth::kSentence);
+      entry = {pod.meta.ns, {}, found.outcome, found.node, found.sentence};
+      const std::string name = podName(pod);
+      if (const std::size_t at = entry.reason.find(name); at != std::string::npos)
+        entry.reason.replace(at, name.size(), "it");
+    }
+    entry.name = pod.meta.name;
+    list.pods.push_back(std::move(entry));
+  }
+  std::ranges::sort(list.pods, {}, [](const PendingPod& pod) {
+    return std::pair(pod.ns.view(), pod.name.view());
+  });
+  return list;
+}
+
+}  // namespace stowage::explain

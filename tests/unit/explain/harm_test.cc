@@ -1,0 +1,142 @@
+// Proposals come in the order of their harm, and leave alone what others manage.
+#include "explain/object_text.h"
+#include "unit/explain/explain_harness.h"
+
+namespace stowage::testing {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::Contains;
+using ::testing::Each;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::Not;
+using ::testing::StartsWith;
+
+class Harm : public ExplainTest {
+ protected:
+  static NodeBuilder machine(std::string_view name) {
+    return makeNode(name).cpu("4").memory("16Gi");
+  }
+  std::vector<std::string> proposalsFor(std::string_view pod) { return textsOf(explainPod(pod)); }
+};
+
+TEST_F(Harm, TheControlPlaneComesLastAndKeepsItsTaints) {
+  for (const std::string role : {"control-plane", "master", "controlplane", "etcd"}) {
+    const std::string key = "node-role.kubernetes.io/" + role;
+    // Some distributions protect it with a taint of another key.
+    for (const std::string& taint : {key, std::string("CriticalAddonsOnly"), std::string("own")}) {
+      add(machine("m0").label(key, "true").taint(taint, ""));
+      add(machine("w0"));
+      add(makePod("other").cpu("3900m").node("w0"));
+      add(makePod("web").cpu("2"));
+      EXPECT_THAT(proposalsFor("web"),
+                  ElementsAre(StartsWith("lower the cpu request"), StartsWith("add a node like w0"),
+                              "add a toleration for " + taint +
+                                  ":NoSchedule, which lets the pod run on the control plane"));
+    }
+  }
+}
+
+TEST_F(Harm, ATolerationOfTheControlPlaneHidesNoProposalForAWorker) {
+  add(machine("m0").taint("node-role.kubernetes.io/control-plane", ""));
+  add(machine("w0").cpu("1").taint("dedicated", "db"));
+  add(makePod("web").cpu("2"));
+  const explain::Explanation found = explainPod("web");
+  EXPECT_EQ(found.proposals.front().node, "w0");
+  EXPECT_EQ(found.proposals.back().node, "m0");
+}
+
+TEST_F(Harm, AClusterOfAControlPlaneAloneGetsAWorker) {
+  add(machine("m0").taint("node-role.kubernetes.io/control-plane", ""));
+  add(makePod("etcd").cpu("3").owner("Node", "m0").node("m0"));
+  add(makePod("web").cpu("2"));
+  const explain::Explanation found = explainPod("web");
+  EXPECT_THAT(textsOf(found), ElementsAre("add a worker node like m0 (4 cpu, 16Gi memory)",
+                                          HasSubstr("on the control plane")));
+  EXPECT_FALSE(found.autoscaler->helps);
+}
+
+TEST_F(Harm, TheWorkloadChangesBeforeNodesAndOtherPods) {
+  add(machine("n1").label("disk", "hdd"));
+  add(makePod("web").nodeSelector("disk", "ssd"));
+  EXPECT_THAT(proposalsFor("web"),
+              ElementsAre("drop disk=ssd from its nodeSelector", StartsWith("add a node like n1"),
+                          "label node n1 with disk=ssd"));
+  add(makePod("loner").antiAffinity("app=web", "kubernetes.io/hostname").node("n1"));
+  add(makePod("web").label("app", "web"));
+  EXPECT_THAT(proposalsFor("web"),
+              ElementsAre(StartsWith("add a node"), StartsWith("remove pod default/loner")));
+}
+
+TEST_F(Harm, ManagedLabelsAreNeverSet) {
+  for (const std::string key :
+       {"karpenter.sh/nodepool", "karpenter.sh/capacity-type", "karpenter.k8s.aws/instance-family",
+        "eks.amazonaws.com/nodegroup", "cloud.google.com/gke-accelerator", "agentpool",
+        "kubernetes.azure.com/mode", "node.kubernetes.io/instance-type",
+        "topology.kubernetes.io/zone", "topology.ebs.csi.aws.com/zone", "kubernetes.io/hostname",
+        "nvidia.com/gpu.product", "example.test/node-pool",
+        "node-role.kubernetes.io/control-plane"}) {
+    add(machine("w0").label(key == "node-role.kubernetes.io/control-plane" ? "other" : key, "a"));
+    add(makePod("web").nodeSelector(key, "b"));
+    EXPECT_THAT(proposalsFor("web"),
+                AllOf(Each(Not(HasSubstr("label node"))),
+                      Contains(AllOf(StartsWith("add a node"), HasSubstr(key + "=b")))));
+  }
+  add(machine("w0").label("karpenter.sh/nodepool", "default"));
+  add(makePod("web").requireNode("karpenter.sh/nodepool", kubeapi::SelectorOperator::kDoesNotExist,
+                                 {}));
+  EXPECT_THAT(proposalsFor("web"), Each(Not(HasSubstr("remove the label"))));
+}
+
+TEST_F(Harm, APoolWithoutNodesGetsOne) {
+  add(machine("w0").label("karpenter.sh/nodepool", "default"));
+  add(makePod("train").nodeSelector("karpenter.sh/nodepool", "gpu"));
+  const explain::Explanation found = explainPod("train");
+  EXPECT_THAT(textsOf(found),
+              Contains(StartsWith("add a node to the pool karpenter.sh/nodepool=gpu")));
+  EXPECT_THAT(found.autoscaler->text, HasSubstr("unless it manages the pool"));
+}
+
+TEST_F(Harm, NoSecondNodeGetsAHostName) {
+  add(machine("w0"));
+  add(makePod("other").cpu("4").node("w0"));
+  add(makePod("web").cpu("1").nodeSelector("kubernetes.io/hostname", "w0"));
+  EXPECT_THAT(proposalsFor("web"), Each(Not(HasSubstr("but with"))));
+}
+
+TEST_F(Harm, ManagedTaintsAreNeverRemoved) {
+  add(makePod("web"));
+  for (const char* key :
+       {"CriticalAddonsOnly", "nvidia.com/gpu", "kubernetes.azure.com/scalesetpriority"}) {
+    add(machine("w0").taint(key, "x"));
+    EXPECT_THAT(proposalsFor("web"), ElementsAre(StartsWith("add a toleration"))) << key;
+  }
+  for (const char* key : {"node.kubernetes.io/disk-pressure", "node.cilium.io/agent-not-ready",
+                          "startup-taint.cluster-autoscaler.kubernetes.io/driver"}) {
+    add(machine("w0").taint(key, "x"));
+    EXPECT_THAT(proposalsFor("web"),
+                ElementsAre(StartsWith("node w0 recovers"), StartsWith("add a node")))
+        << key;
+  }
+  for (const char* key : {"ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"}) {
+    add(machine("w0").unschedulable().taint(key, "x"));
+    EXPECT_THAT(proposalsFor("web"), ElementsAre("add a node like w0 (4 cpu, 16Gi memory)")) << key;
+  }
+}
+
+TEST_F(Harm, CommandsQuoteTheTextOfOthers) {
+  add(machine("n1").taint("a;b", "$(id)"));
+  add(makePod("web"));
+  EXPECT_EQ(explainPod("web").proposals.back().steps[0].command,
+            "kubectl taint nodes n1 'a;b=$(id):NoSchedule'-");
+  add(machine("n1"));
+  add(makePod("web").nodeSelector("team", "it's\033[2J"));
+  EXPECT_EQ(explainPod("web").proposals.back().steps[0].command,
+            R"(kubectl label node n1 $'team=it\047s\033\1332J' --overwrite)");
+  EXPECT_EQ(explain::shellCommand("kubectl delete pod {} -n {}", {"--all", "bank"}), "");
+  EXPECT_EQ(explain::shellCommand("kubectl uncordon {}", {"{}"}), "kubectl uncordon '{}'");
+}
+
+}  // namespace
+}  // namespace stowage::testing
