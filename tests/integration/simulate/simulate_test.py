@@ -210,7 +210,9 @@ class Tenants(World):
         self.assertIn("default/mine asks for 3500m cpu, and at most 3 is free on a node (<node-1>)", answer.stdout)
         self.assertIn("lower the cpu request of container main from 3500m to 3", answer.stdout)
         self.assertNotIn("secret", answer.stdout + self.plugin("explain", "mine", *ask, "-o", "json", token=tenant).stdout)
-        self.assertEqual(self.plugin("explain", "mine", *ask, token=viewer).stdout, self.plugin("explain", "mine").stdout)
+        asked = self.plugin("explain", "mine", *ask, token=viewer).stdout.splitlines()
+        self.assertEqual(asked[:-1], self.plugin("explain", "mine").stdout.splitlines()[:-1])
+        self.assertEqual(asked[-1], "Based on 1 node and 2 pods of the scheduler.")
         self.assertEqual(self.plugin("explain", "mine", *ask[:2], "--scheduler-insecure", token=tenant).stdout, answer.stdout)
         # Whether a pod of another namespace exists is not revealed.
         refused("may not get this pod", "payroll", "-n", "bank", *ask, token=tenant)
