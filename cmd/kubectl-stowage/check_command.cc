@@ -8,11 +8,12 @@ namespace stowage::kubectl {
 
 CommandText CheckCommand::text() const {
   return {"check", "find what is wrong with the schedulers of a cluster",
+          "  kubectl stowage check                       # the cluster of the current context\n"
+          "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
           "Each finding is good, note or wrong, with what to do next. The cluster is only read.\n"
-          "It finds programs of Stowage that its chart has installed, pods whose scheduler does "
-          "not\n"
-          "exist, schedulers that answer to one name, and nodes that are shared or overfull. With\n"
-          "--from only pods and nodes are checked.\n"
+          "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
+          "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
+          "overfull.\n"
           "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
 }
 

@@ -100,11 +100,12 @@ base::Result<k8sclient::ClientConfig> SchedulerEndpoint::configWith(std::string 
 base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
     Session& session, const explain::PodReference& reference, bool as_kube) const {
   const Connection& connection = session.connection();
-  const auto user = session.clientConfig();
-  if (!user) return base::fail(user.error());
   if (!connection.impersonate.user.empty())
     return base::fail(base::invalid(
-        "the scheduler answers for the user of the token; leave out --as or --scheduler-url"));
+        "the scheduler does not impersonate; leave out --as, or --scheduler-url and "
+        "STOWAGE_SCHEDULER_URL"));
+  const auto user = session.clientConfig();
+  if (!user) return base::fail(user.error());
   k8sclient::initializeCpprest(2);
   const auto config = tokenOfUser(*user, session.clock()).and_then([this](std::string token) {
     return configWith(std::move(token));
