@@ -27,14 +27,6 @@ class DrainIt : public OperatorWorld {
   std::string nodeOf(const std::string& pod) {
     return getObject(cluster_, {"pod", pod, "-n", ns_})["spec"].value("nodeName", "");
   }
-  int serving(const std::string& group) {
-    int count = 0;
-    for (const auto& [name, pod] : pods(group)) {
-      for (const Json& one : pod["status"].value("conditions", Json::array()))
-        count += one["type"] == "Ready" && one["status"] == "True" ? 1 : 0;
-    }
-    return count;
-  }
 
   std::vector<std::string> drained_;
 };
@@ -52,7 +44,7 @@ TEST_F(DrainIt, DrainsOfTwoNodesEvictOneMemberAfterAnother) {
   int fewest = 3;
   EXPECT_TRUE(waitFor(
       [&] {
-        fewest = std::min(fewest, serving("db"));
+        fewest = std::min(fewest, readyPods("db"));
         return !one->running() && !other->running();
       },
       kPatience));
@@ -78,7 +70,7 @@ TEST_F(DrainIt, ADrainDuringARolloutIsDelayed) {
   int fewest = 3;
   EXPECT_TRUE(waitFor(
       [&] {
-        fewest = std::min(fewest, serving("db"));
+        fewest = std::min(fewest, readyPods("db"));
         return !one->running() && condition("db", "Ready") == "True/AllReady";
       },
       kPatience))

@@ -23,8 +23,8 @@ class GroupLeftoversIt : public OperatorWorld {
     (void)cluster_.kubectl({"delete", "node", host(), "--ignore-not-found"});
   }
   std::string host() { return ns_ + "-host"; }
-  // On one node, or on any when that is empty.
-  void makeVolume(const std::string& suffix, const std::string& node) {
+  // A volume that is In or NotIn host().
+  void makeVolume(const std::string& suffix, const std::string& relation) {
     const std::string name = ns_ + "-" + suffix;
     Json volume = {{"apiVersion", "v1"},
                    {"kind", "PersistentVolume"},
@@ -35,12 +35,10 @@ class GroupLeftoversIt : public OperatorWorld {
                      {"storageClassName", ns_},
                      {"persistentVolumeReclaimPolicy", "Retain"},
                      {"hostPath", {{"path", "/tmp/" + name}}}}}};
-    if (!node.empty()) {
-      const Json is_host = {
-          {"key", kHostname}, {"operator", "In"}, {"values", Json::array({node})}};
-      const Json term = {{"matchExpressions", Json::array({is_host})}};
-      volume["spec"]["nodeAffinity"] = {{"required", {{"nodeSelectorTerms", Json::array({term})}}}};
-    }
+    const Json of_host = {
+        {"key", kHostname}, {"operator", relation}, {"values", Json::array({host()})}};
+    const Json term = {{"matchExpressions", Json::array({of_host})}};
+    volume["spec"]["nodeAffinity"] = {{"required", {{"nodeSelectorTerms", Json::array({term})}}}};
     volumes_.push_back(name);
     createAll(cluster_, {volume});
   }
@@ -79,9 +77,10 @@ TEST_F(GroupLeftoversIt, UnusedServicesBudgetsAndRevisionsAreDeleted) {
 
 TEST_F(GroupLeftoversIt, AVolumeOnADeletedNodeIsReplaced) {
   createAll(cluster_, {nodeManifest(host(), "100", "400Gi", "110")});
-  makeVolume("there", host());
-  makeVolume("a", "");
-  makeVolume("b", "");
+  // The volumes keep a second member off the node, since losing two would cost the quorum.
+  makeVolume("there", "In");
+  makeVolume("a", "NotIn");
+  makeVolume("b", "NotIn");
   const Json claim_template = {{"name", "data"},
                                {"spec",
                                 {{"accessModes", Json::array({"ReadWriteOnce"})},
@@ -98,7 +97,7 @@ TEST_F(GroupLeftoversIt, AVolumeOnADeletedNodeIsReplaced) {
   const std::string before = claim(lost)["metadata"]["uid"];
 
   lost_volumes_.insert(before);
-  makeVolume("c", "");
+  makeVolume("c", "NotIn");
   ASSERT_EQ(cluster_.kubectl({"delete", "node", host()}).exit_code, 0);
   // As the pod garbage collector does, later.
   (void)cluster_.kubectl(

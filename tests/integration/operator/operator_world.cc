@@ -189,7 +189,13 @@ std::string OperatorWorld::condition(const std::string& name, const std::string&
 
 void OperatorWorld::await(const std::string& name, const std::string& type,
                           const std::string& value) {
-  EXPECT_TRUE(waitFor([&] { return condition(name, type) == value; }, kPatience))
+  // The status lags behind pods that others evict or delete, so AllReady is checked against them.
+  const auto holds = [&] {
+    return condition(name, type) == value &&
+           (value != "True/AllReady" ||
+            readyPods(name) >= getGroup(name)["status"].value("readyReplicas", 0));
+  };
+  EXPECT_TRUE(waitFor(holds, kPatience))
       << type << " is " << condition(name, type) << " instead of " << value << "\n"
       << sightOf(name);
 }
@@ -219,6 +225,16 @@ std::map<std::string, Json> OperatorWorld::pods(const std::string& name) {
     pods[key] = std::move(pod);
   }
   return pods;
+}
+
+int OperatorWorld::readyPods(const std::string& name) {
+  int count = 0;
+  for (const auto& [pod, object] : pods(name)) {
+    if (object["metadata"].contains("deletionTimestamp")) continue;
+    for (const Json& one : object["status"].value("conditions", Json::array()))
+      count += one["type"] == "Ready" && one["status"] == "True" ? 1 : 0;
+  }
+  return count;
 }
 
 std::map<std::string, std::string> OperatorWorld::uids(const std::string& name) {

@@ -59,6 +59,8 @@ class OperatorWorld : public GroupApi {
   // By name.
   std::map<std::string, Json> pods(const std::string& group);
   std::map<std::string, std::string> uids(const std::string& group);
+  // Without those that are terminating.
+  int readyPods(const std::string& group);
   std::vector<std::string> namesOf(const std::string& plural, const std::string& group);
   // As a kubelet would report it.
   void setReady(const std::string& pod, bool ready);
