@@ -18,6 +18,7 @@
 #include "simulation/apply/manifest_objects.h"
 #include "simulation/apply/running_pods.h"
 #include "simulation/apply/unknown_fields.h"
+#include "simulation/missing_input.h"
 #include "simulation/virtual_volumes.h"
 
 namespace stowage::simulation {
@@ -25,15 +26,6 @@ namespace {
 
 constexpr std::size_t kMostManifestNotes = 30;
 constexpr std::size_t kLongestManifestNote = 2000;
-constexpr std::size_t kMostNamesInNote = 3;
-
-// "a, b, c and 4 more".
-std::string someNames(const std::vector<std::string>& names) {
-  const std::size_t shown = std::min(names.size(), kMostNamesInNote);
-  return fmt::format(
-      "{}{}", fmt::join(names.begin(), names.begin() + static_cast<std::ptrdiff_t>(shown), ", "),
-      shown < names.size() ? fmt::format(" and {} more", names.size() - shown) : "");
-}
 
 // Does in memory what the API server and the controllers do with the objects of a manifest.
 class ManifestApplier {
@@ -263,7 +255,7 @@ class ManifestApplier {
       note(
           fmt::format("{} is assumed to have these pods: {}; its controller may add pods, "
                       "containers and rules",
-                      object.title(), someNames(parts)));
+                      object.title(), firstFewNames(parts)));
     }
     return {};
   }
@@ -342,10 +334,10 @@ class ManifestApplier {
       notes.push_back(
           "the new pods replace those that run already, without the extra pods of a "
           "rolling update: " +
-          someNames(replacing_));
+          firstFewNames(replacing_));
     if (!without_requests_.empty())
       notes.push_back("pods without requests fit on nodes of any size: " +
-                      someNames(without_requests_));
+                      firstFewNames(without_requests_));
     notes.insert(notes.end(), notes_.begin(), notes_.end());
     if (const std::size_t all = notes.size(); all > kMostManifestNotes) {
       notes.resize(kMostManifestNotes);
