@@ -121,8 +121,10 @@ def measure(cluster: Path) -> list[float]:
     if len(moved) != len(set(moved)):
         sys.exit(f"{cluster}: a pod moves twice")
     workers = plan["workers"]
-    promised, planned = (workers["cost"] - answer["saving"]["cost"] for answer in (promise, plan))
-    return [workers["nodes"], plan["input"]["pods"], workers["nodes"] - promise["saving"]["nodes"], len(plan["nodesThatStay"]),
+    # The first sentence of --compare may itself come from a plan.
+    ideal = next(row for row in promise["policies"] if row["name"] == "consolidate")
+    promised, planned = ideal["costInUse"], workers["cost"] - plan["saving"]["cost"]
+    return [workers["nodes"], plan["input"]["pods"], ideal["nodesInUse"], len(plan["nodesThatStay"]),
             len(moved), 100 * promised / workers["cost"], 100 * planned / workers["cost"], 100 * (planned / promised - 1)]
 
 

@@ -154,9 +154,7 @@ std::string judgedBy(const simulation::Snapshot& snapshot, std::string_view sche
   constexpr std::string_view kUpstream = "default-scheduler";
   if (as_kube && scheduler != kUpstream)
     return fmt::format("kube-scheduler's default profile, not {}", scheduler);
-  if (scheduler == kUpstream || scheduler == "stowage-scheduler" ||
-      simulation::configuredProfile(snapshot, scheduler) != nullptr)
-    return {};
+  if (simulation::isKnownScheduler(snapshot, scheduler)) return {};
   return fmt::format("stowage-scheduler without a configuration; {} may have rules of its own",
                      scheduler);
 }

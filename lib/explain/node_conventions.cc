@@ -56,6 +56,31 @@ bool isControlPlaneRole(const base::Symbol& key) {
   return isControlPlane(node);
 }
 
+bool isOfOtherPlatform(const kubeapi::Pod& pod, const kubeapi::Node& node) {
+  const kubeapi::Labels& labels = node.meta.labels;
+  bool selects_os = false;
+  const auto excludes = [&](const kubeapi::SelectorRequirement& rule) {
+    const bool of_os = rule.key.view().ends_with("kubernetes.io/os");
+    selects_os = selects_os || of_os;
+    return (of_os || rule.key.view().ends_with("kubernetes.io/arch")) &&
+           labels.find(rule.key) != nullptr && !kubeapi::matches(rule, labels);
+  };
+  for (const auto& [key, value] : pod.spec.node_selector) {
+    if (excludes({key, kubeapi::SelectorOperator::kIn, {value}})) return true;
+  }
+  if (const auto& required = pod.spec.affinity.node_required;
+      required && !required->terms.empty()) {
+    const auto is_unmet = [&](const auto& term) {
+      return std::ranges::any_of(term.match_expressions, excludes);
+    };
+    if (std::ranges::all_of(required->terms, is_unmet)) return true;
+  }
+  const base::Symbol* os = labels.find("kubernetes.io/os");
+  const auto says_windows = [](const auto& taint) { return taint.value.view() == "windows"; };
+  return !selects_os &&
+         (os != nullptr ? os->view() == "windows" : std::ranges::any_of(node.taints, says_windows));
+}
+
 TaintKind kindOf(const kubeapi::Taint& taint) {
   const std::string_view key = taint.key.view();
   if (startsWithAny(key, {"ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler",

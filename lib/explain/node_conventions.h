@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "kubeapi/node.h"
+#include "kubeapi/pod.h"
 #include "simulation/node_labels.h"
 
 namespace stowage::explain {
@@ -16,6 +17,10 @@ inline constexpr std::string_view kCordonTaint = "node.kubernetes.io/unschedulab
 // The key of a label or taint that makes a node one of the control plane.
 bool isControlPlaneRole(const base::Symbol& key);
 using simulation::isControlPlane;
+
+// The images of the pod are built for another operating system or architecture, by what it selects.
+// A pod that selects none is taken for one of Linux.
+bool isOfOtherPlatform(const kubeapi::Pod& pod, const kubeapi::Node& node);
 
 enum class TaintKind : std::uint8_t {
   kOfAdministrator,  // pods may tolerate it, and an administrator may remove it

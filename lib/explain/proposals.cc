@@ -175,11 +175,14 @@ bool isPartOfDistance(ReasonCode code) {
 }
 
 // The nodes that are nearest to taking the pod, not all for the same reason; workers first.
-std::vector<Target> nearestNodes(const ClusterFacts& facts, const PodInspection& now) {
+std::vector<Target> nearestNodes(const ClusterFacts& facts, const kubeapi::Pod& pod,
+                                 const PodInspection& now) {
   std::vector<Target> all;
   for (Target& target : allTargets(facts, now)) {
     const NodeDistance distance = distanceOf(target.finding->facts);
-    if (distance.hopeless || target.node->node->meta.deletion_time) continue;
+    if (distance.hopeless || target.node->node->meta.deletion_time ||
+        isOfOtherPlatform(pod, *target.node->node))
+      continue;
     target.distance = distance.size + (isPartOfDistance(target.finding->code) ? 0 : 4);
     target.node_can_change = distance.about_node;
     all.push_back(target);
@@ -203,10 +206,15 @@ std::vector<Target> nearestNodes(const ClusterFacts& facts, const PodInspection&
 }
 
 // One example of each kind: workers first, then the nearest, then the smallest.
-std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const PodInspection& now) {
+std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const kubeapi::Pod& pod,
+                                 const PodInspection& now) {
   static const Symbol cpu("cpu");
   static const Symbol zone("topology.kubernetes.io/zone");
   std::vector<Target> all = allTargets(facts, now);
+  const auto is_foreign = [&](const Target& each) {
+    return isOfOtherPlatform(pod, *each.node->node);
+  };
+  if (!std::ranges::all_of(all, is_foreign)) std::erase_if(all, is_foreign);
   for (Target& target : all) target.distance = distanceOfNewNode(target.finding->facts);
   std::ranges::stable_sort(all, {}, [](const Target& each) {
     return std::tuple(each.control_plane, each.distance, each.node->allocatableOf(cpu));
@@ -287,7 +295,7 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
   Search search(cluster, facts, pod);
   Best best(facts, now);
   std::set<std::pair<std::size_t, Subject>> solved;
-  for (const Target& target : nearestNodes(facts, now)) {
+  for (const Target& target : nearestNodes(facts, *pod, now)) {
     for (const Subject preferred : {Subject::kPod, Subject::kNode}) {
       if (preferred == Subject::kNode && !target.node_can_change) continue;
       // The nearest node of a group stands for the others.
@@ -298,7 +306,7 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
       best.offer(search.pruned(std::move(*solution)));
     }
   }
-  for (const Target& kind : kindsOfNodes(facts, now)) {
+  for (const Target& kind : kindsOfNodes(facts, *pod, now)) {
     const NewNode made = nodeLike(facts, *kind.node, *pod, kind.finding->facts);
     auto solution = search.towards(made.facts, {made.remedy}, Subject::kPod);
     const bool suffices = solution && solution->remedies.size() == 1;

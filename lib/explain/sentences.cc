@@ -102,21 +102,27 @@ bool isAbout(const ReasonGroup& group, const ResourceRoom& room) {
 std::string whyNowhere(const Explanation& explanation, const kubeapi::Pod& pending,
                        const scheduling::PodInspection& found) {
   const std::string pod = podName(pending);
+  if (!found.refusal.empty() && pending.spec.scheduler_name.view() == "default-scheduler")
+    return fmt::format("{} cannot be simulated, so ask kubectl describe pod: {}", pod,
+                       found.refusal);
   if (!found.refusal.empty()) return fmt::format("{} cannot be scheduled: {}", pod, found.refusal);
   if (found.pre_filter)
     return fmt::format("{} cannot be scheduled on any node: {}", pod, found.pre_filter->message);
   if (explanation.groups.empty())
     return fmt::format("{} is pending: the cluster has no nodes", pod);
+  // The pod of a DaemonSet names its node, and the others do not matter.
+  std::vector<ReasonGroup> groups = explanation.groups;
+  std::ranges::stable_partition(
+      groups, [](const auto& each) { return each.code != ReasonCode::kNotNamed; });
   for (const ResourceRoom& room : explanation.room) {
     const bool everywhere =
-        std::all_of(explanation.groups.begin(), explanation.groups.end(),
-                    [&](const ReasonGroup& group) { return isAbout(group, room); });
+        std::ranges::all_of(groups, [&](const ReasonGroup& group) { return isAbout(group, room); });
     if (everywhere) return whyNoRoom(pod, room);
   }
   constexpr std::size_t kNamed = 3;
   std::vector<std::string> parts;
   std::size_t rest = 0;
-  for (const ReasonGroup& group : explanation.groups) {
+  for (const ReasonGroup& group : groups) {
     if (parts.size() < kNamed) {
       parts.push_back(fmt::format("{} {}", group.nodes, phraseOf(group)));
     } else {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/mutex.h"
+#include "simulation/consolidation.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
@@ -99,6 +100,21 @@ class Reschedulings {
   std::vector<Run> runs_;
 };
 
+// Among few nodes, one unlucky choice of the scheduler decides a large share of the cost, and a
+// plan often does better. Among many it gains little, and takes long.
+constexpr std::size_t kMostPodsToPlan = 1500;
+
+void takeIfLarger(const Saving& other, Saving& saving) {
+  if (other.freed.cost > saving.freed.cost) {
+    saving.after = other.after;
+    saving.freed = other.freed;
+  }
+  if (!saving.freed_if_marked) return;
+  for (const Capacity& freed : {saving.freed, other.freed_if_marked.value_or(other.freed)}) {
+    if (freed.cost > saving.freed_if_marked->cost) saving.freed_if_marked = freed;
+  }
+}
+
 }  // namespace
 
 Comparison compare(const Snapshot& snapshot, const SavingOptions& options, const Progress& progress,
@@ -132,6 +148,14 @@ Comparison compare(const Snapshot& snapshot, const SavingOptions& options, const
   if (scope.marksMatter()) {
     saving.freed_if_marked = capacityOf(
         saving.nodes, scope.settled(runs.at(if_marked).loads, Staying::kIfMarked), false);
+  }
+  if (comparison.rescheduled <= kMostPodsToPlan) {
+    takeIfLarger(planRemovals(snapshot, nullptr, options).saving, saving);
+  } else if (rows.front().waiting == 0 &&
+             std::ranges::none_of(saving.nodes, [](const PricedNode& node) {
+               return node.stays == Cause::kNodeNotReady;
+             })) {
+    takeIfLarger(scope.today(), saving);  // no pod needs the nodes that are empty
   }
   if (const Rescheduling& run = runs.at(by_rules); run.waiting > 0) {
     saving.notes.push_back(fmt::format("pods that Stowage finds no node for: {}, such as {}: {}",

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <unordered_map>
@@ -50,6 +51,11 @@ class Rehearsal {
         spreads_replicas_(profile.args.get<scheduling::PackingArgs>().spread_replicas),
         evacuation_(scope.objects(), scope.routedTo(profile)),
         waiting_(evacuation_.placeWaitingPods()) {
+    // Kubernetes evicts the pods of a node that stays not ready, so they need room elsewhere.
+    for (const PricedNode& node : scope.today().nodes) {
+      if (node.stays != Cause::kNodeNotReady) continue;
+      std::ranges::move(evacuation_.drain(node.name), std::back_inserter(waiting_));
+    }
     for (const auto& [pod, known] : pods) {
       if (!pod->spec.node_name.empty()) ++replicas_[known.controller][pod->spec.node_name];
     }
@@ -69,6 +75,10 @@ class Rehearsal {
                                          ? Blocker{Cause::kNoRoom, node, stuck->pod, stuck->why}
                                          : moveReplicas(node, moves);
     if (!blocker) return moves;
+    // The scheduler knows only that the plan has cordoned them.
+    constexpr std::string_view kCordoned = "were unschedulable";
+    if (const std::size_t at = blocker->why.find(kCordoned); at != std::string::npos)
+      blocker->why.replace(at, kCordoned.size(), "would go or take no pods");
     if (blocker->pod->spec.node_name != node)
       blocker->why = "once it has moved here: " + blocker->why;
     evacuation_.undoDrain();
@@ -106,7 +116,7 @@ class Rehearsal {
   const MovablePods& pods_;
   const bool spreads_replicas_;
   Evacuation evacuation_;
-  const std::vector<Move> waiting_;
+  std::vector<Move> waiting_;
   // By controller: how many of its pods each node has.
   std::unordered_map<std::size_t, std::unordered_map<Symbol, std::size_t>> replicas_;
 };
@@ -182,8 +192,10 @@ class Planner {
     std::unordered_set<Symbol> needed;
     for (const Move& move : best.waiting) {
       if (!move.to.empty() && needed.insert(move.to).second) {
-        best.failures.emplace(
-            move.to, Blocker{Cause::kWaitingPod, move.to, move.pod, "it waits, and fits there"});
+        const char* why = move.from.empty()
+                              ? "it waits, and fits there"
+                              : "it must leave a node that is not ready, and fits there";
+        best.failures.emplace(move.to, Blocker{Cause::kWaitingPod, move.to, move.pod, why});
       }
     }
     std::vector<std::size_t> going;
@@ -276,7 +288,8 @@ class Planner {
       move.to.empty() ? unplaced.push_back(&move) : loads.add(*move.pod, move.to);
     if (!unplaced.empty()) {
       plan.saving.notes.push_back(fmt::format(
-          "pending pods that fit on no worker, for which the plan keeps no room: {}, such as {}: "
+          "pods that wait or have lost their node, and fit on no worker, for which the plan keeps "
+          "no room: {}, such as {}: "
           "{}",
           unplaced.size(), kubeapi::objectKey(unplaced.front()->pod->meta), unplaced.front()->why));
     }

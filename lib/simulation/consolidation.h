@@ -23,7 +23,8 @@ struct RemovalPlan {
   Saving saving;
 };
 // Only pods that DisruptionRules let move are evicted, and the scheduler places them. Pods that
-// wait are placed first. `policy`: as for SavingScope::profile().
+// wait, and those of nodes that are not ready, are placed first. `policy`: as for
+// SavingScope::profile().
 RemovalPlan planRemovals(const Snapshot& snapshot, const Policy* policy,
                          const SavingOptions& options = {}, const Progress& progress = {});
 

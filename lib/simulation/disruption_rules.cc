@@ -37,9 +37,20 @@ std::string hasMark(std::string_view name, std::string_view value) {
 // A kubelet always writes the condition. Files that are written by hand leave it out.
 bool countsAsReady(const kubeapi::Pod& pod) {
   static const Symbol ready("Ready");
+  if (pod.meta.deletion_time) return false;
   const kubeapi::Condition* condition = kubeapi::findCondition(pod.status.conditions, ready);
   return condition != nullptr ? condition->status.view() == "True"
                               : pod.status.phase.view() != "Pending";
+}
+
+// A static pod has the name of its node at the end.
+bool isPartOfControlPlane(const kubeapi::Pod& pod) {
+  const std::string_view name = pod.meta.name.view();
+  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  return (name.starts_with("etcd-") || name.starts_with("kube-apiserver-")) &&
+         mobilityOf(pod) == Mobility::kStays &&
+         (owner == nullptr || owner->kind.view() == "Node") &&
+         !name.starts_with("kube-apiserver-proxy");
 }
 
 bool isGangMember(const kubeapi::Pod& pod) {
@@ -79,6 +90,8 @@ CauseText causeText(Cause cause) {
       return {"InputMissing", "not all pods were read"};
     case Cause::kNodeOptOut:
       return {"NodeOptOut", "an annotation keeps the node"};
+    case Cause::kLocalVolume:
+      return {"LocalVolume", "a local PersistentVolume"};
     case Cause::kNotRouted:
       return {"NotRouted", "of another scheduler"};
     case Cause::kOptOut:
@@ -116,10 +129,14 @@ CauseText causeText(Cause cause) {
 }
 
 DisruptionRules::DisruptionRules(const Snapshot& snapshot, DisruptionOptions options)
-    : snapshot_(snapshot), options_(std::move(options)), evictions_(snapshot.objects) {
+    : snapshot_(snapshot),
+      options_(std::move(options)),
+      evictions_(snapshot.objects),
+      local_volumes_(snapshot.objects) {
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (isActive(*pod) && !pod->spec.node_name.empty() && countsAsReady(*pod))
       ++ready_pods_[controllerKeyOf(*pod)];
+    if (isPartOfControlPlane(*pod)) run_control_plane_.insert(pod->spec.node_name);
   }
   for (const MissingInput& missing : snapshot.input.missing) {
     if (missing.effect != MissingInput::Effect::kKeepsNodes) continue;
@@ -131,11 +148,13 @@ std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::Node& node) cons
   const auto because = [&](Cause cause, std::string why) {
     return Blocker{cause, node.meta.name, nullptr, std::move(why)};
   };
-  if (isControlPlane(node)) return because(Cause::kControlPlane, "it belongs to the control plane");
+  if (isControlPlane(node) || run_control_plane_.contains(node.meta.name))
+    return because(Cause::kControlPlane, "it belongs to the control plane");
   if (isVirtual(node)) return because(Cause::kVirtualNode, "it is a virtual node");
   if (!kubeapi::matches(options_.node_selector, node.meta.labels))
     return because(Cause::kNotSelected, "the selector does not match it");
   if (!isReady(node)) return because(Cause::kNodeNotReady, "it is not ready");
+  if (node.meta.deletion_time) return because(Cause::kNodeNotReady, "it is being deleted");
   if (const auto missing = input_missing_.find(node.meta.name); missing != input_missing_.end())
     return because(Cause::kInputMissing, missing->second);
   for (const auto name :
@@ -143,6 +162,8 @@ std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::Node& node) cons
     if (const auto value = markOf(node.meta, name); value && *value != "false")
       return because(Cause::kNodeOptOut, hasMark(name, *value));
   }
+  if (const std::string volume = local_volumes_.firstOn(node); !volume.empty())
+    return because(Cause::kLocalVolume, "it holds " + volume);
   return std::nullopt;
 }
 
@@ -185,7 +206,9 @@ std::optional<DisruptionRules::Reason> DisruptionRules::whyNeverMoves(
     return Reason{Cause::kTooYoung,
                   "it is younger than " + config::formatGoDuration(options_.min_pod_age)};
   }
-  if (!countsAsReady(pod)) return Reason{Cause::kNotReady, "it is not ready"};
+  if (!countsAsReady(pod))
+    return Reason{Cause::kNotReady,
+                  pod.meta.deletion_time ? "it is being recreated" : "it is not ready"};
   if (std::string why = evictions_.dryRun(pod).refusal; !why.empty())
     return Reason{Cause::kBudget, std::move(why)};
   return std::nullopt;

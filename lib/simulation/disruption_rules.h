@@ -8,9 +8,11 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "simulation/eviction_api.h"
+#include "simulation/local_volumes.h"
 #include "simulation/snapshot.h"
 
 namespace stowage::simulation {
@@ -24,6 +26,7 @@ enum class Cause : std::uint8_t {
   kNodeNotReady,
   kInputMissing,
   kNodeOptOut,
+  kLocalVolume,
   // Of one of its pods.
   kNotRouted,
   kOptOut,
@@ -50,6 +53,8 @@ struct CauseText {
 CauseText causeText(Cause cause);
 // Such a node is no worker: its cost counts apart.
 inline bool countsApart(Cause cause) { return cause <= Cause::kNodeNotReady; }
+// A node that stays for this cause of its own is an ordinary worker otherwise.
+inline bool takesPods(Cause cause) { return cause >= Cause::kNodeOptOut; }
 // The annotation stowage.dev/movable: "true" would let the pod move.
 inline bool yieldsToMark(Cause cause) {
   return cause >= Cause::kOtherController && cause <= Cause::kLocalData;
@@ -92,6 +97,8 @@ class DisruptionRules {
   const Snapshot& snapshot_;
   const DisruptionOptions options_;
   const EvictionApi evictions_;
+  const LocalVolumes local_volumes_;
+  std::unordered_set<Symbol> run_control_plane_;             // nodes, by their static pods
   std::unordered_map<std::string, std::size_t> ready_pods_;  // by controllerKeyOf()
   std::unordered_map<Symbol, std::string> input_missing_;    // by node
 };

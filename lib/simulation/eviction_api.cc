@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "simulation/pod_moves.h"
-
 namespace stowage::simulation {
 namespace {
 
@@ -54,7 +52,9 @@ std::vector<kubeapi::PodDisruptionBudgetPtr> EvictionApi::budgetsOf(const kubeap
 }
 
 EvictionApi::Answer EvictionApi::dryRun(const kubeapi::Pod& pod) const {
-  if (budgets_.empty() || !isActive(pod) || pod.status.phase.view() == "Pending") return {};
+  if (budgets_.empty() || kubeapi::isTerminal(pod) || pod.meta.deletion_time ||
+      pod.status.phase.view() == "Pending")
+    return {};
   const auto budgets = budgetsOf(pod);
   if (budgets.empty()) return {};
   const kubeapi::PodDisruptionBudget& budget = *budgets.front();

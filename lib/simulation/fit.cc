@@ -1,7 +1,11 @@
 #include "simulation/fit.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <map>
 #include <memory>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -126,7 +130,7 @@ class FitTrial {
  public:
   FitTrial(const ClusterObjects& objects, bool all_classes, const VirtualClusterOptions& options)
       : objects_(objects), cluster_(objects, options), volumes_(objects, all_classes) {
-    cluster_.schedule();  // pods that wait already
+    for (const PodResult& result : cluster_.schedule()) earlier_ += result.node.empty() ? 0U : 1U;
     preempted_before_ = cluster_.preempted().size();
   }
 
@@ -190,6 +194,8 @@ class FitTrial {
     fit.more_than_that = true;
   }
 
+  // Pods that waited already, and have got a node first.
+  [[nodiscard]] std::size_t earlier() const { return earlier_; }
   // For the workloads.
   [[nodiscard]] std::vector<kubeapi::PodPtr> preempted() const {
     const auto& all = cluster_.preempted();
@@ -212,6 +218,7 @@ class FitTrial {
   const ClusterObjects& objects_;
   VirtualCluster cluster_;
   VolumeController volumes_;
+  std::size_t earlier_ = 0;
   std::size_t preempted_before_ = 0;
   std::vector<kubeapi::PodPtr> waiting_;  // of the cluster, after the last place()
 };
@@ -219,6 +226,45 @@ class FitTrial {
 std::size_t unplacedIn(const std::vector<PodResult>& results) {
   return static_cast<std::size_t>(std::count_if(
       results.begin(), results.end(), [](const PodResult& result) { return result.node.empty(); }));
+}
+
+// No scheduler looks at the access mode ReadWriteOnce: the second node fails to attach the volume.
+void noteSharedClaims(const ClusterObjects& objects, const std::vector<Workload>& workloads,
+                      Fit& fit) {
+  ClusterObjects declared;
+  for (const Workload& workload : workloads) {
+    for (const auto& claim : workload.shared_claims) declared.put(claim);
+  }
+  std::map<std::string, std::set<Symbol>> nodes;  // by claim
+  for (const PodResult& result : fit.pods) {
+    for (const kubeapi::PodVolume& volume : result.pod->spec.volumes) {
+      auto claim =
+          objects.find<kubeapi::PersistentVolumeClaim>(result.pod->meta.ns, volume.claim_name);
+      if (claim == nullptr)
+        claim =
+            declared.find<kubeapi::PersistentVolumeClaim>(result.pod->meta.ns, volume.claim_name);
+      if (claim != nullptr && !result.node.empty() &&
+          claim->access_modes == std::vector<Symbol>{"ReadWriteOnce"})
+        nodes[kubeapi::objectKey(claim->meta)].insert(result.node);
+    }
+  }
+  const auto shared =
+      std::ranges::find_if(nodes, [](const auto& each) { return each.second.size() > 1; });
+  if (shared == nodes.end()) return;
+  fit.notes.push_back(
+      fmt::format("pods on {} nodes use the claim {}, which is ReadWriteOnce: those on all nodes "
+                  "but one may never start",
+                  shared->second.size(), shared->first));
+}
+
+void noteUnknownSchedulers(const Snapshot& snapshot, Fit& fit) {
+  std::set<std::string_view> names;
+  for (const PodResult& result : fit.pods) names.insert(result.pod->spec.scheduler_name.view());
+  std::erase_if(names, [&](std::string_view name) { return isKnownScheduler(snapshot, name); });
+  if (names.empty()) return;
+  fit.notes.push_back(fmt::format(
+      "the pods of {} are placed as by stowage-scheduler; theirs may have rules of its own",
+      fmt::join(names, ", ")));
 }
 
 }  // namespace
@@ -236,6 +282,11 @@ Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const 
     FitTrial trial(objects, all_classes, options);
     fit.pods = trial.place(workloads);
     fit.unplaced = unplacedIn(fit.pods);
+    noteSharedClaims(objects, workloads, fit);
+    if (policy == nullptr) noteUnknownSchedulers(snapshot, fit);
+    if (fit.unplaced > 0 && trial.earlier() > 0)
+      fit.notes.push_back(
+          fmt::format("pods that are pending today took their room first: {}", trial.earlier()));
     if (fit.unplaced == 0) {
       trial.countMore(unitOf(std::move(scalable)), progress, fit);
       return fit;

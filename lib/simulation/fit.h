@@ -16,6 +16,7 @@ namespace stowage::simulation {
 struct Fit {
   std::vector<PodResult> pods;  // of the workloads, in their order
   std::size_t unplaced = 0;
+  std::vector<std::string> notes;  // what the nodes of the pods do not tell, a line each
   // If some fit nowhere: the pods that would be preempted, and how many then still fit nowhere.
   std::vector<kubeapi::PodPtr> preempted;
   std::size_t unplaced_after_preemption = 0;

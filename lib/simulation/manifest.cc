@@ -45,11 +45,14 @@ class ManifestApplier {
     if (status.ok()) status = readEach(objects, &ManifestApplier::readClaim);
     if (status.ok()) status = readEach(objects, &ManifestApplier::readWorkload);
     if (!status.ok()) return base::fail(status);
-    if (workloads_.empty()) {
+    const auto has_pods = [](const Workload& each) { return !each.pods.empty(); };
+    if (workloads_.empty() || (!left_out_.empty() && std::ranges::none_of(workloads_, has_pods))) {
       return base::fail(base::invalid(fmt::format(
-          "{} has no Pod, Deployment, StatefulSet, DaemonSet, Job or other object with a pod "
-          "template{}",
-          name, left_out_.empty() ? "" : "; " + leftOut())));
+          "{} has no {}{}", name,
+          workloads_.empty()
+              ? "Pod, Deployment, StatefulSet, DaemonSet, Job or other object with a pod template"
+              : "workload with more than 0 replicas",
+          left_out_.empty() ? "" : "; " + leftOut())));
     }
     Workload& first = workloads_.front();
     first.objects.insert(first.objects.end(), shared_.objects.begin(), shared_.objects.end());
@@ -94,6 +97,7 @@ class ManifestApplier {
       });
       if (owned && object.isBuiltInWorkload()) continue;
       objects.push_back(&object);
+      if (object.isBuiltInWorkload()) titles_.insert(object.title());
       if (!object.surelyMakesNoPods()) ++namesakes_[object.ns + "/" + object.name];
     }
     return objects;
@@ -111,6 +115,11 @@ class ManifestApplier {
           static_cast<std::size_t>(std::max<std::int64_t>(least.integer().value_or(1), 0));
       return {};
     }
+    // A Rollout of Argo may take its template from a Deployment, which then has no replicas itself.
+    if (const std::string target = workloadRefOf(object); !target.empty()) {
+      rollouts_[target] = static_cast<std::size_t>(
+          std::max<std::int64_t>(object.fields()["spec"]["replicas"].integer().value_or(1), 0));
+    }
     if (!object.surelyMakesNoPods()) return {};
     if (options_.admission.add(object.kind, object.fields(), object.ns)) return {};
     if (object.kind == "StorageClass") return add<kubeapi::StorageClass>(object);
@@ -118,6 +127,14 @@ class ManifestApplier {
     if (object.kind == "Namespace") return add<kubeapi::Namespace>(object);
     if (object.kind == "Service" && !object.generated_name) return add<kubeapi::Service>(object);
     return {};
+  }
+
+  // The title of that workload; empty: the object is no such Rollout.
+  static std::string workloadRefOf(const ManifestObject& object) {
+    if (object.kind != "Rollout") return {};
+    const JsonField target = object.fields()["spec"]["workloadRef"];
+    if (!target.given()) return {};
+    return fmt::format("{} {}/{}", target["kind"].text(), object.ns, target["name"].text());
   }
 
   static bool isAutoscaler(const ManifestObject& object) {
@@ -160,7 +177,9 @@ class ManifestApplier {
   }
 
   base::Status readWorkload(const ManifestObject& object) {
-    if (object.surelyMakesNoPods() || isAutoscaler(object)) return {};
+    if (object.surelyMakesNoPods() || isAutoscaler(object) ||
+        titles_.contains(workloadRefOf(object)))
+      return {};
     std::vector<kubeapi::PodPtr> running;
     if (!object.generated_name) running = running_.of(object.kind, object.ns, object.name);
     const std::size_t first = workloads_.size();
@@ -278,6 +297,11 @@ class ManifestApplier {
   // Without spec.replicas, kubectl apply keeps today's number. An autoscaler leaves 0 alone.
   void scale(const ManifestObject& object, std::size_t running, PodTemplate& from) {
     if (!from.parent["replicas"].given()) from.count = std::max(from.count, running);
+    if (const auto rollout = rollouts_.find(object.title()); rollout != rollouts_.end()) {
+      from.count += rollout->second;
+      note(fmt::format("{} counts with the {} replicas of its Rollout", object.title(),
+                       rollout->second));
+    }
     const auto least = least_.find(object.title());
     if (least == least_.end() || from.count == 0 || least->second <= from.count) return;
     from.count = least->second;
@@ -355,6 +379,9 @@ class ManifestApplier {
   Workload shared_;                               // what belongs to no single workload
   std::map<std::string, std::size_t> namesakes_;  // by ns/name: objects that may have pods
   std::map<std::string, std::size_t> least_;  // replicas, by the title of an autoscaler's target
+  std::map<std::string, std::size_t>
+      rollouts_;                  // replicas, by the title of a Rollout's workloadRef
+  std::set<std::string> titles_;  // of built-in workloads
   std::vector<Workload> workloads_;
 
   std::vector<std::string> notes_;

@@ -132,11 +132,40 @@ class GapFinder {
           Effect::kNoAnswer);
     } else if (lacksSystemPods()) {
       add(only + ", although the nodes have the images of system pods", Effect::kNoAnswer);
-    } else if (names.size() == 1 && !objects_.all<kubeapi::Node>().empty() &&
-               !objects_.all<kubeapi::Node>().front()->meta.resource_version.empty() &&
-               !wasSaved<kubeapi::Namespace>() && listsOf("PodList") < 2) {
-      add(only + "; the answer assumes that there are no others");
+    } else if (names.size() == 1 && listsOf("PodList") < 2) {
+      const std::string& ns = names.front();
+      const auto& nodes = objects_.all<kubeapi::Node>();
+      if (lacksOtherNamespaces(ns)) {
+        add(only + ": they seem to be saved without -A", Effect::kNoAnswer);
+      } else if (!nodes.empty() && !nodes.front()->meta.resource_version.empty() &&
+                 hasNothingOutside(ns) && (ns != "default" || !wasSaved<kubeapi::Namespace>())) {
+        add(only + "; the answer assumes that there are no others");
+      }
     }
+  }
+
+  [[nodiscard]] bool hasNothingOutside(std::string_view ns) const {
+    bool nothing = true;
+    scheduling::forEachWatchedResource([&]<typename T>(const scheduling::WatchedResource<T>&) {
+      nothing = nothing && std::ranges::all_of(objects_.all<T>(), [&](const auto& object) {
+                  return object->meta.ns.empty() || object->meta.ns.view() == ns;
+                });
+    });
+    return nothing;
+  }
+
+  // All pods are in `ns`. Without -A, kubectl get still lists all nodes and namespaces.
+  [[nodiscard]] bool lacksOtherNamespaces(std::string_view ns) const {
+    if (!wasSaved<kubeapi::Namespace>()) return ns == "kube-system";
+    const auto is_of_users = [&](const auto& other) {
+      const std::string_view name = other->meta.name.view();
+      return name != ns && name != "default" && !name.starts_with("kube-");
+    };
+    // Every cluster has the Service default/kubernetes.
+    const bool lacks_service = ns != "default" && !objects_.all<kubeapi::Service>().empty() &&
+                               objects_.find<kubeapi::Namespace>({}, "kube-system") != nullptr;
+    return hasNothingOutside(ns) &&
+           (lacks_service || std::ranges::any_of(objects_.all<kubeapi::Namespace>(), is_of_users));
   }
 
   // `cluster-info dump` writes a PodList for each namespace, by default for kube-system and the

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "base/text.h"
 #include "kubeapi/pod.h"
 #include "scheduling/plugins/packing/prices.h"
 
@@ -49,6 +50,20 @@ bool isReady(const kubeapi::Node& node) {
   static const base::Symbol ready("Ready");
   const kubeapi::Condition* condition = kubeapi::findCondition(node.conditions, ready);
   return condition == nullptr || condition->status.view() == "True";
+}
+
+bool isSpot(const kubeapi::Node& node) {
+  const base::Symbol* kind =
+      firstLabel(node, {"karpenter.sh/capacity-type", "eks.amazonaws.com/capacityType",
+                        "kubernetes.azure.com/scalesetpriority", "cloud.google.com/gke-spot",
+                        "cloud.google.com/gke-preemptible", "node.kubernetes.io/lifecycle"});
+  return kind != nullptr && (base::lowerCase(kind->view()) == "spot" || kind->view() == "true");
+}
+
+std::string platformOf(const kubeapi::Node& node) {
+  const base::Symbol* os = firstLabel(node, {"kubernetes.io/os"});
+  const base::Symbol* arch = firstLabel(node, {"kubernetes.io/arch"});
+  return arch == nullptr ? "" : (os == nullptr ? "linux" : os->str()) + "/" + arch->str();
 }
 
 std::string poolOf(const kubeapi::Node& node) {

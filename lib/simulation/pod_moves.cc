@@ -30,20 +30,15 @@ Mobility mobilityOf(const kubeapi::Pod& pod) {
 }
 
 bool isActive(const kubeapi::Pod& pod) {
-  return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
+  if (kubeapi::isTerminal(pod)) return false;
+  if (!pod.meta.deletion_time) return true;
+  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  return owner != nullptr && !pod.spec.node_name.empty() &&
+         (owner->kind.view() == "StatefulSet" || owner->kind.view() == "StatefulGroup");
 }
 
 bool dependsOnOtherPods(const kubeapi::Pod& pod) {
   return !pod.spec.affinity.pod_affinity.required.empty() || !pod.spec.spread.empty();
-}
-
-Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
-  for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
-    Symbol name = scheduling::claimNameOf(pod, volume);
-    if (!name.empty() && objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, name) == nullptr)
-      return name;
-  }
-  return {};
 }
 
 std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {

@@ -20,13 +20,11 @@ Mobility mobilityOf(const kubeapi::Pod& pod);
 const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
 // "ReplicaSet shop/web"; empty: it has none.
 std::string controllerKeyOf(const kubeapi::Pod& pod);
-// It has not ended, and is not being deleted.
+// It has not ended, and is not being deleted. A pod of a StatefulSet or StatefulGroup that is being
+// deleted stands for its successor, which is created only when the pod has gone.
 bool isActive(const kubeapi::Pod& pod);
 // If it fits nowhere, it may fit once other pods have a node.
 bool dependsOnOtherPods(const kubeapi::Pod& pod);
-
-// The first claim of the pod that is not among the objects; empty: there is none.
-Symbol missingClaimOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // Names the first claim or volume of the pod that is not among the objects; empty: there is none.
 std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects);

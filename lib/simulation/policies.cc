@@ -63,6 +63,11 @@ const scheduling::Profile* configuredProfile(const Snapshot& snapshot, std::stri
   return found == snapshot.profiles.end() ? nullptr : &*found;
 }
 
+bool isKnownScheduler(const Snapshot& snapshot, std::string_view name) {
+  return name.empty() || name == kUpstreamScheduler || name == "stowage-scheduler" ||
+         configuredProfile(snapshot, name) != nullptr;
+}
+
 scheduling::Profile profileFor(const Snapshot& snapshot, const Policy* policy,
                                const std::string& scheduler_name) {
   if (policy != nullptr) return profileOf(*policy, scheduler_name);

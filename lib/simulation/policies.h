@@ -27,6 +27,8 @@ scheduling::Profile profileOf(const Policy& policy, const std::string& scheduler
 
 // The snapshot's own profile of that name; null: it has none.
 const scheduling::Profile* configuredProfile(const Snapshot& snapshot, std::string_view name);
+// False: it may have rules that no simulation knows.
+bool isKnownScheduler(const Snapshot& snapshot, std::string_view name);
 // The profile for pods of this scheduler. If `policy` is null, it is the snapshot's own. Without
 // one, the pods of default-scheduler are decided as by kube-scheduler, and all others as by
 // stowage-scheduler without a configuration.

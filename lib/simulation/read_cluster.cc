@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <type_traits>
 #include <utility>
 
 #include "base/one_line.h"
@@ -33,8 +34,13 @@ struct DecodersOf<const std::tuple<scheduling::WatchedResource<T>...>> {
 template <typename T>
 std::shared_ptr<const T> completed(std::shared_ptr<const T> object, scheduling::Scope scope) {
   const bool no_namespace = scope == scheduling::Scope::kNamespaced && object->meta.ns.empty();
-  if (!no_namespace && !object->meta.uid.empty()) return object;
+  bool no_scheduler = false;
+  if constexpr (std::is_same_v<T, kubeapi::Pod>) no_scheduler = object->spec.scheduler_name.empty();
+  if (!no_namespace && !no_scheduler && !object->meta.uid.empty()) return object;
   T copy = *object;
+  if constexpr (std::is_same_v<T, kubeapi::Pod>) {
+    if (no_scheduler) copy.spec.scheduler_name = "default-scheduler";
+  }
   if (no_namespace) copy.meta.ns = "default";
   if (copy.meta.uid.empty())
     copy.meta.uid = fmt::format("{}/{}", copy.meta.ns.view(), copy.meta.name.view());

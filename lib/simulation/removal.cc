@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "simulation/eviction_api.h"
+#include "simulation/local_volumes.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
@@ -70,10 +71,16 @@ base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Sy
   Removal removal;
   Evacuation evacuation(snapshot.objects, optionsFor(snapshot, policy));
   std::unordered_set<Symbol> named;
+  const LocalVolumes volumes(snapshot.objects);
   for (const Symbol& node : nodes) {
-    if (snapshot.objects.find<kubeapi::Node>({}, node) == nullptr)
+    const auto found = snapshot.objects.find<kubeapi::Node>({}, node);
+    if (found == nullptr)
       return base::fail(base::Code::kNotFound, "there is no node " + node.str());
-    if (named.insert(node).second) removal.nodes.push_back(node);
+    if (!named.insert(node).second) continue;
+    removal.nodes.push_back(node);
+    if (const std::string volume = volumes.firstOn(*found); !volume.empty())
+      removal.notes.push_back(fmt::format(
+          "{} holds {}, which is lost if the node does not come back", node.view(), volume));
     evacuation.cordon(node);
   }
   for (const MissingInput& missing : snapshot.input.missing) {

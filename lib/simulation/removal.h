@@ -28,6 +28,7 @@ struct Removal {
   std::vector<Move> moves;          // of all pods that move, node by node
   std::vector<Obstacle> obstacles;  // a drain would stop at these pods
   std::vector<Obstacle> losses;     // what the flags allow: pods that end, and data
+  std::vector<std::string> notes;   // what else goes with the nodes, a line each
   std::size_t unplaced = 0;         // moves without a new node
 };
 // All of `nodes` are cordoned, then drained one after another. Pods that wait already are placed

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "scheduling/plugins/packing/packing_args.h"
+#include "simulation/node_labels.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
@@ -24,6 +25,13 @@ kubeapi::NodePtr withShareOfRoom(const kubeapi::Node& node, double share) {
     quantity = cpu ? kubeapi::Quantity::fromMilli(amount) : kubeapi::Quantity::fromInteger(amount);
   }
   return smaller;
+}
+
+// The volumes may well exist. Without them the pod fits on more nodes, and so gets its room.
+kubeapi::PodPtr withoutClaims(const kubeapi::Pod& pod) {
+  auto copy = std::make_shared<kubeapi::Pod>(pod);
+  copy->spec.volumes.clear();
+  return copy;
 }
 
 bool keepsItsNode(Cause cause, Staying staying) {
@@ -61,17 +69,22 @@ SavingScope::SavingScope(const Snapshot& snapshot, const SavingOptions& options)
     if (const auto found = node_causes_.find(priced.name); found != node_causes_.end())
       priced.stays = found->second;
     if (priced.isWorker()) today_.workers += priced.capacity;
-    if (priced.stays && *priced.stays != Cause::kNodeOptOut) {
+    if (priced.stays && !takesPods(*priced.stays)) {
       objects_.put(cordoned(node));
     } else if (options.max_fullness < 1) {
       objects_.put(withShareOfRoom(node, options.max_fullness));
     }
+  }
+  for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name.empty() && !unreadStorageOf(*pod, snapshot.objects).empty())
+      objects_.put(withoutClaims(*pod));
   }
   today_.before = today_.after =
       settled(loadsToday(snapshot.objects, snapshot.features).all(), Staying::kByRules);
   today_.freed = capacityOf(today_.nodes, today_.after, false);
   noteOnPrices();
   noteOnRequests();
+  noteOnMixedNodes();
 }
 
 void SavingScope::noteOnPrices() {
@@ -116,14 +129,34 @@ void SavingScope::noteOnRequests() {
       without, pods, example));
 }
 
+// Schedulers know neither what an image is built for, nor which pods can live on spot nodes.
+void SavingScope::noteOnMixedNodes() {
+  std::set<std::string> platforms;
+  std::set<bool> spot;
+  for (std::size_t i = 0; i < today_.nodes.size(); ++i) {
+    if (!today_.nodes[i].isWorker()) continue;
+    const kubeapi::Node& node = *snapshot_.objects.all<kubeapi::Node>()[i];
+    if (std::string platform = platformOf(node); !platform.empty())
+      platforms.insert(std::move(platform));
+    spot.insert(isSpot(node));
+  }
+  const auto note = [&](const std::string& kinds) {
+    today_.notes.push_back(fmt::format(
+        "the workers are {}: pods move between them unless a selector or a taint forbids it; -l "
+        "keeps to one kind of node",
+        kinds));
+  };
+  if (platforms.size() > 1) note(fmt::format("{}", fmt::join(platforms, " and ")));
+  if (spot.size() > 1) note("spot and on-demand nodes");
+}
+
 bool SavingScope::stays(const kubeapi::Pod& pod, Staying staying) const {
   if (mobilityOf(pod) == Mobility::kStays) return true;
   if (pod.spec.node_name.empty()) return false;
   if (const auto node = node_causes_.find(pod.spec.node_name); node != node_causes_.end()) {
     // Kubernetes evicts the pods of a node that stays not ready, so they need room elsewhere.
-    const bool may_leave =
-        node->second == Cause::kNodeNotReady ||
-        (node->second == Cause::kNodeOptOut && staying == Staying::kNotSimulated);
+    const bool may_leave = node->second == Cause::kNodeNotReady ||
+                           (takesPods(node->second) && staying == Staying::kNotSimulated);
     if (!may_leave) return true;
   }
   const auto found = pod_causes_.find(&pod);

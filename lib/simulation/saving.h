@@ -64,6 +64,7 @@ class SavingScope {
  private:
   void noteOnPrices();
   void noteOnRequests();
+  void noteOnMixedNodes();
 
   const Snapshot& snapshot_;
   scheduling::PriceArgs prices_;

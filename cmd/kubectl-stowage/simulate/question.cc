@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "scheduling/cycle/unsupported.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::kubectl {
@@ -41,9 +42,23 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
   return std::nullopt;
 }
 
+// What Stowage refuses, kube-scheduler may well place.
+std::optional<MissingInput> whyNotSimulated(const FitQuestion& question) {
+  for (const simulation::Workload& workload : question.workloads) {
+    if (workload.pods.empty()) continue;
+    const kubeapi::Pod& pod = *workload.pods.front();
+    const auto refusal = scheduling::unsupportedFeature(pod);
+    if (refusal && pod.spec.scheduler_name.view() == "default-scheduler")
+      return MissingInput{
+          fmt::format("{} cannot be simulated: {}", workload.name, refusal->message),
+          MissingInput::Effect::kNoAnswer};
+  }
+  return std::nullopt;
+}
+
 std::optional<MissingInput> whyWithheld(const Question& question,
                                         const simulation::Snapshot& snapshot) {
-  if (std::holds_alternative<FitQuestion>(question)) return std::nullopt;
+  if (const auto* fit = std::get_if<FitQuestion>(&question)) return whyNotSimulated(*fit);
   const std::vector<MissingInput>& missing = snapshot.input.missing;
   const auto grave =
       std::ranges::find(missing, MissingInput::Effect::kNoAnswer, &MissingInput::effect);
@@ -64,12 +79,15 @@ base::Result<Answer> answer(const Question& question, const simulation::Snapshot
   } else if (const auto* compare = std::get_if<CompareQuestion>(&question)) {
     made.found = simulation::compare(snapshot, compare->options, progress, compare->threads);
   } else if (const auto* fit = std::get_if<FitQuestion>(&question)) {
-    made.found = simulation::fit(snapshot, fit->workloads, policy, progress);
+    simulation::Fit found = simulation::fit(snapshot, fit->workloads, policy, progress);
     made.notes = fit->notes;
+    made.notes.insert(made.notes.end(), found.notes.begin(), found.notes.end());
+    made.found = std::move(found);
   } else if (const auto* drain = std::get_if<RemoveQuestion>(&question)) {
     auto removal =
         simulation::removeNodes(snapshot, drain->nodes, policy, drain->options, progress);
     if (!removal) return base::fail(removal.error());
+    made.notes = removal->notes;
     made.found = std::move(*removal);
   } else {
     made.found = simulation::planRemovals(

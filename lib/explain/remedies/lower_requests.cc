@@ -147,6 +147,7 @@ Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target,
   }
   const auto asked = static_cast<double>(specRequestOf(pod, resource, features));
   remedy.cost = 1 + 8 * (asked - static_cast<double>(target)) / asked;
+  if (4 * static_cast<double>(target) < asked) remedy.harm = Harm::kStarvation;
   return remedy;
 }
 

@@ -211,6 +211,7 @@ std::vector<Remedies> settleLabels(const Obstacle& obstacle) {
   // A DaemonSet names the node of each of its pods there.
   const kubeapi::OwnerReference* owner = controllerOf(obstacle.pod.meta);
   if (owner != nullptr && owner->kind.view() == "DaemonSet") return choices;
+  if (isOfOtherPlatform(obstacle.pod, node)) return choices;
   if (Remedies dropped = dropRules(obstacle.finding.facts); !dropped.empty())
     choices.push_back(std::move(dropped));
   return choices;

@@ -17,6 +17,7 @@ namespace stowage::explain {
 enum class Harm : std::uint8_t {
   kOwnWorkload,   // only the workload of the pod changes
   kAddition,      // the cluster gets a node or a volume, or a node recovers
+  kStarvation,    // the pod keeps so little of a request that it may not run
   kNodes,         // a node changes for everybody
   kOtherPods,     // other pods are deleted
   kControlPlane,  // the pod runs on the control plane

@@ -127,6 +127,10 @@ base::Status eachObject(TextWindow& text, const std::string& name, const TakeObj
       if (base::Status read = readJsonValue(text, name, sink); !read.ok()) return read;
     } else if (line.starts_with("#") || line == "---") {  // JSON may follow
       text.skipPast("\n");
+    } else if (line.starts_with("Name:  ")) {
+      return errorAt(name, text.line(),
+                     "this is the output of kubectl describe; save what kubectl get prints with "
+                     "-o json");
     } else {
       return looksLikeYaml(line) ? readYamlDocuments(text, name, sink)
                                  : foreignLine(name, text.line(), line);

@@ -28,7 +28,7 @@ TEST_F(Harm, TheControlPlaneComesLastAndKeepsItsTaints) {
     for (const std::string& taint : {key, std::string("CriticalAddonsOnly"), std::string("own")}) {
       add(machine("m0").label(key, "true").taint(taint, ""));
       add(machine("w0"));
-      add(makePod("other").cpu("3900m").node("w0"));
+      add(makePod("other").cpu("3").node("w0"));
       add(makePod("web").cpu("2"));
       EXPECT_THAT(proposalsFor("web"),
                   ElementsAre(StartsWith("lower the cpu request"), StartsWith("add a node like w0"),
@@ -55,6 +55,36 @@ TEST_F(Harm, AClusterOfAControlPlaneAloneGetsAWorker) {
   EXPECT_THAT(textsOf(found), ElementsAre("add a worker node like m0 (4 cpu, 16Gi memory)",
                                           HasSubstr("on the control plane")));
   EXPECT_FALSE(found.autoscaler->helps);
+}
+
+TEST_F(Harm, ANewNodeGoesBeforeACutOfMostOfARequest) {
+  add(machine("w0"));
+  add(makePod("other").cpu("3900m").node("w0"));
+  add(makePod("web").cpu("2"));
+  EXPECT_THAT(proposalsFor("web"),
+              ElementsAre(StartsWith("add a node"), StartsWith("lower the cpu")));
+}
+
+TEST_F(Harm, NoProposalSendsAPodToAnotherPlatform) {
+  add(machine("n1").label("kubernetes.io/os", "linux").label("kubernetes.io/arch", "amd64"));
+  add(makePod("web").nodeSelector("kubernetes.io/os", "windows"));
+  EXPECT_THAT(proposalsFor("web"), ElementsAre(HasSubstr("but with kubernetes.io/os=windows")));
+  add(makePod("web").nodeSelector("kubernetes.io/arch", "arm64"));
+  EXPECT_THAT(proposalsFor("web"), ElementsAre(HasSubstr("but with kubernetes.io/arch=arm64")));
+  add(machine("win").label("kubernetes.io/os", "windows").taint("os", "windows"));
+  add(makePod("other").cpu("4").node("n1"));
+  add(makePod("web").cpu("2"));
+  EXPECT_THAT(proposalsFor("web"), ElementsAre(StartsWith("add a node like n1")));
+}
+
+TEST_F(Harm, TheSentenceAboutAPodThatNamesItsNodeBeginsWithThatNode) {
+  for (const char* name : {"n1", "n2", "n3"}) add(machine(name));
+  add(makePod("other").cpu("4").node("n3"));
+  PodBuilder daemon = makePod("agent").cpu("1").owner("DaemonSet", "agent");
+  daemon.edit().spec.affinity.node_required.emplace().terms.emplace_back().match_fields = {
+      {"metadata.name", kubeapi::SelectorOperator::kIn, {"n3"}}};
+  add(daemon);
+  EXPECT_THAT(explainPod("agent").sentence, HasSubstr("agent: 1 has too little cpu free"));
 }
 
 TEST_F(Harm, TheWorkloadChangesBeforeNodesAndOtherPods) {

@@ -70,6 +70,18 @@ FitQuestion podOf(const std::string& cpu) {
   return {{workload}};
 }
 
+TEST(SimulateFit, WhatOnlyStowageRefusesIsNoAnswerForOtherPods) {
+  for (const std::string scheduler : {"default-scheduler", "stowage-scheduler"}) {
+    testing::PodBuilder pod = testing::makePod("new");
+    pod.edit().spec.scheduler_name = scheduler;
+    pod.edit().spec.has_resource_claims = true;
+    FitQuestion question = podOf("1");
+    question.workloads.front().pods = {pod.build()};
+    EXPECT_EQ(exitCodeOf(answered(question, someCluster().snapshot)),
+              scheduler == "default-scheduler" ? 2 : 1);
+  }
+}
+
 std::vector<Question> allQuestions() {
   return {CompareQuestion{}, podOf("2"), RemoveQuestion{{"n1"}}, ConsolidateQuestion{}};
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "simulation/compare.h"
+#include "simulation/removal.h"
 #include "unit/simulation/small_cluster.h"
 
 namespace stowage::simulation {
@@ -120,6 +121,82 @@ TEST(PlanRemovals, PodsThatWaitArePlacedFirst) {
   EXPECT_THAT(plan.saving.notes.back(), HasSubstr("such as default/huge"));
 }
 
+TEST(PlanRemovals, KeepsRoomForThePodsOfANodeThatIsNotReadyOrBeingDeleted) {
+  for (const bool deleted : {false, true}) {
+    SmallCluster cluster;
+    auto lost = std::make_shared<kubeapi::Node>(*testing::makeNode("lost").cpu("4").build());
+    if (deleted) lost->meta.deletion_time = base::WallTime();
+    lost->conditions = {{"Ready", deleted ? "True" : "Unknown", {}, {}, {}}};
+    cluster.snapshot.objects.put<kubeapi::Node>(lost);
+    cluster.node("busy").node("spare").pod("a1", "busy", "3").pod("a2", "lost", "3");
+    const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr);
+    EXPECT_THAT(plan.steps, IsEmpty());
+    EXPECT_THAT(plan.kept.back().why, HasSubstr("must leave a node that is not ready"));
+  }
+}
+
+TEST(PlanRemovals, KeepsRoomForTheSuccessorOfAStatefulSetsPod) {
+  for (const std::string owner : {"StatefulSet", "ReplicaSet"}) {
+    SmallCluster cluster;
+    cluster.node("busy").node("other").pod("a1", "busy", "3");
+    testing::PodBuilder pod = testing::makePod("db-0").cpu("3").owner(owner, "db").node("other");
+    pod.edit().meta.deletion_time = base::WallTime();
+    cluster.snapshot.objects.put(pod.build());
+    // A ReplicaSet has made its new pod already.
+    EXPECT_EQ(planRemovals(cluster.snapshot, nullptr).steps.size(),
+              owner == "StatefulSet" ? 0U : 1U);
+  }
+}
+
+TEST(PlanRemovals, KeepsRoomForAWaitingPodWhoseClaimWasNotRead) {
+  SmallCluster cluster;
+  cluster.node("busy").node("spare").pod("a1", "busy", "3");
+  testing::PodBuilder pod = testing::makePod("db").cpu("3");
+  pod.edit().spec.volumes.emplace_back().claim_name = "data";
+  cluster.snapshot.objects.put(pod.build());
+  EXPECT_THAT(planRemovals(cluster.snapshot, nullptr).steps, IsEmpty());
+}
+
+TEST(PlanRemovals, ANodeWithAnIdleLocalVolumeStaysAndTakesPods) {
+  for (const char* key : {"kubernetes.io/hostname", "topology.topolvm.io/node"}) {
+    SmallCluster cluster;
+    cluster.node("disk").node("n1").node("n2").pod("a1", "disk").pod("a2", "n1").pod("a3", "n2");
+    auto volume = std::make_shared<kubeapi::PersistentVolume>();
+    volume->meta.name = volume->meta.uid = "pv";
+    volume->claim.emplace().name = "data";
+    volume->node_affinity.emplace().terms.emplace_back().match_expressions = {
+        {key, kubeapi::SelectorOperator::kIn, {"disk"}}};
+    cluster.snapshot.objects.put<kubeapi::PersistentVolume>(volume);
+    const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr);
+    EXPECT_EQ(plan.steps.size(), 1U);
+    EXPECT_EQ(plan.kept.front().cause, Cause::kLocalVolume);
+    EXPECT_THAT(removeNodes(cluster.snapshot, {"disk"}, nullptr)->notes,
+                ElementsAre(HasSubstr("disk holds the local volume pv")));
+  }
+}
+
+TEST(PlanRemovals, AStaticPodOfEtcdMakesANodeOneOfTheControlPlane) {
+  SmallCluster cluster;
+  cluster.node("n1")
+      .node("n2")
+      .pod("etcd-n1", "n1", "1", "Node")
+      .pod("proxy-n2", "n2", "1", "Node");
+  EXPECT_THAT(nodesThatGo(planRemovals(cluster.snapshot, nullptr)), ElementsAre("n2"));
+}
+
+TEST(PlanRemovals, NotesWorkersBetweenWhichNotEveryPodCanMove) {
+  SmallCluster cluster;
+  cluster.snapshot.objects.put(
+      testing::makeNode("n1").label("kubernetes.io/arch", "amd64").build());
+  cluster.snapshot.objects.put(testing::makeNode("n2")
+                                   .label("kubernetes.io/arch", "arm64")
+                                   .label("eks.amazonaws.com/capacityType", "SPOT")
+                                   .build());
+  EXPECT_THAT(
+      planRemovals(cluster.snapshot, nullptr).saving.notes,
+      ElementsAre(HasSubstr("linux/amd64 and linux/arm64"), HasSubstr("spot and on-demand")));
+}
+
 TEST(PlanRemovals, NeverBringsAllReplicasOntoOneNode) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3").pod("a1", "n1").pod("a2", "n2").pod("a3", "n3");
@@ -195,10 +272,13 @@ TEST(PlanRemovals, ReachesThePromiseOfTheComparisonAndMovesNoPodTwice) {
     SCOPED_TRACE(seed);
     const SmallCluster cluster = spreadStart(seed);
     const RemovalPlan plan = planRemovals(cluster.snapshot, nullptr);
-    const Saving promise = compare(cluster.snapshot).saving;
-    EXPECT_GT(promise.freed.cost, 0.35 * promise.workers.cost);
-    EXPECT_LE(promise.workers.cost - plan.saving.freed.cost,
-              1.04 * (promise.workers.cost - promise.freed.cost));
+    const Comparison comparison = compare(cluster.snapshot);
+    const double today = comparison.saving.workers.cost;
+    const double promise =
+        std::ranges::find(comparison.occupations, "consolidate", &Occupation::name)->in_use.cost;
+    EXPECT_LT(promise, 0.65 * today);
+    EXPECT_LE(today - plan.saving.freed.cost, 1.04 * promise);
+    EXPECT_GE(comparison.saving.freed.cost, plan.saving.freed.cost);
     const std::vector<std::string> gone = nodesThatGo(plan);
     std::set<Symbol> moved;
     for (const RemovalPlan::Step& step : plan.steps) {

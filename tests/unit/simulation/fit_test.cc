@@ -55,6 +55,37 @@ TEST(Fit, CountsWhatElseFits) {
   EXPECT_THAT(found.limit, HasSubstr("3 Insufficient cpu"));
 }
 
+TEST(Fit, ARolloutTakesTheTemplateOfItsWorkloadRef) {
+  std::string idle = kDeployment;
+  idle.replace(idle.find("replicas: 3"), 11, "replicas: 0");
+  const auto rollout = [](const std::string& target) {
+    return "---\n{apiVersion: argoproj.io/v1alpha1, kind: Rollout, metadata: {name: r}, spec: "
+           "{replicas: 5, workloadRef: {kind: Deployment, name: " +
+           target + "}}}";
+  };
+  EXPECT_EQ(workloads(idle + rollout("web")).at(0).pods.size(), 5U);
+  TextWindow text{idle + rollout("elsewhere")};
+  const auto nothing = readManifest(text, "a.yaml", {});
+  ASSERT_FALSE(nothing.has_value());
+  EXPECT_THAT(nothing.error().message(), HasSubstr("Rollout r"));
+}
+
+TEST(Fit, NotesWhatThePlacementDoesNotTell) {
+  SmallCluster cluster;
+  cluster.node("n1", "3").node("n2", "3").pod("waiting", "", "1");
+  const std::string claim =
+      "---\n{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: "
+      "{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+  std::string yaml =
+      kDeployment +
+      std::string("      volumes: [{name: v, persistentVolumeClaim: {claimName: data}}]\n") + claim;
+  yaml.replace(yaml.find("stowage-scheduler"), 17, "volcano");
+  yaml.replace(yaml.find("replicas: 3"), 11, "replicas: 4");
+  EXPECT_THAT(fit(cluster.snapshot, workloads(yaml), nullptr).notes,
+              ElementsAre(HasSubstr("2 nodes use the claim default/data"),
+                          HasSubstr("pods of volcano"), HasSubstr("pending today")));
+}
+
 TEST(Fit, CountsCopiesOfSeveralWorkloads) {
   SmallCluster cluster;
   cluster.node("n1", "10");

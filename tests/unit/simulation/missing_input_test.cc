@@ -120,6 +120,33 @@ TEST(MissingInput, OtherObjectsShowThatPodsAreMissing) {
               ElementsAre(isGap(GapEffect::kNoAnswer, "Insights archive")));
 }
 
+TEST(MissingInput, ObjectsOfOneNamespaceWereSavedWithoutAllNamespaces) {
+  const auto named = [](const std::string& name) {
+    return R"({"metadata":{"name":")" + name + "\"}}";
+  };
+  const auto service = [](const std::string& ns) {
+    return savedList("Service", R"({"metadata":{"name":"s","namespace":")" + ns + "\"}}");
+  };
+  const auto withheld = ElementsAre(isGap(GapEffect::kNoAnswer, "without -A"));
+  const std::string usual = named("default") + "," + named("kube-system") + "," + named("shop");
+  const std::string more = savedList("Namespace", usual + "," + named("bank"));
+  EXPECT_THAT(gapsOf({{"a.json", more}}), withheld);
+  EXPECT_THAT(gapsOf({{"a.json", more + service("default")}}), IsEmpty());
+  EXPECT_THAT(gapsOf({{"a.json", savedList("Namespace", usual)}}), IsEmpty());
+  EXPECT_THAT(gapsOf({{"a.json", savedList("Namespace", usual) + service("shop")}}), withheld);
+  EXPECT_THAT(gapsOf({{"pods.json", savedPod("kube-system")}}), withheld);
+}
+
+TEST(MissingInput, TheOutputOfDescribeIsNamed) {
+  EXPECT_THAT(gapsOf({{"bank/pods.yaml", "Name:         p\nLabels:  a=b\n              c: d\n"}}),
+              ElementsAre(isGap(GapEffect::kNoAnswer, "kubectl describe")));
+}
+
+TEST(MissingInput, APodThatNamesNoSchedulerIsOfTheDefaultOne) {
+  EXPECT_EQ(savedCluster({}).objects.all<kubeapi::Pod>().front()->spec.scheduler_name,
+            "default-scheduler");
+}
+
 TEST(MissingInput, ABrokenFileCountsByWhatItHolds) {
   const SavedFiles vital = {{"bank/pods.json", ""},
                             {"pod-disruption-budgets/bank.json", "{"},
