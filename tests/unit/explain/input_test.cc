@@ -25,7 +25,7 @@ class Input : public ::testing::Test {
     snapshot_.input.source = "cluster.json";
   }
   template <typename Built>
-  void add(Built built) {
+  void add(const Built& built) {
     snapshot_.objects.put(built.build());
   }
   static PodBuilder pod(std::string_view name) {
