@@ -101,9 +101,9 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
     Session& session, const explain::PodReference& reference, bool as_kube) const {
   const Connection& connection = session.connection();
   if (!connection.impersonate.user.empty())
-    return base::fail(base::invalid(
-        "the scheduler does not impersonate; leave out --as, or --scheduler-url and "
-        "STOWAGE_SCHEDULER_URL"));
+    return base::fail(
+        base::invalid("the scheduler does not impersonate; leave out --as, or --scheduler-url and "
+                      "STOWAGE_SCHEDULER_URL"));
   const auto user = session.clientConfig();
   if (!user) return base::fail(user.error());
   k8sclient::initializeCpprest(2);

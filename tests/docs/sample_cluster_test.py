@@ -14,7 +14,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
-EXAMPLE = re.compile(r"<!-- run by tests/docs/sample_cluster_test.py -->\n```sh\nkubectl stowage (.*?)\n```\n\n```text\n(.*?)```", re.S)
+EXAMPLE = re.compile(r"<!-- run by tests/docs/sample_cluster_test.py -->\n```sh\nkubectl stowage (.*?)\n```\n\n```text\n(.*?)```", re.DOTALL)
 
 
 class SampleCluster(unittest.TestCase):
