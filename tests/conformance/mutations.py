@@ -39,7 +39,7 @@ MUTATIONS = [
     ("toleration: the effect is not looked at", "lib/kubeapi/selectors.cc",
      "toleration.effect != taint.effect) return false", "false) return false"),
     ("max-skew: off by one", PLUGINS + "pod_topology_spread/pod_topology_spread.cc",
-     "skew > constraint.max_skew", "skew >= constraint.max_skew"),
+     "added > constraint.max_skew", "added >= constraint.max_skew"),
     ("spreading: a terminating pod counts", PLUGINS + "pod_topology_spread/spread_constraints.cc",
      "out.counted.skip_terminating = true;", "out.counted.skip_terminating = false;"),
     ("min-domains: forgotten", PLUGINS + "pod_topology_spread/pod_topology_spread.cc",
