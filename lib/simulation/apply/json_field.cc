@@ -1,8 +1,8 @@
 #include "simulation/apply/json_field.h"
 
-#include <charconv>
 #include <map>
 
+#include "base/parse_number.h"
 #include "base/text.h"
 #include "kubeapi/json_scan.h"
 
@@ -43,10 +43,7 @@ std::string JsonField::text() const {
 }
 
 std::optional<std::int64_t> JsonField::integer() const {
-  std::int64_t number = 0;
-  const char* end = json_.data() + json_.size();
-  const auto read = std::from_chars(json_.data(), end, number);
-  return read.ec == std::errc() && read.ptr == end ? std::optional(number) : std::nullopt;
+  return base::parseNumber<std::int64_t>(json_);
 }
 
 kubeapi::ResourceList JsonField::resources() const {
