@@ -13,7 +13,7 @@
 
 namespace stowage::explain {
 
-// Whom a change affects. Proposals are ordered by it.
+// explain orders proposals by what they disrupt, the least disruptive first.
 enum class Harm : std::uint8_t {
   kOwnWorkload,   // only the workload of the pod changes
   kAddition,      // the cluster gets a node or a volume, or a node recovers
