@@ -29,10 +29,10 @@ type container struct {
 	worker *worker
 	name   string
 	kind   kind
-	stop   chan time.Duration // how long it may take
-	again  chan struct{}      // end it and start it anew
-	done   chan struct{}      // it will not run again
-	up     chan struct{}      // it was started, by its startup probe
+	stop   chan stopRequest
+	again  chan struct{} // end it and start it anew
+	done   chan struct{} // it will not run again
+	up     chan struct{} // it was started, by its startup probe
 	upOnce sync.Once
 
 	mutex          sync.Mutex
@@ -50,7 +50,7 @@ func newContainer(w *worker, spec *core.Container, k kind) *container {
 	if k == initContainer && spec.RestartPolicy != nil && *spec.RestartPolicy == core.ContainerRestartPolicyAlways {
 		k = sidecar
 	}
-	return &container{worker: w, name: spec.Name, kind: k, stop: make(chan time.Duration, 1), again: make(chan struct{}, 1),
+	return &container{worker: w, name: spec.Name, kind: k, stop: make(chan stopRequest, 1), again: make(chan struct{}, 1),
 		done: make(chan struct{}), up: make(chan struct{}), image: spec.Image, resources: spec.Resources,
 		state: core.ContainerState{Waiting: &core.ContainerStateWaiting{Reason: "PodInitializing"}}}
 }
@@ -184,12 +184,12 @@ func (c *container) once() (code int32, why reason) {
 	case <-ended:
 	case <-c.worker.ctx.Done():
 		why = toStop
-	case grace := <-c.stop:
+	case request := <-c.stop:
 		why = toStop
-		c.end(group, ended, grace)
+		c.end(group, ended, request)
 	case <-c.again:
 		why = toRestart
-		c.end(group, ended, c.worker.grace())
+		c.end(group, ended, stopRequest{limit: time.Now().Add(c.worker.grace())})
 	}
 	syscall.Kill(group, syscall.SIGKILL) // and what it started
 	<-ended
@@ -202,18 +202,6 @@ func (c *container) once() (code int32, why reason) {
 	}
 	c.terminated(end)
 	return code, why
-}
-
-// end asks the process to end, and waits for as long as it may take.
-func (c *container) end(group int, ended <-chan struct{}, grace time.Duration) {
-	syscall.Kill(group, syscall.SIGTERM)
-	limit := time.NewTimer(grace)
-	defer limit.Stop()
-	select {
-	case <-ended:
-	case <-limit.C:
-	case <-c.worker.ctx.Done():
-	}
 }
 
 func exitCode(command *exec.Cmd) int32 {
@@ -237,13 +225,17 @@ func (c *container) start() (command *exec.Cmd, ended chan struct{}, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	name := fmt.Sprintf("%s_%s_%s.log", c.worker.namespace, c.worker.name, c.name)
-	log, err := os.OpenFile(filepath.Join(c.worker.fleet.root, "logs", name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	log, err := c.openLog("")
 	if err != nil {
 		return nil, nil, err
 	}
 	defer log.Close()
 	return runRoom(r, log)
+}
+
+func (c *container) openLog(suffix string) (*os.File, error) {
+	name := fmt.Sprintf("%s_%s_%s%s.log", c.worker.namespace, c.worker.name, c.name, suffix)
+	return os.OpenFile(filepath.Join(c.worker.fleet.root, "logs", name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 }
 
 // runRoom starts it from a thread that lives as long as its program (see room.start).
@@ -266,7 +258,7 @@ func runRoom(r *room, output *os.File) (command *exec.Cmd, ended chan struct{}, 
 
 // room of the container, in which those words are run: its entrypoint's, or a probe's.
 func (c *container) room(spec *core.Container, words []string) (*room, error) {
-	programs, known := c.worker.fleet.images[spec.Image]
+	files, known := c.worker.fleet.images[spec.Image]
 	if !known {
 		return nil, fmt.Errorf("image %q is not in the table", spec.Image)
 	}
@@ -274,9 +266,9 @@ func (c *container) room(spec *core.Container, words []string) (*room, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &room{Folder: filepath.Join(c.worker.dir, "roots", c.name), Programs: programs, Dir: "/", Env: env}
+	r := &room{Folder: filepath.Join(c.worker.dir, "roots", c.name), Image: files, Dir: "/", Env: env, User: c.user(spec)}
 	if len(spec.Command) == 0 {
-		r.Words = []string{filepath.Base(programs[0])}
+		r.Words = []string{filepath.Base(files[0].Path)}
 	}
 	for _, word := range words {
 		r.Words = append(r.Words, expand(word, values))
@@ -289,6 +281,17 @@ func (c *container) room(spec *core.Container, words []string) (*room, error) {
 	}
 	r.Mounts, err = c.worker.volumes.mounts(spec)
 	return r, err
+}
+
+// user is the runAsUser of the container or its pod, or else root.
+func (c *container) user(spec *core.Container) int {
+	if own := spec.SecurityContext; own != nil && own.RunAsUser != nil {
+		return int(*own.RunAsUser)
+	}
+	if pod := c.worker.pod().Spec.SecurityContext; pod != nil && pod.RunAsUser != nil {
+		return int(*pod.RunAsUser)
+	}
+	return 0
 }
 
 func (c *container) set(state core.ContainerState) {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	core "k8s.io/api/core/v1"
+	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // environment of a container: values in the order of the spec, each may refer to those before it.
@@ -22,7 +23,7 @@ func (c *container) environment(spec *core.Container) ([]string, map[string]stri
 	for _, e := range spec.Env {
 		value := expand(e.Value, values)
 		if e.ValueFrom != nil {
-			if value, err = field(c.worker.pod(), c.worker.ip, e.ValueFrom.FieldRef.FieldPath); err != nil {
+			if value, err = c.worker.valueFrom(e.ValueFrom); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -30,6 +31,28 @@ func (c *container) environment(spec *core.Container) ([]string, map[string]stri
 		all = append(all, e.Name+"="+value)
 	}
 	return all, values, nil
+}
+
+// valueFrom reads a key of a Secret once for each pod, so that probes work while the node is cut off.
+func (w *worker) valueFrom(source *core.EnvVarSource) (string, error) {
+	wanted := source.SecretKeyRef
+	if wanted == nil {
+		return field(w.pod(), w.ip, source.FieldRef.FieldPath)
+	}
+	name := wanted.Name + "/" + wanted.Key
+	if value, known := w.secrets.Load(name); known {
+		return value.(string), nil
+	}
+	secret, err := w.fleet.client.CoreV1().Secrets(w.namespace).Get(w.ctx, wanted.Name, meta.GetOptions{})
+	if err != nil {
+		return "", unlessOptional(err, wanted.Optional)
+	}
+	value, known := secret.Data[wanted.Key]
+	if !known {
+		return "", unlessOptional(fmt.Errorf("secret %s has no key %s", wanted.Name, wanted.Key), wanted.Optional)
+	}
+	w.secrets.Store(name, string(value))
+	return string(value), nil
 }
 
 var reference = regexp.MustCompile(`\$\$|\$\(([A-Za-z_.-][A-Za-z0-9_.-]*)\)`)

@@ -28,7 +28,7 @@ type fleet struct {
 	ctx     context.Context // of all that runs here
 	client  kubernetes.Interface
 	root    string
-	images  map[string][]string
+	images  map[string][]mount
 	server  string // HOST:PORT of the API server
 	names   *names
 	factory informers.SharedInformerFactory
@@ -40,7 +40,7 @@ type fleet struct {
 	wait    sync.WaitGroup
 }
 
-func newFleet(ctx context.Context, client kubernetes.Interface, root string, images map[string][]string, server string) *fleet {
+func newFleet(ctx context.Context, client kubernetes.Interface, root string, images map[string][]mount, server string) *fleet {
 	factory := informers.NewSharedInformerFactory(client, lookAgain)
 	return &fleet{ctx: ctx, client: client, root: root, images: images, server: server, factory: factory,
 		names: newNames(filepath.Join(root, "etc"), factory), nodes: map[string]*node{}, workers: map[types.UID]*worker{}}

@@ -1,6 +1,6 @@
 // Command standin plays the nodes of a test cluster with real processes: it registers Nodes and keeps them alive, and
 // runs the containers of the pods bound to them as processes of this machine. It is for tests, and no sandbox. Each
-// container sees a root of its own: the programs of its image in /usr/local/bin, the machine's /usr, /proc and /dev, an
+// container sees a root of its own: the programs of its image in /usr/local/bin, the machine's /usr and /dev, an
 // /etc in which the names of pods and Services resolve (hosts.go), and its volumes where it mounts them. That takes mount
 // namespaces: root, or a kernel that lets users make their own; it says so where neither is the case.
 //
@@ -9,10 +9,13 @@
 //     addresses collides with its neighbours. Services are names of their ready pods, without a proxy: their ports are
 //     those of the containers.
 //   - An image is a set of programs of this machine (-image NAME=FILE,...); the first one is its entrypoint.
+//     PATH:FILE shows a file or folder at that path.
 //   - Claims of a class with provisioner standin.stowage.dev get a folder (provision.go). All nodes see it, as they see a
 //     disk of a network; so it is with hostPath and local volumes.
-//   - Limits, security contexts, lifecycle hooks, exec, logs and port-forward are not there. A pod that asks for what would
-//     change what it does (see unsupported) fails with reason Unsupported and says what.
+//   - Of a security context only runAsUser counts. It is another name for the user of the stand-in, who owns all files.
+//   - Commands of probes and of preStop hooks see the container's volumes, but not its processes or its other files.
+//   - Limits, postStart hooks, exec, logs and port-forward are not there. A pod that asks for what would change what it
+//     does (see unsupported) fails with reason Unsupported and says what.
 //   - A container that fails comes back after 1 s, doubled up to 30 s (a kubelet: 10 s up to 5 min).
 //
 // POST /nodes/NAME/partition on -control: the node no longer talks to the API server. kill: its processes end as well.
@@ -55,7 +58,7 @@ func main() {
 	flag.StringVar(&o.root, "root", "", "folder of logs, of what pods see of /etc, and of volumes")
 	flag.StringVar(&o.control, "control", "127.0.0.1:0", "address to be told on which nodes to lose")
 	flag.Var(&o.nodes, "node", "NAME[,LABEL=VALUE...]: a node to play (repeatable)")
-	flag.Var(&o.images, "image", "NAME=FILE[,FILE...]: the programs of an image (repeatable)")
+	flag.Var(&o.images, "image", "NAME=[PATH:]FILE[,...]: the programs of an image, and its other files and folders (repeatable)")
 	flag.Parse()
 	if err := run(o); err != nil {
 		log.Fatal(err)
@@ -73,13 +76,19 @@ func run(o options) error {
 	if err != nil {
 		return err
 	}
-	images := map[string][]string{}
+	images := map[string][]mount{}
 	for _, entry := range o.images {
 		name, files, ok := strings.Cut(entry, "=")
 		if !ok {
 			return fmt.Errorf("-image %q is not NAME=FILE", entry)
 		}
-		images[name] = strings.Split(files, ",")
+		for _, file := range strings.Split(files, ",") {
+			path, source, placed := strings.Cut(file, ":")
+			if !placed {
+				path, source = "/usr/local/bin/"+filepath.Base(file), file
+			}
+			images[name] = append(images[name], mount{Path: path, Folder: source})
+		}
 	}
 	config, err := clientcmd.BuildConfigFromFlags("", o.kubeconfig)
 	if err != nil {

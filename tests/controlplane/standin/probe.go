@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
+	"os"
 	"strings"
 	"sync"
 	"syscall"
@@ -102,7 +104,7 @@ func (c *container) answers(ctx context.Context, p *core.Probe, limit time.Durat
 	defer cancel()
 	switch {
 	case p.Exec != nil:
-		return c.succeeds(ctx, p.Exec.Command)
+		return c.succeeds(ctx, p.Exec.Command, nil)
 	case p.TCPSocket != nil:
 		address := net.JoinHostPort(c.host(p.TCPSocket.Host), c.port(p.TCPSocket.Port))
 		connection, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
@@ -112,31 +114,37 @@ func (c *container) answers(ctx context.Context, p *core.Probe, limit time.Durat
 		connection.Close()
 		return true
 	}
-	get := p.HTTPGet
+	status := c.get(ctx, p.HTTPGet)
+	return status >= 200 && status < 400
+}
+
+// get returns the status of the response, or 0 without one.
+func (c *container) get(ctx context.Context, get *core.HTTPGetAction) int {
 	url := fmt.Sprintf("%s://%s%s", strings.ToLower(string(get.Scheme)), net.JoinHostPort(c.host(get.Host), c.port(get.Port)), get.Path)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return false
+		return 0
 	}
 	for _, h := range get.HTTPHeaders {
 		request.Header.Add(h.Name, h.Value)
 	}
 	answer, err := prober.Do(request)
 	if err != nil {
-		return false
+		return 0
 	}
-	answer.Body.Close()
-	return answer.StatusCode >= 200 && answer.StatusCode < 400
+	defer answer.Body.Close()
+	io.Copy(io.Discard, io.LimitReader(answer.Body, 10<<10))
+	return answer.StatusCode
 }
 
 // succeeds: in a room like the container's, with its volumes; not the container's own root.
-func (c *container) succeeds(ctx context.Context, words []string) bool {
+func (c *container) succeeds(ctx context.Context, words []string, output *os.File) bool {
 	r, err := c.room(c.spec(), nil)
 	if err != nil {
 		return false
 	}
 	r.Words = words
-	command, ended, err := runRoom(r, nil)
+	command, ended, err := runRoom(r, output)
 	if err != nil {
 		return false
 	}

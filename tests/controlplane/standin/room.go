@@ -16,13 +16,14 @@ import (
 // room is what a container sees and does. This program starts itself in a mount namespace of its own (enterRoom), reads
 // its room from a pipe, makes it, and becomes the container's program; what fails before comes back on another pipe.
 type room struct {
-	Folder   string // where its root is put together
-	Etc      string
-	Programs []string
-	Mounts   []mount
-	Dir      string
-	Words    []string
-	Env      []string
+	Folder string // where its root is put together
+	Etc    string
+	Image  []mount
+	User   int
+	Mounts []mount
+	Dir    string
+	Words  []string
+	Env    []string
 }
 
 type mount struct {
@@ -34,6 +35,9 @@ const enterRoom = "enter-room"
 
 // The pipes of a started room, after the standard ones.
 const specPipe, errorPipe = 3, 4
+
+// What a user other than root needs to make a room (linux/capability.h).
+const capSysChroot, capSysAdmin = 18, 21
 
 const rootSize = "size=256m"
 
@@ -56,10 +60,11 @@ func (r *room) start(output *os.File) (*exec.Cmd, error) {
 	// A group of its own, to be signalled as one. As the first process of its namespace it takes all that it has started with
 	// it, however it ends, and has no use for signals that it does not handle: both as in a cluster.
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL,
-		Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID}
-	if os.Geteuid() != 0 {
+		Cloneflags: syscall.CLONE_NEWNS | syscall.CLONE_NEWPID | syscall.CLONE_NEWIPC}
+	if os.Geteuid() != 0 || r.User != 0 {
+		command.SysProcAttr.AmbientCaps = []uintptr{capSysAdmin, capSysChroot}
 		command.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}}
+		command.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{ContainerID: r.User, HostID: os.Getuid(), Size: 1}}
 		command.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}}
 	}
 	err = command.Start()
@@ -141,6 +146,9 @@ func (r *room) makeRoot() error {
 			return err
 		}
 	}
+	// Its own processes and shared memory. Where the kernel refuses that, as in some containers, the machine's stay.
+	syscall.Mount("proc", filepath.Join(r.Folder, "proc"), "proc", syscall.MS_NOSUID|syscall.MS_NODEV|syscall.MS_NOEXEC, "")
+	syscall.Mount("tmpfs", filepath.Join(r.Folder, "dev/shm"), "tmpfs", 0, rootSize)
 	for _, name := range []string{"tmp", "var/tmp"} {
 		if err := os.MkdirAll(filepath.Join(r.Folder, name), 0o777); err != nil {
 			return err
@@ -153,8 +161,8 @@ func (r *room) makeRoot() error {
 	if err := syscall.Mount("tmpfs", local, "tmpfs", 0, rootSize); err != nil {
 		return fmt.Errorf("/usr/local: %w", err)
 	}
-	for _, program := range r.Programs {
-		if err := r.mount(mount{Path: "/usr/local/bin/" + filepath.Base(program), Folder: program}); err != nil {
+	for _, file := range r.Image {
+		if err := r.mount(file); err != nil {
 			return err
 		}
 	}

@@ -27,8 +27,8 @@ func unsupported(pod *core.Pod) string {
 		}
 	}
 	for _, c := range append(append([]core.Container{}, pod.Spec.InitContainers...), pod.Spec.Containers...) {
-		if c.Lifecycle != nil || len(c.EnvFrom) > 0 {
-			return "lifecycle and envFrom of container " + c.Name
+		if (c.Lifecycle != nil && (c.Lifecycle.PostStart != nil || c.Lifecycle.StopSignal != nil)) || len(c.EnvFrom) > 0 {
+			return "lifecycle.postStart, lifecycle.stopSignal and envFrom of container " + c.Name
 		}
 		for _, p := range []*core.Probe{c.ReadinessProbe, c.LivenessProbe, c.StartupProbe} {
 			if p != nil && p.GRPC != nil {
@@ -36,7 +36,7 @@ func unsupported(pod *core.Pod) string {
 			}
 		}
 		for _, e := range c.Env {
-			if e.ValueFrom != nil && e.ValueFrom.FieldRef == nil {
+			if e.ValueFrom != nil && e.ValueFrom.FieldRef == nil && e.ValueFrom.SecretKeyRef == nil {
 				return "what env " + e.Name + " is taken from, of container " + c.Name
 			}
 		}

@@ -30,6 +30,7 @@ type worker struct {
 	began                 meta.Time
 	volumes               *volumes
 	containers            []*container // init containers first
+	secrets               sync.Map     // values of environment variables, by SECRET/KEY
 
 	mutex   sync.Mutex
 	newest  *core.Pod
@@ -126,7 +127,8 @@ func (w *worker) run() {
 			return
 		case grace := <-w.leave:
 			stop()
-			w.end(launched, grace)
+			w.stopAll(grace)
+			<-launched
 			w.report()
 			if w.ctx.Err() == nil {
 				w.fleet.remove(w.pod())
@@ -134,7 +136,7 @@ func (w *worker) run() {
 			return
 		case <-launched:
 			// By itself. What is told now is told until it is heard, or the pod is to go.
-			w.endSidecars(w.grace())
+			w.stopAll(w.grace())
 			for !w.report() && w.ctx.Err() == nil {
 				select {
 				case <-w.ctx.Done():
@@ -242,32 +244,6 @@ func (w *worker) started() []*container {
 func (w *worker) await(all []*container) {
 	for _, c := range all {
 		<-c.done
-	}
-}
-
-// end: sidecars go after the others, the last one first, in what is left of the time.
-func (w *worker) end(launched <-chan struct{}, grace time.Duration) {
-	limit := time.Now().Add(grace)
-	w.mutex.Lock()
-	w.leaving = true
-	w.mutex.Unlock()
-	for _, c := range w.started() {
-		if c.kind != sidecar {
-			c.stop <- grace
-		}
-	}
-	<-launched
-	w.endSidecars(max(time.Until(limit), 0))
-}
-
-func (w *worker) endSidecars(grace time.Duration) {
-	limit := time.Now().Add(grace)
-	all := w.started()
-	for i := len(all) - 1; i >= 0; i-- {
-		if all[i].kind == sidecar {
-			all[i].stop <- max(time.Until(limit), 0)
-			<-all[i].done
-		}
 	}
 }
 

@@ -84,6 +84,63 @@ TEST_F(ContainersIt, StartInTheirOrderAndSidecarsGoLast) {
   EXPECT_EQ(log("side"), "first\nfirst\nside\nlast\nmain\nmain over\n");
 }
 
+TEST_F(ContainersIt, RunAllPreStopHooksAtOnceAndThenEndInTheirOrder) {
+  const auto hooked = [](const std::string& name, const std::string& hook) {
+    Json more = shared();
+    more["lifecycle"]["preStop"]["exec"]["command"] = {"sh", "-c", hook};
+    return shell(name, std::string(kUntilTold) + "; echo " + name + " | tee -a /shared/order",
+                 more);
+  };
+  // The main container's hook ends only if the sidecar's runs meanwhile. It fails, which stops
+  // nothing.
+  Json pod = sharing({hooked("main",
+                             "until test -s /shared/order; do sleep 0.05; done;"
+                             "echo main hook >> /shared/order; exit 1")});
+  Json first = shell("first", std::string(kUntilTold) + "; cat /shared/order", shared());
+  Json second = hooked("second", "echo second hook >> /shared/order");
+  first["restartPolicy"] = second["restartPolicy"] = "Always";
+  pod["spec"]["initContainers"] = Json::array({first, second});
+  pod["spec"]["terminationGracePeriodSeconds"] = 600;
+  create(pod);
+  ASSERT_TRUE(waitFor([&] { return log() + log("first") + log("second") == "up\nup\nup\n"; }, 60s));
+  askToGo("pod");
+  ASSERT_TRUE(becomes("pod", "gone"));
+  EXPECT_EQ(log("first"), "up\ntold\nsecond hook\nmain hook\nmain\nsecond\n");
+}
+
+TEST_F(ContainersIt, GetSigtermWhenTheirHookOutlastsTheGracePeriod) {
+  Json endless;
+  endless["lifecycle"]["preStop"]["exec"]["command"] = {"sleep", "1000"};
+  Json asleep;
+  asleep["lifecycle"]["preStop"]["sleep"]["seconds"] = 1;
+  Json pod = sharing({shell("main", kUntilTold, endless), shell("other", kUntilTold, asleep)});
+  pod["spec"]["terminationGracePeriodSeconds"] = 1;
+  create(pod);
+  ASSERT_TRUE(waitFor([&] { return log() + log("other") == "up\nup\n"; }, 60s));
+  askToGo("pod");
+  ASSERT_TRUE(becomes("pod", "gone"));
+  EXPECT_EQ(log() + log("other"), "up\ntold\nup\ntold\n");
+}
+
+TEST_F(ContainersIt, AreAskedByHttpBeforeTheyStop) {
+  Json asked;
+  asked["env"] = Json::array(
+      {{{"name", "IP"}, {"valueFrom", {{"fieldRef", {{"fieldPath", "status.podIP"}}}}}}});
+  asked["readinessProbe"] = {{"tcpSocket", {{"port", 7171}}}, {"periodSeconds", 1}};
+  asked["lifecycle"]["preStop"]["httpGet"] = {{"port", 7171}, {"path", "/farewell"}};
+  asked["securityContext"]["runAsUser"] = 1234;
+  Json pod = sharing({shell(
+      "main", "trap exit TERM; echo user $(id -u); python3 -m http.server -b $IP 7171 & wait",
+      asked)});
+  pod["spec"]["terminationGracePeriodSeconds"] = 600;
+  create(pod);
+  ASSERT_TRUE(becomes("pod", "ready")) << log();
+  askToGo("pod");
+  ASSERT_TRUE(becomes("pod", "gone"));
+  EXPECT_THAT(log(), HasSubstr("GET /farewell"));
+  EXPECT_THAT(log(), HasSubstr("user 1234"));
+}
+
 TEST_F(ContainersIt, FollowTheirProbes) {
   Json probed = shared();
   probed["readinessProbe"] = probe("test -e /shared/ready");
@@ -235,7 +292,7 @@ TEST_F(ContainersIt, ReadSecretsAndSeeThemChange) {
 
 TEST_F(ContainersIt, FailWithAReasonIfResourcesAreMissing) {
   const Json more =
-      shell("main", "true", {{"lifecycle", {{"preStop", {{"sleep", {{"seconds", 1}}}}}}}});
+      shell("main", "true", {{"lifecycle", {{"postStart", {{"sleep", {{"seconds", 1}}}}}}}});
   create(shellPod("pod", "", {{"spec", {{"containers", Json::array({more})}}}}));
   ASSERT_TRUE(becomes("pod", "Failed"));
   EXPECT_THAT(get("pod", "pod")["status"].value("message", ""), HasSubstr("lifecycle"));
