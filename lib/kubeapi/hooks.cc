@@ -1,5 +1,6 @@
 #include "kubeapi/hooks.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "base/parse_number.h"
@@ -32,6 +33,48 @@ base::Status wrong(std::string_view what) {
   return {base::Code::kInvalidArgument, std::string(what)};
 }
 
+std::string encodePeer(const Peer& peer) {
+  std::string out = "{";
+  appendMember(out, "pod", peer.pod);
+  appendMember(out, "host", peer.host);
+  appendMember(out, "ip", peer.ip);
+  appendMember(out, "role", peer.role);
+  out += peer.available ? R"(,"available":true)" : R"(,"available":false)";
+  return out + (peer.updated ? R"(,"updated":true})" : R"(,"updated":false})");
+}
+
+// False: the value is no text. A null `target` takes any value.
+bool readHookText(std::string_view value, std::string* target) {
+  if (target == nullptr) return true;
+  auto text = boundedText(value);
+  if (text) *target = std::move(*text);
+  return text.has_value();
+}
+
+bool readPeer(std::string_view object, Peer& peer) {
+  JsonScan scan(object);
+  while (scan.next()) {
+    if (scan.key() == "available") peer.available = scan.value() == "true";
+    if (scan.key() == "updated") peer.updated = scan.value() == "true";
+    std::string* target = scan.key() == "pod"    ? &peer.pod
+                          : scan.key() == "host" ? &peer.host
+                          : scan.key() == "ip"   ? &peer.ip
+                          : scan.key() == "role" ? &peer.role
+                                                 : nullptr;
+    if (!readHookText(scan.value(), target)) return false;
+  }
+  return scan.ok() && scan.isObject() && !peer.pod.empty();
+}
+
+bool readPeers(std::string_view array, std::vector<Peer>& peers) {
+  peers.clear();
+  JsonScan scan(array);
+  while (scan.next()) {
+    if (!readPeer(scan.value(), peers.emplace_back())) return false;
+  }
+  return scan.ok() && !scan.isObject();
+}
+
 }  // namespace
 
 std::string audienceOf(std::string_view ns) { return "stowage-hooks." + std::string(ns); }
@@ -62,6 +105,17 @@ std::string encodeRequest(const Request& request) {
   appendMember(out, "pod", request.pod);
   appendMember(out, "podUID", request.pod_uid);
   if (request.leaving) out += R"(,"leaving":true)";
+  const std::size_t peers = std::min(request.peers.size(), kMaxPeers);
+  for (std::size_t i = 0; i < peers; ++i)
+    out += (i == 0 ? R"(,"peers":[)" : ",") + encodePeer(request.peers[i]);
+  if (peers > 0) out += ']';
+  if (!request.leader.empty()) {
+    appendMember(out, "leader", request.leader);
+    appendMember(out, "leaderHost", request.leader_host);
+    appendMember(out, "leaderIP", request.leader_ip);
+  }
+  if (!request.candidate.empty()) appendMember(out, "candidate", request.candidate);
+  if (request.bootstrap) out += R"(,"bootstrap":true)";
   return out + "}";
 }
 
@@ -75,10 +129,19 @@ base::Result<Request> decodeRequest(std::string_view body) {
                           : scan.key() == "pod"       ? &request.pod
                           : scan.key() == "podUID"    ? &request.pod_uid
                                                       : nullptr;
-    if (target == nullptr) continue;
-    auto text = boundedText(scan.value());
-    if (!text) return base::fail(wrong("operationId, pod and podUID must be texts"));
-    *target = std::move(*text);
+    if (!readHookText(scan.value(), target))
+      return base::fail(wrong("operationId, pod and podUID must be texts"));
+    if (scan.key() == "bootstrap") request.bootstrap = scan.value() == "true";
+    if (scan.key() == "peers" && !readPeers(scan.value(), request.peers))
+      return base::fail(
+          wrong("peers must be a list of objects with the texts pod, host, ip and role"));
+    target = scan.key() == "leader"       ? &request.leader
+             : scan.key() == "leaderHost" ? &request.leader_host
+             : scan.key() == "leaderIP"   ? &request.leader_ip
+             : scan.key() == "candidate"  ? &request.candidate
+                                          : nullptr;
+    if (!readHookText(scan.value(), target))
+      return base::fail(wrong("leader, leaderHost, leaderIP and candidate must be texts"));
   }
   if (!scan.ok() || !scan.isObject()) return base::fail(wrong("the body is no JSON object"));
   if (request.operation_id.empty()) return base::fail(wrong("operationId is missing"));

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/status.h"
 
@@ -32,13 +33,33 @@ std::string pathOf(std::string_view verb);
 // An answer is never larger.
 inline constexpr std::size_t kMaxAnswer = 64 * 1024;
 
+// Another member of the shard that has a pod.
+struct Peer {
+  std::string pod;
+  std::string host;        // its DNS name
+  std::string ip;          // empty: it has none yet
+  std::string role;        // empty: not known
+  bool available = false;  // it is ready, has joined and caught up, and is not being deleted
+  bool updated = false;    // it has the revision that the spec wants for it
+  friend bool operator==(const Peer&, const Peer&) = default;
+};
+// A request names no more peers, so that it stays below kMaxAnswer.
+inline constexpr std::size_t kMaxPeers = 100;
+
 // The body of a request. `pod` is the member that the request is about. The agent may belong to
 // another member.
 struct Request {
   std::string operation_id;
   std::string pod;
   std::string pod_uid;
-  bool leaving = false;  // the member is removed for good: the next request is `leave`
+  bool leaving = false;          // the member is removed for good: the next request is `leave`
+  std::vector<Peer> peers = {};  // without `pod`; the best successor of a leader comes first
+  // The member that leads, which may be `pod`; empty: none is known.
+  std::string leader = {};
+  std::string leader_host = {};
+  std::string leader_ip = {};
+  std::string candidate = {};  // switchover: the peer that should take over; empty: none can
+  bool bootstrap = false;      // join: the shard has never had a member
 };
 std::string encodeRequest(const Request& request);
 base::Result<Request> decodeRequest(std::string_view body);
@@ -57,8 +78,8 @@ std::string messageOf(std::string_view body);
 std::string encodeMessage(std::string_view message);
 
 struct Role {
-  std::string role;  // a role's name; empty: none
-  std::int64_t term = 0;
+  std::string role;       // a role's name; empty: none
+  std::int64_t term = 0;  // 0: the member tells none
 };
 // {"role": "leader", "term": 7}. An error names what is wrong.
 base::Result<Role> decodeRole(std::string_view body);
