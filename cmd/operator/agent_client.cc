@@ -118,9 +118,12 @@ HookAnswer AgentClient::ask(const HookRequest& request) {
 }
 
 HookAnswer AgentClient::askNow(const HookRequest& request) {
-  const std::string body =
-      kubeapi::hooks::encodeRequest({request.operation_id, request.subject.meta.name.str(),
-                                     request.subject.meta.uid.str(), request.leaving});
+  kubeapi::hooks::Request fields = request.shard;
+  fields.operation_id = request.operation_id;
+  fields.pod = request.subject.meta.name.str();
+  fields.pod_uid = request.subject.meta.uid.str();
+  fields.leaving = request.leaving;
+  const std::string body = kubeapi::hooks::encodeRequest(fields);
   const std::string path = kubeapi::hooks::pathOf(statefulgroup::text(request.verb));
   auto answer = exchange(asking_, request.agent, request.hook, path, body);
   if (!answer)

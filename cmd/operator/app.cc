@@ -137,6 +137,7 @@ void App::Impl::wire() {
         RoleProber::Subject subject;
         subject.pod = caches_->pod(pod_key);
         if (subject.pod != nullptr) subject.group = caches_->groupOf(*subject.pod);
+        subject.awaits_leader = subject.pod != nullptr && caches_->awaitsLeader(*subject.pod);
         return subject;
       },
       [this](const std::string& key) { loop_->add(key); }, clock, seed, metrics);

@@ -9,6 +9,7 @@
 #include "k8sclient/informer/informer.h"
 #include "kubeapi/node.h"
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/ports.h"
 
 namespace stowage::operator_cmd {
@@ -23,13 +24,25 @@ namespace {
 
 constexpr const char* kByGroup = "group";
 constexpr const char* kByNamespace = "namespace";
+constexpr const char* kByShard = "shard";
 constexpr const char* kByNode = "node";
 constexpr const char* kByHost = "host";
 constexpr const char* kOutOfService = "node.kubernetes.io/out-of-service";
+// Taints that come right before the pods of a node are evicted. Cluster Autoscaler's
+// DeletionCandidateOfClusterAutoscaler does not: it comes minutes before, and is often taken back.
+constexpr std::array<std::string_view, 4> kRemovalTaints = {
+    "ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted",
+    "karpenter.sh/disruption",  // before Karpenter 1.0
+    "cloud.google.com/impending-node-termination"};
 
 std::string groupKey(const kubeapi::ObjectMeta& meta) {
   const auto* label = meta.labels.find(statefulgroup::kGroupLabel);
   return label == nullptr ? std::string() : meta.ns.str() + "/" + label->str();
+}
+
+std::string shardKey(const kubeapi::ObjectMeta& meta) {
+  const auto* shard = meta.labels.find(statefulgroup::kShardLabel);
+  return groupKey(meta) + "/" + (shard == nullptr ? std::string() : shard->str());
 }
 
 template <typename T>
@@ -41,6 +54,11 @@ ObservedNode observedNode(const kubeapi::Node& node) {
   ObservedNode observed;
   observed.labels = node.meta.labels;
   observed.unschedulable = node.unschedulable;
+  observed.marked_for_removal =
+      std::any_of(node.taints.begin(), node.taints.end(), [](const auto& taint) {
+        return std::find(kRemovalTaints.begin(), kRemovalTaints.end(), taint.key.view()) !=
+               kRemovalTaints.end();
+      });
   const kubeapi::Condition* ready = kubeapi::findCondition(node.conditions, "Ready");
   if (ready != nullptr && ready->status == "True") return observed;
   const bool out_of_service =
@@ -63,6 +81,20 @@ bool needsReconcile(const kubeapi::StatefulGroup& a, const kubeapi::StatefulGrou
 bool roleMayDiffer(const kubeapi::MemberPod& a, const kubeapi::MemberPod& b) {
   return a.ip != b.ip || a.phase != b.phase || kubeapi::isReady(a) != kubeapi::isReady(b) ||
          groupKey(a.meta) != groupKey(b.meta);
+}
+
+// The pod has the label of a leader, and nothing suggests that this is about to change.
+bool leadsSteadily(const kubeapi::MemberPodPtr& pod, const kubeapi::StatefulGroup& group) {
+  if (pod == nullptr || pod->meta.deletion_time || !kubeapi::isReady(*pod)) return false;
+  const auto* role = pod->meta.labels.find(statefulgroup::kRoleLabel);
+  return role != nullptr && statefulgroup::isSingleRole(group.spec, *role) &&
+         pod->meta.annotations.find(statefulgroup::kSwitchoverAnnotation) == nullptr;
+}
+
+base::Symbol switchoverOf(const kubeapi::MemberPodPtr& pod) {
+  const auto* record =
+      pod == nullptr ? nullptr : pod->meta.annotations.find(statefulgroup::kSwitchoverAnnotation);
+  return record == nullptr ? base::Symbol() : *record;
 }
 
 ReflectorOptions optionsFor(const char* group, const char* version, const char* plural,
@@ -172,6 +204,19 @@ class GroupCaches::Informers {
     return groups_.cache().get(groupKey(pod.meta));
   }
 
+  [[nodiscard]] bool awaitsLeader(const kubeapi::MemberPod& pod) const {
+    const kubeapi::StatefulGroupPtr group = groupOf(pod);
+    if (group == nullptr) return false;
+    const auto& roles = group->spec.roles;
+    const auto pods = pods_.cache().byIndex(kByShard, shardKey(pod.meta));
+    return std::any_of(roles.begin(), roles.end(),
+                       [&](const auto& role) {
+                         return statefulgroup::isSingleRole(group->spec, role.name);
+                       }) &&
+           std::none_of(pods.begin(), pods.end(),
+                        [&](const auto& one) { return leadsSteadily(one, *group); });
+  }
+
   [[nodiscard]] std::vector<kubeapi::StatefulGroupPtr> groups() const {
     return sorted(groups_.cache().list());
   }
@@ -210,6 +255,9 @@ class GroupCaches::Informers {
       return std::vector<std::string>{host == nullptr ? std::string() : host->str()};
     });
     pods_.cache().addIndex(kByGroup, byGroup<kubeapi::MemberPod>);
+    pods_.cache().addIndex(kByShard, [](const kubeapi::MemberPod& pod) {
+      return std::vector<std::string>{shardKey(pod.meta)};
+    });
     pods_.cache().addIndex(kByNode, [](const kubeapi::MemberPod& pod) {
       return std::vector<std::string>{pod.node_name.str()};
     });
@@ -240,8 +288,16 @@ class GroupCaches::Informers {
   void onChange(const ObjectChange<kubeapi::MemberPod>& change, bool initial) {
     reportGroups(change, initial);
     const auto& [before, after] = change;
-    if (!pod_changed_ || (before && after && !roleMayDiffer(*before, *after))) return;
-    pod_changed_(kubeapi::objectKey(change.latest()->meta));
+    if (!pod_changed_) return;
+    if (!before || !after || roleMayDiffer(*before, *after))
+      pod_changed_(kubeapi::objectKey(change.latest()->meta));
+    // When a leader comes or goes, the roles of the other members change, too.
+    const kubeapi::StatefulGroupPtr group = initial ? nullptr : groupOf(*change.latest());
+    if (group == nullptr || (leadsSteadily(before, *group) == leadsSteadily(after, *group) &&
+                             switchoverOf(before) == switchoverOf(after)))
+      return;
+    for (const auto& pod : pods_.cache().byIndex(kByShard, shardKey(change.latest()->meta)))
+      pod_changed_(kubeapi::objectKey(pod->meta));
   }
 
   // Claims, Services and ControllerRevisions.
@@ -266,6 +322,7 @@ class GroupCaches::Informers {
     const std::vector<base::Symbol> keys = domains_.changed(before.get(), after.get());
     // Kubelets update their nodes all the time: only what a reconcile reads counts.
     const bool same = before && after && before->unschedulable == after->unschedulable &&
+                      observedNode(*before).isDraining() == observedNode(*after).isDraining() &&
                       observedNode(*before).state == observedNode(*after).state;
     if (!same || !keys.empty()) {
       const std::string name = change.latest()->meta.name.str();
@@ -368,6 +425,10 @@ kubeapi::MemberPodPtr GroupCaches::pod(const std::string& key) const {
 
 kubeapi::StatefulGroupPtr GroupCaches::groupOf(const kubeapi::MemberPod& pod) const {
   return informers_->groupOf(pod);
+}
+
+bool GroupCaches::awaitsLeader(const kubeapi::MemberPod& pod) const {
+  return informers_->awaitsLeader(pod);
 }
 
 std::vector<std::string> GroupCaches::keys() const { return informers_->keys(); }

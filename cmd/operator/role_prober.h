@@ -1,6 +1,7 @@
 // RoleProber: asks the agents of all members whose group has a role probe by HTTP for their roles,
-// and keeps the answers by pod uid. A term never decreases. Thread safety: start() and stop() from
-// one owner; the rest from any thread. Ownership: agents, clock and metrics outlive it.
+// and keeps the answers by pod uid. While a shard waits for a leader it asks often, and then less
+// and less often. Thread safety: start() and stop() from one owner; the rest from any thread.
+// Ownership: agents, clock and metrics outlive it.
 #pragma once
 
 #include <array>
@@ -8,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/clock.h"
@@ -30,6 +32,7 @@ class RoleProber {
   struct Subject {
     kubeapi::MemberPodPtr pod;
     kubeapi::StatefulGroupPtr group;
+    bool awaits_leader = false;  // a role in the pod's shard is about to change
   };
   // The pod with that key ("ns/name") and its group; either may be null.
   using Lookup = std::function<Subject(const std::string& pod_key)>;
@@ -42,25 +45,32 @@ class RoleProber {
   void start() { loop_.start(); }
   void stop() { loop_.stop(); }
   // The pod is new or has changed: its agent is asked soon, if the group has a role probe.
-  void add(const std::string& pod_key) { loop_.add(pod_key); }
+  void add(const std::string& pod_key);
 
   // Whether agents are being asked or wait for it.
   [[nodiscard]] bool busy() { return loop_.queue().working() > 0 || loop_.queue().depth() > 0; }
 
-  // The last role that the pod with that uid reported; nullopt: none, or its agent does not answer.
+  // The last role that the pod with that uid reported; empty after failureThreshold failed probes.
+  // nullopt: nothing is known yet.
   [[nodiscard]] std::optional<statefulgroup::ObservedRole> roleOf(const base::Symbol& uid) const;
 
  private:
   struct Known {
     base::Symbol uid;
     statefulgroup::ObservedRole role;
-    int failures = 0;
+    int failures = 0;     // in a row
+    int lower_terms = 0;  // answers in a row
     bool answered = false;
+    std::optional<base::SteadyTime> last_failure;  // that was counted
+    std::optional<base::SteadyTime> hurried_since;
   };
   controlloop::ReconcileResult probe(const std::string& pod_key);
   // True: the role has changed.
-  bool keep(const std::string& pod_key, const base::Symbol& uid, std::int32_t threshold,
+  bool keep(const std::string& pod_key, const Subject& subject,
             const base::Result<kubeapi::hooks::Role>& answer);
+  static void keepAnswer(Known& known, const kubeapi::hooks::Role& answer, std::int32_t threshold);
+  void keepFailure(Known& known, const Subject& subject, const base::Status& error);
+  base::Duration untilNextProbe(const std::string& pod_key, const Subject& subject);
   void forget(const std::string& pod_key);
 
   AgentClient& agents_;

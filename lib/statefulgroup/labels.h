@@ -39,9 +39,14 @@ inline constexpr std::string_view kReplicasAnnotation = "stowage.dev/replicas"; 
 // or a user ("done <operation id>" or "refused <operation id>").
 inline constexpr std::string_view kRequestAnnotation = "stowage.dev/request";
 inline constexpr std::string_view kAnswerAnnotation = "stowage.dev/answer";
-// The member is in its shard's membership; it has caught up after its start.
+// The member is in its shard's membership; it has caught up after its start. The first is also on
+// one of its claims, which outlives the pod.
 inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
+// The run of the containers that has caught up (runOf() in plan/member.h). Absent: the present one.
+inline constexpr std::string_view kCaughtUpRunAnnotation = "stowage.dev/caught-up-run";
+// The member was asked to give its role away (plan/switchover_record.h).
+inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchover";
 // Annotation of a revision that is wanted again: since when.
 inline constexpr std::string_view kWantedSinceAnnotation = "stowage.dev/wanted-since";
 // Annotation of claims whose member leaves its shard's consensus: "leaving <operation id>" until it

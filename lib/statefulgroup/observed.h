@@ -29,15 +29,20 @@ struct ObservedNode {
     kFenced,  // not ready, and tainted node.kubernetes.io/out-of-service: its pods do not run
     kGone,    // no such node
   } state = State::kReady;
-  std::optional<WallTime> since;  // of the condition; absent for kReady and kGone
-  kubeapi::Labels labels;         // for its failure domains; none for kGone
-  bool unschedulable = false;     // cordoned
+  std::optional<WallTime> since;    // of the condition; absent for kReady and kGone
+  kubeapi::Labels labels;           // for its failure domains; none for kGone
+  bool unschedulable = false;       // cordoned
+  bool marked_for_removal = false;  // by a taint of an autoscaler
+
+  // Its pods are about to be evicted.
+  [[nodiscard]] bool isDraining() const { return unschedulable || marked_for_removal; }
 };
 
 // The role that a pod reported.
 struct ObservedRole {
   Symbol role;
-  std::int64_t term = 0;
+  std::int64_t term = 0;    // 0: it tells none
+  bool unanswered = false;  // every probe of this operator has failed, up to the threshold
 };
 
 struct Observed {

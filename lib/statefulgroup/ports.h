@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "base/symbols.h"
+#include "kubeapi/hooks.h"
 #include "kubeapi/member_pod.h"
 #include "kubeapi/stateful_group.h"
 
@@ -106,7 +107,8 @@ struct HookRequest {
   HookVerb verb = HookVerb::kJoin;
   // The same id is the same request, however often it is made.
   std::string operation_id;
-  bool leaving = false;  // the member is removed for good
+  bool leaving = false;                // the member is removed for good
+  kubeapi::hooks::Request shard = {};  // only its fields about the shard: peers, leader, ...
 };
 
 // Asks agents. Calls come from workers, and block them for at most the hook's timeout.

@@ -126,11 +126,30 @@ struct AskMember {
   HookVerb verb = HookVerb::kJoin;
 };
 
+// Asks a leader that is about to lose its pod to switch over.
+struct HandOver {
+  Replica replica;
+};
+
+// The switchover that is recorded on the pod has succeeded, or is not wanted any more.
+struct EndSwitchover {
+  Replica replica;
+  bool keep = false;  // the record stays, marked as done
+};
+
+// Names the run of the containers in a record of `post-restart` that names none.
+struct SetCaughtUpRun {
+  Replica replica;
+  kubeapi::MemberPodPtr pod;
+};
+
 // Writes the role that the pod reported on its label.
 struct SetRole {
   Replica replica;
   kubeapi::MemberPodPtr pod;
   ObservedRole role;
+  // Of the label of a role of cardinality One. No pod gains it before all others have lost it.
+  enum class Effect : std::uint8_t { kLoses, kNone, kGains } effect = Effect::kNone;
 };
 
 // Writes the new numbers of shards and replicas on the annotations of the pod.
@@ -139,9 +158,10 @@ struct SetCounts {
   kubeapi::MemberPodPtr pod;
 };
 
-using Step = std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, RemovePod,
-                          ClearOperation, SetSlot, SetCounts, AskMember, SetRole, DropClaim,
-                          QuarantineClaim, LeaveInAbsence, ChangeClaim, ReplaceVolumes>;
+using Step =
+    std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, RemovePod, ClearOperation,
+                 SetSlot, SetCounts, AskMember, SetRole, DropClaim, QuarantineClaim, LeaveInAbsence,
+                 ChangeClaim, ReplaceVolumes, HandOver, EndSwitchover, SetCaughtUpRun>;
 
 struct Action {
   Step step;

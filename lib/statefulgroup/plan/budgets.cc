@@ -15,21 +15,65 @@ using kubeapi::group::UnhealthyEviction;
 
 namespace {
 
-std::optional<int> wantedBudget(const Spec& spec, const ShardView& shard) {
-  if (!shard.wanted) return std::nullopt;
-  const auto steady = minAvailable(spec, shard.size());
+// A restart in place uses no eviction. The budget reserves it once the agents have agreed: before
+// that, they may refuse for days.
+bool isRestartReserved(const Member& member) {
+  return (member.wanted || member.available()) && member.operation &&
+         member.operation->kind == OperationKind::kInPlace &&
+         (member.operation->agreed || !member.operation->was.empty());
+}
+
+// The member is not ready, and will be behind at the moment at which it is.
+bool returnsBehind(const Member& member, const Spec& spec) {
+  if (!member.wanted || isReady(member)) return false;
+  const bool joins = !stays(member) || member.phase == MemberPhase::kEnded || member.behind;
+  return spec.health_gates.mode != kubeapi::group::GateMode::kNone ||
+         (spec.membership.mode != kubeapi::group::HookMode::kNone && joins);
+}
+
+// The budget for the shard's size, and one more for each of `behind` pods that the disruption
+// controller counts as healthy. `reserved` is added to that.
+std::optional<int> budgetWith(const Spec& spec, const ShardView& shard, int behind, int reserved) {
+  ShardSize size = shard.size();
+  const auto steady = minAvailable(spec, size);
   if (!steady) return std::nullopt;
-  // Not before the last pod is gone: the group may be wanted again by then.
-  if (spec.run_policy == RunPolicy::kHibernated && shard.countPods() == 0) return 0;
-  // A restart in place uses no eviction. The budget reserves it here once the agents have agreed:
-  // before that, they may refuse for days.
-  const bool restarts =
-      std::any_of(shard.members.begin(), shard.members.end(), [](const Member& member) {
-        return (member.wanted || member.available()) && member.operation &&
-               member.operation->kind == OperationKind::kInPlace &&
-               (member.operation->agreed || !member.operation->was.empty());
-      });
-  return restarts ? *steady + 1 : *steady;
+  if (behind == 0) return *steady + reserved;
+  // `steady` may allow for members that have not joined already.
+  size.voters = shard.votersKnown();
+  const int raised = minAvailable(spec, size).value_or(0) + behind + reserved;
+  return std::max(*steady + reserved, std::min(raised, std::max(size.members, size.pods)));
+}
+
+void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget) {
+  budget.policy = spec.disruption.unhealthy_eviction;
+  if (!shard.wanted) return;
+  int restarts = 0;
+  int behind = 0;
+  int returning = 0;
+  int healthy = shard.copies;
+  for (const Member& member : shard.members) {
+    healthy += isReady(member) ? 1 : 0;
+    if (isRestartReserved(member)) {
+      restarts = 1;
+      continue;
+    }
+    behind += isReady(member) && member.behind ? 1 : 0;
+    returning += returnsBehind(member, spec) ? 1 : 0;
+  }
+  budget.wanted = budgetWith(spec, shard, behind, restarts);
+  if (!budget.wanted) return;
+  if (spec.run_policy == RunPolicy::kHibernated) {
+    // Not before the last pod is gone: the group may be wanted again by then.
+    if (shard.countPods() == 0) budget.wanted = 0;
+    return;
+  }
+  // A drain could evict the next member between the moment at which a pod gets ready and the
+  // operator's reaction. So the budget rises beforehand, if it allows no eviction anyway. Pods that
+  // are not ready stay as evictable as they were (docs/decisions/0029-budgets-and-catching-up.md).
+  const int now = *budget.wanted;
+  if (healthy > now) return;
+  budget.wanted = budgetWith(spec, shard, behind + returning, restarts);
+  if (*budget.wanted > now && healthy == now) budget.policy = UnhealthyEviction::kAlwaysAllow;
 }
 
 bool selectsSome(const PodDisruptionBudget& budget, const std::vector<ShardView>& shards) {
@@ -41,6 +85,12 @@ bool selectsSome(const PodDisruptionBudget& budget, const std::vector<ShardView>
 }
 
 }  // namespace
+
+std::optional<int> budgetForEvictions(const Spec& spec, const ShardView& shard) {
+  const auto behind = std::count_if(shard.members.begin(), shard.members.end(),
+                                    [](const Member& one) { return isReady(one) && one.behind; });
+  return budgetWith(spec, shard, static_cast<int>(behind), 0);
+}
 
 bool ObservedBudget::right() const {
   if (!wanted) return budget == nullptr;
@@ -62,8 +112,7 @@ ObservedBudgets viewBudgets(const Observed& observed, const Names& names,
     ObservedBudget& one = view.shards.emplace_back();
     one.shard = shard.index;
     one.name = names.budget(shard.index);
-    one.wanted = wantedBudget(observed.group->spec, shard);
-    one.policy = observed.group->spec.disruption.unhealthy_eviction;
+    setWanted(observed.group->spec, shard, one);
   }
   for (const auto& budget : observed.budgets) {
     const auto ours = std::find_if(

@@ -32,6 +32,10 @@ struct ObservedBudgets {
   std::string conflict;
 };
 
+// The minAvailable that judges the eviction of a ready pod while no restart in place is reserved;
+// nullopt: there is no budget.
+std::optional<int> budgetForEvictions(const kubeapi::group::Spec& spec, const ShardView& shard);
+
 ObservedBudgets viewBudgets(const Observed& observed, const Names& names,
                             const std::vector<ShardView>& shards);
 

@@ -29,6 +29,10 @@ bool mayBeStuck(const Member& member) {
   return member.node.unschedulable && !member.claims.empty();
 }
 
+bool countsFor(const Member& disrupted, const Member& other) {
+  return disrupted.behind ? other.available() : other.inSync();
+}
+
 int votersFor(const ShardView& shard, const Spec& spec) {
   return std::max(shard.wanted ? wantedVoters(spec) : 0, shard.votersKnown());
 }
@@ -57,7 +61,7 @@ std::vector<const Member*> inUpdateOrder(const ShardView& shard, const Spec& spe
 int availableWithout(const ShardView& shard, const Member& member) {
   return static_cast<int>(
       std::count_if(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-        return !(other.replica == member.replica) && other.voter && other.available() &&
+        return !(other.replica == member.replica) && other.voter && countsFor(member, other) &&
                (!other.operation || other.operation->kind == OperationKind::kResize);
       }));
 }
@@ -71,7 +75,7 @@ int floorFor(const ShardView& shard, const Spec& spec) {
 bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
   const int leaving = static_cast<int>(
       std::count_if(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-        return !(other.replica == member.replica) && other.voter && other.available() &&
+        return !(other.replica == member.replica) && other.voter && countsFor(member, other) &&
                hasBegunToLeave(other, spec);
       }));
   const int others = availableWithout(shard, member);
@@ -82,7 +86,8 @@ bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
 bool mayLeave(const ShardView& shard, const Member& member, const Spec& spec) {
   const int voters = votersFor(shard, spec);
   // Removing an unavailable member does not reduce the available voters.
-  const bool has_floor = !member.available() || shard.availableVoters() >= floorOf(spec, voters);
+  const int available = member.behind ? shard.availableVoters() : shard.votersInSync();
+  const bool has_floor = !member.available() || available >= floorOf(spec, voters);
   if (!member.voter) return has_floor;
   return has_floor && availableWithout(shard, member) >= floorOf(spec, voters - 1);
 }

@@ -1,8 +1,11 @@
 #include "statefulgroup/plan/member.h"
 
+#include <fmt/format.h>
+
 #include <array>
 
 #include "statefulgroup/labels.h"
+#include "statefulgroup/revision.h"
 
 namespace stowage::statefulgroup {
 
@@ -17,11 +20,28 @@ std::string_view text(MemberPhase phase) {
   return kTexts.at(static_cast<std::size_t>(phase));
 }
 
+// A node that was rebooted may count restarts from zero again, so the ids of the containers count,
+// too. Annotations hold the result: its form must not change.
+std::string runOf(const kubeapi::MemberPod& pod) {
+  std::int64_t restarts = 0;
+  std::string ids;
+  for (const auto* statuses : {&pod.container_statuses, &pod.init_container_statuses}) {
+    for (const kubeapi::MemberContainerStatus& container : *statuses) {
+      restarts += container.restarts;
+      ids += container.id;
+    }
+  }
+  return fmt::format("{}/{}", revisionHash(ids, 0), restarts);
+}
+
+bool owesAnswer(const Member& member, const Spec& spec) {
+  return (spec.membership.mode != HookMode::kNone && !member.joined) ||
+         (spec.health_gates.mode != GateMode::kNone && !member.caught_up);
+}
+
 bool isUnheard(const Member& member, const Spec& spec) {
-  const bool unjoined = spec.membership.mode != HookMode::kNone && !member.joined;
-  const bool behind = spec.health_gates.mode != GateMode::kNone && !member.caught_up;
   const bool disrupts = member.in_place == InPlace::kNo || member.in_place == InPlace::kRestart;
-  return (unjoined || behind) && member.wanted && member.outdated() && disrupts &&
+  return owesAnswer(member, spec) && member.wanted && member.outdated() && disrupts &&
          spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete;
 }
 

@@ -12,6 +12,7 @@
 #include "statefulgroup/observed.h"
 #include "statefulgroup/plan/in_place_progress.h"
 #include "statefulgroup/plan/operation.h"
+#include "statefulgroup/plan/switchover_record.h"
 #include "statefulgroup/ports.h"
 
 namespace stowage::statefulgroup {
@@ -99,9 +100,15 @@ struct Member {
   ObservedNode node;
   ObservedRole role;
   bool role_reported = false;  // by the pod, just now; else `role` is what its labels say
+  // It reports a role of cardinality One that another member has a better claim to (roles.h).
+  bool deposed = false;
+  std::optional<SwitchoverRecord> switchover;
   std::optional<Operation> operation;
-  bool joined = false;             // its agent has answered `join`
-  bool caught_up = false;          // its agent has answered `post-restart`
+  bool joined = false;     // its agent has answered `join`
+  bool caught_up = false;  // its agent has answered `post-restart` for this run of its containers
+  // It is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod may be
+  // ready: budgets, disruptions of others and Ready count the member as unavailable all the same.
+  bool behind = false;
   bool replacement_asked = false;  // a user asked for a new pod, by an annotation
   InPlace in_place = InPlace::kNo;
   InPlaceProgress in_place_progress;  // of the change in place that is recorded on the pod
@@ -111,6 +118,7 @@ struct Member {
 
   [[nodiscard]] bool outdated() const { return pod && !target.empty() && !(revision == target); }
   [[nodiscard]] bool available() const { return phase == MemberPhase::kAvailable; }
+  [[nodiscard]] bool inSync() const { return available() && !behind; }
   [[nodiscard]] bool there() const { return pod != nullptr; }
   [[nodiscard]] bool settled() const {
     return in_place_progress.kind == InPlaceProgress::Kind::kSettled;
@@ -133,6 +141,16 @@ inline bool hasNoNode(const Member& member) {
   return !member.there() ||
          (member.phase == MemberPhase::kPending && member.pod->node_name.empty());
 }
+
+// Its pod is ready and is not being deleted.
+inline bool isReady(const Member& member) {
+  return member.phase == MemberPhase::kReady || member.phase == MemberPhase::kAvailable;
+}
+
+// Names the present run of the pod's containers: it changes whenever one of them starts.
+std::string runOf(const kubeapi::MemberPod& pod);
+// The spec asks for `join` or `post-restart`, and the agent has not answered it with 200.
+bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 
 // An outdated pod that has not joined or not caught up, although the spec asks for that. Its
 // template may have no agent, or a broken one. It is updated first, and its answers are not waited

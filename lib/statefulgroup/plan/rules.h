@@ -70,6 +70,9 @@ Outcome removeAbsentMembersLate(PlanDraft& draft);
 Outcome scaleInForCapacity(PlanDraft& draft);
 Outcome scaleIn(PlanDraft& draft);
 Outcome deleteClaims(PlanDraft& draft);
+// hand_over.cc
+Outcome handOverRoles(PlanDraft& draft);
+Outcome endSwitchovers(PlanDraft& draft);
 // wait_for_members.cc
 Outcome waitForMembers(PlanDraft& draft);
 // update_members.cc

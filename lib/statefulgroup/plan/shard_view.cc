@@ -9,6 +9,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/ownership.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/unavailable.h"
 
 namespace stowage::statefulgroup {
@@ -43,6 +44,33 @@ ObservedRole writtenRole(const kubeapi::ObjectMeta& meta) {
     std::from_chars(digits.data(), digits.data() + digits.size(), role.term);
   }
   return role;
+}
+
+bool isAnnotated(const Member& member, std::string_view key) {
+  return member.there() && member.pod->meta.annotations.find(key) != nullptr;
+}
+
+bool hasCaughtUp(const MemberPod& pod) {
+  const Symbol* run = pod.meta.annotations.find(kCaughtUpRunAnnotation);
+  return pod.meta.annotations.find(kCaughtUpAnnotation) != nullptr &&
+         (run == nullptr || run->view() == runOf(pod));
+}
+
+// The agent in its pod has answered some call.
+bool hasAnswered(const Member& member) {
+  return member.role_reported || member.joined || isAnnotated(member, kCaughtUpAnnotation) ||
+         isAnnotated(member, kCaughtUpRunAnnotation) || isAnnotated(member, kTermAnnotation);
+}
+
+// A pod from before the hooks were added has no agent, and serves as well as it ever will.
+void findMembersBehind(ShardView& shard, const Spec& spec) {
+  for (Member& member : shard.members) {
+    if (!member.wanted || !member.there() || !owesAnswer(member, spec)) continue;
+    member.behind = !member.outdated() ||
+                    std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& any) {
+                      return any.revision == member.revision && hasAnswered(any);
+                    });
+  }
 }
 
 bool observes(const Spec& spec, const Symbol& role) {
@@ -175,6 +203,8 @@ class ShardObserver {
       member.served = isServed(member.target, member);
       view.members.push_back(std::move(member));
     }
+    findMembersBehind(view, spec_);
+    judgeRoles(view, spec_);
     return view;
   }
 
@@ -230,6 +260,20 @@ class ShardObserver {
     if (serves && exists && !(at == targets_.update)) member.target = at;
   }
 
+  void fillRole(Member& member, const MemberPod& pod) const {
+    member.role = writtenRole(pod.meta);
+    if (const Symbol* record = pod.meta.annotations.find(kSwitchoverAnnotation))
+      member.switchover = decodeSwitchover(record->view());
+    const auto found = observed_.roles.find(pod.meta.uid);
+    if (found == observed_.roles.end()) return;
+    const ObservedRole& probed = found->second;
+    // A pod from before the probe was added has no agent. Its label is the user's.
+    if (probed.unanswered && member.outdated() && !hasAnswered(member)) return;
+    member.role = {probed.role, probed.term != 0 ? probed.term : member.role.term,
+                   probed.unanswered};
+    member.role_reported = !probed.unanswered;
+  }
+
   void fillFromPod(Member& member, const MemberPod& pod) {
     member.phase = phaseOf(pod, spec_, now_);
     member.orphan = controllerOf(pod.meta) == nullptr;
@@ -238,15 +282,11 @@ class ShardObserver {
       member.node = node->second;
     // The conditions of the pod are what its node reported last, until the pod garbage collector
     // ends it.
-    const bool ready =
-        member.phase == MemberPhase::kReady || member.phase == MemberPhase::kAvailable;
-    if (ready && member.node.state == ObservedNode::State::kGone)
+    if (isReady(member) && member.node.state == ObservedNode::State::kGone)
       member.phase = MemberPhase::kNodeGone;
-    const auto role = observed_.roles.find(pod.meta.uid);
-    member.role = role != observed_.roles.end() ? role->second : writtenRole(pod.meta);
-    member.role_reported = role != observed_.roles.end();
     member.joined = pod.meta.annotations.find(kJoinedAnnotation) != nullptr;
-    member.caught_up = pod.meta.annotations.find(kCaughtUpAnnotation) != nullptr;
+    member.caught_up = hasCaughtUp(pod);
+    fillRole(member, pod);
     member.replacement_asked = pod.meta.annotations.find(kReplaceAnnotation) != nullptr;
     if (observes(spec_, member.role.role)) member.voter = false;
     if (const Symbol* record = pod.meta.annotations.find(kOperationAnnotation))
@@ -314,9 +354,13 @@ int ShardView::availableVoters() const {
                       [](const Member& member) { return member.voter && member.available(); });
 }
 
+int ShardView::votersInSync() const {
+  return countMembers(*this, [](const Member& member) { return member.voter && member.inSync(); });
+}
+
 bool ShardView::available() const {
   return std::all_of(members.begin(), members.end(), [](const Member& member) {
-    return member.wanted ? member.available() && member.settled() : !member.there();
+    return member.wanted ? member.inSync() && member.settled() : !member.there();
   });
 }
 

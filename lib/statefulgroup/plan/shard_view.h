@@ -27,7 +27,8 @@ struct ShardView {
   // What the shard's PodDisruptionBudget is computed from.
   [[nodiscard]] ShardSize size() const;
   [[nodiscard]] int availableVoters() const;
-  // Every wanted member is available, and no other exists.
+  [[nodiscard]] int votersInSync() const;
+  // Every wanted member is available and not behind, and no other exists.
   [[nodiscard]] bool available() const;
 };
 

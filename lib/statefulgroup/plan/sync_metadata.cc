@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/recreation.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/slots.h"
 
 namespace stowage::statefulgroup {
@@ -116,17 +118,31 @@ Outcome setCounts(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// Services select pods by their roles, and the label outlives the operator that asked. A term never
-// goes back.
+// Services select pods by their roles, and the label outlives the operator that asked. The term
+// is written even if it is 0: it shows that the label is the operator's.
 Outcome setRoles(PlanDraft& draft) {
+  using Effect = SetRole::Effect;
+  const bool probes = draft.spec.role_probe.source == kubeapi::group::RoleSource::kHttp;
   for (const Member& member : draft.shard.members) {
-    if (!member.role_reported || !stays(member)) continue;
-    const Symbol* role = member.pod->meta.labels.find(kRoleLabel);
+    if (!member.role_reported && !member.role.unanswered && !(probes && member.deposed)) continue;
+    SetRole step{member.replica, member.pod, member.role};
+    if (member.deposed) step.role.role = {};
+    const Symbol labelled = labelledRole(member);
     const Symbol* term = member.pod->meta.annotations.find(kTermAnnotation);
-    const bool same = (role == nullptr ? Symbol() : *role) == member.role.role &&
-                      (member.role.term == 0 ||
-                       (term != nullptr && term->view() == std::to_string(member.role.term)));
-    if (!same) draft.note(SetRole{member.replica, member.pod, member.role}, "its role has changed");
+    if (labelled != step.role.role) {
+      if (isSingleRole(draft.spec, labelled)) {
+        // From one such role to another it takes two steps.
+        if (isSingleRole(draft.spec, step.role.role)) step.role.role = {};
+        step.effect = Effect::kLoses;
+      } else if (isSingleRole(draft.spec, step.role.role)) {
+        step.effect = Effect::kGains;
+      }
+    } else if (!member.role_reported ||
+               (term != nullptr && term->view() == std::to_string(member.role.term))) {
+      continue;
+    }
+    if (stays(member) || step.effect == Effect::kLoses)
+      draft.note(std::move(step), "its role has changed");
   }
   return Outcome::kNothing;
 }
@@ -138,6 +154,9 @@ Outcome askAgents(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     const auto verb = disrupts ? openHook(member, draft.spec) : openQuestion(member, draft.spec);
     if (verb) draft.note(AskMember{member.replica, member.pod, *verb}, "it has started");
+    if (member.caught_up && stays(member) && !disrupts &&
+        member.pod->meta.annotations.find(kCaughtUpRunAnnotation) == nullptr)
+      draft.note(SetCaughtUpRun{member.replica, member.pod}, "it has caught up before");
   }
   return Outcome::kNothing;
 }

@@ -2,17 +2,18 @@
 
 #include <algorithm>
 
+#include "statefulgroup/plan/budgets.h"
 #include "statefulgroup/plan/disruption.h"
-#include "statefulgroup/quorum.h"
 
 namespace stowage::statefulgroup {
 
 // A budget cannot tell which member is removed. While a shard shrinks, the budget protects the few
 // members that stay: where it would have to allow the eviction of one of those, only a deletion
-// works. That the shard can spare the member is checked right before it.
+// works. The same holds for a member that is behind. That the shard can spare the member is checked
+// right before it.
 Removal removalOf(const PlanDraft& draft, const Member& member) {
   if (!member.available()) return Removal::kDelete;
-  const auto budget = minAvailable(draft.spec, draft.shard.size());
+  const auto budget = budgetForEvictions(draft.spec, draft.shard);
   const auto serving = std::count_if(draft.shard.members.begin(), draft.shard.members.end(),
                                      [](const Member& other) { return other.available(); });
   return draft.shard.wanted && budget && *budget > serving - 1 ? Removal::kDelete : Removal::kEvict;

@@ -7,13 +7,14 @@
 #include <utility>
 
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/reconcile/live_objects.h"
+#include "statefulgroup/reconcile/shard_facts.h"
 
 namespace stowage::statefulgroup {
 
 using kubeapi::group::GateMode;
 using kubeapi::group::HookFailure;
-using kubeapi::group::RoleCardinality;
 
 namespace {
 
@@ -30,14 +31,6 @@ const Symbol* annotation(const kubeapi::MemberPod& pod, std::string_view key) {
   return pod.meta.annotations.find(key);
 }
 
-// Of all its containers together.
-std::int64_t restartsOf(const kubeapi::MemberPod& pod) {
-  std::int64_t restarts = 0;
-  for (const auto& container : pod.container_statuses) restarts += container.restarts;
-  for (const auto& sidecar : pod.init_container_statuses) restarts += sidecar.restarts;
-  return restarts;
-}
-
 // No agent runs in the pod yet, or any more, and the member has no role to switch over.
 bool hasNoAgent(const Member& member) {
   return member.phase == MemberPhase::kEnded || member.phase == MemberPhase::kPending ||
@@ -50,12 +43,6 @@ std::string unableKey(const Operation& operation) { return "unable " + operation
 
 // Of the question whether a member that was to leave is still one.
 std::string stayId(const Operation& operation) { return operation.id + "/stay"; }
-
-bool isAlone(const Member& member, const ShardView& shard) {
-  return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-    return !(other.replica == member.replica) && (other.wanted || other.there());
-  });
-}
 
 // The event of a question that an agent has not agreed to within its timeout.
 struct Lateness {
@@ -98,6 +85,24 @@ void MemberHooks::forget(const Operation& operation) {
   context_.ports.hook_states.end(unableKey(operation));
 }
 
+MemberHooks::Found MemberHooks::find(Replica replica) const {
+  for (const ShardView& shard : shards_) {
+    if (shard.index != replica.shard) continue;
+    for (const Member& member : shard.members) {
+      if (member.replica == replica) return {&shard, &member};
+    }
+  }
+  return {};
+}
+
+kubeapi::hooks::Request MemberHooks::factsFor(HookVerb verb,
+                                              const kubeapi::MemberPod& subject) const {
+  const auto replica = context_.names.replicaOf(subject.meta.name.view());
+  const ShardView* shard = replica ? find(*replica).shard : nullptr;
+  if (shard == nullptr) return {};
+  return shardFacts(context_.group, *shard, *replica, verb);
+}
+
 HookAnswer MemberHooks::ask(const Question& question) {
   if (question.mode == Mode::kNone) return {};
   if (question.mode == Mode::kHttp && !may_ask_)
@@ -109,7 +114,8 @@ HookAnswer MemberHooks::ask(const Question& question) {
     answer = {HookAnswer::Kind::kFailed, "the hook has no http"};
   } else {
     answer = context_.ports.hooks.ask({question.agent, question.subject, *question.http,
-                                       question.verb, question.id, question.leaving});
+                                       question.verb, question.id, question.leaving,
+                                       factsFor(question.verb, question.subject)});
     waited_ += answer.took;
     context_.ports.hook_states.hadTrouble(
         question.agent.meta.uid, answer.took >= kSlow || answer.kind == HookAnswer::Kind::kFailed);
@@ -171,71 +177,6 @@ ActionResult MemberHooks::askHealthGate(const Disruption& disruption, const Memb
   if (answer.kind == HookAnswer::Kind::kDone) return {};
   return judgeRefusal(HookVerb::kPreDisruption, disruption.pod, disruption.operation.id, answer,
                       {gates.timeout_seconds, gates.failure_policy});
-}
-
-bool MemberHooks::holdsSingleRole(const Member& member) const {
-  return std::any_of(context_.group.spec.roles.begin(), context_.group.spec.roles.end(),
-                     [&](const auto& role) {
-                       return role.cardinality == RoleCardinality::kOne && !role.name.empty() &&
-                              role.name == member.role.role;
-                     });
-}
-
-// The agent's answer is not enough: another member has to report the role in a later term.
-ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member& member,
-                                     const ShardView& shard, HookFailure policy) {
-  const auto& switchover = context_.group.spec.switchover;
-  if (switchover.mode == Mode::kNone || isAlone(member, shard)) return {};
-  if (!holdsSingleRole(member)) {
-    // The member may report itself that it has another role. If it reports none, another member has
-    // to report this one.
-    const bool elsewhere =
-        std::any_of(shard.members.begin(), shard.members.end(),
-                    [&](const Member& other) { return other.there() && holdsSingleRole(other); });
-    if (!member.role.role.empty() || elsewhere) return switchoverSucceeded(disruption, shard);
-    return switchoverPending(
-        disruption, {HookAnswer::Kind::kFailed, "its role is unknown, and no other member leads"},
-        policy);
-  }
-  const bool confirmed =
-      std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-        return !(other.replica == member.replica) && holdsSingleRole(other) &&
-               other.role.term > member.role.term;
-      });
-  if (confirmed) return switchoverSucceeded(disruption, shard);
-  if (may_ask_ &&
-      context_.ports.hook_states.begin(keyOf(HookVerb::kSwitchover, disruption.operation.id)))
-    context_.normalEvent("SwitchoverStarted", "SwitchingOver", disruption.pod.meta.name.str(),
-                         fmt::format("asked {} to switch over role {} before it stops",
-                                     disruption.pod.meta.name.view(), member.role.role.view()));
-  HookAnswer answer = ask({HookVerb::kSwitchover, switchover.mode, switchover.http, *member.pod,
-                           *member.pod, disruption.operation.id});
-  if (answer.kind == HookAnswer::Kind::kDone)
-    answer.message = "no other member has reported the role in a later term yet";
-  return switchoverPending(disruption, answer, policy);
-}
-
-ActionResult MemberHooks::switchoverSucceeded(const Disruption& disruption,
-                                              const ShardView& shard) {
-  if (!context_.ports.hook_states.end(keyOf(HookVerb::kSwitchover, disruption.operation.id)))
-    return {};
-  std::string note = disruption.pod.meta.name.str() + " has switched over";
-  for (const Member& other : shard.members) {
-    if (other.replica == disruption.replica || !other.there() || !holdsSingleRole(other)) continue;
-    note =
-        fmt::format("{} has switched over role {} to {}, term {}", disruption.pod.meta.name.view(),
-                    other.role.role.view(), other.pod->meta.name.view(), other.role.term);
-  }
-  context_.normalEvent("SwitchoverSucceeded", "SwitchingOver", disruption.pod.meta.name.str(),
-                       std::move(note));
-  return {};
-}
-
-ActionResult MemberHooks::switchoverPending(const Disruption& disruption, const HookAnswer& answer,
-                                            HookFailure policy) {
-  const auto& switchover = context_.group.spec.switchover;
-  return judgeRefusal(HookVerb::kSwitchover, disruption.pod, disruption.operation.id, answer,
-                      {switchover.timeout_seconds, policy});
 }
 
 // The peer whose agent is asked about the member: preferably one whose agent answered last time, or
@@ -313,39 +254,29 @@ ActionResult MemberHooks::stay(const Disruption& disruption, const Member& membe
 
 ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   may_ask_ = !isOutOfTime();
-  for (const ShardView& shard : shards_) {
-    if (shard.index != disruption.replica.shard) continue;
-    // The whole shard is deleted: no member is left to take over.
-    if (!shard.wanted) return {};
-    for (const Member& member : shard.members) {
-      if (!(member.replica == disruption.replica) || !member.there()) continue;
-      if (hasNoAgent(member)) return leave(disruption, member, shard);
-      // An outdated member that has not joined or caught up is not asked its health gate. If its
-      // agent has never answered, it switches over only if it holds a single role, and only until
-      // the timeout.
-      const bool unheard = isUnheard(member, context_.group.spec);
-      const bool silent = unheard && !member.role_reported && !member.joined;
-      ActionResult result = unheard ? ActionResult() : askHealthGate(disruption, member);
-      if (result.done() && !(silent && !holdsSingleRole(member)))
-        result = switchOver(
-            disruption, member, shard,
-            silent ? HookFailure::kProceed : context_.group.spec.switchover.failure_policy);
-      if (result.done()) result = leave(disruption, member, shard);
-      return result;
-    }
-  }
-  return {End::kStale, "the member is not there"};
+  const auto [shard, member] = find(disruption.replica);
+  if (member == nullptr || !member->there()) return {End::kStale, "the member is not there"};
+  // The whole shard is deleted: no member is left to take over.
+  if (!shard->wanted) return {};
+  if (hasNoAgent(*member)) return leave(disruption, *member, *shard);
+  // An outdated member that has not joined or caught up is not asked its health gate. If its agent
+  // has never answered, it switches over only if it leads, and only until the timeout.
+  const kubeapi::group::Spec& spec = context_.group.spec;
+  const bool skips_gate = isUnheard(*member, spec);
+  const bool silent = skips_gate && !member->role_reported && !member->joined;
+  ActionResult result = skips_gate ? ActionResult() : askHealthGate(disruption, *member);
+  if (result.done() && (!silent || claimsToLead(*member, spec) || isSwitchingOver(*member)))
+    result = switchOver(disruption, *member, *shard,
+                        silent ? HookFailure::kProceed : spec.switchover.failure_policy);
+  if (result.done()) result = leave(disruption, *member, *shard);
+  return result;
 }
 
 ActionResult MemberHooks::leaveInAbsence(const Disruption& disruption) {
   may_ask_ = !isOutOfTime();
-  for (const ShardView& shard : shards_) {
-    if (shard.index != disruption.replica.shard) continue;
-    for (const Member& member : shard.members) {
-      if (member.replica == disruption.replica) return leave(disruption, member, shard);
-    }
-  }
-  return {End::kStale, "the member is not wanted any more"};
+  const auto [shard, member] = find(disruption.replica);
+  if (member == nullptr) return {End::kStale, "the member is not wanted any more"};
+  return leave(disruption, *member, *shard);
 }
 
 ActionResult MemberHooks::afterStart(const kubeapi::MemberPod& pod, HookVerb verb) {
@@ -353,7 +284,7 @@ ActionResult MemberHooks::afterStart(const kubeapi::MemberPod& pod, HookVerb ver
   const bool join = verb == HookVerb::kJoin;
   // A pod joins once. After a restart of its containers it has to catch up again.
   std::string id = fmt::format("{}/{}", pod.meta.uid.view(), text(verb));
-  if (!join) id += fmt::format("/{}", restartsOf(pod));
+  if (!join) id += "/" + runOf(pod);
   const HookAnswer answer =
       join ? ask({verb, context_.group.spec.membership.mode, context_.group.spec.membership.http,
                   pod, pod, id})

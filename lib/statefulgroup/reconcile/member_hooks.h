@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -38,6 +39,12 @@ class MemberHooks {
   // A peer is asked to remove a member that is down from the membership. Its next pod joins as a
   // new member.
   ActionResult leaveInAbsence(const Disruption& disruption);
+  // Asks a leader to switch over whose pod another client deletes. Never done: the next plan sees
+  // the successor. kDenied until switchover.timeoutSeconds, so that no other member is disrupted
+  // meanwhile, and kTaken afterwards. `reason`: "before it stops".
+  ActionResult handOver(Replica replica, const std::string& reason);
+  // Marks the record of the member's switchover as done (`keep`), or removes it.
+  ActionResult endSwitchover(Replica replica, bool keep);
   // After a member has started: has it joined, or has it caught up.
   ActionResult afterStart(const kubeapi::MemberPod& pod, HookVerb verb);
   // The operation is complete: the questions that came before it are forgotten.
@@ -62,22 +69,33 @@ class MemberHooks {
     std::string id;
     bool leaving = false;
   };
+  struct Found {
+    const ShardView* shard = nullptr;
+    const Member* member = nullptr;  // null: so is `shard`
+  };
+  [[nodiscard]] Found find(Replica replica) const;
+  [[nodiscard]] kubeapi::hooks::Request factsFor(HookVerb verb,
+                                                 const kubeapi::MemberPod& subject) const;
   static std::string keyOf(HookVerb verb, const std::string& id);
   HookAnswer ask(const Question& question);
   HookAnswer askByAnnotation(const Question& question);
 
   ActionResult askHealthGate(const Disruption& disruption, const Member& member);
-  ActionResult switchOver(const Disruption& disruption, const Member& member,
-                          const ShardView& shard, kubeapi::group::HookFailure policy);
   ActionResult leave(const Disruption& disruption, const Member& member, const ShardView& shard);
   ActionResult stay(const Disruption& disruption, const Member& member);
   [[nodiscard]] const kubeapi::MemberPod* peerOf(const Member& member,
                                                  const ShardView& shard) const;
-  // A switchover may take several reconciles.
-  ActionResult switchoverSucceeded(const Disruption& disruption, const ShardView& shard);
-  ActionResult switchoverPending(const Disruption& disruption, const HookAnswer& answer,
-                                 kubeapi::group::HookFailure policy);
-  [[nodiscard]] bool holdsSingleRole(const Member& member) const;
+
+  // member_switchover.cc. A switchover takes several reconciles.
+  ActionResult switchOver(const Disruption& disruption, const Member& member,
+                          const ShardView& shard, kubeapi::group::HookFailure policy);
+  [[nodiscard]] const SwitchoverRecord* recordOf(const Member& member) const;
+  // Writes the record, with that id, unless the pod refuses all changes.
+  ActionResult recordSwitchover(const Member& member, std::string id);
+  // `key`: under which HookStates knows the question.
+  HookAnswer askToSwitchOver(const Member& member, const std::string& key,
+                             const std::string& reason);
+  void reportSuccessor(const std::string& key, const Member& member, const Member* successor);
 
   struct Timeout {
     std::int32_t seconds = 0;
@@ -92,6 +110,7 @@ class MemberHooks {
   base::Duration waited_{};  // for agents, in this reconcile
   // Whether agents of the present member may be asked. Once one is, so are all others for it.
   bool may_ask_ = true;
+  std::map<Replica, SwitchoverRecord> recorded_;  // in this reconcile: `shards_` does not show them
 };
 
 }  // namespace stowage::statefulgroup

@@ -162,9 +162,10 @@ std::string syncServices(const GroupContext& context, const ObservedGroup& group
 void findBudgetDrift(const GroupContext& context, ObservedGroup& group) {
   for (ObservedBudget& budget : group.budgets.shards) {
     if (budget.wanted && budget.right())
-      budget.drifted =
-          !contains(*budget.budget,
-                    renderBudget(context.group, context.names, budget.shard, *budget.wanted).json);
+      budget.drifted = !contains(
+          *budget.budget,
+          renderBudget(context.group, context.names, budget.shard, *budget.wanted, budget.policy)
+              .json);
   }
 }
 
@@ -174,7 +175,8 @@ void syncBudgets(const GroupContext& context, const ObservedGroup& group, Result
     Answer answer;
     std::string json;
     if (budget.wanted) {
-      json = renderBudget(context.group, context.names, budget.shard, *budget.wanted).json;
+      json = renderBudget(context.group, context.names, budget.shard, *budget.wanted, budget.policy)
+                 .json;
       answer = budget.budget == nullptr ? create(context, Resource::kBudgets, budget.name, json)
                : budget.orphan ? adopt(context, Resource::kBudgets, budget.budget->meta, json)
                                : correct(context, Resource::kBudgets, budget.budget->meta, json);

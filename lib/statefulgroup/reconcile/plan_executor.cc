@@ -1,6 +1,7 @@
 #include "statefulgroup/reconcile/plan_executor.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "statefulgroup/status/flights.h"
@@ -26,6 +27,7 @@ bool asksAgents(const Action& action) {
   if (const auto* change = std::get_if<ChangePod>(&action.step))
     return change->voluntary && change->operation;
   return std::holds_alternative<AskMember>(action.step) ||
+         std::holds_alternative<HandOver>(action.step) ||
          std::holds_alternative<LeaveInAbsence>(action.step) ||
          std::holds_alternative<ReplaceVolumes>(action.step);
 }
@@ -66,7 +68,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
   const int first = states.firstShard(group_uid, static_cast<int>(count));
   std::optional<std::size_t> last;  // the shard that used up the time
   std::vector<std::vector<Action>> actions;
-  for (const ShardPlan& shard : plan.shards) actions.push_back(slowAgentsLast(shard));
+  for (const ShardPlan& shard : plan.shards) actions.push_back(inOrder(shard));
   std::vector<ShardProgress> progress(count);
   for (std::size_t turn = 0; turn < count; ++turn) {
     const std::size_t i = (first + turn) % count;
@@ -86,15 +88,19 @@ void PlanExecutor::run(const GroupPlan& plan) {
   }
 }
 
-// Otherwise the same agents that do not answer would use up the time of every reconcile.
-std::vector<Action> PlanExecutor::slowAgentsLast(const ShardPlan& plan) const {
-  const auto trouble = [&](const Action& action) {
+// Roles come first: clients wait for the label of a new leader. Agents that did not answer come
+// last, or the same ones would use up the time of every reconcile.
+std::vector<Action> PlanExecutor::inOrder(const ShardPlan& plan) const {
+  const auto place = [&](const Action& action) -> std::pair<int, std::uint64_t> {
+    if (const auto* role = std::get_if<SetRole>(&action.step))
+      return {0, role->effect == SetRole::Effect::kLoses ? 0 : 1};
     const auto* question = std::get_if<AskMember>(&action.step);
-    return question == nullptr ? 0 : context_.ports.hook_states.troubleOf(question->pod->meta.uid);
+    return {
+        1, question == nullptr ? 0 : context_.ports.hook_states.troubleOf(question->pod->meta.uid)};
   };
   std::vector<Action> actions = plan.actions;
   std::stable_sort(actions.begin(), actions.end(),
-                   [&](const Action& a, const Action& b) { return trouble(a) < trouble(b); });
+                   [&](const Action& a, const Action& b) { return place(a) < place(b); });
   return actions;
 }
 

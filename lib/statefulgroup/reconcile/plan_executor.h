@@ -43,7 +43,7 @@ class PlanExecutor {
                 ShardProgress& progress);
   ActionResult runAction(const Action& action, std::size_t shard);
   void requeueAfter(const Action& action, const ActionResult& result);
-  [[nodiscard]] std::vector<Action> slowAgentsLast(const ShardPlan& plan) const;
+  [[nodiscard]] std::vector<Action> inOrder(const ShardPlan& plan) const;
   [[nodiscard]] bool isLong() const;
 
   const GroupContext& context_;

@@ -12,6 +12,8 @@ using End = ActionResult::End;
 // Services select pods by their roles, and an agent may wait to be asked.
 bool isIndependent(const Action& action) {
   return std::holds_alternative<SetRole>(action.step) ||
+         std::holds_alternative<HandOver>(action.step) ||
+         std::holds_alternative<EndSwitchover>(action.step) ||
          std::holds_alternative<AskMember>(action.step);
 }
 
@@ -44,6 +46,13 @@ bool ShardProgress::allows(const Action& action) const {
   // The plan removes a member beside a creation only in case the creation fails.
   const auto* removal = std::get_if<RemovePod>(&action.step);
   if (created_ && removal != nullptr && removal->voluntary) return false;
+  const auto* role = std::get_if<SetRole>(&action.step);
+  if (role != nullptr && role->effect == SetRole::Effect::kGains && label_stuck_) return false;
+  // The API server would refuse these for their preconditions. The write wakes the next reconcile.
+  if ((removal != nullptr || isMetadataChange(action) ||
+       std::holds_alternative<ChangePod>(action.step)) &&
+      relabelled_.contains(replicaOf(action)))
+    return false;
   if (isIndependent(action) || (isMetadataChange(action) && !quiet_failed_)) return true;
   if (replacing_ && !repairsAnother(action, *replacing_)) return false;
   // A member that cannot be created is absent either way, and delays no other creation.
@@ -54,6 +63,11 @@ void ShardProgress::record(const Action& action, const ActionResult& result) {
   // Also if another client created the pod, or an earlier pod of that name is about to be deleted.
   created_ = created_ || (std::holds_alternative<CreateMember>(action.step) &&
                           result.end != End::kFailed && result.end != End::kTaken);
+  if (const auto* role = std::get_if<SetRole>(&action.step)) {
+    if (result.done()) relabelled_.insert(role->replica);
+    label_stuck_ = label_stuck_ || (!result.done() && role->effect == SetRole::Effect::kLoses);
+    return;
+  }
   if (result.done()) return;
   quiet_failed_ = quiet_failed_ || isMetadataChange(action);
   if (const auto* replacement = std::get_if<ReplaceVolumes>(&action.step)) {

@@ -5,6 +5,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 
 #include "statefulgroup/plan/actions.h"
 #include "statefulgroup/reconcile/actions/action_result.h"
@@ -28,6 +29,8 @@ class ShardProgress {
   bool failed_ = false;               // only actions that depend on no other one may run
   bool quiet_failed_ = false;         // a change of metadata was refused: the next one may be, too
   bool created_ = false;              // the shard has a member more than the planner saw
+  bool label_stuck_ = false;          // a former leader still has its label
+  std::set<Replica> relabelled_;      // the plan has an earlier version of their pods
   std::optional<Replica> replacing_;  // its volumes could not be replaced yet
 };
 

@@ -9,6 +9,7 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/claim_progress.h"
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/plan/unavailable.h"
 #include "statefulgroup/replica_ranges.h"
@@ -43,24 +44,6 @@ const Symbol& askedRevision(const ObservedGroup& view) {
   return view.rolled_back_from.empty() ? view.targets.update : view.rolled_back_from;
 }
 
-bool isReadyNow(const Member& member) {
-  return member.phase == MemberPhase::kReady || member.phase == MemberPhase::kAvailable;
-}
-
-// The pod with a role of cardinality One. If two pods report it, the one with the higher term.
-const Member* leaderOf(const ShardView& shard, const kubeapi::group::Spec& spec) {
-  const Member* leader = nullptr;
-  for (const Member& member : shard.members) {
-    const bool leads = std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& role) {
-      return role.cardinality == kubeapi::group::RoleCardinality::kOne &&
-             role.name == member.role.role && !role.name.empty();
-    });
-    if (leads && member.there() && (!leader || member.role.term > leader->role.term))
-      leader = &member;
-  }
-  return leader;
-}
-
 ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
   const ShardView& shard = input.view.shards[i];
   const kubeapi::group::Spec& spec = input.view.observed.group->spec;
@@ -68,11 +51,11 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
   status.index = shard.index;
   for (const Member& member : shard.members) {
     status.members += member.there() ? 1 : 0;
-    status.ready += isReadyNow(member) ? 1 : 0;
-    status.available += member.available() ? 1 : 0;
+    status.ready += isReady(member) ? 1 : 0;
+    status.available += member.inSync() ? 1 : 0;
     status.updated += isAt(member, askedRevision(input.view)) ? 1 : 0;
   }
-  status.available_voters = shard.availableVoters();
+  status.available_voters = shard.votersInSync();
   status.min_healthy = floorFor(shard, spec);
   if (const Member* leader = leaderOf(shard, spec)) {
     status.leader = leader->pod->meta.name;
@@ -207,7 +190,7 @@ bool asWanted(const ObservedGroup& view) {
   return std::all_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
     return std::all_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
       if (!member.wanted) return !member.there();
-      return member.available() && member.settled() && (on_delete || !member.outdated());
+      return member.inSync() && member.settled() && (on_delete || !member.outdated());
     });
   });
 }

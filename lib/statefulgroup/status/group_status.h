@@ -51,8 +51,8 @@ std::string selectorOf(const kubeapi::StatefulGroup& group);
 // The group has had its quorum before. A group that is starting has not lost anything yet.
 bool wasFormed(const kubeapi::StatefulGroup& group);
 
-// Every wanted member is available and as the spec wants it now, and no other member exists. That
-// includes members that a partition holds back, and with OnDelete outdated ones.
+// Every wanted member is available, not behind, and as the spec wants it now, and no other member
+// exists. That includes members that a partition holds back, and with OnDelete outdated ones.
 bool asWanted(const ObservedGroup& view);
 
 // The reason of Available when no member serves a shard, and the user has allowed that.

@@ -23,12 +23,16 @@ statefulgroup::HookAnswer ScriptedHooks::ask(const statefulgroup::HookRequest& r
   if (request.verb == statefulgroup::HookVerb::kLeave &&
       said.kind == statefulgroup::HookAnswer::Kind::kDone && on_leave)
     on_leave(request.subject.meta.name.str());
+  if (request.verb == statefulgroup::HookVerb::kPostRestart &&
+      said.kind == statefulgroup::HookAnswer::Kind::kDone && on_caught_up)
+    on_caught_up(request.subject.meta.name.str());
   return said;
 }
 
 GroupHarness::GroupHarness() {
   restart();
   hooks.on_leave = [this](const std::string& pod) { cluster.leave(pod); };
+  hooks.on_caught_up = [this](const std::string& pod) { cluster.mark(pod, kHasCrashed, false); };
   cluster.on_drain = [this](const std::string& pod, const SimulatedCluster& before) {
     checker.judgeDrain(pod, before);
   };

@@ -30,6 +30,8 @@ class ScriptedHooks final : public statefulgroup::HookCaller {
   std::function<statefulgroup::HookAnswer(const statefulgroup::HookRequest&)> answer;
   // Called with each member that has left the consensus.
   std::function<void(const std::string& pod)> on_leave;
+  // Called with each member that has caught up.
+  std::function<void(const std::string& pod)> on_caught_up;
 };
 
 class GroupHarness {

@@ -95,7 +95,25 @@ bool hasNoMajority(const std::string& shard, const SimulatedCluster::Objects& ob
   return 2 * serving <= members.size();
 }
 
+std::string labelledAs(const Json& pod) {
+  return textAt(pod, "/metadata/labels/stowage.dev~1role");
+}
+
+bool saysItLeads(const Json& pod) {
+  return (pod.contains(kReportedRole) ? pod[kReportedRole].value("role", "") : labelledAs(pod)) ==
+         "leader";
+}
+
+bool hasHook(const Json& spec, const char* field) { return spec[field]["mode"] != "None"; }
+
+bool isUnanswered(const Json& pod, const Json& spec) {
+  return (hasHook(spec, "membership") && noteOn(pod, "stowage.dev/joined").empty()) ||
+         (hasHook(spec, "healthGates") &&
+          (noteOn(pod, "stowage.dev/caught-up").empty() || pod.contains(kHasCrashed)));
+}
+
 int termOf(const Json& pod) {
+  if (pod.contains(kReportedRole)) return pod[kReportedRole]["term"].get<int>();
   const std::string term = noteOn(pod, "stowage.dev/role-term");
   return term.empty() ? 0 : std::stoi(term);
 }
@@ -144,6 +162,7 @@ void InvariantChecker::judge(const std::string& verb, const SimulatedCluster::Ke
 void InvariantChecker::judgePod(const std::string& verb, const std::string& pod, const Json& body,
                                 const SimulatedCluster& before, const Json& group) {
   if (verb == "create") return judgeCreation(body, before);
+  if (verb == "patch") judgeLabel(pod, body, before);
   // Another image restarts the container, and no budget prevents that.
   if (verb != "patch" || changesImage(*before.find(Resource::kPods, pod), body))
     judgeRemoval(pod, before, group);
@@ -164,6 +183,11 @@ void InvariantChecker::judgeRemoval(const std::string& pod, const SimulatedClust
 // I1 also holds for evictions by others, since the budgets prevent them: once the operator has
 // observed the spec, and counting the members that have a pod.
 void InvariantChecker::judgeDrain(const std::string& pod, const SimulatedCluster& before) {
+  judgeEviction(pod, before, shardPods(placeOf(pod).first, before));
+}
+
+void InvariantChecker::judgeEviction(const std::string& pod, const SimulatedCluster& before,
+                                     const std::vector<ShardPod>& pods) {
   const Json* group = before.find(Resource::kGroups, group_);
   const auto seen = caches_.objects().find({Resource::kGroups, group_});
   const auto [shard, ordinal] = placeOf(pod);
@@ -174,8 +198,8 @@ void InvariantChecker::judgeDrain(const std::string& pod, const SimulatedCluster
           (*group)["metadata"]["generation"])
     return;
   // Budgets do not respect a lost node before the pod garbage collector deletes its pods.
-  const auto pods = podsOf(shard, before);
-  if (std::any_of(pods.begin(), pods.end(),
+  const auto names = podsOf(shard, before);
+  if (std::any_of(names.begin(), names.end(),
                   [&](const std::string& other) { return before.hasLostNode(other); }))
     return;
   std::string why;
@@ -184,10 +208,105 @@ void InvariantChecker::judgeDrain(const std::string& pod, const SimulatedCluster
     if (spec["managementPolicy"] == "Paused" || isStopping(*one) ||
         spec["disruption"]["budget"] == "None")
       return;
-    why = shortageAmong(spec, shard, shardPods(shard, before), ordinal);
+    why = shortageAmong(spec, shard, pods, ordinal);
     if (why.empty()) return;
   }
   violated("I1 drain of " + pod + ": " + why);
+}
+
+// The member surely has an agent, and has not joined or caught up. A pod of an earlier revision
+// may have none.
+bool InvariantChecker::isBehind(const std::string& pod, const SimulatedCluster& cluster,
+                                const Json& spec) const {
+  const Json& object = *cluster.find(Resource::kPods, pod);
+  const auto [shard, ordinal] = placeOf(pod);
+  if (!isWantedIn(spec, shard, ordinal) || !isUnanswered(object, spec)) return false;
+  if (!noteOn(object, "stowage.dev/caught-up").empty()) return true;
+  const Json& group = *cluster.find(Resource::kGroups, group_);
+  const Json& generation = group["metadata"]["generation"];
+  const auto seen = caches_.objects().find({Resource::kGroups, group_});
+  return seen != caches_.objects().end() && seen->second["metadata"]["generation"] == generation &&
+         generation == group.value("/status/observedGeneration"_json_pointer, 0) &&
+         spec.value("/updateStrategy/rollingUpdate/partition"_json_pointer, 0) == 0 &&
+         spec.value("/updateStrategy/rollingUpdate/shardPartition"_json_pointer, 0) == 0 &&
+         textAt(object, "/metadata/labels/controller-revision-hash") ==
+             textAt(group, "/status/updateRevision");
+}
+
+// The pods of a shard, of which those that are behind do not serve. If the pod `beside` them may be
+// behind itself, its loss costs no copy of the data: then they do.
+std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
+                                                   const SimulatedCluster& cluster,
+                                                   const Json& spec) const {
+  const std::string shard = placeOf(beside).first;
+  std::vector<ShardPod> pods = shardPods(shard, cluster);
+  if (isUnanswered(*cluster.find(Resource::kPods, beside), spec)) return pods;
+  const std::vector<std::string> names = podsOf(shard, cluster);
+  for (std::size_t i = 0; i < pods.size(); ++i)
+    pods[i].serves = pods[i].serves && !isBehind(names[i], cluster, spec);
+  return pods;
+}
+
+// I14: the member leads or has stepped down, and no other member leads. An agent that has never
+// answered is not waited for without a limit.
+bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedCluster& before,
+                                      const Json& spec) const {
+  const Json& object = *before.find(Resource::kPods, pod);
+  const std::string shard = placeOf(pod).first;
+  if (!hasHook(spec, "switchover") || spec["switchover"]["failurePolicy"] != "Block" ||
+      podsOf(shard, before).size() < 2 || isUnanswered(object, spec))
+    return false;
+  const auto seen = caches_.objects().find({Resource::kPods, pod});
+  const bool leads =
+      saysItLeads(object) && seen != caches_.objects().end() && saysItLeads(seen->second);
+  if (!leads && !object.contains(kSteppedDown)) return false;
+  for (const SimulatedCluster::Objects* objects : {&before.objects(), &caches_.objects()}) {
+    for (const auto& [key, other] : *objects) {
+      if (key.first == Resource::kPods && key.second != pod && placeOf(key.second).first == shard &&
+          saysItLeads(other))
+        return false;
+    }
+  }
+  return true;
+}
+
+// I13. Caches that do not show the other label are older than any that a running operator has.
+void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
+                                  const SimulatedCluster& before) {
+  if (labelledAs(patch) != "leader" || labelledAs(*before.find(Resource::kPods, pod)) == "leader" ||
+      beside_another_)
+    return;
+  for (const std::string& other : podsOf(placeOf(pod).first, before)) {
+    const auto seen = caches_.objects().find({Resource::kPods, other});
+    if (labelledAs(*before.find(Resource::kPods, other)) == "leader" &&
+        seen != caches_.objects().end() && labelledAs(seen->second) == "leader")
+      violated("I13 " + pod + " gets the leader's label while " + other + " has it");
+  }
+}
+
+void InvariantChecker::judgeAtRest(const SimulatedCluster& cluster) {
+  const Json* group = cluster.find(Resource::kGroups, group_);
+  if (group == nullptr || isStopping(*group) || (*group)["spec"]["managementPolicy"] == "Paused")
+    return;
+  const Json& spec = (*group)["spec"];
+  const Json conditions = group->value("/status/conditions"_json_pointer, Json::array());
+  const bool ready = std::any_of(conditions.begin(), conditions.end(), [](const Json& one) {
+    return one["type"] == "Ready" && one["status"] == "True";
+  });
+  for (const std::string& pod : cluster.names(Resource::kPods)) {
+    const Json& object = *cluster.find(Resource::kPods, pod);
+    if (ready && isBehind(pod, cluster, spec)) violated("I1 Ready while " + pod + " is behind");
+    const bool has_gates = hasHook(spec, "healthGates") || hasHook(spec, "membership");
+    if (has_gates && cluster.mayBeEvicted(pod))
+      judgeEviction(pod, cluster, podsInSync(pod, cluster, spec));
+    if (spec["roleProbe"]["source"] != "HTTP" || labelledAs(object) != "leader") continue;
+    for (const std::string& name : podsOf(placeOf(pod).first, cluster)) {
+      const Json& other = *cluster.find(Resource::kPods, name);
+      const bool newer = saysItLeads(other) && termOf(other) > termOf(object);
+      if (name != pod && (newer || labelledAs(other) == "leader"))
+        violated("I13 " + pod + " has the leader's label, and " + name + " leads");
+    }
+  }
 }
 
 // A pod on such a node may terminate for any time.
@@ -228,7 +347,10 @@ void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster
   if (!serves && !leaves && wantedIn(spec, shard).size() > 1 && knowsNewestTermAlone(pod, before))
     faults.push_back("I3 " + pod + " alone knows the newest term");
   if (!serves && !leaves) return;
-  if (const std::string why = shortageWithout(pod, before, spec); !why.empty())
+  if (serves && lacksSuccessor(pod, before, spec))
+    faults.push_back("I14 " + pod + " goes while no other member leads");
+  if (const std::string why = shortage(spec, shard, podsInSync(pod, before, spec), ordinal);
+      !why.empty())
     faults.push_back((leaves ? "I8 " : "I1 ") + pod + ": " + why);
 }
 

@@ -27,6 +27,9 @@ class InvariantChecker {
              const SimulatedCluster& before);
   // Another client evicts a pod, as its budget allows.
   void judgeDrain(const std::string& pod, const SimulatedCluster& before);
+  // A reconcile on current caches has written nothing: budgets, labels and status are what the
+  // operator wants them to be.
+  void judgeAtRest(const SimulatedCluster& cluster);
 
   [[nodiscard]] const std::vector<std::string>& violations() const { return violations_; }
 
@@ -38,6 +41,16 @@ class InvariantChecker {
   void judgeRemoval(const std::string& pod, const SimulatedCluster& before, const Json& group);
   void findFaults(const std::string& pod, const SimulatedCluster& before, const Json& spec,
                   Faults& faults) const;
+  void judgeEviction(const std::string& pod, const SimulatedCluster& before,
+                     const std::vector<ShardPod>& pods);
+  void judgeLabel(const std::string& pod, const Json& patch, const SimulatedCluster& before);
+  [[nodiscard]] bool isBehind(const std::string& pod, const SimulatedCluster& cluster,
+                              const Json& spec) const;
+  [[nodiscard]] std::vector<ShardPod> podsInSync(const std::string& beside,
+                                                 const SimulatedCluster& cluster,
+                                                 const Json& spec) const;
+  [[nodiscard]] bool lacksSuccessor(const std::string& pod, const SimulatedCluster& before,
+                                    const Json& spec) const;
   [[nodiscard]] bool isOnSilentNode(const std::string& pod, const SimulatedCluster& cluster) const;
   void judgeClaim(const std::string& claim, const SimulatedCluster& before, const Json& group);
   void judgeReplacement(const std::string& claim, const SimulatedCluster& before, const Json& spec);

@@ -282,8 +282,9 @@ bool SimulatedCluster::budgetsAllow(const Json& pod, std::string& why) const {
         ++healthy;
     }
     const int needed = budget["spec"]["minAvailable"].get<int>();
+    const bool always = textAt(budget, "/spec/unhealthyPodEvictionPolicy") == "AlwaysAllow";
     const bool allowed =
-        readyCondition(pod) ? healthy - 1 >= needed : healthy >= needed && needed > 0;
+        readyCondition(pod) ? healthy - 1 >= needed : always || (healthy >= needed && needed > 0);
     if (!allowed) why = "budget " + key.second + " needs " + std::to_string(needed);
   }
   return why.empty();
@@ -399,8 +400,13 @@ std::optional<statefulgroup::Observed> SimulatedView::observe(const std::string&
   decodeAll(objects, Resource::kServices, name, observed.services);
   decodeAll(objects, Resource::kRevisions, name, observed.revisions);
   observed.nodes = nodes;
+  observed.roles = roles;
   observed.is_host = [this](const std::string& host) { return hosts.contains(host); };
   for (const auto& [key, pod] : objects) {
+    if (pod.contains(kReportedRole))
+      observed.roles[base::Symbol(textAt(pod, "/metadata/uid"))] = {
+          pod[kReportedRole]["role"].get<std::string>(),
+          pod[kReportedRole]["term"].get<std::int64_t>()};
     if (key.first == Resource::kPods && isOnLostNode(pod))
       observed.nodes[base::Symbol(textAt(pod, "/spec/nodeName"))] = {
           statefulgroup::ObservedNode::State::kGone, {}, {}};

@@ -57,6 +57,12 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   void setReady(const std::string& pod, bool ready);  // of a running one
   // A term of 0 is none.
   void setRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
+  // As setRole(), for a group with a role probe by HTTP: the caches have it, and no label.
+  void reportRole(const std::string& pod, const std::string& role, std::int64_t term = 0);
+  // Its containers have ended, and the kubelet has started them again. The pod is then not ready.
+  void crash(const std::string& pod);
+  // Sets or clears state that the API does not show (simulated_objects.h).
+  void mark(const std::string& pod, const char* state, bool is);
   void finish(const std::string& pod);  // removes a terminating pod
   void end(const std::string& pod, const std::string& phase);
   void drain(const std::string& pod);  // evicted by another client
@@ -95,6 +101,7 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   [[nodiscard]] bool isTerminating(const std::string& pod) const;
   [[nodiscard]] bool hasLostNode(const std::string& pod) const;
   [[nodiscard]] bool hasLeft(const std::string& pod) const;
+  [[nodiscard]] bool mayBeEvicted(const std::string& pod) const;
   // Its containers run the images of the spec, and it is ready.
   [[nodiscard]] bool serves(const std::string& pod) const;
 
@@ -172,6 +179,8 @@ class SimulatedView final : public statefulgroup::GroupView {
   std::set<std::string> hosts;
   // Observed nodes, by name.
   std::map<base::Symbol, statefulgroup::ObservedNode> nodes;
+  // What the role probe knows beside SimulatedCluster::reportRole(), by uid of the pod.
+  std::map<base::Symbol, statefulgroup::ObservedRole> roles;
 
  private:
   Shared objects_ = std::make_shared<SimulatedCluster::Objects>();

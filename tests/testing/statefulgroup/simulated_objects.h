@@ -22,6 +22,9 @@ inline bool isTerminatingObject(const Json& object) {
 // State of a pod that the API does not show is kept in members of the JSON object beside "spec".
 inline constexpr const char* kNodeIsLost = "nodeIsLost";
 inline constexpr const char* kHasLeft = "hasLeft";
+inline constexpr const char* kReportedRole = "reportedRole";  // its agent's answer to a probe
+inline constexpr const char* kHasCrashed = "hasCrashed";      // and has not caught up since
+inline constexpr const char* kSteppedDown = "steppedDown";    // and nobody was elected since
 inline bool isOnLostNode(const Json& pod) { return pod.contains(kNodeIsLost); }
 
 inline bool readyCondition(const Json& pod) {

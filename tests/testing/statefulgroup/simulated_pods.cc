@@ -179,6 +179,37 @@ void SimulatedCluster::setRole(const std::string& pod, const std::string& role, 
   touch(*found);
 }
 
+void SimulatedCluster::reportRole(const std::string& pod, const std::string& role,
+                                  std::int64_t term) {
+  if (Json* found = at({Resource::kPods, "ns", pod}); found != nullptr)
+    (*found)[kReportedRole] = {{"role", role}, {"term", term}};
+}
+
+void SimulatedCluster::crash(const std::string& pod) {
+  restartContainers(pod);
+  Json* found = at({Resource::kPods, "ns", pod});
+  if (found == nullptr || textAt(*found, "/status/phase") != "Running") return;
+  for (Json& status : (*found)["status"]["containerStatuses"]) {
+    const int starts = status["restartCount"].get<int>() + 1;
+    status["restartCount"] = starts;
+    status["containerID"] = "c" + std::to_string(starts);
+  }
+  mark(pod, kHasCrashed, true);
+  setReady(pod, false);
+}
+
+void SimulatedCluster::mark(const std::string& pod, const char* state, bool is) {
+  Json* found = at({Resource::kPods, "ns", pod});
+  if (found == nullptr) return;
+  found->erase(state);
+  if (is) (*found)[state] = true;
+}
+
+bool SimulatedCluster::mayBeEvicted(const std::string& pod) const {
+  std::string why;
+  return budgetsAllow(*find(Resource::kPods, pod), why);
+}
+
 void SimulatedCluster::loseNode(const std::string& pod) {
   Json* found = at({Resource::kPods, "ns", pod});
   if (found != nullptr && (*found)["spec"].contains("nodeName")) (*found)[kNodeIsLost] = true;

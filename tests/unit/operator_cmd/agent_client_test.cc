@@ -227,6 +227,30 @@ TEST_F(RoleProberTest, RemembersRolesAndNeverGoesBackInTerms) {
   EXPECT_FALSE(prober_.roleOf("u2").has_value());
 }
 
+TEST_F(RoleProberTest, AnAnswerWithoutATermCountsAtOnceAndALowerTermWhenItIsRepeated) {
+  server_.enqueue(answerJson(200, R"({"role":"leader","term":5})"));
+  server_.enqueue(answerJson(200, R"({"role":"follower"})"));
+  server_.onRequest(answerJson(200, R"({"role":"leader","term":2})"));
+  probe();
+  probe();
+  EXPECT_EQ(prober_.roleOf("u1")->role, "follower");
+  EXPECT_EQ(prober_.roleOf("u1")->term, 5);
+  probe();
+  probe();
+  EXPECT_EQ(prober_.roleOf("u1")->role, "leader");
+  EXPECT_EQ(prober_.roleOf("u1")->term, 2);
+}
+
+TEST_F(RoleProberTest, AMemberThatHasNeverAnsweredHasNoRoleAfterTheThreshold) {
+  server_.onRequest(answerJson(503, "{}"));
+  probe();
+  EXPECT_FALSE(prober_.roleOf("u1").has_value());
+  probe();
+  ASSERT_TRUE(prober_.roleOf("u1").has_value());
+  EXPECT_TRUE(prober_.roleOf("u1")->unanswered);
+  EXPECT_EQ(changes_, 1);
+}
+
 TEST_F(RoleProberTest, AMemberThatDoesNotAnswerLosesItsRoleAfterTheThreshold) {
   server_.enqueue(answerJson(200, R"({"role":"leader","term":5})"));
   server_.onRequest(answerJson(503, "{}"));

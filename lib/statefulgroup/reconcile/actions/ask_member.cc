@@ -25,6 +25,22 @@ bool runsTheSame(const kubeapi::MemberPod& now, const kubeapi::MemberPod& then) 
          all(now.init_container_statuses, then.init_container_statuses);
 }
 
+// After the loss of all its pods, only the claims show that a shard has had members.
+ActionResult markClaimAsJoined(const ActionContext& context, Replica replica) {
+  if (context.group.spec.claim_templates.empty()) return {};
+  const std::string name =
+      context.names.claim(context.group.spec.claim_templates.front().name.view(), replica);
+  for (const auto& claim : context.observed.claims) {
+    if (claim->meta.name != name || !isLabelled(claim->meta, context.group) ||
+        claim->meta.annotations.find(kJoinedAnnotation) != nullptr)
+      continue;
+    const Answer written = context.writes.patch(Resource::kClaims, name, {claim->meta.uid, {}},
+                                                annotationPatch(kJoinedAnnotation, "true"));
+    if (!isRefused(written)) return resultOf(written);
+  }
+  return {};
+}
+
 }  // namespace
 
 ActionResult execute(const AskMember& action, const std::string& /*reason*/,
@@ -36,15 +52,21 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
   // The answer holds for this very pod, even if its role or status has changed since. The answer
   // that it has caught up holds for the containers that ran when the agent was asked.
   Preconditions preconditions{action.pod->meta.uid, {}};
-  if (!join) {
+  nlohmann::json annotations = {
+      {std::string(join ? kJoinedAnnotation : kCaughtUpAnnotation), "true"}};
+  if (join) {
+    if (ActionResult marked = markClaimAsJoined(context, action.replica); !marked.done())
+      return marked;
+  } else {
     const auto now = decode<kubeapi::MemberPod>(context.writes.get(Resource::kPods, name));
     if (now == nullptr || !runsTheSame(*now, *action.pod))
       return {End::kStale, fmt::format("pod {} has changed", name)};
     preconditions = preconditionsOf(now->meta);
+    annotations[std::string(kCaughtUpRunAnnotation)] = runOf(*now);
   }
-  ActionResult result = resultOf(context.writes.patch(
-      Resource::kPods, name, preconditions,
-      annotationPatch(join ? kJoinedAnnotation : kCaughtUpAnnotation, "true")));
+  ActionResult result = resultOf(
+      context.writes.patch(Resource::kPods, name, preconditions,
+                           nlohmann::json{{"metadata", {{"annotations", annotations}}}}.dump()));
   if (result.done() && join)
     context.normalEvent("MemberJoined", "Joining", name, name + " has joined its shard");
   return result;

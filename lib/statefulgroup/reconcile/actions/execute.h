@@ -35,7 +35,14 @@ ActionResult execute(const QuarantineClaim& action, const std::string& reason,
                      const ActionContext& context);
 ActionResult execute(const DropClaim& action, const std::string& reason,
                      const ActionContext& context);
+// In hand_over.cc.
+ActionResult execute(const HandOver& action, const std::string& reason,
+                     const ActionContext& context);
+ActionResult execute(const EndSwitchover& action, const std::string& reason,
+                     const ActionContext& context);
 // In set_pod_metadata.cc.
+ActionResult execute(const SetCaughtUpRun& action, const std::string& reason,
+                     const ActionContext& context);
 ActionResult execute(const ClearOperation& action, const std::string& reason,
                      const ActionContext& context);
 ActionResult execute(const SetSlot& action, const std::string& reason,

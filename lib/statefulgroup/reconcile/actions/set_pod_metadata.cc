@@ -42,9 +42,20 @@ ActionResult execute(const SetRole& action, const std::string& /*reason*/,
   const std::string role = action.role.role.str();
   Json metadata = {{"labels", {{std::string(kRoleLabel), nullptr}}}};
   if (!role.empty()) metadata["labels"][std::string(kRoleLabel)] = role;
-  if (action.role.term != 0)
-    metadata["annotations"] = {{std::string(kTermAnnotation), std::to_string(action.role.term)}};
-  return patchMetadata(context, *action.pod, metadata);
+  metadata["annotations"] = {{std::string(kTermAnnotation), std::to_string(action.role.term)}};
+  if (action.effect != SetRole::Effect::kLoses)
+    return patchMetadata(context, *action.pod, metadata);
+  // The successor's label waits for this write, and the status of a pod that stops changes often.
+  return resultOf(context.writes.patch(Resource::kPods, action.pod->meta.name.str(),
+                                       {action.pod->meta.uid, {}},
+                                       Json{{"metadata", metadata}}.dump()));
+}
+
+ActionResult execute(const SetCaughtUpRun& action, const std::string& /*reason*/,
+                     const ActionContext& context) {
+  return patchMetadata(
+      context, *action.pod,
+      {{"annotations", {{std::string(kCaughtUpRunAnnotation), runOf(*action.pod)}}}});
 }
 
 }  // namespace stowage::statefulgroup

@@ -51,7 +51,7 @@ void addTemplate(Json& more) {
 
 void addHooks(Json& more) {
   for (const char* field : {"switchover", "membership", "healthGates"}) {
-    if (oneIn(4)) more = hook(more, field, "HTTP");
+    if (oneIn(2)) more = hook(more, field, "HTTP");
   }
 }
 

@@ -1,15 +1,17 @@
 // Randomised tests: specs change, groups are deleted and created again, pods are drained, fail and
-// recover, nodes are lost, leaders change, agents refuse, and operators crash and start with old
-// caches, or two run at once. No write breaks an invariant. When nothing changes any more, every
-// group reaches its spec and stays there.
+// recover, containers crash, nodes are cordoned and lost, leaders change or step down, agents
+// refuse, and operators crash and start with old caches, or two run at once. No write breaks an
+// invariant. When nothing changes any more, every group reaches its spec and stays there.
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
 #include <algorithm>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include "testing/statefulgroup/group_harness.h"
+#include "testing/statefulgroup/simulated_objects.h"
 #include "unit/statefulgroup/reconcile/random_spec.h"
 
 namespace stowage::testing {
@@ -26,7 +28,7 @@ class Life : public GroupHarness {
  public:
   Life() {
     hooks.answer = [this](const HookRequest& request) { return say(request); };
-    cluster.putGroup("db", randomSpec(with_claims_));
+    cluster.putGroup("db", nextSpec());
   }
 
   // A reconcile on caches that may be old. The operator may crash during it, or a second one may
@@ -41,8 +43,12 @@ class Life : public GroupHarness {
       cluster.on_arrival = [&] {
         if (writes-- == 0) passOfAnother();
       };
+    const int written = cluster.writes();
+    const bool calm = fresh && trouble > 1 && !meanwhile_;
     try {
       fresh ? pass() : passOnOldCaches();
+      if (calm && cluster.writes() == written && cluster.objects() == view.objects())
+        checker.judgeAtRest(cluster);
     } catch (const OperatorCrash&) {
       restart();
     }
@@ -53,10 +59,10 @@ class Life : public GroupHarness {
 
   void happen() {
     const std::string pod = anyPod();
-    switch (*rc::gen::inRange(0, 20)) {
+    switch (*rc::gen::inRange(0, 25)) {
       case 0:
       case 1:
-        cluster.putGroup("db", randomSpec(with_claims_));
+        cluster.putGroup("db", nextSpec());
         break;
       case 2:
         cluster.drain(pod);
@@ -95,6 +101,18 @@ class Life : public GroupHarness {
       case 13:
         meanwhile_ = [this, pod] { cluster.setReady(pod, false); };
         break;
+      case 14:
+        cluster.crash(pod);
+        break;
+      case 15:
+        view.nodes["node-of-" + pod].unschedulable = *rc::gen::arbitrary<bool>();
+        break;
+      case 16:
+        steps_down_ = !steps_down_;
+        break;
+      case 17:
+        lagging_ = pod;
+        break;
       default:
         kubelet();
     }
@@ -104,11 +122,14 @@ class Life : public GroupHarness {
   void calmDown() {
     unready.clear();
     deferred.clear();
+    view.nodes.clear();
+    lagging_.clear();
+    steps_down_ = false;
     mood_ = HookAnswer::Kind::kDone;
     const Json* group = cluster.find(Resource::kGroups, "db");
     if (group == nullptr || (*group)["metadata"].contains("deletionTimestamp")) {
       settle();
-      cluster.putGroup("db", randomSpec(with_claims_));
+      cluster.putGroup("db", nextSpec());
     }
     Json spec = (*cluster.find(Resource::kGroups, "db"))["spec"];
     spec["managementPolicy"] = "Managed";
@@ -121,15 +142,28 @@ class Life : public GroupHarness {
     cluster.putGroup("db", spec);
     settle();  // what the status says is of the spec before
     for (int i = 0; i < 40 && condition("Ready") != "True/AllReady"; ++i) {
+      std::set<std::string> shards;
       for (const std::string& pod : pods()) {
-        if (cluster.serves(pod) && !hasLeader(shardOf(pod))) elect(pod, true);
+        if (cluster.serves(pod) && shards.insert(shardOf(pod)).second) elect(pod, true);
       }
       clock.advance(std::chrono::seconds(6));  // longer than what was refused is left alone
       settle();
     }
+    clock.advance(std::chrono::seconds(61));  // switchovers that came to nothing are forgotten
+    settle();
   }
 
  private:
+  Json nextSpec() const {
+    Json spec = randomSpec(with_claims_);
+    if (probes_roles_) spec["roleProbe"].update({{"source", "HTTP"}, {"http", {{"port", 7000}}}});
+    return spec;
+  }
+
+  void setRole(const std::string& pod, const std::string& role, int term) {
+    probes_roles_ ? cluster.reportRole(pod, role, term) : cluster.setRole(pod, role, term);
+  }
+
   std::string anyPod() {
     const auto all = pods();
     return all.empty() ? std::string() : *rc::gen::elementOf(all);
@@ -143,34 +177,36 @@ class Life : public GroupHarness {
     return others;
   }
 
-  bool hasLeader(const std::string& shard) const {
-    const auto all = pods();
-    return std::any_of(all.begin(), all.end(), [&](const std::string& pod) {
-      const Json& labels = (*cluster.find(Resource::kPods, pod))["metadata"]["labels"];
-      return shardOf(pod) == shard && labels.value("stowage.dev/role", "") == "leader";
-    });
-  }
-
   // It leads from now on; the others have heard of it, or not yet.
   void elect(const std::string& pod, bool heard) {
     if (!cluster.isReady(pod)) return;
-    cluster.setRole(pod, "leader", ++term_);
+    setRole(pod, "leader", ++term_);
+    for (const std::string& other : pods()) {
+      if (shardOf(other) == shardOf(pod)) cluster.mark(other, kSteppedDown, false);
+    }
     if (!heard) return;
-    for (const std::string& other : othersThatServe(pod)) cluster.setRole(other, "follower", term_);
+    for (const std::string& other : othersThatServe(pod)) setRole(other, "follower", term_);
   }
 
   HookAnswer say(const HookRequest& request) {
     if (const auto happens = std::exchange(meanwhile_, nullptr)) happens();
     if (mood_ != HookAnswer::Kind::kDone) return {mood_, "not now", {}};
+    const std::string pod = request.subject.meta.name.str();
+    const bool starts = request.verb == HookVerb::kJoin || request.verb == HookVerb::kPostRestart;
+    if (starts && pod == lagging_) return {HookAnswer::Kind::kWorking, "behind", {}};
     if (request.verb != HookVerb::kSwitchover) return {};
-    const auto others = othersThatServe(request.subject.meta.name.str());
+    const auto others = othersThatServe(pod);
     if (others.empty()) return {HookAnswer::Kind::kRefused, "nobody else serves", {}};
-    elect(others.front(), true);
-    cluster.setRole(request.subject.meta.name.str(), "follower", term_);
+    if (!steps_down_) elect(others.front(), true);
+    cluster.mark(pod, kSteppedDown, steps_down_);
+    setRole(pod, "follower", term_);
     return {};
   }
 
   const bool with_claims_ = *rc::gen::arbitrary<bool>();
+  const bool probes_roles_ = *rc::gen::arbitrary<bool>();
+  bool steps_down_ = false;  // asked to switch over, a leader leaves its shard without one
+  std::string lagging_;      // the pod that neither joins nor catches up
   HookAnswer::Kind mood_ = HookAnswer::Kind::kDone;
   std::function<void()> meanwhile_;  // while an agent thinks
   int term_ = 0;

@@ -1,0 +1,70 @@
+// Rules that move a role of cardinality One away from a member whose pod another client is about to
+// delete, or has deleted. Before its own disruptions the operator asks in
+// reconcile/member_hooks.cc.
+#include <algorithm>
+
+#include "statefulgroup/plan/plan_draft.h"
+#include "statefulgroup/plan/roles.h"
+
+namespace stowage::statefulgroup {
+
+namespace {
+
+// The agent of a terminating pod answers for as long as a preStop hook keeps it running.
+bool canBeAsked(const Member& member) {
+  return member.pod->phase == "Running" && member.node.state == ObservedNode::State::kReady;
+}
+
+// A role moves at most once from each member on a draining node, and only if a member elsewhere can
+// take it: the system may choose another successor than the candidate. A terminating pod loses the
+// role in any case, so any successor will do.
+bool mustHandOver(const PlanDraft& draft, const Member& member) {
+  if (!claimsToLead(member, draft.spec) || member.deposed || !canBeAsked(member)) return false;
+  const bool handed_over = member.switchover && member.switchover->done;
+  if (!isTerminating(member) && (!member.node.isDraining() || handed_over)) return false;
+  const Member* candidate = candidateFor(draft.shard, member.replica);
+  return candidate != nullptr && (isTerminating(member) || !candidate->node.isDraining());
+}
+
+// The member still leads, and its agent has had the time to act on the request.
+bool hasComeToNothing(PlanDraft& draft, const Member& member) {
+  if (!claimsToLead(member, draft.spec)) return false;
+  const auto timeout = std::chrono::seconds(draft.spec.switchover.timeout_seconds);
+  if (member.switchover->start <= draft.context.now - timeout) return true;
+  draft.requeueAfter(std::min(member.switchover->start, draft.context.now) + timeout -
+                     draft.context.now);
+  return false;
+}
+
+}  // namespace
+
+Outcome handOverRoles(PlanDraft& draft) {
+  if (draft.spec.switchover.mode == kubeapi::group::HookMode::kNone || !draft.shard.wanted)
+    return Outcome::kNothing;
+  for (const Member& member : draft.shard.members) {
+    if (!mustHandOver(draft, member)) continue;
+    draft.act(HandOver{member.replica},
+              isTerminating(member) ? "before it stops"
+                                    : "since node " + member.pod->node_name.str() + " is drained",
+              draft.plan.work == ShardWork::kNone ? ShardWork::kHealing : draft.plan.work);
+  }
+  return Outcome::kNothing;
+}
+
+Outcome endSwitchovers(PlanDraft& draft) {
+  const bool has_hook = draft.spec.switchover.mode != kubeapi::group::HookMode::kNone;
+  for (const Member& member : draft.shard.members) {
+    if (!member.switchover) continue;
+    const bool keep =
+        has_hook && (member.node.isDraining() || member.operation || isTerminating(member));
+    const bool succeeded =
+        isSwitchingOver(member) && successorOf(draft.shard, member, draft.spec) != nullptr;
+    const bool obsolete =
+        !keep && (member.switchover->done || !has_hook || hasComeToNothing(draft, member));
+    if (succeeded || obsolete)
+      draft.note(EndSwitchover{member.replica, keep}, "the switchover has ended");
+  }
+  return Outcome::kNothing;
+}
+
+}  // namespace stowage::statefulgroup

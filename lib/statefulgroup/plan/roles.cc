@@ -1,0 +1,99 @@
+#include "statefulgroup/plan/roles.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "statefulgroup/labels.h"
+
+namespace stowage::statefulgroup {
+
+using kubeapi::group::Spec;
+
+namespace {
+
+auto strengthOfClaim(const Member& member) {
+  return std::tuple(member.role.term, isReady(member), labelledRole(member) == member.role.role,
+                    -member.replica.ordinal);
+}
+
+// A leader that is cut off keeps reporting its old term. It does not get the label back when its
+// successor fails. A member that is labelled as a follower has just been elected, and may be the
+// last to learn its own term.
+bool isOutOfDate(const Member& member, const Member& other) {
+  return labelledRole(member).empty() && member.role.term != 0 && isReady(other) &&
+         other.role_reported && !other.role.role.empty() && other.role.term > member.role.term;
+}
+
+bool isAbleToLead(const Member& member) { return member.inSync() && member.voter; }
+
+}  // namespace
+
+bool isSingleRole(const Spec& spec, const Symbol& role) {
+  return !role.empty() && std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& known) {
+    return known.name == role && known.cardinality == kubeapi::group::RoleCardinality::kOne;
+  });
+}
+
+Symbol labelledRole(const Member& member) {
+  const Symbol* role = member.there() ? member.pod->meta.labels.find(kRoleLabel) : nullptr;
+  return role == nullptr ? Symbol() : *role;
+}
+
+void judgeRoles(ShardView& shard, const Spec& spec) {
+  for (Member& member : shard.members) {
+    if (!claimsToLead(member, spec)) continue;
+    member.deposed =
+        std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
+          const bool rival = other.role.role == member.role.role &&
+                             strengthOfClaim(other) > strengthOfClaim(member);
+          return rival || isOutOfDate(member, other);
+        });
+  }
+}
+
+const Member* leaderOf(const ShardView& shard, const Spec& spec) {
+  const Member* leader = nullptr;
+  for (const Member& member : shard.members) {
+    if (!claimsToLead(member, spec) || member.deposed) continue;
+    if (leader == nullptr || member.role.term > leader->role.term) leader = &member;
+  }
+  return leader;
+}
+
+const Member* successorOf(const ShardView& shard, const Member& member, const Spec& spec) {
+  const auto succeeds = [&](const Member& other) {
+    if (claimsToLead(member, spec))
+      return other.role.role == member.role.role && other.role.term > member.role.term;
+    if (!isSwitchingOver(member)) return true;
+    return other.role.role == member.switchover->role &&
+           (other.role.term == 0 || other.role.term > member.switchover->term);
+  };
+  for (const Member& other : shard.members) {
+    if (other.replica == member.replica || !isReady(other)) continue;
+    if (claimsToLead(other, spec) && !other.deposed && succeeds(other)) return &other;
+  }
+  return nullptr;
+}
+
+// A member that is about to be disrupted itself would have to pass the role on.
+std::vector<const Member*> peersOf(const ShardView& shard, Replica replica) {
+  std::vector<const Member*> peers;
+  for (const Member& member : shard.members) {
+    if (member.there() && !(member.replica == replica)) peers.push_back(&member);
+  }
+  const auto drawbacks = [](const Member* member) {
+    return std::tuple(!isAbleToLead(*member), member->node.state != ObservedNode::State::kReady,
+                      member->node.isDraining(), !member->wanted, member->operation.has_value(),
+                      member->outdated(), member->replica.ordinal);
+  };
+  std::sort(peers.begin(), peers.end(),
+            [&](const Member* a, const Member* b) { return drawbacks(a) < drawbacks(b); });
+  return peers;
+}
+
+const Member* candidateFor(const ShardView& shard, Replica replica) {
+  const std::vector<const Member*> peers = peersOf(shard, replica);
+  return !peers.empty() && isAbleToLead(*peers.front()) ? peers.front() : nullptr;
+}
+
+}  // namespace stowage::statefulgroup

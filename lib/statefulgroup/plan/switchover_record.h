@@ -1,0 +1,29 @@
+// SwitchoverRecord: a member was asked to give its role away. The operator writes it on the pod
+// before it asks, so that the next operator repeats the same request, and knows that a member which
+// has stepped down still has no successor. Value type; pure functions.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/symbols.h"
+
+namespace stowage::statefulgroup {
+
+struct SwitchoverRecord {
+  std::string id;  // operationId of the request
+  base::Symbol role;
+  std::int64_t term = 0;  // in which the member had the role; 0: it tells none
+  base::WallTime start{};
+  bool done = false;  // another member has reported the role
+};
+
+// The value of kSwitchoverAnnotation.
+std::string encodeSwitchover(const SwitchoverRecord& record);
+// nullopt: the value is no such record. Any user may have written it.
+std::optional<SwitchoverRecord> decodeSwitchover(std::string_view annotation);
+
+}  // namespace stowage::statefulgroup

@@ -1,0 +1,164 @@
+// MemberHooks: switchovers, before the operator disrupts a leader and when another client does.
+//
+//   leads --record, ask--> steps down --another member reports the role--> may be disrupted
+//
+// The agent's answer is never enough. Both kinds share one record on the pod, so that a drain
+// during an update makes one request of the agent, and not two.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "statefulgroup/labels.h"
+#include "statefulgroup/plan/roles.h"
+#include "statefulgroup/reconcile/live_objects.h"
+#include "statefulgroup/reconcile/member_hooks.h"
+
+namespace stowage::statefulgroup {
+
+using kubeapi::group::HookFailure;
+
+namespace {
+
+// The grace period of the leader's pod may be running.
+constexpr base::Duration kHandOverAgain = std::chrono::milliseconds(500);
+
+bool isOnlyMember(const Member& member, const ShardView& shard) {
+  return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
+    return !(other.replica == member.replica) && (other.wanted || other.there());
+  });
+}
+
+std::string withTime(const std::string& id, WallTime now) {
+  const auto since = std::chrono::duration_cast<std::chrono::milliseconds>(now.time_since_epoch());
+  return fmt::format("{}/{}", id, since.count());
+}
+
+bool isWithinTimeout(const SwitchoverRecord& record, const GroupContext& context) {
+  return record.start >
+         context.now - std::chrono::seconds(context.group.spec.switchover.timeout_seconds);
+}
+
+}  // namespace
+
+const SwitchoverRecord* MemberHooks::recordOf(const Member& member) const {
+  if (const auto found = recorded_.find(member.replica); found != recorded_.end())
+    return &found->second;
+  return member.switchover ? &*member.switchover : nullptr;
+}
+
+ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id) {
+  SwitchoverRecord record{std::move(id), member.role.role, member.role.term, context_.now};
+  // Without the resourceVersion: the operation may just have been recorded on the pod.
+  const Answer written = context_.writes.patch(
+      Resource::kPods, member.pod->meta.name.str(), {member.pod->meta.uid, {}},
+      annotationPatch(kSwitchoverAnnotation, encodeSwitchover(record)));
+  if (!written.ok() && !isRefused(written)) return resultOf(written);
+  if (!written.ok()) {
+    // The next reconcile has to come to the same request without the record.
+    record.id = fmt::format("{}/Switchover/{}", member.pod->meta.uid.view(), record.term);
+    record.start =
+        context_.ports.hook_states.since(keyOf(HookVerb::kSwitchover, record.id), context_.now);
+  }
+  recorded_[member.replica] = std::move(record);
+  return {};
+}
+
+HookAnswer MemberHooks::askToSwitchOver(const Member& member, const std::string& key,
+                                        const std::string& reason) {
+  const auto& switchover = context_.group.spec.switchover;
+  if (may_ask_ && context_.ports.hook_states.begin(key))
+    context_.normalEvent(
+        "SwitchoverStarted", "SwitchingOver", member.pod->meta.name.str(),
+        fmt::format("asked {} to switch over role {} {}", member.pod->meta.name.view(),
+                    member.role.role.view(), reason));
+  HookAnswer answer = ask({HookVerb::kSwitchover, switchover.mode, switchover.http, *member.pod,
+                           *member.pod, recordOf(member)->id});
+  if (answer.kind == HookAnswer::Kind::kDone)
+    answer.message = "no other member has reported the role in a later term yet";
+  return answer;
+}
+
+void MemberHooks::reportSuccessor(const std::string& key, const Member& member,
+                                  const Member* successor) {
+  if (!context_.ports.hook_states.end(key) || successor == nullptr) return;
+  context_.normalEvent("SwitchoverSucceeded", "SwitchingOver", member.pod->meta.name.str(),
+                       fmt::format("{} has switched over role {} to {}, term {}",
+                                   member.pod->meta.name.view(), successor->role.role.view(),
+                                   successor->pod->meta.name.view(), successor->role.term));
+}
+
+ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member& member,
+                                     const ShardView& shard, HookFailure policy) {
+  const kubeapi::group::Spec& spec = context_.group.spec;
+  if (spec.switchover.mode == Mode::kNone || isOnlyMember(member, shard)) return {};
+  const std::string& id = disruption.operation.id;
+  const std::string key = keyOf(HookVerb::kSwitchover, id);
+  const bool leads = claimsToLead(member, spec);
+  const bool follows = !leads && !isSwitchingOver(member) && !member.role.role.empty();
+  const Member* successor = successorOf(shard, member, spec);
+  if (follows || successor != nullptr) {
+    reportSuccessor(key, member, successor);
+    return {};
+  }
+  HookAnswer answer{HookAnswer::Kind::kFailed,
+                    member.role.role.empty()
+                        ? "its role is unknown, and no other member leads"
+                        : "it has stepped down, and no other member leads in a later term yet"};
+  if (leads) {
+    // An agent acts once on each id. A member that was elected again needs another one.
+    const SwitchoverRecord* record = recordOf(member);
+    const bool ours = record != nullptr && record->id.starts_with(id);
+    const bool repeats =
+        record != nullptr && !record->done &&
+        (isWithinTimeout(*record, context_) || (ours && record->term >= member.role.term));
+    if (!repeats) {
+      ActionResult recorded =
+          recordSwitchover(member, record == nullptr ? id : withTime(id, context_.now));
+      if (!recorded.done()) return recorded;
+    }
+    answer = askToSwitchOver(member, key, "before it stops");
+  }
+  return judgeRefusal(HookVerb::kSwitchover, disruption.pod, id, answer,
+                      {spec.switchover.timeout_seconds, policy});
+}
+
+ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
+  may_ask_ = !isOutOfTime();
+  const Member& member = *find(replica).member;
+  if (const SwitchoverRecord* record = recordOf(member); record == nullptr || record->done) {
+    ActionResult recorded =
+        recordSwitchover(member, withTime(member.pod->meta.uid.str() + "/Handover", context_.now));
+    if (!recorded.done()) return recorded;
+  }
+  const SwitchoverRecord& record = *recordOf(member);
+  const std::string key = keyOf(HookVerb::kSwitchover, record.id);
+  const HookAnswer answer = askToSwitchOver(member, key, reason);
+  const std::string name = member.pod->meta.name.str();
+  const std::string words = answer.message.empty() ? "no answer yet" : answer.message;
+  const std::string error = fmt::format("switchover of {}: {}", name, words);
+  if (isWithinTimeout(record, context_))
+    return {ActionResult::End::kDenied, error, {}, kHandOverAgain};
+  if (context_.ports.hook_states.late(key, false))
+    context_.warningEvent(
+        "SwitchoverFailed", "SwitchingOver", name,
+        fmt::format("{} has not switched over within {} s ({}), and may be evicted as the leader",
+                    name, context_.group.spec.switchover.timeout_seconds, words));
+  return {ActionResult::End::kTaken, error + " (timed out)"};
+}
+
+ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
+  const auto [shard, member] = find(replica);
+  // This reconcile has begun another one.
+  if (recorded_.contains(replica)) return {};
+  SwitchoverRecord record = *member->switchover;
+  reportSuccessor(keyOf(HookVerb::kSwitchover, record.id), *member,
+                  successorOf(*shard, *member, context_.group.spec));
+  record.done = true;
+  return resultOf(context_.writes.patch(
+      Resource::kPods, member->pod->meta.name.str(), preconditionsOf(member->pod->meta),
+      annotationPatch(kSwitchoverAnnotation,
+                      keep ? nlohmann::json(encodeSwitchover(record)) : nlohmann::json())));
+}
+
+}  // namespace stowage::statefulgroup

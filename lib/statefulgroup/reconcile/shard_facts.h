@@ -1,0 +1,13 @@
+// What a call tells an agent about the shard of the member that it concerns. Pure.
+#pragma once
+
+#include "kubeapi/hooks.h"
+#include "statefulgroup/plan/shard_view.h"
+
+namespace stowage::statefulgroup {
+
+// A request with the peers and the leader and, depending on the verb, `candidate` or `bootstrap`.
+kubeapi::hooks::Request shardFacts(const kubeapi::StatefulGroup& group, const ShardView& shard,
+                                   Replica subject, HookVerb verb);
+
+}  // namespace stowage::statefulgroup

@@ -1,0 +1,182 @@
+// Roles of cardinality One: who gets the label, when a leader may be disrupted, and how its role
+// moves when its node is drained.
+#include <gmock/gmock.h>
+
+#include "unit/statefulgroup/reconcile/hooks_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using statefulgroup::HookAnswer;
+using statefulgroup::HookRequest;
+using statefulgroup::HookVerb;
+using statefulgroup::Resource;
+using ::testing::Contains;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::SizeIs;
+
+class ShardLeaders : public MemberHooksTest {
+ protected:
+  // Agents accept a switchover, and the test says what becomes of it.
+  ShardLeaders() {
+    hooks.answer = [this](const HookRequest& request) -> HookAnswer {
+      if (request.verb != HookVerb::kSwitchover) return {};
+      ids_.insert(request.operation_id);
+      told_ = request.shard;
+      return {};
+    };
+    put(1, 3, probed());
+    elect("db-0-0", 1);
+  }
+  static Json probed(Json more = Json::object()) {
+    more["roleProbe"] = {{"source", "HTTP"}, {"http", {{"port", 7000}}}};
+    return hook(std::move(more), "switchover", "HTTP");
+  }
+  // One reconcile, and the next ones that follow from its writes. No time passes.
+  void react() {
+    for (int i = 0; i < 4; ++i) pass();
+    EXPECT_THAT(checker.violations(), IsEmpty());
+  }
+  void elect(const std::string& leader, int term) {
+    for (const std::string& pod : pods())
+      cluster.reportRole(pod, pod == leader ? "leader" : "follower", term);
+    react();
+  }
+  void cordon(const std::string& pod, bool is = true) {
+    view.nodes["node-of-" + pod].unschedulable = is;
+  }
+  std::vector<std::string> labelled() {
+    std::vector<std::string> leaders = pods();
+    std::erase_if(leaders, [&](const std::string& pod) {
+      return textAt(*cluster.find(Resource::kPods, pod), "/metadata/labels/stowage.dev~1role") !=
+             "leader";
+    });
+    return leaders;
+  }
+
+  std::set<std::string> ids_;
+  kubeapi::hooks::Request told_;
+};
+
+TEST_F(ShardLeaders, TheHighestTermAloneHasTheLabel) {
+  cluster.reportRole("db-0-1", "leader", 2);
+  cluster.reportRole("db-0-2", "follower", 2);
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
+  cluster.reportRole("db-0-1", "", 2);
+  react();
+  EXPECT_THAT(labelled(), IsEmpty()) << "db-0-0 is still cut off";
+}
+
+TEST_F(ShardLeaders, InOneTermTheLabelStaysUntilItsPodStepsDown) {
+  elect("db-0-2", 2);
+  cluster.reportRole("db-0-0", "leader", 2);
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-2"));
+  cluster.reportRole("db-0-2", "follower");
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
+}
+
+TEST_F(ShardLeaders, NoPodGetsTheLabelWhileAnotherCannotLoseIt) {
+  cluster.policy = [](const Json& pod) { return pod["metadata"]["name"] == "db-0-0" ? "no" : ""; };
+  elect("db-0-1", 2);
+  EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
+}
+
+TEST_F(ShardLeaders, ANewOperatorTakesTheLabelFromALeaderThatDoesNotAnswer) {
+  cluster.mark("db-0-0", kReportedRole, false);
+  restart();
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
+  view.roles[uidOf("db-0-0")].unanswered = true;
+  react();
+  EXPECT_THAT(labelled(), IsEmpty());
+  EXPECT_EQ(status()["shards"][0].value("leader", ""), "");
+}
+
+TEST_F(ShardLeaders, ALeaderThatHasSteppedDownStaysUntilAnotherLeadsInALaterTerm) {
+  hooks.answer = [this](const HookRequest&) -> HookAnswer {
+    cluster.reportRole("db-0-0", "follower", 1);
+    return {};
+  };
+  put(1, 3, probed(withImage("example.test/db:2")));
+  // The new pods have not reported a role yet.
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
+  restart();
+  settle();
+  EXPECT_THAT(reason(), HasSubstr("it has stepped down"));
+  cluster.reportRole("db-0-1", "leader", 1);
+  settle();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  cluster.reportRole("db-0-1", "leader", 2);
+  settle();
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
+}
+
+TEST_F(ShardLeaders, ACordonMovesTheRoleToAMemberElsewhere) {
+  cordon("db-0-0");
+  view.nodes["node-of-db-0-1"].marked_for_removal = true;
+  react();
+  restart();
+  react();
+  EXPECT_THAT(ids_, SizeIs(1));
+  EXPECT_EQ(told_.candidate, "db-0-2");
+  EXPECT_EQ(told_.leader_host, "db-0-0.db-0-peers.ns.svc");
+  ASSERT_THAT(told_.peers, SizeIs(2));
+  EXPECT_EQ(told_.peers[0], (kubeapi::hooks::Peer{"db-0-2", "db-0-2.db-0-peers.ns.svc", "",
+                                                  "follower", true, true}));
+  elect("db-0-2", 2);
+  EXPECT_THAT(labelled(), ElementsAre("db-0-2"));
+  EXPECT_THAT(events.lines, Contains(HasSubstr("db-0-0 has switched over role leader to db-0-2")));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  cordon("db-0-0", false);
+  react();
+  EXPECT_EQ(textAt(*cluster.find(Resource::kPods, "db-0-0"),
+                   "/metadata/annotations/stowage.dev~1switchover"),
+            "");
+}
+
+TEST_F(ShardLeaders, TheRoleDoesNotMoveBackAndForthBetweenCordonedNodes) {
+  for (const std::string& pod : pods()) cordon(pod);
+  react();
+  EXPECT_THAT(ids_, IsEmpty());
+  // The system never elects the candidate.
+  cordon("db-0-2", false);
+  react();
+  elect("db-0-1", 2);
+  elect("db-0-0", 3);
+  EXPECT_THAT(ids_, SizeIs(2));
+}
+
+TEST_F(ShardLeaders, ATerminatingLeaderHandsOverAndLosesItsLabel) {
+  for (const std::string& pod : pods()) cordon(pod);
+  cluster.drain("db-0-0");
+  react();
+  EXPECT_THAT(ids_, SizeIs(1));
+  elect("db-0-1", 2);
+  EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
+}
+
+TEST_F(ShardLeaders, AnUpdateWaitsForAHandoverUntilItsTimeout) {
+  cordon("db-0-0");
+  cluster.putGroup("db", groupSpec(1, 3, probed(withImage("example.test/db:2"))));
+  react();
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  settle();
+  EXPECT_THAT(events.lines, Contains(HasSubstr("may be evicted as the leader")));
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
+}
+
+TEST_F(ShardLeaders, ADrainDuringTheSwitchoverOfAnUpdateAsksNothingNew) {
+  put(1, 3, probed(withImage("example.test/db:2")));
+  ASSERT_THAT(ids_, SizeIs(1));
+  cordon("db-0-0");
+  react();
+  EXPECT_THAT(ids_, SizeIs(1));
+}
+
+}  // namespace
+}  // namespace stowage::testing
