@@ -127,8 +127,9 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   may_ask_ = !isOutOfTime();
   const Member& member = *find(replica).member;
   if (const SwitchoverRecord* record = recordOf(member); record == nullptr || record->done) {
-    ActionResult recorded =
-        recordSwitchover(member, withTime(member.pod->meta.uid.str() + "/Handover", context_.now));
+    const std::string id =
+        fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.role.term);
+    ActionResult recorded = recordSwitchover(member, withTime(id, context_.now));
     if (!recorded.done()) return recorded;
   }
   const SwitchoverRecord& record = *recordOf(member);

@@ -13,6 +13,26 @@ TEST(Hooks, RequestsAreReadAsTheyWereWritten) {
   EXPECT_EQ(request->pod_uid, "u1");
 }
 
+TEST(Hooks, RequestsNameThePeersAndTheLeader) {
+  Request sent{"id", "db-0-1", "u1"};
+  sent.peers = {{"db-0-2", "db-0-2.peers.ns.svc", "10.0.0.2", "follower", true, false},
+                {"db-0-0", "db-0-0.peers.ns.svc", "", "", false, true}};
+  sent.leader = "db-0-1";
+  sent.leader_host = "db-0-1.peers.ns.svc";
+  sent.leader_ip = "10.0.0.1";
+  sent.candidate = "db-0-2";
+  sent.bootstrap = true;
+  const auto request = decodeRequest(encodeRequest(sent));
+  ASSERT_TRUE(request.has_value()) << request.error().message();
+  EXPECT_EQ(request->peers, sent.peers);
+  EXPECT_EQ(encodeRequest(*request), encodeRequest(sent));
+  for (const std::string peers : {"{}", "[1]", "[{}]", R"([{"pod":1}])"}) {
+    EXPECT_FALSE(
+        decodeRequest(R"({"operationId":"x","pod":"p","peers":)" + peers + "}").has_value())
+        << peers;
+  }
+}
+
 // A member whose pod is gone leaves by the word of another.
 TEST(Hooks, APodThatIsGoneHasNoUid) {
   const auto request = decodeRequest(encodeRequest({"u1/Replace", "db-0-1", ""}));

@@ -149,6 +149,9 @@ TEST_F(ShardLeaders, TheRoleDoesNotMoveBackAndForthBetweenCordonedNodes) {
   elect("db-0-1", 2);
   elect("db-0-0", 3);
   EXPECT_THAT(ids_, SizeIs(2));
+  cluster.drain("db-0-0");
+  react();
+  EXPECT_THAT(ids_, SizeIs(3));
 }
 
 TEST_F(ShardLeaders, ATerminatingLeaderHandsOverAndLosesItsLabel) {
