@@ -7,7 +7,7 @@ LIBRARY_PACKAGES := libcpprest-dev libssl-dev libyaml-cpp-dev prometheus-cpp-dev
 # packages could replace the native ones.
 CROSS_PACKAGES_arm64 := g++-aarch64-linux-gnu qemu-user
 BUILD_PACKAGES := $(TOOL_PACKAGES) $(HEADER_PACKAGES) $(CROSS_PACKAGES_$(CROSS)) $(addsuffix $(if $(CROSS),:$(CROSS)),$(LIBRARY_PACKAGES))
-TEST_PACKAGES := libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev python3-yaml
+TEST_PACKAGES := lua5.1 libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev python3-yaml
 LINT_PACKAGES := clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev shellcheck python3-venv
 # Of no use where docker or podman builds images.
 IMAGE_PACKAGES := buildah debootstrap

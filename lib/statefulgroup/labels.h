@@ -47,6 +47,8 @@ inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
 inline constexpr std::string_view kCaughtUpRunAnnotation = "stowage.dev/caught-up-run";
 // The member was asked to give its role away (plan/switchover_record.h).
 inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchover";
+// Annotation of claims: the labels and annotations of their template that they were last given.
+inline constexpr std::string_view kTemplateMetadataAnnotation = "stowage.dev/template-metadata";
 // Annotation of a revision that is wanted again: since when.
 inline constexpr std::string_view kWantedSinceAnnotation = "stowage.dev/wanted-since";
 // Annotation of claims whose member leaves its shard's consensus: "leaving <operation id>" until it

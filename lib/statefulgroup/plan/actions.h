@@ -109,6 +109,13 @@ struct ChangeClaim {
   kubeapi::PersistentVolumeClaimPtr claim;
 };
 
+// Gives a claim the labels and annotations of its template.
+struct SetClaimMetadata {
+  Replica replica;
+  kubeapi::PersistentVolumeClaimPtr claim;
+  std::string patch;
+};
+
 // Replaces those volumes of an unavailable member that the API server confirms as lost, and its
 // pod.
 struct ReplaceVolumes {
@@ -158,10 +165,10 @@ struct SetCounts {
   kubeapi::MemberPodPtr pod;
 };
 
-using Step =
-    std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, RemovePod, ClearOperation,
-                 SetSlot, SetCounts, AskMember, SetRole, DropClaim, QuarantineClaim, LeaveInAbsence,
-                 ChangeClaim, ReplaceVolumes, HandOver, EndSwitchover, SetCaughtUpRun>;
+using Step = std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, RemovePod,
+                          ClearOperation, SetSlot, SetCounts, AskMember, SetRole, DropClaim,
+                          QuarantineClaim, LeaveInAbsence, ChangeClaim, ReplaceVolumes, HandOver,
+                          EndSwitchover, SetCaughtUpRun, SetClaimMetadata>;
 
 struct Action {
   Step step;

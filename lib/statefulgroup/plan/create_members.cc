@@ -39,7 +39,7 @@ std::string creationObstacle(PlanDraft& draft, const Member& member) {
                        draft.podOf(member));
   if (!member.other_owner.empty())
     return conflictText("pod", draft.podOf(member), member.other_owner);
-  if (member.target.empty()) return draft.context.updates_off;
+  if (member.target.empty()) return draft.context.updates_off.text;
   // Without it there may be no quorum.
   const bool needed = draft.shard.availableVoters() < quorumOf(draft.shard.votersThere());
   if (!needed && isNewBesideUpdate(draft, member))

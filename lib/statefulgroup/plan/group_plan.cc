@@ -8,7 +8,6 @@
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/plan/stop_plan.h"
-#include "statefulgroup/plan/waiting.h"
 
 namespace stowage::statefulgroup {
 
@@ -58,7 +57,8 @@ ShardContext contextOf(const ObservedGroup& view, std::size_t i, const std::stri
                        .now = view.now,
                        .voluntary_off = voluntaryOff(view, i),
                        .restarts_off = restartsOff(view.budgets.shards[i], view.shards[i]),
-                       .updates_off = view.held.empty() ? halted : view.held,
+                       .updates_off = view.held.empty() ? Obstacle{halted, Wait::kForHaltedRollout}
+                                                        : Obstacle{view.held},
                        .current = view.targets.current,
                        .update = view.targets.update,
                        .update_made = view.update_made,
@@ -79,7 +79,7 @@ GroupPlan planRunning(const ObservedGroup& view) {
     ShardContext context = contextOf(view, i, plan.halted);
     if (!context.halted && !updating &&
         in_flight >= maxUnavailableShards(view.observed.group->spec))
-      context.updates_off = kOtherShards;
+      context.updates_off = {"other shards are being updated", Wait::kForOtherShards};
     plan.shards.push_back(planShard(shard, context));
     requeueAtDeadline(view, shard, plan.shards.back());
     if (!updating && begins(plan.shards.back())) ++in_flight;
@@ -88,8 +88,9 @@ GroupPlan planRunning(const ObservedGroup& view) {
 }
 
 ObservedGroup viewWith(const Observed& observed, const Names& names, const Targets& targets,
-                       WallTime now) {
-  ObservedGroup view{observed, targets, now, viewShards(observed, names, targets, now), {}};
+                       WallTime now, const InPlaceOf& in_place_of) {
+  ObservedGroup view{
+      observed, targets, now, viewShards(observed, names, targets, now, in_place_of), {}};
   view.budgets = viewBudgets(observed, names, view.shards);
   view.at_rest = isAtRest(view);
   view.rollout_began = rolloutBegan(view);
@@ -108,10 +109,11 @@ GroupMode modeOf(const kubeapi::StatefulGroup& group) {
 }
 
 ObservedGroup observeGroup(const Observed& observed, const Names& names, const Targets& targets,
-                           WallTime now) {
-  ObservedGroup view = viewWith(observed, names, targets, now);
+                           WallTime now, const InPlaceOf& in_place_of) {
+  ObservedGroup view = viewWith(observed, names, targets, now, in_place_of);
   if (!mustRollBack(view)) return view;
-  ObservedGroup back = viewWith(observed, names, {targets.current, targets.current}, now);
+  ObservedGroup back =
+      viewWith(observed, names, {targets.current, targets.current}, now, in_place_of);
   back.rolled_back_from = targets.update;
   return back;
 }

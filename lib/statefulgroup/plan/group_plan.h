@@ -37,7 +37,7 @@ struct ObservedGroup {
 // With `targets` or, when the rollout has failed and the spec wants it, with the last good
 // revision.
 ObservedGroup observeGroup(const Observed& observed, const Names& names, const Targets& targets,
-                           WallTime now);
+                           WallTime now, const InPlaceOf& in_place_of = {});
 
 // kStopping: the group is being deleted, and its pods with it.
 enum class GroupMode : std::uint8_t { kRunning, kPaused, kHibernated, kStopping };

@@ -136,6 +136,9 @@ inline bool stays(const Member& member) { return member.there() && !isTerminatin
 inline bool endsSoon(const Member& member) {
   return isTerminating(member) && member.node.state != ObservedNode::State::kSilent;
 }
+inline bool hangsTerminating(const Member& member) {
+  return isTerminating(member) && !endsSoon(member);
+}
 // It has no pod, or one for which the scheduler has found no node.
 inline bool hasNoNode(const Member& member) {
   return !member.there() ||

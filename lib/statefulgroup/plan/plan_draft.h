@@ -27,7 +27,7 @@ struct PlanDraft {
   // An action that goes along with whatever else is planned: with it alone a rule has not acted.
   void note(Step step, std::string reason);
   // Explains why a member is not helped yet. The first explanation is what the shard waits for.
-  void waitFor(std::string what);
+  void waitFor(std::string what, Wait wait = Wait::kForItself);
   void requeueAfter(base::Duration wait);
   // The plan so far deletes a pod or restarts containers.
   [[nodiscard]] bool takesAway() const;

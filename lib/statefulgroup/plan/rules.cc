@@ -88,6 +88,8 @@ constexpr std::array kRules = {
          "patches their pods", Job::kSync, updateMetadata},
     Rule{"keep-claims", "claims that are marked for removal, of members that stay", Needs::kNothing,
          "removes the marks", Job::kSync, keepClaims},
+    Rule{"set-claim-metadata", "claims whose template has other labels or annotations",
+         Needs::kNothing, "patches the claims", Job::kSync, setClaimMetadata},
     Rule{"set-counts", "members, after the group was scaled", Needs::kNothing,
          "writes the numbers of shards and replicas on their pods", Job::kSync, setCounts},
     Rule{"set-roles", "members that report another role", Needs::kNothing,

@@ -85,6 +85,7 @@ Outcome compactVoterSlots(PlanDraft& draft);
 Outcome clearOperations(PlanDraft& draft);
 Outcome updateMetadata(PlanDraft& draft);
 Outcome keepClaims(PlanDraft& draft);
+Outcome setClaimMetadata(PlanDraft& draft);
 Outcome setCounts(PlanDraft& draft);
 Outcome setRoles(PlanDraft& draft);
 Outcome askAgents(PlanDraft& draft);

@@ -33,9 +33,10 @@ void PlanDraft::note(Step step, std::string reason) {
   plan.actions.push_back({std::move(step), std::move(reason)});
 }
 
-void PlanDraft::waitFor(std::string what) {
+void PlanDraft::waitFor(std::string what, Wait wait) {
   if (!plan.waits_for.empty()) return;
   plan.waits_for = std::move(what);
+  plan.wait = wait;
   plan.rule = rule;
 }
 

@@ -14,6 +14,15 @@
 
 namespace stowage::statefulgroup {
 
+// What a shard waits for. Only its own reasons explain the conditions of the group.
+enum class Wait : std::uint8_t { kForItself, kForOtherShards, kForHaltedRollout };
+
+// Why something may not be done now. Without a text it may.
+struct Obstacle {
+  std::string text;
+  Wait wait = Wait::kForItself;
+};
+
 // What the rules know beside the shard itself.
 struct ShardContext {
   const kubeapi::StatefulGroup& group;
@@ -24,7 +33,7 @@ struct ShardContext {
   std::string restarts_off;
   // Why no member may be updated now (other shards are being updated, the rollout has halted);
   // empty: one may be.
-  std::string updates_off;
+  Obstacle updates_off;
   Symbol current = {};  // the last revision that was wholly rolled out; empty: there is none
   Symbol update = {};   // the revision that members go to
   // Since when `update` is wanted; nullopt: not known.
@@ -49,6 +58,7 @@ struct ShardPlan {
   std::vector<Action> actions;
   ShardWork work = ShardWork::kNone;
   std::string waits_for;  // why no more is done now, as the status shows it; empty: no reason
+  Wait wait = Wait::kForItself;
   // The rule that gave this reason, else the first rule that acts; empty: none.
   std::string_view rule;
   // A member keeps its pod, since it could not be recreated with its data.

@@ -114,11 +114,13 @@ Membership membershipOf(const Member& member, const Spec& spec, bool wanted) {
 // Sorts the cached objects of a group by shard and member. Used once.
 class ShardObserver {
  public:
-  ShardObserver(const Observed& observed, const Names& names, const Targets& targets, WallTime now)
+  ShardObserver(const Observed& observed, const Names& names, const Targets& targets, WallTime now,
+                const InPlaceOf& in_place_of)
       : observed_(observed),
         names_(names),
         targets_(targets),
         now_(now),
+        in_place_of_(in_place_of),
         spec_(observed.group->spec),
         unavailable_(*observed.group, now) {
     for (const auto& claim : observed.claims) claims_.emplace(claim->meta.name, claim);
@@ -201,6 +203,7 @@ class ShardObserver {
       fill(member);
       member.membership = membershipOf(member, spec_, !wanted.empty());
       member.served = isServed(member.target, member);
+      if (in_place_of_) member.in_place = in_place_of_(member);
       view.members.push_back(std::move(member));
     }
     findMembersBehind(view, spec_);
@@ -304,6 +307,7 @@ class ShardObserver {
   const Names& names_;
   const Targets& targets_;
   const WallTime now_;
+  const InPlaceOf& in_place_of_;
   const Spec& spec_;
   const UnavailableMembers unavailable_;
   std::map<Symbol, std::set<int>> served_;  // revisions, and the shards with available members
@@ -365,8 +369,9 @@ bool ShardView::available() const {
 }
 
 std::vector<ShardView> viewShards(const Observed& observed, const Names& names,
-                                  const Targets& targets, WallTime now) {
-  return ShardObserver(observed, names, targets, now).view();
+                                  const Targets& targets, WallTime now,
+                                  const InPlaceOf& in_place_of) {
+  return ShardObserver(observed, names, targets, now, in_place_of).view();
 }
 
 }  // namespace stowage::statefulgroup

@@ -2,6 +2,7 @@
 // and the status of the group; nothing is remembered between two views. Plain values.
 #pragma once
 
+#include <functional>
 #include <vector>
 
 #include "statefulgroup/names.h"
@@ -32,8 +33,12 @@ struct ShardView {
   [[nodiscard]] bool available() const;
 };
 
+// Gives Member::in_place for a member whose pod and revisions are set. Empty: always InPlace::kNo.
+using InPlaceOf = std::function<InPlace(const Member& member)>;
+
 // The shards by index; also those with pods that spec.shards does not count any more.
 std::vector<ShardView> viewShards(const Observed& observed, const Names& names,
-                                  const Targets& targets, WallTime now);
+                                  const Targets& targets, WallTime now,
+                                  const InPlaceOf& in_place_of = {});
 
 }  // namespace stowage::statefulgroup

@@ -39,7 +39,7 @@ ShardPlan planStop(const ShardView& shard, const kubeapi::StatefulGroup& group) 
     if (!member.there()) continue;
     if (keepsPod(member, group)) {
       kept = &member;
-    } else {
+    } else if (!hangsTerminating(member)) {
       stage = std::min(stage, stageOf(member, group));
     }
   }
@@ -50,6 +50,11 @@ ShardPlan planStop(const ShardView& shard, const kubeapi::StatefulGroup& group) 
     plan.actions.push_back(
         {RemovePod{member.replica, member.pod, Removal::kDelete, false, {}},
          group.meta.deletion_time ? "the group is being deleted" : "the group is hibernated"});
+  }
+  for (const Member& member : shard.members) {
+    if (hangsTerminating(member) && plan.waits_for.empty())
+      plan.waits_for = fmt::format("{} is stopping on node {}, which does not answer",
+                                   member.pod->meta.name.view(), member.pod->node_name.view());
   }
   if (kept != nullptr && plan.waits_for.empty()) {
     plan.waits_for = recreationObstacle(*kept, kept->pod->meta.name.str(), group.spec);

@@ -11,6 +11,7 @@
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/recreation.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/render/claim_renderer.h"
 #include "statefulgroup/slots.h"
 
 namespace stowage::statefulgroup {
@@ -103,6 +104,19 @@ Outcome keepClaims(PlanDraft& draft) {
     for (const ObservedClaim& claim : member.claims) {
       if (claim.quarantined())
         draft.note(QuarantineClaim{member.replica, claim.claim, {}}, "its member stays");
+    }
+  }
+  return Outcome::kNothing;
+}
+
+Outcome setClaimMetadata(PlanDraft& draft) {
+  for (const Member& member : draft.shard.members) {
+    for (const ObservedClaim& claim : member.claims) {
+      if (!member.wanted || !member.there() || !claim.claim || claim.terminating()) continue;
+      if (auto patch = claimMetadataPatch(*claimTemplate(draft.spec, claim.claim_template),
+                                          claim.claim->meta))
+        draft.note(SetClaimMetadata{member.replica, claim.claim, *std::move(patch)},
+                   "the template has changed");
     }
   }
   return Outcome::kNothing;

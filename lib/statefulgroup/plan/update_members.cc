@@ -50,19 +50,19 @@ std::string spareObstacle(const PlanDraft& draft, const Member& member) {
 //   updates_off    the rollout has halted, the new revision cannot be created, or
 //                  maxUnavailableShards is reached
 //   restarts_off   the PodDisruptionBudget counts too few healthy pods for a restart in place
-std::string updateObstacle(const PlanDraft& draft, const Member& member, InPlace way) {
+Obstacle updateObstacle(const PlanDraft& draft, const Member& member, InPlace way) {
   const ShardContext& context = draft.context;
   if (way == InPlace::kNo &&
       rollingUpdateOf(draft.spec).pod_update_policy == PodUpdatePolicy::kInPlaceOnly)
-    return fmt::format("{} needs a new pod, and podUpdatePolicy is InPlaceOnly",
-                       draft.podOf(member));
-  if (way != InPlace::kResize && !context.voluntary_off.empty()) return context.voluntary_off;
-  if (!context.updates_off.empty()) return context.updates_off;
+    return {
+        fmt::format("{} needs a new pod, and podUpdatePolicy is InPlaceOnly", draft.podOf(member))};
+  if (way != InPlace::kResize && !context.voluntary_off.empty()) return {context.voluntary_off};
+  if (!context.updates_off.text.empty()) return context.updates_off;
   if (way != InPlace::kResize) {
-    if (std::string why = spareObstacle(draft, member); !why.empty()) return why;
+    if (std::string why = spareObstacle(draft, member); !why.empty()) return {std::move(why)};
   }
   const bool recorded = member.operation && member.operation->kind == OperationKind::kInPlace;
-  return way == InPlace::kRestart && recorded ? context.restarts_off : std::string();
+  return {way == InPlace::kRestart && recorded ? context.restarts_off : std::string()};
 }
 
 // The next pod of the member would not get its volumes: the member keeps its pod, and the status
@@ -177,8 +177,8 @@ Outcome updateMembers(PlanDraft& draft) {
                                                       PodUpdatePolicy::kInPlaceOnly;
     if (recreates && isRecreationBlocked(draft, member)) return Outcome::kWaits;
     if (isUnheard(member, draft.spec) && postponeOthers(draft, member)) return Outcome::kActs;
-    if (std::string why = updateObstacle(draft, member, way); !why.empty()) {
-      draft.waitFor(std::move(why));
+    if (Obstacle obstacle = updateObstacle(draft, member, way); !obstacle.text.empty()) {
+      draft.waitFor(std::move(obstacle.text), obstacle.wait);
       return Outcome::kWaits;
     }
     updateMember(draft, member, way, std::move(reason));

@@ -69,6 +69,10 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (member.available() && !member.settled() && (member.wanted || restarts))
     return waitsForChange(draft, member);
   if (member.wanted ? member.available() : !isTerminating(member)) return false;
+  // A removed pod that cannot end holds up no other removal. The floor still counts it as a voter.
+  if (!member.wanted && hangsTerminating(member) &&
+      draft.any([](const Member& other) { return !other.wanted && stays(other); }))
+    return false;
   draft.waitFor(fmt::format("{} is {}", draft.podOf(member), describe(member)));
   if (member.phase == MemberPhase::kReady) draft.requeueAfter(untilAvailable(draft, member));
   return true;

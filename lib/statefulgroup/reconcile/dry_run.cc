@@ -6,8 +6,10 @@
 #include <optional>
 #include <string>
 
+#include "kubeapi/decode.h"
 #include "kubeapi/quantity.h"
 #include "kubeapi/resources.h"
+#include "statefulgroup/json_value.h"
 
 namespace stowage::statefulgroup {
 
@@ -117,7 +119,41 @@ bool quotaRefuses(const nlohmann::json& quota, const Pod& old, const Pod& next) 
   return false;
 }
 
+// Requests keep their defaults: the limit of the container or, if no container requests the
+// resource, that of the pod.
+void moveLimitToContainer(Json& spec, const std::string& name, const Json& limit) {
+  bool requested = false;
+  for (const char* kind : {"containers", "initContainers"}) {
+    for (Json& container : spec[kind]) {
+      Json& requests = container["resources"]["requests"];
+      Json& limits = container["resources"]["limits"];
+      if (limits.contains(name)) {
+        if (!requests.contains(name)) requests[name] = limits[name];
+        limits.erase(name);
+      }
+      requested = requested || requests.contains(name);
+    }
+  }
+  Json& first = spec["containers"].at(0)["resources"];
+  first["limits"][name] = limit;
+  if (requested && !first["requests"].contains(name)) first["requests"][name] = "0";
+}
+
 }  // namespace
+
+// Source: pkg/quota/v1/evaluator/core/pods.go and pkg/apis/core/v1/defaults.go, v1.37.
+kubeapi::PodPtr podAsCharged(std::string_view json) {
+  try {
+    Json pod = Json::parse(json);
+    const Json limits = pod.value("/spec/resources/limits"_json_pointer, Json::object());
+    for (const auto& limit : limits.items())
+      moveLimitToContainer(pod["spec"], limit.key(), limit.value());
+    const auto decoded = kubeapi::Decoder<Pod>().object(toText(pod));
+    return decoded ? *decoded : nullptr;
+  } catch (const Json::exception&) {
+    return nullptr;
+  }
+}
 
 std::string quotaThatRefuses(std::string_view quotas, const Pod& old, const Pod& next) {
   try {

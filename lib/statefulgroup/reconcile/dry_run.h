@@ -16,6 +16,10 @@ TemplateCheck judgeDryRun(const Answer& answer);
 // A ResourceQuota has refused one more pod.
 bool isOverQuota(const Answer& answer);
 
+// The pod for the functions below; nullptr: it cannot be read. A quota counts a limit of the whole
+// pod instead of those of its containers: the result has it as that of its first container.
+kubeapi::PodPtr podAsCharged(std::string_view json);
+
 // Whether the quota that refused one more pod with that message takes it once `old` is deleted.
 // Also true where the message cannot be read.
 bool fitsQuotaInsteadOf(const kubeapi::Pod& old, std::string_view message);

@@ -4,17 +4,15 @@
 #include <optional>
 #include <string>
 
-#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/reconcile/claim_ownership.h"
 #include "statefulgroup/reconcile/finalizer.h"
+#include "statefulgroup/reconcile/in_place_updates.h"
 #include "statefulgroup/reconcile/live_objects.h"
-#include "statefulgroup/reconcile/member_inputs.h"
 #include "statefulgroup/reconcile/owned_objects.h"
 #include "statefulgroup/reconcile/plan_executor.h"
 #include "statefulgroup/reconcile/result_builder.h"
 #include "statefulgroup/reconcile/revision_control.h"
 #include "statefulgroup/reconcile/status_writer.h"
-#include "statefulgroup/render/in_place.h"
 
 namespace stowage::statefulgroup {
 
@@ -22,41 +20,17 @@ using controlloop::ReconcileResult;
 
 namespace {
 
-// Marks the outdated pods that can get their revision without being recreated.
-void findInPlaceUpdates(const GroupContext& context, const RevisionHistory& history,
-                        ObservedGroup& group) {
-  using kubeapi::group::PodUpdatePolicy;
-  using kubeapi::group::UpdateType;
-  const kubeapi::group::Spec& spec = context.group.spec;
-  if (spec.update_strategy.type == UpdateType::kOnDelete ||
-      rollingUpdateOf(spec).pod_update_policy == PodUpdatePolicy::kRecreate)
-    return;
-  for (ShardView& shard : group.shards) {
-    for (Member& member : shard.members) {
-      if (!member.outdated() ||
-          context.ports.refused_updates.has(member.pod->meta.uid, member.target))
-        continue;
-      const Revision* from = history.find(member.revision.view());
-      const Revision* to = history.find(member.target.view());
-      if (from == nullptr || to == nullptr) continue;
-      const InPlaceChange change = inPlaceChange(
-          inputsOf(context.observed, context.names, *from, member.replica, slotOf(*member.pod)),
-          *to);
-      if (!change.possible()) continue;
-      member.in_place = change.restarts_containers ? InPlace::kRestart
-                        : change.resources         ? InPlace::kResize
-                                                   : InPlace::kQuiet;
-    }
-  }
-}
-
-ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revisions) {
-  ObservedGroup group =
-      observeGroup(context.observed, context.names, revisions.targets(), context.now);
-  group.held = revisions.heldBecause();
-  if (!group.held.empty()) revisions.holdMembers(group);
+ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revisions,
+                        ResultBuilder& result) {
+  const bool held = !revisions.heldBecause().empty();
+  InPlaceUpdates updates(context, revisions.history());
+  ObservedGroup group = observeGroup(
+      context.observed, context.names, revisions.targets(), context.now,
+      [&](const Member& member) { return held ? InPlace::kNo : updates.wayOf(member); });
+  if (held) revisions.holdMembers(group);
+  group.held = held ? revisions.heldBecause() : updates.failure();
+  if (!updates.failure().empty()) result.fail(updates.failure());
   findBudgetDrift(context, group);
-  findInPlaceUpdates(context, revisions.history(), group);
   return group;
 }
 
@@ -106,7 +80,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   RevisionControl revisions(context, result);
   if (auto end = revisions.sync()) return *end;
 
-  ObservedGroup group = viewGroup(context, revisions);
+  ObservedGroup group = viewGroup(context, revisions, result);
   const GroupPlan plan = planGroup(group);
 
   std::string headless_conflict;

@@ -45,7 +45,8 @@ Reconciler::Reconciler(const GroupView& view, ObjectApi& api, HookCaller& hooks,
              min_available_times_,
              confirmed_claims_,
              refused_updates_,
-             pruned_statuses_} {}
+             pruned_statuses_,
+             admission_verdicts_} {}
 
 Reconciler::~Reconciler() = default;
 

@@ -54,6 +54,7 @@ class Reconciler {
   ConfirmedClaims confirmed_claims_;
   RefusedUpdates refused_updates_;
   PrunedStatuses pruned_statuses_;
+  AdmissionVerdicts admission_verdicts_;
   const ReconcilerPorts ports_;
 };
 

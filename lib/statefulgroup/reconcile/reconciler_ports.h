@@ -4,6 +4,7 @@
 #pragma once
 
 #include "statefulgroup/ports.h"
+#include "statefulgroup/reconcile/admission_verdicts.h"
 #include "statefulgroup/reconcile/confirmed_claims.h"
 #include "statefulgroup/reconcile/hook_states.h"
 #include "statefulgroup/reconcile/min_available_times.h"
@@ -23,6 +24,7 @@ struct ReconcilerPorts {
   ConfirmedClaims& confirmed_claims;
   RefusedUpdates& refused_updates;
   PrunedStatuses& pruned_statuses;
+  AdmissionVerdicts& admission_verdicts;
 };
 
 }  // namespace stowage::statefulgroup

@@ -3,11 +3,13 @@
 #include <set>
 #include <utility>
 
+#include "base/text.h"
 #include "statefulgroup/reconcile/dry_run.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
 #include "statefulgroup/render/pod_renderer.h"
 #include "statefulgroup/render/revision_renderer.h"
+#include "statefulgroup/revision_content.h"
 
 namespace stowage::statefulgroup {
 
@@ -19,6 +21,24 @@ constexpr int kMaxCollisions = 10;
 
 }  // namespace
 
+// restartTime is a request, and no state. If all that has changed is that it was removed or set
+// back, the newest revision stays, and a restart that has begun comes to its end.
+RevisionChoice RevisionControl::choose() const {
+  const auto choiceFor = [&](const kubeapi::StatefulGroup& group) {
+    return chooseRevision(group, history_, collisions_);
+  };
+  const auto last = history_.revisions.empty()
+                        ? std::nullopt
+                        : base::parseTime(history_.revisions.back().content().restart_time);
+  if (last > context_.group.spec.restart_time) {
+    kubeapi::StatefulGroup restarted = context_.group;
+    restarted.spec.restart_time = last;
+    if (RevisionChoice same = choiceFor(restarted); same.kind == RevisionChoice::Kind::kCurrent)
+      return same;
+  }
+  return choiceFor(context_.group);
+}
+
 std::optional<ReconcileResult> RevisionControl::sync() {
   const kubeapi::StatefulGroup& group = context_.group;
   history_ = readHistory(group, context_.observed.revisions);
@@ -26,7 +46,7 @@ std::optional<ReconcileResult> RevisionControl::sync() {
   const GroupMode mode = modeOf(group);
   if (mode == GroupMode::kPaused || mode == GroupMode::kStopping) {
     keepTargets();
-    const RevisionChoice choice = chooseRevision(group, history_, collisions_);
+    const RevisionChoice choice = choose();
     if (choice.kind == RevisionChoice::Kind::kCurrent &&
         targets_.update.view() == choice.revision->name())
       template_check_.state = TemplateCheck::State::kValid;
@@ -34,7 +54,7 @@ std::optional<ReconcileResult> RevisionControl::sync() {
   }
   if (!history_.orphans.empty()) return adoptOrphans();
   for (int tries = 0; tries < kMaxCollisions; ++tries) {
-    const RevisionChoice choice = chooseRevision(group, history_, collisions_);
+    const RevisionChoice choice = choose();
     collisions_ = choice.collisions;
     switch (choice.kind) {
       case RevisionChoice::Kind::kCurrent:

@@ -39,6 +39,7 @@ class RevisionControl {
   void deleteOld(const ObservedGroup& group);
 
  private:
+  [[nodiscard]] RevisionChoice choose() const;
   std::optional<controlloop::ReconcileResult> adoptOrphans();
   std::optional<controlloop::ReconcileResult> create(const RevisionChoice& choice);
   controlloop::ReconcileResult renumber(const Revision& revision);

@@ -3,6 +3,7 @@
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/render/owned_meta.h"
+#include "statefulgroup/revision.h"
 
 namespace stowage::statefulgroup {
 
@@ -35,6 +36,35 @@ RenderedObject renderClaim(const kubeapi::StatefulGroup& group, const Names& nam
                       {"metadata", std::move(metadata)},
                       {"spec", spec ? *spec : Json::object()}};
   return {name, toText(claim)};
+}
+
+std::optional<std::string> claimMetadataPatch(const kubeapi::group::ClaimTemplate& from,
+                                              const kubeapi::ObjectMeta& claim) {
+  const Symbol* record = claim.annotations.find(kTemplateMetadataAnnotation);
+  Json wanted = {{"labels", withoutReserved(toJson(from.labels))},
+                 {"annotations", withoutReserved(toJson(from.annotations))}};
+  if (!wanted["labels"].empty()) wanted["labels"].erase(std::string(kManagedByLabel));
+  const bool none = wanted["labels"].empty() && wanted["annotations"].empty();
+  // The record has hashes for values, which may be long.
+  Json hashed = wanted;
+  for (Json& entries : hashed) {
+    for (Json& value : entries) value = revisionHash(toText(value), 0);
+  }
+  const std::string text = toText(hashed);
+  if (record == nullptr ? none : record->view() == text) return std::nullopt;
+  const Json before = record == nullptr ? Json() : parseJson(record->view()).value_or(Json());
+  Json metadata;
+  for (const char* kind : {"labels", "annotations"}) {
+    Json& changes = metadata[kind] = Json::object();
+    // Any user may have written the record.
+    if (const Json* old = memberOf(before, kind); old != nullptr && old->is_object()) {
+      const Json users = withoutReserved(*old);
+      for (const auto& entry : users.items()) changes[entry.key()] = nullptr;
+    }
+    if (!wanted[kind].empty()) changes.update(wanted[kind]);
+  }
+  metadata["annotations"][std::string(kTemplateMetadataAnnotation)] = none ? Json() : Json(text);
+  return toText({{"metadata", std::move(metadata)}});
 }
 
 std::optional<std::string> claimOwnerPatch(const kubeapi::StatefulGroup& group,

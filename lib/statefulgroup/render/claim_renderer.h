@@ -18,6 +18,12 @@ namespace stowage::statefulgroup {
 RenderedObject renderClaim(const kubeapi::StatefulGroup& group, const Names& names,
                            const kubeapi::group::ClaimTemplate& from, Replica replica);
 
+// The merge patch that gives an existing claim the labels and annotations of its template, and
+// removes those that it had from an earlier one. nullopt: the template has not changed since the
+// last patch. What other clients write in between stays.
+std::optional<std::string> claimMetadataPatch(const kubeapi::group::ClaimTemplate& from,
+                                              const kubeapi::ObjectMeta& claim);
+
 // The merge patch that makes the group an owner of an existing claim, or removes it from the
 // owners, by whenDeleted. It has the uid and resourceVersion of the claim as preconditions. Other
 // owners stay. nullopt: nothing to do, also when the claim cannot be read.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/render/container_resources.h"
 #include "statefulgroup/render/pod_json.h"
@@ -84,6 +85,7 @@ class Comparison {
     for (const std::string& key : keysOf(&before, &after)) {
       if (sameMember(before, after, key)) continue;
       change_.metadata |= key != kRevisionLabel;
+      change_.users_metadata |= key != kRevisionLabel && !key.starts_with(kReservedPrefix);
       checkVariables("fieldRef", "fieldPath", fmt::format("metadata.{}['{}']", kind, key));
     }
   }
@@ -207,7 +209,9 @@ InPlaceChange inPlaceChange(const PodInputs& from, const Revision& to) {
   const Json before = podJson(from);
   const Json after = podJson(ofRevision(from, to));
   Comparison comparison(before, after);
-  if (from.revision.content().restart_time != to.content().restart_time) {
+  // Only a later time is a request: a tool that owns the spec may remove the field again.
+  if (base::parseTime(to.content().restart_time) >
+      base::parseTime(from.revision.content().restart_time)) {
     comparison.recreate("restartTime");
   }
   return comparison.compare();

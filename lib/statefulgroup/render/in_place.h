@@ -20,7 +20,8 @@ namespace stowage::statefulgroup {
 
 struct InPlaceChange {
   // If none of these is set, the pods only differ in the revision's name.
-  bool metadata = false;  // labels and annotations beside that name
+  bool metadata = false;        // labels and annotations beside that name
+  bool users_metadata = false;  // some of them are not the operator's own
   bool images = false;
   bool tolerations = false;
   bool resources = false;  // through pods/resize, which a node may defer or refuse

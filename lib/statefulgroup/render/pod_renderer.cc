@@ -155,14 +155,18 @@ void addClaims(Json& pod_spec, const PodInputs& inputs) {
 
 }  // namespace
 
+std::string overridesOf(const RevisionContent& content, int shard) {
+  std::string applies;
+  for (const Json& entry : content.overrides)
+    applies += names(textOf(entry, "shards"), shard) ? '1' : '0';
+  return applies;
+}
+
 std::vector<int> differentShards(const RevisionContent& content, int shards) {
   std::vector<int> different;
-  std::set<std::vector<bool>> seen;
+  std::set<std::string> seen;
   for (int shard = 0; shard < std::max(shards, 1); ++shard) {
-    std::vector<bool> applies;
-    for (const Json& entry : content.overrides)
-      applies.push_back(names(textOf(entry, "shards"), shard));
-    if (seen.insert(std::move(applies)).second) different.push_back(shard);
+    if (seen.insert(overridesOf(content, shard)).second) different.push_back(shard);
   }
   return different;
 }

@@ -33,6 +33,9 @@ struct PodInputs {
 // their names.
 std::vector<int> differentShards(const RevisionContent& content, int shards);
 
+// Which overrides apply to the shard: a "1" or a "0" for each.
+std::string overridesOf(const RevisionContent& content, int shard);
+
 // The JSON of the pod, to be created. What a template has that is no pod (a list where an object
 // belongs) is passed on as it is: the API server says what is wrong with it.
 std::string renderPod(const PodInputs& inputs);

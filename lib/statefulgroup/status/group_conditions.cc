@@ -10,7 +10,6 @@
 #include "statefulgroup/plan/claim_progress.h"
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/spread.h"
-#include "statefulgroup/plan/waiting.h"
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
 
@@ -49,6 +48,7 @@ class Conditions {
     add("Available", available());
     add("Progressing", progressing());
     add("Degraded", degraded());
+    add("Stalled", stalled());
     add("Spread", spread());
     add("TemplateValid", templateValid());
     add("BudgetsSynced", budgetsSynced());
@@ -108,7 +108,7 @@ class Conditions {
     }
     for (std::size_t i = 0; i < view_.shards.size(); ++i) {
       const std::string& reason = input_.plan.shards[i].waits_for;
-      if (!reason.empty() && reason != kOtherShards && reason != input_.plan.halted)
+      if (!reason.empty() && input_.plan.shards[i].wait == Wait::kForItself)
         return fmt::format("shard {}: {}", view_.shards[i].index, reason);
     }
     return {};
@@ -194,6 +194,17 @@ class Conditions {
     constexpr std::array<const char*, 6> kReasons = {"Idle",      "Healing",    "ScalingOut",
                                                      "ScalingIn", "RollingOut", "Expanding"};
     return {"True", kReasons.at(static_cast<std::size_t>(work)), waitsFor()};
+  }
+
+  // The spec will not be reached unless a user acts. Flux and Helm stop waiting on this condition.
+  // Source: sigs.k8s.io/cli-utils 0.37, pkg/kstatus.
+  Finding stalled() {
+    if (input_.plan.mode != GroupMode::kRunning) return {"False", "NotStalled", ""};
+    if (input_.template_check.state == TemplateCheck::State::kRejected)
+      return {"True", "TemplateInvalid", input_.template_check.message};
+    if (!view_.rolled_back_from.empty()) return {"True", std::string(kRolledBack), rollback()};
+    if (!input_.plan.halted.empty()) return {"True", "ProgressDeadlineExceeded", stuck()};
+    return {"False", "NotStalled", ""};
   }
 
   Finding degraded() {
@@ -289,7 +300,8 @@ std::vector<Condition> conditionsOf(const StatusInput& input,
 
 std::vector<Condition> conditionsOfUnreadable(const kubeapi::StatefulGroup& group, WallTime now) {
   std::vector<Condition> conditions = group.status.conditions;
-  for (const auto& [type, status] : {std::pair("Ready", "False"), {"Degraded", "True"}}) {
+  for (const auto& [type, status] :
+       {std::pair("Ready", "False"), {"Degraded", "True"}, {"Stalled", "True"}}) {
     auto one = std::find_if(conditions.begin(), conditions.end(),
                             [&](const Condition& known) { return known.type == type; });
     if (one == conditions.end()) one = conditions.insert(conditions.end(), Condition{});

@@ -16,8 +16,8 @@ inline constexpr std::string_view kSpecInvalid = "SpecInvalid";
 std::vector<kubeapi::Condition> conditionsOf(
     const StatusInput& input, const std::vector<kubeapi::group::ShardStatus>& shards);
 
-// For a group whose spec cannot be read: it is not ready and degraded for that reason. Its other
-// conditions stay.
+// For a group whose spec cannot be read: it is not ready, degraded and stalled for that reason. Its
+// other conditions stay.
 std::vector<kubeapi::Condition> conditionsOfUnreadable(const kubeapi::StatefulGroup& group,
                                                        WallTime now);
 

@@ -12,6 +12,7 @@
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/plan/unavailable.h"
+#include "statefulgroup/render/claim_renderer.h"
 #include "statefulgroup/replica_ranges.h"
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
@@ -134,7 +135,9 @@ void addClaims(const StatusInput& input, GroupStatus& status) {
           const kubeapi::PersistentVolumeClaim& claim = *observed.claim;
           one.failed += hasFailed(claim, wanted) ? 1 : 0;
           one.resizing += isChanging(claim) ? 1 : 0;
-          one.updated += !lacks(claim, wanted) && !isChanging(claim) ? 1 : 0;
+          const bool labelled =
+              !member.wanted || !member.there() || !claimMetadataPatch(wanted, claim.meta);
+          one.updated += labelled && !lacks(claim, wanted) && !isChanging(claim) ? 1 : 0;
         }
       }
     }

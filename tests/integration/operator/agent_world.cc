@@ -68,8 +68,9 @@ void AgentWorld::serve(const ReceivedRequest& request, Reply& reply) {
   const std::string pod = podAt(request.header("host"));
   const std::string verb = request.target.substr(request.target.rfind('/') + 1);
   if (verb == "role") {
-    const bool leads = pod.ends_with("-0");
-    reply.json(200, leads ? R"({"role":"leader","term":1})" : R"({"role":"follower","term":1})");
+    const std::scoped_lock lock(mutex_);
+    const bool leads = pod.ends_with("-" + std::to_string(leader_));
+    reply.json(200, Json{{"role", leads ? "leader" : "follower"}, {"term", term_}}.dump());
     return;
   }
   Answers answers;
@@ -86,6 +87,12 @@ void AgentWorld::serve(const ReceivedRequest& request, Reply& reply) {
   } else {
     reply.json(text.starts_with("wait: ") ? 202 : 409, messageOf(text));
   }
+}
+
+void AgentWorld::elect(int ordinal) {
+  const std::scoped_lock lock(mutex_);
+  leader_ = ordinal;
+  ++term_;
 }
 
 void AgentWorld::setRole(const std::string& pod, const std::string& role) {

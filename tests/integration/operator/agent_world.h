@@ -34,6 +34,8 @@ class AgentWorld : public OperatorWorld {
   // The number of such requests since the last takeAsked().
   int count(const std::string& question);
 
+  // From now on the agents report this leader, in the next term. At first ordinal 0 leads.
+  void elect(int ordinal);
   // Writes the role on the pod, as the operator does.
   void setRole(const std::string& pod, const std::string& role);
   std::string reason(int shard = 0);
@@ -45,6 +47,8 @@ class AgentWorld : public OperatorWorld {
 
   std::mutex mutex_;  // guards what follows
   Answers answers_;
+  int leader_ = 0;
+  int term_ = 1;
   std::vector<std::string> asked_;
   ScriptedServer agents_;
 };

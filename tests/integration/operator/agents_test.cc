@@ -76,6 +76,27 @@ TEST_F(AgentsIt, ALeaderThatCannotSwitchOverKeepsItsPodUnlessThePolicyIsProceed)
   EXPECT_THAT(eventsOf("db", "SwitchoverSucceeded"), IsEmpty());
 }
 
+// No regular probe comes within the test's patience: the handover itself has to ask for the roles.
+TEST_F(AgentsIt, ATaintOfAnAutoscalerMovesTheLeaderAndItsLabel) {
+  Json spec = switchover(60, "Block");
+  spec["roleProbe"] = {{"source", "HTTP"}, {"http", http()}, {"periodSeconds", 300}};
+  create(spec);
+  const auto leads = [&](const std::string& pod) {
+    return pods("db").at(pod)["metadata"]["labels"].value("stowage.dev/role", "") == "leader";
+  };
+  ASSERT_TRUE(waitFor([&] { return leads("db-0-0"); }, kPatience));
+  const std::string node = pods("db").at("db-0-0")["spec"]["nodeName"];
+  const int successor = pods("db").at("db-0-1")["spec"]["nodeName"] == node ? 2 : 1;
+  const std::string taint = "ToBeDeletedByClusterAutoscaler:NoSchedule";
+  ASSERT_EQ(cluster_.kubectl({"taint", "node", node, taint}).exit_code, 0);
+  EXPECT_TRUE(waitFor([&] { return count("switchover db-0-0") > 0; }, kPatience)) << sightOf("db");
+  elect(successor);
+  awaitEvent("SwitchoverSucceeded", "db-0-0 has switched over role leader");
+  EXPECT_TRUE(waitFor([&] { return leads("db-0-" + std::to_string(successor)); }, kPatience));
+  EXPECT_FALSE(leads("db-0-0"));
+  EXPECT_EQ(cluster_.kubectl({"taint", "node", node, taint + "-"}).exit_code, 0);
+}
+
 TEST_F(AgentsIt, TheOperatorWaitsForASilentAgentAsLongAsThePolicySays) {
   create(gates(4, "Proceed", 1));
   const auto asked = std::make_shared<std::atomic<Clock::time_point>>();

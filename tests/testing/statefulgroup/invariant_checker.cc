@@ -338,7 +338,8 @@ void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster
   for (const std::string& other : podsOf(shard, before)) {
     if (other == pod || beside_another_) continue;
     const std::string both = (serves ? "I2 " : "I3 ") + pod + " while " + other;
-    const bool hangs = !serves && isOnSilentNode(other, before);
+    const bool both_leave = leaves && !isWantedIn(spec, shard, placeOf(other).second);
+    const bool hangs = (!serves || both_leave) && isOnSilentNode(other, before);
     if (before.isTerminating(other) && !hangs) faults.push_back(both + " terminates");
     if (serves && !before.isTerminating(other) &&
         isBeingRestarted(*before.find(Resource::kPods, other)))

@@ -159,6 +159,7 @@ Answer SimulatedCluster::create(const ObjectName& object, std::string_view json,
       return refusal(Code::kInvalidArgument, "Invalid", why);
   }
   const Key key{object.resource, object.name};
+  if (object.resource == Resource::kPods && injection) injection(made);
   if (dry_run == DryRun::kYes) return taken(made);
   arrive();
   if (at(object) != nullptr)

@@ -125,6 +125,7 @@ class SimulatedCluster final : public statefulgroup::ObjectApi {
   // Changes pods and budgets that are written, as a mutating webhook does.
   std::function<void(Json& pod)> mutation;
   std::function<void(Json& budget)> budget_mutation;
+  std::function<void(Json& pod)> injection;  // only when a pod is created, and also in a dry run
   // An older CustomResourceDefinition: the API server drops these fields of a group's status.
   std::vector<std::string> unknown_status_fields;
   // Why the API server refuses to change the spec of any claim; empty: it accepts changes. The name

@@ -2,6 +2,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "statefulgroup/json_value.h"
@@ -65,6 +66,20 @@ ActionResult patchClaim(const ChangeClaim& action, const kubeapi::PersistentVolu
 }
 
 }  // namespace
+
+ActionResult execute(const SetClaimMetadata& action, const std::string& /*reason*/,
+                     const ActionContext& context) {
+  if (ActionResult ours = checkClaimIsOurs(context, *action.claim, action.replica); !ours.done())
+    return ours;
+  const std::string name = action.claim->meta.name.str();
+  const Answer answer = context.writes.patch(Resource::kClaims, name,
+                                             preconditionsOf(action.claim->meta), action.patch);
+  if (!isRefused(answer)) return resultOf(answer);
+  std::string failure = fmt::format(
+      "claim {} cannot get the labels and annotations of its template: {}", name, answer.message);
+  context.warningEvent("FailedUpdate", "Updating", context.names.pod(action.replica), failure);
+  return {End::kTaken, std::move(failure)};
+}
 
 ActionResult execute(const ChangeClaim& action, const std::string& reason,
                      const ActionContext& context) {

@@ -31,6 +31,10 @@ ActionResult execute(const ReplaceVolumes& action, const std::string& reason,
                      const ActionContext& context);
 ActionResult execute(const ChangeClaim& action, const std::string& reason,
                      const ActionContext& context);
+// In change_claim.cc.
+ActionResult execute(const SetClaimMetadata& action, const std::string& reason,
+                     const ActionContext& context);
+// In leave_in_absence.cc.
 ActionResult execute(const QuarantineClaim& action, const std::string& reason,
                      const ActionContext& context);
 ActionResult execute(const DropClaim& action, const std::string& reason,

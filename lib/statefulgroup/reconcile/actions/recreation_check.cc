@@ -88,16 +88,16 @@ tl::expected<std::string, ActionResult> quotaObstacle(const ActionContext& conte
                                                       const Answer& refusal) {
   const Answer live = context.writes.get(Resource::kPods, name);
   if (!live.ok()) return tl::unexpected(resultOf(live));
-  const auto old = decode<kubeapi::Pod>(live);
+  const auto old = podAsCharged(live.body);
   if (old == nullptr) return "";
   if (!fitsQuotaInsteadOf(*old, refusal.message)) return refusal.message;
   const Answer quotas = context.writes.list(Resource::kQuotas, "");
   // The role of an older chart does not allow the list.
   if (readFailed(quotas) && quotas.code != base::Code::kForbidden)
     return tl::unexpected(resultOf(quotas));
-  const auto pod = kubeapi::Decoder<kubeapi::Pod>().object(next);
-  if (!quotas.ok() || !pod) return "";
-  const std::string quota = quotaThatRefuses(quotas.body, *old, **pod);
+  const auto pod = podAsCharged(next);
+  if (!quotas.ok() || pod == nullptr) return "";
+  const std::string quota = quotaThatRefuses(quotas.body, *old, *pod);
   return quota.empty() ? quota : "exceeded quota: " + quota;
 }
 

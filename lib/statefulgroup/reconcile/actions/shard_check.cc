@@ -38,7 +38,8 @@ ActionResult judgeShard(const ActionContext& context, const ShardView& shard, Re
   const kubeapi::group::Spec& spec = context.group.spec;
   for (const Member& member : shard.members) {
     if (!(member.replica == replica)) {
-      if (member.phase == MemberPhase::kTerminating)
+      const bool written_off = for_good && !member.wanted && hangsTerminating(member);
+      if (isTerminating(member) && !written_off)
         return {End::kStale, fmt::format("{} is terminating", context.names.pod(member.replica))};
       continue;
     }

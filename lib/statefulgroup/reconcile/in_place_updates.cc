@@ -1,0 +1,138 @@
+#include "statefulgroup/reconcile/in_place_updates.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/group_plan.h"
+#include "statefulgroup/reconcile/dry_run.h"
+#include "statefulgroup/reconcile/member_inputs.h"
+#include "statefulgroup/render/in_place_admission.h"
+#include "statefulgroup/render/pod_json.h"
+
+namespace stowage::statefulgroup {
+
+namespace {
+
+// Under the member's own name the API server answers AlreadyExists, and returns no pod.
+Answer admit(const GroupContext& context, const PodInputs& inputs) {
+  const std::string name = context.names.pod(inputs.replica) + "-dry-run";
+  Json pod = podJson(inputs);
+  pod["metadata"]["name"] = name;
+  return context.ports.api.create({Resource::kPods, context.writes.ns(), name}, toText(pod),
+                                  DryRun::kYes);
+}
+
+std::vector<std::string> runningContainers(const kubeapi::MemberPod& pod) {
+  std::vector<std::string> found;
+  for (const auto* containers : {&pod.containers, &pod.init_containers}) {
+    for (const kubeapi::MemberContainer& container : *containers)
+      found.push_back(container.name.str());
+  }
+  std::sort(found.begin(), found.end());
+  return found;
+}
+
+// Admission has not rewritten an image of the running pod.
+bool hasImagesOfTemplate(const kubeapi::MemberPod& pod, const PodInputs& from) {
+  const Json spec = podJson(from).at("spec");
+  for (const auto* containers : {&pod.containers, &pod.init_containers}) {
+    const Json* rendered =
+        memberOf(spec, containers == &pod.containers ? "containers" : "initContainers");
+    if (rendered == nullptr) continue;
+    for (const kubeapi::MemberContainer& container : *containers) {
+      for (const Json& wanted : *rendered) {
+        if (textOf(wanted, "name") == container.name.view() &&
+            textOf(wanted, "image") != container.image)
+          return false;
+      }
+    }
+  }
+  return true;
+}
+
+// Why the member needs a new pod because of admission; empty: it does not.
+std::string admissionObstacle(const AdmissionVerdict& verdict, const Member& member,
+                              const PodInputs& from, const InPlaceChange& change) {
+  if (!verdict.unknown.empty()) {
+    // Labels and annotations are what webhooks usually act on.
+    const bool doubtful =
+        change.users_metadata || (change.images && !hasImagesOfTemplate(*member.pod, from));
+    return doubtful ? "a dry run does not show what admission makes of them: " + verdict.unknown
+                    : "";
+  }
+  if (!verdict.difference.empty())
+    return "admission changes " + verdict.difference + " in new pods";
+  const bool same =
+      verdict.containers.empty() || verdict.containers == runningContainers(*member.pod);
+  return same ? "" : "admission gives new pods other containers";
+}
+
+}  // namespace
+
+std::optional<AdmissionVerdict> InPlaceUpdates::tryPods(const PodInputs& from, const Revision& to) {
+  AdmittedPods pods;
+  for (std::string* pod : {&pods.next, &pods.present, &pods.next_again}) {
+    const bool present = pod == &pods.present;
+    const Answer answer = admit(context_, present ? from : ofRevision(from, to));
+    if (judgeDryRun(answer).state == TemplateCheck::State::kUnknown) {
+      failure_ = "trying the update in place: " + answer.message;
+      return std::nullopt;
+    }
+    if (!answer.ok() && !present) return AdmissionVerdict{answer.message, {}, {}};
+    if (answer.ok()) *pod = answer.body;
+  }
+  AdmissionVerdict verdict{{}, admissionDifference(from, to, pods), containerNames(pods.next)};
+  if (verdict.containers != containerNames(pods.next_again)) verdict.containers.clear();
+  return verdict;
+}
+
+// One member stands for all whose shards have the same overrides. A revision that is wanted again
+// has a new number, and is tried again.
+bool InPlaceUpdates::isAdmittedAlike(const Member& member, const PodInputs& from,
+                                     const Revision& to, const InPlaceChange& change) {
+  const std::string rollout = fmt::format("{} {} {} {}", context_.group.meta.uid.view(),
+                                          from.revision.name(), to.name(), to.number());
+  const int shard = member.replica.shard;
+  const std::string key =
+      fmt::format("{} {} {}", rollout, overridesOf(from.revision.content(), shard),
+                  overridesOf(to.content(), shard));
+  std::optional<AdmissionVerdict> verdict = context_.ports.admission_verdicts.find(key);
+  if (!verdict && failure_.empty()) {
+    verdict = tryPods(from, to);
+    if (verdict) context_.ports.admission_verdicts.add(key, *verdict);
+  }
+  if (!verdict) return false;
+  const std::string why = admissionObstacle(*verdict, member, from, change);
+  if (!why.empty() && context_.ports.hook_states.begin("admission " + rollout))
+    context_.normalEvent(
+        "NotUpdatedInPlace", "Updating", {},
+        fmt::format("members need new pods for revision {}, since {}", to.name(), why));
+  return why.empty();
+}
+
+InPlace InPlaceUpdates::wayOf(const Member& member) {
+  const kubeapi::group::Spec& spec = context_.group.spec;
+  if (!member.outdated() || spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete ||
+      rollingUpdateOf(spec).pod_update_policy == kubeapi::group::PodUpdatePolicy::kRecreate ||
+      context_.ports.refused_updates.has(member.pod->meta.uid, member.target))
+    return InPlace::kNo;
+  const Revision* present = history_.find(member.revision.view());
+  const Revision* to = history_.find(member.target.view());
+  if (present == nullptr || to == nullptr) return InPlace::kNo;
+  const PodInputs from =
+      inputsOf(context_.observed, context_.names, *present, member.replica, slotOf(*member.pod));
+  const InPlaceChange change = inPlaceChange(from, *to);
+  if (!change.possible()) return InPlace::kNo;
+  const bool concerns_admission =
+      change.users_metadata || change.images || change.tolerations || change.resources;
+  if (concerns_admission && modeOf(context_.group) == GroupMode::kRunning &&
+      !isAdmittedAlike(member, from, *to, change))
+    return InPlace::kNo;
+  if (change.restarts_containers) return InPlace::kRestart;
+  return change.resources ? InPlace::kResize : InPlace::kQuiet;
+}
+
+}  // namespace stowage::statefulgroup
