@@ -43,9 +43,9 @@ std::string memberRefusal(const ShardView& shard, const Member& member,
   if (member.phase == MemberPhase::kPending || member.phase == MemberPhase::kEnded) return {};
   if (!member.available() && statefulgroup::knowsNewestTermAlone(shard, member))
     return fmt::format("only this member knows term {}; its data may be lost with the pod",
-                       member.role.term);
+                       member.agent.role.term);
   const int without = statefulgroup::availableWithout(shard, member);
-  const int floor = statefulgroup::floorFor(shard, spec);
+  const int floor = statefulgroup::minAvailableVoters(shard, spec);
   if (without >= floor) return {};
   std::string why =
       fmt::format("shard {} cannot spare it: {} voters must stay available, and only {} would",
@@ -67,19 +67,20 @@ Replacement judgeReplacement(const statefulgroup::Observed& observed, const kube
       statefulgroup::observeGroup(observed, statefulgroup::Names(group), targets, now);
   for (const ShardView& shard : view.shards) {
     for (const Member& member : shard.members) {
-      if (!member.there() || !(member.pod->meta.uid == pod.meta.uid)) continue;
+      if (!member.hasPod() || !(member.pod->meta.uid == pod.meta.uid)) continue;
       result.refusal = memberRefusal(shard, member, group.spec);
       const bool leads =
           std::any_of(group.spec.roles.begin(), group.spec.roles.end(), [&](const auto& role) {
-            return !role.name.empty() && role.name == member.role.role &&
+            return !role.name.empty() && role.name == member.agent.role.role &&
                    role.cardinality == kubeapi::group::RoleCardinality::kOne;
           });
       if (leads)
         result.remarks.push_back(
             fmt::format("it is the {} of shard {}; with switchover another member takes over first",
-                        member.role.role.view(), shard.index));
+                        member.agent.role.role.view(), shard.index));
       if (member.outdated())
-        result.remarks.push_back(fmt::format("its new pod gets revision {}", member.target.view()));
+        result.remarks.push_back(
+            fmt::format("its new pod gets revision {}", member.revisions.target.view()));
       return result;
     }
   }

@@ -60,7 +60,7 @@ std::string doingTo(const kubeapi::group::InFlight& flight, base::WallTime now) 
 
 std::string noteOf(const Member& member, base::WallTime now) {
   if (!member.other_owner.empty()) return "the pod of that name belongs to " + member.other_owner;
-  if (!member.there()) return member.wanted ? "" : "only its claims are left";
+  if (!member.hasPod()) return member.wanted ? "" : "only its claims are left";
   std::vector<std::string> parts;
   if (!member.wanted) parts.emplace_back("not wanted any more");
   if (member.replacement_asked) parts.emplace_back("a new pod was requested");
@@ -83,11 +83,11 @@ MemberReport memberReport(const Member& member, const statefulgroup::Names& name
   report.pod = names.pod(member.replica);
   report.ordinal = member.replica.ordinal;
   report.state = text(member.phase);
-  report.target = member.target.str();
-  if (member.there()) {
-    report.role = member.role.role.str();
+  report.target = member.revisions.target.str();
+  if (member.hasPod()) {
+    report.role = member.agent.role.role.str();
     report.node = member.pod->node_name.str();
-    report.revision = member.revision.str();
+    report.revision = member.revisions.pod.str();
     if (member.pod->meta.creation_time) report.age = now - *member.pod->meta.creation_time;
     const auto* ready = kubeapi::findCondition(member.pod->conditions, "Ready");
     if (ready != nullptr && ready->status != "True" && ready->last_transition_time)
@@ -105,14 +105,15 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
   report.index = shard.index;
   report.available_voters = shard.availableVoters();
   const bool sleeps = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
-  report.floor = sleeps ? 0 : statefulgroup::floorFor(shard, group.spec);
+  report.floor = sleeps ? 0 : statefulgroup::minAvailableVoters(shard, group.spec);
   if (budget.budget) report.disruptions_allowed = budget.budget->disruptions_allowed;
   for (const Member& member : shard.members) {
     report.wanted += member.wanted ? 1 : 0;
     report.available += member.available() ? 1 : 0;
     report.voters += member.wanted && member.voter ? 1 : 0;
-    report.updated += member.there() && member.revision == group.status.update_revision ? 1 : 0;
-    if (member.there() && member.operation && report.doing.empty())
+    report.updated +=
+        member.hasPod() && member.revisions.pod == group.status.update_revision ? 1 : 0;
+    if (member.hasPod() && member.operation && report.doing.empty())
       report.doing = fmt::format("{}: {}", names.pod(member.replica), doingTo(member, now));
     report.members.push_back(memberReport(member, names, now));
   }

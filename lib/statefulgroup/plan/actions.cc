@@ -23,9 +23,9 @@ ChangePod changeInPlace(const Member& member, WallTime now, bool voluntary) {
       member.in_place == InPlace::kRestart ? OperationKind::kInPlace : OperationKind::kResize;
   return {member.replica,
           member.pod,
-          member.revision,
-          member.target,
-          operationOn(member, kind, member.target, now),
+          member.revisions.pod,
+          member.revisions.target,
+          operationOn(member, kind, member.revisions.target, now),
           voluntary};
 }
 

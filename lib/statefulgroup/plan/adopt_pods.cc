@@ -21,7 +21,7 @@ bool lacksClaim(const Member& member) {
 Outcome adoptPods(PlanDraft& draft) {
   bool acted = false;
   for (const Member& member : draft.shard.members) {
-    if (!stays(member) || !member.orphan) continue;
+    if (!hasUndeletedPod(member) || !member.orphan) continue;
     draft.act(AdoptPod{member.replica, member.pod}, "the pod has no owner", ShardWork::kHealing);
     acted = true;
   }

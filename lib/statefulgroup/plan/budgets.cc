@@ -26,7 +26,8 @@ bool isRestartReserved(const Member& member) {
 // The member is not ready, and will be behind at the moment at which it is.
 bool returnsBehind(const Member& member, const Spec& spec) {
   if (!member.wanted || isReady(member)) return false;
-  const bool joins = !stays(member) || member.phase == MemberPhase::kEnded || member.behind;
+  const bool joins =
+      !hasUndeletedPod(member) || member.phase == MemberPhase::kEnded || member.agent.behind;
   return spec.health_gates.mode != kubeapi::group::GateMode::kNone ||
          (spec.membership.mode != kubeapi::group::HookMode::kNone && joins);
 }
@@ -57,7 +58,7 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
       restarts = 1;
       continue;
     }
-    behind += isReady(member) && member.behind ? 1 : 0;
+    behind += isReady(member) && member.agent.behind ? 1 : 0;
     returning += returnsBehind(member, spec) ? 1 : 0;
   }
   budget.wanted = budgetWith(spec, shard, behind, restarts);
@@ -79,7 +80,7 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
 bool selectsSome(const PodDisruptionBudget& budget, const std::vector<ShardView>& shards) {
   return std::any_of(shards.begin(), shards.end(), [&](const ShardView& shard) {
     return std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
-      return member.there() && kubeapi::matches(budget.selector, member.pod->meta.labels);
+      return member.hasPod() && kubeapi::matches(budget.selector, member.pod->meta.labels);
     });
   });
 }
@@ -87,8 +88,9 @@ bool selectsSome(const PodDisruptionBudget& budget, const std::vector<ShardView>
 }  // namespace
 
 std::optional<int> budgetForEvictions(const Spec& spec, const ShardView& shard) {
-  const auto behind = std::count_if(shard.members.begin(), shard.members.end(),
-                                    [](const Member& one) { return isReady(one) && one.behind; });
+  const auto behind =
+      std::count_if(shard.members.begin(), shard.members.end(),
+                    [](const Member& one) { return isReady(one) && one.agent.behind; });
   return budgetWith(spec, shard, static_cast<int>(behind), 0);
 }
 

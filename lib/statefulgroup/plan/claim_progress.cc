@@ -68,7 +68,7 @@ bool claimsWereRefused(const kubeapi::StatefulGroup& group) {
 }
 
 std::optional<base::Duration> untilRestart(const Member& member, const Spec& spec, WallTime now) {
-  if (!member.wanted || !member.there() || spec.expansion_policy != ExpansionPolicy::kOnline ||
+  if (!member.wanted || !member.hasPod() || spec.expansion_policy != ExpansionPolicy::kOnline ||
       spec.update_strategy.type == UpdateType::kOnDelete)
     return std::nullopt;
   for (const ObservedClaim& observed : member.claims) {

@@ -39,12 +39,12 @@ std::string creationObstacle(PlanDraft& draft, const Member& member) {
                        draft.podOf(member));
   if (!member.other_owner.empty())
     return conflictText("pod", draft.podOf(member), member.other_owner);
-  if (member.target.empty()) return draft.context.updates_off.text;
+  if (member.revisions.target.empty()) return draft.context.updates_off.text;
   // Without it there may be no quorum.
   const bool needed = draft.shard.availableVoters() < quorumOf(draft.shard.votersThere());
   if (!needed && isNewBesideUpdate(draft, member))
-    return fmt::format("another member is being updated to {}, and {} is new", member.target.view(),
-                       draft.podOf(member));
+    return fmt::format("another member is being updated to {}, and {} is new",
+                       member.revisions.target.view(), draft.podOf(member));
   for (const ObservedClaim& claim : member.claims) {
     if (std::string why = volumeObstacle(claim); !why.empty()) return why;
     if (!claim.leaving().empty() && asksPeers(draft.spec))
@@ -61,7 +61,8 @@ std::string creationObstacle(PlanDraft& draft, const Member& member) {
 }
 
 bool isJoining(const Member& member, const kubeapi::group::Spec& spec) {
-  return stays(member) && member.wanted && !member.joined && !isUnheard(member, spec);
+  return hasUndeletedPod(member) && member.wanted && !member.agent.joined &&
+         !isOutdatedAndUnanswered(member, spec);
 }
 
 // It has volumes and has not left the consensus: it need not join again.
@@ -150,7 +151,7 @@ bool hasLostQuorum(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     if (!member.voter) continue;
     const auto away = draft.unavailableFor(member);
-    const bool back_soon = !member.available() && member.there() && away < kMoment;
+    const bool back_soon = !member.available() && member.hasPod() && away < kMoment;
     if (back_soon) draft.requeueAfter(kMoment - away);
     voters += member.available() || back_soon ? 1 : 0;
   }
@@ -160,7 +161,7 @@ bool hasLostQuorum(PlanDraft& draft) {
 // The member was about to get another volume, no peer has removed it yet, and there is no quorum
 // without it: its old volume may be there again.
 bool isNeededWithOldVolume(PlanDraft& draft, const Member& member) {
-  if (!member.wanted || member.there() || draft.spec.consensus.type != ConsensusType::kQuorum)
+  if (!member.wanted || member.hasPod() || draft.spec.consensus.type != ConsensusType::kQuorum)
     return false;
   bool given_up = false;
   for (const ObservedClaim& claim : member.claims) {
@@ -185,14 +186,14 @@ bool clearMarks(PlanDraft& draft, const Member& member) {
 
 // It lost its pod while the group ran: the order in which new members start does not hold it up.
 bool lostItsPod(const PlanDraft& draft, const Member& member) {
-  return !member.next_revision.empty() && !isOmitted(member, draft.context.group) &&
-         member.unavailable_since >= awakeSince(draft.context.group, draft.context.now);
+  return !member.revisions.next.empty() && !isOmitted(member, draft.context.group) &&
+         member.history.unavailable_since >= awakeSince(draft.context.group, draft.context.now);
 }
 
 // The member is or was available. Without such a member the first one still has to bootstrap the
 // shard.
 bool hasBeenAvailable(const Member& member) {
-  const bool runs = stays(member) && member.phase != MemberPhase::kEnded &&
+  const bool runs = hasUndeletedPod(member) && member.phase != MemberPhase::kEnded &&
                     member.phase != MemberPhase::kNodeGone;
   return member.available() || (runs && member.hasServed());
 }
@@ -215,7 +216,7 @@ Outcome createMembers(PlanDraft& draft) {
       acted = true;
       continue;
     }
-    if (member.there()) {
+    if (member.hasPod()) {
       held = held || (in_order && !member.available());
       continue;
     }

@@ -17,7 +17,7 @@ int priorityOf(const Member& member, const Spec& spec) {
   if (rollingUpdateOf(spec).order == UpdateOrder::kOrdinalDescending) return 0;
   int last = 0;
   for (const auto& role : spec.roles) {
-    if (role.name == member.role.role) return role.update_priority;
+    if (role.name == member.agent.role.role) return role.update_priority;
     last = std::max(last, role.update_priority);
   }
   return last;  // a member that does not report its role may have any
@@ -30,7 +30,7 @@ bool mayBeStuck(const Member& member) {
 }
 
 bool countsFor(const Member& disrupted, const Member& other) {
-  return disrupted.behind ? other.available() : other.inSync();
+  return disrupted.agent.behind ? other.available() : other.inSync();
 }
 
 int votersFor(const ShardView& shard, const Spec& spec) {
@@ -42,11 +42,12 @@ int votersFor(const ShardView& shard, const Spec& spec) {
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const Spec& spec) {
   std::vector<const Member*> members;
   for (const Member& member : shard.members) {
-    if (member.there()) members.push_back(&member);
+    if (member.hasPod()) members.push_back(&member);
   }
   std::sort(members.begin(), members.end(), [&](const Member* a, const Member* b) {
     // Others may have to wait until it has joined.
-    if (isUnheard(*a, spec) != isUnheard(*b, spec)) return isUnheard(*a, spec);
+    if (isOutdatedAndUnanswered(*a, spec) != isOutdatedAndUnanswered(*b, spec))
+      return isOutdatedAndUnanswered(*a, spec);
     // An operation that has begun is finished first.
     if (a->operation.has_value() != b->operation.has_value()) return a->operation.has_value();
     const int left = priorityOf(*a, spec);
@@ -66,7 +67,7 @@ int availableWithout(const ShardView& shard, const Member& member) {
       }));
 }
 
-int floorFor(const ShardView& shard, const Spec& spec) {
+int minAvailableVoters(const ShardView& shard, const Spec& spec) {
   return floorOf(spec, votersFor(shard, spec));
 }
 
@@ -86,7 +87,7 @@ bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
 bool mayLeave(const ShardView& shard, const Member& member, const Spec& spec) {
   const int voters = votersFor(shard, spec);
   // Removing an unavailable member does not reduce the available voters.
-  const int available = member.behind ? shard.availableVoters() : shard.votersInSync();
+  const int available = member.agent.behind ? shard.availableVoters() : shard.votersInSync();
   const bool has_floor = !member.available() || available >= floorOf(spec, voters);
   if (!member.voter) return has_floor;
   return has_floor && availableWithout(shard, member) >= floorOf(spec, voters - 1);
@@ -100,15 +101,15 @@ bool hasBegunToLeave(const Member& member, const Spec& spec) {
 bool knowsNewestTermAlone(const ShardView& shard, const Member& member) {
   const bool alone =
       std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-        return !(other.replica == member.replica) && (other.wanted || other.there());
+        return !(other.replica == member.replica) && (other.wanted || other.hasPod());
       });
-  if (member.role.term == 0 || alone) return false;
+  if (member.agent.role.term == 0 || alone) return false;
   return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
     // Without volumes, what a terminating pod on a silent node knows may be lost with it.
     const bool hangs = isTerminating(other) && member.claims.empty() &&
                        other.node.state == ObservedNode::State::kSilent;
-    return !(other.replica == member.replica) && other.there() && !hangs &&
-           other.role.term >= member.role.term;
+    return !(other.replica == member.replica) && other.hasPod() && !hangs &&
+           other.agent.role.term >= member.agent.role.term;
   });
 }
 
@@ -119,14 +120,15 @@ bool updateInFlight(const Member& member) {
     return member.wanted && member.operation && member.operation->kind != OperationKind::kScaleIn &&
            !(member.operation->kind == OperationKind::kUpdate &&
              member.in_place == InPlace::kQuiet);
-  return !stays(member) || !member.outdated();
+  return !hasUndeletedPod(member) || !member.outdated();
 }
 
 bool isBeingChanged(const Member& member) {
   if (!member.operation || !isInPlace(member.operation->kind)) return false;
   // Also by a change before the one that is recorded, which may never have been made.
   if (member.in_place_progress.kind == InPlaceProgress::Kind::kRestarting) return true;
-  return member.operation->revision == member.revision && !(member.settled() && member.available());
+  return member.operation->revision == member.revisions.pod &&
+         !(member.settled() && member.available());
 }
 
 bool resizeFailed(const Member& member, const Spec& spec, WallTime now) {
@@ -157,7 +159,7 @@ int slotOf(const Member& member) { return member.pod ? slotOf(*member.pod).value
 std::vector<int> slotsOf(const ShardView& shard) {
   std::vector<int> slots;
   for (const Member& member : shard.members) {
-    if (member.there() && member.voter) slots.push_back(slotOf(member));
+    if (member.hasPod() && member.voter) slots.push_back(slotOf(member));
   }
   return slots;
 }

@@ -11,9 +11,10 @@
 namespace stowage::statefulgroup {
 
 // The members that have pods, in update order; the shard outlives them. First come outdated members
-// that have not joined or caught up (isUnheard()), then members with an operation. Then the lowest
-// updatePriority goes first, unless the order is OrdinalDescending. Within one priority, members
-// with claims on cordoned nodes go last. Otherwise the highest ordinal goes first.
+// that have not joined or caught up (isOutdatedAndUnanswered()), then members with an operation.
+// Then the lowest updatePriority goes first, unless the order is OrdinalDescending. Within one
+// priority, members with claims on cordoned nodes go last. Otherwise the highest ordinal goes
+// first.
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // Counts the other voters that are available and have no operation, or only a resize. This is the
@@ -21,7 +22,7 @@ std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::
 // behind, too: its update takes no copy of the data away, and may be what all of them need.
 int availableWithout(const ShardView& shard, const Member& member);
 // The shard's minAvailable: floorOf() (quorum.h) of the existing or desired voters, the larger.
-int floorFor(const ShardView& shard, const kubeapi::group::Spec& spec);
+int minAvailableVoters(const ShardView& shard, const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for a while.
 bool maySpare(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for good: it has its floor now, and the members that stay

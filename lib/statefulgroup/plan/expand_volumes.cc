@@ -68,7 +68,7 @@ ClaimChanges changeClaims(PlanDraft& draft, const Member& member, bool refused,
 Outcome expandVolumesOfUnavailable(PlanDraft& draft) {
   if (draft.spec.expansion_policy != ExpansionPolicy::kOnline) return Outcome::kNothing;
   for (const Member& member : draft.shard.members) {
-    if (!member.wanted || !member.there() || member.available()) continue;
+    if (!member.wanted || !member.hasPod() || member.available()) continue;
     for (const ObservedClaim& claim : member.claims) {
       if (isBehind(claim, draft.spec))
         draft.note(ChangeClaim{member.replica, claim.claim_template, claim.claim},

@@ -82,7 +82,7 @@ GroupPlan planRunning(const ObservedGroup& view) {
       context.updates_off = {"other shards are being updated", Wait::kForOtherShards};
     plan.shards.push_back(planShard(shard, context));
     requeueAtDeadline(view, shard, plan.shards.back());
-    if (!updating && begins(plan.shards.back())) ++in_flight;
+    if (!updating && beginsUpdate(plan.shards.back())) ++in_flight;
   }
   return plan;
 }

@@ -19,8 +19,9 @@ bool canBeAsked(const Member& member) {
 // take it: the system may choose another successor than the candidate. A terminating pod loses the
 // role in any case, so any successor will do.
 bool mustHandOver(const PlanDraft& draft, const Member& member) {
-  if (!claimsToLead(member, draft.spec) || member.deposed || !canBeAsked(member)) return false;
-  const bool handed_over = member.switchover && member.switchover->done;
+  if (!claimsToLead(member, draft.spec) || member.agent.deposed || !canBeAsked(member))
+    return false;
+  const bool handed_over = member.agent.switchover && member.agent.switchover->done;
   if (!isTerminating(member) && (!member.node.isDraining() || handed_over)) return false;
   const Member* candidate = candidateFor(draft.shard, member.replica);
   return candidate != nullptr && (isTerminating(member) || !candidate->node.isDraining());
@@ -30,8 +31,8 @@ bool mustHandOver(const PlanDraft& draft, const Member& member) {
 bool hasComeToNothing(PlanDraft& draft, const Member& member) {
   if (!claimsToLead(member, draft.spec)) return false;
   const auto timeout = std::chrono::seconds(draft.spec.switchover.timeout_seconds);
-  if (member.switchover->start <= draft.context.now - timeout) return true;
-  draft.requeueAfter(std::min(member.switchover->start, draft.context.now) + timeout -
+  if (member.agent.switchover->start <= draft.context.now - timeout) return true;
+  draft.requeueAfter(std::min(member.agent.switchover->start, draft.context.now) + timeout -
                      draft.context.now);
   return false;
 }
@@ -54,13 +55,13 @@ Outcome handOverRoles(PlanDraft& draft) {
 Outcome endSwitchovers(PlanDraft& draft) {
   const bool has_hook = draft.spec.switchover.mode != kubeapi::group::HookMode::kNone;
   for (const Member& member : draft.shard.members) {
-    if (!member.switchover) continue;
+    if (!member.agent.switchover) continue;
     const bool keep =
         has_hook && (member.node.isDraining() || member.operation || isTerminating(member));
     const bool succeeded =
         isSwitchingOver(member) && successorOf(draft.shard, member, draft.spec) != nullptr;
     const bool obsolete =
-        !keep && (member.switchover->done || !has_hook || hasComeToNothing(draft, member));
+        !keep && (member.agent.switchover->done || !has_hook || hasComeToNothing(draft, member));
     if (succeeded || obsolete)
       draft.note(EndSwitchover{member.replica, keep}, "the switchover has ended");
   }

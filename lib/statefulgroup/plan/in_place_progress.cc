@@ -36,7 +36,7 @@ bool has(const ResourceList& given, const ResourceList& wanted) {
 }
 
 // The node has not observed the last change. Nodes that do not report that are assumed to have.
-bool isUnseen(const MemberPod& pod) {
+bool isUnobservedByKubelet(const MemberPod& pod) {
   return pod.observed_generation > 0 && pod.observed_generation < pod.meta.generation;
 }
 
@@ -47,7 +47,7 @@ bool runsAsWanted(const MemberPod& pod, const ContainerMark& was) {
       return one.name.view() == was.name && one.image == was.image;
     });
   };
-  return !was.image.empty() && !isUnseen(pod) &&
+  return !was.image.empty() && !isUnobservedByKubelet(pod) &&
          (wants(pod.containers) || wants(pod.init_containers));
 }
 
@@ -65,7 +65,7 @@ InPlaceProgress resizing(const MemberPod& pod) {
   const Condition* going = kubeapi::findCondition(pod.conditions, "PodResizeInProgress");
   if (going != nullptr && going->status == "True")
     return {Kind::kResizing, "its node is changing the resources: " + reasonOf(*going)};
-  const bool unseen = isUnseen(pod);
+  const bool unseen = isUnobservedByKubelet(pod);
   for (const MemberContainer& container : pod.containers) {
     const MemberContainerStatus* status = statusOf(pod, container.name.view());
     const bool other = status != nullptr && status->has &&

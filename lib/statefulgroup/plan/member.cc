@@ -35,26 +35,26 @@ std::string runOf(const kubeapi::MemberPod& pod) {
 }
 
 bool owesAnswer(const Member& member, const Spec& spec) {
-  return (spec.membership.mode != HookMode::kNone && !member.joined) ||
-         (spec.health_gates.mode != GateMode::kNone && !member.caught_up);
+  return (spec.membership.mode != HookMode::kNone && !member.agent.joined) ||
+         (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up);
 }
 
-bool isUnheard(const Member& member, const Spec& spec) {
+bool isOutdatedAndUnanswered(const Member& member, const Spec& spec) {
   const bool disrupts = member.in_place == InPlace::kNo || member.in_place == InPlace::kRestart;
   return owesAnswer(member, spec) && member.wanted && member.outdated() && disrupts &&
          spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete;
 }
 
 std::optional<HookVerb> openHook(const Member& member, const Spec& spec) {
-  return isUnheard(member, spec) ? std::nullopt : openQuestion(member, spec);
+  return isOutdatedAndUnanswered(member, spec) ? std::nullopt : openQuestion(member, spec);
 }
 
 std::optional<HookVerb> openQuestion(const Member& member, const Spec& spec) {
   const bool runs = member.phase == MemberPhase::kStarting || member.phase == MemberPhase::kReady ||
                     member.phase == MemberPhase::kAvailable;
   if (!runs || !member.wanted) return std::nullopt;
-  if (spec.membership.mode != HookMode::kNone && !member.joined) return HookVerb::kJoin;
-  if (spec.health_gates.mode != GateMode::kNone && !member.caught_up && member.available() &&
+  if (spec.membership.mode != HookMode::kNone && !member.agent.joined) return HookVerb::kJoin;
+  if (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up && member.available() &&
       member.settled())
     return HookVerb::kPostRestart;
   return std::nullopt;

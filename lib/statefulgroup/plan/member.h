@@ -1,5 +1,6 @@
 // Member: one replica of a shard as the operator sees it: its phase, since when, and at which
-// revision. viewShards() computes all of it in one place; the rules only read it. Plain values.
+// revision. viewShards() computes all of it, and only RevisionControl::holdMembers() changes the
+// target afterwards. The rules only read it. Plain values.
 #pragma once
 
 #include <cstdint>
@@ -70,56 +71,79 @@ struct ObservedClaim {
   [[nodiscard]] bool givenUp() const;
 };
 
+// Names of ControllerRevisions; empty: none, or not known.
+struct MemberRevisions {
+  Symbol pod;
+  // That of its pod. If that was deleted: the one that it had or, for an update, was to get.
+  Symbol next;
+  Symbol target;               // that the spec wants the member to have
+  Symbol served;               // at which the member is available, or was last
+  bool target_serves = false;  // other members are available at `target`
+};
+
+// What happened to a member since it was last available. The status remembers it (unavailable.h).
+struct MemberHistory {
+  WallTime unavailable_since{};  // also across several pods; never later than now
+  bool listed = false;           // the status lists the member as unavailable
+  std::optional<WallTime> pod_gone_since;
+  int ended_pods = 0;             // in a row, the present one included
+  bool taken_for_update = false;  // the operator deleted its pod to update it
+};
+
+// What the agent in a member's pod has answered, and what follows from that in its shard.
+struct MemberAgent {
+  ObservedRole role;
+  bool role_reported =
+      false;  // to this operator; else `role` is from the pod's label, or unanswered
+  // It reports a role of cardinality One that another member has a better claim to (roles.h).
+  bool deposed = false;
+  std::optional<SwitchoverRecord> switchover;
+  bool joined = false;     // it has answered `join`
+  bool caught_up = false;  // it has answered `post-restart` for this run of the containers
+  // The member is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod
+  // may be ready: budgets, disruptions of others and Ready count the member as unavailable all the
+  // same.
+  bool behind = false;
+};
+
+// These combinations cannot occur:
+// - a phase other than kAbsent without a pod, or kAbsent with one;
+// - without a pod: anything but the defaults in `agent`, `revisions.pod` and the fields of the pod;
+// - `other_owner` together with a pod;
+// - `in_place_progress` other than settled without `operation`;
+// - `in_place` other than kNo for a member that is not outdated();
+// - Membership::kDeparted with a pod, or kChanging without one.
 struct Member {
   Replica replica;
   bool wanted = false;  // the spec wants it
   bool voter = true;
-
   MemberPhase phase = MemberPhase::kAbsent;
-  // Since when it is not available, also across several pods. Never later than now.
-  WallTime unavailable_since{};
-  Symbol revision;  // of its pod; empty: it has none
-  // Of its pod. If that was deleted: the one that it had or, for an update, was to get. Empty: not
-  // known.
-  Symbol next_revision;
-  Symbol target;  // that the spec wants it to have
-  // At which it is available, or was last; empty: it never was, or the status does not say so.
-  Symbol served_revision;
-
-  // What happened to it since it was available last; see unavailable.h.
-  bool listed = false;  // the status lists it as unavailable
-  std::optional<WallTime> pod_gone_since;
-  int ended_pods = 0;             // in a row, the present one included
-  bool taken_for_update = false;  // the operator deleted its pod to update it
-
   Membership membership = Membership::kNone;
-  kubeapi::MemberPodPtr pod;  // null: absent
-  std::string other_owner;    // "Kind/name" that owns the pod of that name; then `pod` is null
-  bool orphan = false;        // the pod has no owner: it is to be adopted
-  bool served = false;        // other members serve at `target`
-  ObservedNode node;
-  ObservedRole role;
-  bool role_reported = false;  // by the pod, just now; else `role` is what its labels say
-  // It reports a role of cardinality One that another member has a better claim to (roles.h).
-  bool deposed = false;
-  std::optional<SwitchoverRecord> switchover;
-  std::optional<Operation> operation;
-  bool joined = false;     // its agent has answered `join`
-  bool caught_up = false;  // its agent has answered `post-restart` for this run of its containers
-  // It is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod may be
-  // ready: budgets, disruptions of others and Ready count the member as unavailable all the same.
-  bool behind = false;
-  bool replacement_asked = false;  // a user asked for a new pod, by an annotation
-  InPlace in_place = InPlace::kNo;
-  InPlaceProgress in_place_progress;  // of the change in place that is recorded on the pod
+  MemberRevisions revisions;
+  MemberHistory history;
+  MemberAgent agent;
   std::vector<ObservedClaim> claims;  // one per claim template
+
+  // The name of its pod.
+  std::string other_owner;  // "Kind/name" that owns the pod of that name
   // Since when the PodDisruptionBudget takes the pod of that name for evicted; absent: it does not.
   std::optional<WallTime> evicted;
 
-  [[nodiscard]] bool outdated() const { return pod && !target.empty() && !(revision == target); }
+  // Its pod.
+  kubeapi::MemberPodPtr pod;  // null: absent
+  ObservedNode node;
+  bool orphan = false;             // the pod has no owner: it is to be adopted
+  bool replacement_asked = false;  // a user asked for a new pod, by an annotation
+  std::optional<Operation> operation;
+  InPlace in_place = InPlace::kNo;
+  InPlaceProgress in_place_progress;  // of the change in place that is recorded on the pod
+
+  [[nodiscard]] bool outdated() const {
+    return pod && !revisions.target.empty() && revisions.pod != revisions.target;
+  }
   [[nodiscard]] bool available() const { return phase == MemberPhase::kAvailable; }
-  [[nodiscard]] bool inSync() const { return available() && !behind; }
-  [[nodiscard]] bool there() const { return pod != nullptr; }
+  [[nodiscard]] bool inSync() const { return available() && !agent.behind; }
+  [[nodiscard]] bool hasPod() const { return pod != nullptr; }
   [[nodiscard]] bool settled() const {
     return in_place_progress.kind == InPlaceProgress::Kind::kSettled;
   }
@@ -130,8 +154,9 @@ struct Member {
 inline bool isTerminating(const Member& member) {
   return member.phase == MemberPhase::kTerminating;
 }
-// It has a pod that is not being deleted.
-inline bool stays(const Member& member) { return member.there() && !isTerminating(member); }
+inline bool hasUndeletedPod(const Member& member) {
+  return member.hasPod() && !isTerminating(member);
+}
 // Its pod ends in a moment. On a silent node that may take any time.
 inline bool endsSoon(const Member& member) {
   return isTerminating(member) && member.node.state != ObservedNode::State::kSilent;
@@ -141,7 +166,7 @@ inline bool hangsTerminating(const Member& member) {
 }
 // It has no pod, or one for which the scheduler has found no node.
 inline bool hasNoNode(const Member& member) {
-  return !member.there() ||
+  return !member.hasPod() ||
          (member.phase == MemberPhase::kPending && member.pod->node_name.empty());
 }
 
@@ -158,10 +183,11 @@ bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 // An outdated pod that has not joined or not caught up, although the spec asks for that. Its
 // template may have no agent, or a broken one. It is updated first, and its answers are not waited
 // for.
-bool isUnheard(const Member& member, const kubeapi::group::Spec& spec);
+bool isOutdatedAndUnanswered(const Member& member, const kubeapi::group::Spec& spec);
 // What the agent of a running member has not answered yet; nullopt: nothing.
 std::optional<HookVerb> openQuestion(const Member& member, const kubeapi::group::Spec& spec);
-// The same without isUnheard(): what has to be answered before the next member is disrupted.
+// The same without isOutdatedAndUnanswered(): what has to be answered before the next member is
+// disrupted.
 std::optional<HookVerb> openHook(const Member& member, const kubeapi::group::Spec& spec);
 
 }  // namespace stowage::statefulgroup

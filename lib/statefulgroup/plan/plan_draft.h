@@ -38,7 +38,7 @@ struct PlanDraft {
 
   [[nodiscard]] std::string podOf(const Member& member) const { return names.pod(member.replica); }
   [[nodiscard]] base::Duration unavailableFor(const Member& member) const {
-    return context.now - member.unavailable_since;
+    return context.now - member.history.unavailable_since;
   }
   template <typename Condition>
   [[nodiscard]] bool any(const Condition& condition) const {

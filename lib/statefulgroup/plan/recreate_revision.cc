@@ -29,10 +29,10 @@ bool isPlannedAt(const PlanDraft& draft, const Member& than, const Symbol& revis
 }
 
 // Another member of the shard is on its way to that revision, or stuck there.
-bool isAwaitedAt(const PlanDraft& draft, const Member& than, const Symbol& revision) {
+bool isAnotherUnavailableAt(const PlanDraft& draft, const Member& than, const Symbol& revision) {
   return isPlannedAt(draft, than, revision) || draft.any([&](const Member& other) {
     return !(other.replica == than.replica) && other.wanted && !other.available() &&
-           other.next_revision == revision;
+           other.revisions.next == revision;
   });
 }
 
@@ -41,10 +41,10 @@ bool isAwaitedAt(const PlanDraft& draft, const Member& than, const Symbol& revis
 // one at which the member was available: the member goes back there at once.
 bool failedOutOfTurn(const PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
-  const bool goes_back =
-      member.target == context.current || member.target == member.served_revision;
+  const bool goes_back = member.revisions.target == context.current ||
+                         member.revisions.target == member.revisions.served;
   return context.update_made && !goes_back && !isOnDelete(draft) &&
-         *context.update_made < member.unavailable_since;
+         *context.update_made < member.history.unavailable_since;
 }
 
 // The pod was recreated at its old revision, and has time to start.
@@ -63,33 +63,36 @@ bool isStartingAgain(PlanDraft& draft, const Member& member) {
 
 Symbol revisionOfNextPod(PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
-  const Symbol& before = member.next_revision;
+  const Symbol& before = member.revisions.next;
   if (before.empty()) {
     // The member is new, or the status does not say at which revision it served, for example
     // because it lists only some of many unavailable members.
     const bool unknown = context.group.status.unhealthy_replicas_omitted > 0;
     const bool as_others = (context.halted || unknown || isNewBesideUpdate(draft, member)) &&
                            context.has(context.current) && !isOnDelete(draft);
-    return as_others ? context.current : member.target;
+    return as_others ? context.current : member.revisions.target;
   }
-  if (!context.has(before) || !failedOutOfTurn(draft, member)) return member.target;
+  if (!context.has(before) || !failedOutOfTurn(draft, member)) return member.revisions.target;
   // The old revision of a member that the status does not list may be what made it unavailable.
   if (isOmitted(member, context.group) && context.has(context.current)) return context.current;
   // A group that was paused or hibernated in the middle of a rollout goes on where it was.
-  const bool rested = member.unavailable_since < awakeSince(context.group, context.now);
-  const bool waits = context.halted || rested || isAwaitedAt(draft, member, member.target);
-  return waits ? before : member.target;
+  const bool rested = member.history.unavailable_since < awakeSince(context.group, context.now);
+  const bool waits =
+      context.halted || rested || isAnotherUnavailableAt(draft, member, member.revisions.target);
+  return waits ? before : member.revisions.target;
 }
 
 bool isNewBesideUpdate(PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
-  if (context.halted || member.target == context.current || !context.has(context.current) ||
-      !context.update_made || isOnDelete(draft) || !member.next_revision.empty())
+  if (context.halted || member.revisions.target == context.current ||
+      !context.has(context.current) || !context.update_made || isOnDelete(draft) ||
+      !member.revisions.next.empty())
     return false;
   const auto deadline = std::chrono::seconds(rollingUpdateOf(draft.spec).progress_deadline_seconds);
   return draft.any([&](const Member& other) {
-    if (!other.wanted || other.available() || !(other.next_revision == member.target)) return false;
-    const WallTime away = other.unavailable_since;
+    if (!other.wanted || other.available() || !(other.revisions.next == member.revisions.target))
+      return false;
+    const WallTime away = other.history.unavailable_since;
     if (away < *context.update_made || context.now - away > deadline) return false;
     draft.requeueAfter(away + deadline - context.now);
     return true;
@@ -98,11 +101,11 @@ bool isNewBesideUpdate(PlanDraft& draft, const Member& member) {
 
 bool keepsRevision(PlanDraft& draft, const Member& member) {
   if (!failedOutOfTurn(draft, member)) return false;
-  if (draft.context.halted || isAwaitedAt(draft, member, member.target)) {
-    draft.waitFor(
-        fmt::format("{} stays at {} while another member is not available at {}; if that member "
-                    "waits for this one, change the template again",
-                    draft.podOf(member), member.revision.view(), member.target.view()));
+  if (draft.context.halted || isAnotherUnavailableAt(draft, member, member.revisions.target)) {
+    draft.waitFor(fmt::format(
+        "{} stays at {} while another member is not available at {}; if that member "
+        "waits for this one, change the template again",
+        draft.podOf(member), member.revisions.pod.view(), member.revisions.target.view()));
     return true;
   }
   return isStartingAgain(draft, member);

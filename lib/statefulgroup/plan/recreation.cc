@@ -11,7 +11,7 @@ namespace stowage::statefulgroup {
 bool isLost(const ObservedClaim& claim) { return claim.claim && claim.claim->phase == "Lost"; }
 
 bool isDeletedWithPod(const Member& member, const ObservedClaim& claim) {
-  return claim.terminating() && member.there() && member.phase != MemberPhase::kTerminating &&
+  return claim.terminating() && member.hasPod() && member.phase != MemberPhase::kTerminating &&
          !member.pod->node_name.empty();
 }
 

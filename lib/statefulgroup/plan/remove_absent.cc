@@ -37,7 +37,7 @@ LeaveInAbsence leaveInAbsence(const Member& member, WallTime now) {
 // others.
 Outcome removeOne(PlanDraft& draft, bool late) {
   if (draft.shard.availableVoters() == 0) return Outcome::kNothing;
-  const base::Duration patience = patienceOf(draft.spec);
+  const base::Duration patience = membershipTimeoutOf(draft.spec);
   std::vector<LeaveInAbsence> steps;
   for (const Member& member : draft.shard.members) {
     if (member.membership != Membership::kDeparted || isBeingReplaced(member, draft.spec)) continue;

@@ -34,7 +34,7 @@ base::Duration backOff(PlanDraft& draft, const Member& member) {
   constexpr base::Duration kFirst = std::chrono::seconds(1);
   constexpr base::Duration kLongest = std::chrono::minutes(1);
   constexpr int kDoublings = 6;
-  if (member.ended_pods < 2 || !member.wanted || member.replacement_asked ||
+  if (member.history.ended_pods < 2 || !member.wanted || member.replacement_asked ||
       !member.pod->meta.creation_time)
     return {};
   // Another clock may be ahead.
@@ -42,7 +42,7 @@ base::Duration backOff(PlanDraft& draft, const Member& member) {
   if (member.outdated() && draft.context.update_made && *draft.context.update_made > made)
     return {};
   const int doublings =
-      isOutOfService(member.node) ? 0 : std::min(member.ended_pods - 2, kDoublings);
+      isOutOfService(member.node) ? 0 : std::min(member.history.ended_pods - 2, kDoublings);
   const base::Duration pause = std::min<base::Duration>(kFirst * (1 << doublings), kLongest);
   return std::max<base::Duration>(made + pause - draft.context.now, base::Duration::zero());
 }
@@ -56,10 +56,10 @@ Outcome replaceEndedPods(PlanDraft& draft) {
     if (member.wanted && keepsDeletedVolume(draft, member)) continue;
     const std::string why = member.pod->reason.empty() ? "" : ": " + member.pod->reason;
     if (const auto pause = backOff(draft, member); pause > base::Duration::zero()) {
-      draft.waitFor(
-          fmt::format("{} pods of {} have ended in a row, the last as {}{}; the next one "
-                      "is created after a pause",
-                      member.ended_pods, draft.podOf(member), member.pod->phase.view(), why));
+      draft.waitFor(fmt::format(
+          "{} pods of {} have ended in a row, the last as {}{}; the next one "
+          "is created after a pause",
+          member.history.ended_pods, draft.podOf(member), member.pod->phase.view(), why));
       draft.requeueAfter(pause);
       continue;
     }
@@ -76,7 +76,7 @@ Outcome replaceFencedPods(PlanDraft& draft) {
   if (draft.spec.recovery.node_loss != NodeLoss::kReplaceWhenFenced) return Outcome::kNothing;
   bool acted = false;
   for (const Member& member : draft.shard.members) {
-    if (!stays(member) || member.node.state != ObservedNode::State::kFenced ||
+    if (!hasUndeletedPod(member) || member.node.state != ObservedNode::State::kFenced ||
         hasToLeave(draft, member))
       continue;
     const auto grace = std::chrono::seconds(draft.spec.recovery.node_loss_grace_seconds);

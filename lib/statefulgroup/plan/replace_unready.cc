@@ -21,16 +21,18 @@ namespace {
 // Updates an outdated pod that does not serve. False: the pod has to stay as it is, or another rule
 // updates it.
 bool updateUnavailable(PlanDraft& draft, const Member& member, const char* trouble) {
-  const std::string reason = fmt::format("the pod {}, and is at {} instead of {}", trouble,
-                                         member.revision.view(), member.target.view());
+  const std::string reason =
+      fmt::format("the pod {}, and is at {} instead of {}", trouble, member.revisions.pod.view(),
+                  member.revisions.target.view());
   const bool runs = member.phase != MemberPhase::kPending;
   if (rollingUpdateOf(draft.spec).pod_update_policy != PodUpdatePolicy::kInPlaceOnly) {
     if (keepsDeletedVolume(draft, member)) return false;
-    RemovePod step{member.replica, member.pod, Removal::kDelete, false, {}, runs, member.target};
+    RemovePod step{member.replica,         member.pod, Removal::kDelete, false, {}, runs,
+                   member.revisions.target};
     // The pod was being updated, and its successor has to know that as well.
     if (isBeingChanged(member))
       step.operation =
-          operationOn(member, OperationKind::kUpdate, member.target, draft.context.now);
+          operationOn(member, OperationKind::kUpdate, member.revisions.target, draft.context.now);
     draft.act(std::move(step), reason, ShardWork::kRollingOut);
     return true;
   }
@@ -74,14 +76,14 @@ int votersBefore(const PlanDraft& draft) {
   return static_cast<int>(std::count_if(
       draft.shard.members.begin(), draft.shard.members.end(), [&](const Member& member) {
         return member.voter && member.membership != Membership::kNone &&
-               (member.there() || omitted || !member.next_revision.empty());
+               (member.hasPod() || omitted || !member.revisions.next.empty());
       }));
 }
 
 // A partition holds the member at a revision at which no member of its shard has served.
-bool isHeldInVain(const PlanDraft& draft, const Member& member) {
-  return !(member.target == draft.context.update) && member.served_revision.empty() &&
-         !member.served && !member.hasServed();
+bool isHeldAtUnprovenRevision(const PlanDraft& draft, const Member& member) {
+  return !(member.revisions.target == draft.context.update) && member.revisions.served.empty() &&
+         !member.revisions.target_serves && !member.hasServed();
 }
 
 }  // namespace
@@ -121,7 +123,7 @@ Outcome replaceUnreadyPods(PlanDraft& draft) {
     if (!asked && !outdated && ((creates && needed) || !isOverdue(draft, member))) continue;
     if (knowsNewestTermAlone(draft.shard, member)) {
       draft.waitFor(fmt::format("{} is not ready, and only it knows term {}", draft.podOf(member),
-                                member.role.term));
+                                member.agent.role.term));
       continue;
     }
     if (outdated && !asked) {
@@ -131,7 +133,8 @@ Outcome replaceUnreadyPods(PlanDraft& draft) {
       continue;
     }
     if (keepsDeletedVolume(draft, member)) continue;
-    const Symbol next = !asked && isHeldInVain(draft, member) ? draft.context.current : Symbol();
+    const Symbol next =
+        !asked && isHeldAtUnprovenRevision(draft, member) ? draft.context.current : Symbol();
     draft.act(RemovePod{member.replica, member.pod, Removal::kDelete, false, {}, true, next},
               asked ? "a new pod was asked for"
                     : "the pod has not been ready for longer than memberReadyTimeoutSeconds",

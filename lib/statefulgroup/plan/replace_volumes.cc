@@ -19,7 +19,7 @@ bool isNodeGivenUp(PlanDraft& draft, const Member& member) {
   // The pod that ran there ended with its node. The present one waits since then; its member may
   // have been down long before.
   if (!member.pod) return false;
-  const auto since = std::max(member.unavailable_since,
+  const auto since = std::max(member.history.unavailable_since,
                               member.pod->meta.creation_time.value_or(draft.context.now));
   const auto away = draft.context.now - since;
   if (away >= grace) return true;
@@ -57,7 +57,7 @@ Outcome replaceVolumes(PlanDraft& draft) {
     // is: break that deadlock here. But a member that is being removed may free the node that this
     // one waits for.
     const bool suspected = step.with_hosts && !draft.any([](const Member& other) {
-      return !other.wanted && stays(other) && other.operation.has_value();
+      return !other.wanted && hasUndeletedPod(other) && other.operation.has_value();
     });
     if (!alone && (known || suspected) && postponeOthers(draft, member)) continue;
     // The lost volume may have been the last copy, or the one from which others are being copied.

@@ -12,16 +12,17 @@ using kubeapi::group::Spec;
 namespace {
 
 auto strengthOfClaim(const Member& member) {
-  return std::tuple(member.role.term, isReady(member), labelledRole(member) == member.role.role,
-                    -member.replica.ordinal);
+  return std::tuple(member.agent.role.term, isReady(member),
+                    labelledRole(member) == member.agent.role.role, -member.replica.ordinal);
 }
 
 // A leader that is cut off keeps reporting its old term. It does not get the label back when its
 // successor fails. A member that is labelled as a follower has just been elected, and may be the
 // last to learn its own term.
 bool isOutOfDate(const Member& member, const Member& other) {
-  return labelledRole(member).empty() && member.role.term != 0 && isReady(other) &&
-         other.role_reported && !other.role.role.empty() && other.role.term > member.role.term;
+  return labelledRole(member).empty() && member.agent.role.term != 0 && isReady(other) &&
+         other.agent.role_reported && !other.agent.role.role.empty() &&
+         other.agent.role.term > member.agent.role.term;
 }
 
 bool isAbleToLead(const Member& member) { return member.inSync() && member.voter; }
@@ -35,16 +36,16 @@ bool isSingleRole(const Spec& spec, const Symbol& role) {
 }
 
 Symbol labelledRole(const Member& member) {
-  const Symbol* role = member.there() ? member.pod->meta.labels.find(kRoleLabel) : nullptr;
+  const Symbol* role = member.hasPod() ? member.pod->meta.labels.find(kRoleLabel) : nullptr;
   return role == nullptr ? Symbol() : *role;
 }
 
 void judgeRoles(ShardView& shard, const Spec& spec) {
   for (Member& member : shard.members) {
     if (!claimsToLead(member, spec)) continue;
-    member.deposed =
+    member.agent.deposed =
         std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-          const bool rival = other.role.role == member.role.role &&
+          const bool rival = other.agent.role.role == member.agent.role.role &&
                              strengthOfClaim(other) > strengthOfClaim(member);
           return rival || isOutOfDate(member, other);
         });
@@ -54,8 +55,8 @@ void judgeRoles(ShardView& shard, const Spec& spec) {
 const Member* leaderOf(const ShardView& shard, const Spec& spec) {
   const Member* leader = nullptr;
   for (const Member& member : shard.members) {
-    if (!claimsToLead(member, spec) || member.deposed) continue;
-    if (leader == nullptr || member.role.term > leader->role.term) leader = &member;
+    if (!claimsToLead(member, spec) || member.agent.deposed) continue;
+    if (leader == nullptr || member.agent.role.term > leader->agent.role.term) leader = &member;
   }
   return leader;
 }
@@ -63,14 +64,15 @@ const Member* leaderOf(const ShardView& shard, const Spec& spec) {
 const Member* successorOf(const ShardView& shard, const Member& member, const Spec& spec) {
   const auto succeeds = [&](const Member& other) {
     if (claimsToLead(member, spec))
-      return other.role.role == member.role.role && other.role.term > member.role.term;
+      return other.agent.role.role == member.agent.role.role &&
+             other.agent.role.term > member.agent.role.term;
     if (!isSwitchingOver(member)) return true;
-    return other.role.role == member.switchover->role &&
-           (other.role.term == 0 || other.role.term > member.switchover->term);
+    return other.agent.role.role == member.agent.switchover->role &&
+           (other.agent.role.term == 0 || other.agent.role.term > member.agent.switchover->term);
   };
   for (const Member& other : shard.members) {
     if (other.replica == member.replica || !isReady(other)) continue;
-    if (claimsToLead(other, spec) && !other.deposed && succeeds(other)) return &other;
+    if (claimsToLead(other, spec) && !other.agent.deposed && succeeds(other)) return &other;
   }
   return nullptr;
 }
@@ -79,7 +81,7 @@ const Member* successorOf(const ShardView& shard, const Member& member, const Sp
 std::vector<const Member*> peersOf(const ShardView& shard, Replica replica) {
   std::vector<const Member*> peers;
   for (const Member& member : shard.members) {
-    if (member.there() && !(member.replica == replica)) peers.push_back(&member);
+    if (member.hasPod() && !(member.replica == replica)) peers.push_back(&member);
   }
   const auto drawbacks = [](const Member* member) {
     return std::tuple(!isAbleToLead(*member), member->node.state != ObservedNode::State::kReady,

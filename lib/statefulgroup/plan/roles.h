@@ -12,13 +12,13 @@ namespace stowage::statefulgroup {
 bool isSingleRole(const kubeapi::group::Spec& spec, const Symbol& role);
 // The member reports such a role, rightly or not.
 inline bool claimsToLead(const Member& member, const kubeapi::group::Spec& spec) {
-  return member.there() && isSingleRole(spec, member.role.role);
+  return member.hasPod() && isSingleRole(spec, member.agent.role.role);
 }
 // The role on the label of its pod; empty: none.
 Symbol labelledRole(const Member& member);
 
-// Sets Member::deposed. Of the members that report one role, the highest term wins, then a ready
-// pod, then the one that has the label.
+// Sets MemberAgent::deposed. Of the members that report one role, the highest term wins, then a
+// ready pod, then the one that has the label.
 void judgeRoles(ShardView& shard, const kubeapi::group::Spec& spec);
 
 // The member with a role of cardinality One; of several roles, the one with the highest term.
@@ -26,7 +26,7 @@ const Member* leaderOf(const ShardView& shard, const kubeapi::group::Spec& spec)
 
 // The member was asked to switch over, and no other member has reported its role since.
 inline bool isSwitchingOver(const Member& member) {
-  return member.switchover && !member.switchover->done;
+  return member.agent.switchover && !member.agent.switchover->done;
 }
 
 // The ready member that has taken over from `member`, which claims to lead or is switching over.

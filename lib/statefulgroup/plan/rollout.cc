@@ -19,7 +19,7 @@ namespace {
 bool isOfAny(const Symbol& revision, const ObservedGroup& view) {
   return std::any_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
     return std::any_of(shard.members.begin(), shard.members.end(),
-                       [&](const Member& member) { return member.revision == revision; });
+                       [&](const Member& member) { return member.revisions.pod == revision; });
   });
 }
 
@@ -32,11 +32,12 @@ std::optional<WallTime> wantedSince(const kubeapi::ControllerRevision& revision)
 
 // Of a member without a pod: since when the operator could have created the next one.
 std::optional<WallTime> creationDueSince(const Member& member, const ObservedGroup& view) {
-  const bool updates = member.other_owner.empty() && member.target == view.targets.update &&
-                       !view.at_rest && !wasAwayBefore(member, view);
+  const bool updates = member.other_owner.empty() &&
+                       member.revisions.target == view.targets.update && !view.at_rest &&
+                       !wasUnavailableBeforeRollout(member, view);
   if (!updates) return std::nullopt;
   return std::max(
-      {member.pod_gone_since.value_or(view.now), awakeSince(*view.observed.group, view.now),
+      {member.history.pod_gone_since.value_or(view.now), awakeSince(*view.observed.group, view.now),
        view.observed.operated_since.value_or(WallTime{}), view.update_made.value_or(WallTime{})});
 }
 
@@ -45,7 +46,7 @@ std::optional<WallTime> creationDueSince(const Member& member, const ObservedGro
 std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup& view) {
   const kubeapi::StatefulGroup& group = *view.observed.group;
   if (!member.wanted || member.outdated()) return std::nullopt;
-  if (!member.there()) return creationDueSince(member, view);
+  if (!member.hasPod()) return creationDueSince(member, view);
   // The time that the old pod takes to stop does not count.
   if (isTerminating(member)) return std::nullopt;
   if (isBeingChanged(member)) {
@@ -55,8 +56,8 @@ std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup&
     if (gives_up && member.in_place_progress.isResize()) return std::nullopt;
     return member.operation->start;
   }
-  if (member.available() || !(member.target == view.targets.update) || view.at_rest ||
-      wasAwayBefore(member, view))
+  if (member.available() || !(member.revisions.target == view.targets.update) || view.at_rest ||
+      wasUnavailableBeforeRollout(member, view))
     return std::nullopt;
   const auto made = member.pod->meta.creation_time;
   if (!made) return made;
@@ -64,10 +65,10 @@ std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup&
   const WallTime wanted = view.update_made.value_or(WallTime{});
   if (!member.hasServed()) {
     // Pods that end one after another count as one try.
-    const bool again = member.pod_gone_since && member.ended_pods > 0;
-    return std::max(again ? std::min(*made, *member.pod_gone_since) : *made, wanted);
+    const bool again = member.history.pod_gone_since && member.history.ended_pods > 0;
+    return std::max(again ? std::min(*made, *member.history.pod_gone_since) : *made, wanted);
   }
-  return std::max({*made, member.unavailable_since, awakeSince(group, view.now), wanted});
+  return std::max({*made, member.history.unavailable_since, awakeSince(group, view.now), wanted});
 }
 
 }  // namespace
@@ -81,26 +82,26 @@ int servedInRollout(const ObservedGroup& view) {
     most = std::max(
         most, std::count_if(shard.members.begin(), shard.members.end(), [&](const Member& member) {
           return member.wanted && member.voter &&
-                 (member.available() || member.unavailable_since >= since);
+                 (member.available() || member.history.unavailable_since >= since);
         }));
   }
   return static_cast<int>(most);
 }
 
-bool wasAwayBefore(const Member& member, const ObservedGroup& view) {
+bool wasUnavailableBeforeRollout(const Member& member, const ObservedGroup& view) {
   if (!view.rollout_began || member.available()) return false;
   // When all members were unavailable, the update is what has to bring them back. One that finds no
   // node while others serve is no such case.
   const int serving = hasNoNode(member) ? 1 : servingVoters(view.observed.group->spec);
   if (view.served < serving) return false;
-  if (member.unavailable_since < *view.rollout_began) return true;
+  if (member.history.unavailable_since < *view.rollout_began) return true;
   // A member that an update removed always counts against the rollout, even if the target revision
   // has changed since.
-  if (member.taken_for_update || isBeingChanged(member)) return false;
+  if (member.history.taken_for_update || isBeingChanged(member)) return false;
   // For any other member it is enough to have been unavailable before the present revision was
   // wanted. Going back to the last good revision is no update that could fail.
-  return member.target == view.targets.current ||
-         (view.update_made && member.unavailable_since < *view.update_made);
+  return member.revisions.target == view.targets.current ||
+         (view.update_made && member.history.unavailable_since < *view.update_made);
 }
 
 std::optional<WallTime> rolloutBegan(const ObservedGroup& view) {
@@ -140,7 +141,7 @@ bool isUpdating(const ShardView& shard, const ObservedGroup& view) {
   return std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
     const bool moves =
         updateInFlight(member) || openHook(member, view.observed.group->spec).has_value();
-    return moves && !wasAwayBefore(member, view);
+    return moves && !wasUnavailableBeforeRollout(member, view);
   });
 }
 

@@ -25,7 +25,7 @@ std::optional<WallTime> rolloutBegan(const ObservedGroup& view);
 int servedInRollout(const ObservedGroup& view);
 
 // The member was unavailable before the rollout: it lacks a volume or a node, and not the update.
-bool wasAwayBefore(const Member& member, const ObservedGroup& view);
+bool wasUnavailableBeforeRollout(const Member& member, const ObservedGroup& view);
 
 // A member of the shard is between the deletion of its pod and being available again at its target.
 // Not one that was unavailable before the rollout for another reason.

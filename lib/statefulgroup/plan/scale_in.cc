@@ -31,7 +31,8 @@ const Member* nextToLeave(const PlanDraft& draft) {
   };
   const Member* next = nullptr;
   for (const Member& member : draft.shard.members) {
-    if (!stays(member) || (member.wanted && !hasBegunToLeave(member, draft.spec))) continue;
+    if (!hasUndeletedPod(member) || (member.wanted && !hasBegunToLeave(member, draft.spec)))
+      continue;
     if (next == nullptr || rank(member) < rank(*next)) next = &member;
   }
   return next;
@@ -61,8 +62,8 @@ bool isLastSpare(const PlanDraft& draft, const Member& member) {
       hasBegunToLeave(member, draft.spec))
     return false;
   const bool stuck = draft.any([&](const Member& other) {
-    const auto since = other.there() ? std::nullopt : leavesSince(other, draft.spec);
-    return since && draft.context.now - *since >= patienceOf(draft.spec);
+    const auto since = other.hasPod() ? std::nullopt : leavesSince(other, draft.spec);
+    return since && draft.context.now - *since >= membershipTimeoutOf(draft.spec);
   });
   return stuck && availableWithout(draft.shard, member) - 1 <
                       floorOf(draft.spec, draft.shard.votersKnown() - 1);
@@ -79,12 +80,12 @@ bool cannotBeCreated(PlanDraft& draft, const Member& member) {
 
 }  // namespace
 
-base::Duration patienceOf(const kubeapi::group::Spec& spec) {
+base::Duration membershipTimeoutOf(const kubeapi::group::Spec& spec) {
   return std::chrono::seconds(std::max(spec.membership.timeout_seconds, 1));
 }
 
 std::optional<WallTime> leavesSince(const Member& member, const kubeapi::group::Spec& spec) {
-  if (stays(member))
+  if (hasUndeletedPod(member))
     return hasBegunToLeave(member, spec) ? std::optional(member.operation->start) : std::nullopt;
   if (member.membership != Membership::kDeparted) return std::nullopt;
   for (const ObservedClaim& claim : member.claims) {
@@ -139,7 +140,7 @@ Outcome deleteClaims(PlanDraft& draft) {
     return Outcome::kNothing;
   bool acted = false;
   for (const Member& member : draft.shard.members) {
-    if (member.wanted || member.there() || member.membership == Membership::kDeparted ||
+    if (member.wanted || member.hasPod() || member.membership == Membership::kDeparted ||
         !member.other_owner.empty())
       continue;
     for (const ObservedClaim& claim : member.claims) {

@@ -9,7 +9,7 @@
 namespace stowage::statefulgroup {
 
 // membership.timeoutSeconds: other work goes on after it.
-base::Duration patienceOf(const kubeapi::group::Spec& spec);
+base::Duration membershipTimeoutOf(const kubeapi::group::Spec& spec);
 
 // Since when agents have been asked to remove the member; nullopt: they have not.
 std::optional<WallTime> leavesSince(const Member& member, const kubeapi::group::Spec& spec);

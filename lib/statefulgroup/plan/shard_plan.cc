@@ -85,7 +85,7 @@ ShardPlan planShard(const ShardView& shard, const ShardContext& context) {
   return std::move(draft.plan);
 }
 
-bool begins(const ShardPlan& plan) {
+bool beginsUpdate(const ShardPlan& plan) {
   return plan.work == ShardWork::kRollingOut && takesAway(plan);
 }
 

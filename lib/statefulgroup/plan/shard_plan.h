@@ -70,6 +70,6 @@ struct ShardPlan {
 ShardPlan planShard(const ShardView& shard, const ShardContext& context);
 
 // The plan deletes a pod or restarts its containers, so that the member gets another revision.
-bool begins(const ShardPlan& plan);
+bool beginsUpdate(const ShardPlan& plan);
 
 }  // namespace stowage::statefulgroup

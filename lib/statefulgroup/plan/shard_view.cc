@@ -47,7 +47,7 @@ ObservedRole writtenRole(const kubeapi::ObjectMeta& meta) {
 }
 
 bool isAnnotated(const Member& member, std::string_view key) {
-  return member.there() && member.pod->meta.annotations.find(key) != nullptr;
+  return member.hasPod() && member.pod->meta.annotations.find(key) != nullptr;
 }
 
 bool hasCaughtUp(const MemberPod& pod) {
@@ -58,18 +58,20 @@ bool hasCaughtUp(const MemberPod& pod) {
 
 // The agent in its pod has answered some call.
 bool hasAnswered(const Member& member) {
-  return member.role_reported || member.joined || isAnnotated(member, kCaughtUpAnnotation) ||
-         isAnnotated(member, kCaughtUpRunAnnotation) || isAnnotated(member, kTermAnnotation);
+  return member.agent.role_reported || member.agent.joined ||
+         isAnnotated(member, kCaughtUpAnnotation) || isAnnotated(member, kCaughtUpRunAnnotation) ||
+         isAnnotated(member, kTermAnnotation);
 }
 
 // A pod from before the hooks were added has no agent, and serves as well as it ever will.
 void findMembersBehind(ShardView& shard, const Spec& spec) {
   for (Member& member : shard.members) {
-    if (!member.wanted || !member.there() || !owesAnswer(member, spec)) continue;
-    member.behind = !member.outdated() ||
-                    std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& any) {
-                      return any.revision == member.revision && hasAnswered(any);
-                    });
+    if (!member.wanted || !member.hasPod() || !owesAnswer(member, spec)) continue;
+    member.agent.behind =
+        !member.outdated() ||
+        std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& any) {
+          return any.revisions.pod == member.revisions.pod && hasAnswered(any);
+        });
   }
 }
 
@@ -81,7 +83,7 @@ bool observes(const Spec& spec, const Symbol& role) {
 
 // The pod of the member is gone, and its claims do not say that it has left the consensus.
 bool hasDeparted(const Member& member, const Spec& spec) {
-  if (!asksPeers(spec) || member.there() || !member.other_owner.empty()) return false;
+  if (!asksPeers(spec) || member.hasPod() || !member.other_owner.empty()) return false;
   return std::any_of(member.claims.begin(), member.claims.end(), [&](const ObservedClaim& claim) {
     return claim.claim && (member.wanted ? !claim.leaving().empty()
                                          : !claim.quarantined() || !claim.leaving().empty());
@@ -90,21 +92,21 @@ bool hasDeparted(const Member& member, const Spec& spec) {
 
 // The member exists, and has yet to join as its template asks, or was leaving and is wanted again.
 bool isChangingMembership(const Member& member, const Spec& spec) {
-  if (spec.membership.mode == HookMode::kNone || !member.wanted || !member.there()) return false;
+  if (spec.membership.mode == HookMode::kNone || !member.wanted || !member.hasPod()) return false;
   const bool leaves = member.operation && member.operation->kind == OperationKind::kScaleIn;
-  return leaves || (!member.joined && !member.outdated());
+  return leaves || (!member.agent.joined && !member.outdated());
 }
 
 // `wanted`: the shard has wanted members; else no member has to leave it.
 Membership membershipOf(const Member& member, const Spec& spec, bool wanted) {
   if (isChangingMembership(member, spec)) return Membership::kChanging;
-  if (member.there()) return Membership::kMember;
+  if (member.hasPod()) return Membership::kMember;
   if (wanted && hasDeparted(member, spec)) return Membership::kDeparted;
   if (!member.wanted || !member.other_owner.empty()) return Membership::kNone;
   // Without volumes only the status remembers that the member has existed.
   const bool known =
       spec.claim_templates.empty()
-          ? !member.next_revision.empty()
+          ? !member.revisions.next.empty()
           : std::any_of(member.claims.begin(), member.claims.end(), [](const auto& claim) {
               return claim.claim && !claim.terminating() && !claim.quarantined();
             });
@@ -202,7 +204,7 @@ class ShardObserver {
       member.replica = {index, ordinal};
       fill(member);
       member.membership = membershipOf(member, spec_, !wanted.empty());
-      member.served = isServed(member.target, member);
+      member.revisions.target_serves = isServed(member.revisions.target, member);
       if (in_place_of_) member.in_place = in_place_of_(member);
       view.members.push_back(std::move(member));
     }
@@ -213,7 +215,7 @@ class ShardObserver {
 
   void fill(Member& member) {
     const Symbol pod(names_.pod(member.replica));
-    member.target = targetOf(spec_, targets_, member.replica);
+    member.revisions.target = targetOf(spec_, targets_, member.replica);
     if (const auto budget = budgets_.find(Symbol(names_.budget(member.replica.shard)));
         budget != budgets_.end()) {
       if (const auto* evicted = kubeapi::findDisrupted(*budget->second, pod))
@@ -229,7 +231,7 @@ class ShardObserver {
     }
     if (member.pod != nullptr) fillFromPod(member, *member.pod);
     unavailable_.recall(member, pod);
-    if (member.target != targets_.update ||
+    if (member.revisions.target != targets_.update ||
         (targets_.current.empty() && isHeld(spec_, member.replica)))
       keepRevision(member);
   }
@@ -239,7 +241,7 @@ class ShardObserver {
   [[nodiscard]] bool isServed(const Symbol& revision, const Member& member) const {
     const auto served = served_.find(revision);
     return served != served_.end() &&
-           (served->second.contains(member.replica.shard) || !member.taken_for_update);
+           (served->second.contains(member.replica.shard) || !member.history.taken_for_update);
   }
 
   // The pod has time to start.
@@ -253,52 +255,52 @@ class ShardObserver {
   // status does not say that keeps the revision of its pod, if that may serve. In a group that was
   // never whole there may be nothing to keep.
   void keepRevision(Member& member) const {
-    const bool remembered = !member.available() && !member.served_revision.empty();
-    const Symbol& at = remembered ? member.served_revision : member.next_revision;
-    const bool serves = remembered || !member.there() || isServed(at, member) ||
+    const bool remembered = !member.available() && !member.revisions.served.empty();
+    const Symbol& at = remembered ? member.revisions.served : member.revisions.next;
+    const bool serves = remembered || !member.hasPod() || isServed(at, member) ||
                         (isNew(*member.pod) && !targets_.current.empty()) || member.hasServed();
     const bool exists =
         std::any_of(observed_.revisions.begin(), observed_.revisions.end(),
                     [&](const auto& revision) { return revision->meta.name == at; });
-    if (serves && exists && !(at == targets_.update)) member.target = at;
+    if (serves && exists && !(at == targets_.update)) member.revisions.target = at;
   }
 
   void fillRole(Member& member, const MemberPod& pod) const {
-    member.role = writtenRole(pod.meta);
+    member.agent.role = writtenRole(pod.meta);
     if (const Symbol* record = pod.meta.annotations.find(kSwitchoverAnnotation))
-      member.switchover = decodeSwitchover(record->view());
+      member.agent.switchover = decodeSwitchover(record->view());
     const auto found = observed_.roles.find(pod.meta.uid);
     if (found == observed_.roles.end()) return;
     const ObservedRole& probed = found->second;
     // A pod from before the probe was added has no agent. Its label is the user's.
     if (probed.unanswered && member.outdated() && !hasAnswered(member)) return;
-    member.role = {probed.role, probed.term != 0 ? probed.term : member.role.term,
-                   probed.unanswered};
-    member.role_reported = !probed.unanswered;
+    member.agent.role = {probed.role, probed.term != 0 ? probed.term : member.agent.role.term,
+                         probed.unanswered};
+    member.agent.role_reported = !probed.unanswered;
   }
 
   void fillFromPod(Member& member, const MemberPod& pod) {
     member.phase = phaseOf(pod, spec_, now_);
     member.orphan = controllerOf(pod.meta) == nullptr;
-    member.revision = labelOf(pod.meta, kRevisionLabel);
+    member.revisions.pod = labelOf(pod.meta, kRevisionLabel);
     if (const auto node = observed_.nodes.find(pod.node_name); node != observed_.nodes.end())
       member.node = node->second;
     // The conditions of the pod are what its node reported last, until the pod garbage collector
     // ends it.
     if (isReady(member) && member.node.state == ObservedNode::State::kGone)
       member.phase = MemberPhase::kNodeGone;
-    member.joined = pod.meta.annotations.find(kJoinedAnnotation) != nullptr;
-    member.caught_up = hasCaughtUp(pod);
+    member.agent.joined = pod.meta.annotations.find(kJoinedAnnotation) != nullptr;
+    member.agent.caught_up = hasCaughtUp(pod);
     fillRole(member, pod);
     member.replacement_asked = pod.meta.annotations.find(kReplaceAnnotation) != nullptr;
-    if (observes(spec_, member.role.role)) member.voter = false;
+    if (observes(spec_, member.agent.role.role)) member.voter = false;
     if (const Symbol* record = pod.meta.annotations.find(kOperationAnnotation))
       member.operation = decodeOperation(record->view());
     if (!member.operation) return;
     InPlaceProgress progress =
         inPlaceProgressOf(pod, *member.operation, spec_.min_ready_seconds, now_);
     // A change that is only recorded has begun nothing; one before it may still restart containers.
-    if (member.operation->revision == member.revision ||
+    if (member.operation->revision == member.revisions.pod ||
         progress.kind == InPlaceProgress::Kind::kRestarting)
       member.in_place_progress = std::move(progress);
   }
@@ -344,12 +346,12 @@ int ShardView::votersKnown() const {
 }
 
 int ShardView::countPods() const {
-  return countMembers(*this, [](const Member& member) { return member.there(); });
+  return countMembers(*this, [](const Member& member) { return member.hasPod(); });
 }
 
 int ShardView::votersThere() const {
   return countMembers(*this, [](const Member& member) {
-    return member.voter && (member.there() || member.membership == Membership::kDeparted);
+    return member.voter && (member.hasPod() || member.membership == Membership::kDeparted);
   });
 }
 
@@ -364,7 +366,7 @@ int ShardView::votersInSync() const {
 
 bool ShardView::available() const {
   return std::all_of(members.begin(), members.end(), [](const Member& member) {
-    return member.wanted ? member.inSync() && member.settled() : !member.there();
+    return member.wanted ? member.inSync() && member.settled() : !member.hasPod();
   });
 }
 

@@ -31,7 +31,7 @@ SpreadFinding judge(const ShardView& shard, const FailureDomain& domain, int lim
   std::map<Symbol, int> counts;
   SpreadFinding finding;
   for (const Member& member : shard.members) {
-    if (!member.there() || !member.voter || member.pod->node_name.empty()) continue;
+    if (!member.hasPod() || !member.voter || member.pod->node_name.empty()) continue;
     const Symbol* value = member.node.labels.find(domain.topology_key);
     if (value == nullptr) {
       finding = {SpreadFinding::Kind::kUnknown,

@@ -17,7 +17,7 @@ namespace {
 int stageOf(const Member& member, const kubeapi::StatefulGroup& group) {
   if (group.spec.termination_order == TerminationOrder::kUnordered) return 0;
   for (const auto& role : group.spec.roles) {
-    if (!(role.name == member.role.role)) continue;
+    if (!(role.name == member.agent.role.role)) continue;
     if (role.cardinality == RoleCardinality::kOne) return 2;
     return role.quorum == RoleQuorum::kObserves ? 0 : 1;
   }
@@ -36,7 +36,7 @@ ShardPlan planStop(const ShardView& shard, const kubeapi::StatefulGroup& group) 
   int stage = 3;
   const Member* kept = nullptr;
   for (const Member& member : shard.members) {
-    if (!member.there()) continue;
+    if (!member.hasPod()) continue;
     if (keepsPod(member, group)) {
       kept = &member;
     } else if (!hangsTerminating(member)) {
@@ -44,7 +44,7 @@ ShardPlan planStop(const ShardView& shard, const kubeapi::StatefulGroup& group) 
     }
   }
   for (const Member& member : shard.members) {
-    if (!member.there() || keepsPod(member, group) || stageOf(member, group) != stage) continue;
+    if (!member.hasPod() || keepsPod(member, group) || stageOf(member, group) != stage) continue;
     plan.waits_for = fmt::format("{} is stopping", member.pod->meta.name.view());
     if (member.phase == MemberPhase::kTerminating) continue;
     plan.actions.push_back(

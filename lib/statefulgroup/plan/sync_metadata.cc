@@ -26,12 +26,12 @@ bool isPending(const PlanDraft& draft, const Member& member) {
     return !member.wanted && operation.kind == OperationKind::kScaleIn;
   const bool recreated = member.outdated() || member.replacement_asked ||
                          !whyRecreated(member, draft.spec, draft.context.now).empty();
-  return recreated && (operation.revision == member.target ||
-                       (member.replacement_asked && operation.revision == member.revision));
+  return recreated && (operation.revision == member.revisions.target ||
+                       (member.replacement_asked && operation.revision == member.revisions.pod));
 }
 
 // The rollout has halted before the containers were changed: the record only raises the budget.
-bool isPutOff(const PlanDraft& draft, const Member& member) {
+bool isStoppedByHalt(const PlanDraft& draft, const Member& member) {
   return draft.context.halted && member.operation->kind == OperationKind::kInPlace &&
          member.operation->was.empty() && !isBeingChanged(member);
 }
@@ -55,7 +55,7 @@ Outcome compactVoterSlots(PlanDraft& draft) {
   std::vector<const Member*> voters;
   std::vector<int> slots;
   for (const Member& member : draft.shard.members) {
-    if (!member.wanted || !member.voter || !stays(member)) continue;
+    if (!member.wanted || !member.voter || !hasUndeletedPod(member)) continue;
     voters.push_back(&member);
     slots.push_back(slotOf(member));
   }
@@ -68,8 +68,8 @@ Outcome compactVoterSlots(PlanDraft& draft) {
 
 Outcome clearOperations(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
-    if (!member.operation || !stays(member)) continue;
-    if (!isPending(draft, member) || isPutOff(draft, member) || isBlocked(draft, member))
+    if (!member.operation || !hasUndeletedPod(member)) continue;
+    if (!isPending(draft, member) || isStoppedByHalt(draft, member) || isBlocked(draft, member))
       draft.note(ClearOperation{member.replica, member.pod},
                  "the operation is at its end, or not wanted any more");
   }
@@ -86,13 +86,20 @@ Outcome updateMetadata(PlanDraft& draft) {
   if (draft.context.halted || refused) return Outcome::kNothing;
   const bool can_wait = !draft.isIdle();
   for (const Member& member : draft.shard.members) {
-    if (member.in_place != InPlace::kQuiet || !member.wanted || !stays(member) || member.operation)
+    if (member.in_place != InPlace::kQuiet || !member.wanted || !hasUndeletedPod(member) ||
+        member.operation)
       continue;
-    draft.act(
-        ChangePod{
-            member.replica, member.pod, member.revision, member.target, {}, false, false, can_wait},
-        fmt::format("update in place from {} to {}", member.revision.view(), member.target.view()),
-        ShardWork::kRollingOut);
+    draft.act(ChangePod{member.replica,
+                        member.pod,
+                        member.revisions.pod,
+                        member.revisions.target,
+                        {},
+                        false,
+                        false,
+                        can_wait},
+              fmt::format("update in place from {} to {}", member.revisions.pod.view(),
+                          member.revisions.target.view()),
+              ShardWork::kRollingOut);
   }
   return Outcome::kNothing;
 }
@@ -100,7 +107,7 @@ Outcome updateMetadata(PlanDraft& draft) {
 // The member was to leave, and is wanted again before any agent was asked.
 Outcome keepClaims(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
-    if (!member.wanted || !stays(member) || hasBegunToLeave(member, draft.spec)) continue;
+    if (!member.wanted || !hasUndeletedPod(member) || hasBegunToLeave(member, draft.spec)) continue;
     for (const ObservedClaim& claim : member.claims) {
       if (claim.quarantined())
         draft.note(QuarantineClaim{member.replica, claim.claim, {}}, "its member stays");
@@ -112,7 +119,7 @@ Outcome keepClaims(PlanDraft& draft) {
 Outcome setClaimMetadata(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     for (const ObservedClaim& claim : member.claims) {
-      if (!member.wanted || !member.there() || !claim.claim || claim.terminating()) continue;
+      if (!member.wanted || !member.hasPod() || !claim.claim || claim.terminating()) continue;
       if (auto patch = claimMetadataPatch(*claimTemplate(draft.spec, claim.claim_template),
                                           claim.claim->meta))
         draft.note(SetClaimMetadata{member.replica, claim.claim, *std::move(patch)},
@@ -124,7 +131,7 @@ Outcome setClaimMetadata(PlanDraft& draft) {
 
 Outcome setCounts(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
-    if (!member.wanted || !stays(member) || member.phase == MemberPhase::kEnded) continue;
+    if (!member.wanted || !hasUndeletedPod(member) || member.phase == MemberPhase::kEnded) continue;
     if (!hasAnnotation(member, kShardsAnnotation, draft.spec.shards) ||
         !hasAnnotation(member, kReplicasAnnotation, draft.spec.replicas))
       draft.note(SetCounts{member.replica, member.pod}, "the group was scaled");
@@ -138,9 +145,11 @@ Outcome setRoles(PlanDraft& draft) {
   using Effect = SetRole::Effect;
   const bool probes = draft.spec.role_probe.source == kubeapi::group::RoleSource::kHttp;
   for (const Member& member : draft.shard.members) {
-    if (!member.role_reported && !member.role.unanswered && !(probes && member.deposed)) continue;
-    SetRole step{member.replica, member.pod, member.role};
-    if (member.deposed) step.role.role = {};
+    if (!member.agent.role_reported && !member.agent.role.unanswered &&
+        !(probes && member.agent.deposed))
+      continue;
+    SetRole step{member.replica, member.pod, member.agent.role};
+    if (member.agent.deposed) step.role.role = {};
     const Symbol labelled = labelledRole(member);
     const Symbol* term = member.pod->meta.annotations.find(kTermAnnotation);
     if (labelled != step.role.role) {
@@ -151,11 +160,11 @@ Outcome setRoles(PlanDraft& draft) {
       } else if (isSingleRole(draft.spec, step.role.role)) {
         step.effect = Effect::kGains;
       }
-    } else if (!member.role_reported ||
-               (term != nullptr && term->view() == std::to_string(member.role.term))) {
+    } else if (!member.agent.role_reported ||
+               (term != nullptr && term->view() == std::to_string(member.agent.role.term))) {
       continue;
     }
-    if (stays(member) || step.effect == Effect::kLoses)
+    if (hasUndeletedPod(member) || step.effect == Effect::kLoses)
       draft.note(std::move(step), "its role has changed");
   }
   return Outcome::kNothing;
@@ -168,7 +177,7 @@ Outcome askAgents(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     const auto verb = disrupts ? openHook(member, draft.spec) : openQuestion(member, draft.spec);
     if (verb) draft.note(AskMember{member.replica, member.pod, *verb}, "it has started");
-    if (member.caught_up && stays(member) && !disrupts &&
+    if (member.agent.caught_up && hasUndeletedPod(member) && !disrupts &&
         member.pod->meta.annotations.find(kCaughtUpRunAnnotation) == nullptr)
       draft.note(SetCaughtUpRun{member.replica, member.pod}, "it has caught up before");
   }

@@ -45,13 +45,13 @@ UnavailableMembers::UnavailableMembers(const kubeapi::StatefulGroup& group, Wall
 void UnavailableMembers::recall(Member& member, const Symbol& pod) const {
   const auto found = known_.find(pod);
   const Known* known = found == known_.end() ? nullptr : found->second;
-  member.listed = known != nullptr;
-  member.unavailable_since = since(member, known);
-  member.served_revision = servedRevision(member);
-  member.next_revision = nextRevision(member, known);
-  member.pod_gone_since = podGoneSince(member, known);
-  member.ended_pods = endedPods(member, known);
-  member.taken_for_update = isUpdate(member.operation) || !takenFor(member).empty();
+  member.history.listed = known != nullptr;
+  member.history.unavailable_since = since(member, known);
+  member.revisions.served = servedRevision(member);
+  member.revisions.next = nextRevision(member, known);
+  member.history.pod_gone_since = podGoneSince(member, known);
+  member.history.ended_pods = endedPods(member, known);
+  member.history.taken_for_update = isUpdate(member.operation) || !takenFor(member).empty();
 }
 
 WallTime UnavailableMembers::since(const Member& member, const Known* known) const {
@@ -72,7 +72,7 @@ Symbol UnavailableMembers::takenFor(const Member& member) const {
 }
 
 Symbol UnavailableMembers::servedRevision(const Member& member) const {
-  if (member.available() && member.settled()) return member.revision;
+  if (member.available() && member.settled()) return member.revisions.pod;
   for (const auto& [revision, replicas] : served_) {
     if (replicas.contains(member.replica)) return revision;
   }
@@ -80,12 +80,12 @@ Symbol UnavailableMembers::servedRevision(const Member& member) const {
 }
 
 Symbol UnavailableMembers::nextRevision(const Member& member, const Known* known) const {
-  if (stays(member)) return member.revision;
+  if (hasUndeletedPod(member)) return member.revisions.pod;
   if (isUpdate(member.operation)) return member.operation->revision;
   if (known != nullptr) return known->revision;
-  if (member.there()) return member.revision;
+  if (member.hasPod()) return member.revisions.pod;
   const Symbol taken = takenFor(member);
-  return taken.empty() ? member.served_revision : taken;
+  return taken.empty() ? member.revisions.served : taken;
 }
 
 // Of an unavailable member: since when the pod that it had before is gone. Its next pod has had no
@@ -94,7 +94,7 @@ Symbol UnavailableMembers::nextRevision(const Member& member, const Known* known
 std::optional<WallTime> UnavailableMembers::podGoneSince(const Member& member,
                                                          const Known* known) const {
   const auto before = known == nullptr ? std::nullopt : known->pod_gone_since;
-  if (member.there()) return before;
+  if (member.hasPod()) return before;
   // An earlier operator wrote no such time, and an older CustomResourceDefinition drops it.
   if (known != nullptr && !before && known->reason == text(MemberPhase::kAbsent))
     return std::min(known->since.value_or(now_), now_);
@@ -125,15 +125,18 @@ WallTime awakeSince(const kubeapi::StatefulGroup& group, WallTime now) {
 }
 
 bool isOmitted(const Member& member, const kubeapi::StatefulGroup& group) {
-  return !member.listed && !member.taken_for_update && group.status.unhealthy_replicas_omitted > 0;
+  return !member.history.listed && !member.history.taken_for_update &&
+         group.status.unhealthy_replicas_omitted > 0;
 }
 
 bool hasServed(const Member& member, WallTime unavailable_since) {
-  return member.there() && !(member.pod->meta.creation_time &&
-                             unavailable_since <= *member.pod->meta.creation_time + kSkew);
+  return member.hasPod() && !(member.pod->meta.creation_time &&
+                              unavailable_since <= *member.pod->meta.creation_time + kSkew);
 }
 
-bool Member::hasServed() const { return statefulgroup::hasServed(*this, unavailable_since); }
+bool Member::hasServed() const {
+  return statefulgroup::hasServed(*this, history.unavailable_since);
+}
 
 std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallTime now) {
   if (!evicted) return std::nullopt;

@@ -18,8 +18,8 @@ class UnavailableMembers {
  public:
   UnavailableMembers(const kubeapi::StatefulGroup& group, WallTime now);
 
-  // Sets what follows from the status: unavailable_since, next_revision, served_revision, and what
-  // happened since. The rest of the member is set already. `pod`: the name of its pod.
+  // Sets what follows from the status: `history`, `revisions.next` and `revisions.served`.
+  // The rest of the member is set already. `pod`: the name of its pod.
   void recall(Member& member, const Symbol& pod) const;
 
  private:

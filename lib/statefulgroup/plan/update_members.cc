@@ -34,7 +34,7 @@ namespace {
 InPlace wayOf(const Member& member) {
   const bool recreates =
       !member.outdated() || (member.operation && member.operation->kind == OperationKind::kUpdate &&
-                             member.operation->revision == member.target);
+                             member.operation->revision == member.revisions.target);
   return recreates ? InPlace::kNo : member.in_place;
 }
 
@@ -42,7 +42,7 @@ InPlace wayOf(const Member& member) {
 std::string spareObstacle(const PlanDraft& draft, const Member& member) {
   if (maySpare(draft.shard, member, draft.spec)) return {};
   return fmt::format("{} cannot be spared: {} voters must stay available", draft.podOf(member),
-                     floorFor(draft.shard, draft.spec));
+                     minAvailableVoters(draft.shard, draft.spec));
 }
 
 // Why the member cannot be updated now; empty: it can. group_plan.cc computes these reasons:
@@ -82,7 +82,7 @@ bool isTurnOfUpdate(PlanDraft& draft, const Member& member) {
   constexpr std::int64_t kLongest = 8;
   const auto since = leavesSince(member, draft.spec);
   if (!since) return false;
-  const base::Duration patience = patienceOf(draft.spec);
+  const base::Duration patience = membershipTimeoutOf(draft.spec);
   const base::Duration waited = draft.context.now - *since;
   if (waited < patience) return false;
   std::int64_t begins = 1;
@@ -101,14 +101,15 @@ bool isTurnOfUpdate(PlanDraft& draft, const Member& member) {
 
 void updateMember(PlanDraft& draft, const Member& member, InPlace way, std::string reason) {
   if (reason.empty())
-    reason = fmt::format("update from {} to {}", member.revision.view(), member.target.view());
+    reason = fmt::format("update from {} to {}", member.revisions.pod.view(),
+                         member.revisions.target.view());
   if (way != InPlace::kNo) {
     draft.act(changeInPlace(member, draft.context.now, true), "in place: " + reason,
               draft.plan.work);
     return;
   }
   const Operation update =
-      operationOn(member, OperationKind::kUpdate, member.target, draft.context.now);
+      operationOn(member, OperationKind::kUpdate, member.revisions.target, draft.context.now);
   draft.act(RemovePod{member.replica, member.pod, removalOf(draft, member), true, update}, reason,
             draft.plan.work);
 }
@@ -119,18 +120,19 @@ void updateMember(PlanDraft& draft, const Member& member, InPlace way, std::stri
 // fixed. Unavailable members that are to be removed come first.
 Outcome updateUnjoinedMembers(PlanDraft& draft) {
   const bool unjoined = draft.any([&](const Member& member) {
-    return draft.spec.membership.mode != HookMode::kNone && !member.joined &&
-           isUnheard(member, draft.spec);
+    return draft.spec.membership.mode != HookMode::kNone && !member.agent.joined &&
+           isOutdatedAndUnanswered(member, draft.spec);
   });
-  const bool leaving = draft.any(
-      [](const Member& member) { return stays(member) && !member.wanted && !member.available(); });
+  const bool leaving = draft.any([](const Member& member) {
+    return hasUndeletedPod(member) && !member.wanted && !member.available();
+  });
   return unjoined && !leaving ? updateMembers(draft) : Outcome::kNothing;
 }
 
 // When no member can be updated now, the rules below go on: they do not wait for this update.
 Outcome updateBrokenAgents(PlanDraft& draft) {
   const bool broken = draft.any([&](const Member& member) {
-    return isUnheard(member, draft.spec) || isTurnOfUpdate(draft, member);
+    return isOutdatedAndUnanswered(member, draft.spec) || isTurnOfUpdate(draft, member);
   });
   return broken && updateMembers(draft) == Outcome::kActs ? Outcome::kActs : Outcome::kNothing;
 }
@@ -153,7 +155,7 @@ Outcome replaceRequestedPods(PlanDraft& draft) {
       return Outcome::kWaits;
     }
     // No member follows to a revision at which the rollout has halted.
-    const Symbol& next = draft.context.halted ? member.revision : member.target;
+    const Symbol& next = draft.context.halted ? member.revisions.pod : member.revisions.target;
     draft.act(RemovePod{member.replica, member.pod, removalOf(draft, member), true,
                         operationOn(member, OperationKind::kUpdate, next, draft.context.now)},
               "a new pod was asked for", draft.plan.work);
@@ -176,7 +178,8 @@ Outcome updateMembers(PlanDraft& draft) {
     const bool recreates = way == InPlace::kNo && rollingUpdateOf(draft.spec).pod_update_policy !=
                                                       PodUpdatePolicy::kInPlaceOnly;
     if (recreates && isRecreationBlocked(draft, member)) return Outcome::kWaits;
-    if (isUnheard(member, draft.spec) && postponeOthers(draft, member)) return Outcome::kActs;
+    if (isOutdatedAndUnanswered(member, draft.spec) && postponeOthers(draft, member))
+      return Outcome::kActs;
     if (Obstacle obstacle = updateObstacle(draft, member, way); !obstacle.text.empty()) {
       draft.waitFor(std::move(obstacle.text), obstacle.wait);
       return Outcome::kWaits;

@@ -22,7 +22,8 @@ Removal removalOf(const PlanDraft& draft, const Member& member) {
 bool postponeOthers(PlanDraft& draft, const Member& member) {
   bool acted = false;
   for (const Member& other : draft.shard.members) {
-    if (other.replica == member.replica || !stays(other) || isBeingChanged(other)) continue;
+    if (other.replica == member.replica || !hasUndeletedPod(other) || isBeingChanged(other))
+      continue;
     if (!other.operation || hasBegunToLeave(other, draft.spec)) continue;
     draft.act(ClearOperation{other.replica, other.pod}, "another member leaves first",
               draft.plan.work);

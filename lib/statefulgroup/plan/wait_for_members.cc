@@ -13,7 +13,7 @@ namespace stowage::statefulgroup {
 namespace {
 
 std::string describe(const Member& member) {
-  if (!member.there()) return "absent";
+  if (!member.hasPod()) return "absent";
   if (member.node.state == ObservedNode::State::kSilent && !member.available())
     return fmt::format("{} on node {}, which does not answer", text(member.phase),
                        member.pod->node_name.view());
@@ -71,7 +71,7 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (member.wanted ? member.available() : !isTerminating(member)) return false;
   // A removed pod that cannot end holds up no other removal. The floor still counts it as a voter.
   if (!member.wanted && hangsTerminating(member) &&
-      draft.any([](const Member& other) { return !other.wanted && stays(other); }))
+      draft.any([](const Member& other) { return !other.wanted && hasUndeletedPod(other); }))
     return false;
   draft.waitFor(fmt::format("{} is {}", draft.podOf(member), describe(member)));
   if (member.phase == MemberPhase::kReady) draft.requeueAfter(untilAvailable(draft, member));

@@ -117,10 +117,10 @@ InPlace InPlaceUpdates::wayOf(const Member& member) {
   const kubeapi::group::Spec& spec = context_.group.spec;
   if (!member.outdated() || spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete ||
       rollingUpdateOf(spec).pod_update_policy == kubeapi::group::PodUpdatePolicy::kRecreate ||
-      context_.ports.refused_updates.has(member.pod->meta.uid, member.target))
+      context_.ports.refused_updates.has(member.pod->meta.uid, member.revisions.target))
     return InPlace::kNo;
-  const Revision* present = history_.find(member.revision.view());
-  const Revision* to = history_.find(member.target.view());
+  const Revision* present = history_.find(member.revisions.pod.view());
+  const Revision* to = history_.find(member.revisions.target.view());
   if (present == nullptr || to == nullptr) return InPlace::kNo;
   const PodInputs from =
       inputsOf(context_.observed, context_.names, *present, member.replica, slotOf(*member.pod));

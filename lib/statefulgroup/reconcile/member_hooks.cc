@@ -255,15 +255,15 @@ ActionResult MemberHooks::stay(const Disruption& disruption, const Member& membe
 ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   may_ask_ = !isOutOfTime();
   const auto [shard, member] = find(disruption.replica);
-  if (member == nullptr || !member->there()) return {End::kStale, "the member is not there"};
+  if (member == nullptr || !member->hasPod()) return {End::kStale, "the member is not there"};
   // The whole shard is deleted: no member is left to take over.
   if (!shard->wanted) return {};
   if (hasNoAgent(*member)) return leave(disruption, *member, *shard);
   // An outdated member that has not joined or caught up is not asked its health gate. If its agent
   // has never answered, it switches over only if it leads, and only until the timeout.
   const kubeapi::group::Spec& spec = context_.group.spec;
-  const bool skips_gate = isUnheard(*member, spec);
-  const bool silent = skips_gate && !member->role_reported && !member->joined;
+  const bool skips_gate = isOutdatedAndUnanswered(*member, spec);
+  const bool silent = skips_gate && !member->agent.role_reported && !member->agent.joined;
   ActionResult result = skips_gate ? ActionResult() : askHealthGate(disruption, *member);
   if (result.done() && (!silent || claimsToLead(*member, spec) || isSwitchingOver(*member)))
     result = switchOver(disruption, *member, *shard,

@@ -25,7 +25,7 @@ constexpr base::Duration kHandOverAgain = std::chrono::milliseconds(500);
 
 bool isOnlyMember(const Member& member, const ShardView& shard) {
   return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
-    return !(other.replica == member.replica) && (other.wanted || other.there());
+    return !(other.replica == member.replica) && (other.wanted || other.hasPod());
   });
 }
 
@@ -44,11 +44,12 @@ bool isWithinTimeout(const SwitchoverRecord& record, const GroupContext& context
 const SwitchoverRecord* MemberHooks::recordOf(const Member& member) const {
   if (const auto found = recorded_.find(member.replica); found != recorded_.end())
     return &found->second;
-  return member.switchover ? &*member.switchover : nullptr;
+  return member.agent.switchover ? &*member.agent.switchover : nullptr;
 }
 
 ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id) {
-  SwitchoverRecord record{std::move(id), member.role.role, member.role.term, context_.now};
+  SwitchoverRecord record{std::move(id), member.agent.role.role, member.agent.role.term,
+                          context_.now};
   // Without the resourceVersion: the operation may just have been recorded on the pod.
   const Answer written = context_.writes.patch(
       Resource::kPods, member.pod->meta.name.str(), {member.pod->meta.uid, {}},
@@ -71,7 +72,7 @@ HookAnswer MemberHooks::askToSwitchOver(const Member& member, const std::string&
     context_.normalEvent(
         "SwitchoverStarted", "SwitchingOver", member.pod->meta.name.str(),
         fmt::format("asked {} to switch over role {} {}", member.pod->meta.name.view(),
-                    member.role.role.view(), reason));
+                    member.agent.role.role.view(), reason));
   HookAnswer answer = ask({HookVerb::kSwitchover, switchover.mode, switchover.http, *member.pod,
                            *member.pod, recordOf(member)->id});
   if (answer.kind == HookAnswer::Kind::kDone)
@@ -84,8 +85,8 @@ void MemberHooks::reportSuccessor(const std::string& key, const Member& member,
   if (!context_.ports.hook_states.end(key) || successor == nullptr) return;
   context_.normalEvent("SwitchoverSucceeded", "SwitchingOver", member.pod->meta.name.str(),
                        fmt::format("{} has switched over role {} to {}, term {}",
-                                   member.pod->meta.name.view(), successor->role.role.view(),
-                                   successor->pod->meta.name.view(), successor->role.term));
+                                   member.pod->meta.name.view(), successor->agent.role.role.view(),
+                                   successor->pod->meta.name.view(), successor->agent.role.term));
 }
 
 ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member& member,
@@ -95,14 +96,14 @@ ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member&
   const std::string& id = disruption.operation.id;
   const std::string key = keyOf(HookVerb::kSwitchover, id);
   const bool leads = claimsToLead(member, spec);
-  const bool follows = !leads && !isSwitchingOver(member) && !member.role.role.empty();
+  const bool follows = !leads && !isSwitchingOver(member) && !member.agent.role.role.empty();
   const Member* successor = successorOf(shard, member, spec);
   if (follows || successor != nullptr) {
     reportSuccessor(key, member, successor);
     return {};
   }
   HookAnswer answer{HookAnswer::Kind::kFailed,
-                    member.role.role.empty()
+                    member.agent.role.role.empty()
                         ? "its role is unknown, and no other member leads"
                         : "it has stepped down, and no other member leads in a later term yet"};
   if (leads) {
@@ -111,7 +112,7 @@ ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member&
     const bool ours = record != nullptr && record->id.starts_with(id);
     const bool repeats =
         record != nullptr && !record->done &&
-        (isWithinTimeout(*record, context_) || (ours && record->term >= member.role.term));
+        (isWithinTimeout(*record, context_) || (ours && record->term >= member.agent.role.term));
     if (!repeats) {
       ActionResult recorded =
           recordSwitchover(member, record == nullptr ? id : withTime(id, context_.now));
@@ -128,7 +129,7 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   const Member& member = *find(replica).member;
   if (const SwitchoverRecord* record = recordOf(member); record == nullptr || record->done) {
     const std::string id =
-        fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.role.term);
+        fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.agent.role.term);
     ActionResult recorded = recordSwitchover(member, withTime(id, context_.now));
     if (!recorded.done()) return recorded;
   }
@@ -152,7 +153,7 @@ ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
   const auto [shard, member] = find(replica);
   // This reconcile has begun another one.
   if (recorded_.contains(replica)) return {};
-  SwitchoverRecord record = *member->switchover;
+  SwitchoverRecord record = *member->agent.switchover;
   reportSuccessor(keyOf(HookVerb::kSwitchover, record.id), *member,
                   successorOf(*shard, *member, context_.group.spec));
   record.done = true;

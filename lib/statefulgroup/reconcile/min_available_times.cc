@@ -35,7 +35,7 @@ bool isLeaving(const Member& member, const std::optional<InFlight>& flight) {
 bool isDisrupted(const Member& member, const std::optional<InFlight>& flight) {
   if (!isOn(member, flight) || flight->down_before) return false;
   if (flight->operation == text(OperationKind::kInPlace))
-    return member.there() && !isTerminating(member) && member.phase != MemberPhase::kEnded;
+    return member.hasPod() && !isTerminating(member) && member.phase != MemberPhase::kEnded;
   return flight->operation == text(OperationKind::kUpdate);
 }
 
@@ -46,7 +46,7 @@ void addShard(const ShardView& shard, const kubeapi::group::Spec& spec,
   bool voluntary = true;
   for (const Member& member : shard.members) {
     // The minimum is that of all existing members: one that is to leave counts until it has left.
-    if (!member.voter || (!member.wanted && !member.there())) continue;
+    if (!member.voter || (!member.wanted && !member.hasPod())) continue;
     voters += member.wanted ? 1 : 0;
     if (member.available() || isLeaving(member, flight)) continue;
     missing = true;
@@ -57,7 +57,7 @@ void addShard(const ShardView& shard, const kubeapi::group::Spec& spec,
     missing = true;
     voluntary = false;
   }
-  const int spare = shard.availableVoters() - floorFor(shard, spec);
+  const int spare = shard.availableVoters() - minAvailableVoters(shard, spec);
   if (!missing || spare > 0) return;
   const auto at = voluntary ? MinAvailableTimes::kAtVoluntary : MinAvailableTimes::kAtInvoluntary;
   const auto below =

@@ -137,7 +137,7 @@ std::string syncServices(const GroupContext& context, const ObservedGroup& group
   std::vector<Replica> members;
   for (const ShardView& shard : group.shards) {
     for (const Member& member : shard.members) {
-      if (member.wanted || member.there()) members.push_back(member.replica);
+      if (member.wanted || member.hasPod()) members.push_back(member.replica);
     }
   }
   std::string headless_conflict;

@@ -158,8 +158,8 @@ void RevisionControl::holdAfterFailure(const std::string& why) {
 void RevisionControl::holdMembers(ObservedGroup& group) const {
   for (ShardView& shard : group.shards) {
     for (Member& member : shard.members) {
-      if (history_.find(member.next_revision.view()) != nullptr)
-        member.target = member.next_revision;
+      if (history_.find(member.revisions.next.view()) != nullptr)
+        member.revisions.target = member.revisions.next;
     }
   }
 }
@@ -195,9 +195,9 @@ void RevisionControl::deleteOld(const ObservedGroup& group) {
   std::set<std::string> live = {targets_.update.str(), targets_.current.str()};
   for (const ShardView& shard : group.shards) {
     for (const Member& member : shard.members) {
-      live.insert(member.revision.str());
-      live.insert(member.next_revision.str());
-      live.insert(member.served_revision.str());  // a partition may bring the member back to it
+      live.insert(member.revisions.pod.str());
+      live.insert(member.revisions.next.str());
+      live.insert(member.revisions.served.str());  // a partition may bring the member back to it
     }
   }
   for (const std::string& name :

@@ -14,7 +14,7 @@ namespace {
 // In doubt it has: a second bootstrap would split the shard. An outdated pod may be from before the
 // hook was added, and a claim that is older than the group may hold the data of another one.
 bool mayHaveJoined(const Member& member, const kubeapi::StatefulGroup& group) {
-  return member.joined || (member.outdated() && member.available()) ||
+  return member.agent.joined || (member.outdated() && member.available()) ||
          std::any_of(member.claims.begin(), member.claims.end(), [&](const ObservedClaim& one) {
            return one.claim && (one.claim->meta.annotations.find(kJoinedAnnotation) != nullptr ||
                                 one.claim->meta.creation_time < group.meta.creation_time);
@@ -32,8 +32,8 @@ kubeapi::hooks::Request shardFacts(const kubeapi::StatefulGroup& group, const Sh
   kubeapi::hooks::Request facts;
   for (const Member* peer : peersOf(shard, subject))
     facts.peers.push_back({peer->pod->meta.name.str(), hostOf(*peer), peer->pod->ip,
-                           peer->deposed ? std::string() : peer->role.role.str(), peer->inSync(),
-                           !peer->outdated()});
+                           peer->agent.deposed ? std::string() : peer->agent.role.role.str(),
+                           peer->inSync(), !peer->outdated()});
   if (const Member* leader = leaderOf(shard, group.spec)) {
     facts.leader = leader->pod->meta.name.str();
     facts.leader_host = hostOf(*leader);

@@ -37,7 +37,7 @@ class Judge {
 
   Degradation judge() {
     for (const ShardView& shard : view_.shards) {
-      const int spare = shard.availableVoters() - floorFor(shard, group_.spec);
+      const int spare = shard.availableVoters() - minAvailableVoters(shard, group_.spec);
       for (const Member& member : shard.members) {
         if (!member.wanted) continue;
         judgeClaims(member);
@@ -74,7 +74,7 @@ class Judge {
     const std::string what =
         fmt::format("{} is {}", Names(group_).pod(member.replica), text(member.phase));
     unavailable_.add(what);
-    const bool on_lost_node = member.there() && member.node.state != ObservedNode::State::kReady;
+    const bool on_lost_node = member.hasPod() && member.node.state != ObservedNode::State::kReady;
     const bool lost_volume = std::any_of(member.claims.begin(), member.claims.end(), isLost);
     if (!on_lost_node && !lost_volume && !isOverdue(member)) return;
     overdue_.add(what);
@@ -83,7 +83,7 @@ class Judge {
   }
 
   bool isOverdue(const Member& member) {
-    WallTime since = member.unavailable_since;
+    WallTime since = member.history.unavailable_since;
     if (degraded_since_ && since <= *degraded_since_) return true;
     // While the group was paused or hibernated, no member had to serve.
     if (managed_) since = std::max(since, awakeSince(group_, view_.now));

@@ -48,7 +48,7 @@ bool goesOn(const InFlight& flight, const ShardView& shard) {
   const Member* member = memberAt(shard, flight.ordinal);
   if (member == nullptr || !member->wanted || isBack(*member)) return false;
   // Otherwise the record was removed from the pod: the operation is not wanted any more.
-  const bool same = member->there() && member->pod->meta.uid == flight.pod_uid;
+  const bool same = member->hasPod() && member->pod->meta.uid == flight.pod_uid;
   return kind == OperationKind::kReplace || !same || member->phase == MemberPhase::kTerminating;
 }
 
@@ -64,9 +64,9 @@ bool succeeded(const InFlight& flight, OperationKind kind, const ObservedGroup& 
   const auto shard = std::find_if(view.shards.begin(), view.shards.end(),
                                   [&](const ShardView& one) { return one.index == index; });
   const Member* member = shard == view.shards.end() ? nullptr : memberAt(*shard, flight.ordinal);
-  if (kind == OperationKind::kScaleIn) return member == nullptr || !member->there();
+  if (kind == OperationKind::kScaleIn) return member == nullptr || !member->hasPod();
   return member != nullptr && isBack(*member) &&
-         (flight.revision.empty() || member->revision == flight.revision);
+         (flight.revision.empty() || member->revisions.pod == flight.revision);
 }
 
 }  // namespace

@@ -82,7 +82,7 @@ class Conditions {
   [[nodiscard]] std::vector<int> belowFloor() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && shard.availableVoters() < floorFor(shard, group_.spec))
+      if (shard.wanted && shard.availableVoters() < minAvailableVoters(shard, group_.spec))
         shards.push_back(shard.index);
     }
     return shards;

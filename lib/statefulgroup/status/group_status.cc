@@ -36,8 +36,8 @@ std::string bounded(const std::string& text) {
 }
 
 bool isAt(const Member& member, const Symbol& revision) {
-  return member.there() && member.phase != MemberPhase::kTerminating && member.settled() &&
-         member.revision == revision;
+  return member.hasPod() && member.phase != MemberPhase::kTerminating && member.settled() &&
+         member.revisions.pod == revision;
 }
 
 // The revision of the spec, also when its rollout was given up.
@@ -51,16 +51,16 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
   ShardStatus status;
   status.index = shard.index;
   for (const Member& member : shard.members) {
-    status.members += member.there() ? 1 : 0;
+    status.members += member.hasPod() ? 1 : 0;
     status.ready += isReady(member) ? 1 : 0;
     status.available += member.inSync() ? 1 : 0;
     status.updated += isAt(member, askedRevision(input.view)) ? 1 : 0;
   }
   status.available_voters = shard.votersInSync();
-  status.min_healthy = floorFor(shard, spec);
+  status.min_healthy = minAvailableVoters(shard, spec);
   if (const Member* leader = leaderOf(shard, spec)) {
     status.leader = leader->pod->meta.name;
-    status.leader_term = leader->role.term;
+    status.leader_term = leader->agent.role.term;
   }
   status.in_flight = flightOf(input, i);
   const std::string& error = input.errors.at(i);
@@ -76,7 +76,7 @@ Symbol nextRevisionOf(const ShardPlan& plan, const Member& member) {
     if (removal != nullptr && removal->replica == member.replica && !removal->next.empty())
       return removal->next;
   }
-  return member.next_revision;
+  return member.revisions.next;
 }
 
 // If there are too many, members at the last good revision are left out: the planner assumes that
@@ -94,15 +94,15 @@ void addUnhealthy(const StatusInput& input, const Names& names, GroupStatus& sta
   for (std::size_t i = 0; i < input.view.shards.size(); ++i) {
     const ShardView& shard = input.view.shards[i];
     for (const Member& member : shard.members) {
-      const bool healthy = member.wanted ? member.available() : !member.there();
+      const bool healthy = member.wanted ? member.available() : !member.hasPod();
       if (healthy) continue;
       UnhealthyReplica& one = status.unhealthy_replicas.emplace_back();
       one.pod = names.pod(member.replica);
       one.shard = shard.index;
       one.reason = text(member.phase);
-      one.since = member.unavailable_since;
-      one.pod_gone_since = member.pod_gone_since;
-      one.ended_pods = member.ended_pods;
+      one.since = member.history.unavailable_since;
+      one.pod_gone_since = member.history.pod_gone_since;
+      one.ended_pods = member.history.ended_pods;
       one.revision = nextRevisionOf(input.plan.shards[i], member);
     }
   }
@@ -114,8 +114,8 @@ void addServedRevisions(const StatusInput& input, GroupStatus& status) {
   std::map<Symbol, std::vector<Replica>> served;
   for (const ShardView& shard : input.view.shards) {
     for (const Member& member : shard.members) {
-      if (member.wanted && !member.served_revision.empty())
-        served[member.served_revision].push_back(member.replica);
+      if (member.wanted && !member.revisions.served.empty())
+        served[member.revisions.served].push_back(member.replica);
     }
   }
   for (const auto& [revision, replicas] : served) {
@@ -136,7 +136,7 @@ void addClaims(const StatusInput& input, GroupStatus& status) {
           one.failed += hasFailed(claim, wanted) ? 1 : 0;
           one.resizing += isChanging(claim) ? 1 : 0;
           const bool labelled =
-              !member.wanted || !member.there() || !claimMetadataPatch(wanted, claim.meta);
+              !member.wanted || !member.hasPod() || !claimMetadataPatch(wanted, claim.meta);
           one.updated += labelled && !lacks(claim, wanted) && !isChanging(claim) ? 1 : 0;
         }
       }
@@ -153,7 +153,8 @@ bool sameCondition(const kubeapi::Condition& a, const kubeapi::Condition& b) {
 bool isGivenUp(const Member& member, const ObservedGroup& view) {
   const kubeapi::StatefulGroup& group = *view.observed.group;
   const auto deadline = std::chrono::seconds(rollingUpdateOf(group.spec).progress_deadline_seconds);
-  return member.target == view.targets.update && wasAwayBefore(member, view) &&
+  return member.revisions.target == view.targets.update &&
+         wasUnavailableBeforeRollout(member, view) &&
          view.now - std::max(*view.rollout_began, awakeSince(group, view.now)) > deadline;
 }
 
@@ -177,7 +178,7 @@ bool rolledOut(const ObservedGroup& view) {
   bool given_up = false;
   const bool all = std::all_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
     return std::all_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
-      if (!member.wanted) return !member.there();
+      if (!member.wanted) return !member.hasPod();
       const bool updated = member.available() && isAt(member, view.targets.update);
       serves = serves || updated;
       given_up = given_up || !updated;
@@ -192,7 +193,7 @@ bool asWanted(const ObservedGroup& view) {
       view.observed.group->spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete;
   return std::all_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
     return std::all_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
-      if (!member.wanted) return !member.there();
+      if (!member.wanted) return !member.hasPod();
       return member.inSync() && member.settled() && (on_delete || !member.outdated());
     });
   });

@@ -7,9 +7,9 @@
 
 namespace stowage::statefulgroup {
 
-// Enough other members of the shard are available (floorFor() in plan/disruption.h), or kDenied.
-// `for_good`: the member leaves the group. kStale: another pod of the shard is terminating or was
-// replaced. A shard that is being removed always passes.
+// Enough other members of the shard are available (minAvailableVoters() in plan/disruption.h), or
+// kDenied. `for_good`: the member leaves the group. kStale: another pod of the shard is terminating
+// or was replaced. A shard that is being removed always passes.
 ActionResult checkFloor(const ActionContext& context, Replica replica, bool for_good);
 
 // No other pod of the shard is terminating.
