@@ -93,8 +93,7 @@ struct MemberHistory {
 // What the agent in a member's pod has answered, and what follows from that in its shard.
 struct MemberAgent {
   ObservedRole role;
-  bool role_reported =
-      false;  // to this operator; else `role` is from the pod's label, or unanswered
+  bool role_reported = false;  // to this operator; else `role` is the pod's label, or unknown
   // It reports a role of cardinality One that another member has a better claim to (roles.h).
   bool deposed = false;
   std::optional<SwitchoverRecord> switchover;

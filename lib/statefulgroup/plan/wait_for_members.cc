@@ -7,6 +7,7 @@
 
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/plan_draft.h"
+#include "statefulgroup/plan/roles.h"
 
 namespace stowage::statefulgroup {
 
@@ -58,7 +59,22 @@ bool waitsForChange(PlanDraft& draft, const Member& member) {
   return true;
 }
 
+// A leader has stepped down for a drain. Any other member may be about to take over.
+bool waitsForSuccessor(PlanDraft& draft, const Member& member) {
+  if (!isSwitchingOver(member) || member.operation || claimsToLead(member, draft.spec) ||
+      successorOf(draft.shard, member, draft.spec) != nullptr)
+    return false;
+  const WallTime now = draft.context.now;
+  const WallTime start = member.agent.switchover->start;
+  const auto timeout = std::chrono::seconds(draft.spec.switchover.timeout_seconds);
+  if (start <= now - timeout) return false;
+  draft.waitFor(draft.podOf(member) + " has stepped down, and no other member leads yet");
+  draft.requeueAfter(std::min(start, now) + timeout - now);
+  return true;
+}
+
 bool waitsFor(PlanDraft& draft, const Member& member) {
+  if (waitsForSuccessor(draft, member)) return true;
   const auto open = openHook(member, draft.spec);
   if (open && member.available()) {
     draft.waitFor(fmt::format("{} has not {} yet", draft.podOf(member),

@@ -41,6 +41,8 @@ bool hasNoAgent(const Member& member) {
 // Since when the member's own agent has refused or failed to let it leave, without a break.
 std::string unableKey(const Operation& operation) { return "unable " + operation.id; }
 
+std::string changedKey(const Operation& operation) { return "changed " + operation.id; }
+
 // Of the question whether a member that was to leave is still one.
 std::string stayId(const Operation& operation) { return operation.id + "/stay"; }
 
@@ -83,6 +85,11 @@ void MemberHooks::forget(const Operation& operation) {
   for (const HookVerb verb : {HookVerb::kPreDisruption, HookVerb::kSwitchover, HookVerb::kLeave})
     context_.ports.hook_states.end(keyOf(verb, operation.id));
   context_.ports.hook_states.end(unableKey(operation));
+  context_.ports.hook_states.end(changedKey(operation));
+}
+
+bool MemberHooks::isFirstChange(const Operation& operation) {
+  return context_.ports.hook_states.begin(changedKey(operation));
 }
 
 MemberHooks::Found MemberHooks::find(Replica replica) const {

@@ -47,6 +47,8 @@ class MemberHooks {
   ActionResult endSwitchover(Replica replica, bool keep);
   // After a member has started: has it joined, or has it caught up.
   ActionResult afterStart(const kubeapi::MemberPod& pod, HookVerb verb);
+  // The pod has changed while its agents were asked: true the first time in that operation.
+  bool isFirstChange(const Operation& operation);
   // The operation is complete: the questions that came before it are forgotten.
   void forget(const Operation& operation);
   // Agents took so long that this reconcile asks no other one.

@@ -149,6 +149,9 @@ ActionResult prepareRestart(const ActionContext& context, const ChangePod& actio
   ActionResult ready = askAgentsBefore(context, action.replica, *action.pod, operation);
   const bool agreed = ready.done();
   if (agreed != std::exchange(operation.agreed, agreed)) {
+    if (ActionResult check = checkUnchanged(context, *action.pod, operation, preconditions);
+        !check.done())
+      return agreed ? check : ready;
     const Answer written = recordOperation(context, *action.pod, operation, preconditions);
     if (agreed) return written.ok() ? raised : resultOf(written);
   }

@@ -3,11 +3,51 @@
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
 #include "statefulgroup/render/in_place.h"
 
 namespace stowage::statefulgroup {
+
+namespace {
+
+Symbol valueAt(const kubeapi::Labels& entries, std::string_view key) {
+  const Symbol* value = entries.find(key);
+  return value == nullptr ? Symbol() : *value;
+}
+
+bool wouldBePlannedAlike(const kubeapi::MemberPod& now, const kubeapi::MemberPod& then,
+                         const Operation& operation) {
+  const auto label = [&](std::string_view key) {
+    return valueAt(now.meta.labels, key) == valueAt(then.meta.labels, key);
+  };
+  const auto annotation = [&](std::string_view key) {
+    return valueAt(now.meta.annotations, key) == valueAt(then.meta.annotations, key);
+  };
+  const auto record = decodeOperation(valueAt(now.meta.annotations, kOperationAnnotation).view());
+  return now.meta.uid == then.meta.uid && now.meta.generation == then.meta.generation &&
+         !now.meta.deletion_time && ownerText(now.meta) == ownerText(then.meta) &&
+         kubeapi::isReady(now) == kubeapi::isReady(then) && runOf(now) == runOf(then) &&
+         label(kRoleLabel) && label(kRevisionLabel) && annotation(kTermAnnotation) &&
+         annotation(kReplaceAnnotation) &&
+         (record ? record->id == operation.id : annotation(kOperationAnnotation));
+}
+
+}  // namespace
+
+ActionResult checkUnchanged(const ActionContext& context, const kubeapi::MemberPod& pod,
+                            const Operation& operation, Preconditions& preconditions) {
+  const Answer answer = context.writes.get(Resource::kPods, pod.meta.name.str());
+  if (!answer.ok()) return resultOf(answer);
+  const auto live = decode<kubeapi::MemberPod>(answer);
+  if (live != nullptr && live->meta.resource_version == preconditions.resource_version) return {};
+  if (live == nullptr || context.hooks.isFirstChange(operation) ||
+      !wouldBePlannedAlike(*live, pod, operation))
+    return {ActionResult::End::kStale, "pod " + pod.meta.name.str() + " has changed"};
+  preconditions.resource_version = live->meta.resource_version;
+  return {};
+}
 
 // An admission policy judges the whole pod, which may be older than the policy. If it refuses the
 // record alone, the record is written together with the labels and annotations of the next

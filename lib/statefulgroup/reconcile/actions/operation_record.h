@@ -12,6 +12,12 @@ namespace stowage::statefulgroup {
 Answer recordOperation(const ActionContext& context, const kubeapi::MemberPod& pod,
                        const Operation& operation, Preconditions& preconditions);
 
+// Reads the pod after its agents were asked; `preconditions` name that version afterwards. kStale:
+// it has changed. Some systems write to their own pods all the time, so after the first such change
+// in an operation only those count that the operator's decision depends on.
+ActionResult checkUnchanged(const ActionContext& context, const kubeapi::MemberPod& pod,
+                            const Operation& operation, Preconditions& preconditions);
+
 // Whether the spec has hooks that are called before a disruption. `for_good`: the member leaves.
 bool hasHooksBefore(const kubeapi::group::Spec& spec, bool for_good);
 

@@ -54,17 +54,6 @@ ActionResult prepare(const ActionContext& context, const RemovePod& action,
   return action.voluntary ? prepareVoluntary(context, action) : ActionResult{};
 }
 
-// The API server counts the PodDisruptionBudget down before it checks the preconditions. After a
-// conflict, the budget would count the running pod as disrupted for two minutes.
-ActionResult checkUnchanged(const ActionContext& context, const std::string& pod,
-                            const Preconditions& preconditions) {
-  const Answer live = context.writes.get(Resource::kPods, pod);
-  if (!live.ok()) return resultOf(live);
-  const auto identity = identityOf(live.body);
-  if (identity && identity->resource_version == preconditions.resource_version) return {};
-  return {End::kStale, fmt::format("pod {} has changed", pod)};
-}
-
 void recordRemoval(const ActionContext& context, const RemovePod& action, const std::string& reason,
                    const ActionResult& result, const std::string& message) {
   const std::string name = action.pod->meta.name.str();
@@ -99,11 +88,11 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 //      not joined or caught up.
 //   5. For a scale-in, markClaimsLeft() marks the member's claims.
 //   6. If no PodDisruptionBudget guards the removal, the operator repeats step 1.
-//   7. Before an eviction, checkUnchanged() reads the pod once more.
+//   7. checkUnchanged() reads the pod once more.
 // If a check says no, the member keeps its pod, and a later reconcile tries again.
 //
 // ApiObjects::evict() (cmd/operator/api_objects.cc) then posts the Eviction once, with the pod's
-// UID and resourceVersion as preconditions. PlanExecutor::requeueAfter() acts on the result:
+// UID as the precondition. PlanExecutor::requeueAfter() acts on the result:
 //   429 from a PodDisruptionBudget     kDenied  event QuorumGuardDenied; again in 5 s
 //   409, 404, or checkUnchanged()      kStale   the cache was behind; again at once
 //   any other error, also another 429  kFailed  event FailedDelete; again with backoff
@@ -116,10 +105,14 @@ ActionResult execute(const RemovePod& action, const std::string& reason,
   }
   const std::string name = action.pod->meta.name.str();
   const bool evict = action.removal == Removal::kEvict;
-  if (evict) {
-    if (ActionResult check = checkUnchanged(context, name, preconditions); !check.done())
+  if (action.voluntary && action.operation) {
+    if (ActionResult check = checkUnchanged(context, *action.pod, *action.operation, preconditions);
+        !check.done())
       return check;
   }
+  // The API server counts the PodDisruptionBudget down before it checks the preconditions. After a
+  // conflict, the budget would count the running pod as disrupted for two minutes.
+  if (evict) preconditions.resource_version.clear();
   const Answer answer = evict ? context.writes.evict(name, preconditions)
                               : context.writes.remove(Resource::kPods, name, preconditions);
   if (evict) context.ports.metrics.evicted(answer);

@@ -173,6 +173,16 @@ TEST_F(ShardLeaders, AnUpdateWaitsForAHandoverUntilItsTimeout) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
 }
 
+TEST_F(ShardLeaders, NoMemberIsUpdatedBetweenTwoLeadersOfAHandover) {
+  cordon("db-0-0");
+  react();
+  cluster.reportRole("db-0-0", "follower", 1);
+  put(1, 3, probed(withImage("example.test/db:2")));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  elect("db-0-1", 2);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2"));
+}
+
 TEST_F(ShardLeaders, ADrainDuringTheSwitchoverOfAnUpdateAsksNothingNew) {
   put(1, 3, probed(withImage("example.test/db:2")));
   ASSERT_THAT(ids_, SizeIs(1));

@@ -64,6 +64,26 @@ TEST_F(LiveChecks, APodThatChangesWhileItsAgentIsAskedDoesNotUseUpTheBudget) {
   EXPECT_TRUE(cluster.isTerminating("db-0-2"));
 }
 
+// Patroni writes its position in the log on its pod every few seconds.
+TEST_F(LiveChecks, APodThatKeepsAnnotatingItselfIsUpdated) {
+  cluster.remembers_evictions = true;
+  put(1, 3, hook(Json::object(), "healthGates", "HTTP"));
+  int position = 0;
+  const auto annotate = [&](const std::string& pod) {
+    const Json patch = {{"metadata", {{"annotations", {{"status", std::to_string(++position)}}}}}};
+    asAnotherClient(
+        [&] { cluster.patch({statefulgroup::Resource::kPods, "ns", pod}, {}, patch.dump()); });
+  };
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.verb == HookVerb::kPreDisruption) annotate(request.subject.meta.name.str());
+    return {};
+  };
+  put(1, 3, hook(withImage("example.test/db:2"), "healthGates", "HTTP"));
+  EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
+  put(1, 3, hook(withImage("example.test/db:3", "InPlaceIfPossible"), "healthGates", "HTTP"));
+  EXPECT_EQ(condition("Ready"), "True/AllReady") << reason();
+}
+
 // The member is unavailable, but it may have data that the terminating one lacks.
 TEST_F(LiveChecks, AnUnreadyMemberIsNotReplacedWhileAnotherOneTerminates) {
   put(1, 3);
