@@ -1,10 +1,19 @@
 # tests/testing: builders, fakes, scripted server. tests/unit mirrors lib. tests/integration runs on
 # the real control plane. tests/fuzz needs clang.
+if(STOWAGE_BUILD_TESTS)
+  # The HTTP client of tests. Debian compiles it with OpenSSL, zlib and brotli; users must define the same three
+  # (cpp-httplib.pc), or class layouts differ.
+  add_library(stowage_httplib INTERFACE)
+  target_include_directories(stowage_httplib SYSTEM INTERFACE ${HTTPLIB_INCLUDE_DIR})
+  target_compile_definitions(stowage_httplib INTERFACE
+    CPPHTTPLIB_OPENSSL_SUPPORT CPPHTTPLIB_ZLIB_SUPPORT CPPHTTPLIB_BROTLI_SUPPORT)
+  target_link_libraries(stowage_httplib INTERFACE ${HTTPLIB_LIBRARY} OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+endif()
 if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/testing/CMakeLists.txt AND STOWAGE_BUILD_TESTS)
   add_subdirectory(testing)
 endif()
 if(STOWAGE_BUILD_TESTS)
-  foreach(folder base kubeapi k8sclient tracing config placement replay scheduling simulation scenarios explain controlloop statefulgroup serving program scheduler_cmd operator_cmd etcdagent etcd_agent kubectl docs)
+  foreach(folder base kubeapi k8sclient tracing config placement replay scheduling simulation scenarios explain controlloop statefulgroup serving hookserver program scheduler_cmd operator_cmd etcdagent etcd_agent agent kubectl docs)
     if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/unit/${folder}/CMakeLists.txt)
       add_subdirectory(unit/${folder})
     endif()

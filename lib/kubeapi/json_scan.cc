@@ -1,8 +1,8 @@
 #include "kubeapi/json_scan.h"
 
-#include <simdjson.h>
-
 #include <algorithm>
+#include <bit>
+#include <nlohmann/json.hpp>
 
 #include "kubeapi/json_blocks.h"
 
@@ -178,16 +178,20 @@ bool JsonScan::skipNested() {
   return ends;
 }
 
+// Without simdjson, which stowage-agent cannot link statically.
 std::optional<std::string> decodeJsonString(std::string_view value) {
-  if (value.empty()) return std::nullopt;
-  simdjson::dom::parser parser;
-  simdjson::dom::element element;
-  std::string_view text;
-  if (parser.parse(value.data(), value.size()).get(element) != simdjson::SUCCESS ||
-      element.get(text) != simdjson::SUCCESS) {
-    return std::nullopt;
-  }
-  return std::string(text);
+  while (!value.empty() && isBlank(value.front())) value.remove_prefix(1);
+  if (value.size() < 2 || value.front() != '"') return std::nullopt;
+  const std::string_view inner = value.substr(1, value.size() - 2);
+  const bool plain = std::all_of(inner.begin(), inner.end(), [](char c) {
+    return c >= ' ' && c <= '~' && c != '"' && c != '\\';
+  });
+  if (plain && value.back() == '"') return std::string(inner);
+  // The parser would take a NUL for the end of the text.
+  if (value.find('\0') != std::string_view::npos) return std::nullopt;
+  const auto parsed = nlohmann::json::parse(value, nullptr, /*allow_exceptions=*/false);
+  if (!parsed.is_string()) return std::nullopt;
+  return parsed.get<std::string>();
 }
 
 }  // namespace stowage::kubeapi

@@ -36,6 +36,20 @@ base::Counter& counterOf(base::MetricSink& metrics, const char* result) {
 
 }  // namespace
 
+// The scheme's case does not matter (RFC 9110).
+std::string_view bearerToken(std::string_view header) {
+  constexpr std::string_view kScheme = "bearer ";
+  if (header.size() < kScheme.size()) return {};
+  for (std::size_t i = 0; i < kScheme.size(); ++i) {
+    const char c = header[i];
+    if ((c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c) != kScheme[i]) return {};
+  }
+  header.remove_prefix(kScheme.size());
+  while (!header.empty() && header.front() == ' ') header.remove_prefix(1);
+  while (!header.empty() && header.back() == ' ') header.remove_suffix(1);
+  return header;
+}
+
 // One of the few questions that may be open at once.
 class AccessGate::Slot {
  public:

@@ -84,20 +84,6 @@ base::Result<bool> allows(k8sclient::ApiClient& client, const Identity& who, con
 
 }  // namespace
 
-// The scheme's case does not matter (RFC 9110).
-std::string_view bearerToken(std::string_view header) {
-  constexpr std::string_view kScheme = "bearer ";
-  if (header.size() < kScheme.size()) return {};
-  for (std::size_t i = 0; i < kScheme.size(); ++i) {
-    const char c = header[i];
-    if ((c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c) != kScheme[i]) return {};
-  }
-  header.remove_prefix(kScheme.size());
-  while (!header.empty() && header.front() == ' ') header.remove_prefix(1);
-  while (!header.empty() && header.back() == ' ') header.remove_suffix(1);
-  return header;
-}
-
 base::Result<std::optional<Identity>> ApiAccessReviewer::authenticate(const std::string& token,
                                                                       const std::stop_token& stop) {
   Json spec = {{"token", token}};

@@ -30,7 +30,17 @@ struct HealthAnswer {
   std::string body;
 };
 
-class HealthRegistry {
+// What answers the health endpoints of a server.
+class HealthSource {
+ public:
+  virtual ~HealthSource() = default;
+  // Answers `path` (/livez, /readyz, /healthz, or one of them with a check's name below). `exclude`
+  // names checks to leave out.
+  [[nodiscard]] virtual HealthAnswer answer(std::string_view path, bool verbose,
+                                            const std::set<std::string>& exclude) const = 0;
+};
+
+class HealthRegistry final : public HealthSource {
  public:
   using Check = std::function<base::Status()>;
 
@@ -51,10 +61,8 @@ class HealthRegistry {
   // its own path does not count, as there.
   [[nodiscard]] const MetricsRegistry& slis() const { return slis_; }
 
-  // Answers `path` (/livez, /readyz, /healthz, or one of them with a check's name below). `exclude`
-  // names checks to leave out.
   [[nodiscard]] HealthAnswer answer(std::string_view path, bool verbose,
-                                    const std::set<std::string>& exclude) const;
+                                    const std::set<std::string>& exclude) const override;
 
  private:
   struct Entry {

@@ -1,7 +1,6 @@
 #include "serving/http_exchange.h"
 
 #include <fmt/format.h>
-#include <httplib.h>
 
 #include <algorithm>
 #include <exception>
@@ -22,28 +21,27 @@ constexpr std::string_view kEndOfHead = "\r\n\r\n";
 // A packet: below it there is nothing to win.
 constexpr std::size_t kMinGzipBytes = 1400;
 
-// What bypasses cpp-httplib. Handlers run on the thread that called answer().
-struct Beside {
-  std::string_view body;  // it asks its handler before it would read one
-  bool gzip = false;      // it would rather pack with brotli, at the level that takes longest
-};
-thread_local Beside beside_call;
+constexpr std::size_t kMaxRequestLine = 8192;
 
 const char* reasonPhrase(int status) {
-  switch (status) {
-    case 400:
-      return "Bad Request";
-    case 405:
-      return "Method Not Allowed";
-    case 413:
-      return "Content Too Large";
-    case 431:
-      return "Request Header Fields Too Large";
-    case 503:
-      return "Service Unavailable";
-    default:
-      return "Error";
-  }
+  static const std::map<int, const char*> kPhrases = {{200, "OK"},
+                                                      {202, "Accepted"},
+                                                      {400, "Bad Request"},
+                                                      {401, "Unauthorized"},
+                                                      {403, "Forbidden"},
+                                                      {404, "Not Found"},
+                                                      {405, "Method Not Allowed"},
+                                                      {406, "Not Acceptable"},
+                                                      {409, "Conflict"},
+                                                      {413, "Content Too Large"},
+                                                      {414, "URI Too Long"},
+                                                      {429, "Too Many Requests"},
+                                                      {431, "Request Header Fields Too Large"},
+                                                      {500, "Internal Server Error"},
+                                                      {503, "Service Unavailable"},
+                                                      {504, "Gateway Timeout"}};
+  const auto found = kPhrases.find(status);
+  return found == kPhrases.end() ? "Error" : found->second;
 }
 
 bool isTokenCharacter(char c) {
@@ -53,22 +51,22 @@ bool isTokenCharacter(char c) {
 
 bool isVisible(char c) { return c == '\t' || (c >= ' ' && c != '\x7f'); }
 
-// The head reduced to what serving needs, or the status to refuse it with. Only a few headers pass:
-// what is not passed on (ranges, expectations, forms) needs no limits of its own.
+// The head reduced to what serving needs, or the status to refuse it with. Only a few headers
+// count: what is ignored (ranges, expectations, forms) needs no limits of its own.
 struct CheckedHead {
   int refuse = 0;
-  std::string head;
+  std::string_view method;
+  std::string_view target;
+  std::string_view authorization;
+  std::string_view accept;
   std::size_t may_have_body = 0;  // so many bytes
   bool put = false;
   std::size_t body = 0;
   bool gzip = false;
 };
 
-bool isAccepted(std::string_view name) {
-  return name == "host" || name == "authorization" || name == "accept" || name == "user-agent";
-}
-
-int checkRequestLine(std::string_view line, std::size_t post_bytes) {
+int checkRequestLine(std::string_view line, std::size_t post_bytes, CheckedHead& checked) {
+  if (line.size() > kMaxRequestLine) return 414;
   const std::size_t first = line.find(' ');
   const std::size_t last = line.rfind(' ');
   if (first == std::string_view::npos || first == 0 || last == first) return 400;
@@ -80,6 +78,8 @@ int checkRequestLine(std::string_view line, std::size_t post_bytes) {
   const bool plain = std::all_of(target.begin(), target.end(),
                                  [](char c) { return c > ' ' && c < '\x7f' && c != '#'; });
   if (target.empty() || target.front() != '/' || !plain) return 400;
+  checked.method = method;
+  checked.target = target;
   const bool served = method == "GET" || method == "HEAD" || method == "PUT";
   return served || (method == "POST" && post_bytes > 0) ? 0 : 405;
 }
@@ -98,7 +98,6 @@ int checkLength(std::string_view value, bool repeated, CheckedHead& checked) {
   return 0;
 }
 
-// One header line; appends it to the head when it is passed on.
 int checkHeader(std::string_view line, std::set<std::string>& seen, CheckedHead& checked) {
   const std::size_t colon = line.find(':');
   if (colon == std::string_view::npos || colon == 0) return 400;
@@ -113,10 +112,10 @@ int checkHeader(std::string_view line, std::set<std::string>& seen, CheckedHead&
   if (name == "transfer-encoding") return 413;
   if (name == "content-length") return checkLength(value, !seen.insert(name).second, checked);
   if (name == "accept-encoding") checked.gzip = acceptsGzip(value);
-  if (!isAccepted(name)) return 0;
   const bool repeated = !seen.insert(name).second;
   if (repeated && (name == "authorization" || name == "host")) return 400;
-  if (!repeated) checked.head += fmt::format("{}: {}\r\n", name, value);
+  if (name == "authorization") checked.authorization = value;
+  if (name == "accept" && !repeated) checked.accept = value;
   return 0;
 }
 
@@ -134,8 +133,7 @@ CheckedHead checkHead(std::string_view head, std::size_t post_bytes) {
     const std::string_view line = head.substr(0, end);
     head.remove_prefix(end + 2);
     if (lines == 0) {
-      checked.refuse = checkRequestLine(line, post_bytes);
-      checked.head = fmt::format("{}\r\n", line);
+      checked.refuse = checkRequestLine(line, post_bytes, checked);
       checked.put = line.starts_with("PUT ");
       checked.may_have_body = checked.put                 ? HttpExchange::kMaxBodyBytes
                               : line.starts_with("POST ") ? post_bytes
@@ -146,7 +144,6 @@ CheckedHead checkHead(std::string_view head, std::size_t post_bytes) {
     if (checked.refuse == 0 && ++lines > HttpExchange::kMaxHeaders + 1) checked.refuse = 431;
     if (checked.refuse != 0) return checked;
   }
-  checked.head += "\r\n";
   return checked;
 }
 
@@ -163,102 +160,73 @@ std::string_view takeBody(std::string_view body, CheckedHead& checked) {
   return body;
 }
 
-// The stream that cpp-httplib reads the head from and writes its answer to.
-class MemoryStream final : public httplib::Stream {
- public:
-  explicit MemoryStream(std::string_view input) : input_(input) {}
-  [[nodiscard]] bool is_readable() const override { return true; }
-  [[nodiscard]] bool is_writable() const override { return true; }
-  ssize_t read(char* out, std::size_t size) override {
-    const std::size_t count = std::min(size, input_.size());
-    std::copy_n(input_.begin(), count, out);
-    input_.remove_prefix(count);
-    return static_cast<ssize_t>(count);
+// A '%' without two hexadecimal digits stays as it is.
+std::string percentDecoded(std::string_view text, bool plus_is_blank) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const auto byte = text[i] == '%' && i + 2 < text.size()
+                          ? base::parseNumber<unsigned char>(text.substr(i + 1, 2), 16)
+                          : std::nullopt;
+    if (byte) {
+      out.push_back(static_cast<char>(*byte));
+      i += 2;
+    } else {
+      out.push_back(plus_is_blank && text[i] == '+' ? ' ' : text[i]);
+    }
   }
-  ssize_t write(const char* data, std::size_t size) override {
-    output_.append(data, size);
-    return static_cast<ssize_t>(size);
-  }
-  void get_remote_ip_and_port(std::string&, int&) const override {}
-  void get_local_ip_and_port(std::string&, int&) const override {}
-  [[nodiscard]] socket_t socket() const override { return 0; }  // only compared with FD_SETSIZE
-  std::string takeOutput() { return std::move(output_); }
+  return out;
+}
 
- private:
-  std::string_view input_;
-  std::string output_;
-};
+// What stands before the first `separator`. `text` keeps what follows it.
+std::string_view takeUntil(std::string_view& text, char separator) {
+  const std::string_view before = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(before.size() + 1, text.size()));
+  return before;
+}
+
+HttpCall httpCallOf(const CheckedHead& checked, std::string_view body) {
+  HttpCall call;
+  call.method = checked.method;
+  std::string_view rest = checked.target;
+  call.path = percentDecoded(takeUntil(rest, '?'), false);
+  while (!rest.empty()) {
+    std::string_view value = takeUntil(rest, '&');
+    const std::string_view name = takeUntil(value, '=');
+    if (!name.empty()) call.query.emplace(percentDecoded(name, true), percentDecoded(value, true));
+  }
+  call.authorization = checked.authorization;
+  call.body = body;
+  call.accept = checked.accept;
+  return call;
+}
+
+void compressReply(HttpReply& reply) {
+  std::string packed = gzipped(reply.body);
+  if (packed.empty()) return;
+  reply.body = std::move(packed);
+  reply.headers.emplace("Content-Encoding", "gzip");
+  reply.headers.emplace("Vary", "Accept-Encoding");
+}
+
+std::string replyText(const HttpReply& reply, bool with_body) {
+  std::string out = fmt::format(
+      "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nConnection: close\r\n"
+      "X-Content-Type-Options: nosniff\r\nCache-Control: no-cache, private\r\n",
+      reply.status, reasonPhrase(reply.status), reply.content_type, reply.body.size());
+  for (const auto& [name, value] : reply.headers) {
+    // A line break in a value would begin another header.
+    if (std::all_of(value.begin(), value.end(), isVisible))
+      out += fmt::format("{}: {}\r\n", name, value);
+  }
+  out += "\r\n";
+  if (with_body) out += reply.body;
+  return out;
+}
 
 }  // namespace
 
-class HttpExchange::Impl final : public httplib::Server {
- public:
-  explicit Impl(HttpHandler handler) : handler_(std::move(handler)) {
-    set_pre_routing_handler([this](const httplib::Request& request, httplib::Response& response) {
-      serve(request, response);
-      return HandlerResponse::Handled;
-    });
-  }
-
-  std::string run(const std::string& head, const Beside& beside) {
-    MemoryStream stream(head);
-    beside_call = beside;
-    process(*this, stream);
-    beside_call = {};
-    return stream.takeOutput();
-  }
-
- private:
-  // Newer versions of cpp-httplib (0.18 in Debian 13) also take the addresses of both ends. A
-  // template, so that only the call that exists is compiled.
-  template <typename Self>
-  static void process(Self& self, httplib::Stream& stream) {
-    bool closed = false;
-    if constexpr (requires { self.process_request(stream, true, closed, nullptr); }) {
-      self.process_request(stream, /*close_connection=*/true, closed, nullptr);
-    } else {
-      self.process_request(stream, "", 0, "", 0, /*close_connection=*/true, closed, nullptr);
-    }
-  }
-
-  void serve(const httplib::Request& request, httplib::Response& response) const {
-    HttpCall call;
-    call.method = request.method;
-    call.path = request.path;
-    call.query.insert(request.params.begin(), request.params.end());
-    call.authorization = request.get_header_value("Authorization");
-    call.body = beside_call.body;
-    call.accept = request.get_header_value("Accept");
-    HttpReply reply;
-    try {
-      reply = handler_(call);
-    } catch (const std::exception& error) {
-      // cpp-httplib would send the text of the exception to the client.
-      base::log().error("a handler failed", {{"path", call.path}, {"error", error.what()}});
-      reply = {500, "text/plain; charset=utf-8", "internal server error\n", {}};
-    }
-    response.status = reply.status;
-    for (const auto& [name, value] : reply.headers) response.set_header(name, value);
-    response.set_header("X-Content-Type-Options", "nosniff");
-    response.set_header("Cache-Control", "no-cache, private");
-    if (beside_call.gzip && reply.body.size() >= kMinGzipBytes) pack(reply, response);
-    response.set_content(reply.body, reply.content_type);
-  }
-
-  static void pack(HttpReply& reply, httplib::Response& response) {
-    std::string packed = gzipped(reply.body);
-    if (packed.empty()) return;
-    reply.body = std::move(packed);
-    response.set_header("Content-Encoding", "gzip");
-    response.set_header("Vary", "Accept-Encoding");
-  }
-
-  HttpHandler handler_;
-};
-
 HttpExchange::HttpExchange(HttpHandler handler, std::size_t post_bytes, bool puts)
-    : impl_(std::make_unique<Impl>(std::move(handler))), post_bytes_(post_bytes), puts_(puts) {}
-HttpExchange::~HttpExchange() = default;
+    : handler_(std::move(handler)), post_bytes_(post_bytes), puts_(puts) {}
 
 std::size_t HttpExchange::headEnd(std::string_view received, std::size_t checked) {
   const std::size_t overlap = kEndOfHead.size() - 1;
@@ -282,21 +250,23 @@ std::string HttpExchange::answer(std::string_view request) const {
     return plainAnswer(checked.refuse, fmt::format("GET, HEAD{}{}", puts_ ? ", PUT" : "",
                                                    post_bytes_ > 0 ? ", POST" : ""));
   try {
-    std::string out = impl_->run(checked.head, {body, checked.gzip});
-    return out.empty() ? plainAnswer(400) : out;
+    HttpReply reply = handler_(httpCallOf(checked, body));
+    if (checked.gzip && reply.body.size() >= kMinGzipBytes) compressReply(reply);
+    return replyText(reply, checked.method != "HEAD");
   } catch (const std::exception& error) {
-    base::log().error("a request could not be answered", {{"error", error.what()}});
+    base::log().error(
+        "a handler failed",
+        {{"path", checked.target.substr(0, checked.target.find('?'))}, {"error", error.what()}});
     return plainAnswer(500);
   }
 }
 
 std::string HttpExchange::plainAnswer(int status, std::string_view allow) {
-  const std::string body = fmt::format("{}\n", reasonPhrase(status));
-  return fmt::format(
-      "HTTP/1.1 {} {}\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: {}\r\n"
-      "{}Connection: close\r\n\r\n{}",
-      status, reasonPhrase(status), body.size(),
-      status == 405 ? fmt::format("Allow: {}\r\n", allow) : std::string(), body);
+  HttpReply reply;
+  reply.status = status;
+  reply.body = fmt::format("{}\n", reasonPhrase(status));
+  if (status == 405) reply.headers.emplace("Allow", allow);
+  return replyText(reply, true);
 }
 
 }  // namespace stowage::serving

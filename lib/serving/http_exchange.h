@@ -1,5 +1,4 @@
-// HttpExchange: one HTTP request as bytes to one answer as bytes. No sockets and no threads: what
-// comes from the network is checked here, then read and answered by cpp-httplib in memory. Long
+// HttpExchange: one HTTP request as bytes to one answer as bytes. No sockets and no threads. Long
 // answers are compressed for clients that accept gzip.
 // Thread safety: answer() from any number of threads.
 #pragma once
@@ -43,9 +42,6 @@ class HttpExchange {
 
   // `post_bytes`: the longest body of a POST; 0 refuses POST. Without `puts` PUT is refused, too.
   explicit HttpExchange(HttpHandler handler, std::size_t post_bytes = 0, bool puts = true);
-  ~HttpExchange();
-  HttpExchange(const HttpExchange&) = delete;
-  HttpExchange& operator=(const HttpExchange&) = delete;
 
   // Where the head ends (after its empty line) in what has been received so far, or npos. The first
   // `checked` bytes were searched before: a client that sends single bytes must not cost a scan
@@ -65,8 +61,7 @@ class HttpExchange {
   static std::string plainAnswer(int status, std::string_view allow = {});
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  const HttpHandler handler_;
   const std::size_t post_bytes_;
   const bool puts_;
 };

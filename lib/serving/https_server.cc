@@ -58,8 +58,8 @@ base::Counter& droppedCounter(base::MetricSink& metrics, const char* reason) {
 
 class HttpsServer::Impl {
  public:
-  Impl(ServingOptions options, HealthRegistry& health, AccessReviewer& reviewer, base::Clock& clock,
-       base::MetricSink& metrics)
+  Impl(ServingOptions options, const HealthSource& health, AccessReviewer& reviewer,
+       base::Clock& clock, base::MetricSink& metrics)
       : options_(std::move(options)),
         clock_(clock),
         gate_(reviewer, clock, metrics, options_.limits.access),
@@ -286,8 +286,8 @@ void HttpsServer::Impl::serve(TlsConnection& connection) {
   }
 }
 
-HttpsServer::HttpsServer(ServingOptions options, HealthRegistry& health, AccessReviewer& reviewer,
-                         base::Clock& clock, base::MetricSink& metrics)
+HttpsServer::HttpsServer(ServingOptions options, const HealthSource& health,
+                         AccessReviewer& reviewer, base::Clock& clock, base::MetricSink& metrics)
     : impl_(std::make_unique<Impl>(std::move(options), health, reviewer, clock, metrics)) {}
 HttpsServer::~HttpsServer() = default;
 
@@ -309,15 +309,5 @@ std::vector<std::string> HttpsServer::paths() const { return impl_->router().pat
 base::Status HttpsServer::start() { return impl_->start(); }
 std::uint16_t HttpsServer::port() const { return impl_->port(); }
 void HttpsServer::stop() { impl_->stop(); }
-
-HttpHandler metricsHandler(const MetricsRegistry& registry) {
-  return [&registry](const HttpCall& call) {
-    const Exposition form = chooseExposition(call.accept);
-    HttpReply reply;
-    reply.content_type = std::string(MetricsRegistry::contentType(form));
-    reply.body = registry.render(form);
-    return reply;
-  };
-}
 
 }  // namespace stowage::serving

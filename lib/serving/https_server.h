@@ -52,7 +52,7 @@ struct ServingOptions {
 
 class HttpsServer {
  public:
-  HttpsServer(ServingOptions options, HealthRegistry& health, AccessReviewer& reviewer,
+  HttpsServer(ServingOptions options, const HealthSource& health, AccessReviewer& reviewer,
               base::Clock& clock, base::MetricSink& metrics);
   // Stops.
   ~HttpsServer();

@@ -23,7 +23,7 @@ bool asksForHealth(std::string_view request);
 
 class RequestRouter {
  public:
-  RequestRouter(HealthRegistry& health, AccessGate& gate, base::MetricSink& metrics)
+  RequestRouter(const HealthSource& health, AccessGate& gate, base::MetricSink& metrics)
       : health_(health), gate_(gate), metrics_(metrics) {
     metrics_.announce(requestsFamily());
   }
@@ -54,7 +54,7 @@ class RequestRouter {
   void set(const std::string& path, Handlers::Handler Handlers::* which, HttpHandler handler);
   std::optional<Handlers> find(const std::string& path) const;
 
-  HealthRegistry& health_;
+  const HealthSource& health_;
   AccessGate& gate_;
   base::MetricSink& metrics_;
   mutable base::Mutex mutex_;
