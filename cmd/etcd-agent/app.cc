@@ -4,14 +4,14 @@
 
 #include "base/log.h"
 #include "cmd/etcd-agent/agent.h"
+#include "cmd/etcd-agent/agent_server.h"
 #include "cmd/etcd-agent/data_dir.h"
 #include "cmd/etcd-agent/etcd_api.h"
 #ifdef STOWAGE_FAILPOINTS
 #include "cmd/etcd-agent/failpoints.h"
 #endif
-#include "cmd/etcd-agent/hook_access.h"
-#include "cmd/etcd-agent/hook_server.h"
 #include "cmd/etcd-agent/init.h"
+#include "hookserver/hook_access.h"
 #include "k8sclient/transport/tls_identity.h"
 #include "kubeapi/hooks.h"
 #include "program/cluster.h"
@@ -56,8 +56,7 @@ class App::Impl {
     etcd_ = std::move(*etcd);
     agent_ = std::make_unique<Agent>(AgentOptions{options.etcd_url, options.max_lag}, *etcd_,
                                      *peers_, clock_, stop_.get_token());
-    server_ =
-        std::make_unique<HookServer>(*listen, *agent_, *access_, clock_, base::nullMetricSink());
+    server_ = std::make_unique<AgentServer>(*listen, *agent_, *access_, clock_);
     data_dir_ = std::make_unique<DataDir>(options.data_dir);
     server_->servePeerStatus(*data_dir_,
                              {clusterToken(options, ns), options.name, DataDirState::kEmpty});
@@ -80,7 +79,7 @@ class App::Impl {
     if (options.any_token) {
       base::log().warn(
           "--insecure-any-token: any client that reaches this port can remove this member");
-      access_ = std::make_unique<AnyToken>();
+      access_ = std::make_unique<hookserver::AnyToken>();
       return {};
     }
     const auto config =
@@ -99,19 +98,34 @@ class App::Impl {
     const std::string user = kubeapi::hooks::userOf(*account);
     base::log().info("accepting requests of the operator",
                      {{"user", user}, {"audience", audience}});
-    access_ = std::make_unique<HookAccess>(*api_, audience, user);
+    // For credentials that may create TokenReviews and may not read the keys.
+    token_reviews_ = std::make_unique<serving::ApiAccessReviewer>(*api_, audience);
+    access_ = std::make_unique<hookserver::HookAccess>(
+        hookserver::HookAccess::Options{
+            audience, [user] { return std::string(user); },
+            [this](const std::stop_token& stop) { return readKeys(stop); }, token_reviews_.get()},
+        clock_);
     return {};
+  }
+
+  base::Result<std::string> readKeys(const std::stop_token& stop) {
+    k8sclient::CallOptions call;
+    call.timeout = hookserver::kKeySetTimeout;
+    auto keys = api_->get(hookserver::kKeySetPath, call, stop);
+    if (!keys) return base::fail(keys.error().toStatus());
+    return std::move(*keys);
   }
 
   base::SystemClock clock_;
   std::stop_source stop_;
   std::unique_ptr<k8sclient::RestApiClient> api_;
+  std::unique_ptr<serving::AccessReviewer> token_reviews_;
   std::unique_ptr<serving::AccessReviewer> access_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<EtcdApi> etcd_;
   std::unique_ptr<Agent> agent_;
   std::unique_ptr<DataDir> data_dir_;
-  std::unique_ptr<HookServer> server_;
+  std::unique_ptr<AgentServer> server_;
 };
 
 App::App(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <cstdlib>
 
-#include "base/parse_number.h"
 #include "base/version.h"
 #include "k8sclient/config/client_config.h"
 #include "kubeapi/hooks.h"
@@ -33,6 +32,7 @@ constexpr const char* kFooter =
     "  POST /v1/join           promotes this member, a learner, once it has caught up\n"
     "  POST /v1/leave          removes the member that is named, also one that is down\n"
     "  POST /v1/post-restart   200 when this member has caught up and nothing raises an alarm\n"
+    "  GET /v1/handover        for the pod's preStop hook, without a token (docs/agent.md)\n"
     "  GET /livez, /readyz     without a token; all else needs the operator's\n\n"
     "and other agents, without a token: GET /v1/peer, whether etcd has run on this volume.\n\n"
     "Examples:\n"
@@ -159,10 +159,9 @@ void addServingFlags(CLI::App& app, Options& options) {
       });
   app.add_option("--audience", options.audience,
                  "audience of its tokens (default: stowage-hooks.<own namespace>)");
-  app.add_option(
-         "--kubeconfig", options.kubeconfig,
-         "API server that checks tokens (default: that of the pod, with its service account, "
-         "which may create tokenreviews)")
+  app.add_option("--kubeconfig", options.kubeconfig,
+                 "API server whose keys sign the tokens (default: that of the pod, with its "
+                 "service account)")
       ->type_name("FILE");
   app.add_flag("--insecure-any-token", options.any_token,
                "accept any token, instead of --operator-account: only for tests, since any client "
@@ -224,21 +223,12 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
   return options;
 }
 
-base::Result<ListenOptions> listenOptions(const Options& options) {
-  const std::string_view text = options.listen;
-  const auto colon = text.rfind(':');
-  if (colon == std::string_view::npos)
-    return base::fail(base::invalid("--listen " + options.listen + " is not ADDRESS:PORT"));
-  std::string_view address = text.substr(0, colon);
-  if (address.starts_with('[') && address.ends_with(']'))
-    address = address.substr(1, address.size() - 2);
-  const std::string_view digits = text.substr(colon + 1);
-  const auto port = base::parseNumber<std::uint16_t>(digits);
-  if (!port)
-    return base::fail(
-        base::invalid("--listen " + options.listen + ": the port is no number up to 65535"));
-  return ListenOptions{address.empty() ? "0.0.0.0" : std::string(address), *port,
-                       options.tls_cert_file, options.tls_key_file};
+base::Result<hookserver::ListenOptions> listenOptions(const Options& options) {
+  auto listen = hookserver::parseListenAddress(options.listen);
+  if (!listen) return listen;
+  listen->tls_cert_file = options.tls_cert_file;
+  listen->tls_key_file = options.tls_key_file;
+  return listen;
 }
 
 base::Result<PeerOptions> peerOptions(const Options& options, const std::string& ns) {

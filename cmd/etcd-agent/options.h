@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "base/status.h"
-#include "cmd/etcd-agent/hook_server.h"
 #include "cmd/etcd-agent/peers.h"
+#include "hookserver/hook_server.h"
 #include "program/common_options.h"
 
 namespace stowage::etcd_agent {
@@ -51,8 +51,7 @@ struct Options : program::CommonOptions {
 
 std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* const* argv);
 
-// "127.0.0.1:7070", "[::1]:7070" and what $(POD_IP):7070 gives for an IPv6 address.
-base::Result<ListenOptions> listenOptions(const Options& options);
+base::Result<hookserver::ListenOptions> listenOptions(const Options& options);
 // `ns`: the pod's namespace.
 base::Result<PeerOptions> peerOptions(const Options& options, const std::string& ns);
 // What the cluster is called among agents and by etcd.

@@ -23,10 +23,12 @@ ALLOWED = {
     "lib/statefulgroup": {"base", "kubeapi", "controlloop"},
     "lib/etcdagent": {"base", "kubeapi"},
     "lib/serving": {"base", "kubeapi", "k8sclient"},
+    "lib/hookserver": {"base", "kubeapi", "k8sclient", "serving"},
     "lib/program": {"base", "kubeapi", "k8sclient", "serving"},
     "cmd/scheduler": {"base", "kubeapi", "k8sclient", "placement", "config", "scheduling", "simulation", "explain", "serving", "tracing", "program", "cmd"},
     "cmd/kubectl-stowage": {"base", "kubeapi", "k8sclient", "config", "scheduling", "simulation", "explain", "controlloop", "statefulgroup", "serving", "program", "cmd"},
-    "cmd/etcd-agent": {"base", "kubeapi", "k8sclient", "etcdagent", "serving", "program", "cmd"},
+    "cmd/etcd-agent": {"base", "kubeapi", "k8sclient", "etcdagent", "serving", "hookserver", "program", "cmd"},
+    "cmd/agent": {"base", "kubeapi", "k8sclient", "serving", "hookserver", "program", "cmd"},
     "cmd/operator": {"base", "kubeapi", "k8sclient", "controlloop", "statefulgroup", "serving", "program", "cmd"},
 }
 # Headers of third-party libraries, and the folders that may include them.
@@ -34,7 +36,7 @@ LIBRARIES = [
     (re.compile(r"^(cpprest|pplx)/"), ("lib/k8sclient/transport/",), "cpprestsdk"),
     (re.compile(r"^boost/"), ("lib/k8sclient/transport/",), "Boost"),
     (re.compile(r"^prometheus/"), ("lib/serving/", "cmd/"), "prometheus-cpp"),
-    (re.compile(r"^httplib\.h$"), ("lib/serving/",), "cpp-httplib"),
+    (re.compile(r"^httplib\.h$"), ("tests/",), "cpp-httplib"),
     (re.compile(r"^yaml-cpp/"), ("lib/k8sclient/config/", "lib/config/", "lib/simulation/read/"), "yaml-cpp"),
     (re.compile(r"^simdjson\.h$"), ("lib/kubeapi/",), "simdjson"),
     (re.compile(r"^spdlog/"), ("lib/base/",), "spdlog"),

@@ -10,11 +10,11 @@
 #include "cmd/etcd-agent/agent.h"
 #include "cmd/etcd-agent/etcd_config.h"
 #include "cmd/etcd-agent/etcd_json.h"
-#include "cmd/etcd-agent/hook_access.h"
 #include "cmd/etcd-agent/peer_status.h"
 #include "etcdagent/decisions.h"
 #include "fuzz/fuzz_target.h"
 #include "kubeapi/hooks.h"
+#include "serving/access_review.h"
 
 namespace stowage {
 namespace {
@@ -225,8 +225,7 @@ class OneAnswer final : public k8sclient::ApiClient {
 
 STOWAGE_FUZZ_TARGET(token_review) {
   OneAnswer api(input);
-  const std::string user = kubeapi::hooks::userOf({"system", "operator"});
-  HookAccess access(api, "stowage-hooks.ns", user);
+  serving::ApiAccessReviewer access(api, "stowage-hooks.ns");
   const auto who = access.authenticate("token", {});
   if (!who || !*who) return;
   // A yes, by another reading of the same.
@@ -238,9 +237,6 @@ STOWAGE_FUZZ_TARGET(token_review) {
     fuzz::broken("a token was let in that is not for this", input);
   if (status.at("user").at("username") != (*who)->user)
     fuzz::broken("somebody else is let in", input);
-  if ((*who)->user != user) return;  // whom it would warn of
-  if (!access.authorize(**who, "/v1/leave", "post", {}).value_or(false))
-    fuzz::broken("the operator is not let in", input);
 }
 
 }  // namespace

@@ -180,7 +180,9 @@ RestApiClient::RestApiClient(std::unique_ptr<SessionSource> sessions, base::Cloc
 
 void RestApiClient::addHeaders(const Session& session, HttpRequest& request) const {
   request.headers = session.headers;
-  request.headers.emplace_back("Accept", "application/json");
+  // The API server has its public keys only in their own media type, and answers 406 to another.
+  const bool keys = request.target == "/openid/v1/jwks";
+  request.headers.emplace_back("Accept", keys ? "application/jwk-set+json" : "application/json");
   request.headers.emplace_back("User-Agent", user_agent_);
   if (fresh_connections_) request.headers.emplace_back("Connection", "close");
 }

@@ -194,16 +194,29 @@ class EtcdAgentAccessIt : public ::testing::Test {
     return made.output.substr(0, made.output.find_last_not_of('\n') + 1);
   }
 
+  void expectOnlyTheOperatorIsAuthorized(const std::string& kubeconfig);
+
   ControlPlane& cluster_ = ControlPlane::instance();
   const std::string ns_ = cluster_.namespaceForTest();
 };
 
-TEST_F(EtcdAgentAccessIt, OnlyTheOperatorIsAuthorized) {
+TEST_F(EtcdAgentAccessIt, WhatEveryServiceAccountMayDoIsEnough) {
+  const CommandResult bound =
+      cluster_.kubectl({"create", "clusterrolebinding", "key-reader", "--user=key-reader",
+                        "--clusterrole=system:service-account-issuer-discovery"});
+  ASSERT_EQ(bound.exit_code, 0) << bound.output;
+  expectOnlyTheOperatorIsAuthorized(cluster_.identity("key-reader"));
+}
+
+TEST_F(EtcdAgentAccessIt, AUserWhoCannotReadTheKeysAsksForTokenReviews) {
   ASSERT_EQ(cluster_.kubectlWithInput({"apply", "-f", "-"}, kReviewer).exit_code, 0);
+  expectOnlyTheOperatorIsAuthorized(cluster_.identity("etcd-agent"));
+}
+
+void EtcdAgentAccessIt::expectOnlyTheOperatorIsAuthorized(const std::string& kubeconfig) {
   for (const char* account : {"operator", "other"})
     ASSERT_EQ(cluster_.kubectl({"create", "serviceaccount", account, "-n", ns_}).exit_code, 0);
-  EtcdShard shard(ns_, {"--operator-account=" + ns_ + ":operator",
-                        "--kubeconfig=" + cluster_.identity("etcd-agent")});
+  EtcdShard shard(ns_, {"--operator-account=" + ns_ + ":operator", "--kubeconfig=" + kubeconfig});
   shard.startAgent(0);
   const std::string right = token("operator", "stowage-hooks." + ns_);
   // No etcd runs: who is let in hears about that.

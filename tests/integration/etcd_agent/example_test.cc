@@ -71,7 +71,8 @@ TEST_F(EtcdExampleIt, IsAcceptedWithoutAWarning) {
             {"auth", "can-i", verb, what, "-n", "etcd", "--as=system:serviceaccount:etcd:etcd"})
         .output;
   };
-  EXPECT_THAT(can("create", "tokenreviews.authentication.k8s.io"), HasSubstr("yes"));
+  EXPECT_THAT(can("get", "/openid/v1/jwks"), HasSubstr("yes"));
+  EXPECT_THAT(can("create", "tokenreviews.authentication.k8s.io"), Not(HasSubstr("yes")));
   EXPECT_THAT(can("get", "secrets"), Not(HasSubstr("yes")));
   EXPECT_THAT(can("delete", "pods"), Not(HasSubstr("yes")));
 }

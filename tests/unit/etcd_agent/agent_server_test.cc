@@ -1,5 +1,5 @@
 // Requests without a token do not keep the agent from answering its operator.
-#include "cmd/etcd-agent/hook_server.h"
+#include "cmd/etcd-agent/agent_server.h"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
@@ -12,7 +12,7 @@
 #include <future>
 #include <vector>
 
-#include "cmd/etcd-agent/hook_access.h"
+#include "hookserver/hook_access.h"
 #include "unit/etcd_agent/fake_etcd.h"
 
 namespace stowage::etcd_agent {
@@ -22,16 +22,16 @@ namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 using ::testing::HasSubstr;
 
-class HookServerTest : public ::testing::Test {
+class AgentServerTest : public ::testing::Test {
  protected:
-  HookServerTest() {
+  AgentServerTest() {
     std::string name = ::testing::TempDir() + "hook_server_XXXXXX";
     path_ = ::mkdtemp(name.data());
     data_dir_ = std::make_unique<DataDir>(path_);
     server_.servePeerStatus(*data_dir_, {"ns/db-0", "db-0-0", DataDirState::kEmpty});
     EXPECT_TRUE(server_.start().ok());
   }
-  ~HookServerTest() override {
+  ~AgentServerTest() override {
     server_.stop();
     fs::remove_all(path_);
   }
@@ -58,20 +58,20 @@ class HookServerTest : public ::testing::Test {
   FakeEtcd etcd_{1};
   Peers peers_{peerOptions(), clock_};
   Agent agent_{AgentOptions{FakeEtcd::urlOf(0), 100}, etcd_, peers_, clock_, {}};
-  AnyToken access_;
+  hookserver::AnyToken access_;
   std::unique_ptr<DataDir> data_dir_;
-  HookServer server_{{"127.0.0.1"}, agent_, access_, clock_, base::nullMetricSink()};
+  AgentServer server_{{"127.0.0.1"}, agent_, access_, clock_};
 };
 
-TEST_F(HookServerTest, TheStateIsServedWithoutAToken) {
+TEST_F(AgentServerTest, TheStateIsServedWithoutAToken) {
   const auto answer = get("/v1/peer");
   ASSERT_TRUE(answer);
   EXPECT_EQ(answer->status, 200);
   EXPECT_THAT(answer->body, HasSubstr(R"("state":"empty")"));
 }
 
-// Four such requests would occupy all threads.
-TEST_F(HookServerTest, RequestsForTheStateLeaveThreadsFreeWhileTheDiskHangs) {
+// Six such requests would occupy all threads.
+TEST_F(AgentServerTest, RequestsForTheStateLeaveThreadsFreeWhileTheDiskHangs) {
   fs::create_directories(path_ / "member");
   const std::string note = (path_ / "member/stowage-note").string();
   // Reading a FIFO blocks until it is written.
@@ -108,7 +108,7 @@ TEST_F(HookServerTest, RequestsForTheStateLeaveThreadsFreeWhileTheDiskHangs) {
   EXPECT_GE(refused, 6);
 }
 
-TEST_F(HookServerTest, ARefusedMethodIsAnsweredWithTheAllowedOnes) {
+TEST_F(AgentServerTest, ARefusedMethodIsAnsweredWithTheAllowedOnes) {
   for (const auto& answer :
        {client()->Delete("/v1/join"), client()->Put("/v1/join", "1", "text/plain")}) {
     ASSERT_TRUE(answer);

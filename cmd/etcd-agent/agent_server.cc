@@ -1,0 +1,67 @@
+#include "cmd/etcd-agent/agent_server.h"
+
+#include "base/log.h"
+
+namespace stowage::etcd_agent {
+
+namespace hooks = kubeapi::hooks;
+using hookserver::jsonReply;
+using serving::HttpCall;
+using serving::HttpReply;
+
+namespace {
+
+// Counts one request as long as it exists.
+class ScopedCount {
+ public:
+  explicit ScopedCount(std::atomic<int>& count) : count_(count), value_(++count) {}
+  ~ScopedCount() { --count_; }
+  ScopedCount(const ScopedCount&) = delete;
+  ScopedCount& operator=(const ScopedCount&) = delete;
+  // The count with this request, when it began.
+  [[nodiscard]] int value() const { return value_; }
+
+ private:
+  std::atomic<int>& count_;
+  const int value_;
+};
+
+}  // namespace
+
+AgentServer::AgentServer(const hookserver::ListenOptions& options, Agent& agent,
+                         serving::AccessReviewer& reviewer, base::Clock& clock)
+    : server_(options, {[&agent] { return agent.role(); }}, reviewer, clock) {
+  const auto serve = [&](const char* verb, Answer (Agent::*method)(const Agent::Request&)) {
+    server_.serveVerb(verb, [&agent, method](const Agent::Request& request) {
+      Answer answer = (agent.*method)(request);
+      return hookserver::Reply{answer.verdict, std::move(answer.message)};
+    });
+  };
+  serve("switchover", &Agent::switchover);
+  serve("join", &Agent::join);
+  serve("leave", &Agent::leave);
+  serve("pre-disruption", &Agent::preDisruption);
+  serve("post-restart", &Agent::postRestart);
+}
+
+void AgentServer::servePeerStatus(const DataDir& data_dir, const PeerStatus& self) {
+  static_assert(kPeerReaders <= hookserver::HookServer::kWorkers / 2);
+  server_.serveOpen(std::string(kPeerPath), [this, &data_dir, self](const HttpCall&) {
+    return peerStatus(data_dir, self);
+  });
+}
+
+HttpReply AgentServer::peerStatus(const DataDir& data_dir, PeerStatus status) {
+  const ScopedCount readers(peer_readers_);
+  if (readers.value() > kPeerReaders)
+    return jsonReply(503, hooks::encodeMessage("too many requests at once: try again"));
+  const auto read = data_dir.read();
+  if (!read) {
+    base::log().warn("the data directory cannot be read", {{"error", read.error().message()}});
+    return jsonReply(503, hooks::encodeMessage("the data directory cannot be read"));
+  }
+  status.state = read->state;
+  return jsonReply(200, encodePeerStatus(status));
+}
+
+}  // namespace stowage::etcd_agent

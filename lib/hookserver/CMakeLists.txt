@@ -1,0 +1,1 @@
+stowage_library(stowage_hookserver DEPS stowage_kubeapi stowage_serving PRIVATE_DEPS nlohmann_json::nlohmann_json)

@@ -1,0 +1,143 @@
+#include "hookserver/hook_server.h"
+
+#include "base/log.h"
+#include "base/parse_number.h"
+
+namespace stowage::hookserver {
+
+namespace hooks = kubeapi::hooks;
+using serving::HttpCall;
+
+namespace {
+
+// Longer than the operator waits between two calls of one switchover.
+constexpr base::Duration kSwitchoverRemembered = std::chrono::seconds(10);
+
+// A sidecar is small, and only the operator has something to ask.
+serving::ServingOptions optionsOf(const ListenOptions& listen) {
+  serving::ServingOptions options;
+  options.bind_address = listen.address;
+  options.port = listen.port;
+  options.tls_cert_file = listen.tls_cert_file;
+  options.tls_key_file = listen.tls_key_file;
+  options.flags = {"--listen", "--listen"};
+  options.limits.open_connections = 64;
+  options.limits.waiting_requests = 16;
+  options.limits.workers = HookServer::kWorkers;
+  options.limits.post_bytes = hooks::kMaxAnswer;
+  options.limits.puts = false;
+  options.limits.access.concurrent_reviews = 3;
+  options.limits.access.entries = 128;
+  return options;
+}
+
+int statusOf(hooks::Verdict verdict) {
+  switch (verdict) {
+    case hooks::Verdict::kDone:
+      return 200;
+    case hooks::Verdict::kWorking:
+      return 202;
+    case hooks::Verdict::kRefused:
+      return 409;
+    case hooks::Verdict::kFailed:
+      break;
+  }
+  return 500;
+}
+
+}  // namespace
+
+base::Result<ListenOptions> parseListenAddress(const std::string& text) {
+  const auto colon = text.rfind(':');
+  if (colon == std::string::npos)
+    return base::fail(base::invalid("--listen " + text + " is not ADDRESS:PORT"));
+  std::string address = text.substr(0, colon);
+  if (address.starts_with('[') && address.ends_with(']'))
+    address = address.substr(1, address.size() - 2);
+  const auto port = base::parseNumber<std::uint16_t>(text.substr(colon + 1));
+  if (!port)
+    return base::fail(base::invalid("--listen " + text + ": the port is no number up to 65535"));
+  return ListenOptions{address.empty() ? "0.0.0.0" : address, *port};
+}
+
+serving::HttpReply jsonReply(int status, std::string json) {
+  return {status, "application/json", std::move(json), {}};
+}
+
+serving::HealthAnswer HookServer::Alive::answer(std::string_view path, bool /*verbose*/,
+                                                const std::set<std::string>& /*exclude*/) const {
+  const std::size_t check = path.find('/', 1);
+  if (check == std::string_view::npos || path.substr(check) == "/ping") return {200, "ok"};
+  return {404, "404 page not found\n"};
+}
+
+HookServer::HookServer(const ListenOptions& options, Hooks hooks, serving::AccessReviewer& reviewer,
+                       base::Clock& clock)
+    : hooks_(std::move(hooks)),
+      clock_(clock),
+      server_(optionsOf(options), health_, reviewer, clock, base::nullMetricSink()) {
+  server_.handle(std::string(kubeapi::hooks::kRolePath), [this](const HttpCall&) {
+    const auto role = askRole();
+    if (!role) return jsonReply(503, kubeapi::hooks::encodeMessage(role.error().message()));
+    return jsonReply(200, kubeapi::hooks::encodeRole(*role));
+  });
+  server_.handleOpen(std::string(kHandoverPath), [this](const HttpCall&) {
+    return jsonReply(200, encodeHandover(handover()));
+  });
+}
+
+void HookServer::serveVerb(const std::string& verb,
+                           std::function<Reply(const hooks::Request&)> handler) {
+  server_.handlePost(
+      hooks::pathOf(verb), [this, verb, handler = std::move(handler)](const HttpCall& call) {
+        const auto request = hooks::decodeRequest(call.body);
+        if (!request) return jsonReply(400, hooks::encodeMessage(request.error().message()));
+        if (verb == "switchover") noteSwitchover(1);
+        const Reply reply = handler(*request);
+        if (verb == "switchover") noteSwitchover(-1);
+        base::log().debug("asked", {{"verb", verb},
+                                    {"pod", request->pod},
+                                    {"operation", request->operation_id},
+                                    {"status", statusOf(reply.verdict)},
+                                    {"message", reply.message}});
+        return jsonReply(statusOf(reply.verdict), hooks::encodeMessage(reply.message));
+      });
+}
+
+base::Result<hooks::Role> HookServer::askRole() {
+  auto role = hooks_.role();
+  const base::MutexLock lock(mutex_);
+  role_ = role ? role->role : std::string();
+  return role;
+}
+
+void HookServer::noteSwitchover(int running_calls) {
+  const base::MutexLock lock(mutex_);
+  switchover_at_ = clock_.now();
+  switchover_calls_ += running_calls;
+}
+
+// A caller without a token makes the agent ask the member only during the operator's switchover,
+// and one caller at a time. Otherwise it gets what the operator got last.
+Handover HookServer::handover() {
+  Handover answer;
+  const bool runs = hooks_.switchover_runs && hooks_.switchover_runs();
+  {
+    const base::MutexLock lock(mutex_);
+    if (runs) switchover_at_ = clock_.now();
+    if (runs || switchover_calls_ > 0) {
+      answer.switchover = Handover::Switchover::kRunning;
+    } else if (switchover_at_ && clock_.now() - *switchover_at_ < kSwitchoverRemembered) {
+      answer.switchover = Handover::Switchover::kAsked;
+    }
+  }
+  if (answer.switchover == Handover::Switchover::kAsked && refreshing_.try_lock()) {
+    const base::MutexLock lock(refreshing_, std::adopt_lock);
+    static_cast<void>(askRole());
+  }
+  const base::MutexLock lock(mutex_);
+  answer.role = role_;
+  return answer;
+}
+
+}  // namespace stowage::hookserver

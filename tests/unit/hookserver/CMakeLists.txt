@@ -1,0 +1,1 @@
+stowage_test(stowage_hookserver_test DEPS stowage_hookserver nlohmann_json::nlohmann_json)
