@@ -176,7 +176,7 @@ TEST_F(OperatorResilienceIt, WithANamespaceGroupsOfOthersAreIgnored) {
     EXPECT_EQ(object.value("namespace", ""), ns_) << request.value("requestURI", "");
   }
   const auto seen = [&] {
-    return getObject(cluster_, {"sfg", "db", "-n", elsewhere}).contains("status");
+    return getObject(cluster_, {"sfg", "db", "-n", elsewhere})["status"]["observedGeneration"] > 0;
   };
   EXPECT_FALSE(seen());
   // One for all namespaces takes it up.

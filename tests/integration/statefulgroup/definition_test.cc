@@ -82,6 +82,14 @@ TEST_F(GroupDefinition, StatusIsWrittenOnItsOwnAndOnlyOnTheVersionThatWasSeen) {
   EXPECT_EQ(again.error().code, base::Code::kConflict);
 }
 
+// Flux and Helm take an object without observedGeneration for healthy.
+TEST_F(GroupDefinition, AGroupThatNoOperatorHasSeenIsBehindItsGeneration) {
+  ASSERT_TRUE(create(kGroups, group("db"), false).has_value());
+  auto stored = get(pathOf(kGroups, "db"));
+  ASSERT_TRUE(stored.has_value());
+  EXPECT_EQ((*stored)["status"]["observedGeneration"], -1);
+}
+
 TEST_F(GroupDefinition, ScaleMeansReplicasOfEachShard) {
   ASSERT_TRUE(create(kGroups, group("db", {{"shards", 4}}), false).has_value());
   const auto scaled = cluster_.kubectl({"scale", "sfg/db", "--replicas=5", "-n", ns_});

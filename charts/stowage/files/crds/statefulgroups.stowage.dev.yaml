@@ -1082,6 +1082,8 @@ spec:
           status:
             type: object
             description: What was seen.
+            # Without a status, tools such as Flux would take a group that no operator has seen for healthy.
+            default: {observedGeneration: -1}
             properties:
               observedGeneration:
                 type: integer
