@@ -1,3 +1,3 @@
-foreach(program scheduler operator kubectl-stowage etcd-agent)
+foreach(program scheduler operator kubectl-stowage etcd-agent agent)
   add_subdirectory(${program})
 endforeach()

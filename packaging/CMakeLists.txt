@@ -29,7 +29,7 @@ add_custom_target(installable)
 stowage_install_program(kubectl-stowage plugin)
 install(PROGRAMS ${CMAKE_CURRENT_BINARY_DIR}/kubectl-stowage/kubectl_complete-stowage TYPE BIN COMPONENT plugin)
 
-foreach(program stowage-scheduler stowage-operator stowage-etcd-agent)
+foreach(program stowage-scheduler stowage-operator stowage-etcd-agent stowage-agent)
   stowage_install_program(${program} servers)
 endforeach()
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/lib/statefulgroup/crd DESTINATION ${CMAKE_INSTALL_DATADIR}/stowage COMPONENT servers)

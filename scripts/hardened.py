@@ -20,15 +20,18 @@ def missing(program):
     """What a program lacks, in words."""
     segments, dynamic, symbols = shown("-l", program), shown("-d", program), shown("--dyn-syms", program)
     intel = "X86-64" in shown("-h", program)
+    content = pathlib.Path(program).read_bytes()
+    # A static program imports no symbol. It has the messages of these checks, as do the libraries in it.
+    static = "INTERP" not in segments
     checks = {
         "position-independent code": re.search(r"\(FLAGS_1\).*\bPIE\b", dynamic),
         "read-only relocations": "GNU_RELRO" in segments and re.search(r"\(FLAGS(_1)?\).*\b(BIND_)?NOW\b", dynamic),
         "a stack that is not executed": re.search(r"GNU_STACK.*\bRW +0x", segments),
         "no segment that is written and executed": not re.search(r"^ +LOAD .*\bRWE\b", segments, re.M),
-        "stack protectors": "__stack_chk_fail" in symbols,
-        "_FORTIFY_SOURCE": re.search(r"\b__\w+_chk@", symbols),
+        "stack protectors": b"stack smashing detected" in content if static else "__stack_chk_fail" in symbols,
+        "_FORTIFY_SOURCE": b"buffer overflow detected" in content if static else re.search(r"\b__\w+_chk@", symbols),
         "the mark for shadow stacks": not intel or "SHSTK" in shown("-n", program),
-        "places for indirect branches to land": not intel or pathlib.Path(program).read_bytes().count(ENDBR64) > 100,
+        "places for indirect branches to land": not intel or content.count(ENDBR64) > 100,
         "no search path for libraries of its own": not re.search(r"\((RPATH|RUNPATH)\)", dynamic),
     }
     return [what for what, there in checks.items() if not there]

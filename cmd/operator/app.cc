@@ -48,6 +48,31 @@ HookLimiter::Limits askingLimits(const Options& options) {
   return {std::max(1, options.workers - 1), slow, std::max(1, slow / 2)};
 }
 
+// Adds to what the caches show what pods with stowage-agent need to know about this operator.
+class ViewWithAgent final : public statefulgroup::GroupView {
+ public:
+  ViewWithAgent(const GroupView& caches, std::string agent_image, HookTokens& tokens)
+      : caches_(caches), agent_image_(std::move(agent_image)), tokens_(tokens) {}
+
+  [[nodiscard]] std::optional<statefulgroup::Observed> observe(
+      const std::string& ns, const std::string& name) const override {
+    auto observed = caches_.observe(ns, name);
+    if (!observed) return observed;
+    observed->agent_image = agent_image_;
+    if (const auto& agent = observed->group->spec.agent; agent && agent->hasHooks()) {
+      // Calls of hooks fail for the same reason, and report it.
+      if (const auto account = tokens_.account())
+        observed->operator_account = account->ns + ":" + account->name;
+    }
+    return observed;
+  }
+
+ private:
+  const GroupView& caches_;
+  const std::string agent_image_;
+  HookTokens& tokens_;
+};
+
 }  // namespace
 
 base::Result<Settings> loadSettings(const Options& options) {
@@ -93,6 +118,7 @@ class App::Impl {
 #endif
   std::unique_ptr<RoleProber> prober_;
   std::unique_ptr<GroupCaches> caches_;
+  std::unique_ptr<ViewWithAgent> view_;
   std::unique_ptr<statefulgroup::Reconciler> reconciler_;
   std::unique_ptr<controlloop::ControlLoop> loop_;
   // False on a standby replica: it would add keys to its queues, and never take them out.
@@ -169,8 +195,9 @@ void App::Impl::makeReconciler() {
   objects = &failpoints_->objects();
   hooks = &failpoints_->hooks();
 #endif
+  view_ = std::make_unique<ViewWithAgent>(*caches_, settings_.options.agent_image, *hook_tokens_);
   reconciler_ = std::make_unique<statefulgroup::Reconciler>(
-      *caches_, *objects, *hooks, *events_, foundation_.clock(), foundation_.metrics());
+      *view_, *objects, *hooks, *events_, foundation_.clock(), foundation_.metrics());
 }
 
 base::Status App::Impl::start(std::function<void()> on_lost) {

@@ -33,6 +33,8 @@ class HookTokens {
   base::Result<std::string> tokenFor(const std::string& ns);
   // An agent refused `token`: after these five seconds, the next call requests a new one.
   void refused(const std::string& ns, const std::string& token);
+  // Whose tokens they are.
+  base::Result<ServiceAccount> account();
   // Namespaces that are remembered.
   std::size_t size();
 
@@ -47,7 +49,6 @@ class HookTokens {
   };
 
   std::shared_ptr<Entry> entryOf(const std::string& ns);
-  base::Result<ServiceAccount> account();
   base::Status renew(const std::string& ns, Entry& entry) REQUIRES(entry.asking);
 
   k8sclient::ApiClient& api_;

@@ -65,6 +65,17 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
                  "theirs")
       ->check(program::objectName())
       ->capture_default_str();
+  options.agent_image = fmt::format("stowage:{}", base::version());
+  app.add_option("--agent-image", options.agent_image,
+                 "the image with stowage-agent for groups that name none; a group keeps its image "
+                 "until its next restart (docs/agent.md)")
+      ->type_name("IMAGE")
+      ->check([](const std::string& text) {
+        const bool plain = !text.empty() && text.size() <= 512 &&
+                           text.find_first_of(" \t\r\n") == std::string::npos;
+        return plain ? "" : "give the name of an image, such as registry.example/stowage:TAG";
+      })
+      ->capture_default_str();
   app.add_option("--workers", options.workers, "groups that are reconciled in parallel")
       ->check(program::wholeNumber(1, 64))
       ->capture_default_str();
@@ -108,16 +119,18 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
 std::string optionsYaml(const Options& options) {
   // A JSON string is a YAML string.
   return fmt::format(
-      "namespace: {}\nschedulerName: {}\nworkers: {}\nresyncPeriodSeconds: {}\nhookServiceAccount: "
+      "namespace: {}\nschedulerName: {}\nagentImage: {}\nworkers: {}\nresyncPeriodSeconds: "
+      "{}\nhookServiceAccount: "
       "{}\nkubeApiQps: "
       "{}\nkubeApiBurst: {}\n"
       "leaderElect: {}\nleaderElectResourceName: {}\n"
       "leaderElectLeaseDurationSeconds: {}\nleaderElectRenewDeadlineSeconds: {}\n"
       "leaderElectRetryPeriodSeconds: {}\nbindAddress: {}\nsecurePort: {}\n"
       "loggingFormat: {}\nverbosity: {}\n",
-      base::jsonString(options.ns), base::jsonString(options.scheduler), options.workers,
-      options.resync_seconds, base::jsonString(options.hook_service_account), options.qps,
-      options.burst, options.leader_elect.value_or(true),
+      base::jsonString(options.ns), base::jsonString(options.scheduler),
+      base::jsonString(options.agent_image), options.workers, options.resync_seconds,
+      base::jsonString(options.hook_service_account), options.qps, options.burst,
+      options.leader_elect.value_or(true),
       base::jsonString(options.lease_name.value_or("stowage-operator")), options.lease_seconds,
       options.renew_seconds, options.retry_seconds, base::jsonString(options.bind_address),
       options.secure_port, base::jsonString(options.logging_format), options.verbosity);

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "base/parse_number.h"
 #include "kubeapi/decoders.h"
+#include "kubeapi/json_scan.h"
 #include "kubeapi/stateful_group_fields.h"
 
 namespace stowage::kubeapi {
@@ -145,6 +147,39 @@ group::Spec readableOf(JsonElement spec) {
   return out;
 }
 
+// The agent answers a role probe when the command has ended, so the call must outlast the command.
+std::int32_t roleCallSeconds(const RawJson& role) {
+  std::int32_t command = group::Agent::kRoleTimeoutSeconds;
+  JsonScan scan(role.text);
+  while (scan.next()) {
+    if (scan.key() == "timeoutSeconds")
+      command = base::parseNumber<std::int32_t>(scan.value()).value_or(command);
+  }
+  return std::clamp(command, 1, 58) + 2;
+}
+
+// Switches on the hooks that spec.agent has, unless the spec names another way to ask them.
+void connectAgentHooks(group::Spec& spec) {
+  using group::HookMode;
+  if (!spec.agent) return;
+  const group::Agent& agent = *spec.agent;
+  const auto connect = [&](bool present, auto& mode, auto http_mode,
+                           std::optional<group::Hook>& http, std::int32_t seconds) {
+    if (!present || http || mode != decltype(http_mode){}) return;
+    mode = http_mode;
+    http = {agent.port, group::HookScheme::kHttps, seconds};
+  };
+  constexpr std::int32_t kCallSeconds = 5;  // the agent answers 202 if a command takes longer
+  connect(!agent.role.empty(), spec.role_probe.source, group::RoleSource::kHttp,
+          spec.role_probe.http, roleCallSeconds(agent.role));
+  connect(!agent.switchover.empty(), spec.switchover.mode, HookMode::kHttp, spec.switchover.http,
+          kCallSeconds);
+  connect(!agent.join.empty() || !agent.leave.empty(), spec.membership.mode, HookMode::kHttp,
+          spec.membership.http, kCallSeconds);
+  connect(!agent.pre_disruption.empty() || !agent.post_restart.empty(), spec.health_gates.mode,
+          group::GateMode::kHttp, spec.health_gates.http, kCallSeconds);
+}
+
 }  // namespace
 
 void readRaw(JsonReading& reading, JsonElement element, RawJson& out) {
@@ -169,6 +204,7 @@ void decodeInto(JsonReading& reading, JsonElement element, StatefulGroup& out) {
       if (out.spec.pod_template.empty()) inner.fail("required");
       out.unreadable = inner.ok() ? std::string() : inner.status().message();
       if (!inner.ok()) out.spec = readableOf(value);
+      connectAgentHooks(out.spec);
     } else if (key == "status") {
       reader.field("status", out.status);
       if (!inner.ok()) out.status = {};

@@ -100,6 +100,7 @@ struct Switchover {
   std::optional<Hook> http;
   std::int32_t timeout_seconds = 60;
   HookFailure failure_policy = HookFailure::kBlock;
+  std::optional<PreStop> pre_stop = {};  // absent: kWait if stowage-agent answers hooks
 };
 
 struct Membership {
@@ -113,6 +114,28 @@ struct HealthGates {
   std::optional<Hook> http;
   std::int32_t timeout_seconds = 1800;
   HookFailure failure_policy = HookFailure::kBlock;
+};
+
+// stowage-agent in the pods. The operator passes the commands of the hooks on to it.
+struct Agent {
+  static constexpr std::int32_t kRoleTimeoutSeconds = 5;  // if `role` has no timeoutSeconds
+
+  std::string image;  // empty: the operator's default, which the revision pins
+  std::optional<PullPolicy> image_pull_policy;
+  Symbol container;  // empty: the first one
+  std::int32_t port = 7070;
+  RawJson resources;
+  RawJson role;
+  RawJson pre_disruption;
+  RawJson switchover;
+  RawJson leave;
+  RawJson join;
+  RawJson post_restart;
+
+  [[nodiscard]] bool hasHooks() const {
+    return !role.empty() || !pre_disruption.empty() || !switchover.empty() || !leave.empty() ||
+           !join.empty() || !post_restart.empty();
+  }
 };
 
 struct ClaimTemplate {
@@ -227,6 +250,9 @@ struct Spec {
   std::optional<WallTime> restart_time;
   std::int32_t revision_history_limit = 10;
   TerminationOrder termination_order = TerminationOrder::kRoleAware;
+  // For each of its hooks, the decoder points roleProbe, switchover, membership or healthGates at
+  // the agent's port.
+  std::optional<Agent> agent = {};
 };
 
 }  // namespace stowage::kubeapi::group

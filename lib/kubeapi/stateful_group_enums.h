@@ -56,6 +56,12 @@ constexpr EnumNames<2> names(RolloutFailure) { return {"Halt", "Rollback"}; }
 enum class HookMode : std::uint8_t { kNone, kHttp, kPodAnnotation };
 constexpr EnumNames<3> names(HookMode) { return {"None", "HTTP", "PodAnnotation"}; }
 
+enum class PreStop : std::uint8_t { kNone, kWait };
+constexpr EnumNames<2> names(PreStop) { return {"None", "Wait"}; }
+
+enum class PullPolicy : std::uint8_t { kIfNotPresent, kAlways, kNever };
+constexpr EnumNames<3> names(PullPolicy) { return {"IfNotPresent", "Always", "Never"}; }
+
 enum class GateMode : std::uint8_t { kNone, kHttp };
 constexpr EnumNames<2> names(GateMode) { return {"None", "HTTP"}; }
 

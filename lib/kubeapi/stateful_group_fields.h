@@ -106,6 +106,7 @@ void describe(V& v, Switchover& s) {
   v.field("http", s.http);
   v.number("timeoutSeconds", s.timeout_seconds, 1, 3600);
   v.field("failurePolicy", s.failure_policy);
+  v.field("preStop", s.pre_stop);
 }
 
 template <typename V>
@@ -121,6 +122,21 @@ void describe(V& v, HealthGates& g) {
   v.field("http", g.http);
   v.number("timeoutSeconds", g.timeout_seconds, 1, kDaySeconds);
   v.field("failurePolicy", g.failure_policy);
+}
+
+template <typename V>
+void describe(V& v, Agent& a) {
+  v.field("image", a.image);
+  v.field("imagePullPolicy", a.image_pull_policy);
+  v.field("container", a.container);
+  v.number("port", a.port, 1, kMaxPort);
+  v.raw("resources", a.resources, RawKind::kObject);
+  v.raw("role", a.role, RawKind::kObject);
+  v.raw("preDisruption", a.pre_disruption, RawKind::kObject);
+  v.raw("switchover", a.switchover, RawKind::kObject);
+  v.raw("leave", a.leave, RawKind::kObject);
+  v.raw("join", a.join, RawKind::kObject);
+  v.raw("postRestart", a.post_restart, RawKind::kObject);
 }
 
 template <typename V>
@@ -242,6 +258,7 @@ void describe(V& v, Spec& s) {
   v.field("switchover", s.switchover);
   v.field("membership", s.membership);
   v.field("healthGates", s.health_gates);
+  v.field("agent", s.agent);
   v.field("volumeExpansionPolicy", s.expansion_policy);
   v.field("persistentVolumeClaimRetentionPolicy", s.claim_retention);
   v.field("retainedClaimPolicy", s.retained_claims);

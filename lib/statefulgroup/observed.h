@@ -64,6 +64,10 @@ struct Observed {
   std::optional<WallTime> operated_since;
   // The schedulerName of members whose template has none.
   std::string scheduler = "stowage-scheduler";
+  // The default image of stowage-agent, and whose tokens that agent accepts ("NAMESPACE:NAME";
+  // empty: not known, or the group has no such agent).
+  std::string agent_image = "stowage";
+  std::string operator_account;
 };
 
 // The source of what reconciles observe.

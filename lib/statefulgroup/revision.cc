@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/check.h"
 #include "base/text.h"
 #include "statefulgroup/canonical_template.h"
 #include "statefulgroup/revision_content.h"
@@ -32,12 +31,57 @@ std::optional<Json> overrideData(const ShardOverride& from) {
   return data;
 }
 
+// As the spec has it, so that a rollback can copy it.
+Json agentData(const kubeapi::group::Agent& agent) {
+  Json data = {{"port", agent.port}};
+  if (!agent.image.empty()) data["image"] = agent.image;
+  if (agent.image_pull_policy) data["imagePullPolicy"] = text(*agent.image_pull_policy);
+  if (!agent.container.empty()) data["container"] = agent.container.view();
+  const auto add = [&data](const char* name, const kubeapi::group::RawJson& raw) {
+    if (const auto value = parseJson(raw.text); value && !value->empty()) data[name] = *value;
+  };
+  add("resources", agent.resources);
+  add("role", agent.role);
+  add("preDisruption", agent.pre_disruption);
+  add("switchover", agent.switchover);
+  add("leave", agent.leave);
+  add("join", agent.join);
+  add("postRestart", agent.post_restart);
+  return data;
+}
+
+// What the preStop hook needs to know; nullopt: the pods have none. Pods with the agent have the
+// hook even without a switchover, so that adding one restarts no pod.
+std::optional<Json> preStopData(const kubeapi::group::Spec& spec) {
+  using kubeapi::group::HookMode;
+  using kubeapi::group::PreStop;
+  const kubeapi::group::Switchover& switchover = spec.switchover;
+  const PreStop implied = spec.agent && spec.agent->hasHooks() ? PreStop::kWait : PreStop::kNone;
+  if (switchover.pre_stop.value_or(implied) == PreStop::kNone) return std::nullopt;
+  Json data = Json::object();
+  if (switchover.mode == HookMode::kNone) return data;
+  for (const kubeapi::group::Role& role : spec.roles) {
+    if (role.cardinality == kubeapi::group::RoleCardinality::kOne)
+      data["leaderRoles"].push_back(role.name.view());
+  }
+  if (switchover.mode == HookMode::kHttp && switchover.http) {
+    data["port"] = switchover.http->port;
+    data["scheme"] = base::lowerCase(text(switchover.http->scheme));
+  }
+  return data;
+}
+
 }  // namespace
 
-std::string revisionData(const kubeapi::StatefulGroup& group, int render_version) {
-  STOWAGE_CHECK(render_version == kRenderVersion, "no rules for that render version");
+std::string revisionData(const kubeapi::StatefulGroup& group, std::string_view agent_image) {
   const kubeapi::group::Spec& spec = group.spec;
-  Json data = {{"renderVersion", render_version}};
+  Json data = Json::object();
+  if (spec.agent) data["agent"] = agentData(*spec.agent);
+  if (auto pre_stop = preStopData(spec)) data["preStop"] = std::move(*pre_stop);
+  const bool has_agent = !data.empty();
+  if (has_agent && !agent_image.empty() && (!spec.agent || spec.agent->image.empty()))
+    data["agentImage"] = agent_image;
+  data["renderVersion"] = has_agent ? 2 : 1;
   const auto pod_template = parseJson(spec.pod_template.text);
   data["template"] = pod_template ? canonicalTemplate(*pod_template) : Json::object();
   for (const ShardOverride& from : spec.shard_overrides) {
@@ -87,6 +131,8 @@ Result<Revision> Revision::parse(const kubeapi::ControllerRevision& object) {
 
 int Revision::renderVersion() const { return content_->render_version; }
 const std::string& Revision::data() const { return content_->data; }
+bool Revision::hasAgentHooks() const { return !hooksOfAgent(content_->agent).empty(); }
+const std::string& Revision::pinnedAgentImage() const { return content_->agent_image; }
 const std::vector<std::string>& Revision::claimNames() const { return content_->claims; }
 Revision Revision::renumbered(std::int64_t number) const { return {name_, number, content_}; }
 

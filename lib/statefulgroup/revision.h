@@ -20,14 +20,16 @@ using base::Result;
 using base::Symbol;
 
 // The version of the rendering rules. The rules of a version never change. Rules that give other
-// pods get a new version, and existing revisions keep theirs.
-inline constexpr int kRenderVersion = 1;
+// pods get a new version, and existing revisions keep theirs. Version 2 adds stowage-agent.
+// Revisions without it have version 1, which older operators can read.
+inline constexpr int kRenderVersion = 2;
 
 // What decides how pods are rendered, as canonical JSON (canonical_template.h): the template,
-// shardOverrides, the names of claim templates, rules of topology, restartTime and the render
-// version. Fields that take effect without a restart are not part of it: numbers of shards and
-// replicas, sizes of volumes, Services, budgets, strategies.
-std::string revisionData(const kubeapi::StatefulGroup& group, int render_version = kRenderVersion);
+// shardOverrides, the names of claim templates, rules of topology, restartTime, spec.agent, the
+// preStop hook and the render version. Fields that take effect without a restart are not part of
+// it: numbers of shards and replicas, sizes of volumes, Services, budgets, strategies.
+// `agent_image` is pinned in the data if the pods need stowage-agent and the spec names no image.
+std::string revisionData(const kubeapi::StatefulGroup& group, std::string_view agent_image = {});
 
 // Ten characters that fit into names and labels, the same on every machine and for ever.
 // `collisions`: how many names of this data were taken already.
@@ -50,6 +52,9 @@ class Revision {
   [[nodiscard]] int renderVersion() const;
   // Canonical; two revisions of equal data make equal pods.
   [[nodiscard]] const std::string& data() const;
+  [[nodiscard]] bool hasAgentHooks() const;
+  // The image of stowage-agent that the operator chose; empty: none.
+  [[nodiscard]] const std::string& pinnedAgentImage() const;
   // Names of claim templates, sorted.
   [[nodiscard]] const std::vector<std::string>& claimNames() const;
 

@@ -140,6 +140,32 @@ void readOverride(DataReader& reader, const Json& value, RevisionContent& out) {
   out.overrides.push_back(value);
 }
 
+void readAgent(DataReader& reader, const Json& root, RevisionContent& out) {
+  if (memberOf(root, "agentImage") != nullptr)
+    out.agent_image = reader.text(root, "agentImage", "data");
+  if (const Json* pre_stop = memberOf(root, "preStop")) {
+    if (reader.object(*pre_stop, "preStop", {"leaderRoles", "port", "scheme"}))
+      out.pre_stop = *pre_stop;
+  }
+  const Json* agent = memberOf(root, "agent");
+  if (agent == nullptr ||
+      !reader.object(*agent, "agent",
+                     {"image", "imagePullPolicy", "container", "port", "resources", "role",
+                      "preDisruption", "switchover", "leave", "join", "postRestart"})) {
+    return;
+  }
+  out.agent = *agent;
+  const Json* port = memberOf(*agent, "port");
+  if (port == nullptr || !port->is_number_integer()) reader.fail("agent.port: expected a number");
+  const std::string container = textOf(*agent, "container");
+  if (containerOfCommands(out.pod_template.at("spec"), *agent) == nullptr) {
+    reader.fail(
+        fmt::format("agent.container: the template has no container {}; name one of "
+                    "template.spec.containers",
+                    base::jsonString(container)));
+  }
+}
+
 void readMembers(DataReader& reader, const Json& root, RevisionContent& out) {
   const Json* pod_template = memberOf(root, "template");
   const Json* spec = pod_template != nullptr ? memberOf(*pod_template, "spec") : nullptr;
@@ -155,6 +181,7 @@ void readMembers(DataReader& reader, const Json& root, RevisionContent& out) {
   if (memberOf(root, "restartTime") != nullptr) {
     out.restart_time = reader.text(root, "restartTime", "data");
   }
+  readAgent(reader, root, out);
 }
 
 // The version comes first: data of a newer one need not look like ours.
@@ -174,6 +201,25 @@ Status readVersion(const Json& root, int& out) {
 }
 
 }  // namespace
+
+Json hooksOfAgent(const Json& agent) {
+  Json hooks = Json::object();
+  for (const char* name : {"role", "preDisruption", "switchover", "leave", "join", "postRestart"}) {
+    if (const Json* hook = memberOf(agent, name)) hooks[name] = *hook;
+  }
+  return hooks;
+}
+
+const Json* containerOfCommands(const Json& pod_spec, const Json& agent) {
+  const Json* containers = memberOf(pod_spec, "containers");
+  if (containers == nullptr || !containers->is_array()) return nullptr;
+  const std::string name = textOf(agent, "container");
+  for (const Json& container : *containers) {
+    if (container.is_object() && (name.empty() || textOf(container, "name") == name))
+      return &container;
+  }
+  return nullptr;
+}
 
 Json topologyData(const kubeapi::group::Topology& topology) {
   std::vector<FailureDomain> domains = topology.failure_domains;
@@ -210,9 +256,9 @@ base::Result<RevisionContent> readRevisionData(std::string_view data) {
     return base::fail(std::move(wrong));
   }
   DataReader reader;
-  if (reader.object(
-          *root, "revision",
-          {"renderVersion", "template", "shardOverrides", "claims", "topology", "restartTime"})) {
+  if (reader.object(*root, "revision",
+                    {"renderVersion", "template", "shardOverrides", "claims", "topology",
+                     "restartTime", "agent", "agentImage", "preStop"})) {
     readMembers(reader, *root, content);
   }
   if (!reader.ok()) return base::fail(Code::kInvalidArgument, reader.problem());

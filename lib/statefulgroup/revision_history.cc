@@ -6,7 +6,9 @@
 #include <map>
 #include <tuple>
 
+#include "base/text.h"
 #include "statefulgroup/names.h"
+#include "statefulgroup/revision_content.h"
 
 namespace stowage::statefulgroup {
 
@@ -56,9 +58,20 @@ std::int64_t nextNumber(const RevisionHistory& history) {
   return highest + 1;
 }
 
+// Another image would recreate the pods, also for a change that can be made in place.
+std::string_view agentImageToPin(const kubeapi::StatefulGroup& group,
+                                 const RevisionHistory& history, std::string_view of_operator) {
+  if (history.revisions.empty()) return of_operator;
+  const RevisionContent& newest = history.revisions.back().content();
+  const auto& restart = group.spec.restart_time;
+  // These times compare as their texts do.
+  const bool restarts = restart && base::formatTime(*restart) > newest.restart_time;
+  return restarts || newest.agent_image.empty() ? of_operator : newest.agent_image;
+}
+
 RevisionChoice newRevision(const kubeapi::StatefulGroup& group, const RevisionHistory& history,
-                           int collisions) {
-  const std::string data = revisionData(group);
+                           int collisions, std::string_view agent_image) {
+  const std::string data = revisionData(group, agent_image);
   const std::int64_t number = nextNumber(history);
   if (number > Revision::kMaxNumber) return numbersUsedUp();
   if (data.size() > kubeapi::group::RawJson::kMaxBytes) {
@@ -122,23 +135,24 @@ RevisionHistory readHistory(const kubeapi::StatefulGroup& group,
 }
 
 RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const RevisionHistory& history,
-                              int collisions) {
+                              int collisions, std::string_view agent_image) {
   if (const auto* newer = newerThanUs(history)) {
     return blocked(newer->problem.code(),
                    fmt::format("revision {}: {}", newer->name.view(), newer->problem.message()));
   }
   const auto& revisions = history.revisions;
-  // Each by the rules of its own version: a newer operator finds what an older one made.
-  std::map<int, std::string> data;
+  // Each with its own image of the agent: a newer operator finds what an older one made.
+  std::map<std::string_view, std::string> data;
   const auto same = std::find_if(revisions.rbegin(), revisions.rend(), [&](const Revision& r) {
-    std::string& wanted = data[r.renderVersion()];
-    if (wanted.empty()) wanted = revisionData(group, r.renderVersion());
+    std::string& wanted = data[r.pinnedAgentImage()];
+    if (wanted.empty()) wanted = revisionData(group, r.pinnedAgentImage());
     return r.data() == wanted;
   });
-  if (same == revisions.rend()) return newRevision(group, history, collisions);
+  if (same == revisions.rend())
+    return newRevision(group, history, collisions, agentImageToPin(group, history, agent_image));
   RevisionChoice choice;
-  choice.collisions = std::max(
-      collisions, namesPassedOver(Names(group), data.at(same->renderVersion()), same->name()));
+  choice.collisions =
+      std::max(collisions, namesPassedOver(Names(group), same->data(), same->name()));
   choice.kind = RevisionChoice::Kind::kCurrent;
   choice.revision = *same;
   if (same == revisions.rbegin()) return choice;

@@ -48,9 +48,10 @@ struct RevisionChoice {
 };
 
 // `collisions`: at least status.collisionCount; one more after a creation met a name that was taken
-// by something that is not in `history`.
+// by something that is not in `history`. `agent_image`: the operator's default. A new revision
+// pins it only if the group has no pinned image yet, or if a later restartTime recreates its pods.
 RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const RevisionHistory& history,
-                              int collisions);
+                              int collisions, std::string_view agent_image = {});
 
 // Names of old revisions beyond `limit`, oldest first; never one of `live`.
 std::vector<std::string> revisionsToDelete(const RevisionHistory& history,

@@ -20,6 +20,7 @@ for program in "${programs[@]}"; do
   "$(cmake_value "$build" CMAKE_STRIP)" --strip-all -o "$out/usr/bin/${program##*/}" "$program"
 done
 check_hardening "$out"/usr/bin/*
+[[ -z $(loader_of "$out/usr/bin/stowage-agent") ]] || { echo "error: stowage-agent is not linked statically: see the warning of cmake" >&2; exit 1; }
 
 libraries="$(libraries_of "$build" "${programs[@]}")"
 # Names are looked up in files and by DNS, and since glibc 2.34 both are in libc itself: no module is loaded for them.

@@ -15,6 +15,7 @@ libraries_of() {
   local emulator program listed=''
   emulator="$(cmake_value "$1" CMAKE_CROSSCOMPILING_EMULATOR)"
   for program in "${@:2}"; do
+    [[ -n $(loader_of "$program") ]] || continue # linked statically
     listed+="$(${emulator:+"$emulator"} "$(loader_of "$program")" --list "$program")"$'\n' || return 1
   done
   # It prints "NAME => PATH (ADDRESS)", and for itself "PATH (ADDRESS)".

@@ -15,7 +15,7 @@ from api_server import Api, run, wait_for
 __all__ = ["PROGRAMS", "ROOT", "VERSION", "Cluster", "run", "temporary_folder", "wait_for"]
 
 VERSION = (ROOT / "VERSION").read_text().strip()
-PROGRAMS = ("kubectl-stowage", "stowage-etcd-agent", "stowage-operator", "stowage-scheduler")
+PROGRAMS = ("kubectl-stowage", "stowage-agent", "stowage-etcd-agent", "stowage-operator", "stowage-scheduler")
 CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 
 

@@ -51,6 +51,9 @@ class Hardened(unittest.TestCase):
     def test_what_is_built_as_releases_are_lacks_nothing(self):
         self.assertEqual(self.missing(), [])
 
+    def test_a_static_program_lacks_nothing(self):
+        self.assertEqual(self.missing(("-pie", "-static-pie")), [])
+
     def test_each_flag_is_missed(self):
         cases = [
             ("position-independent code", ("-pie", "-no-pie"), ("-fPIE", "-fno-pie")),

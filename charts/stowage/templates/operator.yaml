@@ -14,6 +14,7 @@
 {{/* The scheduler of members whose template names none. It must exist in the cluster. */}}
 {{- $scheduler := ternary (include "stowage.schedulerName" .) "default-scheduler" .Values.scheduler.enabled }}
 {{- $args = append $args (printf "--scheduler-name=%s" (default $scheduler .Values.operator.schedulerName)) }}
+{{- $args = append $args (printf "--agent-image=%s" (include "stowage.image" .)) }}
 {{- with .Values.operator.namespace }}{{ $args = append $args (printf "--namespace=%s" .) }}{{ end }}
 {{ include "stowage.program" (set $me "args" $args) }}
 {{- end }}

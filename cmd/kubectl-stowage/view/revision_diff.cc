@@ -25,6 +25,7 @@ enum class Content { kPlain, kVariables, kValueOfVariable };
 
 Content contentOf(Content parent, std::string_view key) {
   if (parent == Content::kVariables && key == "value") return Content::kValueOfVariable;
+  if (key == "headers") return Content::kValueOfVariable;  // of spec.agent: a map
   return key == "env" || key == "httpHeaders" ? Content::kVariables : parent;
 }
 

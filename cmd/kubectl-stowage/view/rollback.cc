@@ -19,7 +19,7 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr const char* kParts[] = {"template", "shardOverrides", "topology", "restartTime"};
+constexpr const char* kParts[] = {"template", "shardOverrides", "topology", "restartTime", "agent"};
 
 base::Result<const Revision*> chooseTarget(const kubeapi::StatefulGroup& group,
                                            const RevisionHistory& history,
@@ -76,7 +76,8 @@ bool comesTo(const std::string& group_json, const Json& operations, const Revisi
   try {
     const Json patched = Json::parse(group_json).patch(operations);
     const auto decoded = kubeapi::Decoder<kubeapi::StatefulGroup>().object(patched.dump());
-    return decoded && statefulgroup::revisionData(**decoded) == revision.data();
+    return decoded &&
+           statefulgroup::revisionData(**decoded, revision.pinnedAgentImage()) == revision.data();
   } catch (const Json::exception&) {
     return false;
   }
@@ -126,6 +127,18 @@ base::Result<Rollback> planRollback(const std::string& group_json,
     operations.push_back(operationFor(part, after));
     if (!old.is_null()) changed_before[part] = old;
     if (!now.is_null()) changed_after[part] = now;
+  }
+  // Without switchover.preStop, pods have the hook if the agent has hooks.
+  const auto written = group.spec.switchover.pre_stop;
+  const bool by_default = revision.hasAgentHooks();
+  const bool waits = after.contains("preStop");
+  if (waits != (written ? *written == kubeapi::group::PreStop::kWait : by_default)) {
+    Json operation = {{"op", "remove"}, {"path", "/spec/switchover/preStop"}};
+    if (waits != by_default)
+      operation.update(Json{{"op", "add"}, {"value", waits ? "Wait" : "None"}});
+    operations.push_back(std::move(operation));
+    changed_before["switchover"]["preStop"] = waits ? "None" : "Wait";
+    changed_after["switchover"]["preStop"] = waits ? "Wait" : "None";
   }
   if (operations.empty()) {
     if (before.value("claims", Json()) != after.value("claims", Json()))

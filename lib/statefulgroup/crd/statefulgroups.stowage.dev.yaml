@@ -81,6 +81,38 @@ spec:
             - rule: self.shards >= oldSelf.shards || self.shardScaleInPolicy == 'Allow'
               message: fewer shards would give up their data; set shardScaleInPolicy to Allow to do so
               fieldPath: .shards
+            - rule: >-
+                !has(self.agent) || !has(self.agent.role) ||
+                (self.roleProbe.source == 'PodLabel' && !has(self.roleProbe.http))
+              message: agent.role answers the role probe; remove roleProbe.source and roleProbe.http
+            - rule: >-
+                !has(self.agent) || !has(self.agent.switchover) ||
+                (self.switchover.mode == 'None' && !has(self.switchover.http))
+              message: agent.switchover answers the switchover; remove switchover.mode and switchover.http
+            - rule: >-
+                !has(self.agent) || !(has(self.agent.join) || has(self.agent.leave)) ||
+                (self.membership.mode == 'None' && !has(self.membership.http))
+              message: agent.join and agent.leave answer the membership; remove membership.mode and membership.http
+            - rule: >-
+                !has(self.agent) || !(has(self.agent.preDisruption) || has(self.agent.postRestart)) ||
+                (self.healthGates.mode == 'None' && !has(self.healthGates.http))
+              message: >-
+                agent.preDisruption and agent.postRestart answer the health gates; remove healthGates.mode and
+                healthGates.http
+            - rule: >-
+                !has(self.agent) || has(self.agent.role) || has(self.agent.preDisruption) || has(self.agent.postRestart) ||
+                has(self.agent.switchover) || has(self.agent.join) || has(self.agent.leave) ||
+                (has(self.switchover.preStop) && self.switchover.preStop == 'Wait')
+              message: agent has nothing to do; give it a hook such as agent.role, or set switchover.preStop to Wait
+            - rule: >-
+                !has(self.switchover.preStop) || self.switchover.preStop == 'None' || self.switchover.mode != 'None' ||
+                (has(self.agent) && has(self.agent.switchover))
+              message: switchover.preStop Wait needs a switchover; set switchover.mode or agent.switchover
+            - rule: >-
+                !has(self.agent) || !has(self.agent.role) || !has(self.agent.role.names) ||
+                self.agent.role.names.all(word, self.agent.role.names[word] == '' ||
+                self.roles.exists(r, r.name == self.agent.role.names[word]))
+              message: agent.role.names must give names from spec.roles, or "" for no role
             - rule: self.disruption.budget != 'None' || self.shards == 1
               message: disruption.budget None is only possible with one shard
             - rule: >-
@@ -558,6 +590,12 @@ spec:
                     enum: [Block, Proceed]
                     default: Block
                     description: What the operator does if the switchover fails.
+                  preStop:
+                    type: string
+                    enum: [None, Wait]
+                    description: >-
+                      Wait: the containers get a preStop hook, in which an evicted leader waits for its switchover. The
+                      default is Wait if spec.agent has hooks, otherwise None. A change recreates the pods.
               membership:
                 type: object
                 default: {mode: None}
@@ -607,6 +645,164 @@ spec:
                     enum: [Block, Proceed]
                     default: Block
                     description: What the operator does without a positive answer in time.
+              agent:
+                type: object
+                description: >-
+                  stowage-agent answers the hooks with these commands or HTTP requests. The operator adds the agent to the
+                  pods, and switches on roleProbe, switchover, membership and healthGates for the hooks that are given here.
+                properties:
+                  image:
+                    type: string
+                    minLength: 1
+                    maxLength: 512
+                    description: >-
+                      The image that has stowage-agent. Without it, a group keeps the image that the operator had when the
+                      group first needed the agent, or at its last restartTime.
+                  imagePullPolicy:
+                    type: string
+                    enum: [IfNotPresent, Always, Never]
+                    description: The pull policy of the agent's image. The default is that of any container.
+                  container:
+                    type: string
+                    minLength: 1
+                    maxLength: 63
+                    description: >-
+                      The container of the template whose image, variables, mounts and securityContext the commands get. The
+                      default is the first one.
+                  port:
+                    type: integer
+                    format: int32
+                    minimum: 1
+                    maximum: 65535
+                    default: 7070
+                    description: The port on which the agent answers the operator.
+                  resources:
+                    type: object
+                    description: The resources of the agent's containers. The commands count towards them.
+                    properties:
+                      requests: &agentAmounts
+                        type: object
+                        description: Amounts by the names of resources, as in a container.
+                        additionalProperties: {x-kubernetes-int-or-string: true}
+                      limits: *agentAmounts
+                  role:
+                    type: object
+                    description: How the agent learns the member's role. The output of the command is ROLE [TERM].
+                    x-kubernetes-validations:
+                    - &commandOrHttp {rule: has(self.command) != has(self.http), message: give either command or http}
+                    - rule: has(self.http) || (!has(self.rolePointer) && !has(self.termPointer))
+                      message: rolePointer and termPointer belong to http; a command prints ROLE [TERM]
+                    properties:
+                      command: &agentCommand
+                        type: array
+                        minItems: 1
+                        maxItems: 64
+                        items: {type: string, maxLength: 16384}
+                        description: The program and its arguments, without a shell. Exit code 0 is success.
+                      http: &agentHttp
+                        type: object
+                        required: [url]
+                        description: An HTTP request. The agent replaces $(NAME) in url, body and headers by the variable NAME.
+                        x-kubernetes-validations:
+                        - rule: "!has(self.body) || (has(self.method) && self.method != 'GET')"
+                          message: a request with a body needs a method such as POST
+                        properties:
+                          url:
+                            type: string
+                            maxLength: 2048
+                            pattern: '^https?://\S+$'
+                            description: 'The URL, such as http://$(STOWAGE_POD_IP):8008/health.'
+                          method:
+                            type: string
+                            enum: [GET, POST, PUT, PATCH, DELETE]
+                            description: The method. The default is GET.
+                          body: {type: string, maxLength: 16384, description: 'The body, by default of type application/json.'}
+                          headers:
+                            type: object
+                            maxProperties: 16
+                            additionalProperties: {type: string, maxLength: 1024}
+                            description: Headers with their values.
+                          headerFiles:
+                            type: object
+                            maxProperties: 16
+                            additionalProperties: {type: string, maxLength: 1024}
+                            description: Headers with the files that have their values.
+                          caFile: {type: string, maxLength: 1024, description: The file with the CA of an https URL.}
+                          statusCodes:
+                            type: array
+                            minItems: 1
+                            maxItems: 16
+                            items: {type: integer, minimum: 200, maximum: 599}
+                            description: The status codes that are success. The default is 200 to 299.
+                          expect:
+                            type: object
+                            maxProperties: 16
+                            additionalProperties: {type: string, maxLength: 256}
+                            description: JSON pointers into the response, each with a shell pattern that its value must match.
+                      rolePointer:
+                        type: string
+                        maxLength: 256
+                        pattern: '^/'
+                        description: The JSON pointer to the role in the response. Without it, the status code is the role.
+                      termPointer:
+                        type: string
+                        maxLength: 256
+                        pattern: '^/'
+                        description: The JSON pointer to the term in the response.
+                      names:
+                        type: object
+                        maxProperties: 32
+                        additionalProperties: {type: string, maxLength: 63}
+                        description: >-
+                          The system's words for roles, each with a name from spec.roles, or "" for no role. The key "*"
+                          stands for all other words. Words that are not listed stay as they are.
+                      timeoutSeconds:
+                        type: integer
+                        minimum: 1
+                        maximum: 58
+                        description: After this time the agent ends the command, and the probe fails. The default is 5.
+                  preDisruption:
+                    type: object
+                    description: Succeeds if the member may be disrupted now.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: &agentGate
+                      command: *agentCommand
+                      http: *agentHttp
+                      timeoutSeconds: &agentTimeout
+                        type: integer
+                        minimum: 1
+                        maximum: 86400
+                        description: After this time the agent ends the command, which then has failed. The default is 60.
+                  postRestart:
+                    type: object
+                    description: Succeeds if the member has caught up.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: *agentGate
+                  switchover:
+                    type: object
+                    description: Gives the leader's role to another member. It runs on the leader.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: &agentChange
+                      command: *agentCommand
+                      http: *agentHttp
+                      unless:
+                        type: object
+                        description: A test that runs first. If it succeeds, the work is already done.
+                        x-kubernetes-validations: [*commandOrHttp]
+                        properties:
+                          command: *agentCommand
+                          http: *agentHttp
+                      timeoutSeconds: *agentTimeout
+                  join:
+                    type: object
+                    description: Adds the member to the consensus.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: *agentChange
+                  leave:
+                    type: object
+                    description: Removes the member STOWAGE_SUBJECT from the consensus. It may run on another member.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: *agentChange
               volumeClaimTemplates:
                 type: array
                 maxItems: 8
@@ -1088,7 +1284,7 @@ spec:
               observedGeneration:
                 type: integer
                 format: int64
-                description: The generation of the spec that this status is about.
+                description: The generation of the spec that this status is about; -1 until an operator has seen the group.
               selector: {type: string, description: The label selector of the group's pods.}
               replicas:
                 type: integer
@@ -1197,8 +1393,8 @@ spec:
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys: [type]
                 description: >-
-                  Ready, Available, Progressing, Degraded, Spread, StorageResizing, TemplateValid, BudgetsSynced, Paused,
-                  Hibernated.
+                  Ready, Available, Progressing, Stalled, Degraded, Spread, StorageResizing, TemplateValid, BudgetsSynced,
+                  Paused, Hibernated.
                 items:
                   type: object
                   required: [type, status, reason, message, lastTransitionTime]

@@ -19,7 +19,8 @@ inline PodInputs inputsOf(const Observed& observed, const Names& names, const Re
           replica.ordinal == group.spec.ordinals.start,
           group.spec.shards,
           group.spec.replicas,
-          observed.scheduler};
+          observed.scheduler,
+          observed.operator_account};
 }
 
 }  // namespace stowage::statefulgroup

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "statefulgroup/reconcile/agent_annotations.h"
 #include "statefulgroup/reconcile/claim_ownership.h"
 #include "statefulgroup/reconcile/finalizer.h"
 #include "statefulgroup/reconcile/in_place_updates.h"
@@ -83,6 +84,8 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   ObservedGroup group = viewGroup(context, revisions, result);
   const GroupPlan plan = planGroup(group);
 
+  if (mode != GroupMode::kPaused)
+    syncAgentAnnotations(context, mode != GroupMode::kRunning, result);
   std::string headless_conflict;
   if (mode == GroupMode::kRunning || mode == GroupMode::kHibernated) {
     headless_conflict = syncServices(context, group, result);

@@ -25,7 +25,7 @@ constexpr int kMaxCollisions = 10;
 // back, the newest revision stays, and a restart that has begun comes to its end.
 RevisionChoice RevisionControl::choose() const {
   const auto choiceFor = [&](const kubeapi::StatefulGroup& group) {
-    return chooseRevision(group, history_, collisions_);
+    return chooseRevision(group, history_, collisions_, context_.observed.agent_image);
   };
   const auto last = history_.revisions.empty()
                         ? std::nullopt

@@ -5,6 +5,7 @@
 
 #include "base/parse_number.h"
 #include "statefulgroup/labels.h"
+#include "statefulgroup/render/agent_renderer.h"
 #include "statefulgroup/render/owned_meta.h"
 #include "statefulgroup/render/pod_json.h"
 #include "statefulgroup/render/pod_rules.h"
@@ -93,6 +94,7 @@ Json metadataOf(const PodInputs& inputs, const Json& user) {
   labels.update(ours);
   annotations.update(Json{{kShardsAnnotation, std::to_string(inputs.shards)},
                           {kReplicasAnnotation, std::to_string(inputs.replicas)}});
+  annotations.update(agentAnnotations(inputs));
   metadata["labels"] = std::move(labels);
   metadata["annotations"] = std::move(annotations);
   metadata["ownerReferences"] = Json::array({ownerReference(inputs.group, Ownership::kController)});
@@ -182,6 +184,7 @@ Json podJson(const PodInputs& inputs) {
   addEnvironment(memberOf(spec, "containers"), environment);
   addEnvironment(memberOf(spec, "initContainers"), environment);
   addClaims(spec, inputs);
+  addAgent(spec, inputs);
   addPlacementRules(spec, inputs);
   return {{"apiVersion", "v1"},
           {"kind", "Pod"},
@@ -192,8 +195,9 @@ Json podJson(const PodInputs& inputs) {
 std::string renderPod(const PodInputs& inputs) { return toText(podJson(inputs)); }
 
 PodInputs ofRevision(const PodInputs& inputs, const Revision& revision) {
-  return {inputs.group,          inputs.names,  revision,        inputs.replica,  inputs.slot,
-          inputs.first_of_shard, inputs.shards, inputs.replicas, inputs.scheduler};
+  return {inputs.group,     inputs.names,           revision,      inputs.replica,
+          inputs.slot,      inputs.first_of_shard,  inputs.shards, inputs.replicas,
+          inputs.scheduler, inputs.operator_account};
 }
 
 }  // namespace stowage::statefulgroup

@@ -27,6 +27,8 @@ struct PodInputs {
   // The schedulerName of pods whose template has none. As with defaults of the API server, existing
   // pods are never compared with it.
   std::string_view scheduler = "stowage-scheduler";
+  // For stowage-agent; like the numbers, an annotation that is patched when it changes.
+  std::string_view operator_account = {};
 };
 
 // The first shard of each kind, by the overrides that apply to them: their pods differ in more than

@@ -94,6 +94,42 @@ std::vector<Rule> memberRules() {
   };
 }
 
+std::vector<Rule> agentRules() {
+  const Json run = {{"command", {"true"}}};
+  const auto agent = [](const char* name, const Json& step, Json spec = Json::object()) {
+    spec["agent"][name] = step;
+    return spec;
+  };
+  const auto role = [&](const char* step) { return agent("role", Json::parse(step)); };
+  const auto conflict = [&](const char* message, const char* name, const char* field) {
+    return Rule{message, agent(name, run), agent(name, run, {{field, {{"http", hook()}}}})};
+  };
+  const Json waits = {{"switchover", {{"mode", "PodAnnotation"}, {"preStop", "Wait"}}}};
+  return {
+      conflict("agent.role answers the role probe", "role", "roleProbe"),
+      conflict("agent.switchover answers the switchover", "switchover", "switchover"),
+      conflict("agent.join and agent.leave answer", "leave", "membership"),
+      conflict("agent.preDisruption and agent.postRestart answer", "postRestart", "healthGates"),
+      {"agent has nothing to do", agent("image", "x:1", waits), agent("image", "x:1")},
+      {"switchover.preStop Wait needs a switchover",
+       waits,
+       {{"switchover", {{"preStop", "Wait"}}}}},
+      {"give either command or http", agent("join", {{"command", {"a"}}, {"unless", run}}),
+       agent("join", {{"command", {"a"}}, {"unless", Json::object()}})},
+      {"give either command or http", role(R"({"http": {"url": "http://h"}})"),
+       role(R"({"http": {"url": "http://h"}, "command": ["a"]})")},
+      {"rolePointer and termPointer belong to http",
+       role(R"({"http": {"url": "http://h"}, "termPointer": "/t"})"),
+       role(R"({"command": ["a"], "termPointer": "/t"})")},
+      {"a request with a body needs a method",
+       role(R"({"http": {"url": "http://h", "body": "1", "method": "PUT"}})"),
+       role(R"({"http": {"url": "http://h", "body": "1"}})")},
+      {"agent.role.names must give names from spec.roles",
+       role(R"({"command": ["a"], "names": {"master": "leader", "*": ""}})"),
+       role(R"({"command": ["a"], "names": {"leader": "master"}})")},
+  };
+}
+
 std::vector<Rule> serviceRules() {
   return {
       {"client and per-replica Services need services.ports",
@@ -268,6 +304,10 @@ TEST_F(GroupRules, OfServicesHooksAndUpdatesLetThroughAndRefuse) {
   for (const Rule& rule : serviceRules()) expectRule(rule);
 }
 
+TEST_F(GroupRules, OfTheAgentLetThroughAndRefuse) {
+  for (const Rule& rule : agentRules()) expectRule(rule);
+}
+
 TEST_F(GroupRules, OfChangesLetThroughAndRefuse) {
   for (const Rule& rule : changeRules()) expectRule(rule);
 }
@@ -341,10 +381,11 @@ TEST_F(GroupRules, EveryRuleIsTested) {
   // Folded messages as one line, as the server shows them.
   const std::string crd = std::regex_replace(text.str(), std::regex("\\s+"), " ");
   std::set<std::string> tried = {"metadata.name must start", "too long for Services"};
-  for (const auto& rules : {memberRules(), serviceRules(), changeRules(), copiedRules()}) {
+  for (const auto& rules :
+       {memberRules(), agentRules(), serviceRules(), changeRules(), copiedRules()}) {
     for (const Rule& rule : rules) tried.insert(rule.message);
   }
-  const std::regex rule_at("- (\\{)?rule:");
+  const std::regex rule_at("- (&\\w+ )?(\\{)?rule:");
   const auto count = std::distance(std::sregex_iterator(crd.begin(), crd.end(), rule_at), {});
   EXPECT_EQ(static_cast<std::size_t>(count), tried.size());
   for (const std::string& message : tried) EXPECT_THAT(crd, HasSubstr(message));

@@ -56,6 +56,17 @@ TEST_F(RollbackTest, OnlyWhatDiffersAndBelongsToTheRevision) {
   EXPECT_EQ(plan(3).patch, "");
 }
 
+TEST_F(RollbackTest, TheCommandsOfTheAgentAndThePreStopHookAreTakenBack) {
+  harness_.put(1, 3, Json::parse(R"({"agent": {"role": {"command": ["old"]}}})"));
+  harness_.put(1, 3, Json::parse(R"({"agent": {"role": {"command": ["new"]}},
+                                     "switchover": {"preStop": "None"}})"));
+  const Rollback rollback = plan();
+  EXPECT_THAT(rollback.remarks, IsEmpty());
+  const Json spec = patched(rollback);
+  EXPECT_EQ(spec["agent"]["role"]["command"][0], "old");
+  EXPECT_FALSE(spec["switchover"].contains("preStop"));
+}
+
 TEST_F(RollbackTest, ClaimTemplatesAreNotTakenBackAndThatIsSaid) {
   harness_.put(1, 3);
   harness_.put(1, 3, testing::withClaims());

@@ -127,6 +127,7 @@ void walk(const Json& schema, const Json::json_pointer& path,
   // What is passed on as it is has no bounds of ours.
   const std::string text = path.to_string();
   if (text == "/template" || text.ends_with("/tolerations") || text.ends_with("/0/spec")) return;
+  if (text.starts_with("/agent/") && schema["type"] == "object") return;
   if (schema.contains("properties")) {
     for (const auto& [name, field] : schema["properties"].items()) walk(field, path / name, visit);
   }

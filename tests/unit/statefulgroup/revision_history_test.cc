@@ -80,7 +80,7 @@ TEST(Revision, OfAnotherClientIsAnError) {
 }
 
 TEST(Revision, OfANewerOperatorIsNamedInTheError) {
-  const auto revision = Revision::parse(*object("db-x", 1, R"({"renderVersion":2,"pods":[]})"));
+  const auto revision = Revision::parse(*object("db-x", 1, R"({"renderVersion":3,"pods":[]})"));
   ASSERT_FALSE(revision.has_value());
   EXPECT_EQ(revision.error().code(), base::Code::kUnsupported);
   EXPECT_THAT(revision.error().message(), HasSubstr("made by a newer operator"));

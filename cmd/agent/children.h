@@ -1,0 +1,53 @@
+// Children: runs commands, and reaps every process that ends below this one, also the orphans of
+// commands. There is one in a process, which must have blocked SIGCHLD before it started a thread.
+// Thread safety: run() from any thread; all calls must have returned before it is destroyed.
+#pragma once
+
+#include <sys/types.h>
+
+#include <map>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "base/status.h"
+#include "cmd/agent/variables.h"
+
+namespace stowage::agent {
+
+struct CommandResult {
+  std::string failure;      // "exit code 3"; empty: it succeeded
+  std::string output;       // the start of standard output
+  std::string last_output;  // the end of standard output and standard error
+};
+
+class Children {
+ public:
+  explicit Children(base::Clock& clock);
+  ~Children();
+  Children(const Children&) = delete;
+  Children& operator=(const Children&) = delete;
+
+  // The command gets a process group. The group is killed at `deadline`, on `stop`, and when the
+  // command has ended.
+  CommandResult run(const std::vector<std::string>& command, const Variables& environment,
+                    base::SteadyTime deadline, const std::stop_token& stop);
+
+ private:
+  struct Child {
+    int ended_fd;               // an eventfd, readable once `status` is there
+    std::optional<int> status;  // of waitpid()
+  };
+  void reap(const std::stop_token& stop);
+
+  base::Clock& clock_;
+  base::Mutex mutex_;
+  std::map<pid_t, Child> running_ GUARDED_BY(mutex_);
+  std::jthread reaper_;
+};
+
+}  // namespace stowage::agent

@@ -1,0 +1,62 @@
+#include "cmd/agent/finished_operations.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+#include <sstream>
+
+#include "k8sclient/config/client_config.h"
+#include "serving/unique_fd.h"
+
+namespace stowage::agent {
+
+namespace {
+
+// The operator has one operation for a member at a time, and never returns to a much older one.
+constexpr std::size_t kRememberedOperations = 1000;
+
+}  // namespace
+
+base::Result<FinishedOperations> FinishedOperations::open(const std::string& folder) {
+  FinishedOperations finished(folder + "/finished-operations");
+  const auto content = k8sclient::readFile(finished.path_, 16U << 20);
+  if (!content && content.error().code() != base::Code::kNotFound)
+    return base::fail(content.error());
+  std::istringstream lines(content.value_or(""));
+  for (std::string line; std::getline(lines, line);) finished.keys_.push_back(line);
+  if (!content) {
+    if (base::Status saved = finished.save(); !saved.ok()) return base::fail(saved);
+  }
+  return finished;
+}
+
+bool FinishedOperations::contains(const std::string& key) const {
+  return std::find(keys_.begin(), keys_.end(), key) != keys_.end();
+}
+
+base::Status FinishedOperations::add(const std::string& key) {
+  keys_.push_back(key);
+  while (keys_.size() > kRememberedOperations) keys_.pop_front();
+  return save();
+}
+
+// By a rename, so that a crash leaves the old or the new list.
+base::Status FinishedOperations::save() const {
+  std::string content;
+  for (const std::string& key : keys_) content += key + "\n";
+  const std::string draft = path_ + ".new";
+  const serving::UniqueFd file(
+      ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+  if (file.valid()) errno = ENOSPC;  // a short write sets none
+  if (file.valid() &&
+      ::write(file.get(), content.data(), content.size()) == static_cast<ssize_t>(content.size()) &&
+      ::fsync(file.get()) == 0 && std::rename(draft.c_str(), path_.c_str()) == 0) {
+    return {};
+  }
+  return {base::Code::kUnavailable, "cannot write " + path_ + ": " + std::strerror(errno)};
+}
+
+}  // namespace stowage::agent

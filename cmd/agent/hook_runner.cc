@@ -1,0 +1,149 @@
+#include "cmd/agent/hook_runner.h"
+
+#include <fmt/format.h>
+
+#include <system_error>
+#include <utility>
+
+#include "base/log.h"
+#include "base/text.h"
+
+namespace stowage::agent {
+
+using kubeapi::hooks::Verdict;
+
+namespace {
+
+// The operator counts a call of more than a second as slow.
+constexpr base::Duration kWaitInCall = std::chrono::milliseconds(750);
+// The operator calls again after five seconds. An older result says nothing about the present.
+constexpr base::Duration kResultLifetime = std::chrono::seconds(15);
+
+}  // namespace
+
+HookRunner::HookRunner(PodFiles pod, Variables own, FinishedOperations finished, StepRunner& steps,
+                       base::Clock& clock)
+    : pod_(std::move(pod)),
+      own_(std::move(own)),
+      steps_(steps),
+      clock_(clock),
+      finished_(std::move(finished)) {}
+
+base::Result<kubeapi::hooks::Role> HookRunner::role(const std::stop_token& stop) {
+  const auto settings = pod_.settings();
+  if (!settings) return base::fail(settings.error());
+  const auto found = settings->hooks.find("role");
+  if (found == settings->hooks.end())
+    return base::fail(base::invalid("the revision of this pod has no agent.role"));
+  const Hook& hook = found->second;
+  Variables variables = own_;
+  variables["STOWAGE_HOOK"] = "role";
+  auto role =
+      steps_.run(hook.step, variables, clock_.now() + hook.timeout, stop)
+          .and_then([&](const StepOutput& output) { return roleIn(output, hook, variables); });
+  const std::string failure = role ? "" : role.error().message();
+  {
+    const base::MutexLock lock(mutex_);
+    if (std::exchange(role_failure_, failure) != failure && !role)
+      base::log().warn("a hook failed", {{"hook", "role"}, {"error", failure}});
+  }
+  if (!role) return role;
+  // Patroni, for one, reports no term while it demotes a member.
+  if (role->term == 0) {
+    role->term = last_term_;
+  } else {
+    last_term_ = role->term;
+  }
+  return role;
+}
+
+hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Request& request) {
+  const std::string key =
+      fmt::format("{} {} {}{}", verb.path, base::jsonString(request.pod),
+                  base::jsonString(request.operation_id),
+                  verb.lane == Verb::kGateBefore && request.leaving ? " leaving" : "");
+  const auto settings = pod_.settings();
+  base::MutexLock lock(mutex_);
+  if (finished_.contains(key)) return {};
+  Run& run = runs_.at(verb.lane);
+  if (run.running && run.key != key)
+    return {Verdict::kWorking, fmt::format("{} of another operation is still running", run.hook)};
+  const bool has_result =
+      run.key == key && run.result && clock_.now() - run.ended < kResultLifetime;
+  if (!run.running && !has_result) {
+    if (!settings) return {Verdict::kFailed, settings.error().message()};
+    const auto hook = settings->hooks.find(verb.hook);
+    if (hook == settings->hooks.end()) {
+      // The operator asks for both hooks of a pair, such as join and leave, if the spec has one.
+      if (std::string_view(verb.hook) != "switchover") return {};
+      return {Verdict::kRefused, "the revision of this pod has no agent.switchover"};
+    }
+    start(verb, key, hook->second, withRequest(own_, request));
+  }
+  ended_.wait_for(lock, kWaitInCall, [&] { return !run.running || run.key != key; });
+  if (finished_.contains(key)) return {};
+  // Another call may have taken the result.
+  if (run.key != key || !run.result) return {Verdict::kWorking, "the hook is running"};
+  const base::Status result = *std::exchange(run.result, std::nullopt);
+  return {result.ok() ? Verdict::kDone : Verdict::kRefused, result.message()};
+}
+
+bool HookRunner::switchoverRuns() {
+  const base::MutexLock lock(mutex_);
+  const Run& run = runs_.at(Verb::kChange);
+  return run.running && run.hook == "switchover";
+}
+
+void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Variables variables) {
+  variables["STOWAGE_HOOK"] = verb.hook;
+  Run& run = runs_.at(verb.lane);
+  run.key = key;
+  run.hook = verb.hook;
+  run.result.reset();
+  try {
+    // This joins the lane's last thread, which has released the mutex for good.
+    run.thread = std::jthread([this, verb, hook = std::move(hook),
+                               variables = std::move(variables)](const std::stop_token& stop) {
+      finish(verb, execute(hook, variables, stop));
+    });
+    run.running = true;
+  } catch (const std::system_error& error) {
+    run.result = base::Status(base::Code::kResourceExhausted,
+                              fmt::format("no thread for the hook: {}", error.what()));
+  }
+}
+
+base::Status HookRunner::execute(const Hook& hook, const Variables& variables,
+                                 const std::stop_token& stop) {
+  const base::SteadyTime deadline = clock_.now() + hook.timeout;
+  if (hook.unless) {
+    const auto done = steps_.run(*hook.unless, variables, deadline, stop);
+    if (done) return {};
+    // A step that would be killed at once must not begin.
+    if (stop.stop_requested() || clock_.now() >= deadline) return done.error().withPrefix("unless");
+  }
+  const auto output = steps_.run(hook.step, variables, deadline, stop);
+  return output ? base::Status() : output.error();
+}
+
+void HookRunner::finish(const Verb& verb, base::Status result) {
+  const base::MutexLock lock(mutex_);
+  Run& run = runs_.at(verb.lane);
+  if (result.ok()) {
+    base::log().info("a hook succeeded", {{"operation", run.key}});
+  } else {
+    base::log().warn("a hook failed", {{"operation", run.key}, {"error", result.message()}});
+  }
+  if (result.ok() && verb.lane == Verb::kChange) {
+    if (const base::Status saved = finished_.add(run.key); !saved.ok()) {
+      base::log().error("the hook may run again after a restart of the agent",
+                        {{"operation", run.key}, {"error", saved.message()}});
+    }
+  }
+  run.running = false;
+  run.result = std::move(result);
+  run.ended = clock_.now();
+  ended_.notify_all();
+}
+
+}  // namespace stowage::agent

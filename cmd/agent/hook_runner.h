@@ -1,0 +1,76 @@
+// HookRunner: answers the operator's calls by running the pod's hooks.
+//
+//   role                    runs during the call
+//   the other hooks         run in the background; a call waits briefly, and then answers 202
+//   switchover, join, leave run one at a time, and not again once their operation has succeeded
+//
+// One call gets the result of a gate or a failure. The call after it runs the hook again.
+// Thread safety: any thread. Ownership: steps and clock outlive it. Destroying it ends the hooks
+// that run in the background.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <condition_variable>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <thread>
+
+#include "base/mutex.h"
+#include "cmd/agent/finished_operations.h"
+#include "cmd/agent/steps.h"
+#include "hookserver/hook_server.h"
+
+namespace stowage::agent {
+
+struct Verb {
+  const char* path;  // in the protocol
+  const char* hook;  // in the spec
+  enum Lane : std::uint8_t { kChange, kGateBefore, kGateAfter } lane;
+};
+inline constexpr std::array<Verb, 5> kVerbs = {
+    {{"switchover", "switchover", Verb::kChange},
+     {"join", "join", Verb::kChange},
+     {"leave", "leave", Verb::kChange},
+     {"pre-disruption", "preDisruption", Verb::kGateBefore},
+     {"post-restart", "postRestart", Verb::kGateAfter}}};
+
+class HookRunner {
+ public:
+  HookRunner(PodFiles pod, Variables own, FinishedOperations finished, StepRunner& steps,
+             base::Clock& clock);
+
+  base::Result<kubeapi::hooks::Role> role(const std::stop_token& stop);
+  hookserver::Reply answer(const Verb& verb, const kubeapi::hooks::Request& request);
+  bool switchoverRuns();
+
+ private:
+  // The last run of a lane.
+  struct Run {
+    std::string key;
+    std::string hook;
+    bool running = false;
+    std::optional<base::Status> result;  // until a call has taken it
+    base::SteadyTime ended;
+    std::jthread thread;
+  };
+
+  void start(const Verb& verb, const std::string& key, Hook hook, Variables variables)
+      REQUIRES(mutex_);
+  base::Status execute(const Hook& hook, const Variables& variables, const std::stop_token& stop);
+  void finish(const Verb& verb, base::Status result);
+
+  const PodFiles pod_;
+  const Variables own_;
+  StepRunner& steps_;
+  base::Clock& clock_;
+  std::atomic<std::int64_t> last_term_ = 0;
+  base::Mutex mutex_;
+  std::condition_variable_any ended_;
+  std::string role_failure_ GUARDED_BY(mutex_);  // the last one that was logged
+  FinishedOperations finished_ GUARDED_BY(mutex_);
+  std::array<Run, 3> runs_ GUARDED_BY(mutex_);  // last: their threads use the members above
+};
+
+}  // namespace stowage::agent

@@ -1,0 +1,30 @@
+// One HTTP request on a connection of its own. Thread safety: any thread.
+#pragma once
+
+#include <stop_token>
+#include <string>
+
+#include "base/clock.h"
+#include "base/status.h"
+#include "k8sclient/transport/http_transport.h"
+
+namespace stowage::agent {
+
+struct HttpTarget {
+  std::string url;
+  std::string ca_file = {};  // empty: the CAs of the image
+  bool skip_verification = false;
+};
+
+// "https://10.0.0.7:7070", also for an IPv6 address.
+std::string urlOfHost(const std::string& scheme, const std::string& host, const std::string& port);
+
+// The response, whatever its status. The request's target comes from the URL. It uses no proxy and
+// follows no redirect. kTimeout: no answer in time. Errors do not quote the URL, which may have a
+// password in it.
+base::Result<k8sclient::HttpResponse> sendRequest(const HttpTarget& target,
+                                                  k8sclient::HttpRequest request,
+                                                  base::Duration timeout,
+                                                  const std::stop_token& stop);
+
+}  // namespace stowage::agent

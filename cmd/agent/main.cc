@@ -1,0 +1,59 @@
+// stowage-agent: flags -> install, serve or pre-stop.
+#include <nss.h>
+#include <openssl/crypto.h>
+
+#include <cstdio>
+#include <filesystem>
+#include <variant>
+
+#include "cmd/agent/options.h"
+#include "cmd/agent/pre_stop.h"
+#include "cmd/agent/serve.h"
+#include "program/process.h"
+
+namespace {
+
+using namespace stowage;  // one file, nothing includes it
+
+// The image's nsswitch.conf and openssl.cnf may name modules, which a static program cannot load.
+// glibc has these two sources of names built in.
+void ignoreModulesOfImage() {
+#ifdef __GLIBC__
+  __nss_configure_lookup("hosts", "files dns");
+#endif
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
+}
+
+// By a rename, because an earlier copy may still run.
+int install(const std::filesystem::path& folder) {
+  namespace fs = std::filesystem;
+  const fs::path draft = folder / ".stowage-agent.new";
+  std::error_code error;
+  fs::copy_file("/proc/self/exe", draft, fs::copy_options::overwrite_existing, error);
+  if (!error) fs::permissions(draft, static_cast<fs::perms>(0755), error);
+  if (!error) fs::rename(draft, folder / agent::kProgram, error);
+  if (!error) return 0;
+  return program::complain(agent::kProgram,
+                           "cannot copy the program to " + folder.string() + ": " +
+                               error.message() + "; mount a writable volume there",
+                           1);
+}
+
+int run(const agent::Options& options) {
+  if (options.mode == agent::Options::Mode::kInstall) return install(options.install_dir);
+  ignoreModulesOfImage();
+  return options.mode == agent::Options::Mode::kServe ? agent::serve(options)
+                                                      : agent::preStop(options);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  program::shareOneHeap();
+  auto parsed = agent::parseOptions(argc, argv);
+  if (const auto* early = std::get_if<program::EarlyExit>(&parsed)) {
+    std::fputs(early->text.c_str(), early->code == 0 ? stdout : stderr);
+    return early->code;
+  }
+  program::leave(run(std::get<agent::Options>(parsed)));
+}
