@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
+	listers "k8s.io/client-go/listers/core/v1"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -32,6 +33,8 @@ type fleet struct {
 	server  string // HOST:PORT of the API server
 	names   *names
 	factory informers.SharedInformerFactory
+	// From a watch: nearly every pod has one, and looks at it each second.
+	configMaps listers.ConfigMapLister
 
 	mutex   sync.Mutex
 	nodes   map[string]*node
@@ -43,7 +46,8 @@ type fleet struct {
 func newFleet(ctx context.Context, client kubernetes.Interface, root string, images map[string][]mount, server string) *fleet {
 	factory := informers.NewSharedInformerFactory(client, lookAgain)
 	return &fleet{ctx: ctx, client: client, root: root, images: images, server: server, factory: factory,
-		names: newNames(filepath.Join(root, "etc"), factory), nodes: map[string]*node{}, workers: map[types.UID]*worker{}}
+		configMaps: factory.Core().V1().ConfigMaps().Lister(),
+		names:      newNames(filepath.Join(root, "etc"), factory), nodes: map[string]*node{}, workers: map[types.UID]*worker{}}
 }
 
 // run plays until the context ends; all processes have ended when it returns.

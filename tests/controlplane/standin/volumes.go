@@ -77,7 +77,7 @@ func (v *volumes) refresh(ctx context.Context) error {
 		case volume.DownwardAPI != nil:
 			err = v.fields(folder, volume.DownwardAPI.Items)
 		case volume.ConfigMap != nil:
-			err = v.configMap(ctx, folder, volume.ConfigMap.Name, volume.ConfigMap.Items, volume.ConfigMap.Optional)
+			err = v.configMap(folder, volume.ConfigMap.Name, volume.ConfigMap.Items, volume.ConfigMap.Optional)
 		case volume.Secret != nil:
 			err = v.secret(ctx, folder, volume.Secret.SecretName, volume.Secret.Items, volume.Secret.Optional)
 		case volume.Projected != nil:
@@ -101,7 +101,7 @@ func (v *volumes) projected(ctx context.Context, folder string, source core.Volu
 	case source.DownwardAPI != nil:
 		return v.fields(folder, source.DownwardAPI.Items)
 	case source.ConfigMap != nil:
-		return v.configMap(ctx, folder, source.ConfigMap.Name, source.ConfigMap.Items, source.ConfigMap.Optional)
+		return v.configMap(folder, source.ConfigMap.Name, source.ConfigMap.Items, source.ConfigMap.Optional)
 	case source.Secret != nil:
 		return v.secret(ctx, folder, source.Secret.Name, source.Secret.Items, source.Secret.Optional)
 	}
@@ -149,8 +149,8 @@ func (v *volumes) fields(folder string, items []core.DownwardAPIVolumeFile) erro
 	return nil
 }
 
-func (v *volumes) configMap(ctx context.Context, folder, name string, items []core.KeyToPath, optional *bool) error {
-	found, err := v.worker.fleet.client.CoreV1().ConfigMaps(v.worker.pod().Namespace).Get(ctx, name, meta.GetOptions{})
+func (v *volumes) configMap(folder, name string, items []core.KeyToPath, optional *bool) error {
+	found, err := v.worker.fleet.configMaps.ConfigMaps(v.worker.namespace).Get(name)
 	if err != nil {
 		return unlessOptional(err, optional)
 	}
