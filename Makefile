@@ -85,6 +85,7 @@ unit: check-deps ## run unit tests
 # What the tests need is built before: not with a test's time running out, nor by several at once.
 it: build controlplane ## run all integration tests on a real kube-apiserver and etcd (IT_JOBS programs at a time; K8S=...)
 	@tests/tools/tools.sh build helm helm4 helm-unittest kube-score
+	tests/tools/databases.py valkey postgresql clients >/dev/null
 	rm -rf $(BUILD)/audit $(BUILD)/violations
 	$(call integration,-L integration)
 	touch $(BUILD)/audit/complete

@@ -1,0 +1,109 @@
+"""For each system a connection that writes a number durably, and reads all numbers back. Failures are exceptions."""
+import base64
+import http.client
+import json
+import logging
+import sys
+
+import databases
+
+sys.path.insert(0, str(databases.provide("clients") / "modules"))
+import kazoo.client
+import pg8000.native
+import valkey
+
+PASSWORD = "0123456789abcdef"
+logging.getLogger("kazoo").setLevel(logging.CRITICAL + 1)
+
+
+class Etcd:
+    def __init__(self, address: str, timeout: float) -> None:
+        self.line = http.client.HTTPConnection(address, 2379, timeout=timeout)
+
+    def call(self, verb: str, **fields: str) -> dict:
+        body = {name: base64.b64encode(text.encode()).decode() for name, text in fields.items()}
+        self.line.request("POST", f"/v3/kv/{verb}", json.dumps(body).encode())
+        answer = self.line.getresponse()
+        if answer.status != 200:
+            raise OSError(answer.read())
+        return json.loads(answer.read())
+
+    def prepare(self) -> None:
+        pass
+
+    def write(self, number: int) -> None:
+        self.call("put", key=f"n{number}", value="x")
+
+    def read(self) -> set[int]:
+        return {int(base64.b64decode(pair["key"])[1:]) for pair in self.call("range", key="n", range_end="o").get("kvs", [])}
+
+    def close(self) -> None:
+        self.line.close()
+
+
+class Valkey:
+    def __init__(self, address: str, timeout: float) -> None:
+        self.line = valkey.Connection(host=address, password=PASSWORD, socket_timeout=timeout, socket_connect_timeout=timeout)
+
+    def call(self, *words: object) -> object:
+        self.line.send_command(*words)
+        return self.line.read_response()
+
+    def prepare(self) -> None:
+        pass
+
+    def write(self, number: int) -> None:
+        self.call("SADD", "numbers", number)
+        if self.call("WAIT", 1, 500) < 1:
+            raise OSError("no replica has the write")
+
+    def read(self) -> set[int]:
+        if self.call("ROLE")[0] != b"master":
+            raise OSError("not the primary")
+        return {int(number) for number in self.call("SMEMBERS", "numbers")}
+
+    def close(self) -> None:
+        self.line.disconnect()
+
+
+class Postgresql:
+    def __init__(self, address: str, timeout: float) -> None:
+        self.line = pg8000.native.Connection("postgres", host=address, password=PASSWORD, timeout=timeout, ssl_context=False)
+
+    def prepare(self) -> None:
+        self.line.run("CREATE TABLE IF NOT EXISTS numbers (number integer)")
+
+    def write(self, number: int) -> None:
+        self.line.run(f"INSERT INTO numbers VALUES ({number})")
+
+    def read(self) -> set[int]:
+        if self.line.run("SELECT pg_is_in_recovery()")[0][0]:
+            raise OSError("not the primary")
+        return {row[0] for row in self.line.run("SELECT number FROM numbers")}
+
+    def close(self) -> None:
+        self.line.close()
+
+
+class Zookeeper:
+    def __init__(self, address: str, timeout: float) -> None:
+        self.timeout = timeout
+        self.line = kazoo.client.KazooClient(f"{address}:2181", connection_retry={"max_tries": 0})
+        self.line.start(timeout)
+
+    def prepare(self) -> None:
+        self.line.ensure_path("/numbers")
+
+    def write(self, number: int) -> None:
+        self.line.create_async(f"/numbers/{number}").get(timeout=self.timeout)
+
+    def read(self) -> set[int]:
+        self.line.sync("/numbers")
+        return {int(name) for name in self.line.get_children("/numbers")}
+
+    def close(self) -> None:
+        self.line.stop()
+        self.line.close()
+
+
+CLIENTS = {"etcd": Etcd, "valkey": Valkey, "postgresql": Postgresql, "zookeeper": Zookeeper}

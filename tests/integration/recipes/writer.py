@@ -1,0 +1,95 @@
+"""A client that writes a new number every 10 ms, and remembers which ones were acknowledged."""
+import contextlib
+import itertools
+import threading
+import time
+from collections.abc import Callable, Iterator
+from typing import Any, NamedTuple
+
+from api_server import wait_for
+
+PERIOD = 0.01
+TIMEOUT = 1  # seconds until a write counts as failed
+PATIENCE = 300
+
+
+class Pause(NamedTuple):
+    seconds: float
+    end: float  # since the epoch, to compare with logs
+    errors: list[str]  # each with the time since the pause began, without repetitions
+
+
+class Writer:
+    """Keeps its connection until a write fails. Then it connects to the next of the current addresses."""
+
+    def __init__(self, client: Callable[[str, float], Any], addresses: Callable[[], list[str]]) -> None:
+        self.client, self.addresses = client, addresses
+        self.numbers, self.turns = itertools.count(), itertools.count()
+        self.acknowledged: list[int] = []
+        self.pauses: list[Pause] = []  # before each acknowledged write
+        self.error = ""
+
+    def connect(self, timeout: float) -> Any:
+        if not (addresses := sorted(self.addresses())):
+            raise OSError("the Service has no endpoint")
+        return self.client(addresses[next(self.turns) % len(addresses)], timeout)
+
+    def until_it_works(self, action: Callable[[Any], Any]) -> Any:
+        def attempt() -> list[Any]:
+            try:
+                with contextlib.closing(self.connect(60)) as connection:
+                    return [action(connection)]
+            except Exception as error:  # noqa: BLE001 - each client has its own
+                self.error = repr(error)
+                return []
+        try:
+            return wait_for("an answer", attempt, PATIENCE)[0]
+        except AssertionError as error:
+            raise AssertionError(f"{error}: {self.error}") from None
+
+    def write(self, stop: threading.Event) -> None:
+        connection, last, errors = None, time.monotonic(), []
+        while not stop.is_set():
+            began, number = time.monotonic(), next(self.numbers)
+            try:
+                connection = connection or self.connect(TIMEOUT)
+                connection.write(number)
+                self.acknowledged.append(number)
+                self.pauses.append(Pause(time.monotonic() - last, time.time(), errors))
+                last, errors = time.monotonic(), []
+            except Exception as error:  # noqa: BLE001 - each client has its own
+                if not errors or repr(error) != self.error:
+                    errors.append(f"{time.monotonic() - last:.1f} s {error!r:.80}")
+                self.error = repr(error)
+                close(connection)
+                connection = None
+            stop.wait(began + PERIOD - time.monotonic())
+        close(connection)
+
+    @contextlib.contextmanager
+    def writing(self) -> Iterator[None]:
+        self.until_it_works(lambda connection: connection.prepare())
+        stop = threading.Event()
+        thread = threading.Thread(target=self.write, args=[stop], daemon=True)
+        thread.start()
+        try:
+            self.longest_pause()
+            yield
+        finally:
+            stop.set()
+            thread.join()
+
+    def longest_pause(self) -> Pause:
+        """Since the last call. It waits for one more write, so a pause that still lasts counts in full."""
+        before = len(self.pauses)
+        wait_for(f"a write ({self.error})", lambda: len(self.pauses) > before, PATIENCE)
+        pauses, self.pauses = self.pauses, []
+        return max(pauses)
+
+    def lost(self) -> list[int]:
+        return sorted(set(self.acknowledged) - self.until_it_works(lambda connection: connection.read()))
+
+
+def close(connection: Any) -> None:
+    with contextlib.suppress(Exception):  # it may be broken, or None
+        connection.close()

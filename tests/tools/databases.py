@@ -1,0 +1,86 @@
+#!/usr/bin/env python3
+"""Installs the programs that tests/integration/recipes runs into the cache, once, and prints their folders.
+
+usage: databases.py NAME...
+
+  valkey      Valkey with Sentinel, from conda-forge
+  postgresql  PostgreSQL from conda-forge, and Patroni from PyPI
+  zookeeper   start scripts for Debian's package zookeeper
+  clients     the Python clients of all three, from PyPI
+
+conda-forge needs micromamba on the PATH. The cache is STOWAGE_CACHE, default ~/.cache/stowage.
+"""
+import fcntl
+import hashlib
+import os
+import pathlib
+import shutil
+import subprocess
+import sys
+
+import downloads
+
+# Valkey and Patroni have the versions of the images in examples/, PostgreSQL their major version.
+CONDA = {"valkey": ["valkey-server=9.1.0"], "postgresql": ["postgresql=17", "python=3.12", "pip", "jq"]}
+PYPI = {"postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
+        "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0"]}
+NAMES = ("valkey", "postgresql", "zookeeper", "clients")
+ZOOKEEPER = pathlib.Path("/usr/share/zookeeper/bin")
+
+
+def call(*words: object) -> None:
+    done = subprocess.run([str(word) for word in words], capture_output=True, text=True, check=False)
+    if done.returncode:
+        sys.exit(f"error: {' '.join(done.args)} failed:\n{done.stdout}{done.stderr}")
+
+
+def install_zookeeper(folder: pathlib.Path) -> None:
+    """Debian's scripts read their settings from /etc, which pods do not see."""
+    java = shutil.which("java")
+    if not java or not ZOOKEEPER.is_dir():
+        sys.exit("error: ZooKeeper is missing. Type: sudo apt-get install zookeeper")
+    (folder / "bin").mkdir(parents=True)
+    for script in ("zkServer.sh", "zkCli.sh"):
+        shutil.copy(ZOOKEEPER / script, folder / "bin")
+    (folder / "bin/zkEnv.sh").write_text(f"JAVA={os.path.realpath(java)}\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
+                                         "CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar\n")
+
+
+def install(name: str, folder: pathlib.Path) -> None:
+    if name == "zookeeper":
+        install_zookeeper(folder)
+        return
+    if not downloads.allowed():
+        sys.exit(f"error: {name} is not in the cache, and STOWAGE_DOWNLOAD is no. Unset it once.")
+    downloads.say(f"installing {' '.join(CONDA.get(name, []) + PYPI.get(name, []))}")
+    if name in CONDA:
+        if not downloads.micromamba():
+            sys.exit(f"error: {name} comes from conda-forge. Put micromamba on the PATH: https://mamba.readthedocs.io")
+        call(downloads.micromamba(), "create", "--yes", "--quiet", "--root-prefix", folder.parent / "conda", "--prefix", folder,
+             "--override-channels", "--channel", "conda-forge", *CONDA[name])
+    else:
+        call(sys.executable, "-m", "venv", folder)
+    if name in PYPI:
+        target = [] if name in CONDA else ["--target", folder / "modules"]
+        call(folder / "bin/python", "-m", "pip", "install", "--quiet", *target, *PYPI[name])
+
+
+def provide(name: str) -> pathlib.Path:
+    """Environments contain their own path, so they are installed in place and marked when they are complete."""
+    cache = pathlib.Path(os.environ.get("STOWAGE_CACHE") or pathlib.Path.home() / ".cache/stowage").resolve() / "databases"
+    cache.mkdir(parents=True, exist_ok=True)
+    folder = cache / f"{name}-{hashlib.sha256(repr((CONDA.get(name), PYPI.get(name))).encode()).hexdigest()[:8]}"
+    with open(f"{folder}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (folder / "complete").exists():
+            shutil.rmtree(folder, ignore_errors=True)
+            install(name, folder)
+            (folder / "complete").touch()
+    return folder
+
+
+if __name__ == "__main__":
+    if not sys.argv[1:] or set(sys.argv[1:]) - set(NAMES):
+        sys.exit(__doc__)
+    for wanted in sys.argv[1:]:
+        print(provide(wanted))
