@@ -20,7 +20,8 @@ spec:
   recovery: {memberReadyTimeoutSeconds: 600}
   # The agents answer all hooks. The roles leader, follower and learner are the defaults.
   roleProbe: {source: HTTP, http: {port: 7070, scheme: HTTPS}, periodSeconds: 5}
-  switchover: {mode: HTTP, http: {port: 7070, scheme: HTTPS, timeoutSeconds: 5}}
+  # preStop: in a drain, a leader keeps running until the leadership has moved.
+  switchover: {mode: HTTP, http: {port: 7070, scheme: HTTPS, timeoutSeconds: 5}, preStop: Wait}
   membership: {mode: HTTP, http: {port: 7070, scheme: HTTPS, timeoutSeconds: 10}}
   healthGates: {mode: HTTP, http: {port: 7070, scheme: HTTPS, timeoutSeconds: 5}}
   services:

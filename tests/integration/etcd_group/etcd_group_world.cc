@@ -45,9 +45,10 @@ StandIn::Images images() {
        found != std::sregex_iterator(); ++found) {
     const std::string image = (*found)[1];
     const bool etcd = image.find("/etcd:") != std::string::npos;
-    const std::string program =
-        etcd ? etcdProgram() : builtPath("cmd/etcd-agent/stowage-etcd-agent");
-    images[image] = images[image + "-next"] = {program};
+    images[image] = images[image + "-next"] =
+        etcd ? std::vector{etcdProgram()}
+             : std::vector{builtPath("cmd/etcd-agent/stowage-etcd-agent"),
+                           builtPath("cmd/agent/stowage-agent")};
   }
   // Of examples/primary-replica: the machine's own.
   images["python:3.13-slim"] = images["python:3.13-slim-next"] = {"/usr/bin/python3"};
