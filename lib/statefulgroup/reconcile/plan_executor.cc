@@ -92,8 +92,10 @@ void PlanExecutor::run(const GroupPlan& plan) {
 // last, or the same ones would use up the time of every reconcile.
 std::vector<Action> PlanExecutor::inOrder(const ShardPlan& plan) const {
   const auto place = [&](const Action& action) -> std::pair<int, std::uint64_t> {
-    if (const auto* role = std::get_if<SetRole>(&action.step))
-      return {0, role->effect == SetRole::Effect::kLoses ? 0 : 1};
+    if (const auto* role = std::get_if<SetRole>(&action.step)) {
+      if (role->effect == SetRole::Effect::kLoses) return {0, 0};
+      return {0, role->effect == SetRole::Effect::kGains ? 1 : 2};
+    }
     const auto* question = std::get_if<AskMember>(&action.step);
     return {
         1, question == nullptr ? 0 : context_.ports.hook_states.troubleOf(question->pod->meta.uid)};

@@ -43,9 +43,8 @@ ActionResult execute(const SetRole& action, const std::string& /*reason*/,
   Json metadata = {{"labels", {{std::string(kRoleLabel), nullptr}}}};
   if (!role.empty()) metadata["labels"][std::string(kRoleLabel)] = role;
   metadata["annotations"] = {{std::string(kTermAnnotation), std::to_string(action.role.term)}};
-  if (action.effect != SetRole::Effect::kLoses)
-    return patchMetadata(context, *action.pod, metadata);
-  // The successor's label waits for this write, and the status of a pod that stops changes often.
+  if (action.effect == SetRole::Effect::kNone) return patchMetadata(context, *action.pod, metadata);
+  // Clients wait for this write, and pods change often while their roles do.
   return resultOf(context.writes.patch(Resource::kPods, action.pod->meta.name.str(),
                                        {action.pod->meta.uid, {}},
                                        Json{{"metadata", metadata}}.dump()));
