@@ -50,10 +50,16 @@ const SwitchoverRecord* MemberHooks::recordOf(const Member& member) const {
 ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id) {
   SwitchoverRecord record{std::move(id), member.agent.role.role, member.agent.role.term,
                           context_.now};
+  nlohmann::json patch;
+  nlohmann::json& annotations = patch["metadata"]["annotations"];
+  annotations[std::string(kSwitchoverAnnotation)] = encodeSwitchover(record);
+  // By annotation, one write both records and asks.
+  if (context_.group.spec.switchover.mode == Mode::kPodAnnotation)
+    annotations[std::string(kRequestAnnotation)] =
+        fmt::format("{} {}", text(HookVerb::kSwitchover), record.id);
   // Without the resourceVersion: the operation may just have been recorded on the pod.
-  const Answer written = context_.writes.patch(
-      Resource::kPods, member.pod->meta.name.str(), {member.pod->meta.uid, {}},
-      annotationPatch(kSwitchoverAnnotation, encodeSwitchover(record)));
+  const Answer written = context_.writes.patch(Resource::kPods, member.pod->meta.name.str(),
+                                               {member.pod->meta.uid, {}}, patch.dump());
   if (!written.ok() && !isRefused(written)) return resultOf(written);
   if (!written.ok()) {
     // The next reconcile has to come to the same request without the record.
