@@ -16,6 +16,8 @@ namespace {
 
 // The operator counts a call of more than a second as slow.
 constexpr base::Duration kWaitInCall = std::chrono::milliseconds(750);
+// The operator moves the leader's label between two calls, so a switchover must not hold one up.
+constexpr base::Duration kWaitInSwitchover = std::chrono::milliseconds(50);
 // The operator calls again after five seconds. An older result says nothing about the present.
 constexpr base::Duration kResultLifetime = std::chrono::seconds(15);
 
@@ -70,17 +72,19 @@ hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Req
     return {Verdict::kWorking, fmt::format("{} of another operation is still running", run.hook)};
   const bool has_result =
       run.key == key && run.result && clock_.now() - run.ended < kResultLifetime;
+  const bool switches_over = std::string_view(verb.hook) == "switchover";
   if (!run.running && !has_result) {
     if (!settings) return {Verdict::kFailed, settings.error().message()};
     const auto hook = settings->hooks.find(verb.hook);
     if (hook == settings->hooks.end()) {
       // The operator asks for both hooks of a pair, such as join and leave, if the spec has one.
-      if (std::string_view(verb.hook) != "switchover") return {};
+      if (!switches_over) return {};
       return {Verdict::kRefused, "the revision of this pod has no agent.switchover"};
     }
     start(verb, key, hook->second, withRequest(own_, request));
   }
-  ended_.wait_for(lock, kWaitInCall, [&] { return !run.running || run.key != key; });
+  ended_.wait_for(lock, switches_over ? kWaitInSwitchover : kWaitInCall,
+                  [&] { return !run.running || run.key != key; });
   if (finished_.contains(key)) return {};
   // Another call may have taken the result.
   if (run.key != key || !run.result) return {Verdict::kWorking, "the hook is running"};

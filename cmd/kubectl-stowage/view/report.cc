@@ -10,7 +10,7 @@
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/view/table.h"
 #include "statefulgroup/plan/budgets.h"
-#include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/plan/group_plan.h"
 #include "statefulgroup/status/flights.h"
 
@@ -66,6 +66,7 @@ std::string noteOf(const Member& member, base::WallTime now) {
   if (member.replacement_asked) parts.emplace_back("a new pod was requested");
   if (member.operation) parts.push_back(doingTo(member, now));
   if (member.orphan) parts.emplace_back("without an owner");
+  if (member.available() && member.agent.behind) parts.emplace_back("has not caught up");
   if (!member.available()) {
     if (std::string trouble = troubleOf(*member.pod); !trouble.empty())
       parts.push_back(std::move(trouble));
@@ -103,13 +104,13 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
   const auto& group = *observed.group;
   ShardReport report;
   report.index = shard.index;
-  report.available_voters = shard.availableVoters();
+  report.available_voters = shard.votersInSync();
   const bool sleeps = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
-  report.floor = sleeps ? 0 : statefulgroup::minAvailableVoters(shard, group.spec);
+  report.floor = sleeps ? 0 : statefulgroup::neededVoters(shard, group).healthy;
   if (budget.budget) report.disruptions_allowed = budget.budget->disruptions_allowed;
   for (const Member& member : shard.members) {
     report.wanted += member.wanted ? 1 : 0;
-    report.available += member.available() ? 1 : 0;
+    report.available += member.inSync() ? 1 : 0;
     report.voters += member.wanted && member.voter ? 1 : 0;
     report.updated +=
         member.hasPod() && member.revisions.pod == group.status.update_revision ? 1 : 0;

@@ -8,9 +8,9 @@
 
 #include "base/text.h"
 #include "statefulgroup/plan/claim_progress.h"
-#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
+#include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/status/flights.h"
 
 namespace stowage::statefulgroup {
@@ -82,7 +82,7 @@ class Conditions {
   [[nodiscard]] std::vector<int> belowFloor() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && shard.availableVoters() < minAvailableVoters(shard, group_.spec))
+      if (shard.wanted && shard.availableVoters() < neededVoters(shard, group_).healthy)
         shards.push_back(shard.index);
     }
     return shards;
@@ -92,7 +92,7 @@ class Conditions {
   [[nodiscard]] std::vector<int> notServing() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && shard.availableVoters() < servingVoters(group_.spec))
+      if (shard.wanted && shard.availableVoters() < neededVoters(shard, group_).serving)
         shards.push_back(shard.index);
     }
     return shards;

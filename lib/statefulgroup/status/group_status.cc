@@ -8,7 +8,6 @@
 #include "base/text.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/claim_progress.h"
-#include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/rollout.h"
 #include "statefulgroup/plan/unavailable.h"
@@ -17,6 +16,7 @@
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
 #include "statefulgroup/status/group_conditions.h"
+#include "statefulgroup/status/needed_voters.h"
 
 namespace stowage::statefulgroup {
 
@@ -57,7 +57,7 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
     status.updated += isAt(member, askedRevision(input.view)) ? 1 : 0;
   }
   status.available_voters = shard.votersInSync();
-  status.min_healthy = minAvailableVoters(shard, spec);
+  status.min_healthy = neededVoters(shard, *input.view.observed.group).healthy;
   if (const Member* leader = leaderOf(shard, spec)) {
     status.leader = leader->pod->meta.name;
     status.leader_term = leader->agent.role.term;

@@ -126,6 +126,18 @@ TEST_F(StatusTest, AGroupInPeace) {
   expectGolden("status_in_peace.json", statusJson(reportOf(seen, now())));
 }
 
+TEST_F(StatusTest, AMemberThatHasNotCaughtUpIsNotAvailable) {
+  harness_.hooks.answer = [](const statefulgroup::HookRequest& request) {
+    using Kind = statefulgroup::HookAnswer::Kind;
+    return statefulgroup::HookAnswer{
+        request.subject.meta.name.view() == "db-0-2" ? Kind::kWorking : Kind::kDone, ""};
+  };
+  harness_.put(1, 3, {{"healthGates", {{"mode", "HTTP"}, {"http", {{"port", 7000}}}}}});
+  const ShardReport shard = reportOf(observed(), now()).shards.at(0);
+  EXPECT_EQ(shard.available, 2);
+  EXPECT_EQ(shard.members.at(2).note, "has not caught up");
+}
+
 TEST_F(StatusTest, NoNameInAStatusTouchesTheTerminal) {
   harness_.put(1, 3);
   GroupReport report = reportOf(observed(), now());

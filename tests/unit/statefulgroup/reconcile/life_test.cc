@@ -107,6 +107,22 @@ TEST_F(GroupLife, ScalesOutAndInOneMemberAtATime) {
   EXPECT_EQ(minAvailable(), 1);
 }
 
+TEST_F(GroupLife, AScaleOutLosesNoQuorum) {
+  const Json primary = {{"consensus", {{"type", "PrimaryReplica"}}}};
+  put(1, 3, primary);
+  unready = {"db-0-3", "db-0-4"};
+  put(1, 5, primary);
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
+  EXPECT_EQ(status()["shards"][0]["minHealthy"], 2);
+  unready.clear();
+  settle();
+  EXPECT_EQ(status()["shards"][0]["minHealthy"], 4);
+  EXPECT_THAT(events.lines, Not(Contains(HasSubstr("QuorumLost"))));
+  unready = {"db-0-3", "db-0-4"};
+  settle();
+  EXPECT_EQ(condition("Available"), "False/QuorumLost");
+}
+
 TEST_F(GroupLife, ScaleInWaitsForItsFloor) {
   put(1, 5);
   unready = {"db-0-0", "db-0-1", "db-0-2"};
