@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <future>
 #include <vector>
@@ -24,6 +25,9 @@ using ::testing::HasSubstr;
 
 class AgentServerTest : public ::testing::Test {
  protected:
+  // The test's client may still write when the server has refused a request and closed.
+  static void SetUpTestSuite() { ASSERT_NE(std::signal(SIGPIPE, SIG_IGN), SIG_ERR); }
+
   AgentServerTest() {
     std::string name = ::testing::TempDir() + "hook_server_XXXXXX";
     path_ = ::mkdtemp(name.data());

@@ -6,6 +6,7 @@
 #include <httplib.h>
 #include <openssl/ssl.h>
 
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <thread>
@@ -26,6 +27,9 @@ constexpr const char* kGet = "GET /livez HTTP/1.1\r\nHost: a\r\n\r\n";
 
 class HttpsServerTest : public ::testing::Test {
  protected:
+  // The test's client may still write when the server has refused a request and closed.
+  static void SetUpTestSuite() { ASSERT_NE(std::signal(SIGPIPE, SIG_IGN), SIG_ERR); }
+
   void start(ServingOptions options = {}) {
     options.bind_address = "127.0.0.1";
     server_ = std::make_unique<HttpsServer>(options, health_, reviewer_, clock_, registry_);
