@@ -11,9 +11,9 @@
 #include "cmd/scheduler/api_binder.h"
 #include "cmd/scheduler/api_event_sink.h"
 #include "cmd/scheduler/api_evictor.h"
+#include "cmd/scheduler/api_object_writer.h"
 #include "cmd/scheduler/api_pod_reader.h"
 #include "cmd/scheduler/api_status_writer.h"
-#include "cmd/scheduler/api_volume_writer.h"
 #include "cmd/scheduler/config_reload.h"
 #include "cmd/scheduler/debug_pages.h"
 #include "cmd/scheduler/degraded_features.h"
@@ -106,7 +106,7 @@ class App::Impl {
   std::unique_ptr<ApiEvictor> evictor_;
   std::unique_ptr<ApiStatusWriter> status_writer_;
   std::unique_ptr<ApiPodReader> reader_;
-  std::unique_ptr<ApiVolumeWriter> volume_writer_;
+  std::unique_ptr<ApiObjectWriter> object_writer_;
   std::unique_ptr<ApiEventSink> events_;
   std::unique_ptr<scheduling::Scheduler> scheduler_;
   std::unique_ptr<scheduling::SchedulingLoop> loop_;
@@ -233,8 +233,8 @@ void App::Impl::makePorts() {
   reader_ = std::make_unique<ApiPodReader>(*reads_, api, [this](const auto& ref, const auto& pod) {
     loop_->push(scheduling::PodReadAnswer{ref, pod}, answers_stop_.get_token());
   });
-  volume_writer_ = std::make_unique<ApiVolumeWriter>(
-      *writes_, api, [this](const scheduling::VolumeWriteAnswer& answer) {
+  object_writer_ = std::make_unique<ApiObjectWriter>(
+      *writes_, api, [this](const scheduling::ObjectWriteAnswer& answer) {
         loop_->push(answer, answers_stop_.get_token());
       });
   evictor_ = std::make_unique<ApiEvictor>(
@@ -280,7 +280,7 @@ void App::Impl::makeScheduler(scheduling::SchedulerOptions options) {
   scheduler_ = std::make_unique<scheduling::Scheduler>(
       std::move(options),
       scheduling::SchedulerPorts{extender_binder_.get(), status_writer_.get(), events_.get(),
-                                 reader_.get(), evictor_.get(), volume_writer_.get(),
+                                 reader_.get(), evictor_.get(), object_writer_.get(),
                                  extenders_.get(), traces_.get()},
       clock, metrics);
   scheduling::LoopOptions loop_options;

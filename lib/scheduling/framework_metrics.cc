@@ -60,10 +60,10 @@ void FrameworkMetrics::profileChanged(std::size_t profile, const ProfileRunner& 
                            MeasuredPoint::kBind}) {
     extensionPointHistogram(profile, point, PointStatus::kSuccess);
   }
-  for (const std::string& name : runner.filterNames()) {
+  for (const std::string& name : runner.plugins().filter_names) {
     plugin(pluginId(name), MeasuredPoint::kFilter, PointStatus::kSuccess);
   }
-  for (const std::string& name : runner.scoreNames()) {
+  for (const std::string& name : runner.plugins().score_names) {
     plugin(pluginId(name), MeasuredPoint::kScore, PointStatus::kSuccess);
   }
 }
@@ -91,20 +91,20 @@ void FrameworkMetrics::extensionPoint(std::size_t profile, MeasuredPoint point, 
 void FrameworkMetrics::preFiltered(std::size_t profile, const ProfileRunner& runner,
                                    PointStatus status) {
   extensionPoint(profile, MeasuredPoint::kPreFilter, status,
-                 runner.watch().time(CycleTimer::Phase::kPreFilter));
+                 runner.search().timer().time(CycleTimer::Phase::kPreFilter));
 }
 
 void FrameworkMetrics::decided(std::size_t profile, const ProfileRunner& runner,
                                std::size_t feasible) {
-  const CycleTimer& watch = runner.watch();
+  const CycleTimer& timer = runner.search().timer();
   extensionPoint(profile, MeasuredPoint::kFilter, PointStatus::kSuccess,
-                 watch.time(CycleTimer::Phase::kFilter));
+                 timer.time(CycleTimer::Phase::kFilter));
   // Upstream does not score a node that has no rival.
   if (feasible > 1) {
     extensionPoint(profile, MeasuredPoint::kScore, PointStatus::kSuccess,
-                   watch.time(CycleTimer::Phase::kScore));
+                   timer.time(CycleTimer::Phase::kScore));
   }
-  if (!watch.sampled()) return;
+  if (!timer.sampled()) return;
   const auto tell = [&](const std::vector<CycleTimer::PluginTime>& times,
                         const std::vector<std::string>& names, MeasuredPoint point) {
     for (std::size_t i = 0; i < times.size(); ++i) {
@@ -113,8 +113,8 @@ void FrameworkMetrics::decided(std::size_t profile, const ProfileRunner& runner,
           .observe(base::inSeconds(times[i].time));
     }
   };
-  tell(watch.filters(), runner.filterNames(), MeasuredPoint::kFilter);
-  tell(watch.scores(), runner.scoreNames(), MeasuredPoint::kScore);
+  tell(timer.filters(), runner.plugins().filter_names, MeasuredPoint::kFilter);
+  tell(timer.scores(), runner.plugins().score_names, MeasuredPoint::kScore);
 }
 
 base::Histogram& FrameworkMetrics::plugin(PluginId id, MeasuredPoint point, PointStatus status) {

@@ -102,11 +102,11 @@ void SchedulingMetrics::openProfile(std::size_t profile, const ProfileRunner& ru
         "Number of attempts to evaluate a plugin, by extension point.",
         {{"plugin", plugin}, {"extension_point", point}, {"profile", names_[profile]}});
   };
-  for (const std::string& name : runner.filterNames()) {
+  for (const std::string& name : runner.plugins().filter_names) {
     mine.filter_evaluations.push_back(evaluations(name, "Filter"));
     unschedulable(profile, pluginId(name));
   }
-  for (const std::string& name : runner.scoreNames()) {
+  for (const std::string& name : runner.plugins().score_names) {
     mine.score_evaluations.push_back(evaluations(name, "Score"));
   }
 }
@@ -171,8 +171,8 @@ void SchedulingMetrics::evaluations(std::size_t profile, ProfileRunner& runner) 
       counts[i] = 0;
     }
   };
-  flush(runner.evaluations().filters, profiles_[profile].filter_evaluations);
-  flush(runner.evaluations().scores, profiles_[profile].score_evaluations);
+  flush(runner.search().evaluations().filters, profiles_[profile].filter_evaluations);
+  flush(runner.search().evaluations().scores, profiles_[profile].score_evaluations);
 }
 
 void SchedulingMetrics::flushHelped() { after_flush_.increment(); }

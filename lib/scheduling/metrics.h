@@ -59,7 +59,7 @@ class SchedulingMetrics {
     std::array<base::Counter*, 3> attempts{};
     std::array<base::Histogram*, 3> durations{};
     std::map<PluginId, base::Gauge*> unschedulable;
-    std::vector<base::Counter*> filter_evaluations;  // as ProfileRunner::filterNames()
+    std::vector<base::Counter*> filter_evaluations;  // as ProfilePlugins::filter_names
     std::vector<base::Counter*> score_evaluations;
   };
   void openProfile(std::size_t profile, const ProfileRunner& runner);

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <variant>
 
 #include "base/clock.h"
 #include "base/symbols.h"
@@ -139,37 +140,42 @@ class EventSink {
   virtual void recordNode(const NodeEvent& event) = 0;
 };
 
-// A change of one storage object that makes the cluster bind a claim. Carries the version that the
-// decision saw: any other change in between refuses it.
-struct VolumeWrite {
-  enum class Kind : std::uint8_t {
-    kClaimVolume,  // PersistentVolume spec.claimRef
-    kSelectNode,   // PersistentVolumeClaim annotation volume.kubernetes.io/selected-node
-  };
-  PodRef pod;                // the pod that waits for it
-  std::uint64_t number = 0;  // the answer repeats it
-  Kind kind = Kind::kClaimVolume;
-  Symbol ns;  // of the claim; empty for a volume
-  Symbol name;
-  std::string resource_version;
-  kubeapi::ClaimReference claim;  // kClaimVolume
+// Sets spec.claimRef of a PersistentVolume.
+struct ClaimVolume {
+  kubeapi::ClaimReference claim;
   std::string claim_version;
   bool mark_by_controller = false;  // with annotation pv.kubernetes.io/bound-by-controller
-  Symbol node;                      // kSelectNode
+};
+// Sets the annotation volume.kubernetes.io/selected-node of a PersistentVolumeClaim.
+struct SelectNode {
+  Symbol node;
 };
 
-struct VolumeWriteAnswer {
-  VolumeWrite write;
+// A conditional write of a BindingPlugin: the API server refuses it if the object has changed since
+// the decision. To write another kind of object, add an alternative to `change`; the build then
+// asks for its request (cmd/scheduler/api_object_writer.cc) and its effect in simulations.
+struct ObjectWrite {
+  Symbol plugin;             // that gets the answer
+  PodRef pod;                // that waits for it
+  std::uint64_t number = 0;  // for the plugin, to recognize answers to an earlier attempt
+  Symbol ns;
+  Symbol name;
+  std::string resource_version;  // that the decision saw
+  std::variant<ClaimVolume, SelectNode> change;
+};
+
+struct ObjectWriteAnswer {
+  ObjectWrite write;
   std::string error;             // empty: written
   std::string resource_version;  // of the object as written
 };
 
-class VolumeWriter {
+class ObjectWriter {
  public:
-  virtual ~VolumeWriter() = default;
-  // Takes the write, and reports its result as a VolumeWriteAnswer. False: too many requests wait,
+  virtual ~ObjectWriter() = default;
+  // Takes the write, and reports its result as an ObjectWriteAnswer. False: too many requests wait,
   // and the scheduler has to try again later.
-  virtual bool write(const VolumeWrite& write) = 0;
+  virtual bool write(const ObjectWrite& write) = 0;
 };
 
 }  // namespace stowage::scheduling

@@ -113,8 +113,8 @@ class Scheduler::Impl {
     apply("eviction answer", answer.eviction.victim.name.view(),
           [&] { evictions.evictionFinished(answer.eviction, answer.outcome, answer.message); });
   }
-  void handle(const VolumeWriteAnswer& answer) {
-    apply("answer to a volume write", answer.write.name.view(), [&] { binding.written(answer); });
+  void handle(const ObjectWriteAnswer& answer) {
+    apply("answer to a write", answer.write.name.view(), [&] { binding.written(answer); });
   }
   void handle(const ExtenderAnswer& answer) {
     apply("answer of extenders", answer.pod.name.view(), [&] { extender_queue.answered(answer); });

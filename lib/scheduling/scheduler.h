@@ -50,8 +50,8 @@ struct SchedulerPorts {
   // May be null: then a pod whose bind got no answer stays assumed until the watch shows it.
   PodReader* reader = nullptr;
   Evictor* evictor = nullptr;  // may be null: then no pod is preempted
-  // May be null: then pods whose volumes have to be bound first fail.
-  VolumeWriter* volumes = nullptr;
+  // May be null: then pods fail if PreBind has to write for them.
+  ObjectWriter* writer = nullptr;
   ExtenderCaller* extenders = nullptr;  // may be null when there are no extenders
   base::TraceSink* traces = nullptr;    // may be null: then attempts are not traced
 };
@@ -76,7 +76,7 @@ class Scheduler {
 
   // From the next decision on, `options` apply, except for seed and verify_caches. Waiting pods
   // keep their place and history and are tried again. Pods of a removed profile leave the queue,
-  // pods of a new one enter it. Binds, volume writes and evictions under way go on.
+  // pods of a new one enter it. Binds, writes of plugins and evictions under way go on.
   void reconfigure(SchedulerOptions options);
   // The same with other features alone.
   void setFeatures(const kubeapi::SchedulerFeatures& features);

@@ -47,9 +47,9 @@ struct EvictionAnswer {
   WriteOutcome outcome = WriteOutcome::kFailed;
   std::string message;
 };
-// VolumeWriteAnswer (ports.h) and ExtenderAnswer (extender_port.h) belong to their ports.
+// ObjectWriteAnswer (ports.h) and ExtenderAnswer (extender_port.h) belong to their ports.
 using Answer = std::variant<BindAnswer, PodReadAnswer, NominationAnswer, EvictionAnswer,
-                            VolumeWriteAnswer, ExtenderAnswer>;
+                            ObjectWriteAnswer, ExtenderAnswer>;
 
 // Every object of the first lists has been pushed before this: decisions may begin.
 struct CachesSynced {};

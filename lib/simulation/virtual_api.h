@@ -16,11 +16,11 @@ class VirtualApi final : public scheduling::Binder,
                          public scheduling::PodStatusWriter,
                          public scheduling::EventSink,
                          public scheduling::Evictor,
-                         public scheduling::VolumeWriter {
+                         public scheduling::ObjectWriter {
  public:
   // In the order in which they were made.
   using Request = std::variant<scheduling::BindRequest, scheduling::PodStatusPatch,
-                               scheduling::Eviction, scheduling::VolumeWrite>;
+                               scheduling::Eviction, scheduling::ObjectWrite>;
   std::vector<Request> takeRequests() { return std::exchange(requests_, {}); }
 
   // What users would read of a waiting pod; "" when the scheduler has said nothing.
@@ -50,7 +50,7 @@ class VirtualApi final : public scheduling::Binder,
     requests_.emplace_back(eviction);
     return true;
   }
-  bool write(const scheduling::VolumeWrite& write) override {
+  bool write(const scheduling::ObjectWrite& write) override {
     requests_.emplace_back(write);
     return true;
   }

@@ -20,9 +20,9 @@ namespace stowage::simulation {
 
 using scheduling::BindRequest;
 using scheduling::Eviction;
+using scheduling::ObjectWrite;
 using scheduling::PodChange;
 using scheduling::PodStatusPatch;
-using scheduling::VolumeWrite;
 
 namespace {
 
@@ -113,7 +113,7 @@ class VirtualCluster::Impl {
     ports.binder = &api_;
     ports.status_writer = &api_;
     ports.events = &api_;
-    ports.volumes = &api_;
+    ports.writer = &api_;
     if (options.preemption) ports.evictor = &api_;
     return ports;
   }
@@ -190,10 +190,10 @@ class VirtualCluster::Impl {
     forget(victim->meta.uid);
     scheduler_.handle(PodChange{victim, nullptr});
   }
-  void answer(const VolumeWrite& write) {
+  void answer(const ObjectWrite& write) {
     const std::string version = std::to_string(++last_version_);
     const BoundClaim bound = bindClaim(objects_, write, version);
-    scheduler_.handle(scheduling::VolumeWriteAnswer{write, bound.error, version});
+    scheduler_.handle(scheduling::ObjectWriteAnswer{write, bound.error, version});
     if (bound.error.empty()) show(bound);
   }
   void show(const BoundClaim& bound) {
@@ -226,21 +226,20 @@ class VirtualCluster::Impl {
   // provisioner is at work already. False: no waiting pod has such a claim.
   bool finishProvisioning() {
     static const Symbol selected(kubeapi::kSelectedNode);
-    std::vector<VolumeWrite> underway;
+    std::vector<ObjectWrite> underway;
     for (const auto& [number, pod] : waiting_) {
       for (const kubeapi::PodVolume& volume : pod->spec.volumes) {
         const auto claim = objects_.find<kubeapi::PersistentVolumeClaim>(
             pod->meta.ns, scheduling::claimNameOf(*pod, volume));
         const Symbol* node = claim == nullptr ? nullptr : claim->meta.annotations.find(selected);
         if (node == nullptr || !claim->volume_name.empty()) continue;
-        VolumeWrite& write = underway.emplace_back();
-        write.kind = VolumeWrite::Kind::kSelectNode;
+        ObjectWrite& write = underway.emplace_back();
         write.ns = claim->meta.ns;
         write.name = claim->meta.name;
-        write.node = *node;
+        write.change = scheduling::SelectNode{*node};
       }
     }
-    for (const VolumeWrite& write : underway)
+    for (const ObjectWrite& write : underway)
       show(bindClaim(objects_, write, std::to_string(++last_version_)));
     answer();
     return !underway.empty();

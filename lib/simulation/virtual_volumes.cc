@@ -14,7 +14,7 @@ namespace {
 
 using kubeapi::PersistentVolume;
 using kubeapi::PersistentVolumeClaim;
-using scheduling::VolumeWrite;
+using scheduling::ObjectWrite;
 
 template <typename T>
 T changed(const std::shared_ptr<const T>& object, const std::string& version) {
@@ -107,6 +107,35 @@ std::string whyNoVolume(const PersistentVolumeClaim& claim, const kubeapi::Stora
   return {};
 }
 
+BoundClaim applied(const ClusterObjects& objects, const ObjectWrite& write,
+                   const scheduling::ClaimVolume& change, const std::string& version) {
+  BoundClaim bound;
+  bound.claim.before = objects.find<PersistentVolumeClaim>(change.claim.ns, change.claim.name);
+  bound.volume.before = objects.find<PersistentVolume>({}, write.name);
+  if (bound.claim.before == nullptr || bound.volume.before == nullptr) {
+    bound.error = write.name.str() + " is gone";
+    return bound;
+  }
+  bind(changed(bound.volume.before, version), changed(bound.claim.before, version), bound);
+  return bound;
+}
+
+BoundClaim applied(const ClusterObjects& objects, const ObjectWrite& write,
+                   const scheduling::SelectNode& change, const std::string& version) {
+  BoundClaim bound;
+  bound.claim.before = objects.find<PersistentVolumeClaim>(write.ns, write.name);
+  if (bound.claim.before == nullptr) {
+    bound.error = write.name.str() + " is gone";
+    return bound;
+  }
+  PersistentVolumeClaim claim = changed(bound.claim.before, version);
+  PersistentVolume volume = provisioned(objects, claim, change.node);
+  volume.meta.resource_version = version;
+  claim.meta.annotations.set(kubeapi::kSelectedNode, change.node);
+  bind(std::move(volume), std::move(claim), bound);
+  return bound;
+}
+
 }  // namespace
 
 VolumeController::VolumeController(const ClusterObjects& objects, bool all_classes)
@@ -182,25 +211,10 @@ Symbol defaultStorageClass(const ClusterObjects& objects) {
   return newest == nullptr ? Symbol() : newest->name;
 }
 
-BoundClaim bindClaim(const ClusterObjects& objects, const VolumeWrite& write,
+BoundClaim bindClaim(const ClusterObjects& objects, const ObjectWrite& write,
                      const std::string& version) {
-  const bool provision = write.kind == VolumeWrite::Kind::kSelectNode;
-  BoundClaim bound;
-  bound.claim.before = provision
-                           ? objects.find<PersistentVolumeClaim>(write.ns, write.name)
-                           : objects.find<PersistentVolumeClaim>(write.claim.ns, write.claim.name);
-  if (!provision) bound.volume.before = objects.find<PersistentVolume>({}, write.name);
-  if (bound.claim.before == nullptr || (!provision && bound.volume.before == nullptr)) {
-    bound.error = write.name.str() + " is gone";
-    return bound;
-  }
-  PersistentVolumeClaim claim = changed(bound.claim.before, version);
-  PersistentVolume volume =
-      provision ? provisioned(objects, claim, write.node) : changed(bound.volume.before, version);
-  volume.meta.resource_version = version;
-  if (provision) claim.meta.annotations.set(kubeapi::kSelectedNode, write.node);
-  bind(std::move(volume), std::move(claim), bound);
-  return bound;
+  return std::visit([&](const auto& change) { return applied(objects, write, change, version); },
+                    write.change);
 }
 
 }  // namespace stowage::simulation

@@ -17,7 +17,7 @@ struct BoundClaim {
 };
 
 // `version`: the resource version of what changes.
-BoundClaim bindClaim(const ClusterObjects& objects, const scheduling::VolumeWrite& write,
+BoundClaim bindClaim(const ClusterObjects& objects, const scheduling::ObjectWrite& write,
                      const std::string& version);
 
 // Source of the semantics: kubernetes pkg/controller/volume/persistentvolume, v1.37.3.

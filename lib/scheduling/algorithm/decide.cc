@@ -29,7 +29,7 @@ AvoidedNodes nodesToAvoid(ClusterView& view, const kubeapi::Pod& pod) {
 
 std::optional<Unschedulable> runPreFilter(ProfileRunner& profile, const Attempt& attempt,
                                           DecisionStats& stats) {
-  auto rejection = profile.preFilter(attempt);
+  auto rejection = profile.search().preFilter(attempt);
   if (!rejection) {
     stats.pre_filter = PointStatus::kSuccess;
     return std::nullopt;
@@ -78,21 +78,22 @@ AvoidedNodes withFailedNodes(const placement::ClusterState& state,
 // Filter and Score. Only the feasible nodes that the pod avoids least take part. Of nodes with
 // equal scores, FirstOfBest (placement/selection/first.h) takes the highest raw score of Packing,
 // then the lowest NodeIndex: usually the node that the scheduler saw first. If the profile has a
-// SelectionPlugin, such as Random, that plugin selects instead (framework/profile_selection.cc).
+// SelectionPlugin, such as Random, that plugin selects instead
+// (framework/node_search_selection.cc).
 placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, Attempt attempt,
                              std::span<const NodeFilterResult> blocked,
                              std::span<const Symbol> failed_nodes) {
-  if (failed_nodes.empty()) return profile.bestNode(attempt, blocked);
+  if (failed_nodes.empty()) return profile.search().bestNode(attempt, blocked);
   const AvoidedNodes avoided = withFailedNodes(view.cache.state(), attempt.avoided, failed_nodes);
   attempt.avoided = avoided;
-  return profile.bestNode(attempt, blocked);
+  return profile.search().bestNode(attempt, blocked);
 }
 
 // PostFilter, for a pod that no node takes.
 DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                               std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
                               DecisionStats& stats) {
-  ProfileRunner::Explanation why = profile.explain(attempt, blocked);
+  FitError why = profile.diagnosis().explain(attempt, blocked);
   Unschedulable rejected;
   rejected.message = std::move(why.message);
   rejected.plugins = why.unschedulable_plugins;
@@ -134,7 +135,7 @@ DecisionOutcome runPhases(ClusterView& view, ProfileRunner& profile, const PodTo
   if (!extenders) return std::move(extenders.error());
   if (*extenders) {
     blocked = merged(blocked, (*extenders)->rejected);
-    attempt.advice = &**extenders;
+    attempt.extender_results = &**extenders;
   }
 
   const placement::Choice choice = selectNode(view, profile, attempt, blocked, pod.failed_nodes);
@@ -150,7 +151,7 @@ DecisionOutcome runPhases(ClusterView& view, ProfileRunner& profile, const PodTo
 Decision decide(ClusterView& view, ProfileRunner& profile, const PodToPlace& pod) {
   Decision decision;
   decision.outcome = runPhases(view, profile, pod, decision.stats);
-  profile.decidedBeforehand();  // ends its timer, when Filter and Score have not
+  profile.search().endDecision();
   return decision;
 }
 

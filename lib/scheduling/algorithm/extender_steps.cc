@@ -91,7 +91,7 @@ Step<std::optional<ExtenderResults>> findNodesThatPassExtenders(
   if (view.extenders.empty()) return results;
   InterestedExtenders interested = interestedIn(view.extenders, pod.pod);
   if (interested.deciders.empty()) return results;
-  const auto feasible = profile.feasibleNodes(attempt, blocked);
+  const auto feasible = profile.search().feasibleNodes(attempt, blocked);
   if (feasible.empty() || (feasible.size() == 1 && interested.filters.empty())) return results;
   if (pod.answers != nullptr && pod.answers->nodes) {
     const ExtenderAnswer& answer = *pod.answers->nodes;

@@ -36,7 +36,7 @@ FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profil
                                   const std::vector<kubeapi::PodPtr>& nominated) {
   Trial trial(view.cache);
   putNominatedOn(trial, attempt, node, nominated);
-  return profile.checkNow(attempt, node);
+  return profile.search().checkNow(attempt, node);
 }
 
 }  // namespace
@@ -48,7 +48,7 @@ FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,
     const FilterResult beside = checkBesideNominated(view, profile, attempt, node, nominated);
     if (beside.fit != Fit::kFits) return beside;
   }
-  return profile.checkNow(attempt, node);
+  return profile.search().checkNow(attempt, node);
 }
 
 std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, ProfileRunner& profile,
@@ -69,7 +69,7 @@ FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
                                const Attempt& attempt, NodeIndex node) {
   Trial trial(view.cache);
   putNominatedOn(trial, attempt, node, view.nominator.on(view.cache.nodeAt(node).name));
-  PodInspection found = profile.inspectNode(attempt, {}, node);
+  PodInspection found = profile.diagnosis().inspectNode(attempt, {}, node);
   return found.nodes.empty() ? FilterFacts() : std::move(found.nodes.front().facts);
 }
 

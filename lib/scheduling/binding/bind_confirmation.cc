@@ -12,7 +12,7 @@
 //                      has a node, podRead() calls complete(); if not, as without a connection
 //
 // fail() runs Unreserve, frees the node and reports the error. The pod is tried again after its
-// backoff. Volumes that were bound for it stay bound.
+// backoff. What plugins have written for it stays.
 #include <algorithm>
 #include <array>
 
@@ -43,10 +43,7 @@ void BindingCycle::bindFinished(const BindRequest& request, BindOutcome outcome,
   PendingBind& pending = found->second;
   const CachedPod* known = context_.cache.find(uid);
   const bool settled = pending.seen_placed || known == nullptr || !known->assumed;
-  if (!settled && outcome == BindOutcome::kNoConnection && repeatBind(pending)) {
-    --outstanding_;
-    return;
-  }
+  if (!settled && outcome == BindOutcome::kNoConnection && repeatBind(pending)) return;
   measure(pending, outcome);
   if (settled) {
     // The watch was faster, and the answer changes nothing.
@@ -70,12 +67,10 @@ void BindingCycle::bindFinished(const BindRequest& request, BindOutcome outcome,
     case AfterBind::kReadPod:
       pending.error = message;
       pending.unclear = outcome == BindOutcome::kUnknown;
-      --outstanding_;
       readPod(pending);
       return;
     case AfterBind::kWaitForWatch:
-      --outstanding_;
-      pending.state = State::kWaitingForWatch;
+      setState(pending, State::kWaitingForWatch);
       return;
   }
 }
@@ -89,13 +84,12 @@ bool BindingCycle::repeatBind(PendingBind& pending) {
   }
   pending.send_at = context_.clock.now() + kRepeatAfter.at(pending.repeated++);
   pending.reads = 0;
-  pending.state = State::kReadyToBind;
-  ++ready_;
+  setState(pending, State::kReadyToBind);
   return true;
 }
 
 void BindingCycle::readPod(PendingBind& pending) {
-  pending.state = State::kReadingPod;
+  setState(pending, State::kReadingPod);
   if (!context_.ports.reader->refetch(pending.request.pod)) readPodLater(pending);
 }
 
@@ -103,9 +97,8 @@ void BindingCycle::readPodLater(PendingBind& pending) {
   base::Duration pause = kReadAgain;
   for (std::uint32_t i = 0; i < pending.reads && pause < kReadAgainAtMost; ++i) pause *= 2;
   ++pending.reads;
-  pending.state = State::kReadPodLater;
+  setState(pending, State::kReadPodLater);
   pending.read_at = context_.clock.now() + std::min(pause, kReadAgainAtMost);
-  ++to_read_;
 }
 
 void BindingCycle::podRead(const PodRef& ref, const std::optional<kubeapi::PodPtr>& pod) {
@@ -178,31 +171,25 @@ void BindingCycle::reportBound(const PendingBind& pending) {
 
 void BindingCycle::runTimers() {
   for (const Plugin& each : plugins_) each.plugin->runTimers();
-  if (ready_ > 0 && !binderFull()) sendReady();
-  if (to_read_ == 0) return;
-  to_read_ = 0;
+  if (podsIn(State::kReadyToBind) > 0 && !binderFull()) sendReady();
+  if (podsIn(State::kReadPodLater) == 0) return;
   const SteadyTime now = context_.clock.now();
   for (auto& [uid, pending] : pending_) {
-    if (pending.state != State::kReadPodLater) continue;
-    if (pending.read_at <= now) {
-      readPod(pending);
-    } else {
-      ++to_read_;
-    }
+    if (pending.state == State::kReadPodLater && pending.read_at <= now) readPod(pending);
   }
 }
 
 SteadyTime BindingCycle::nextTimer() const {
   SteadyTime next = SteadyTime::max();
   if (binderFull() && context_.queue.hasDue()) next = full_until_;
-  if (ready_ > 0) {
+  if (podsIn(State::kReadyToBind) > 0) {
     for (const auto& [uid, pending] : pending_) {
       if (pending.state != State::kReadyToBind) continue;
       next = std::min(next, std::max(full_until_, pending.send_at));
     }
   }
   for (const Plugin& each : plugins_) next = std::min(next, each.plugin->nextTimer());
-  if (to_read_ == 0) return next;
+  if (podsIn(State::kReadPodLater) == 0) return next;
   for (const auto& [uid, pending] : pending_) {
     if (pending.state == State::kReadPodLater) next = std::min(next, pending.read_at);
   }

@@ -40,7 +40,7 @@ BindingCycle::BindingCycle(Context& context, StatusReporter& reporter, FailureHa
                            base::MetricSink& metrics)
     : context_(context), reporter_(reporter), failures_(failures) {
   const BindingPluginEnvironment environment{*this, context.cache, context.clock,
-                                             context.ports.volumes, metrics};
+                                             context.ports.writer, metrics};
   for (const BindingPluginFactory& make : plugins) {
     auto plugin = make(environment);
     plugins_.push_back({bitOf(pluginId(plugin->name())), std::move(plugin)});
@@ -51,6 +51,14 @@ void BindingCycle::start(QueuedPod& entry, placement::NodeIndex node,
                          const AttemptRecord& attempt) {
   PendingBind& pending = assume(entry, node, attempt);
   if (reserve(pending, entry, node)) run(pending);
+}
+
+void BindingCycle::setState(PendingBind& pending, std::optional<State> state) {
+  if (pending.counted) --counts_[static_cast<std::size_t>(pending.state)];
+  pending.counted = state.has_value();
+  if (!state) return;
+  pending.state = *state;
+  ++counts_[static_cast<std::size_t>(*state)];
 }
 
 // The pod counts on its node from now on, so that the next pod can be decided.
@@ -65,10 +73,14 @@ BindingCycle::PendingBind& BindingCycle::assume(const QueuedPod& entry, placemen
   pending.attempt = attempt;
   pending.attempt.node = pending.request.node;
   pending.attempt.bind_started = context_.clock.now();
-  pending.enabled = profile.enabled();
+  pending.enabled = profile.plugins().enabled;
   pending.moved_by_flush = entry.moved_by_flush;
   pending.first_attempt = entry.first_attempt.value_or(attempt.started);
-  return pending_.insert_or_assign(entry.pod->meta.uid, std::move(pending)).first->second;
+  PendingBind& kept = pending_[entry.pod->meta.uid];
+  setState(kept, std::nullopt);  // of an earlier attempt, if one is left
+  kept = std::move(pending);
+  setState(kept, State::kWaitingOnPermit);
+  return kept;
 }
 
 bool BindingCycle::reserve(PendingBind& pending, const QueuedPod& entry,
@@ -114,7 +126,7 @@ bool BindingCycle::permit(PendingBind& pending) {
     announce(pending);
     return false;
   }
-  pending.state = State::kPreBinding;
+  setState(pending, State::kPreBinding);
   pending.next_plugin = 0;
   return true;
 }
@@ -142,9 +154,8 @@ void BindingCycle::announce(PendingBind& pending) {
 void BindingCycle::bind(PendingBind& pending) {
   if (pending.announced) {
     // Before the call: if the binder throws, runTimers() tries again.
-    pending.state = State::kReadyToBind;
-    ++ready_;
-    if (!binderFull() && send(pending)) --ready_;
+    setState(pending, State::kReadyToBind);
+    if (!binderFull()) send(pending);
   } else if (!binderFull() && send(pending)) {
     endNomination(context_, pending.pod, pending.request.node);
   } else {
@@ -157,8 +168,7 @@ bool BindingCycle::send(PendingBind& pending) {
     full_until_ = context_.clock.now() + kBinderPause;
     return false;
   }
-  pending.state = State::kBinding;
-  ++outstanding_;
+  setState(pending, State::kBinding);
   return true;
 }
 
@@ -167,7 +177,6 @@ void BindingCycle::sendReady() {
   for (auto& [uid, pending] : pending_) {
     if (pending.state != State::kReadyToBind || pending.send_at > now) continue;
     if (!send(pending)) return;  // it sets the pause after which this is tried again
-    --ready_;
   }
 }
 
@@ -175,7 +184,7 @@ void BindingCycle::sendReady() {
 void BindingCycle::putBack(const PendingBind& pending) {
   const Symbol uid = pending.request.pod.uid;
   unreserve(pending);
-  pending_.erase(uid);
+  take(pending_.find(uid));
   context_.cache.remove(uid);
   if (QueuedPod* entry = context_.queue.find(uid)) context_.queue.putBack(*entry);
 }
@@ -185,9 +194,7 @@ void BindingCycle::finished(const Symbol& pod, const BindingPlugin& plugin,
   const auto found = pending_.find(pod);
   if (found == pending_.end()) return;
   PendingBind& pending = found->second;
-  const bool waits =
-      pending.state == State::kWaitingOnPermit || pending.state == State::kPreBinding;
-  if (!waits || pending.next_plugin == 0 ||
+  if (!waitsForPlugin(pending.state) || pending.next_plugin == 0 ||
       plugins_[pending.next_plugin - 1].plugin.get() != &plugin) {
     return;
   }
@@ -212,7 +219,7 @@ void BindingCycle::requeue(const ClusterEvent& event) { requeuePods(context_, ev
 void BindingCycle::abandon(const Symbol& uid) {
   const auto found = pending_.find(uid);
   if (found != pending_.end()) {
-    if (found->second.state > State::kReadyToBind) return;
+    if (wasSent(found->second.state)) return;
     unreserve(take(found));
   }
   const CachedPod* pod = context_.cache.find(uid);
@@ -223,26 +230,25 @@ bool BindingCycle::cancel(const Symbol& uid, const std::string& why) {
   const auto found = pending_.find(uid);
   if (found == pending_.end()) return false;
   const PendingBind& pending = found->second;
-  if (pending.state > State::kBinding) return false;
-  const bool sent = pending.state == State::kBinding;
-  if (sent && !context_.ports.binder->cancel(pending.request.pod)) return false;
+  const bool withdrawn =
+      pending.state == State::kBinding && context_.ports.binder->cancel(pending.request.pod);
+  if (wasSent(pending.state) && !withdrawn) return false;
   fail(uid, why, Report::kNone);
   return true;
 }
 
 void BindingCycle::extendersChanged() {
   for (auto& [uid, pending] : pending_) {
-    if (pending.state > State::kReadyToBind) continue;
+    if (wasSent(pending.state)) continue;
     pending.request.extender = binderAmong(context_.options.extenders, *pending.pod);
   }
 }
 
-// Removes the pod from the pending ones.
+// Removes the pod from the pending ones. The result keeps its last state.
 BindingCycle::PendingBind BindingCycle::take(Pending::iterator found) {
   PendingBind pending = std::move(found->second);
   pending_.erase(found);
-  if (pending.state == State::kBinding) --outstanding_;
-  if (pending.state == State::kReadyToBind) --ready_;
+  setState(pending, std::nullopt);
   return pending;
 }
 
@@ -296,7 +302,7 @@ void BindingCycle::failBind(const Symbol& uid, const std::string& message, Repor
 // The pod is on a node, or deleted. `bound`: it is on the node that was decided.
 void BindingCycle::complete(const Symbol& pod, bool bound) {
   const PendingBind pending = take(pending_.find(pod));
-  if (!bound || pending.state < State::kReadyToBind) {
+  if (!bound || waitsForPlugin(pending.state)) {
     unreserve(pending);
   } else {
     for (const Plugin& each : plugins_) {
@@ -306,16 +312,14 @@ void BindingCycle::complete(const Symbol& pod, bool bound) {
   if (bound) reportBound(pending);
 }
 
-void BindingCycle::written(const VolumeWriteAnswer& answer) {
-  for (const Plugin& each : plugins_) each.plugin->written(answer);
+void BindingCycle::written(const ObjectWriteAnswer& answer) {
+  for (const Plugin& each : plugins_) {
+    if (each.plugin->name() == answer.write.plugin.view()) each.plugin->written(answer);
+  }
 }
 
-void BindingCycle::onStorageChange(const StorageChange& change) {
-  for (const Plugin& each : plugins_) each.plugin->onStorageChange(change);
-}
-
-void BindingCycle::onNodeChange(const Symbol& node) {
-  for (const Plugin& each : plugins_) each.plugin->onNodeChange(node);
+void BindingCycle::onChange(const ResourceChange& change) {
+  for (const Plugin& each : plugins_) each.plugin->onChange(change);
 }
 
 }  // namespace stowage::scheduling

@@ -10,8 +10,8 @@
 //                                   kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                                  kWaitingForWatch ◄────┘ (without a PodReader)
 //
-// VolumeBinder (plugins/volume_binding/volume_binder.h) binds the pod's claims in Reserve and
-// PreBind.
+// Only setState() moves a pod along these arrows. What a pod needs besides a node, such as its
+// volumes, is the matter of plugins.
 //
 // The pod is assumed on its node from start() on. After any failure, fail() runs Unreserve, frees
 // the node and calls the FailureHandler. The Binder (ports.h) queues the POST. If the Binder is
@@ -25,8 +25,10 @@
 // a pod whose bind found no connection.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -64,27 +66,34 @@ class BindingCycle final : private BindingHandle {
   void onAssignedPod(const Symbol& uid);
   void onPodDelete(const Symbol& uid);
   // For plugins; call these when the cache shows the event.
-  void written(const VolumeWriteAnswer& answer);
-  void onStorageChange(const StorageChange& change);
-  void onNodeChange(const Symbol& node);
+  void written(const ObjectWriteAnswer& answer);
+  void onChange(const ResourceChange& change);
 
   void runTimers();
   [[nodiscard]] base::SteadyTime nextTimer() const;
   // Too many binds wait to be sent.
   [[nodiscard]] bool binderFull() const { return context_.clock.now() < full_until_; }
   // Binds without an answer.
-  [[nodiscard]] std::size_t outstanding() const { return outstanding_; }
+  [[nodiscard]] std::size_t outstanding() const { return podsIn(State::kBinding); }
 
  private:
   enum class State : std::uint8_t {
     kWaitingOnPermit,
     kPreBinding,
-    kReadyToBind,  // the bind waits to be sent; all later states are after it was sent
+    kReadyToBind,  // the bind waits to be sent
     kBinding,
     kReadingPod,
     kReadPodLater,
     kWaitingForWatch,
   };
+  static constexpr std::size_t kStates = static_cast<std::size_t>(State::kWaitingForWatch) + 1;
+  static bool waitsForPlugin(State state) {
+    return state == State::kWaitingOnPermit || state == State::kPreBinding;
+  }
+  // The Binder has taken the bind, so the pod may be bound.
+  static bool wasSent(State state) {
+    return !waitsForPlugin(state) && state != State::kReadyToBind;
+  }
   // Whether the user sees a failure, as the event FailedScheduling and in the pod's condition.
   enum class Report : std::uint8_t { kEvent, kNone };
   struct PendingBind {
@@ -92,6 +101,7 @@ class BindingCycle final : private BindingHandle {
     BindRequest request;
     AttemptRecord attempt;
     State state = State::kWaitingOnPermit;
+    bool counted = false;         // in counts_
     std::size_t next_plugin = 0;  // to run in this state
     PluginSet enabled = 0;        // in the profile, when the pod was decided
     bool announced = false;       // the pod has waited for Permit or PreBind; see announce()
@@ -113,6 +123,12 @@ class BindingCycle final : private BindingHandle {
 
   void finished(const Symbol& pod, const BindingPlugin& plugin, const std::string& error) override;
   void requeue(const ClusterEvent& event) override;
+
+  // Keeps counts_. `state` is nullopt for a pod that leaves the cycle.
+  void setState(PendingBind& pending, std::optional<State> state);
+  [[nodiscard]] std::size_t podsIn(State state) const {
+    return counts_[static_cast<std::size_t>(state)];
+  }
 
   PendingBind& assume(const QueuedPod& entry, placement::NodeIndex node,
                       const AttemptRecord& attempt);
@@ -148,9 +164,7 @@ class BindingCycle final : private BindingHandle {
   FailureHandler& failures_;
   std::vector<Plugin> plugins_;
   Pending pending_;
-  std::size_t outstanding_ = 0;  // pods in kBinding
-  std::size_t ready_ = 0;        // pods in kReadyToBind
-  std::size_t to_read_ = 0;      // upper bound of pods in kReadPodLater
+  std::array<std::size_t, kStates> counts_{};  // of pending_, by state
   base::SteadyTime full_until_{};
 };
 

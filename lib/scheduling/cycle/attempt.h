@@ -13,9 +13,9 @@ namespace stowage::scheduling {
 
 struct Attempt {
   const kubeapi::Pod& pod;
-  ShapeId shape = kNoShape;                   // of pod, in the profile's own table
-  const ExtenderResults* advice = nullptr;    // null: no extender is interested in the pod
-  std::span<const AvoidedNode> avoided = {};  // other feasible nodes go first
+  ShapeId shape = kNoShape;                           // of pod, in the profile's own table
+  const ExtenderResults* extender_results = nullptr;  // null: no extender is interested in the pod
+  std::span<const AvoidedNode> avoided = {};          // other feasible nodes go first
 };
 
 }  // namespace stowage::scheduling

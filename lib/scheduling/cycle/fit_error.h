@@ -7,7 +7,16 @@
 #include <string>
 #include <string_view>
 
+#include "scheduling/framework/plugin_id.h"
+
 namespace stowage::scheduling {
+
+struct FitError {
+  std::string message;
+  PluginSet unschedulable_plugins = 0;
+  bool unresolvable = false;  // rejected before any node was checked: removing pods cannot help
+  std::string reason;         // the message without the count of nodes, when there is only one
+};
 
 // Reason -> number of nodes that gave it.
 using ReasonCounts = std::map<std::string, std::size_t, std::less<>>;

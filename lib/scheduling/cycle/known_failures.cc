@@ -60,10 +60,11 @@ PodSignature::Known KnownFailures::knownOf(QueuedPod& entry) {
 bool KnownFailures::fitsNowhere(const QueuedPod& entry) const {
   ProfileRunner& profile = *context_.profiles[entry.profile];
   const Attempt attempt{*entry.pod, entry.shape};
-  const bool fits =
-      !profile.preFilter(attempt) &&
-      !profile.feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt)).empty();
-  profile.decidedBeforehand();
+  const bool fits = !profile.search().preFilter(attempt) &&
+                    !profile.search()
+                         .feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt))
+                         .empty();
+  profile.search().endDecision();
   return !fits;
 }
 

@@ -155,7 +155,7 @@ void SchedulingCycle::measure(CurrentAttempt& attempt, const DecisionStats& stat
   FrameworkMetrics& framework = context_.metrics.framework();
   framework.preFiltered(entry.profile, profile, *stats.pre_filter);
   if (stats.feasible || *stats.pre_filter != PointStatus::kSuccess) {
-    attempt.record.times.take(profile.watch(), stats.ended_at);
+    attempt.record.times.take(profile.search().timer(), stats.ended_at);
   }
   if (stats.feasible) {
     framework.decided(entry.profile, profile, *stats.feasible);

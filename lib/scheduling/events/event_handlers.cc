@@ -189,7 +189,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
 // ---- nodes ----
 
 void EventHandlers::onChange(const NodeChange& change) {
-  if (change.after == nullptr) return onNodeDelete(*change.before);
+  if (change.after == nullptr) return onNodeDelete(change);
   const kubeapi::NodePtr& node = change.after;
   if (node->meta.name.empty()) return;
   const ClusterCache::NodeChange cached = context_.cache.setNode(node);
@@ -197,7 +197,7 @@ void EventHandlers::onChange(const NodeChange& change) {
   if (cached.resource_appeared) {
     for (const auto& profile : context_.profiles) profile->resourceAppeared();
   }
-  binding_.onNodeChange(node->meta.name);
+  binding_.onChange(change);
   const NodeView view = context_.cache.view(*cached.info);
   ClusterEvent event;
   event.resource = EventResource::kNode;
@@ -209,12 +209,13 @@ void EventHandlers::onChange(const NodeChange& change) {
   if (event.actions != ActionType::kNone) requeuePods(context_, event);
 }
 
-void EventHandlers::onNodeDelete(const kubeapi::Node& last_known) {
+void EventHandlers::onNodeDelete(const NodeChange& change) {
+  const kubeapi::Node& last_known = *change.before;
   const Symbol& name = last_known.meta.name;
   const bool known = context_.cache.removeNode(name);
   if (known) requeueNominated(context_, name);
   context_.outcomes.forgetNode(name);
-  binding_.onNodeChange(name);
+  binding_.onChange(change);
   if (!known) return;
   ClusterEvent event;
   event.resource = EventResource::kNode;
@@ -271,7 +272,7 @@ void EventHandlers::onBudgetAccess(bool readable) {
 void EventHandlers::onChange(const StorageChange& change) {
   const StorageChange applied = context_.cache.setStorage(change);
   requeueAfterStorageChange(context_, applied);
-  binding_.onStorageChange(applied);
+  std::visit([this](const auto& each) { binding_.onChange(each); }, applied);
 }
 
 void EventHandlers::onStorageAccess(const StorageOutage& outage) {

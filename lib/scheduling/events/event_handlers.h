@@ -70,7 +70,7 @@ class EventHandlers {
   void onAssignedPod(const kubeapi::PodPtr& pod);
   void onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t profile);
   void updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod);
-  void onNodeDelete(const kubeapi::Node& last_known);
+  void onNodeDelete(const NodeChange& change);
   void onBudgetAccess(bool readable);
   void onStorageAccess(const StorageOutage& outage);
   void mapProfiles();

@@ -99,7 +99,7 @@ class QueueingHints {
     const auto [at, is_new] = by_shape_[entry.profile].try_emplace(entry.shape, 0);
     if (is_new) at->second = profile.nodeLocalHints(entry.shape, event_, observer_);
     if ((entry.unschedulable_plugins & at->second) != 0) return true;
-    if ((entry.unschedulable_plugins & profile.interPodFilters()) == 0) return false;
+    if ((entry.unschedulable_plugins & profile.plugins().inter_pod.filters()) == 0) return false;
     return (entry.unschedulable_plugins & interPodHints(entry, profile)) != 0;
   }
 
@@ -108,9 +108,9 @@ class QueueingHints {
     // Labels that number replicas are no part of the signature, but the terms of the other pod may
     // select by them.
     if (entry.signature == nullptr || names_replicas_)
-      return profile.interPodHints(*entry.pod, event_);
+      return profile.plugins().inter_pod.queueingHints(*entry.pod, event_);
     const auto [at, is_new] = by_signature_.try_emplace(entry.signature.get(), 0);
-    if (is_new) at->second = profile.interPodHints(*entry.pod, event_);
+    if (is_new) at->second = profile.plugins().inter_pod.queueingHints(*entry.pod, event_);
     return at->second;
   }
 
@@ -128,7 +128,8 @@ void requeuePods(Context& context, const ClusterEvent& event) {
   ++context.events;
   if (concernsInterPodFiltersOnly(event)) {
     PluginSet concerned = kExtenderRejector;
-    for (const auto& profile : context.profiles) concerned |= profile->interPodFilters();
+    for (const auto& profile : context.profiles)
+      concerned |= profile->plugins().inter_pod.filters();
     if ((context.queue.waitingFor() & concerned) == 0) return;
   }
   QueueingHints hints(context, event);

@@ -20,11 +20,11 @@
 #include "base/metric_sink.h"
 #include "base/status.h"
 #include "scheduling/cache/cluster_cache.h"
+#include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/cluster_event.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/ports.h"
 #include "scheduling/shapes/shape.h"
-#include "scheduling/volumes/storage_change.h"
 
 namespace stowage::scheduling {
 
@@ -65,11 +65,10 @@ class BindingPlugin {
   // The pod is bound.
   virtual void postBind(const Symbol& /*pod*/) {}
 
-  // The answer to a write of some plugin.
-  virtual void written(const VolumeWriteAnswer& /*answer*/) {}
-  // Events that the cache has taken in: a storage object changed; a node changed or was deleted.
-  virtual void onStorageChange(const StorageChange& /*change*/) {}
-  virtual void onNodeChange(const Symbol& /*node*/) {}
+  // The answer to one of the plugin's writes.
+  virtual void written(const ObjectWriteAnswer& /*answer*/) {}
+  // The cache has taken in a change of a node, or of an object that pods claim resources by.
+  virtual void onChange(const ResourceChange& /*change*/) {}
   // runTimers() is called when nextTimer() has passed, and sometimes before.
   virtual void runTimers() {}
   [[nodiscard]] virtual base::SteadyTime nextTimer() const { return base::SteadyTime::max(); }
@@ -94,7 +93,7 @@ struct BindingPluginEnvironment {
   const base::Clock& clock;
   // Writes that the API server refuses if the object has changed since the decision. Null: no
   // plugin can write.
-  VolumeWriter* writer = nullptr;
+  ObjectWriter* writer = nullptr;
   base::MetricSink& metrics;
 };
 

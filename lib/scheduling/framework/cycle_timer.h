@@ -1,6 +1,6 @@
 // CycleTimer: measures one decision: filtering and scoring as a whole, and, in one decision of ten,
 // each plugin. In the other nine it reads the clock a few times per decision, never once per node.
-// Single-threaded; owned by ProfileRunner.
+// Single-threaded; owned by NodeSearch.
 #pragma once
 
 #include <array>

@@ -50,11 +50,11 @@ FilterResult InterPodRules::combined(const FilterResult& local, NodeIndex node,
 }
 
 void InterPodRules::keepFeasible(std::vector<NodeIndex>& nodes,
-                                 std::span<std::uint64_t> evaluations, CycleTimer& watch) const {
+                                 std::span<std::uint64_t> evaluations, CycleTimer& timer) const {
   for (const Filter& filter : filters_) {
     if (!filter.active) continue;
     evaluations[filter.rule] += nodes.size();
-    watch.filterAll(filter.rule, [&] {
+    timer.filterAll(filter.rule, [&] {
       Fit worst = Fit::kFits;
       std::erase_if(nodes, [&](NodeIndex node) {
         const Fit fit = filter.plugin->check(node, filter.rule).fit;
@@ -67,14 +67,14 @@ void InterPodRules::keepFeasible(std::vector<NodeIndex>& nodes,
 }
 
 void InterPodRules::score(std::span<const NodeIndex> nodes, std::vector<std::int64_t>& sums,
-                          std::span<std::uint64_t> evaluations, CycleTimer& watch) {
+                          std::span<std::uint64_t> evaluations, CycleTimer& timer) {
   sums.clear();
   for (const Score& score : scores_) {
     if (!score.active) continue;
     evaluations[score.counter] += nodes.size();
     sums.resize(nodes.size(), 0);
     raw_.assign(nodes.size(), 0);
-    watch.score(score.counter, [&] {
+    timer.score(score.counter, [&] {
       score.plugin->score(nodes, raw_);
       score.plugin->normalise(nodes, raw_);
     });

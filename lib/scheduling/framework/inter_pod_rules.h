@@ -1,5 +1,5 @@
 // InterPodRules: the InterPodFilters and InterPodScores of one profile, prepared for one attempt at
-// a time. Single-threaded; owned by ProfileRunner.
+// a time. Single-threaded; owned by ProfilePlugins.
 #pragma once
 
 #include <cstddef>
@@ -43,11 +43,11 @@ class InterPodRules {
                                                  std::span<std::uint64_t> evaluations) const;
   // Drops the nodes that a prepared filter rejects.
   void keepFeasible(std::vector<placement::NodeIndex>& nodes, std::span<std::uint64_t> evaluations,
-                    CycleTimer& watch) const;
+                    CycleTimer& timer) const;
   // Replaces `sums` by the weighted normalised sums of the prepared scores; empty when there are
   // none.
   void score(std::span<const placement::NodeIndex> nodes, std::vector<std::int64_t>& sums,
-             std::span<std::uint64_t> evaluations, CycleTimer& watch);
+             std::span<std::uint64_t> evaluations, CycleTimer& timer);
 
   // Appends the values of the prepared scores for feasible nodes.
   void inspectScores(std::span<const placement::NodeIndex> nodes,

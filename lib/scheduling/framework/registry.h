@@ -1,6 +1,6 @@
 // The registry: every plugin that a profile may name. Each plugin describes itself with a
 // PluginDefinition in its own folder; plugins/plugins.def lists them. The configuration validates
-// profiles with the registry, ProfileRunner makes their plugins from it. Constant after the first
+// profiles with the registry, ProfilePlugins makes their plugins from it. Constant after the first
 // use, thread safe.
 #pragma once
 

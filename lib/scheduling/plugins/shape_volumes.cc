@@ -1,16 +1,23 @@
 #include "scheduling/plugins/shape_volumes.h"
 
 namespace stowage::scheduling {
+namespace {
+
+struct VolumeMemo {
+  std::shared_ptr<const VolumeFacts> facts;
+  std::uint64_t checked = 0;  // the version of the storage that `facts` were last compared with
+};
+
+}  // namespace
 
 const VolumeFacts& volumeFactsOf(const StorageState& storage, const Shape& shape) {
   const VolumeNeeds& needs = *shape.spec.volumes;
-  const bool known = shape.volume_facts != nullptr;
-  if (known && shape.volume_facts_checked == storage.version()) return *shape.volume_facts;
-  if (!known || shape.volume_facts->epoch != volumeEpoch(storage, needs)) {
-    shape.volume_facts = makeVolumeFacts(storage, needs);
-  }
-  shape.volume_facts_checked = storage.version();
-  return *shape.volume_facts;
+  auto& memo = shape.memo<VolumeMemo>();
+  if (memo.facts != nullptr && memo.checked == storage.version()) return *memo.facts;
+  if (memo.facts == nullptr || memo.facts->epoch != volumeEpoch(storage, needs))
+    memo.facts = makeVolumeFacts(storage, needs);
+  memo.checked = storage.version();
+  return *memo.facts;
 }
 
 bool usesClaim(const Shape& shape, const kubeapi::PersistentVolumeClaim& claim) {

@@ -95,7 +95,9 @@ bool Evictions::fitsElsewhere(const QueuedPod& entry) const {
     return false;
   ProfileRunner& profile = *context_.profiles[entry.profile];
   const Attempt attempt{*entry.pod, entry.shape};
-  return !profile.feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt)).empty();
+  return !profile.search()
+              .feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt))
+              .empty();
 }
 
 void Evictions::evictAll(PendingPreemption& pending) {

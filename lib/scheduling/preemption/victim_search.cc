@@ -78,7 +78,7 @@ bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
 // Nodes that reject the pod, possibly because of pods of lower priority.
 std::vector<NodeFilterResult> VictimSearch::worthTrying(
     std::span<const NodeFilterResult> blocked) const {
-  std::vector<NodeFilterResult> nodes = profile_.resolvableNodes(attempt_);
+  std::vector<NodeFilterResult> nodes = profile_.search().resolvableNodes(attempt_);
   if (blocked.empty()) return nodes;
   std::erase_if(
       nodes, [&](const NodeFilterResult& one) { return findNode(blocked, one.node) != nullptr; });
@@ -108,7 +108,7 @@ std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult&
   }
   if (leaving == 0) return std::nullopt;
   freed_.push_back({placement::kPods, leaving});
-  return profile_.stillTooSmall(attempt_, now, freed_);
+  return profile_.search().stillTooSmall(attempt_, now, freed_);
 }
 
 std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const {
@@ -130,7 +130,7 @@ Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
   if (victims.outcome == Victims::Outcome::kNoneAllowed) {
     ++reasons[std::string(kNoVictims)];
   } else if (victims.outcome == Victims::Outcome::kDoesNotFit) {
-    profile_.addReasons(attempt_, node, trial.last(), reasons);
+    profile_.diagnosis().addReasons(attempt_, node, trial.last(), reasons);
   }
   return victims;
 }
@@ -173,8 +173,8 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
     if (!peaceful.empty() && peaceful.size() + overdrawing.size() >= extent.wanted) break;
   }
   for (const auto& [reasons, alike] : too_small) {
-    profile_.addReasons(attempt_, alike.first.node, alike.first.result, result.reasons,
-                        alike.second);
+    profile_.diagnosis().addReasons(attempt_, alike.first.node, alike.first.result, result.reasons,
+                                    alike.second);
   }
   peaceful.insert(peaceful.end(), std::make_move_iterator(overdrawing.begin()),
                   std::make_move_iterator(overdrawing.end()));

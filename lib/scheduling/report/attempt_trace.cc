@@ -39,11 +39,11 @@ void addPhases(Trace& trace, const DecisionTimes& times) {
 
 }  // namespace
 
-void DecisionTimes::take(const CycleTimer& watch, SteadyTime now) {
+void DecisionTimes::take(const CycleTimer& timer, SteadyTime now) {
   decided_at = now;
-  pre_filter = watch.time(CycleTimer::Phase::kPreFilter);
-  filter = watch.time(CycleTimer::Phase::kFilter);
-  score = watch.time(CycleTimer::Phase::kScore);
+  pre_filter = timer.time(CycleTimer::Phase::kPreFilter);
+  filter = timer.time(CycleTimer::Phase::kFilter);
+  score = timer.time(CycleTimer::Phase::kScore);
 }
 
 void traceAttempt(base::TraceSink* traces, const AttemptFacts& facts, const DecisionTimes& times,

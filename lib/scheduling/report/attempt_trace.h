@@ -25,7 +25,7 @@ struct DecisionTimes {
   base::Duration filter{};
   base::Duration score{};
 
-  void take(const CycleTimer& watch, base::SteadyTime now);
+  void take(const CycleTimer& timer, base::SteadyTime now);
 };
 
 struct AttemptFacts {

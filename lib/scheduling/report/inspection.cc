@@ -46,10 +46,10 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   if (view.cache.nodeCount() > 0) {
     const Attempt attempt{pod, shape};
     const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
-    found =
-        options.only_node.empty()
-            ? profile.inspect(attempt, blocked)
-            : profile.inspectNode(attempt, blocked, view.cache.state().findNode(options.only_node));
+    found = options.only_node.empty()
+                ? profile.diagnosis().inspect(attempt, blocked)
+                : profile.diagnosis().inspectNode(attempt, blocked,
+                                                  view.cache.state().findNode(options.only_node));
     for (NodeFinding& finding : found.nodes) {
       const placement::NodeIndex node = view.cache.state().findNode(finding.node);
       if (findNode(blocked, node) != nullptr)

@@ -10,6 +10,10 @@ namespace {
 constexpr std::size_t kMostArrivalResources = 16;
 constexpr std::size_t kMostArrivalRules = 64;
 
+struct ArrivalMemo {
+  kubeapi::PodPtr pod;
+};
+
 std::size_t nodeRulesIn(const ShapeSpec& spec) {
   std::size_t rules = spec.node_selector.size();
   if (!spec.node_required) return rules;
@@ -51,9 +55,10 @@ kubeapi::PodPtr arrivalOf(const ShapeSpec& spec) {
 
 void RecentArrivals::add(const Shape& shape) {
   if (window_ == 0) return;
-  if (shape.as_arrival == nullptr) shape.as_arrival = arrivalOf(shape.spec);
+  kubeapi::PodPtr& pod = shape.memo<ArrivalMemo>().pod;
+  if (pod == nullptr) pod = arrivalOf(shape.spec);
   if (pods_.size() == window_) pods_.pop_front();
-  pods_.push_back(shape.as_arrival);
+  pods_.push_back(pod);
 }
 
 void RecentArrivals::assign(const std::vector<kubeapi::PodPtr>& pods) {

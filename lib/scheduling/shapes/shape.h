@@ -3,7 +3,9 @@
 // Only the scheduling thread may use it: reading it changes the memos below.
 #pragma once
 
+#include <any>
 #include <cstdint>
+#include <forward_list>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -56,8 +58,6 @@ bool isTolerated(const kubeapi::Taint& taint, const std::vector<kubeapi::Tolerat
 // The taint is NoSchedule or NoExecute, and not tolerated.
 bool keepsAway(const kubeapi::Taint& taint, const std::vector<kubeapi::Toleration>& tolerations);
 
-struct VolumeFacts;
-
 // What the shape's tolerations make of one taint class.
 struct TaintResult {
   bool tolerated = true;           // no NoSchedule or NoExecute taint is left over
@@ -77,17 +77,23 @@ struct Shape {
   std::shared_ptr<const ResolvedRequests> score_requests;  // as scores of NodeResourcesFit count it
   std::uint32_t active_filters = 0;  // bit i: filter i of the profile has something to say
   std::uint32_t references = 0;
-  // Memo of what storage says about spec.volumes, and the storage version it was last compared
-  // with.
-  mutable std::shared_ptr<const VolumeFacts> volume_facts;
-  mutable std::uint64_t volume_facts_checked = 0;
-  mutable kubeapi::PodPtr as_arrival;  // memo of RecentArrivals
+
+  // What a plugin remembers about this shape, by a type of its own (upstream: CycleState). It is
+  // default-constructed at the first call, and goes with the shape.
+  template <typename Memo>
+  Memo& memo() const {
+    for (std::any& each : memos_) {
+      if (auto* found = std::any_cast<Memo>(&each)) return *found;
+    }
+    return memos_.emplace_front().emplace<Memo>();
+  }
 
   [[nodiscard]] const TaintResult& taintResult(std::uint32_t taint_class,
                                                const std::vector<kubeapi::Taint>& taints) const;
 
  private:
   mutable std::unordered_map<std::uint32_t, TaintResult> taint_results_;
+  mutable std::forward_list<std::any> memos_;
 };
 
 }  // namespace stowage::scheduling

@@ -79,14 +79,14 @@ class FakeEvictor final : public scheduling::Evictor {
   bool full = false;
 };
 
-class FakeVolumeWriter final : public scheduling::VolumeWriter {
+class FakeObjectWriter final : public scheduling::ObjectWriter {
  public:
-  bool write(const scheduling::VolumeWrite& write) override {
+  bool write(const scheduling::ObjectWrite& write) override {
     if (full) return false;
     writes.push_back(write);
     return true;
   }
-  std::vector<scheduling::VolumeWrite> writes;  // taken, in order
+  std::vector<scheduling::ObjectWrite> writes;  // taken, in order
   bool full = false;
 };
 

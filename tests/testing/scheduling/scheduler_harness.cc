@@ -19,7 +19,7 @@ SchedulerHarness::SchedulerHarness(const HarnessOptions& options) {
   ports.binder = &binder;
   ports.status_writer = &status;
   ports.events = &events;
-  ports.volumes = &volumes;
+  ports.writer = &volumes;
   ports.extenders = &extenders;
   ports.traces = &traces;
   ports.reader = options.with_reader ? &reader : nullptr;

@@ -70,7 +70,7 @@ class SchedulerHarness {
   RecordingEventSink events;
   FakePodReader reader;
   FakeEvictor evictor;
-  FakeVolumeWriter volumes;
+  FakeObjectWriter volumes;
   FakeExtenders extenders;
   RecordingTraceSink traces;
   std::unique_ptr<scheduling::Scheduler> scheduler;

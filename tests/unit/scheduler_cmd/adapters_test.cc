@@ -10,9 +10,9 @@
 #include "cmd/scheduler/api_binder.h"
 #include "cmd/scheduler/api_event_sink.h"
 #include "cmd/scheduler/api_evictor.h"
+#include "cmd/scheduler/api_object_writer.h"
 #include "cmd/scheduler/api_pod_reader.h"
 #include "cmd/scheduler/api_status_writer.h"
-#include "cmd/scheduler/api_volume_writer.h"
 #include "testing/api/scripted_api_client.h"
 
 namespace stowage::scheduler_cmd {
@@ -356,31 +356,27 @@ TEST(ApiPodReader, TellsAPodANoPodAndAFailureApart) {
   EXPECT_FALSE(got[3].has_value());
 }
 
-scheduling::VolumeWrite claimVolume() {
-  scheduling::VolumeWrite write;
+scheduling::ObjectWrite claimVolume() {
+  scheduling::ObjectWrite write;
   write.pod = kPod;
-  write.kind = scheduling::VolumeWrite::Kind::kClaimVolume;
   write.name = "pv-1";
   write.resource_version = "41";
-  write.claim = {"ns", "data", "uid-data"};
-  write.claim_version = "40";
-  write.mark_by_controller = true;
+  write.change = scheduling::ClaimVolume{{"ns", "data", "uid-data"}, "40", true};
   return write;
 }
 
-scheduling::VolumeWrite selectNode() {
-  scheduling::VolumeWrite write;
+scheduling::ObjectWrite selectNode() {
+  scheduling::ObjectWrite write;
   write.pod = kPod;
-  write.kind = scheduling::VolumeWrite::Kind::kSelectNode;
   write.ns = "ns";
   write.name = "data";
   write.resource_version = "41";
-  write.node = "n1";
+  write.change = scheduling::SelectNode{"n1"};
   return write;
 }
 
-TEST(ApiVolumeWriter, PatchesNameTheVersionThatWasDecidedOn) {
-  const json volume = json::parse(volumePatchBody(claimVolume()));
+TEST(ApiObjectWriter, PatchesNameTheVersionThatWasDecidedOn) {
+  const json volume = json::parse(patchBody(claimVolume()));
   EXPECT_EQ(volume["metadata"],
             json({{"resourceVersion", "41"},
                   {"annotations", {{"pv.kubernetes.io/bound-by-controller", "yes"}}}}));
@@ -390,24 +386,24 @@ TEST(ApiVolumeWriter, PatchesNameTheVersionThatWasDecidedOn) {
                                               {"name", "data"},
                                               {"uid", "uid-data"},
                                               {"resourceVersion", "40"}}));
-  scheduling::VolumeWrite plain = claimVolume();
-  plain.mark_by_controller = false;
-  EXPECT_FALSE(json::parse(volumePatchBody(plain))["metadata"].contains("annotations"));
-  EXPECT_EQ(json::parse(volumePatchBody(selectNode())),
+  scheduling::ObjectWrite plain = claimVolume();
+  std::get<scheduling::ClaimVolume>(plain.change).mark_by_controller = false;
+  EXPECT_FALSE(json::parse(patchBody(plain))["metadata"].contains("annotations"));
+  EXPECT_EQ(json::parse(patchBody(selectNode())),
             json({{"metadata",
                    {{"resourceVersion", "41"},
                     {"annotations", {{"volume.kubernetes.io/selected-node", "n1"}}}}}}));
 }
 
-TEST(ApiVolumeWriter, AnswersCarryTheNewVersionOrTheServersWords) {
+TEST(ApiObjectWriter, AnswersCarryTheNewVersionOrTheServersWords) {
   Bench bench;
   bench.api.answer(R"({"metadata":{"name":"pv-1","resourceVersion":"42"}})")
       .answer(R"({"metadata":{"namespace":"ns","name":"data","resourceVersion":"43"}})")
       .fail(testing::apiError(409, "Conflict", "the object has been modified"));
-  base::BoundedQueue<scheduling::VolumeWriteAnswer> answers(1);
-  ApiVolumeWriter writer(bench.dispatcher, bench.api, [&](const auto& a) { answers.tryPush(a); });
+  base::BoundedQueue<scheduling::ObjectWriteAnswer> answers(1);
+  ApiObjectWriter writer(bench.dispatcher, bench.api, [&](const auto& a) { answers.tryPush(a); });
   bench.dispatcher.start();
-  std::vector<scheduling::VolumeWriteAnswer> got;
+  std::vector<scheduling::ObjectWriteAnswer> got;
   for (const auto& write : {claimVolume(), selectNode(), selectNode()}) {
     ASSERT_TRUE(writer.write(write));
     auto answer = answers.pop({}, bench.clock.now() + std::chrono::seconds(10));

@@ -219,7 +219,7 @@ std::vector<Case> volumeCases() {
          EXPECT_EQ(h.volumes.writes.back().pod.name, base::Symbol("p"));
          // The API server and the controller of volumes do their part.
          const auto write = h.volumes.writes.back();
-         h.scheduler->handle(scheduling::VolumeWriteAnswer{write, "", "2"});
+         h.scheduler->handle(scheduling::ObjectWriteAnswer{write, "", "2"});
          h.see(makeVolume("pv").cls("local").version("2").claimedBy("default", "two", "uid-two"));
          h.see(makeClaim("two").cls("local").version("3").boundTo("pv"));
        }},

@@ -31,15 +31,11 @@ void VolumeBinder::addBinding(PendingVolumes& pending, const VolumePlan::Binding
   const kubeapi::PersistentVolume& volume = *binding.volume;
   const kubeapi::ClaimReference claim = referenceTo(*binding.claim);
   Step step;
-  step.write.pod = pending.pod;
-  step.write.kind = VolumeWrite::Kind::kClaimVolume;
   step.write.name = volume.meta.name;
   step.write.resource_version = volume.meta.resource_version;
-  step.write.claim = claim;
-  step.write.claim_version = binding.claim->meta.resource_version;
   // An admin's own reference is not the controller's.
-  step.write.mark_by_controller =
-      !isFor(volume, claim) && volume.meta.annotations.find(by_controller) == nullptr;
+  const bool mark = !isFor(volume, claim) && volume.meta.annotations.find(by_controller) == nullptr;
+  step.write.change = ClaimVolume{claim, binding.claim->meta.resource_version, mark};
   step.done = volume.claim == claim;
   if (!step.done) storage_.assumeClaimed(volume.meta.name, claim, pending.pod.uid);
   pending.steps.push_back(std::move(step));
@@ -52,12 +48,10 @@ void VolumeBinder::addProvision(PendingVolumes& pending,
   static const Symbol selected(kubeapi::kSelectedNode);
   const kubeapi::PersistentVolumeClaim& claim = *provision;
   Step step;
-  step.write.pod = pending.pod;
-  step.write.kind = VolumeWrite::Kind::kSelectNode;
   step.write.ns = claim.meta.ns;
   step.write.name = claim.meta.name;
   step.write.resource_version = claim.meta.resource_version;
-  step.write.node = pending.node;
+  step.write.change = SelectNode{pending.node};
   const Symbol* chosen = claim.meta.annotations.find(selected);
   step.done = chosen != nullptr && *chosen == pending.node;
   if (!step.done) {
@@ -113,7 +107,9 @@ void VolumeBinder::writeNext(PendingVolumes& pending) {
     return;
   }
   setDue(pending, SteadyTime::max());
-  VolumeWrite& write = pending.steps[pending.next].write;
+  ObjectWrite& write = pending.steps[pending.next].write;
+  write.plugin = name();
+  write.pod = pending.pod;
   write.number = pending.number;
   if (environment_.writer == nullptr) {
     finish(pending.pod.uid, "nothing here writes volumes");
@@ -122,7 +118,7 @@ void VolumeBinder::writeNext(PendingVolumes& pending) {
   }
 }
 
-void VolumeBinder::written(const VolumeWriteAnswer& answer) {
+void VolumeBinder::written(const ObjectWriteAnswer& answer) {
   const auto found = pending_.find(answer.write.pod.uid);
   if (found == pending_.end() || found->second.number != answer.write.number) return;
   PendingVolumes& pending = found->second;
@@ -168,9 +164,12 @@ void VolumeBinder::checkClaim(const ClaimKey& claim) {
   }
 }
 
-void VolumeBinder::onStorageChange(const StorageChange& change) {
+void VolumeBinder::onChange(const ResourceChange& change) {
   if (pending_.empty()) return;
-  if (const auto* claim = std::get_if<ObjectChange<kubeapi::PersistentVolumeClaim>>(&change)) {
+  if (const auto* node = std::get_if<NodeChange>(&change)) {
+    checkNode(node->latest()->meta.name);
+  } else if (const auto* claim =
+                 std::get_if<ObjectChange<kubeapi::PersistentVolumeClaim>>(&change)) {
     const auto& known = claim->after != nullptr ? claim->after : claim->before;
     if (known != nullptr) checkClaim(keyOf(*known));
   } else if (const auto* volume = std::get_if<ObjectChange<kubeapi::PersistentVolume>>(&change)) {
@@ -180,7 +179,7 @@ void VolumeBinder::onStorageChange(const StorageChange& change) {
   }
 }
 
-void VolumeBinder::onNodeChange(const Symbol& node) {
+void VolumeBinder::checkNode(const Symbol& node) {
   std::vector<Symbol> pods;
   for (const auto& [uid, pending] : pending_) {
     if (pending.node == node && pending.state == State::kWaiting) pods.push_back(uid);

@@ -5,7 +5,7 @@
 //                    decisions see these volumes as taken.
 //   preBind()        patches spec.claimRef of the volume, or the claim's annotation
 //                    volume.kubernetes.io/selected-node; one write at a time
-//                    (cmd/scheduler/api_volume_writer.cc).
+//                    (cmd/scheduler/api_object_writer.cc).
 //   checkProgress()  waits until the watch shows all claims bound, for bindTimeoutSeconds at most.
 //                    BindingCycle::finished() then sends the Binding.
 //
@@ -43,16 +43,15 @@ class VolumeBinder final : public BindingPlugin {
   }
   void preBind(const Symbol& pod) override;
 
-  void written(const VolumeWriteAnswer& answer) override;
-  void onStorageChange(const StorageChange& change) override;
-  void onNodeChange(const Symbol& node) override;
+  void written(const ObjectWriteAnswer& answer) override;
+  void onChange(const ResourceChange& change) override;
   void runTimers() override;
   [[nodiscard]] base::SteadyTime nextTimer() const override { return next_due_; }
 
  private:
   enum class State : std::uint8_t { kReserved, kWriting, kWaiting };
   struct Step {
-    VolumeWrite write;
+    ObjectWrite write;
     bool done = false;  // written, or nothing to write
   };
   // The volumes of one pod.
@@ -75,6 +74,7 @@ class VolumeBinder final : public BindingPlugin {
   void writeNext(PendingVolumes& pending);
   void checkProgress(const PendingVolumes& pending);
   void checkClaim(const ClaimKey& claim);
+  void checkNode(const Symbol& node);
   void finish(const Symbol& pod, const std::string& error);
   void forget(const Symbol& pod);
   bool revert(const PendingVolumes& pending);

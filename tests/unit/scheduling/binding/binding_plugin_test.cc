@@ -66,9 +66,9 @@ class DeviceClaims final : public scheduling::BindingPlugin {
   }
   void preBind(const Symbol& pod) override {
     devices_.calls.emplace_back("PreBind");
-    scheduling::VolumeWrite write;
+    scheduling::ObjectWrite write;
     write.pod = reserved_.at(pod);
-    write.number = 77;
+    write.plugin = name();
     write.name = write.pod.name;
     write.resource_version = "1";
     environment_.writer->write(write);
@@ -78,11 +78,11 @@ class DeviceClaims final : public scheduling::BindingPlugin {
     reserved_.erase(pod);  // the device stays in use
   }
 
-  void written(const scheduling::VolumeWriteAnswer& answer) override {
-    if (answer.write.number != 77 || answer.error.empty()) return;
+  void written(const scheduling::ObjectWriteAnswer& answer) override {
+    if (answer.error.empty()) return;
     environment_.handle.finished(answer.write.pod.uid, *this, answer.error);
   }
-  void onStorageChange(const scheduling::StorageChange& change) override {
+  void onChange(const scheduling::ResourceChange& change) override {
     using Change = scheduling::ObjectChange<kubeapi::PersistentVolumeClaim>;
     const auto* claim = std::get_if<Change>(&change);
     if (claim == nullptr || claim->after == nullptr) return;
@@ -144,7 +144,7 @@ TEST_F(BindingPluginTest, ARefusedWriteGivesTheDeviceBackAndThePodIsTriedAgain) 
   h().add(makePod("p"));
   h().settle();
   h().scheduler->handle(
-      scheduling::VolumeWriteAnswer{h().volumes.writes.at(0), "the object has been modified", ""});
+      scheduling::ObjectWriteAnswer{h().volumes.writes.at(0), "the object has been modified", ""});
   EXPECT_THAT(devices_.calls, ElementsAre("Reserve", "PreBind", "Unreserve"));
   EXPECT_EQ(devices_.free, 1);
   EXPECT_EQ(h().scheduler->assumedPods(), 0U);

@@ -9,7 +9,7 @@
 namespace stowage::testing {
 namespace {
 
-using scheduling::VolumeWrite;
+using scheduling::ObjectWrite;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
@@ -22,14 +22,14 @@ struct Bench : SchedulerHarness {
     see(makeClass("made").waits());
   }
   void answer(std::size_t index, const std::string& version) {
-    scheduler->handle(scheduling::VolumeWriteAnswer{volumes.writes.at(index), "", version});
+    scheduler->handle(scheduling::ObjectWriteAnswer{volumes.writes.at(index), "", version});
   }
   void refuse(std::size_t index, const std::string& error) {
-    scheduler->handle(scheduling::VolumeWriteAnswer{volumes.writes.at(index), error, ""});
+    scheduler->handle(scheduling::ObjectWriteAnswer{volumes.writes.at(index), error, ""});
   }
   [[nodiscard]] std::vector<std::string> written() const {
     std::vector<std::string> names;
-    for (const VolumeWrite& write : volumes.writes) names.push_back(write.name.str());
+    for (const ObjectWrite& write : volumes.writes) names.push_back(write.name.str());
     return names;
   }
   // A pod that waits for static volume pv.
@@ -54,12 +54,12 @@ TEST(VolumeBinder, AVolumeIsClaimedThenAwaitedThenThePodIsBound) {
   Bench h;
   h.podWithStaticVolume();
   ASSERT_EQ(h.volumes.writes.size(), 1U);
-  const VolumeWrite& write = h.volumes.writes[0];
-  EXPECT_EQ(write.kind, VolumeWrite::Kind::kClaimVolume);
+  const ObjectWrite& write = h.volumes.writes[0];
+  const auto& change = std::get<scheduling::ClaimVolume>(write.change);
   EXPECT_EQ(write.name, base::Symbol("pv"));
   EXPECT_EQ(write.resource_version, "1");
-  EXPECT_EQ(write.claim, (kubeapi::ClaimReference{"default", "data", "uid-data"}));
-  EXPECT_TRUE(write.mark_by_controller);
+  EXPECT_EQ(change.claim, (kubeapi::ClaimReference{"default", "data", "uid-data"}));
+  EXPECT_TRUE(change.mark_by_controller);
   EXPECT_THAT(h.binder.requests, IsEmpty());
   EXPECT_EQ(h.status.patches.at(0).nominated_node, "n1") << "others may see where it will run";
 
@@ -130,8 +130,7 @@ TEST(VolumeBinder, AClaimToProvisionGetsItsNode) {
   Bench h;
   h.podWithVolumeToMake();
   ASSERT_EQ(h.volumes.writes.size(), 1U);
-  EXPECT_EQ(h.volumes.writes[0].kind, VolumeWrite::Kind::kSelectNode);
-  EXPECT_EQ(h.volumes.writes[0].node, base::Symbol("n1"));
+  EXPECT_EQ(std::get<scheduling::SelectNode>(h.volumes.writes[0].change).node, base::Symbol("n1"));
   h.answer(0, "2");
   h.see(makeClaim("data").cls("made").version("2").selectedNode("n1"));
   h.see(makeClaim("data").cls("made").version("4").selectedNode("n1").boundTo("pv"));
@@ -312,7 +311,7 @@ TEST(VolumeBinder, AnAdminsReferenceIsCompletedAndNotMarked) {
   h.add(makePod("p").claim("data"));
   h.settle();
   ASSERT_EQ(h.volumes.writes.size(), 1U);
-  EXPECT_FALSE(h.volumes.writes[0].mark_by_controller);
+  EXPECT_FALSE(std::get<scheduling::ClaimVolume>(h.volumes.writes[0].change).mark_by_controller);
 }
 
 TEST(VolumeBinder, FullWritersAreAskedAgain) {

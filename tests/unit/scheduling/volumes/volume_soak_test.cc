@@ -13,7 +13,7 @@
 namespace stowage::testing {
 namespace {
 
-using scheduling::VolumeWrite;
+using scheduling::ObjectWrite;
 
 class Model {
  public:
@@ -134,26 +134,27 @@ class Model {
   }
   void answerWrite() {
     if (answered_ == h_.volumes.writes.size()) return;
-    const VolumeWrite write = h_.volumes.writes[answered_++];
-    const bool claims_volume = write.kind == VolumeWrite::Kind::kClaimVolume;
+    const ObjectWrite write = h_.volumes.writes[answered_++];
+    const bool claims_volume = std::holds_alternative<scheduling::ClaimVolume>(write.change);
     const std::string name = write.name.str();
     kubeapi::ObjectMeta& meta = claims_volume ? volumes_.at(name).meta : claims_.at(name).meta;
     if (meta.resource_version != write.resource_version) {
       h_.scheduler->handle(
-          scheduling::VolumeWriteAnswer{write, "the object has been modified", ""});
+          scheduling::ObjectWriteAnswer{write, "the object has been modified", ""});
       return;
     }
     const bool event_first = rng_.below(2) == 0;
     const std::string next = std::to_string(version_ + 1);
-    if (!event_first) h_.scheduler->handle(scheduling::VolumeWriteAnswer{write, "", next});
+    if (!event_first) h_.scheduler->handle(scheduling::ObjectWriteAnswer{write, "", next});
     if (claims_volume) {
-      volumes_.at(name).claim = write.claim;
+      volumes_.at(name).claim = std::get<scheduling::ClaimVolume>(write.change).claim;
       publish(volumes_.at(name));
     } else {
-      meta.annotations.set("volume.kubernetes.io/selected-node", write.node);
+      meta.annotations.set("volume.kubernetes.io/selected-node",
+                           std::get<scheduling::SelectNode>(write.change).node);
       publish(claims_.at(name));
     }
-    if (event_first) h_.scheduler->handle(scheduling::VolumeWriteAnswer{write, "", next});
+    if (event_first) h_.scheduler->handle(scheduling::ObjectWriteAnswer{write, "", next});
   }
   // The controller of volumes: a claim whose volume names it is bound.
   void bindOneClaim() {

@@ -1,10 +1,10 @@
-// The side of ProfileRunner that passes over a node with too many replicas (ReplicaSpreading).
+// The part of NodeSearch that passes over a node with too many replicas (ReplicaSpreading).
 #include <algorithm>
 #include <utility>
 
 #include "placement/score_index.h"
 #include "placement/selection/first.h"
-#include "scheduling/framework/profile_runner.h"
+#include "scheduling/framework/node_search.h"
 
 namespace stowage::scheduling {
 
@@ -14,26 +14,28 @@ using placement::NodeIndex;
 using Share = ReplicaSpreading::Share;
 
 // By each preference that reads one node.
-bool ProfileRunner::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex node,
-                                  NodeIndex as) const {
-  return std::ranges::all_of(preferences_, [&](std::size_t score) {
+bool NodeSearch::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex node,
+                               NodeIndex as) const {
+  return std::ranges::all_of(plugins_.preferences, [&](std::size_t score) {
     const std::int64_t here = index.raw(node)[score];
     const std::int64_t there = index.raw(as)[score];
-    return normalise_[score] == placement::Normalise::kMaxReversed ? here <= there : here >= there;
+    return plugins_.columns[score].normalise == placement::Normalise::kMaxReversed ? here <= there
+                                                                                   : here >= there;
   });
 }
 
 // For a pod without rules between pods. The second best node mostly settles it, without a pass over
 // all nodes.
-Choice ProfileRunner::selectAndSpread(const Attempt& attempt) {
-  Choice choice = cached_results_->choose(attempt.shape);
-  if (spreading_ == nullptr || choice.feasible < 2) return choice;
-  const Share share = spreading_->shareOf(attempt.pod, choice.node);
+Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
+  Choice choice = cached_results_.choose(attempt.shape);
+  if (plugins_.spreading == nullptr || choice.feasible < 2) return choice;
+  const Share share = plugins_.spreading->shareOf(attempt.pod, choice.node);
   if (share == Share::kFair) return choice;
-  const placement::ScoreIndex& index = cached_results_->index(attempt.shape);
+  const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
   const Choice second = index.best(choice.node);
   if (!isLikedAsMuch(index, second.node, choice.node)) return decideAmongAll(attempt, {});
-  if (spreading_->isAlternative(shapes_.at(attempt.shape), share, choice.node, second.node)) {
+  if (plugins_.spreading->isAlternative(shapes_.at(attempt.shape), share, choice.node,
+                                        second.node)) {
     crowded_ = std::exchange(choice.node, second.node);
     choice.score = second.score;
     return choice;
@@ -42,11 +44,11 @@ Choice ProfileRunner::selectAndSpread(const Attempt& attempt) {
   return share == Share::kMost ? choice : decideAmongAll(attempt, {});
 }
 
-void ProfileRunner::spreadFromTotals(const Attempt& attempt, Choice& choice) {
-  if (spreading_ == nullptr || totals_.size() < 2) return;
-  const Share share = spreading_->shareOf(attempt.pod, choice.node);
+void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
+  if (plugins_.spreading == nullptr || totals_.size() < 2) return;
+  const Share share = plugins_.spreading->shareOf(attempt.pod, choice.node);
   if (share == Share::kFair) return;
-  const placement::ScoreIndex& index = cached_results_->index(attempt.shape);
+  const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
   const Shape& shape = shapes_.at(attempt.shape);
   const auto chosen =
       static_cast<std::size_t>(std::ranges::find(candidates_, choice.node) - candidates_.begin());
@@ -56,7 +58,7 @@ void ProfileRunner::spreadFromTotals(const Attempt& attempt, Choice& choice) {
     if (i == chosen || !best.beatenBy(other.score, other.tie)) continue;
     const bool liked = (extra_.empty() || extra_[i] >= extra_[chosen]) &&
                        isLikedAsMuch(index, other.node, choice.node);
-    if (liked && spreading_->isAlternative(shape, share, choice.node, other.node))
+    if (liked && plugins_.spreading->isAlternative(shape, share, choice.node, other.node))
       best.offer(other);
   }
   if (best.selected().node == kNoNode) return;

@@ -1,0 +1,129 @@
+// NodeSearch: runs the plugins of a profile over the nodes, and selects a node. It owns the shapes
+// of the profile's pods and their cached results. Single-threaded; the plugins and the ClusterCache
+// outlive it.
+//
+// `blocked` lists nodes that the pod must not get although the filters may accept them, by
+// ascending index.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <unordered_map>
+#include <vector>
+
+#include "placement/shape_cache.h"
+#include "scheduling/cache/cluster_cache.h"
+#include "scheduling/cycle/attempt.h"
+#include "scheduling/cycle/fit_error.h"
+#include "scheduling/cycle/node_filter_result.h"
+#include "scheduling/framework/cycle_timer.h"
+#include "scheduling/framework/profile_plugins.h"
+#include "scheduling/shapes/shape_table.h"
+
+namespace stowage::scheduling {
+
+class NodeSearch final : private placement::NodeRules {
+ public:
+  // `clock` measures decisions; null: nothing is measured.
+  NodeSearch(ProfilePlugins& plugins, ClusterCache& cache, std::size_t max_shapes, bool verify,
+             const base::Clock* clock);
+  NodeSearch(const NodeSearch&) = delete;
+  NodeSearch& operator=(const NodeSearch&) = delete;
+
+  ShapeTable& shapes() { return shapes_; }
+  [[nodiscard]] const ShapeTable& shapes() const { return shapes_; }
+  void forgetScores() { cached_results_.forgetScores(); }
+
+  // Begins a decision. nullopt: go on with bestNode().
+  std::optional<FitError> preFilter(const Attempt& attempt);
+  // The best feasible node; node is kNoNode when there is none.
+  placement::Choice bestNode(const Attempt& attempt,
+                             std::span<const NodeFilterResult> blocked = {});
+  // Ends the measurement that preFilter() began, if bestNode() has not.
+  void endDecision() { timer_.end(); }
+
+  // By ascending index.
+  std::vector<placement::NodeIndex> feasibleNodes(const Attempt& attempt,
+                                                  std::span<const NodeFilterResult> blocked);
+  // The nodes with the result kUnschedulable, where removing pods may help.
+  std::vector<NodeFilterResult> resolvableNodes(const Attempt& attempt);
+  // The result of all filters for one node, without cached results: for trials, which change the
+  // ClusterCache for a moment (trial.h).
+  placement::FilterResult checkNow(const Attempt& attempt, placement::NodeIndex node);
+  // `now` is a result of checkNow(). Returns the result after pods that hold `freed` have left the
+  // node, if the node is then still too small; nullopt: only a trial on the cache can tell.
+  std::optional<placement::FilterResult> stillTooSmall(const Attempt& attempt,
+                                                       const NodeFilterResult& now,
+                                                       std::span<const placement::Amount> freed);
+
+  // Single steps, for Diagnosis. prepareFilters() comes before the next two.
+  void prepareFilters(const Attempt& attempt);
+  placement::FilterResult checkPrepared(ShapeId shape, placement::NodeIndex node);
+  // Calls visit(node, result) for all nodes. A node in `blocked` has the result that it has there.
+  template <typename Visit>
+  void forEachResult(ShapeId shape, std::span<const NodeFilterResult> blocked, const Visit& visit) {
+    const std::span<const placement::FilterResult> results = cached_results_.verdicts(shape);
+    for (placement::NodeIndex node = 0; node < results.size(); ++node) {
+      if (!cache_.state().present(node)) continue;
+      const NodeFilterResult* held = findNode(blocked, node);
+      visit(node, held != nullptr
+                      ? held->result
+                      : plugins_.inter_pod.combined(results[node], node, evaluations_.filters));
+    }
+  }
+  void score(ShapeId shape, placement::NodeIndex node, std::span<std::int64_t> raw) override;
+  // The nodes of which the SelectionPlugin selects one. Valid until the next call.
+  std::span<const placement::NodeIndex> selectableNodes(const Attempt& attempt,
+                                                        std::span<const NodeFilterResult> blocked);
+  // The node that the last decision passed over because it has too many replicas, or kNoNode.
+  [[nodiscard]] placement::NodeIndex crowdedNode() const { return crowded_; }
+
+  // How often each plugin was called. The caller may reset it.
+  struct Evaluations {
+    std::vector<std::uint64_t> filters;  // by position in ProfilePlugins::filter_names
+    std::vector<std::uint64_t> scores;   // by position in ProfilePlugins::score_names
+  };
+  Evaluations& evaluations() { return evaluations_; }
+  // Where the time of the last decision went.
+  [[nodiscard]] const CycleTimer& timer() const { return timer_; }
+
+ private:
+  placement::FilterResult check(ShapeId shape, placement::NodeIndex node) override;
+  void checked() override { timer_.enter(CycleTimer::Phase::kScore); }
+  void forgetIfStale(ShapeId id);
+  void forgetScoresIfStale(ShapeId id);
+
+  placement::Choice choose(const Attempt& attempt, std::span<const NodeFilterResult> blocked);
+  placement::Choice decideAmongNamed(ShapeId id, std::span<const NodeFilterResult> blocked);
+  placement::Choice decideAmongAll(const Attempt& attempt,
+                                   std::span<const NodeFilterResult> blocked);
+  void keepCandidates(const Attempt& attempt, std::span<const NodeFilterResult> blocked);
+  void addExtenderScores(const Attempt& attempt);
+  // The highest sum of scores decides, or the SelectionPlugin (node_search_selection.cc).
+  placement::Choice selectFromTotals(const Attempt& attempt, std::size_t feasible);
+  placement::Choice selectFromIndex(const Attempt& attempt);
+  placement::Choice selectByPlugin(const Attempt& attempt, const placement::Candidates& nodes);
+  // The rule of ReplicaSpreading (node_search_spreading.cc).
+  placement::Choice selectAndSpread(const Attempt& attempt);
+  void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
+  [[nodiscard]] bool isLikedAsMuch(const placement::ScoreIndex& index, placement::NodeIndex node,
+                                   placement::NodeIndex as) const;
+
+  ProfilePlugins& plugins_;
+  ClusterCache& cache_;
+  Evaluations evaluations_;
+  CycleTimer timer_;
+  placement::NodeIndex crowded_ = placement::kNoNode;
+  std::unordered_map<ShapeId, std::uint64_t> epochs_;        // of shapes whose filters have one
+  std::unordered_map<ShapeId, std::uint64_t> score_epochs_;  // of shapes whose scores have one
+  std::vector<placement::NodeIndex> candidates_;             // scratch
+  std::vector<std::int64_t> extra_;                          // scratch
+  std::vector<placement::ScoredNode> totals_;                // scratch
+  // Declared before shapes_, which drops the cached results of each shape that it releases.
+  placement::ShapeCache cached_results_;
+  ShapeTable shapes_;
+};
+
+}  // namespace stowage::scheduling
