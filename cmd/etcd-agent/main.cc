@@ -35,7 +35,7 @@ int runInit(const etcd_agent::Options& options, const sigset_t& signals) {
 int run(const etcd_agent::Options& options) {
   program::setUpLogging(options);
   const sigset_t signals = program::blockSignals();
-  k8sclient::initializeCpprest(1);
+  k8sclient::initializeCpprest(1, k8sclient::DefaultCertificates::kHideFromProcess);
   base::log().info("starting", {{"version", base::version()}, {"commit", base::commit()}});
   if (options.mode == etcd_agent::Options::Mode::kInit) return runInit(options, signals);
   auto app = etcd_agent::App::create(options);

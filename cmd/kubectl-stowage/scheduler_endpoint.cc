@@ -106,7 +106,7 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
                       "STOWAGE_SCHEDULER_URL"));
   const auto user = session.clientConfig();
   if (!user) return base::fail(user.error());
-  k8sclient::initializeCpprest(2);
+  k8sclient::initializeCpprest(2, k8sclient::DefaultCertificates::kHideFromProcess);
   const auto config = tokenOfUser(*user, session.clock()).and_then([this](std::string token) {
     return configWith(std::move(token));
   });

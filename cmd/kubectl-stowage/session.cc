@@ -40,7 +40,7 @@ base::Result<k8sclient::ApiClient*> Session::connect() {
   if (api_ != nullptr) return api_.get();
   const auto config = clientConfig();
   if (!config) return base::fail(config.error());
-  k8sclient::initializeCpprest(2);
+  k8sclient::initializeCpprest(2, k8sclient::DefaultCertificates::kHideFromProcess);
   auto api = program::connect(*config, restOptions(), clock_, base::nullMetricSink());
   if (!api) return base::fail(api.error());
   if (connection_.ns.empty()) connection_.ns = config->ns;

@@ -20,7 +20,7 @@ int run(const operator_cmd::Options& options) {
   if (!settings) return program::complain(kProgram, settings.error().message(), 2);
   program::setUpLogging(options);
   const sigset_t signals = program::blockSignals();
-  k8sclient::initializeCpprest(2);
+  k8sclient::initializeCpprest(2, k8sclient::DefaultCertificates::kHideFromProcess);
   base::log().info("starting", {{"version", base::version()},
                                 {"commit", base::commit()},
                                 {"cluster", settings->client.origin}});

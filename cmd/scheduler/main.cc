@@ -32,7 +32,7 @@ int run(const scheduler_cmd::Options& options) {
   if (!settings) return program::complainOfFile(kProgram, settings.error().message(), 2);
   program::setUpLogging(options);
   const sigset_t signals = program::blockSignals(!options.config_file.empty());
-  k8sclient::initializeCpprest(2);
+  k8sclient::initializeCpprest(2, k8sclient::DefaultCertificates::kHideFromProcess);
   logStart(*settings);
   auto app = scheduler_cmd::App::create(std::move(*settings));
   if (!app) return program::complain(kProgram, app.error().message(), 2);

@@ -231,14 +231,18 @@ TransportResult<StreamEnd> CpprestTransport::stream(const HttpRequest& request,
 
 }  // namespace
 
-void initializeCpprest(int threads) {
+void initializeCpprest(int threads) { initializeCpprest(threads, DefaultCertificates::kKeep); }
+
+void initializeCpprest(int threads, DefaultCertificates certificates) {
   static std::once_flag once;
-  std::call_once(once, [threads] {
+  std::call_once(once, [threads, certificates] {
     // OpenSSL first: what starts first is destroyed last, and the pool uses OpenSSL to the end.
     OPENSSL_init_ssl(0, nullptr);
-    rememberSystemTrust();
-    setenv("SSL_CERT_FILE", "/dev/null", 1);
-    setenv("SSL_CERT_DIR", "/nonexistent", 1);
+    if (certificates == DefaultCertificates::kHideFromProcess) {
+      rememberSystemTrust();
+      setenv("SSL_CERT_FILE", "/dev/null", 1);
+      setenv("SSL_CERT_DIR", "/nonexistent", 1);
+    }
     try {
       crossplat::threadpool::initialize_with_threads(static_cast<std::size_t>(threads));
     } catch (const std::exception& error) {

@@ -7,10 +7,11 @@
 //  - request bodies go through a stream that cannot be rewound, so that a pooled connection which
 //    the server closed never makes the library send a write again;
 //  - redirects are off; only the Endpoint's CA is trusted;
-//  - IPv6 literals do not work in it: makeTransport() gives those to the other implementation.
+//  - IPv6 literals do not work in it: defaultTransports() gives those to the other implementation.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 
 #include "base/status.h"
@@ -22,10 +23,19 @@ struct TransportOptions {
   std::size_t max_body = std::size_t{256} << 20;  // bytes of one answer to send()
 };
 
+// cpprestsdk reads OpenSSL's default certificates for every connection, although this transport
+// never uses them. Only the environment can prevent that.
+enum class DefaultCertificates : std::uint8_t {
+  kKeep,
+  // Points SSL_CERT_FILE and SSL_CERT_DIR of the process at nothing. This library and its child
+  // processes still find the certificates; any other user of OpenSSL in the process does not.
+  kHideFromProcess,
+};
+
 // First thing in main, before other threads start: sizes the library's thread pool (2 is best:
-// more threads cost more CPU per call) and keeps it from reading the system's certificates for
-// every connection. Sets SSL_CERT_FILE and SSL_CERT_DIR of this process. Later calls do nothing.
+// more threads cost more CPU per call). Later calls do nothing.
 void initializeCpprest(int threads);
+void initializeCpprest(int threads, DefaultCertificates certificates);
 
 // Whether the library can talk to this server at all; if not, the Beast transport does. It knows
 // neither IPv6 addresses nor SOCKS5 proxies, and leaks the password of a proxy on every use.

@@ -189,7 +189,7 @@ class HttpsCollectorTest : public OtlpExporterTest {
     authority_ = std::make_unique<TestAuthority>();
     setenv("SSL_CERT_FILE", folder.write("ca.crt", authority_->pem()).c_str(), 1);
     // As in the programs: it hides the variable from OpenSSL.
-    k8sclient::initializeCpprest(1);
+    k8sclient::initializeCpprest(1, k8sclient::DefaultCertificates::kHideFromProcess);
   }
   static void TearDownTestSuite() { authority_.reset(); }
 

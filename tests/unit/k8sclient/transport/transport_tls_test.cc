@@ -188,8 +188,12 @@ TEST_P(TlsTest, AStalledHandshakeKeepsTheDeadlineAndSendsNothing) {
 TEST_P(TlsTest, TheRestOfTheProgramStillSeesTheSystemsCertificates) {
   ScriptedServer server(options());
   (void)transportTo(tlsEndpoint(server, ca_.pem()));
-  // cpprestsdk is kept from reading them per connection; who needs them asks for the old values.
-  ASSERT_NE(rememberedSystemTrust(), nullptr);
+  for (const char* variable : {"SSL_CERT_FILE", "SSL_CERT_DIR"}) {
+    const char* value = std::getenv(variable);
+    EXPECT_THAT(value == nullptr ? "" : value,
+                ::testing::Not(::testing::AnyOf(::testing::StrEq("/dev/null"),
+                                                ::testing::StrEq("/nonexistent"))));
+  }
 }
 
 TEST(DefaultTransportsTest, AnIpv6ServerIsReachedByBothLanes) {
