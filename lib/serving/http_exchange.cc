@@ -3,13 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/beast/http/empty_body.hpp>
+#include <boost/beast/http/parser.hpp>
 #include <exception>
+#include <limits>
 #include <optional>
 #include <utility>
 
 #include "base/log.h"
 #include "base/parse_number.h"
-#include "base/text.h"
 #include "serving/content_negotiation.h"
 #include "serving/gzip.h"
 
@@ -44,117 +46,91 @@ const char* reasonPhrase(int status) {
   return found == kPhrases.end() ? "Error" : found->second;
 }
 
-bool isTokenCharacter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-         std::string_view("!#$%&'*+-.^_`|~").find(c) != std::string_view::npos;
-}
-
 bool isVisible(char c) { return c == '\t' || (c >= ' ' && c != '\x7f'); }
 
 // The head reduced to what serving needs, or the status to refuse it with. Only a few headers
 // count: what is ignored (ranges, expectations, forms) needs no limits of its own.
 struct CheckedHead {
   int refuse = 0;
-  std::string_view method;
-  std::string_view target;
-  std::string_view authorization;
-  std::string_view accept;
-  std::size_t may_have_body = 0;  // so many bytes
-  bool put = false;
+  std::string method;
+  std::string target;
+  std::string authorization;
+  std::string accept;
   std::size_t body = 0;
   bool gzip = false;
 };
 
-int checkRequestLine(std::string_view line, std::size_t post_bytes, CheckedHead& checked) {
-  if (line.size() > kMaxRequestLine) return 414;
-  const std::size_t first = line.find(' ');
-  const std::size_t last = line.rfind(' ');
-  if (first == std::string_view::npos || first == 0 || last == first) return 400;
-  const std::string_view method = line.substr(0, first);
-  const std::string_view target = line.substr(first + 1, last - first - 1);
-  const std::string_view version = line.substr(last + 1);
-  if (version != "HTTP/1.1" && version != "HTTP/1.0") return 400;
-  if (!std::all_of(method.begin(), method.end(), isTokenCharacter)) return 400;
-  const bool plain = std::all_of(target.begin(), target.end(),
-                                 [](char c) { return c > ' ' && c < '\x7f' && c != '#'; });
-  if (target.empty() || target.front() != '/' || !plain) return 400;
-  checked.method = method;
-  checked.target = target;
-  const bool served = method == "GET" || method == "HEAD" || method == "PUT";
-  return served || (method == "POST" && post_bytes > 0) ? 0 : 405;
+using Field = boost::beast::http::field;
+using HeadParser = boost::beast::http::request_parser<boost::beast::http::empty_body>;
+
+std::string copyOf(boost::beast::string_view text) { return {text.data(), text.size()}; }
+
+// False: the head is malformed.
+bool parseHead(std::string_view head, HeadParser& parser) {
+  // Beast would unfold such headers, but a proxy in front might not (RFC 9112, 5.2).
+  if (head.find("\r\n ") != std::string_view::npos || head.find("\r\n\t") != std::string_view::npos)
+    return false;
+  parser.header_limit(HttpExchange::kMaxHeadBytes);
+  parser.body_limit(std::numeric_limits<std::uint64_t>::max());
+  boost::beast::error_code error;
+  parser.put(boost::asio::const_buffer(head.data(), head.size()), error);
+  return !error && parser.is_header_done();
 }
 
-// nullopt: no number, or more than is read.
-std::optional<std::size_t> bodyLength(std::string_view value, std::size_t limit) {
-  const auto bytes = base::parseNumber<std::size_t>(value);
-  return bytes && *bytes <= limit ? bytes : std::nullopt;
+bool isOriginForm(std::string_view target) {
+  return target.starts_with('/') && std::all_of(target.begin(), target.end(), [](char c) {
+           return c > ' ' && c < '\x7f' && c != '#';
+         });
 }
 
-int checkLength(std::string_view value, bool repeated, CheckedHead& checked) {
-  const auto bytes = bodyLength(value, checked.may_have_body);
-  if (!bytes) return 413;
-  if (repeated) return 400;
-  checked.body = *bytes;
-  return 0;
-}
-
-int checkHeader(std::string_view line, std::set<std::string>& seen, CheckedHead& checked) {
-  const std::size_t colon = line.find(':');
-  if (colon == std::string_view::npos || colon == 0) return 400;
-  const std::string_view raw_name = line.substr(0, colon);
-  std::string_view value = line.substr(colon + 1);
-  if (!std::all_of(raw_name.begin(), raw_name.end(), isTokenCharacter) ||
-      !std::all_of(value.begin(), value.end(), isVisible)) {
-    return 400;
-  }
-  value = base::trimmed(value);
-  const std::string name = base::lowerCase(raw_name);
-  if (name == "transfer-encoding") return 413;
-  if (name == "content-length") return checkLength(value, !seen.insert(name).second, checked);
-  if (name == "accept-encoding") checked.gzip = acceptsGzip(value);
-  const bool repeated = !seen.insert(name).second;
-  if (repeated && (name == "authorization" || name == "host")) return 400;
-  if (name == "authorization") checked.authorization = value;
-  if (name == "accept" && !repeated) checked.accept = value;
-  return 0;
+// 0: the request is served.
+int refusalOf(const CheckedHead& checked, const HeadParser& parser, std::size_t post_bytes) {
+  const auto& fields = parser.get();
+  if (!isOriginForm(checked.target)) return 400;
+  const bool put = checked.method == "PUT";
+  const bool post = checked.method == "POST" && post_bytes > 0;
+  if (!put && !post && checked.method != "GET" && checked.method != "HEAD") return 405;
+  if (static_cast<std::size_t>(std::distance(fields.begin(), fields.end())) >
+      HttpExchange::kMaxHeaders)
+    return 431;
+  if (fields.count(Field::authorization) > 1 || fields.count(Field::host) > 1) return 400;
+  std::size_t longest_body = 0;
+  if (put) longest_body = HttpExchange::kMaxBodyBytes;
+  if (post) longest_body = post_bytes;
+  const bool too_long = parser.content_length().value_or(0) > longest_body;
+  return too_long || fields.count(Field::transfer_encoding) > 0 ? 413 : 0;
 }
 
 CheckedHead checkHead(std::string_view head, std::size_t post_bytes) {
   CheckedHead checked;
-  if (!head.ends_with(kEndOfHead)) {
+  HeadParser parser;
+  if (head.size() > HttpExchange::kMaxHeadBytes) {
+    checked.refuse = 431;
+  } else if (head.substr(0, head.find("\r\n")).size() > kMaxRequestLine) {
+    checked.refuse = 414;
+  } else if (!parseHead(head, parser)) {
     checked.refuse = 400;
-    return checked;
   }
-  head.remove_suffix(2);
-  std::set<std::string> seen;
-  std::size_t lines = 0;
-  while (!head.empty()) {
-    const std::size_t end = head.find("\r\n");
-    const std::string_view line = head.substr(0, end);
-    head.remove_prefix(end + 2);
-    if (lines == 0) {
-      checked.refuse = checkRequestLine(line, post_bytes, checked);
-      checked.put = line.starts_with("PUT ");
-      checked.may_have_body = checked.put                 ? HttpExchange::kMaxBodyBytes
-                              : line.starts_with("POST ") ? post_bytes
-                                                          : 0;
-    } else {
-      checked.refuse = checkHeader(line, seen, checked);
-    }
-    if (checked.refuse == 0 && ++lines > HttpExchange::kMaxHeaders + 1) checked.refuse = 431;
-    if (checked.refuse != 0) return checked;
-  }
+  if (checked.refuse != 0) return checked;
+  const auto& request = parser.get();
+  checked.method = copyOf(request.method_string());
+  checked.target = copyOf(request.target());
+  checked.authorization = copyOf(request[Field::authorization]);
+  checked.accept = copyOf(request[Field::accept]);
+  checked.gzip = acceptsGzip(copyOf(request[Field::accept_encoding]));
+  checked.refuse = refusalOf(checked, parser, post_bytes);
+  if (checked.refuse == 0) checked.body = parser.content_length().value_or(0);
   return checked;
 }
 
-// What of the text behind the head is the call's body. A PUT brings one line.
+// The body in the text behind the head. A PUT brings one line.
 std::string_view takeBody(std::string_view body, CheckedHead& checked) {
   if (body.size() < checked.body) {
     checked.refuse = 400;
     return {};
   }
   body = body.substr(0, checked.body);
-  if (!checked.put) return body;
+  if (checked.method != "PUT") return body;
   while (body.ends_with('\n') || body.ends_with('\r')) body.remove_suffix(1);
   if (!std::all_of(body.begin(), body.end(), isVisible)) checked.refuse = 400;
   return body;
@@ -235,15 +211,13 @@ std::size_t HttpExchange::headEnd(std::string_view received, std::size_t checked
 }
 
 std::size_t HttpExchange::bodyBytes(std::string_view head, std::size_t post_bytes) {
-  const CheckedHead checked = checkHead(head, post_bytes);
-  return checked.refuse == 0 ? checked.body : 0;
+  return checkHead(head, post_bytes).body;
 }
 
 std::string HttpExchange::answer(std::string_view request) const {
   const std::string_view head = request.substr(0, headEnd(request));
-  if (head.size() > kMaxHeadBytes) return plainAnswer(431);
   CheckedHead checked = checkHead(head, post_bytes_);
-  if (checked.refuse == 0 && checked.put && !puts_) checked.refuse = 405;
+  if (checked.refuse == 0 && checked.method == "PUT" && !puts_) checked.refuse = 405;
   std::string_view body;
   if (checked.refuse == 0) body = takeBody(request.substr(head.size()), checked);
   if (checked.refuse != 0)

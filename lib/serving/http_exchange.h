@@ -1,13 +1,11 @@
-// HttpExchange: one HTTP request as bytes to one answer as bytes. No sockets and no threads. Long
-// answers are compressed for clients that accept gzip.
+// HttpExchange: one HTTP request as bytes to one answer as bytes. Boost.Beast parses the head. No
+// sockets and no threads. Long answers are compressed for clients that accept gzip.
 // Thread safety: answer() from any number of threads.
 #pragma once
 
 #include <cstddef>
 #include <functional>
 #include <map>
-#include <memory>
-#include <set>
 #include <string>
 #include <string_view>
 

@@ -34,7 +34,7 @@ ALLOWED = {
 # Headers of third-party libraries, and the folders that may include them.
 LIBRARIES = [
     (re.compile(r"^(cpprest|pplx)/"), ("lib/k8sclient/transport/",), "cpprestsdk"),
-    (re.compile(r"^boost/"), ("lib/k8sclient/transport/",), "Boost"),
+    (re.compile(r"^boost/"), ("lib/k8sclient/transport/", "lib/serving/http_exchange.cc"), "Boost"),
     (re.compile(r"^prometheus/"), ("lib/serving/", "cmd/"), "prometheus-cpp"),
     (re.compile(r"^httplib\.h$"), ("tests/",), "cpp-httplib"),
     (re.compile(r"^yaml-cpp/"), ("lib/k8sclient/config/", "lib/config/", "lib/simulation/read/"), "yaml-cpp"),
