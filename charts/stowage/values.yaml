@@ -126,7 +126,7 @@ scheduler:
   existingConfigMap: ""
   # emulatedVersion: Version of kube-scheduler to emulate, such as "1.36"; empty: that of the API server, also after upgrades.
   emulatedVersion: ""
-  # featureGates: Feature gates of kube-scheduler (docs/configuration.md), such as {StorageCapacityScoring: false}.
+  # featureGates: Feature gates of kube-scheduler (docs/versions.md), such as {StorageCapacityScoring: false}.
   featureGates: {}
   tracing:
     # endpoint: URL of an OpenTelemetry collector for traces of scheduling attempts; empty: no traces.
@@ -234,7 +234,7 @@ apf:
 networkPolicy:
   # enabled: Whether to create NetworkPolicies that allow only the port of health checks and metrics.
   enabled: false
-  # ingressFrom: Which clients may connect to this port, beside the pod of helm test; empty: all.
+  # ingressFrom: Which clients may connect to this port, in addition to the pod of helm test; empty: all.
   ingressFrom: []
   # egress: Egress rules of the pods; empty: no limit. The pods need the API server, extenders, agents of hooks and a trace collector.
   egress: []

@@ -86,7 +86,7 @@ void addVersionFlags(CLI::App& app, Options& options, std::vector<std::string>& 
   app.add_option("--feature-gates", gates,
                  "feature gates of kube-scheduler, separated by commas; the flag can be repeated. "
                  "All gates are accepted, and those that change how pods are scheduled take "
-                 "effect (docs/configuration.md)")
+                 "effect (docs/versions.md)")
       ->type_name("NAME=true|false")
       ->allow_extra_args(false)
       ->delimiter(',')

@@ -3,7 +3,7 @@
   values of the chart     `scheduler.rbac.volumes`, `operator.namespace=db`      charts/stowage/values.schema.json
   metric families         `stowage_config_restart_needed`                       docs/metrics.md, which is generated
   fields of a group       `recovery.nodeLoss: ReplaceWhenFenced`, with its value  the definition's schema; on GROUP_PAGES
-  flags of our programs   `stowage-operator --workers 8`, also in blocks of commands; all flags on configuration.md
+  flags of our programs   `stowage-operator --workers 8`, also in blocks of commands; all flags on FLAG_PAGES
   names that programs     after <!-- names -->: in the first column of a table, or in a paragraph; each word must be a
   put into objects        whole text in the sources, such as a condition's type and reason or an event's
 """
@@ -16,6 +16,7 @@ VALUE = re.compile(r"(?:scheduler|operator|metrics|networkPolicy|crds|rbac|image
 FAMILY = re.compile(r"(?:stowage|scheduler)_[a-z_]+")
 FIELD = re.compile(r"([a-z][A-Za-z]+(?:\.[a-z][A-Za-z]+)*)(?:: ([A-Z][A-Za-z]+))?")
 PROGRAM = re.compile(r"(?<![\w/.-])(?:stowage-scheduler|stowage-operator|kubectl[- ]stowage) ([^`|&;#]*)")
+FLAG_PAGES = {"configuration.md", "flags.md", "versions.md", "logs-and-traces.md"}
 GROUP_PAGES = {"statefulgroup.md", "statefulgroup-updates.md", "statefulgroup-volumes.md", "statefulgroup-conditions.md", "hooks.md"}
 
 
@@ -87,7 +88,7 @@ def flags(page):
     for number, line in lines:
         for given in PROGRAM.findall(line):
             yield from ((number, flag) for flag in re.findall(r"(?<!\S)--[a-z][a-z-]+", given))
-    if page.path.name == "configuration.md":
+    if page.path.name in FLAG_PAGES:
         yield from ((number, flag) for number, text in quoted(page) for flag in re.findall(r"^--[a-z][a-z-]+", text))
 
 

@@ -33,7 +33,8 @@ ARGUMENTS = [a for a in sys.argv[1:] if a != "--show"] if __name__ == "__main__"
 BUILD = pathlib.Path(ARGUMENTS[0] if ARGUMENTS else "build/dev").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 TOOLS = str(ROOT / "tests/tools/tools.sh")
-PAGES = ("docs/explain.md", "docs/quick-start.md", "docs/operations.md", "docs/placement.md", "docs/migration.md", "docs/metrics.md", "docs/configuration.md")
+PAGES = ("docs/explain.md", "docs/quick-start.md", "docs/operations.md", "docs/placement.md", "docs/migration.md", "docs/metrics.md",
+         "docs/configuration.md", "docs/versions.md")
 LIMIT = 300  # seconds that one block may take
 NAMESPACE = "stowage-system"
 

@@ -179,7 +179,7 @@ TEST_F(OtlpExporterTest, WantsTheConfiguredShare) {
   EXPECT_FALSE(exporter_->wants());
 }
 
-// Trust is what SSL_CERT_FILE names, as docs/configuration.md says of the image, which has no
+// Trust is what SSL_CERT_FILE names, as docs/logs-and-traces.md says of the image, which has no
 // authorities of its own.
 class HttpsCollectorTest : public OtlpExporterTest {
  protected:
