@@ -1,4 +1,4 @@
-# Stowage's front door: every command people and CI use. `make` lists them.
+# All commands for developers and CI. `make` lists them.
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
@@ -8,7 +8,7 @@ SHELL := /bin/bash
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
 IT_JOBS ?= 4
-# How often an integration program may be tried. One that needs a second try has a bug.
+# Attempts for each integration test program. A program that needs a retry has a bug.
 IT_TRIES ?= 1
 # More compilers than cores only take more memory.
 NINJA = ninja -j $(or $(JOBS),$$(nproc))
@@ -51,7 +51,7 @@ build: check-deps ## build everything into build/dev
 	@cmake --preset dev >/dev/null
 	$(NINJA) -C $(BUILD)
 
-# The control plane comes first: if it must be compiled, people hear that at once.
+# The control plane comes first, so that you learn at once if it must be compiled.
 test: check-deps ## run all unit tests, and the main jobs on a real kube-apiserver
 	@assets=$$($(CONTROLPLANE) provide); eval "$$assets"
 	tests/tools/tools.sh build helm helm4
@@ -82,7 +82,7 @@ unit: check-deps ## run unit tests
 	$(NINJA) -C $(BUILD) unit-tests
 	$(CTEST) --test-dir $(BUILD) -L unit -j 2
 
-# What the tests need is built before: not with a test's time running out, nor by several at once.
+# Tools are built first, so that their build neither counts towards a test's timeout nor runs twice.
 it: build controlplane ## run all integration tests on a real kube-apiserver and etcd (IT_JOBS programs at a time; K8S=...)
 	@tests/tools/tools.sh build helm helm4 helm-unittest kube-score
 	tests/tools/databases.py valkey postgresql clients >/dev/null
@@ -116,7 +116,7 @@ conformance: check-deps check-go ## compare decisions with kube-scheduler's own 
 	  STOWAGE_CONFORMANCE_TOTALS=$${TOTALS:-} STOWAGE_CONFORMANCE_STORE=1 \
 	  $(BUILD)/tests/conformance/stowage_scheduler_conformance_test
 
-# The model of groups one step less deep: deeper is the same code, over and over (make full).
+# Runs the model test with a lower depth: a greater one repeats the same code (make full).
 asan: check-deps ## run unit tests under AddressSanitizer and UndefinedBehaviorSanitizer
 	@cmake --preset asan >/dev/null
 	$(NINJA) -C build/asan unit-tests
@@ -217,7 +217,7 @@ bench-packing: check-deps ## compare placement policies on the traces in DATA=fo
 	build/release/bench/packing_quality $(if $(DATA),--data $(DATA)) --seeds $(or $(SEEDS),10) --out $(or $(OUT),build/packing.json)
 	$(if $(DATA),bench/packing_quality/plot.py $(or $(OUT),build/packing.json) $(basename $(or $(OUT),build/packing.json)).svg)
 
-bench-packing-live: check-deps check-go ## give a trace's pods to the real scheduler and compare it with the replay: DATA PERCENT SEED MODES
+bench-packing-live: check-deps check-go ## run a trace on the real scheduler and compare with the replay: DATA PERCENT SEED MODES
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release stowage-scheduler packing_live_workload
 	$(CONTROLPLANE) build
@@ -248,12 +248,12 @@ bench-simulate: check-deps ## measure kubectl stowage simulate and explain on a 
 	$(NINJA) -C build/release kubectl-stowage
 	bench/simulate/run.py
 
-bench-plans: check-deps ## compare the plans of simulate --consolidate with the promise of --compare: DATA=folder SEEDS ONLY
+bench-plans: check-deps ## compare the savings of simulate --consolidate and --compare: DATA=folder SEEDS ONLY
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release kubectl-stowage
 	bench/simulate/plans.py
 
-##@ Housekeeping
+##@ Setup and maintenance
 
 deps: PACKAGES += $(LINT_PACKAGES)
 deps: ## install the Debian packages for building, testing and linting (root or sudo)

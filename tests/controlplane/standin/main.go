@@ -1,7 +1,7 @@
 // Command standin plays the nodes of a test cluster with real processes: it registers Nodes and keeps them alive, and
 // runs the containers of the pods bound to them as processes of this machine. It is for tests, and no sandbox. Each
 // container sees a root of its own: the programs of its image in /usr/local/bin, the machine's /usr and /dev, an
-// /etc in which the names of pods and Services resolve (hosts.go), and its volumes where it mounts them. That takes mount
+// /etc in which the names of pods and Services resolve (names.go), and its volumes where it mounts them. That takes mount
 // namespaces: root, or a kernel that lets users make their own; it says so where neither is the case.
 //
 // Where it differs from a kubelet:
