@@ -38,6 +38,7 @@ include(cmake/client.cmake)
 add_subdirectory(packaging)
 if(STOWAGE_BUILD_TESTS OR STOWAGE_BUILD_BENCH OR STOWAGE_BUILD_FUZZ)
   enable_testing()
+  add_subdirectory(bench/replay)  # tests and benchmarks use it
   add_subdirectory(tests)
 endif()
 if(STOWAGE_BUILD_BENCH)

@@ -41,12 +41,13 @@ endforeach()
 set(config_dir ${CMAKE_INSTALL_LIBDIR}/cmake/Stowage)
 foreach(folder ${STOWAGE_CLIENT_FOLDERS})
   install(TARGETS stowage_${folder} EXPORT StowageTargets COMPONENT client INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/stowage)
+  install(DIRECTORY ${PROJECT_SOURCE_DIR}/lib/${folder} DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/stowage COMPONENT client FILES_MATCHING PATTERN *.h
+    PATTERN decode EXCLUDE PATTERN encode EXCLUDE)
 endforeach()
-configure_file(install_headers.cmake.in install_headers.cmake @ONLY)
-install(SCRIPT ${CMAKE_CURRENT_BINARY_DIR}/install_headers.cmake COMPONENT client)
+install(DIRECTORY moved_headers/ DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/stowage COMPONENT client)
 install(EXPORT StowageTargets NAMESPACE Stowage:: DESTINATION ${config_dir} COMPONENT client)
 configure_file(StowageConfig.cmake.in StowageConfig.cmake @ONLY)
-write_basic_package_version_file(StowageConfigVersion.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(StowageConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/StowageConfig.cmake ${CMAKE_CURRENT_BINARY_DIR}/StowageConfigVersion.cmake
   ${PROJECT_SOURCE_DIR}/cmake/yaml_cpp_name.cmake DESTINATION ${config_dir} COMPONENT client)
 

@@ -10,7 +10,7 @@
 #include "cmd/agent/children.h"
 #include "cmd/agent/settings.h"
 #include "cmd/agent/variables.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 namespace stowage::agent {
 

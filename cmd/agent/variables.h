@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "cmd/agent/settings.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 namespace stowage::agent {
 

@@ -16,7 +16,7 @@
 #include "cmd/etcd-agent/etcd_api.h"
 #include "cmd/etcd-agent/peers.h"
 #include "etcdagent/decisions.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 namespace stowage::etcd_agent {
 

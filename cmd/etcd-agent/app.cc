@@ -13,7 +13,7 @@
 #include "cmd/etcd-agent/init.h"
 #include "hookserver/hook_access.h"
 #include "k8sclient/transport/tls_identity.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 #include "program/cluster.h"
 
 namespace stowage::etcd_agent {

@@ -8,7 +8,7 @@
 
 #include "base/version.h"
 #include "k8sclient/config/client_config.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 namespace stowage::etcd_agent {
 

@@ -6,7 +6,7 @@
 #include <charconv>
 #include <utility>
 
-#include "cmd/kubectl-stowage/group_reader.h"
+#include "cmd/kubectl-stowage/group/group_reader.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
 #include "config/feature_gates.h"
 #include "config/scheduler_config.h"

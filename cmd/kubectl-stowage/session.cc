@@ -10,7 +10,7 @@
 #include "base/log.h"
 #include "base/metric_sink.h"
 #include "cmd/kubectl-stowage/commands.h"
-#include "cmd/kubectl-stowage/view/table.h"
+#include "cmd/kubectl-stowage/table.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "program/cluster.h"
 #include "program/process.h"

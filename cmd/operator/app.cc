@@ -7,17 +7,17 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "cmd/operator/agent_client.h"
 #include "cmd/operator/api_objects.h"
+#include "cmd/operator/hooks/agent_client.h"
 #ifdef STOWAGE_FAILPOINTS
 #include "cmd/operator/failpoints.h"
 #endif
 #include "cmd/operator/group_caches.h"
 #include "cmd/operator/group_events.h"
 #include "cmd/operator/group_metrics.h"
-#include "cmd/operator/hook_tokens.h"
+#include "cmd/operator/hooks/hook_tokens.h"
+#include "cmd/operator/hooks/role_prober.h"
 #include "cmd/operator/namespace_of_key.h"
-#include "cmd/operator/role_prober.h"
 #include "controlloop/control_loop.h"
 #include "program/cluster.h"
 #include "program/server_runtime.h"

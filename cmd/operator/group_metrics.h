@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "serving/metrics_registry.h"
 #include "statefulgroup/reconcile/min_available_times.h"
 

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "base/status.h"
-#include "cmd/scheduler/startup.h"
+#include "cmd/scheduler/config/startup.h"
 #include "program/process.h"
 #include "serving/metrics_registry.h"
 

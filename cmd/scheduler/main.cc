@@ -6,8 +6,8 @@
 #include "base/log.h"
 #include "base/version.h"
 #include "cmd/scheduler/app.h"
-#include "cmd/scheduler/options.h"
-#include "cmd/scheduler/startup.h"
+#include "cmd/scheduler/config/options.h"
+#include "cmd/scheduler/config/startup.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "program/process.h"
 

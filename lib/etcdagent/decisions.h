@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "etcdagent/etcd_types.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 namespace stowage::etcd_agent {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/symbols.h"
-#include "scheduling/events/watched_resources.h"
-#include "scheduling/report/inspection.h"
+#include "scheduling/framework/inspection.h"
+#include "scheduling/watched_resources.h"
 #include "simulation/input_report.h"
 
 namespace stowage::explain {

@@ -4,7 +4,7 @@
 
 #include "explain/bound_pods.h"
 #include "explain/object_text.h"
-#include "scheduling/preemption/preemption_state.h"
+#include "scheduling/algorithm/preemption/preemption_state.h"
 
 namespace stowage::explain {
 namespace {

@@ -13,7 +13,7 @@
 #include "base/mutex.h"
 #include "base/status.h"
 #include "hookserver/handover.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 #include "serving/https_server.h"
 
 namespace stowage::hookserver {

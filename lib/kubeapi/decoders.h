@@ -6,7 +6,6 @@
 #include "kubeapi/event.h"
 #include "kubeapi/json_reading.h"
 #include "kubeapi/lease.h"
-#include "kubeapi/member_pod.h"
 #include "kubeapi/meta.h"
 #include "kubeapi/node.h"
 #include "kubeapi/owned_service.h"
@@ -14,8 +13,9 @@
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
 #include "kubeapi/selectors.h"
-#include "kubeapi/stateful_group.h"
 #include "kubeapi/storage.h"
+#include "kubeapi/stowage/member_pod.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "kubeapi/workloads.h"
 
 namespace stowage::kubeapi {

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "kubeapi/meta.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::kubeapi {
 

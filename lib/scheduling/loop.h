@@ -13,7 +13,7 @@
 #include "base/bounded_queue.h"
 #include "base/clock.h"
 #include "base/metric_sink.h"
-#include "scheduling/events/event_times.h"
+#include "scheduling/event_times.h"
 #include "scheduling/scheduler.h"
 #include "scheduling/scheduler_input.h"
 

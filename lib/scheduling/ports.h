@@ -153,7 +153,7 @@ struct SelectNode {
 
 // A conditional write of a BindingPlugin: the API server refuses it if the object has changed since
 // the decision. To write another kind of object, add an alternative to `change`; the build then
-// asks for its request (cmd/scheduler/api_object_writer.cc) and its effect in simulations.
+// asks for its request (cmd/scheduler/api/api_object_writer.cc) and its effect in simulations.
 struct ObjectWrite {
   Symbol plugin;             // that gets the answer
   PodRef pod;                // that waits for it

@@ -1,7 +1,7 @@
 // SchedulerInput: everything that reaches the scheduling thread, in the order in which it happened:
 //
-//   ResourceChange  an object of the cluster changed        from informers events/event_handlers.h
-//   AccessChange    a resource can (or cannot) be read      from informers events/event_handlers.h
+//   ResourceChange  an object of the cluster changed        from informers cycle/event_handlers.h
+//   AccessChange    a resource can (or cannot) be read      from informers cycle/event_handlers.h
 //   Answer          what became of a request                from ports       ports.h
 //   CachesSynced    the first lists are complete            from informers
 //   Inspection      a question about the scheduler's state  from HTTP pages
@@ -15,9 +15,9 @@
 #include <variant>
 
 #include "kubeapi/pod.h"
-#include "scheduling/events/watched_resources.h"
 #include "scheduling/extenders/extender_port.h"
 #include "scheduling/ports.h"
+#include "scheduling/watched_resources.h"
 
 namespace stowage::scheduling {
 

@@ -13,7 +13,7 @@
 
 #include "base/symbols.h"
 #include "kubeapi/object_change.h"
-#include "scheduling/events/watched_resources.h"
+#include "scheduling/watched_resources.h"
 
 namespace stowage::simulation {
 

@@ -5,7 +5,7 @@
 
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/cache/node_info.h"
-#include "scheduling/cycle/unsupported.h"
+#include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
 
 namespace stowage::simulation {

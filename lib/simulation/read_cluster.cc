@@ -11,7 +11,7 @@
 #include "base/parse_number.h"
 #include "base/text.h"
 #include "kubeapi/decode.h"
-#include "scheduling/events/watched_resources.h"
+#include "scheduling/watched_resources.h"
 #include "simulation/missing_input.h"
 #include "simulation/read/input_files.h"
 #include "simulation/read/object_kinds.h"

@@ -19,7 +19,7 @@ inline constexpr std::string_view kStateKind = "SchedulerState";
 // theirs; pods that only they know are added, such as the waiting pods of other schedulers.
 Snapshot snapshotOf(scheduling::SchedulerState state, ClusterObjects watched);
 
-// One object on each line. Objects have only what scheduling reads (write/encode.h).
+// One object on each line. Objects have only what scheduling reads (kubeapi/encode.h).
 std::string snapshotJson(const Snapshot& snapshot);
 
 // Reads an object of kind SchedulerState into the members that come from a running scheduler.

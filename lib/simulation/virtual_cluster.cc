@@ -8,9 +8,9 @@
 
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
-#include "scheduling/cycle/unsupported.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
+#include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
 #include "simulation/pod_moves.h"
 #include "simulation/virtual_api.h"

@@ -19,8 +19,8 @@
 
 #include "base/clock.h"
 #include "kubeapi/scheduler_features.h"
+#include "scheduling/framework/inspection.h"
 #include "scheduling/framework/profile.h"
-#include "scheduling/report/inspection.h"
 #include "scheduling/report/scheduler_state.h"
 #include "simulation/cluster_objects.h"
 

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "kubeapi/decode.h"
+#include "kubeapi/encode.h"
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/volumes/volume_needs.h"
 #include "simulation/apply/unknown_fields.h"
-#include "simulation/write/encode.h"
 
 namespace stowage::simulation {
 namespace {
@@ -57,7 +57,7 @@ ManifestOptions manifestOptions(const Snapshot& snapshot) {
 std::size_t bytesOf(const kubeapi::Pod& pod) {
   constexpr std::size_t kOfValue = 64;
   std::string json;
-  JsonOut out(json);
+  kubeapi::JsonOut out(json);
   out.element([&] { encode(pod, out); });
   const auto values = static_cast<std::size_t>(std::ranges::count(json, ','));
   const auto claims =

@@ -11,11 +11,11 @@
 
 #include "base/clock.h"
 #include "kubeapi/controller_revision.h"
-#include "kubeapi/member_pod.h"
 #include "kubeapi/owned_service.h"
 #include "kubeapi/policy.h"
-#include "kubeapi/stateful_group.h"
 #include "kubeapi/storage.h"
+#include "kubeapi/stowage/member_pod.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

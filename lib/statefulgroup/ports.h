@@ -10,9 +10,9 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "base/symbols.h"
-#include "kubeapi/hooks.h"
-#include "kubeapi/member_pod.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/hooks.h"
+#include "kubeapi/stowage/member_pod.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

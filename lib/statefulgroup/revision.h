@@ -12,7 +12,7 @@
 
 #include "base/status.h"
 #include "kubeapi/controller_revision.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

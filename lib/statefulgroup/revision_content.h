@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/json_value.h"
 
 namespace stowage::statefulgroup {

@@ -13,7 +13,7 @@ ALLOWED = {
     "lib/k8sclient": {"base", "kubeapi"},
     "lib/tracing": {"base", "k8sclient"},
     "lib/placement": {"base"},
-    "lib/replay": {"base", "placement"},
+    "bench/replay": {"base", "placement"},
     "lib/config": {"base", "kubeapi"},
     "lib/scheduling": {"base", "kubeapi", "placement", "config"},
     "lib/simulation": {"base", "kubeapi", "placement", "config", "scheduling"},
@@ -31,6 +31,12 @@ ALLOWED = {
     "cmd/agent": {"base", "kubeapi", "k8sclient", "serving", "hookserver", "program", "cmd"},
     "cmd/operator": {"base", "kubeapi", "k8sclient", "controlloop", "statefulgroup", "serving", "program", "cmd"},
 }
+# The folders of lib/scheduling, from the bottom. Each may include those before it. Files at its top
+# level are "ports" if SCHEDULING_PORTS has them, else "scheduler".
+SCHEDULING_ORDER = ["ports", "volumes", "cache", "outcomes", "shapes", "extenders", "framework", "queue", "plugins", "algorithm",
+                    "metrics", "state", "report", "binding", "cycle", "scheduler"]
+SCHEDULING_PORTS = {"ports.h", "watched_resources.h", "hashing.h"}
+MOVED_HEADERS = pathlib.Path("packaging/moved_headers")
 # Headers of third-party libraries, and the folders that may include them.
 LIBRARIES = [
     (re.compile(r"^(cpprest|pplx)/"), ("lib/k8sclient/transport/",), "cpprestsdk"),
@@ -72,6 +78,23 @@ def folder_of(path):
     return "/".join(parts[:2])
 
 
+def layer_of(below_scheduling):
+    first, slash, _ = below_scheduling.partition("/")
+    return first if slash else "ports" if first in SCHEDULING_PORTS else "scheduler"
+
+
+def against_order(path, target):
+    """Why a file of lib/scheduling must not include target; None if it may."""
+    own = layer_of(str(path.relative_to("lib/scheduling")))
+    other = layer_of(target.removeprefix("scheduling/"))
+    for layer in (own, other):
+        if layer not in SCHEDULING_ORDER:
+            return f"folder {layer} has no place in SCHEDULING_ORDER of {__file__}"
+    if SCHEDULING_ORDER.index(other) > SCHEDULING_ORDER.index(own):
+        return f"{own} lies below {other}, and must not include {target} (see ARCHITECTURE.md)"
+    return None
+
+
 def check(path, known, problems):
     folder = folder_of(path)
     for number, line in enumerate(path.read_text().splitlines(), 1):
@@ -82,6 +105,10 @@ def check(path, known, problems):
             first = target.split("/")[0]
             if match.group(1) == '"' and first in known and first != path.parts[1] and first not in ALLOWED[folder]:
                 problems.append(f"{where}: {folder} must not include {target} (see ARCHITECTURE.md)")
+            if folder == "lib/scheduling" and first == "scheduling" and (why := against_order(path, target)):
+                problems.append(f"{where}: {why}")
+            if (MOVED_HEADERS / target).is_file():
+                problems.append(f"{where}: {target} has moved; {MOVED_HEADERS / target} names its path")
             for pattern, places, name in LIBRARIES:
                 if pattern.match(target) and not str(path).startswith(places):
                     problems.append(f"{where}: {name} belongs to {', '.join(places)}")
@@ -97,7 +124,7 @@ def main():
     problems = []
     skip = exceptions()
     known = {folder.split("/")[1] for folder in ALLOWED if folder.startswith("lib/")} | {"cmd"}
-    files = [p for root in ("lib", "cmd") for p in sorted(pathlib.Path(root).rglob("*")) if p.suffix in (".h", ".cc")]
+    files = [p for root in ("lib", "cmd", "bench/replay") for p in sorted(pathlib.Path(root).rglob("*")) if p.suffix in (".h", ".cc")]
     for path in files:
         if folder_of(path) not in ALLOWED:
             problems.append(f"{path}: folder {folder_of(path)} has no line in {__file__}")

@@ -7,7 +7,7 @@
 #include <iostream>
 #include <map>
 
-#include "cmd/scheduler/profiles.h"
+#include "cmd/scheduler/config/profiles.h"
 #include "conformance/apimachinery_oracle.h"
 #include "conformance/scheduler/comparison.h"
 #include "conformance/scheduler/gates.h"
@@ -15,8 +15,8 @@
 #include "conformance/scheduler/oracle_process.h"
 #include "conformance/scheduler/subject.h"
 #include "explain/explain.h"
-#include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/registry.h"
+#include "scheduling/watched_resources.h"
 #include "simulation/read_cluster.h"
 #include "simulation/scheduler_snapshot.h"
 #include "testing/controlplane/kubernetes_version.h"

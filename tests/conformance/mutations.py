@@ -17,7 +17,7 @@ import planted_bugs
 TEST = "stowage_scheduler_conformance_test"
 
 PLUGINS = "lib/scheduling/plugins/"
-PREEMPTION = "lib/scheduling/preemption/"
+PREEMPTION = "lib/scheduling/algorithm/preemption/"
 # name, file, text, what it becomes
 MUTATIONS = [
     ("fit-boundary: what fits exactly is rejected", "lib/placement/resource_fit.cc",
@@ -55,13 +55,13 @@ MUTATIONS = [
     ("balanced-allocation: the gain is not measured against the present",
      "lib/placement/balanced_allocation/balanced_allocation.cc",
      "even - evenness(without.first(count))", "even - 50"),
-    ("default-spreading: Services tell no siblings", "lib/scheduling/peers/workload_selectors.cc",
+    ("default-spreading: Services tell no siblings", "lib/scheduling/cache/peers/workload_selectors.cc",
      "for (const auto& [key, value] : *service->selector) merged.set(key, value);", ""),
     ("default-spreading-keys: nodes without a zone are not scored",
      PLUGINS + "pod_topology_spread/spread_constraints.h",
      "return !system_ || !pod.spec.spread.empty();", "return !system_ || pod.spec.spread.empty();"),
     ("default-spreading-owner: labels of Services win over those of the controller",
-     "lib/scheduling/peers/workload_selectors.cc",
+     "lib/scheduling/cache/peers/workload_selectors.cc",
      "labels.set(requirement.key, requirement.values.front());",
      "if (labels.find(requirement.key) == nullptr) labels.set(requirement.key, requirement.values.front());"),
     ("preemption: pods of the same priority may be evicted", PREEMPTION + "victim_search.cc",

@@ -13,7 +13,7 @@
 #include "cmd/etcd-agent/peer_status.h"
 #include "etcdagent/decisions.h"
 #include "fuzz/fuzz_target.h"
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 #include "serving/access_review.h"
 
 namespace stowage {

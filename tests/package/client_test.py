@@ -60,9 +60,21 @@ class Example(unittest.TestCase):
         self.configure(self.install())
         self.builds_and_watches("installed")
 
-    def test_another_minor_version_is_refused(self) -> None:
+    def ask_for_version(self, version: str) -> None:
         project = self.folder / "source/CMakeLists.txt"
-        project.write_text(project.read_text().replace("find_package(Stowage 0.", "find_package(Stowage 0.0."))
+        project.write_text(re.sub(r"find_package\(Stowage [\d.]+", f"find_package(Stowage {version}", project.read_text()))
+
+    def test_a_program_of_an_earlier_release_keeps_working(self) -> None:
+        here = pathlib.Path(__file__).parent
+        includes = "".join(f'#include "{header}"\n' for header in (here / "released_headers.txt").read_text().split())
+        (self.folder / "source/main.cc").write_text(includes + (here / "released_client.cc").read_text())
+        self.ask_for_version("0.0")
+        self.configure(self.install())
+        run("env", f"CCACHE_BASEDIR={self.folder}", "CCACHE_NOHASHDIR=1", "cmake", "--build", self.build)
+        self.assertEqual(run("env", "SSL_CERT_FILE=/own/ca.crt", self.build / "watch-pods").splitlines(), ["/own/ca.crt", "5 n leader 7 2"])
+
+    def test_a_later_version_is_refused(self) -> None:
+        self.ask_for_version("99.0")
         prefix = self.install()
         with self.assertRaisesRegex(AssertionError, r"compatible\s+with\s+requested\s+version"):
             self.configure(prefix)

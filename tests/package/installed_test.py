@@ -72,13 +72,12 @@ class Files(unittest.TestCase):
         files = {f"/{p.relative_to(STAGE)}" for p in STAGE.rglob("*") if p.is_file()}
         self.assertEqual({os.path.normpath(line) for line in (BUILD / "install_manifest.txt").read_text().splitlines()}, files)
 
-    def test_only_the_client_s_headers_are_installed_and_each_is_marked(self) -> None:
+    def test_only_the_client_s_headers_are_installed(self) -> None:
         include = PREFIX / "include/stowage"
         self.assertEqual({p.name for p in include.iterdir()}, {"base", "kubeapi", "k8sclient"})
-        for header in include.rglob("*.h"):
-            mark, _, text = header.read_text().partition("\n")
-            self.assertIn("EXPERIMENTAL", mark)
-            self.assertEqual(text, (ROOT / "lib" / header.relative_to(include)).read_text())
+        sources = [(ROOT / "lib", folder.name) for folder in include.iterdir()] + [(ROOT / "packaging/moved_headers", "")]
+        self.assertEqual({header.relative_to(include) for header in include.rglob("*.h")},
+                         {header.relative_to(root) for root, folder in sources for header in (root / folder).rglob("*.h")})
 
     def test_the_plugin_can_be_installed_alone(self) -> None:
         prefix = temporary_folder()

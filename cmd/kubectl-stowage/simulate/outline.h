@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cmd/kubectl-stowage/simulate/question.h"
-#include "cmd/kubectl-stowage/view/table.h"
+#include "cmd/kubectl-stowage/table.h"
 
 namespace stowage::kubectl {
 

@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "scheduling/cycle/unsupported.h"
+#include "scheduling/state/unsupported.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::kubectl {

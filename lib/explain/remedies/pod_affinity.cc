@@ -5,7 +5,7 @@
 
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
-#include "scheduling/peers/pod_terms.h"
+#include "scheduling/cache/peers/pod_terms.h"
 
 namespace stowage::explain {
 namespace {

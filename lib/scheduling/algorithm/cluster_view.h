@@ -6,10 +6,10 @@
 
 #include "base/clock.h"
 #include "base/rng.h"
+#include "scheduling/algorithm/preemption/preemption_state.h"
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/extenders/extender_port.h"
 #include "scheduling/outcomes/node_outcomes.h"
-#include "scheduling/preemption/preemption_state.h"
 #include "scheduling/queue/nominator.h"
 
 namespace stowage::scheduling {

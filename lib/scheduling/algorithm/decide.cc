@@ -7,9 +7,9 @@
 
 #include "scheduling/algorithm/extender_steps.h"
 #include "scheduling/algorithm/nominated_pods.h"
-#include "scheduling/cycle/unschedulable_plugins.h"
+#include "scheduling/algorithm/preemption/preemption.h"
+#include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/outcomes/pod_outcomes.h"
-#include "scheduling/preemption/preemption.h"
 
 namespace stowage::scheduling {
 namespace {

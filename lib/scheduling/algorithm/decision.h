@@ -12,10 +12,10 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "placement/cluster_state.h"
+#include "scheduling/algorithm/preemption/choose_candidate.h"
 #include "scheduling/extenders/extender_answers.h"
 #include "scheduling/framework/point_status.h"
 #include "scheduling/framework/registry.h"
-#include "scheduling/preemption/choose_candidate.h"
 
 namespace stowage::scheduling {
 

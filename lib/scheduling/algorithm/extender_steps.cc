@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
+#include "scheduling/algorithm/preemption/victim_order.h"
 #include "scheduling/extenders/extender_interest.h"
-#include "scheduling/preemption/victim_order.h"
 
 namespace stowage::scheduling {
 namespace {

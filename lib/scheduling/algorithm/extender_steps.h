@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "scheduling/algorithm/decide.h"
-#include "scheduling/extenders/extender_results.h"
+#include "scheduling/framework/extender_results.h"
 
 namespace stowage::scheduling {
 

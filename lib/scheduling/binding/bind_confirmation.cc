@@ -1,5 +1,5 @@
 // BindingCycle after the bind was sent; binding_cycle.h draws the states. bindFinished() receives
-// the outcome from cmd/scheduler/api_binder.cc:
+// the outcome from cmd/scheduler/api/api_binder.cc:
 //
 //   2xx                complete(): PostBind and the event Scheduled
 //   403, 422           fail(), and the pod's workload avoids the node
@@ -18,8 +18,8 @@
 
 #include "scheduling/binding/bind_answers.h"
 #include "scheduling/binding/binding_cycle.h"
-#include "scheduling/events/requeue.h"
 #include "scheduling/outcomes/pod_outcomes.h"
+#include "scheduling/state/requeue.h"
 
 namespace stowage::scheduling {
 namespace {

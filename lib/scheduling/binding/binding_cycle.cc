@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/log.h"
-#include "scheduling/cycle/nominations.h"
-#include "scheduling/events/requeue.h"
 #include "scheduling/extenders/extender_interest.h"
+#include "scheduling/state/nominations.h"
+#include "scheduling/state/requeue.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -35,11 +35,11 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "scheduling/cycle/context.h"
-#include "scheduling/cycle/failure_handler.h"
 #include "scheduling/framework/binding_plugin.h"
-#include "scheduling/report/attempt_record.h"
-#include "scheduling/report/status_reporter.h"
+#include "scheduling/state/attempt_record.h"
+#include "scheduling/state/context.h"
+#include "scheduling/state/failure_handler.h"
+#include "scheduling/state/status_reporter.h"
 
 namespace stowage::scheduling {
 

@@ -17,10 +17,10 @@
 #include "placement/cluster_state.h"
 #include "scheduling/cache/image_states.h"
 #include "scheduling/cache/node_info.h"
+#include "scheduling/cache/peers/peer_index.h"
+#include "scheduling/cache/peers/workload_selectors.h"
 #include "scheduling/cache/resource_table.h"
 #include "scheduling/cache/taint_classes.h"
-#include "scheduling/peers/peer_index.h"
-#include "scheduling/peers/workload_selectors.h"
 #include "scheduling/volumes/claim_users.h"
 #include "scheduling/volumes/storage_state.h"
 

@@ -5,8 +5,8 @@
 
 #include "base/check.h"
 #include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/peers/replica_labels.h"
 #include "scheduling/extenders/extender_interest.h"
-#include "scheduling/peers/replica_labels.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 
 namespace stowage::scheduling {

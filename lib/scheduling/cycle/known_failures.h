@@ -10,9 +10,9 @@
 
 #include "base/clock.h"
 #include "scheduling/algorithm/cluster_view.h"
-#include "scheduling/cycle/context.h"
 #include "scheduling/queue/pod_signature.h"
-#include "scheduling/report/status_reporter.h"
+#include "scheduling/state/context.h"
+#include "scheduling/state/status_reporter.h"
 
 namespace stowage::scheduling {
 

@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
-#include "scheduling/cycle/context.h"
-#include "scheduling/events/event_handlers.h"
+#include "scheduling/cycle/event_handlers.h"
+#include "scheduling/state/context.h"
 
 namespace stowage::scheduling {
 

@@ -4,9 +4,9 @@
 #include <utility>
 
 #include "base/log.h"
-#include "scheduling/cycle/unsupported.h"
-#include "scheduling/events/storage_events.h"
+#include "scheduling/cycle/storage_events.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
+#include "scheduling/state/unsupported.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -19,12 +19,12 @@
 #include "base/log_throttle.h"
 #include "scheduling/algorithm/decide.h"
 #include "scheduling/binding/binding_cycle.h"
-#include "scheduling/cycle/context.h"
-#include "scheduling/cycle/failure_handler.h"
+#include "scheduling/cycle/evictions.h"
+#include "scheduling/cycle/extender_queue.h"
 #include "scheduling/cycle/known_failures.h"
-#include "scheduling/extenders/extender_queue.h"
-#include "scheduling/preemption/evictions.h"
-#include "scheduling/report/status_reporter.h"
+#include "scheduling/state/context.h"
+#include "scheduling/state/failure_handler.h"
+#include "scheduling/state/status_reporter.h"
 
 namespace stowage::scheduling {
 

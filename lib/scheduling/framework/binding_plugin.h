@@ -20,11 +20,11 @@
 #include "base/metric_sink.h"
 #include "base/status.h"
 #include "scheduling/cache/cluster_cache.h"
-#include "scheduling/events/watched_resources.h"
 #include "scheduling/framework/cluster_event.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/ports.h"
 #include "scheduling/shapes/shape.h"
+#include "scheduling/watched_resources.h"
 
 namespace stowage::scheduling {
 

@@ -2,7 +2,7 @@
 
 #include <unordered_map>
 
-#include "scheduling/cycle/unschedulable_plugins.h"
+#include "scheduling/framework/unschedulable_plugins.h"
 
 namespace stowage::scheduling {
 namespace {

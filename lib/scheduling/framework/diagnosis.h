@@ -6,10 +6,10 @@
 #include <span>
 #include <vector>
 
-#include "scheduling/cycle/fit_error.h"
+#include "scheduling/framework/fit_error.h"
+#include "scheduling/framework/inspection.h"
 #include "scheduling/framework/node_search.h"
 #include "scheduling/framework/profile_plugins.h"
-#include "scheduling/report/inspection.h"
 
 namespace stowage::scheduling {
 

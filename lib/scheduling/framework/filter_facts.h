@@ -1,5 +1,5 @@
 // ReasonCode and FilterFacts: why filters reject a node, as values instead of message texts. Only
-// an inspection asks the filters for them (report/inspection.h), never a decision. Plain values.
+// an inspection asks the filters for them (framework/inspection.h), never a decision. Plain values.
 #pragma once
 
 #include <cstddef>

@@ -12,11 +12,11 @@
 #include "config/plugin_set.h"
 #include "placement/cluster_state.h"
 #include "placement/filter_result.h"
-#include "scheduling/cycle/attempt.h"
+#include "scheduling/framework/attempt.h"
 #include "scheduling/framework/cycle_timer.h"
+#include "scheduling/framework/inspection.h"
 #include "scheduling/framework/inter_pod_plugin.h"
 #include "scheduling/framework/registry.h"
-#include "scheduling/report/inspection.h"
 
 namespace stowage::scheduling {
 

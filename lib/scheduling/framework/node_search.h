@@ -15,10 +15,10 @@
 
 #include "placement/shape_cache.h"
 #include "scheduling/cache/cluster_cache.h"
-#include "scheduling/cycle/attempt.h"
-#include "scheduling/cycle/fit_error.h"
-#include "scheduling/cycle/node_filter_result.h"
+#include "scheduling/framework/attempt.h"
 #include "scheduling/framework/cycle_timer.h"
+#include "scheduling/framework/fit_error.h"
+#include "scheduling/framework/node_filter_result.h"
 #include "scheduling/framework/profile_plugins.h"
 #include "scheduling/shapes/shape_table.h"
 

@@ -3,7 +3,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "scheduling/peers/rule_entries.h"
+#include "scheduling/cache/peers/rule_entries.h"
 
 namespace stowage::scheduling {
 
@@ -38,14 +38,14 @@ void ProfileRunner::arrived(ShapeId id) {
 void ProfileRunner::setArrivals(const std::vector<kubeapi::PodPtr>& pods) {
   arrivals_.assign(pods);
   std::unordered_map<const kubeapi::Pod*, ShapeId> ids;
-  std::vector<const Shape*> shapes;
+  std::vector<const Shape*> arrived;
   for (const kubeapi::PodPtr& pod : arrivals_.list()) {
     const auto [known, is_new] = ids.try_emplace(pod.get(), kNoShape);
     if (is_new) known->second = acquireShape(*pod);
-    shapes.push_back(&shapes().at(known->second));
+    arrived.push_back(&shapes().at(known->second));
   }
-  if (plugins_.selection != nullptr) plugins_.selection->setArrivals(shapes);
-  for (const auto& score : plugins_.scores) score->setArrivals(shapes);
+  if (plugins_.selection != nullptr) plugins_.selection->setArrivals(arrived);
+  for (const auto& score : plugins_.scores) score->setArrivals(arrived);
   search_.forgetScores();
   for (const auto& [pod, id] : ids) shapes().release(id);
 }

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "scheduling/cache/cluster_cache.h"
-#include "scheduling/cycle/hint_observer.h"
 #include "scheduling/framework/diagnosis.h"
+#include "scheduling/framework/hint_observer.h"
 #include "scheduling/framework/node_search.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/framework/profile_plugins.h"

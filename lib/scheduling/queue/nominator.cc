@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "scheduling/peers/replica_labels.h"
+#include "scheduling/cache/peers/replica_labels.h"
 
 namespace stowage::scheduling {
 namespace {

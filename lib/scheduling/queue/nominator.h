@@ -40,7 +40,7 @@ class Nominator {
   // Rises with every nomination that begins, moves or ends.
   [[nodiscard]] std::uint64_t version() const { return version_; }
   // The required anti-affinity of a nominated pod may distinguish replicas by their own labels
-  // (peers/replica_labels.h).
+  // (cache/peers/replica_labels.h).
   [[nodiscard]] bool nameReplicas() const { return naming_replicas_ > 0; }
 
  private:

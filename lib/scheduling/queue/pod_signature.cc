@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "scheduling/cache/peers/pod_terms.h"
+#include "scheduling/cache/peers/replica_labels.h"
 #include "scheduling/hashing.h"
-#include "scheduling/peers/pod_terms.h"
-#include "scheduling/peers/replica_labels.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -4,9 +4,9 @@
 #include <bit>
 #include <utility>
 
-#include "scheduling/cycle/unschedulable_plugins.h"
-#include "scheduling/plugins/scheduling_gates/scheduling_gates.h"
+#include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/queue/pod_events.h"
+#include "scheduling/queue/scheduling_gates.h"
 
 namespace stowage::scheduling {
 namespace {

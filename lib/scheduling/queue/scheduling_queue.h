@@ -18,8 +18,8 @@
 
 #include "base/clock.h"
 #include "kubeapi/scheduler_features.h"
-#include "scheduling/plugins/priority_sort/priority_sort.h"
 #include "scheduling/queue/indexed_heap.h"
+#include "scheduling/queue/priority_sort.h"
 #include "scheduling/queue/queued_pod.h"
 
 namespace stowage::scheduling {

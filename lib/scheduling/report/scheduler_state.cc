@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <memory>
 
-#include "scheduling/cycle/context.h"
-#include "scheduling/cycle/nominations.h"
+#include "scheduling/state/context.h"
+#include "scheduling/state/nominations.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "scheduling/cycle/context.h"
-#include "scheduling/cycle/unschedulable_plugins.h"
+#include "scheduling/framework/unschedulable_plugins.h"
+#include "scheduling/state/context.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -18,8 +18,8 @@
 #include "placement/shape_cache.h"
 #include "scheduling/cache/resource_table.h"
 #include "scheduling/cache/used_ports.h"
-#include "scheduling/plugins/image_locality/pod_images.h"
-#include "scheduling/plugins/node_affinity/required_nodes.h"
+#include "scheduling/shapes/pod_images.h"
+#include "scheduling/shapes/required_nodes.h"
 #include "scheduling/volumes/volume_needs.h"
 
 namespace stowage::scheduling {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "scheduling/plugins/node_affinity/required_nodes.h"
+#include "scheduling/shapes/required_nodes.h"
 
 namespace stowage::simulation {
 namespace {

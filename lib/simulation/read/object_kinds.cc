@@ -5,7 +5,7 @@
 
 #include "base/text.h"
 #include "kubeapi/json_scan.h"
-#include "scheduling/events/watched_resources.h"
+#include "scheduling/watched_resources.h"
 #include "simulation/admission_objects.h"
 
 namespace stowage::simulation {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/names.h"
 
 namespace stowage::statefulgroup {

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "kubeapi/member_pod.h"
+#include "kubeapi/stowage/member_pod.h"
 #include "statefulgroup/plan/operation.h"
 
 namespace stowage::statefulgroup {

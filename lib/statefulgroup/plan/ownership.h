@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

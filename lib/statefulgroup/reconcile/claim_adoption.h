@@ -5,8 +5,8 @@
 
 #include <optional>
 
-#include "kubeapi/member_pod.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/member_pod.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/reconcile/group_writes.h"
 

@@ -9,8 +9,8 @@
 #include <string_view>
 
 #include "base/status.h"
-#include "kubeapi/stateful_group.h"
 #include "kubeapi/storage.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/reconcile/group_writes.h"
 
 namespace stowage::statefulgroup {

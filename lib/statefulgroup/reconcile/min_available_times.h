@@ -13,7 +13,7 @@
 
 #include "base/clock.h"
 #include "base/mutex.h"
-#include "kubeapi/stateful_group_status.h"
+#include "kubeapi/stowage/stateful_group_status.h"
 #include "statefulgroup/plan/group_plan.h"
 
 namespace stowage::statefulgroup {

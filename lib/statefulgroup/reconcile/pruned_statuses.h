@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/mutex.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::statefulgroup {
 

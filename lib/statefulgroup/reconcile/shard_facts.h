@@ -1,7 +1,7 @@
 // What a call tells an agent about the shard of the member that it concerns. Pure.
 #pragma once
 
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 #include "statefulgroup/plan/shard_view.h"
 
 namespace stowage::statefulgroup {

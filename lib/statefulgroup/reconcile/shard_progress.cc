@@ -1,6 +1,6 @@
 #include "statefulgroup/reconcile/shard_progress.h"
 
-#include "kubeapi/member_pod.h"
+#include "kubeapi/stowage/member_pod.h"
 
 namespace stowage::statefulgroup {
 

@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/render/rendered_object.h"
 

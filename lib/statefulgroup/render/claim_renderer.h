@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/render/rendered_object.h"
 

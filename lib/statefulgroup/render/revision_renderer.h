@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/ports.h"
 #include "statefulgroup/render/rendered_object.h"
 #include "statefulgroup/revision.h"

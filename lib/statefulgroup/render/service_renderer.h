@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/render/rendered_object.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/plan/group_plan.h"
 
 namespace stowage::statefulgroup {

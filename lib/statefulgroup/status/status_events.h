@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/ports.h"
 
 namespace stowage::statefulgroup {

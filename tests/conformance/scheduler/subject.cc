@@ -7,12 +7,12 @@
 #include <vector>
 
 #include "base/metric_sink.h"
-#include "cmd/scheduler/profiles.h"
+#include "cmd/scheduler/config/profiles.h"
 #include "conformance/scheduler/dice.h"
 #include "conformance/scheduler/gates.h"
 #include "kubeapi/decode.h"
+#include "scheduling/framework/inspection.h"
 #include "scheduling/framework/registry.h"
-#include "scheduling/report/inspection.h"
 #include "scheduling/scheduler.h"
 #include "testing/scheduling/fake_ports.h"
 

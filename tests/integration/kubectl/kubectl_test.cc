@@ -3,8 +3,8 @@
 
 #include <csignal>
 
-#include "cmd/kubectl-stowage/group_reader.h"
-#include "cmd/kubectl-stowage/view/rollback.h"
+#include "cmd/kubectl-stowage/group/group_reader.h"
+#include "cmd/kubectl-stowage/group/rollback.h"
 #include "integration/operator/operator_world.h"
 #include "testing/paths/checkout.h"
 

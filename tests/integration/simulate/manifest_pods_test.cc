@@ -14,8 +14,8 @@
 
 #include "base/rng.h"
 #include "kubeapi/decode.h"
+#include "kubeapi/encode.h"
 #include "simulation/manifest.h"
-#include "simulation/write/encode.h"
 #include "testing/controlplane/control_plane.h"
 
 namespace stowage::simulation {
@@ -178,7 +178,7 @@ std::string comparable(kubeapi::Pod pod) {
   pod.status = {};
   std::ranges::sort(pod.spec.tolerations, {}, [](const auto& each) { return each.key.view(); });
   std::string json;
-  JsonOut out(json);
+  kubeapi::JsonOut out(json);
   out.element([&] { encode(pod, out); });
   for (const auto& [hash, name] : hashes) {
     for (auto at = json.find(hash); at != std::string::npos; at = json.find(hash))

@@ -4,7 +4,7 @@
 
 #include "integration/statefulgroup/group_api.h"
 #include "kubeapi/decode.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 
 namespace stowage::testing {
 namespace {

@@ -5,8 +5,8 @@
 #include <chrono>
 
 #include "kubeapi/controller_revision.h"
-#include "kubeapi/member_pod.h"
 #include "kubeapi/owned_service.h"
+#include "kubeapi/stowage/member_pod.h"
 #include "testing/builders/print.h"
 #include "unit/kubeapi/decoded.h"
 

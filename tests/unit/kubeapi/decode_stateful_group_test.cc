@@ -1,7 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "unit/kubeapi/decoded.h"
 
 namespace stowage::kubeapi {

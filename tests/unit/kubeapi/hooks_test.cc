@@ -1,4 +1,4 @@
-#include "kubeapi/hooks.h"
+#include "kubeapi/stowage/hooks.h"
 
 #include <gmock/gmock.h>
 

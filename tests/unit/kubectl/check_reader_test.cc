@@ -1,5 +1,5 @@
 // What `kubectl stowage check` asks of the API server.
-#include "cmd/kubectl-stowage/check_reader.h"
+#include "cmd/kubectl-stowage/check/check_reader.h"
 
 #include <gmock/gmock.h>
 

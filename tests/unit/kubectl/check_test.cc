@@ -1,5 +1,5 @@
 // What `kubectl stowage check` finds, and what it advises.
-#include "cmd/kubectl-stowage/view/check.h"
+#include "cmd/kubectl-stowage/check/check.h"
 
 #include <gmock/gmock.h>
 

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "cmd/kubectl-stowage/commands.h"
-#include "cmd/kubectl-stowage/view/explanation_text.h"
+#include "cmd/kubectl-stowage/explain/explanation_text.h"
 
 namespace stowage::kubectl {
 namespace {

@@ -1,4 +1,4 @@
-#include "cmd/kubectl-stowage/options.h"
+#include "cmd/kubectl-stowage/group/options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cmd/kubectl-stowage/commands.h"
-#include "cmd/kubectl-stowage/group_command.h"
-#include "cmd/kubectl-stowage/ready_command.h"
+#include "cmd/kubectl-stowage/group/group_command.h"
+#include "cmd/kubectl-stowage/ready/ready_command.h"
 
 namespace stowage::kubectl {
 namespace {

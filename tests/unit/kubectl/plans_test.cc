@@ -1,6 +1,6 @@
 // What rollback would write, and whether a member may be replaced.
-#include "cmd/kubectl-stowage/view/replacement.h"
-#include "cmd/kubectl-stowage/view/rollback.h"
+#include "cmd/kubectl-stowage/group/replacement.h"
+#include "cmd/kubectl-stowage/group/rollback.h"
 #include "kubeapi/decode.h"
 #include "statefulgroup/revision.h"
 #include "unit/kubectl/kubectl_harness.h"

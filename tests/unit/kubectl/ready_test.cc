@@ -1,4 +1,4 @@
-#include "cmd/kubectl-stowage/ready.h"
+#include "cmd/kubectl-stowage/ready/ready.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What is asked of the API server, and what is said of its answers.
-#include "cmd/kubectl-stowage/verbs.h"
+#include "cmd/kubectl-stowage/group/verbs.h"
 
 #include "cmd/kubectl-stowage/session.h"
 #include "testing/api/scripted_api_client.h"

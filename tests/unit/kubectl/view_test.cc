@@ -1,8 +1,8 @@
 // What people are shown: tables, status, history.
-#include "cmd/kubectl-stowage/view/history.h"
-#include "cmd/kubectl-stowage/view/report.h"
-#include "cmd/kubectl-stowage/view/revision_diff.h"
-#include "cmd/kubectl-stowage/view/table.h"
+#include "cmd/kubectl-stowage/group/history.h"
+#include "cmd/kubectl-stowage/group/report.h"
+#include "cmd/kubectl-stowage/group/revision_diff.h"
+#include "cmd/kubectl-stowage/table.h"
 #include "unit/kubectl/kubectl_harness.h"
 
 namespace stowage::kubectl {

@@ -1,12 +1,12 @@
 // What is asked of agents, and what is made of their answers.
-#include "cmd/operator/agent_client.h"
+#include "cmd/operator/hooks/agent_client.h"
 
 #include <gmock/gmock.h>
 
 #include <string>
 #include <vector>
 
-#include "cmd/operator/role_prober.h"
+#include "cmd/operator/hooks/role_prober.h"
 #include "serving/metrics_registry.h"
 #include "testing/api/scripted_api_client.h"
 #include "testing/api/stepping_clock.h"

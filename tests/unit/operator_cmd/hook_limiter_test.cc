@@ -1,5 +1,5 @@
 // Agents that hang hold up each other, and nobody else.
-#include "cmd/operator/hook_limiter.h"
+#include "cmd/operator/hooks/hook_limiter.h"
 
 #include <gmock/gmock.h>
 

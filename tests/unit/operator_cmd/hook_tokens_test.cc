@@ -1,5 +1,5 @@
 // Tokens for agents: whose, for whom, how long.
-#include "cmd/operator/hook_tokens.h"
+#include "cmd/operator/hooks/hook_tokens.h"
 
 #include <gmock/gmock.h>
 

@@ -7,12 +7,12 @@
 #include <nlohmann/json.hpp>
 
 #include "base/bounded_queue.h"
-#include "cmd/scheduler/api_binder.h"
-#include "cmd/scheduler/api_event_sink.h"
-#include "cmd/scheduler/api_evictor.h"
-#include "cmd/scheduler/api_object_writer.h"
-#include "cmd/scheduler/api_pod_reader.h"
-#include "cmd/scheduler/api_status_writer.h"
+#include "cmd/scheduler/api/api_binder.h"
+#include "cmd/scheduler/api/api_event_sink.h"
+#include "cmd/scheduler/api/api_evictor.h"
+#include "cmd/scheduler/api/api_object_writer.h"
+#include "cmd/scheduler/api/api_pod_reader.h"
+#include "cmd/scheduler/api/api_status_writer.h"
 #include "testing/api/scripted_api_client.h"
 
 namespace stowage::scheduler_cmd {

@@ -1,5 +1,5 @@
 // The file of --config while the scheduler runs: what is taken over, what is refused, what is told.
-#include "cmd/scheduler/config_reload.h"
+#include "cmd/scheduler/config/config_reload.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

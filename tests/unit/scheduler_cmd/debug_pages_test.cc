@@ -1,6 +1,6 @@
 // /debug/queue and /debug/cache: what may be asked, what is answered, and that nobody waits for a
 // scheduling thread that does not come round.
-#include "cmd/scheduler/debug_pages.h"
+#include "cmd/scheduler/pages/debug_pages.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

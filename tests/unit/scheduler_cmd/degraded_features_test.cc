@@ -1,12 +1,12 @@
 // A refused resource is reported in three places, once each, until the API server allows it again.
-#include "cmd/scheduler/degraded_features.h"
+#include "cmd/scheduler/watch/degraded_features.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
-#include "scheduling/events/watched_resources.h"
+#include "scheduling/watched_resources.h"
 #include "testing/scheduling/recording_metric_sink.h"
 #include "unit/scheduler_cmd/recorded_self_events.h"
 

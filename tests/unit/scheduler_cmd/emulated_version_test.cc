@@ -1,5 +1,5 @@
 // Which version of kube-scheduler the scheduler emulates, and what it tells about that.
-#include "cmd/scheduler/emulated_version.h"
+#include "cmd/scheduler/config/emulated_version.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // The connection to one extender: who is trusted, what is kept open, what is counted.
-#include "cmd/scheduler/extender_client.h"
+#include "cmd/scheduler/extenders/extender_client.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/bounded_queue.h"
-#include "cmd/scheduler/extender_binder.h"
-#include "cmd/scheduler/http_extenders.h"
+#include "cmd/scheduler/extenders/extender_binder.h"
+#include "cmd/scheduler/extenders/http_extenders.h"
 #include "testing/api/function_call.h"
 #include "testing/api/scripted_api_client.h"
 #include "testing/builders/pod_builder.h"

@@ -1,5 +1,5 @@
 // A failed pod leaves the cache at once, and whoever listens learns how it ended.
-#include "cmd/scheduler/failed_pods.h"
+#include "cmd/scheduler/watch/failed_pods.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

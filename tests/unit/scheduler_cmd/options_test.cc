@@ -1,4 +1,4 @@
-#include "cmd/scheduler/options.h"
+#include "cmd/scheduler/config/options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

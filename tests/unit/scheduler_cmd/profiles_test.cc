@@ -1,5 +1,5 @@
 // Every arg of the configuration reaches the profile that decides.
-#include "cmd/scheduler/profiles.h"
+#include "cmd/scheduler/config/profiles.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

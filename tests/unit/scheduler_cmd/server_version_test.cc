@@ -1,5 +1,5 @@
 // What /version says, and when the scheduler follows API servers to another version.
-#include "cmd/scheduler/server_version.h"
+#include "cmd/scheduler/config/server_version.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

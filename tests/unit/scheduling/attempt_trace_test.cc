@@ -1,4 +1,4 @@
-#include "scheduling/report/attempt_trace.h"
+#include "scheduling/metrics/attempt_trace.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -5,7 +5,7 @@
 
 #include <set>
 
-#include "scheduling/peers/workload_selectors.h"
+#include "scheduling/cache/peers/workload_selectors.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "testing/scheduling/scheduler_harness.h"
 

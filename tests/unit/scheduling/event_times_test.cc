@@ -1,5 +1,5 @@
 // The label of every input, and that one in ten is measured.
-#include "scheduling/events/event_times.h"
+#include "scheduling/event_times.h"
 
 #include <gtest/gtest.h>
 

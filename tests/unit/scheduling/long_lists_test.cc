@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "base/rng.h"
-#include "scheduling/peers/peer_index.h"
-#include "scheduling/peers/rule_entries.h"
+#include "scheduling/cache/peers/peer_index.h"
+#include "scheduling/cache/peers/rule_entries.h"
 #include "testing/scheduling/scheduler_harness.h"
 
 namespace stowage::testing {

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "scheduling/cycle/fit_error.h"
+#include "scheduling/framework/fit_error.h"
 #include "testing/scheduling/scheduler_harness.h"
 
 namespace stowage::testing {

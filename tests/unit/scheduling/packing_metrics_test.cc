@@ -1,4 +1,4 @@
-#include "scheduling/packing_metrics.h"
+#include "scheduling/metrics/packing_metrics.h"
 
 #include <gtest/gtest.h>
 

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "kubeapi/decode.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "testing/paths/checkout.h"
 
 namespace stowage::kubeapi {

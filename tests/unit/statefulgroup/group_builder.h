@@ -7,7 +7,7 @@
 #include <string>
 
 #include "kubeapi/decode.h"
-#include "kubeapi/stateful_group.h"
+#include "kubeapi/stowage/stateful_group.h"
 #include "statefulgroup/revision.h"
 
 namespace stowage::statefulgroup {

@@ -1,6 +1,6 @@
 # The API of StatefulGroup: the one source of its fields, bounds, defaults and rules. What installs
 # it takes this file. tests/unit/statefulgroup/crd_test.cc compares the typed values
-# (kubeapi/stateful_group.h) with it field by field; tests/integration/statefulgroup tries its rules
+# (kubeapi/stowage/stateful_group.h) with it field by field; tests/integration/statefulgroup tries its rules
 # one by one on a real kube-apiserver.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition

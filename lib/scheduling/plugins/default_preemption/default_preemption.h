@@ -1,5 +1,5 @@
 // DefaultPreemption: its arguments, and what they mean for the pods of a profile. The work is done
-// in lib/scheduling/preemption. Value types.
+// in lib/scheduling/algorithm/preemption. Value types.
 #pragma once
 
 #include <cstdint>

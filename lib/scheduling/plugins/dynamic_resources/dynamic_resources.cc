@@ -1,4 +1,4 @@
-// DynamicResources: not built. Pods that need it are refused (cycle/unsupported.h). Its arguments
+// DynamicResources: not built. Pods that need it are refused (state/unsupported.h). Its arguments
 // are validated as kube-scheduler does, so that a profile moves over.
 #include "scheduling/framework/registry.h"
 

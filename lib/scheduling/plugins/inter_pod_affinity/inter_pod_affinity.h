@@ -9,8 +9,8 @@
 
 #include "config/object_reader.h"
 #include "config/yaml_writer.h"
+#include "scheduling/cache/peers/peer_index.h"
 #include "scheduling/framework/inter_pod_plugin.h"
-#include "scheduling/peers/peer_index.h"
 
 namespace stowage::scheduling {
 

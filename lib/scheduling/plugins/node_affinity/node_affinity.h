@@ -7,7 +7,7 @@
 
 #include "scheduling/framework/plugin.h"
 #include "scheduling/plugins/node_affinity/node_affinity_args.h"
-#include "scheduling/plugins/node_affinity/required_nodes.h"
+#include "scheduling/shapes/required_nodes.h"
 
 namespace stowage::scheduling {
 

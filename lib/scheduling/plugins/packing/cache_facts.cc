@@ -7,7 +7,7 @@
 
 #include "placement/selection/text_hash.h"
 #include "scheduling/hashing.h"
-#include "scheduling/plugins/node_affinity/required_nodes.h"
+#include "scheduling/shapes/required_nodes.h"
 
 namespace stowage::scheduling {
 namespace {

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "scheduling/cache/peers/peer_index.h"
 #include "scheduling/framework/inter_pod_plugin.h"
-#include "scheduling/peers/peer_index.h"
 #include "scheduling/plugins/pod_topology_spread/spread_constraints.h"
 
 namespace stowage::scheduling {

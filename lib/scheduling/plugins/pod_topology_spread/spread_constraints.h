@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "kubeapi/pod.h"
-#include "scheduling/peers/node_topology.h"
-#include "scheduling/peers/pod_terms.h"
-#include "scheduling/peers/workload_selectors.h"
+#include "scheduling/cache/peers/node_topology.h"
+#include "scheduling/cache/peers/pod_terms.h"
+#include "scheduling/cache/peers/workload_selectors.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/shapes/shape.h"
 

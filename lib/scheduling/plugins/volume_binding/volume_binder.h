@@ -5,7 +5,7 @@
 //                    decisions see these volumes as taken.
 //   preBind()        patches spec.claimRef of the volume, or the claim's annotation
 //                    volume.kubernetes.io/selected-node; one write at a time
-//                    (cmd/scheduler/api_object_writer.cc).
+//                    (cmd/scheduler/api/api_object_writer.cc).
 //   checkProgress()  waits until the watch shows all claims bound, for bindTimeoutSeconds at most.
 //                    BindingCycle::finished() then sends the Binding.
 //

@@ -1,6 +1,6 @@
 // The choice among nodes. Cases of kube-scheduler's default_preemption_test.go
 // (TestSelectBestCandidate), v1.36.3, expressed anew.
-#include "scheduling/preemption/choose_candidate.h"
+#include "scheduling/algorithm/preemption/choose_candidate.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "scheduling/preemption/preemption_loops.h"
+#include "scheduling/algorithm/preemption/preemption_loops.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "scheduling/preemption/refused_evictions.h"
+#include "scheduling/algorithm/preemption/refused_evictions.h"
 
 #include <gtest/gtest.h>
 

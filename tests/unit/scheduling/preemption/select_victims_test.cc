@@ -1,7 +1,7 @@
 // Victims on one node. The cases are those of kube-scheduler's
 // plugins/defaultpreemption/default_preemption_test.go (TestDryRunPreemption), v1.36.3, expressed
 // anew, and properties over random nodes.
-#include "scheduling/preemption/select_victims.h"
+#include "scheduling/algorithm/preemption/select_victims.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

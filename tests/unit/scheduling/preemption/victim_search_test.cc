@@ -1,6 +1,6 @@
 // The dry run on the real cache, over random clusters: it leaves no trace, never names a pod of the
 // same or a higher priority, and names nobody in vain.
-#include "scheduling/preemption/victim_search.h"
+#include "scheduling/algorithm/preemption/victim_search.h"
 
 #include <gtest/gtest.h>
 

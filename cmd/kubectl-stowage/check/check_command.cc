@@ -1,0 +1,50 @@
+#include "cmd/kubectl-stowage/check/check_command.h"
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "cmd/kubectl-stowage/check/check_reader.h"
+#include "cmd/kubectl-stowage/commands.h"
+
+namespace stowage::kubectl {
+
+CommandText CheckCommand::text() const {
+  return {"check", "find what is wrong with the schedulers of a cluster",
+          "  kubectl stowage check                       # the cluster of the current context\n"
+          "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
+          "Each finding is good, note or wrong, with what to do next. The cluster is only read.\n"
+          "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
+          "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
+          "overfull.\n"
+          "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
+}
+
+void CheckCommand::addFlags(CLI::App& app) {
+  input_.addFlags(app);
+  app.add_option_function<std::string>(
+         "-o,--output", [this](const std::string& form) { json_ = form == "json"; },
+         "output format: json")
+      ->check(CLI::IsMember({"json"}));
+}
+
+int CheckCommand::run(Session& session) {
+  const auto snapshot = input_.load(session);
+  if (!snapshot) return Session::complain(snapshot.error().message(), 2);
+  std::vector<CheckFinding> findings;
+  if (input_.fromFiles()) {
+    findings = checkObjects(*snapshot);
+  } else {
+    const auto api = session.connect();
+    if (!api) return Session::complain(api.error().message(), 2);
+    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), *snapshot);
+  }
+  for (const simulation::MissingInput& each : snapshot->input.missing) {
+    if (!each.only_for_placing)
+      findings.push_back({Severity::kNote, "not-checked", each.message, each.command});
+  }
+  const int printed =
+      Session::print(json_ ? checkJson(findings) : checkText(findings, Session::showsColours()));
+  return printed != 0 ? 2 : anyWrong(findings) ? 1 : 0;
+}
+
+std::unique_ptr<Command> checkCommand() { return std::make_unique<CheckCommand>(); }
+
+}  // namespace stowage::kubectl

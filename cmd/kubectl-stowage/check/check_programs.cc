@@ -1,0 +1,136 @@
+// The programs of Stowage: versions, leaders, permissions, and the definition of StatefulGroups.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/one_line.h"
+#include "cmd/kubectl-stowage/check/check.h"
+#include "cmd/kubectl-stowage/table.h"
+#include "explain/object_text.h"
+#include "kubeapi/scheduler_features.h"
+
+namespace stowage::kubectl {
+
+namespace {
+
+std::string placeOf(const InstalledProgram& program) {
+  return fmt::format("{}/{}", program.ns, program.name);
+}
+
+void checkServer(const CheckInput& input, std::vector<CheckFinding>& out) {
+  constexpr int kOldest = 34;  // that the chart installs on
+  if (input.server_minor == 0) return;
+  const std::string server = fmt::format("Kubernetes 1.{}", input.server_minor);
+  if (input.server_minor < kOldest) {
+    out.push_back({Severity::kWrong, "version", server + " is too old for Stowage",
+                   fmt::format("upgrade to 1.{} or newer", kOldest)});
+  } else if (input.server_minor > kubeapi::kNewestSchedulerMinor) {
+    out.push_back(
+        {Severity::kNote, "version",
+         fmt::format("{} is newer than this version of Stowage, which decides as 1.{} does", server,
+                     kubeapi::kNewestSchedulerMinor),
+         "look for a newer release of Stowage"});
+  } else {
+    out.push_back({Severity::kGood, "version", server, ""});
+  }
+}
+
+void checkVersion(const CheckInput& input, const InstalledProgram& program,
+                  std::vector<CheckFinding>& out) {
+  if (program.version.empty() || program.version == input.own_version) return;
+  out.push_back({Severity::kNote, "version",
+                 fmt::format("{} has version {}, this plugin has {}", placeOf(program),
+                             program.version, input.own_version),
+                 "use the same version of both"});
+}
+
+void checkLeader(const CheckInput& input, const InstalledProgram& program,
+                 std::vector<CheckFinding>& out) {
+  const std::string name = placeOf(program);
+  const std::string look =
+      fmt::format("kubectl get pods -n {} and kubectl logs -n {} deployment/{}", program.ns,
+                  program.ns, program.name);
+  if (program.ready == 0) {
+    out.push_back(
+        {Severity::kWrong, "leader",
+         fmt::format("none of the {} of {} is ready", explain::counted(program.pods, "pod"), name),
+         look});
+    return;
+  }
+  if (program.lease_unread) return;
+  const kubeapi::Lease* lease = program.lease.get();
+  if (lease == nullptr || lease->holder.empty() || !lease->renew_time) {
+    out.push_back(
+        {Severity::kWrong, "leader", name + " has no leader: nobody holds its Lease", look});
+    return;
+  }
+  const base::Duration age = input.now - *lease->renew_time;
+  if (age > std::chrono::seconds(lease->duration_seconds)) {
+    out.push_back({Severity::kWrong, "leader",
+                   fmt::format("{} has no leader: {} renewed the Lease last {} ago", name,
+                               lease->holder, roughly(age)),
+                   look});
+    return;
+  }
+  out.push_back({Severity::kGood, "leader",
+                 fmt::format("{}: {} leads, {} of {} ready", name, lease->holder, program.ready,
+                             explain::counted(program.pods, "pod")),
+                 ""});
+}
+
+void checkPermissions(const ProgramPermissions& program, std::vector<CheckFinding>& out) {
+  std::size_t refused = 0;
+  for (const Permission& permission : program.permissions) {
+    if (permission.allowed) continue;
+    ++refused;
+    const bool optional = !permission.purpose.empty();
+    out.push_back({optional ? Severity::kNote : Severity::kWrong, "permissions",
+                   fmt::format("{} may not {}{}", program.program, permission.text,
+                               optional ? ", needed for " + permission.purpose : ""),
+                   permission.value.empty() ? "apply the roles of the chart again"
+                                            : "if you need it, set " + permission.value});
+  }
+  if (refused == 0)
+    out.push_back(
+        {Severity::kGood, "permissions",
+         fmt::format("{} has all {} permissions", program.program, program.permissions.size()),
+         ""});
+}
+
+void checkDefinition(const CheckInput& input, std::vector<CheckFinding>& out) {
+  const bool has_operator =
+      std::any_of(input.programs.begin(), input.programs.end(),
+                  [](const InstalledProgram& program) { return program.component == "operator"; });
+  if (!input.definition || (!has_operator && !input.definition->exists)) return;
+  const DefinitionState& definition = *input.definition;
+  const std::string apply = "apply statefulgroups.stowage.dev.yaml of the operator's version";
+  if (!definition.exists) {
+    out.push_back({Severity::kWrong, "definition",
+                   "the operator runs, but the cluster does not know StatefulGroups", apply});
+  } else if (!definition.established || !definition.serves_version) {
+    out.push_back({Severity::kWrong, "definition",
+                   definition.established
+                       ? "the definition of StatefulGroups does not serve v1alpha1"
+                       : "the definition of StatefulGroups is not established",
+                   apply});
+  } else {
+    out.push_back({Severity::kGood, "definition", "StatefulGroups are defined", ""});
+  }
+}
+
+}  // namespace
+
+void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
+  checkServer(input, out);
+  if (input.programs.empty() && !input.programs_unread)
+    out.push_back({Severity::kNote, "leader", "no program of Stowage is installed by its chart",
+                   "docs/install.md shows how to install it"});
+  for (const InstalledProgram& program : input.programs) {
+    checkLeader(input, program, out);
+    checkVersion(input, program, out);
+  }
+  for (const ProgramPermissions& program : input.permissions) checkPermissions(program, out);
+  checkDefinition(input, out);
+}
+
+}  // namespace stowage::kubectl

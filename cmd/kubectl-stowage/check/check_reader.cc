@@ -1,0 +1,219 @@
+#include "cmd/kubectl-stowage/check/check_reader.h"
+
+#include <fmt/format.h>
+
+#include <charconv>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "base/version.h"
+#include "kubeapi/decode.h"
+
+namespace stowage::kubectl {
+
+namespace {
+
+using Json = nlohmann::json;
+using k8sclient::resourcePath;
+using k8sclient::ResourceType;
+
+// What the chart's role of the scheduler grants (charts/stowage/templates/_rules.tpl).
+struct Need {
+  const char* verb;
+  const char* group;
+  const char* resource;  // with its subresource
+  const char* purpose;   // "": nothing works without it
+  const char* value;
+};
+constexpr const char* kPreemption = "scheduler.rbac.preemption=true";
+constexpr const char* kVolumes = "scheduler.rbac.volumes=true";
+constexpr const char* kForVolumes = "pods with persistent volumes";
+constexpr Need kNeeds[] = {
+    {"list", "", "pods", "", ""},
+    {"watch", "", "pods", "", ""},
+    {"get", "", "pods", "", ""},
+    {"list", "", "nodes", "", ""},
+    {"watch", "", "nodes", "", ""},
+    {"list", "", "namespaces", "", ""},
+    {"watch", "", "namespaces", "", ""},
+    {"create", "", "pods/binding", "", ""},
+    {"patch", "", "pods/status", "", ""},
+    {"create", "events.k8s.io", "events", "", ""},
+    {"delete", "", "pods", "preemption", kPreemption},
+    {"list", "policy", "poddisruptionbudgets", "preemption", kPreemption},
+    {"list", "", "persistentvolumeclaims", kForVolumes, kVolumes},
+    {"patch", "", "persistentvolumeclaims", kForVolumes, kVolumes},
+    {"list", "", "persistentvolumes", kForVolumes, kVolumes},
+    {"patch", "", "persistentvolumes", kForVolumes, kVolumes},
+    {"list", "storage.k8s.io", "storageclasses", kForVolumes, kVolumes},
+    {"list", "storage.k8s.io", "csinodes", kForVolumes, kVolumes},
+    {"list", "storage.k8s.io", "csidrivers", kForVolumes, kVolumes},
+    {"list", "storage.k8s.io", "csistoragecapacities", kForVolumes, kVolumes},
+    {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes}};
+
+// Null when the answer is not what the API server sends.
+Json parsed(const std::string& text) { return Json::parse(text, nullptr, false); }
+
+std::string textAt(const Json& object, const char* pointer) {
+  const Json::json_pointer at(pointer);
+  return object.is_object() && object.contains(at) && object[at].is_string()
+             ? object[at].get<std::string>()
+             : std::string();
+}
+
+std::size_t numberAt(const Json& object, const char* pointer) {
+  const Json::json_pointer at(pointer);
+  return object.is_object() && object.contains(at) && object[at].is_number_unsigned()
+             ? object[at].get<std::size_t>()
+             : 0;
+}
+
+k8sclient::CallOptions withQuery(k8sclient::Query query = {}) {
+  k8sclient::CallOptions options;
+  options.timeout = std::chrono::seconds(30);
+  options.query = std::move(query);
+  return options;
+}
+
+std::string reviewOf(const InstalledProgram& program, const Need& need) {
+  const std::string_view resource = need.resource;
+  const std::size_t slash = resource.find('/');
+  Json attributes = {
+      {"verb", need.verb}, {"group", need.group}, {"resource", resource.substr(0, slash)}};
+  if (slash != std::string_view::npos) attributes["subresource"] = resource.substr(slash + 1);
+  return Json{{"apiVersion", "authorization.k8s.io/v1"},
+              {"kind", "SubjectAccessReview"},
+              {"spec",
+               {{"user", fmt::format("system:serviceaccount:{}:{}", program.ns, program.account)},
+                {"groups",
+                 {"system:serviceaccounts", "system:serviceaccounts:" + program.ns,
+                  "system:authenticated"}},
+                {"resourceAttributes", std::move(attributes)}}}}
+      .dump();
+}
+
+}  // namespace
+
+std::string CheckReader::get(const std::string& path, const std::string& what,
+                             k8sclient::Query query) {
+  auto answer = api_.get(path, withQuery(std::move(query)), {});
+  if (answer) return std::move(*answer);
+  input_.unread.push_back(fmt::format("{} could not be read: {}", what, answer.error().message));
+  return {};
+}
+
+CheckInput CheckReader::read(base::WallTime now) {
+  input_ = {};
+  input_.now = now;
+  input_.own_version = base::version();
+  readVersion();
+  readPrograms();
+  readDefinition();
+  readEvents();
+  return std::move(input_);
+}
+
+void CheckReader::readVersion() {
+  const Json version = parsed(get("/version", "the version of Kubernetes"));
+  // An API server with --emulated-version serves the APIs of that version.
+  std::string minor = textAt(version, "/emulationMinor");
+  if (minor.empty()) minor = textAt(version, "/minor");
+  // Some providers write "37+".
+  std::from_chars(minor.data(), minor.data() + minor.size(), input_.server_minor);
+}
+
+void CheckReader::readPrograms() {
+  const Json list = parsed(get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments",
+                               {{"labelSelector", "app.kubernetes.io/part-of=stowage"}}));
+  input_.programs_unread = !list.is_object();
+  if (!list.is_object() || !list.contains("items") || !list["items"].is_array()) return;
+  for (const Json& item : list["items"]) {
+    InstalledProgram program;
+    program.component = textAt(item, "/metadata/labels/app.kubernetes.io~1component");
+    program.version = textAt(item, "/metadata/labels/app.kubernetes.io~1version");
+    program.ns = textAt(item, "/metadata/namespace");
+    program.name = textAt(item, "/metadata/name");
+    program.account = textAt(item, "/spec/template/spec/serviceAccountName");
+    program.pods = numberAt(item, "/spec/replicas");
+    program.ready = numberAt(item, "/status/readyReplicas");
+    if (program.component != "scheduler" && program.component != "operator") continue;
+    readLease(program);
+    if (program.component == "scheduler") readPermissions(program);
+    input_.programs.push_back(std::move(program));
+  }
+}
+
+void CheckReader::readLease(InstalledProgram& program) {
+  const auto answer =
+      api_.get(resourcePath({"coordination.k8s.io", "v1", "leases"}, program.ns, program.name),
+               withQuery(), {});
+  if (!answer) {
+    program.lease_unread = answer.error().code != base::Code::kNotFound;
+    if (program.lease_unread)
+      input_.unread.push_back(fmt::format("the Lease {}/{} could not be read: {}", program.ns,
+                                          program.name, answer.error().message));
+    return;
+  }
+  auto lease = kubeapi::Decoder<kubeapi::Lease>().object(*answer);
+  if (lease) program.lease = std::move(*lease);
+}
+
+void CheckReader::readPermissions(const InstalledProgram& program) {
+  ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
+  for (const Need& need : kNeeds) {
+    const auto answer =
+        api_.create(resourcePath({"authorization.k8s.io", "v1", "subjectaccessreviews"}, ""),
+                    reviewOf(program, need), withQuery(), {});
+    if (!answer) {
+      input_.unread.push_back(fmt::format("the permissions of {} could not be checked: {}",
+                                          found.program, answer.error().message));
+      return;
+    }
+    const Json review = parsed(*answer);
+    const Json::json_pointer allowed("/status/allowed");
+    found.permissions.push_back(
+        {fmt::format("{} {}", need.verb, need.resource), need.purpose, need.value,
+         review.is_object() && review.contains(allowed) && review[allowed] == true});
+  }
+  input_.permissions.push_back(std::move(found));
+}
+
+void CheckReader::readDefinition() {
+  const auto answer =
+      api_.get(resourcePath({"apiextensions.k8s.io", "v1", "customresourcedefinitions"}, "",
+                            "statefulgroups.stowage.dev"),
+               withQuery(), {});
+  if (!answer) {
+    if (answer.error().code == base::Code::kNotFound) {
+      input_.definition.emplace();
+    } else {
+      input_.unread.push_back("the definition of StatefulGroups could not be read: " +
+                              answer.error().message);
+    }
+    return;
+  }
+  const Json object = parsed(*answer);
+  DefinitionState& state = input_.definition.emplace();
+  state.exists = true;
+  if (!object.is_object()) return;
+  const Json none = Json::array();
+  for (const Json& condition : object.value(Json::json_pointer("/status/conditions"), none)) {
+    if (textAt(condition, "/type") == "Established")
+      state.established = textAt(condition, "/status") == "True";
+  }
+  for (const Json& version : object.value(Json::json_pointer("/spec/versions"), none)) {
+    if (textAt(version, "/name") == "v1alpha1" && version.contains("served"))
+      state.serves_version = version["served"] == true;
+  }
+}
+
+void CheckReader::readEvents() {
+  // A sample: schedulers that work side by side alternate all the time.
+  const std::string list = get(resourcePath({"events.k8s.io", "v1", "events"}, ""), "the events",
+                               {{"fieldSelector", "reason=Scheduled"}, {"limit", "1000"}});
+  if (list.empty()) return;
+  if (auto events = kubeapi::Decoder<kubeapi::Event>().list(list))
+    input_.scheduled = std::move(events->items);
+}
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,34 @@
+// CheckReader: asks the API server what `check` needs beside the objects that scheduling reads: the
+// programs of Stowage, their Leases and permissions, versions, and events. What the user may not
+// read is left out and named. Blocks its caller; belongs to one thread. Ownership: the client
+// outlives it.
+#pragma once
+
+#include <string>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "k8sclient/rest/api_client.h"
+
+namespace stowage::kubectl {
+
+class CheckReader {
+ public:
+  explicit CheckReader(k8sclient::ApiClient& api) : api_(api) {}
+
+  CheckInput read(base::WallTime now);
+
+ private:
+  // Empty: it could not be read, which is then in `input_`.
+  std::string get(const std::string& path, const std::string& what, k8sclient::Query query = {});
+  void readVersion();
+  void readPrograms();
+  void readLease(InstalledProgram& program);
+  void readPermissions(const InstalledProgram& program);
+  void readDefinition();
+  void readEvents();
+
+  k8sclient::ApiClient& api_;
+  CheckInput input_;
+};
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,162 @@
+#include "cmd/kubectl-stowage/group/group_command.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <limits>
+#include <string_view>
+
+#include "base/text.h"
+#include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/group/verbs.h"
+#include "cmd/kubectl-stowage/table.h"
+
+namespace stowage::kubectl {
+namespace {
+
+bool isType(const std::string& text, bool pod) {
+  constexpr std::array<std::string_view, 3> kPod = {"pod", "pods", "po"};
+  constexpr std::array<std::string_view, 5> kGroup = {"statefulgroup", "statefulgroups", "sfg",
+                                                      "statefulgroup.stowage.dev",
+                                                      "statefulgroups.stowage.dev"};
+  return pod ? std::find(kPod.begin(), kPod.end(), text) != kPod.end()
+             : std::find(kGroup.begin(), kGroup.end(), text) != kGroup.end();
+}
+
+// On a terminal each takes the place of the one before.
+void show(const std::string& text) {
+  const bool terminal = isatty(STDOUT_FILENO) != 0;
+  std::fputs(terminal ? "\033[H\033[2J" : "", stdout);
+  std::fputs(harmless(text, Session::showsColours()).c_str(), stdout);
+  std::fputs(terminal ? "" : "\n", stdout);
+  std::fflush(stdout);
+}
+
+}  // namespace
+
+void GroupCommand::addFlags(CLI::App& app) {
+  const Verb verb = options_.verb;
+  app.add_option(verb == Verb::kReplace ? "POD" : "GROUP", options_.name,
+                 verb == Verb::kReplace ? "name of the member's pod" : "name of the group");
+  if (verb == Verb::kStatus || verb == Verb::kHistory) {
+    app.add_option_function<std::string>(
+           "-o,--output", [this](const std::string& form) { options_.json = form == "json"; },
+           "output format: json")
+        ->check(CLI::IsMember({"json"}));
+  }
+  if (verb == Verb::kStatus)
+    app.add_flag("-w,--watch", options_.watch, "show the status again after every change")
+        ->check(program::trueOrFalse());
+  if (verb == Verb::kRollback) {
+    app.add_option_function<std::int64_t>(
+           "--to-revision", [this](const std::int64_t& n) { options_.to_revision = n; },
+           "number of the revision, as shown by history (default: the previous one)")
+        ->check(program::wholeNumber(0, std::numeric_limits<std::int64_t>::max()));
+  }
+}
+
+std::string GroupCommand::settle() {
+  const bool pod = options_.verb == Verb::kReplace;
+  const char* what = pod ? "POD" : "GROUP";
+  if (options_.name.empty())
+    return fmt::format("{} is missing; kubectl get {} lists them", what,
+                       pod ? "pods -l stowage.dev/group" : "statefulgroups");
+  if (const auto slash = options_.name.find('/'); slash != std::string::npos) {
+    const std::string type = options_.name.substr(0, slash);
+    if (!isType(type, pod))
+      return fmt::format("{} {} is not the name of a {}", what, base::jsonString(options_.name),
+                         pod ? "pod" : "StatefulGroup");
+    options_.name.erase(0, slash + 1);
+  }
+  std::string name = options_.name;
+  const std::string wrong = program::objectName()(name);
+  return wrong.empty() ? wrong : fmt::format("{}: {}", what, wrong);
+}
+
+int GroupCommand::run(Session& session) {
+  options_.colours = Session::showsColours();
+  const auto api = session.connect();
+  if (!api) return Session::complain(api.error().message(), 2);
+  Verbs verbs(**api, session.clock(), session.ns());
+  if (!options_.watch) return Session::print(verbs.run(options_));
+  const base::Status end = verbs.watch(options_, show, {});
+  return end.ok() ? 0 : Session::complain(end.message(), 1);
+}
+
+std::unique_ptr<Command> statusCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kStatus,
+      CommandText{"status",
+                  "show shards, members, allowed disruptions, and what the group waits for",
+                  "  kubectl stowage status db --watch   # show it again after every change\n"
+                  "MIN AVAILABLE: voters of the shard that must stay available.\n"
+                  "ALLOWED DISRUPTIONS: pods that a drain or an update may evict now.\n"
+                  "RULE: of the operator, that acts or waits now (docs/planner-rules.md).\n"
+                  "REVISION \"2 -> 3\": the pod is at revision 2 and will get revision 3."});
+}
+
+std::unique_ptr<Command> historyCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kHistory,
+      CommandText{"history", "show the revisions, newest first, and what each changed",
+                  "  kubectl stowage history db\n"
+                  "current: the last revision that was fully rolled out.\n"
+                  "update: the revision that the operator updates pods to.\n"
+                  "PODS: how many pods are at this revision."});
+}
+
+std::unique_ptr<Command> rollbackCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kRollback,
+      CommandText{
+          "rollback", "return to an earlier revision",
+          "  kubectl stowage rollback db --to-revision 3\n"
+          "Writes template, shardOverrides, topology and restartTime of that revision into the "
+          "spec.\n"
+          "The operator then updates the pods. The API server refuses the write if the spec has\n"
+          "changed meanwhile."});
+}
+
+std::unique_ptr<Command> restartCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kRestart,
+      CommandText{
+          "restart", "restart all members, one after another",
+          "  kubectl stowage restart db\n"
+          "Sets spec.restartTime to the current time. The operator replaces the pods as in an "
+          "update,\n"
+          "leaders last."});
+}
+
+std::unique_ptr<Command> pauseCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kPause,
+      CommandText{
+          "pause", "stop the operator from changing the group",
+          "  kubectl stowage pause db\n"
+          "Sets spec.managementPolicy to Paused. PodDisruptionBudgets stay in force, and the "
+          "operator\n"
+          "still updates the status."});
+}
+
+std::unique_ptr<Command> resumeCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kResume, CommandText{"resume", "let the operator manage the group again",
+                                 "  kubectl stowage resume db\n"
+                                 "Sets spec.managementPolicy to Managed."});
+}
+
+std::unique_ptr<Command> replaceCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kReplace,
+      CommandText{"replace", "replace the pod of one member; its claims stay",
+                  "  kubectl stowage replace db-0-2\n"
+                  "Sets an annotation on this pod. The operator replaces it as in an update, and "
+                  "respects the\n"
+                  "shard's PodDisruptionBudget. Refused if the shard cannot spare the member."});
+}
+
+}  // namespace stowage::kubectl

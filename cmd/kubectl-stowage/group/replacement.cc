@@ -1,0 +1,110 @@
+#include "cmd/kubectl-stowage/group/replacement.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/text.h"
+#include "statefulgroup/labels.h"
+#include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/group_plan.h"
+
+namespace stowage::kubectl {
+
+using statefulgroup::GroupMode;
+using statefulgroup::Member;
+using statefulgroup::MemberPhase;
+using statefulgroup::ShardView;
+
+namespace {
+
+// The operator has to be there for the successor.
+std::string modeRefusal(const kubeapi::StatefulGroup& group) {
+  switch (statefulgroup::modeOf(group)) {
+    case GroupMode::kPaused:
+      return "the group is paused, so the operator would create no new pod; resume it first";
+    case GroupMode::kHibernated:
+      return "the group is hibernated, so the operator would create no new pod";
+    case GroupMode::kStopping:
+      return "the group is being deleted, so the operator would create no new pod";
+    case GroupMode::kRunning:
+      break;
+  }
+  return {};
+}
+
+std::string memberRefusal(const ShardView& shard, const Member& member,
+                          const kubeapi::group::Spec& spec) {
+  if (member.phase == MemberPhase::kTerminating) return "it is terminating already";
+  if (!member.wanted) return "the operator is removing it";
+  if (member.operation)
+    return fmt::format("another operation on it is running ({})", text(member.operation->kind));
+  if (member.phase == MemberPhase::kPending || member.phase == MemberPhase::kEnded) return {};
+  if (!member.available() && statefulgroup::knowsNewestTermAlone(shard, member))
+    return fmt::format("only this member knows term {}; its data may be lost with the pod",
+                       member.agent.role.term);
+  const int without = statefulgroup::availableWithout(shard, member);
+  const int floor = statefulgroup::minAvailableVoters(shard, spec);
+  if (without >= floor) return {};
+  std::string why =
+      fmt::format("shard {} cannot spare it: {} voters must stay available, and only {} would",
+                  shard.index, floor, without);
+  if (spec.replicas == 1) why += "; disruption.singleReplica Allow accepts the downtime";
+  return why;
+}
+
+}  // namespace
+
+Replacement judgeReplacement(const statefulgroup::Observed& observed, const kubeapi::MemberPod& pod,
+                             base::WallTime now) {
+  const kubeapi::StatefulGroup& group = *observed.group;
+  Replacement result;
+  result.refusal = modeRefusal(group);
+  if (!result.refusal.empty()) return result;
+  const statefulgroup::Targets targets{group.status.update_revision, group.status.current_revision};
+  const auto view =
+      statefulgroup::observeGroup(observed, statefulgroup::Names(group), targets, now);
+  for (const ShardView& shard : view.shards) {
+    for (const Member& member : shard.members) {
+      if (!member.hasPod() || !(member.pod->meta.uid == pod.meta.uid)) continue;
+      result.refusal = memberRefusal(shard, member, group.spec);
+      const bool leads =
+          std::any_of(group.spec.roles.begin(), group.spec.roles.end(), [&](const auto& role) {
+            return !role.name.empty() && role.name == member.agent.role.role &&
+                   role.cardinality == kubeapi::group::RoleCardinality::kOne;
+          });
+      if (leads)
+        result.remarks.push_back(
+            fmt::format("it is the {} of shard {}; with switchover another member takes over first",
+                        member.agent.role.role.view(), shard.index));
+      if (member.outdated())
+        result.remarks.push_back(
+            fmt::format("its new pod gets revision {}", member.revisions.target.view()));
+      return result;
+    }
+  }
+  result.refusal = "its name is not that of a member";
+  return result;
+}
+
+std::string replacementRequest(const kubeapi::StatefulGroup& group, const kubeapi::MemberPod& pod,
+                               base::WallTime now, bool with_metadata) {
+  using Json = nlohmann::json;
+  Json metadata = {{"uid", pod.meta.uid.view()}};
+  if (with_metadata) {
+    const Json made = Json::parse(group.spec.pod_template.text, nullptr, false);
+    const Json of_template = made.is_object() ? made.value("metadata", Json::object()) : Json();
+    for (const char* kind : {"labels", "annotations"}) {
+      if (!of_template.contains(kind) || !of_template[kind].is_object()) continue;
+      for (const auto& entry : of_template[kind].items()) {
+        if (!entry.key().starts_with(statefulgroup::kReservedPrefix))
+          metadata[kind][entry.key()] = entry.value();
+      }
+    }
+  }
+  metadata["annotations"][std::string(statefulgroup::kReplaceAnnotation)] = base::formatTime(now);
+  return Json{{"metadata", std::move(metadata)}}.dump();
+}
+
+}  // namespace stowage::kubectl

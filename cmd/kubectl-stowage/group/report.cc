@@ -1,0 +1,166 @@
+#include "cmd/kubectl-stowage/group/report.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <string_view>
+
+#include "base/one_line.h"
+#include "cmd/kubectl-stowage/table.h"
+#include "statefulgroup/plan/budgets.h"
+#include "statefulgroup/plan/group_plan.h"
+#include "statefulgroup/status/flights.h"
+#include "statefulgroup/status/needed_voters.h"
+
+namespace stowage::kubectl {
+
+using statefulgroup::Member;
+using statefulgroup::MemberPhase;
+using statefulgroup::ShardView;
+
+namespace {
+
+// Why the pod does not run or is not ready, as far as its status says.
+std::string troubleOf(const kubeapi::MemberPod& pod) {
+  constexpr std::size_t kMost = 100;
+  const kubeapi::Condition* scheduled = kubeapi::findCondition(pod.conditions, "PodScheduled");
+  if (scheduled != nullptr && scheduled->status == "False")
+    return base::oneLine(scheduled->message, kMost);
+  for (const auto& container : pod.container_statuses) {
+    if (!container.waiting_reason.empty())
+      return fmt::format("{} waits: {}", container.name.view(), container.waiting_reason);
+  }
+  return base::oneLine(pod.reason, kMost);
+}
+
+std::string doing(std::optional<statefulgroup::OperationKind> kind,
+                  std::optional<base::WallTime> start, base::WallTime now) {
+  // As OperationKind; for people.
+  constexpr std::array<std::string_view, 5> kDoing = {"getting a new pod", "leaving",
+                                                      "restarting in place", "resizing in place",
+                                                      "getting a new volume"};
+  const std::string_view what =
+      kind ? kDoing.at(static_cast<std::size_t>(*kind)) : "being worked on";
+  if (!start) return std::string(what);
+  // The stored time may be any.
+  constexpr base::Duration kMost = std::chrono::hours(24 * 365);
+  return fmt::format("{} for {}", what, roughly(now - std::clamp(*start, now - kMost, now)));
+}
+
+std::string doingTo(const Member& member, base::WallTime now) {
+  return doing(member.operation->kind, member.operation->start, now);
+}
+
+// From the status of the group, while no pod has a record of the operation.
+std::string doingTo(const kubeapi::group::InFlight& flight, base::WallTime now) {
+  return doing(statefulgroup::kindOf(flight), flight.start_time, now);
+}
+
+std::string noteOf(const Member& member, base::WallTime now) {
+  if (!member.other_owner.empty()) return "the pod of that name belongs to " + member.other_owner;
+  if (!member.hasPod()) return member.wanted ? "" : "only its claims are left";
+  std::vector<std::string> parts;
+  if (!member.wanted) parts.emplace_back("not wanted any more");
+  if (member.replacement_asked) parts.emplace_back("a new pod was requested");
+  if (member.operation) parts.push_back(doingTo(member, now));
+  if (member.orphan) parts.emplace_back("without an owner");
+  if (member.available() && member.agent.behind) parts.emplace_back("has not caught up");
+  if (!member.available()) {
+    if (std::string trouble = troubleOf(*member.pod); !trouble.empty())
+      parts.push_back(std::move(trouble));
+  }
+  std::int64_t restarts = 0;  // the sum of what any number of containers may say
+  for (const auto& container : member.pod->container_statuses) restarts += container.restarts;
+  if (restarts > 0)
+    parts.push_back(restarts == 1 ? "restarted once" : fmt::format("{} restarts", restarts));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+MemberReport memberReport(const Member& member, const statefulgroup::Names& names,
+                          base::WallTime now) {
+  MemberReport report;
+  report.pod = names.pod(member.replica);
+  report.ordinal = member.replica.ordinal;
+  report.state = text(member.phase);
+  report.target = member.revisions.target.str();
+  if (member.hasPod()) {
+    report.role = member.agent.role.role.str();
+    report.node = member.pod->node_name.str();
+    report.revision = member.revisions.pod.str();
+    if (member.pod->meta.creation_time) report.age = now - *member.pod->meta.creation_time;
+    const auto* ready = kubeapi::findCondition(member.pod->conditions, "Ready");
+    if (ready != nullptr && ready->status != "True" && ready->last_transition_time)
+      report.unready = now - *ready->last_transition_time;
+  }
+  report.note = noteOf(member, now);
+  return report;
+}
+
+ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBudget& budget,
+                        const statefulgroup::Observed& observed, base::WallTime now) {
+  const statefulgroup::Names names(*observed.group);
+  const auto& group = *observed.group;
+  ShardReport report;
+  report.index = shard.index;
+  report.available_voters = shard.votersInSync();
+  const bool sleeps = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
+  report.floor = sleeps ? 0 : statefulgroup::neededVoters(shard, group).healthy;
+  if (budget.budget) report.disruptions_allowed = budget.budget->disruptions_allowed;
+  for (const Member& member : shard.members) {
+    report.wanted += member.wanted ? 1 : 0;
+    report.available += member.inSync() ? 1 : 0;
+    report.voters += member.wanted && member.voter ? 1 : 0;
+    report.updated +=
+        member.hasPod() && member.revisions.pod == group.status.update_revision ? 1 : 0;
+    if (member.hasPod() && member.operation && report.doing.empty())
+      report.doing = fmt::format("{}: {}", names.pod(member.replica), doingTo(member, now));
+    report.members.push_back(memberReport(member, names, now));
+  }
+  for (const auto& status : group.status.shards) {
+    if (status.index != shard.index) continue;
+    report.leader = status.leader.str();
+    report.waits_for = status.reason;
+    report.rule = status.rule;
+    if (status.in_flight && report.doing.empty())
+      report.doing = fmt::format("{}: {}", names.pod({shard.index, status.in_flight->ordinal}),
+                                 doingTo(*status.in_flight, now));
+  }
+  return report;
+}
+
+}  // namespace
+
+GroupReport reportOf(const statefulgroup::Observed& observed, base::WallTime now) {
+  const kubeapi::StatefulGroup& group = *observed.group;
+  GroupReport report;
+  report.ns = group.meta.ns.str();
+  report.name = group.meta.name.str();
+  report.replicas = group.spec.replicas;
+  report.deleting = group.meta.deletion_time.has_value();
+  report.paused = group.spec.management_policy == kubeapi::group::ManagementPolicy::kPaused;
+  report.hibernated = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
+  report.seen = group.status.observed_generation >= group.meta.generation;
+  report.current_revision = group.status.current_revision.str();
+  report.update_revision = group.status.update_revision.str();
+  report.conditions = group.status.conditions;
+  for (const auto& revision : observed.revisions)
+    report.revisions.emplace_back(revision->meta.name.str(), revision->revision);
+  const statefulgroup::Targets targets{group.status.update_revision, group.status.current_revision};
+  const statefulgroup::Names names(group);
+  const auto view = statefulgroup::observeGroup(observed, names, targets, now);
+  report.rolled_back_from = view.rolled_back_from.str();
+  for (std::size_t i = 0; i < view.shards.size(); ++i)
+    report.shards.push_back(shardReport(view.shards[i], view.budgets.shards[i], observed, now));
+  return report;
+}
+
+std::string revisionLabel(const GroupReport& report, const std::string& name) {
+  for (const auto& [known, number] : report.revisions) {
+    if (known == name) return std::to_string(number);
+  }
+  return name;
+}
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,28 @@
+// ReadyCommand: `ready SERVER...`, with awaitReady() (ready.h).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cmd/kubectl-stowage/command.h"
+#include "cmd/kubectl-stowage/ready/ready.h"
+
+namespace stowage::kubectl {
+
+class ReadyCommand final : public Command {
+ public:
+  [[nodiscard]] CommandText text() const override;
+  void addFlags(CLI::App& app) override;
+  [[nodiscard]] bool usesCluster() const override { return false; }
+  std::string settle() override;
+  int run(Session& session) override;
+
+  [[nodiscard]] const std::vector<Server>& servers() const { return servers_; }
+  [[nodiscard]] int timeoutSeconds() const { return timeout_seconds_; }
+
+ private:
+  std::vector<Server> servers_;
+  int timeout_seconds_ = 60;
+};
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,157 @@
+#include "cmd/operator/hooks/agent_client.h"
+
+#include <utility>
+
+#include "k8sclient/transport/beast_transport.h"
+
+namespace stowage::operator_cmd {
+
+using kubeapi::group::HookScheme;
+using statefulgroup::HookAnswer;
+using statefulgroup::HookRequest;
+
+namespace {
+
+k8sclient::Endpoint endpointOf(const kubeapi::MemberPod& pod, const kubeapi::group::Hook& hook) {
+  k8sclient::Endpoint endpoint;
+  endpoint.scheme = hook.scheme == HookScheme::kHttps ? "https" : "http";
+  endpoint.host = pod.ip;
+  endpoint.port = std::to_string(hook.port);
+  // Agents have self-signed certificates. The only secret in a request is the token, and only
+  // agents of this namespace accept it.
+  endpoint.insecure_skip_verify = true;
+  return endpoint;
+}
+
+// Agents may answer with any code. Codes that neither the contract nor common servers use are
+// counted by their class.
+std::string codeOf(int status) {
+  for (const int known : {200, 202, 400, 401, 403, 404, 405, 409, 429, 500, 502, 503, 504}) {
+    if (status == known) return std::to_string(status);
+  }
+  return status >= 100 && status < 600 ? std::to_string(status / 100) + "xx" : "other";
+}
+
+const base::MetricFamily& requestsFamily() {
+  static const base::MetricFamily kFamily{base::MetricType::kCounter,
+                                          "stowage_hook_requests_total",
+                                          "Calls to agents in pods, by HTTP status (unusual ones "
+                                          "as 4xx or 5xx); <error> if there was no answer.",
+                                          {"code", "path"},
+                                          {}};
+  return kFamily;
+}
+const base::MetricFamily& durationsFamily() {
+  static const base::MetricFamily kFamily{base::MetricType::kHistogram,
+                                          "stowage_hook_request_duration_seconds",
+                                          "Duration of calls to agents in pods.",
+                                          {"path"},
+                                          base::exponentialBuckets(0.001, 2, 14)};
+  return kFamily;
+}
+
+// The limit on an answer is none on asking.
+base::Code withoutAnswer(base::Code code) {
+  if (code == base::Code::kResourceExhausted) return base::Code::kInternal;
+  return code == base::Code::kTimeout ? code : base::Code::kUnavailable;
+}
+
+}  // namespace
+
+AgentClient::AgentClient(HookTokens& tokens, HookLimiter::Limits asking,
+                         HookLimiter::Limits probing, base::MetricSink& metrics, base::Clock& clock,
+                         std::stop_token stop)
+    : tokens_(tokens),
+      asking_(asking, clock),
+      probing_(probing, clock),
+      metrics_(metrics),
+      clock_(clock),
+      stop_(std::move(stop)) {
+  metrics.announce(requestsFamily());
+  metrics.announce(durationsFamily());
+}
+
+base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter& turns,
+                                                          const kubeapi::MemberPod& pod,
+                                                          const kubeapi::group::Hook& hook,
+                                                          const std::string& path,
+                                                          std::string body) {
+  if (pod.ip.empty()) return base::fail(base::Code::kUnavailable, "the pod has no address yet");
+  k8sclient::HttpRequest request;
+  request.method = body.empty() ? k8sclient::Method::kGet : k8sclient::Method::kPost;
+  request.target = path;
+  // Without a token no agent is called.
+  const auto token = tokens_.tokenFor(pod.meta.ns.str());
+  if (!token) return base::fail(base::Code::kUnauthorized, token.error().message());
+  const auto turn = turns.take(pod.meta.ns.str());
+  if (!turn)
+    return base::fail(base::Code::kResourceExhausted,
+                      "agents are slow here: others are waited for before this one is asked");
+  request.headers.push_back({"Authorization", "Bearer " + *token});
+  if (!body.empty()) {
+    request.content_type = "application/json";
+    request.body = std::move(body);
+  }
+  k8sclient::TransportOptions options;
+  options.max_body = kubeapi::hooks::kMaxAnswer;
+  auto transport = k8sclient::makeBeastTransport(endpointOf(pod, hook), options);
+  if (!transport) return base::fail(transport.error());
+  const base::SteadyTime start = clock_.now();
+  auto answer = (*transport)->send(request, std::chrono::seconds(hook.timeout_seconds), stop_);
+  const base::MetricLabels labels = {{"path", path},
+                                     {"code", answer ? codeOf(answer->status) : "<error>"}};
+  metrics_.counter(requestsFamily().name, requestsFamily().help, labels).increment();
+  metrics_
+      .histogram(durationsFamily().name, durationsFamily().help, {{"path", path}},
+                 durationsFamily().buckets)
+      .observe(base::inSeconds(clock_.now() - start));
+  if (!answer) return base::fail(withoutAnswer(answer.error().code), answer.error().message);
+  if (answer->status == 401) tokens_.refused(pod.meta.ns.str(), *token);
+  return Exchange{answer->status, std::move(answer->body)};
+}
+
+HookAnswer AgentClient::ask(const HookRequest& request) {
+  const base::SteadyTime start = clock_.now();
+  HookAnswer answer = askNow(request);
+  answer.took = clock_.now() - start;
+  return answer;
+}
+
+HookAnswer AgentClient::askNow(const HookRequest& request) {
+  kubeapi::hooks::Request fields = request.shard;
+  fields.operation_id = request.operation_id;
+  fields.pod = request.subject.meta.name.str();
+  fields.pod_uid = request.subject.meta.uid.str();
+  fields.leaving = request.leaving;
+  const std::string body = kubeapi::hooks::encodeRequest(fields);
+  const std::string path = kubeapi::hooks::pathOf(statefulgroup::text(request.verb));
+  auto answer = exchange(asking_, request.agent, request.hook, path, body);
+  if (!answer)
+    return {answer.error().code() == base::Code::kResourceExhausted ? HookAnswer::Kind::kNotAsked
+                                                                    : HookAnswer::Kind::kFailed,
+            answer.error().message()};
+  std::string message = kubeapi::hooks::messageOf(answer->body);
+  switch (kubeapi::hooks::verdictOf(answer->status)) {
+    case kubeapi::hooks::Verdict::kDone:
+      return {HookAnswer::Kind::kDone, std::move(message)};
+    case kubeapi::hooks::Verdict::kWorking:
+      return {HookAnswer::Kind::kWorking, std::move(message)};
+    case kubeapi::hooks::Verdict::kRefused:
+      return {HookAnswer::Kind::kRefused, message.empty() ? "refused" : std::move(message)};
+    case kubeapi::hooks::Verdict::kFailed:
+      break;
+  }
+  return {HookAnswer::Kind::kFailed,
+          "HTTP " + std::to_string(answer->status) + (message.empty() ? "" : ": " + message)};
+}
+
+base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& pod,
+                                                     const kubeapi::group::Hook& hook) {
+  auto answer = exchange(probing_, pod, hook, std::string(kubeapi::hooks::kRolePath), {});
+  if (!answer) return base::fail(answer.error());
+  if (answer->status != 200)
+    return base::fail(base::Code::kInternal, "HTTP " + std::to_string(answer->status));
+  return kubeapi::hooks::decodeRole(answer->body);
+}
+
+}  // namespace stowage::operator_cmd

@@ -1,0 +1,52 @@
+// AgentClient: calls the agents in members' pods over HTTP, at the addresses of the pods. Each call
+// has a token by which the agent recognises the operator (docs/hooks.md). Thread safety: any
+// thread. Each call blocks its caller for at most the hook's timeout, and while it waits for a
+// token. HookLimiter limits the number of concurrent calls; calls for roles have a limit of their
+// own. Ownership: tokens, clock and metrics outlive it.
+#pragma once
+
+#include <stop_token>
+#include <string>
+
+#include "base/clock.h"
+#include "base/metric_sink.h"
+#include "base/status.h"
+#include "cmd/operator/hooks/hook_limiter.h"
+#include "cmd/operator/hooks/hook_tokens.h"
+#include "kubeapi/stowage/hooks.h"
+#include "statefulgroup/ports.h"
+
+namespace stowage::operator_cmd {
+
+class AgentClient final : public statefulgroup::HookCaller {
+ public:
+  AgentClient(HookTokens& tokens, HookLimiter::Limits asking, HookLimiter::Limits probing,
+              base::MetricSink& metrics, base::Clock& clock, std::stop_token stop);
+
+  statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
+  // kResourceExhausted: not called, since too many calls are running. kUnauthorized: not called,
+  // since there is no token. kTimeout, kUnavailable: no answer. Other codes: the answer is not a
+  // role.
+  base::Result<kubeapi::hooks::Role> role(const kubeapi::MemberPod& pod,
+                                          const kubeapi::group::Hook& hook);
+
+ private:
+  statefulgroup::HookAnswer askNow(const statefulgroup::HookRequest& request);
+  struct Exchange {
+    int status = 0;
+    std::string body;
+  };
+  // `body` empty: a GET.
+  base::Result<Exchange> exchange(HookLimiter& turns, const kubeapi::MemberPod& pod,
+                                  const kubeapi::group::Hook& hook, const std::string& path,
+                                  std::string body);
+
+  HookTokens& tokens_;
+  HookLimiter asking_;
+  HookLimiter probing_;
+  base::MetricSink& metrics_;
+  base::Clock& clock_;
+  const std::stop_token stop_;
+};
+
+}  // namespace stowage::operator_cmd

@@ -1,0 +1,140 @@
+#include "cmd/scheduler/config/options.h"
+
+#include <fmt/format.h>
+
+#include <CLI/CLI.hpp>
+#include <charconv>
+
+#include "base/text.h"
+#include "base/version.h"
+#include "config/go_duration.h"
+#include "kubeapi/scheduler_features.h"
+
+namespace stowage::scheduler_cmd {
+
+namespace {
+
+constexpr const char* kDescription =
+    "A secondary Kubernetes scheduler that packs pods tightly.\n\n"
+    "It schedules the pods whose spec.schedulerName names one of its profiles, and counts the\n"
+    "pods of all other schedulers. Filters, messages and conditions are those of kube-scheduler\n"
+    "in the version of the API server, from 1.35 to 1.37.";
+
+constexpr const char* kFooter =
+    "Examples:\n"
+    "  # a single instance for the cluster of your kubeconfig\n"
+    "  stowage-scheduler --kubeconfig ~/.kube/config --leader-elect=false\n"
+    "  # in a pod, with a configuration file (docs/configuration.md)\n"
+    "  stowage-scheduler --config /etc/stowage/scheduler.yaml\n"
+    "  # create a first pod\n"
+    "  kubectl run hello --image=nginx "
+    "--overrides='{\"spec\":{\"schedulerName\":\"stowage-scheduler\"}}'\n"
+    "  # with the feature gates of your kube-scheduler\n"
+    "  stowage-scheduler --feature-gates=StorageCapacityScoring=false,VolumeLimitScaling=false\n\n"
+    "Without --kubeconfig: $KUBECONFIG, then ~/.kube/config, then the service account of the pod.\n"
+    "A kubeconfig without proxy-url uses HTTPS_PROXY and NO_PROXY, as kubectl does.\n"
+    "Exit codes: 0 stopped by a signal, 1 failed or lost the lease, 2 wrong command line or\n"
+    "configuration.";
+
+using kubeapi::kNewestSchedulerMinor;
+using kubeapi::kOldestSchedulerMinor;
+
+// "1.37", and "kube=1.37" as Kubernetes' servers take it; nullopt: no supported version.
+std::optional<int> minorOf(std::string_view text) {
+  if (text.starts_with("kube=")) text.remove_prefix(5);
+  if (!text.starts_with("1.")) return std::nullopt;
+  text.remove_prefix(2);
+  int minor = 0;
+  const auto [at, error] = std::from_chars(text.data(), text.data() + text.size(), minor);
+  const bool known = minor >= kOldestSchedulerMinor && minor <= kNewestSchedulerMinor;
+  if (error != std::errc() || at != text.data() + text.size() || !known) return std::nullopt;
+  return minor;
+}
+
+std::string shown(std::string_view text) { return base::jsonString(base::utf8Prefix(text, 80)); }
+
+// The version whose behaviour the scheduler has. `gates`: as typed.
+void addVersionFlags(CLI::App& app, Options& options, std::vector<std::string>& gates) {
+  app.add_option_function<std::string>(
+         "--emulated-version",
+         [&options](const std::string& text) { options.emulated_minor = minorOf(text); },
+         fmt::format("version of kube-scheduler to emulate, from 1.{} to 1.{} (default: that of "
+                     "the API server, which the scheduler follows through upgrades)",
+                     kOldestSchedulerMinor, kNewestSchedulerMinor))
+      ->type_name("1.MINOR")
+      ->check([](const std::string& text) {
+        return minorOf(text)
+                   ? std::string()
+                   : fmt::format("{}: give a version from 1.{} to 1.{}, without a patch",
+                                 shown(text), kOldestSchedulerMinor, kNewestSchedulerMinor);
+      });
+  app.add_option_function<std::string>(
+         "--emulated-version-delay",
+         [&options](const std::string& text) {
+           options.emulated_version_delay = *config::parseGoDuration(text);
+         },
+         "how long only API servers of another version must have answered before the scheduler "
+         "follows them")
+      ->type_name("DURATION")
+      ->default_str(config::formatGoDuration(options.emulated_version_delay))
+      ->check([](const std::string& text) {
+        const auto delay = config::parseGoDuration(text);
+        const bool fits =
+            delay && *delay >= std::chrono::seconds(1) && *delay <= std::chrono::hours(24);
+        return fits ? std::string() : shown(text) + ": give a duration from 1s to 24h, such as 5m";
+      });
+  app.add_option("--feature-gates", gates,
+                 "feature gates of kube-scheduler, separated by commas; the flag can be repeated. "
+                 "All gates are accepted, and those that change how pods are scheduled take "
+                 "effect (docs/versions.md)")
+      ->type_name("NAME=true|false")
+      ->allow_extra_args(false)
+      ->delimiter(',')
+      ->multi_option_policy(CLI::MultiOptionPolicy::Join)
+      ->check([](const std::string& text) {
+        const auto parsed = config::FeatureGates::parse(text);
+        return parsed ? std::string() : parsed.error().message();
+      });
+}
+
+}  // namespace
+
+std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv) {
+  Options options;
+  CLI::App app(kDescription, "stowage-scheduler");
+  app.footer(kFooter);
+  app.set_version_flag("--version", base::versionLine("stowage-scheduler"),
+                       "print version and commit");
+  app.add_option(
+         "--config", options.config_file,
+         "file with a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1); unknown fields "
+         "are errors. The scheduler applies changes of the file while it runs. If the new file is "
+         "wrong, the old configuration stays in use (docs/configuration.md)")
+      ->type_name("FILE");
+  program::addOptional(app, "--scheduler-name", options.scheduler_name,
+                       "schedulerName of the pods to schedule, if there is a single profile "
+                       "(default stowage-scheduler)");
+  std::vector<std::string> gates;
+  addVersionFlags(app, options, gates);
+  program::addCommonFlags(app, options, "stowage-scheduler");
+  app.add_option("--tracing-endpoint", options.tracing_endpoint,
+                 "OpenTelemetry collector for traces of scheduling attempts, with OTLP over HTTP, "
+                 "such as http://collector:4318 (default: none)")
+      ->type_name("URL");
+  app.add_option("--tracing-sampling-rate-per-million", options.tracing_per_million,
+                 "how many of a million attempts to trace")
+      ->check(program::wholeNumber(0, 1'000'000))
+      ->capture_default_str();
+  app.add_flag("--verify-caches", options.verify_caches,
+               "recompute every cached decision and stop on a difference (slow; for debugging)")
+      ->check(program::trueOrFalse());
+  if (auto early = program::parseCommandLine(app, options, "stowage-scheduler", argc, argv))
+    return *early;
+  options.feature_gates = *config::FeatureGates::parse(fmt::format("{}", fmt::join(gates, ",")));
+  const base::Status allowed = options.feature_gates.check(options.emulated_minor);
+  if (!allowed.ok())
+    return program::wrongCommandLine("stowage-scheduler", "--feature-gates: " + allowed.message());
+  return options;
+}
+
+}  // namespace stowage::scheduler_cmd

@@ -1,0 +1,67 @@
+#include "cmd/scheduler/config/server_version.h"
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+#include "base/text.h"
+
+namespace stowage::scheduler_cmd {
+namespace {
+
+using Json = nlohmann::json;
+
+std::string textOf(const Json& object, const char* field) {
+  const auto found = object.find(field);
+  return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
+}
+
+// "36", or "36+" with changes of a provider. 0: no minor version.
+int minorOf(const std::string& text) {
+  int minor = 0;
+  std::from_chars(text.data(), text.data() + text.size(), minor);
+  return std::max(minor, 0);
+}
+
+}  // namespace
+
+base::Result<ServerVersion> readServerVersion(std::string_view json) {
+  const Json answer = Json::parse(json, nullptr, false);
+  if (answer.is_object() && textOf(answer, "major") == "1") {
+    const std::string minor = textOf(answer, "minor");
+    if (const int binary = minorOf(minor); binary > 0) {
+      const int emulated = minorOf(textOf(answer, "emulationMinor"));
+      ServerVersion version;
+      version.minors = {binary, emulated > 0 ? std::min(emulated, binary) : binary};
+      version.name = base::utf8Prefix(textOf(answer, "gitVersion"), 64);
+      if (version.name.empty()) version.name = "v1." + minor;
+      if (version.minors.emulated != binary)
+        version.name += " and emulates 1." + std::to_string(version.minors.emulated);
+      return version;
+    }
+  }
+  return base::fail(base::Code::kInternal,
+                    "no version of Kubernetes 1: " + base::jsonString(base::utf8Prefix(json, 80)));
+}
+
+bool VersionChoice::answered(ServerMinors minors, base::SteadyTime now) {
+  // An API server that did not answer may have had the old version.
+  const bool silence = now - last_answer_ > patience_ / 2;
+  last_answer_ = now;
+  if (followed_ == minors) {
+    next_.reset();
+    return false;
+  }
+  if (followed_) {
+    if (next_ != minors || silence) {
+      next_ = minors;
+      next_since_ = now;
+    }
+    if (now - next_since_ < patience_) return false;
+  }
+  followed_ = minors;
+  next_.reset();
+  return true;
+}
+
+}  // namespace stowage::scheduler_cmd

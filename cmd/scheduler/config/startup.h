@@ -1,0 +1,29 @@
+// What has to be right before anything runs: options and files become one checked Settings value,
+// or one message that says what to do. Reads files; starts nothing.
+#pragma once
+
+#include <string>
+
+#include "base/status.h"
+#include "cmd/scheduler/config/options.h"
+#include "config/scheduler_config.h"
+#include "k8sclient/config/client_config.h"
+#include "k8sclient/events/event_record.h"
+
+namespace stowage::scheduler_cmd {
+
+struct Settings {
+  Options options;
+  config::SchedulerConfig config;
+  std::string config_text;  // of the file that it was read from
+  k8sclient::ClientConfig client;
+  std::string lease_namespace;
+};
+
+// What the command line says against the file.
+config::ConfigOverrides overridesOf(const Options& options);
+base::Result<Settings> loadSettings(const Options& options);
+// Events about the scheduler itself are events of its lease, whether or not it holds one.
+k8sclient::ObjectReference leaseOf(const Settings& settings);
+
+}  // namespace stowage::scheduler_cmd

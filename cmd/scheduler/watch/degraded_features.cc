@@ -1,0 +1,68 @@
+#include "cmd/scheduler/watch/degraded_features.h"
+
+#include <tuple>
+#include <utility>
+
+#include "scheduling/watched_resources.h"
+
+namespace stowage::scheduler_cmd {
+namespace {
+
+// The name of the feature in metrics and health checks, and what is lost without the resource.
+std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
+                                              const std::string& resource) {
+  using enum scheduling::NeededFor;
+  switch (needed_for) {
+    case kPreemption:
+      return {"preemption", "no pod is preempted"};
+    case kVolumes:
+      return {"volumes-" + resource, "pods with persistent volumes wait"};
+    case kDefaultSpreading:
+      return {"default-spreading-" + resource,
+              "pods without constraints are not spread by this kind"};
+    case kScheduling:
+      break;
+  }
+  return {"scheduling-" + resource,
+          "the scheduler sees no changes until list and watch are granted"};
+}
+
+}  // namespace
+
+DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& events,
+                                   base::MetricSink& metrics)
+    : health_(health), events_(events) {
+  scheduling::forEachWatchedResource([&](const auto& watched) {
+    Feature& feature = by_resource_[watched.plural];
+    std::tie(feature.name, feature.lost) = featureOf(watched.needed_for, watched.plural);
+  });
+  for (auto& [resource, feature] : by_resource_) {
+    feature.degraded = &metrics.gauge(
+        "stowage_feature_degraded",
+        "1 if a feature is off because the API server refuses a resource that it needs",
+        {{"feature", feature.name}});
+    feature.degraded->set(0);
+  }
+}
+
+void DegradedFeatures::resourceRefused(const std::string& resource, const std::string& why) {
+  const auto found = by_resource_.find(resource);
+  if (found == by_resource_.end()) return;
+  Feature& feature = found->second;
+  const base::MutexLock lock(mutex_);
+  const bool was_off = std::exchange(feature.off, !why.empty());
+  feature.degraded->set(feature.off ? 1 : 0);
+  if (!feature.off) {
+    health_.clearDegraded(feature.name);
+    if (was_off) {
+      events_.tell(k8sclient::EventType::kNormal, "FeatureRestored", "Watching",
+                   resource + " can be read again");
+    }
+    return;
+  }
+  const std::string text = feature.lost + ", cannot read " + resource + ": " + why;
+  health_.setDegraded(feature.name, text);
+  if (!was_off) events_.tell(k8sclient::EventType::kWarning, "FeatureDegraded", "Watching", text);
+}
+
+}  // namespace stowage::scheduler_cmd

@@ -1,0 +1,180 @@
+#include "cmd/scheduler/watch/watches.h"
+
+#include <algorithm>
+#include <array>
+#include <numeric>
+#include <tuple>
+#include <type_traits>
+#include <utility>
+
+#include "base/log.h"
+#include "cmd/scheduler/watch/failed_pods.h"
+#include "k8sclient/informer/informer.h"
+
+namespace stowage::scheduler_cmd {
+
+using kubeapi::ObjectChange;
+using scheduling::AccessChange;
+using scheduling::NeededFor;
+using scheduling::ResourceAccess;
+using scheduling::ResourceChange;
+using scheduling::WatchedResource;
+
+namespace {
+
+template <typename T>
+constexpr bool kIsPod = std::is_same_v<T, kubeapi::Pod>;
+
+template <typename T>
+k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) {
+  k8sclient::ReflectorOptions options;
+  options.type = {watched.group, "v1", watched.plural};
+  if constexpr (kIsPod<T>) {
+    // Every pod causes at least two events: its creation and its binding.
+    options.lane = k8sclient::CallOptions::Lane::kFast;
+    // Succeeded pods hold nothing. Failed ones say something about their node (failed_pods.h).
+    options.field_selector = "status.phase!=Succeeded";
+  }
+  return options;
+}
+
+// Their positions. No template: a sort for each resource takes minutes to compile.
+std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta*>& all) {
+  std::vector<std::size_t> order(all.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::sort(order.begin(), order.end(), [&](std::size_t a, std::size_t b) {
+    return std::tie(all[a]->ns, all[a]->name) < std::tie(all[b]->ns, all[b]->name);
+  });
+  return order;
+}
+
+}  // namespace
+
+struct Watches::Resource {
+  NeededFor needed_for = NeededFor::kScheduling;
+  std::atomic<bool> settled{false};  // the first decision does not wait for it any longer
+  std::unique_ptr<k8sclient::AnyInformer> informer;
+};
+
+template <typename T>
+std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watched) {
+  auto owned = std::make_unique<Resource>();
+  Resource& resource = *owned;
+  resource.needed_for = watched.needed_for;
+  k8sclient::InformerOptions<T> options;
+  options.reflector = reflectorOptions(watched);
+  options.reflector.on_refusal = [this, &resource, &watched](const std::string& why) {
+    push(AccessChange(ResourceAccess<T>{why}));
+    if (refused_) refused_(watched.plural, why);
+    if (!why.empty() && resource.needed_for != NeededFor::kScheduling) settle(resource);
+  };
+  if (resource.needed_for == NeededFor::kPreemption) {
+    options.reflector.on_error = [this, &resource, &watched](const std::string& error) {
+      if (resource.settled) return;
+      base::log().warn("a resource cannot be listed; the feature that needs it is off",
+                       {{"resource", watched.plural}, {"error", error}});
+      settle(resource);
+    };
+  }
+  options.on_change = [this](const ObjectChange<T>& change, bool) { push(ResourceChange(change)); };
+  options.on_synced = [this, &resource] {
+    push(AccessChange(ResourceAccess<T>()));
+    settle(resource);
+  };
+  if constexpr (kIsPod<T>) {
+    options.filter = [](auto& cache) { return std::make_unique<FailedPods>(cache); };
+  }
+  auto informer = std::make_unique<k8sclient::Informer<T>>(std::move(options), api_, clock_,
+                                                           next_seed_++, metrics_);
+  const base::MutexLock lock(mutex_);
+  listers_.emplace_back([&cache = informer->cache()](simulation::ClusterObjects& objects) {
+    const auto listed = cache.list();
+    std::vector<const kubeapi::ObjectMeta*> metas;
+    for (const auto& object : listed) metas.push_back(&object->meta);
+    for (const std::size_t position : orderByName(metas)) objects.put(listed[position]);
+  });
+  resource.informer = std::move(informer);
+  return owned;
+}
+
+Watches::Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, base::Clock& clock,
+                 std::uint64_t seed, base::MetricSink& metrics, bool workloads, Refused refused)
+    : api_(api),
+      loop_(loop),
+      clock_(clock),
+      metrics_(metrics),
+      refused_(std::move(refused)),
+      next_seed_(seed),
+      watches_workloads_(workloads) {
+  openAll(false, resources_);
+  if (workloads) openAll(true, resources_);
+  waiting_for_ = resources_.size();
+}
+
+void Watches::openAll(bool for_default_spreading, Resources& to) {
+  scheduling::forEachWatchedResource([&](const auto& watched) {
+    if ((watched.needed_for == NeededFor::kDefaultSpreading) == for_default_spreading)
+      to.push_back(open(watched));
+  });
+}
+
+void Watches::watchWorkloads() {
+  if (std::exchange(watches_workloads_, true)) return;
+  openAll(true, late_workloads_);
+  // Before they start: else CachesSynced could be pushed too early.
+  waiting_for_ += late_workloads_.size();
+  for (const auto& resource : late_workloads_) resource->informer->start();
+}
+
+Watches::~Watches() { stop(); }
+
+void Watches::start() {
+  for (const auto& resource : resources_) resource->informer->start();
+}
+
+void Watches::stop() {
+  stop_.requestStop();
+  const std::array<const Resources*, 2> all = {&resources_, &late_workloads_};
+  for (const Resources* each : all) {
+    for (const auto& resource : *each) resource->informer->requestStop();
+  }
+  for (const Resources* each : all) {
+    for (const auto& resource : *each) resource->informer->stop();
+  }
+}
+
+// Each informer pushes its whole first list before it settles. So when the last one settles, all
+// first lists are in the inbox ahead of CachesSynced.
+void Watches::settle(Resource& resource) {
+  if (resource.settled.exchange(true)) return;
+  if (waiting_for_.fetch_sub(1) == 1) push(scheduling::CachesSynced{});
+}
+
+// Blocks while the inbox is full, and the watch with it: that is the back-pressure.
+void Watches::push(scheduling::SchedulerInput input) { loop_.push(std::move(input), stopping_); }
+
+std::vector<std::string> Watches::resources() const {
+  std::vector<std::string> names;
+  for (const auto& resource : resources_) {
+    if (resource->needed_for != NeededFor::kPreemption)
+      names.push_back(resource->informer->resource());
+  }
+  return names;
+}
+
+simulation::ClusterObjects Watches::objects() const {
+  simulation::ClusterObjects objects;
+  const base::MutexLock lock(mutex_);
+  for (const Lister& lister : listers_) lister(objects);
+  return objects;
+}
+
+base::Status Watches::synced(const std::string& resource) const {
+  for (const auto& each : resources_) {
+    if (each->informer->resource() != resource) continue;
+    return each->settled ? base::Status() : each->informer->synced();
+  }
+  return {base::Code::kNotFound, "no such resource: " + resource};
+}
+
+}  // namespace stowage::scheduler_cmd

@@ -1,1 +1,0 @@
-stowage_library(stowage_replay DEPS stowage_base stowage_placement)

@@ -1,0 +1,125 @@
+#include "scheduling/algorithm/preemption/preemption.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "scheduling/algorithm/extender_steps.h"
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/algorithm/preemption/victim_search.h"
+#include "scheduling/plugins/default_preemption/default_preemption.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using placement::NodeIndex;
+
+constexpr std::string_view kNotHelpful = "Preemption is not helpful for scheduling";
+constexpr std::string_view kNoClaims = "no new claims to deallocate";
+constexpr std::string_view kNever = "not eligible due to preemptionPolicy=Never.";
+constexpr std::string_view kTerminating =
+    "not eligible due to a terminating pod on the nominated node.";
+constexpr std::string_view kNoCandidate = "no candidate node for preemption";
+// Ours: without the list of budgets the one that protects a victim could be missing.
+constexpr std::string_view kNoBudgets = "not possible while poddisruptionbudgets cannot be listed";
+
+// What DynamicResources says where it is enabled. Its words come before those of preemption.
+std::string_view claimsText(const ClusterView& view, const PreemptionSettings& settings) {
+  const bool tells = view.cache.features().explains_claims_that_preemption_keeps;
+  return tells && settings.after_claims ? kNoClaims : "";
+}
+
+std::string worded(std::string_view claims, std::string_view why) {
+  std::string text(claims);
+  if (!claims.empty()) text += ", ";
+  return text.append("preemption: ").append(why);
+}
+
+// Text: framework/preemption/preemption.go (Preempt), v1.37.3.
+std::string placementText(const ClusterView& view, const Candidate& candidate) {
+  return worded("", "found a potential placement for pod on node " +
+                        view.cache.nodeAt(candidate.node).name.str() + ", preempting " +
+                        std::to_string(candidate.victims.pods.size()) + " victims");
+}
+
+// Victims of an earlier preemption for this pod are still leaving its nominated node.
+bool waitsForVictims(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt) {
+  const Symbol nominated = view.nominator.nodeOf(attempt.pod.meta.uid);
+  const NodeIndex node =
+      nominated.empty() ? placement::kNoNode : view.cache.state().findNode(nominated);
+  if (node == placement::kNoNode) return false;
+  if (checkWithNominated(view, profile, attempt, node).fit == placement::Fit::kUnresolvable) {
+    return false;
+  }
+  const auto& pods = view.cache.nodeAt(node).pods;
+  return std::any_of(pods.begin(), pods.end(), [&](const CachedPod* each) {
+    const kubeapi::Pod& pod = *each->pod;
+    // Not mayEvict(): the victim may have been barred since it was chosen.
+    if (pod.spec.priority >= attempt.pod.spec.priority) return false;
+    if (view.preemption->terminating().contains(pod.meta.uid)) return true;
+    return pod.meta.deletion_time && preemptionCondition(pod) != nullptr;
+  });
+}
+
+// Why the pod may evict no pod on any node. Empty: it may.
+std::string_view ineligible(const ClusterView& view, ProfileRunner& profile,
+                            const Attempt& attempt) {
+  if (attempt.pod.spec.preempt_never) return kNever;
+  if (waitsForVictims(view, profile, attempt)) return kTerminating;
+  if (!view.preemption->budgets().known()) return kNoBudgets;
+  return {};
+}
+
+std::string noCandidates(const ClusterView& view, VictimSearch::Result& search) {
+  const std::size_t nodes = view.cache.nodeCount();
+  if (search.tried < nodes) search.reasons[std::string(kNotHelpful)] += nodes - search.tried;
+  return fitErrorMessage(nodes, search.reasons);
+}
+
+}  // namespace
+
+DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
+                        std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
+                        Unschedulable rejected) {
+  if (view.preemption == nullptr) return rejected;
+  const PreemptionSettings settings = preemptionOf(profile.profile());
+  const std::string_view claims = claimsText(view, settings);
+  if (!settings.enabled) {
+    rejected.preemption = claims;
+    rejected.ends_nomination = !settings.after_claims;
+    return rejected;
+  }
+  if (const std::string_view why = ineligible(view, profile, attempt); !why.empty()) {
+    rejected.preemption = worded(claims, why);
+    return rejected;
+  }
+
+  VictimSearch search(view, profile, attempt);
+  VictimSearch::Result found =
+      pod.every_node ? search.onEveryNode(blocked) : search.onEnoughNodes(blocked);
+  if (found.candidates.empty()) {
+    rejected.preemption = worded(claims, noCandidates(view, found));
+    rejected.ends_nomination = true;
+    return rejected;
+  }
+
+  Step<std::vector<Candidate>> allowed = callExtenders(view, pod, std::move(found.candidates));
+  if (!allowed) {
+    const Failed* failed = std::get_if<Failed>(&allowed.error());
+    if (failed == nullptr) return std::move(allowed.error());
+    // Their error ends the preemption, not the attempt.
+    rejected.preemption = "preemption: " + failed->error;
+    return rejected;
+  }
+  if (allowed->empty()) {
+    rejected.preemption = worded(claims, kNoCandidate);
+    return rejected;
+  }
+  const std::size_t chosen = chooseCandidate(*allowed, attempt.avoided);
+  if (view.cache.features().explains_successful_preemption) {
+    rejected.preemption = placementText(view, (*allowed)[chosen]);
+  }
+  return Preempt{rejected.text(), rejected.plugins, *std::move(allowed), chosen};
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,54 @@
+// PreemptionState: what preemption knows beside the cluster cache: disruption budgets, pods that
+// cannot be evicted or are being evicted already, and loops with other schedulers. Event handlers
+// and Evictions write it, decisions read it. Single-threaded: the scheduling thread owns it.
+#pragma once
+
+#include <unordered_set>
+#include <utility>
+
+#include "kubeapi/pod.h"
+#include "scheduling/algorithm/preemption/disruption_budgets.h"
+#include "scheduling/algorithm/preemption/preemption_loops.h"
+#include "scheduling/algorithm/preemption/refused_evictions.h"
+
+namespace stowage::scheduling {
+
+using Symbols = std::unordered_set<Symbol>;
+
+class PreemptionState {
+ public:
+  // A pod on a node as the watch shows it, and as it was known before (may be null). Its condition
+  // shows when another scheduler evicts it.
+  void onPodUpdate(const kubeapi::Pod* before, const kubeapi::Pod& pod);
+  // The names of our profiles.
+  void setOwnSchedulers(Symbols names) { own_schedulers_ = std::move(names); }
+
+  // The pod belongs to a scheduler that is not one of our profiles.
+  [[nodiscard]] bool isForeign(const kubeapi::Pod& pod) const {
+    return !own_schedulers_.contains(pod.spec.scheduler_name);
+  }
+
+  [[nodiscard]] DisruptionBudgets& budgets() { return budgets_; }
+  [[nodiscard]] const DisruptionBudgets& budgets() const { return budgets_; }
+  [[nodiscard]] PreemptionLoops& loops() { return loops_; }
+  [[nodiscard]] const PreemptionLoops& loops() const { return loops_; }
+  // Pods that the API server did not delete.
+  [[nodiscard]] RefusedEvictions& refused() { return refused_; }
+  [[nodiscard]] const RefusedEvictions& refused() const { return refused_; }
+  // Uids of victims whose deletion the API server has accepted. The watch does not show it yet.
+  [[nodiscard]] std::unordered_set<Symbol>& terminating() { return terminating_; }
+  [[nodiscard]] const std::unordered_set<Symbol>& terminating() const { return terminating_; }
+
+ private:
+  Symbols own_schedulers_;
+  DisruptionBudgets budgets_;
+  PreemptionLoops loops_;
+  RefusedEvictions refused_;
+  std::unordered_set<Symbol> terminating_;
+};
+
+// The condition DisruptionTarget of a pod that some scheduler evicts for another pod. Null: there
+// is none.
+const kubeapi::Condition* preemptionCondition(const kubeapi::Pod& pod);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,184 @@
+#include "scheduling/algorithm/preemption/victim_search.h"
+
+#include <algorithm>
+#include <iterator>
+#include <limits>
+#include <map>
+#include <utility>
+
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/trial.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using placement::FilterResult;
+using placement::Fit;
+using placement::NodeIndex;
+
+constexpr std::string_view kNoVictims = "No preemption victims found for incoming pod";
+
+// One node of the real cache under a trial.
+class NodeUnderTrial final : public WhatIf {
+ public:
+  NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
+                 NodeIndex node)
+      : view_(view), profile_(profile), attempt_(attempt), node_(node), trial_(view.cache) {}
+
+  void takeOff(const kubeapi::PodPtr& victim) override {
+    trial_.takeOff(*view_.cache.find(victim->meta.uid));
+  }
+  void putBack(const kubeapi::PodPtr& victim) override {
+    trial_.putBack(*view_.cache.find(victim->meta.uid));
+  }
+  bool fits() override {
+    last_ = checkWithNominated(view_, profile_, attempt_, node_);
+    return last_.fit == Fit::kFits;
+  }
+  [[nodiscard]] const FilterResult& last() const { return last_; }
+
+ private:
+  const ClusterView& view_;
+  ProfileRunner& profile_;
+  const Attempt& attempt_;
+  const NodeIndex node_;
+  FilterResult last_;
+  Trial trial_;
+};
+
+// Sums by resource; saturating.
+void addFreed(const std::vector<placement::Amount>& held, std::vector<placement::Amount>& freed) {
+  for (const placement::Amount& amount : held) {
+    const auto known = std::find_if(freed.begin(), freed.end(), [&](const placement::Amount& one) {
+      return one.resource == amount.resource;
+    });
+    if (known == freed.end()) {
+      freed.push_back(amount);
+    } else if (__builtin_add_overflow(known->value, amount.value, &known->value)) {
+      known->value = std::numeric_limits<std::int64_t>::max();
+    }
+  }
+}
+
+}  // namespace
+
+// Whether the preemptor may evict `victim`, which is on a node. The scheduler skips a pod whose
+// deletion the API server has refused repeatedly (refused_evictions.h). It skips a pod of another
+// scheduler with spareOtherSchedulers, or after a preemption loop (preemption_loops.h).
+bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
+  const kubeapi::Pod& preemptor = attempt_.pod;
+  if (victim.spec.priority >= preemptor.spec.priority) return false;
+  const PreemptionState& state = *view_.preemption;
+  // A pod that is being deleted needs no eviction.
+  if (!victim.meta.deletion_time && state.refused().barred(victim.meta.uid, now_)) return false;
+  if (!state.isForeign(victim)) return true;
+  return !settings_.spare_other_schedulers && !state.loops().barred(preemptor, victim, now_);
+}
+
+// Nodes that reject the pod, possibly because of pods of lower priority.
+std::vector<NodeFilterResult> VictimSearch::worthTrying(
+    std::span<const NodeFilterResult> blocked) const {
+  std::vector<NodeFilterResult> nodes = profile_.search().resolvableNodes(attempt_);
+  if (blocked.empty()) return nodes;
+  std::erase_if(
+      nodes, [&](const NodeFilterResult& one) { return findNode(blocked, one.node) != nullptr; });
+  for (const NodeFilterResult& each : blocked) {
+    if (each.result.fit == Fit::kUnschedulable) nodes.push_back(each);
+  }
+  std::sort(nodes.begin(), nodes.end(),
+            [](const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; });
+  return nodes;
+}
+
+// The result of the filters without all pods that may be evicted, if the node is plainly too small
+// even then. Spares most nodes of a crowded cluster the trial.
+std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult& now) {
+  const NodeInfo& node = view_.cache.nodeAt(now.node);
+  const std::int32_t priority = attempt_.pod.spec.priority;
+  // Nominated pods count as well: only a trial can tell.
+  if (!view_.nominator.on(node.name).empty()) return std::nullopt;
+  if (!node.priorities.anyBelow(priority)) return std::nullopt;
+  freed_.clear();
+  std::int64_t leaving = 0;
+  for (const CachedPod* pod : node.pods) {
+    // Passes over most pods without reading the pod itself.
+    if (pod->priority >= priority || !mayEvict(*pod->pod)) continue;
+    ++leaving;
+    addFreed(pod->requests->amounts().amounts, freed_);
+  }
+  if (leaving == 0) return std::nullopt;
+  freed_.push_back({placement::kPods, leaving});
+  return profile_.search().stillTooSmall(attempt_, now, freed_);
+}
+
+std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const {
+  std::vector<kubeapi::PodPtr> pods;
+  const std::int32_t priority = attempt_.pod.spec.priority;
+  // All pods of most clusters have one priority. Then none is read here.
+  if (!node.priorities.anyBelow(priority)) return pods;
+  for (const CachedPod* pod : node.pods) {
+    if (pod->priority < priority && mayEvict(*pod->pod)) pods.push_back(pod->pod);
+  }
+  return pods;
+}
+
+Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
+  auto pods = evictable(view_.cache.nodeAt(node));
+  NodeUnderTrial trial(view_, profile_, attempt_, node);
+  Victims victims =
+      selectVictims(trial, std::move(pods), view_.preemption->budgets(), view_.cache.features());
+  if (victims.outcome == Victims::Outcome::kNoneAllowed) {
+    ++reasons[std::string(kNoVictims)];
+  } else if (victims.outcome == Victims::Outcome::kDoesNotFit) {
+    profile_.diagnosis().addReasons(attempt_, node, trial.last(), reasons);
+  }
+  return victims;
+}
+
+VictimSearch::Result VictimSearch::onEnoughNodes(std::span<const NodeFilterResult> blocked) {
+  const std::vector<NodeFilterResult> nodes = worthTrying(blocked);
+  const std::size_t wanted =
+      candidatesWanted(nodes.size(), settings_.min_candidate_nodes_percentage,
+                       settings_.min_candidate_nodes_absolute);
+  return dryRun(nodes, {view_.rng.below(nodes.size()), wanted});
+}
+
+VictimSearch::Result VictimSearch::onEveryNode(std::span<const NodeFilterResult> blocked) {
+  const std::vector<NodeFilterResult> nodes = worthTrying(blocked);
+  return dryRun(nodes, {0, nodes.size()});
+}
+
+VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> nodes, Extent extent) {
+  Result result;
+  std::vector<Candidate>& peaceful = result.candidates;
+  std::vector<Candidate> overdrawing;
+  // Nodes that lack the same resources share one text.
+  std::map<std::uint64_t, std::pair<NodeFilterResult, std::size_t>> too_small;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const NodeFilterResult& now = nodes[(extent.offset + i) % nodes.size()];
+    const NodeIndex node = now.node;
+    if (const auto unchanged = tooSmallAnyway(now)) {
+      ++too_small.try_emplace(unchanged->reasons, NodeFilterResult{node, *unchanged}, 0)
+            .first->second.second;
+      ++result.tried;
+      continue;
+    }
+    Victims victims = tryNode(node, result.reasons);
+    if (victims.outcome != Victims::Outcome::kFound) {
+      // kNoneNeeded: only extenders reject the pod there, so there is no reason to count.
+      if (victims.outcome != Victims::Outcome::kNoneNeeded) ++result.tried;
+      continue;
+    }
+    (victims.violations == 0 ? peaceful : overdrawing).push_back({node, std::move(victims)});
+    if (!peaceful.empty() && peaceful.size() + overdrawing.size() >= extent.wanted) break;
+  }
+  for (const auto& [reasons, alike] : too_small) {
+    profile_.diagnosis().addReasons(attempt_, alike.first.node, alike.first.result, result.reasons,
+                                    alike.second);
+  }
+  peaceful.insert(peaceful.end(), std::make_move_iterator(overdrawing.begin()),
+                  std::make_move_iterator(overdrawing.end()));
+  return result;
+}
+
+}  // namespace stowage::scheduling

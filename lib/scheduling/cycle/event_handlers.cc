@@ -1,0 +1,295 @@
+#include "scheduling/cycle/event_handlers.h"
+
+#include <utility>
+#include <vector>
+
+#include "base/log.h"
+#include "scheduling/cycle/storage_events.h"
+#include "scheduling/outcomes/pod_outcomes.h"
+#include "scheduling/state/nominations.h"
+#include "scheduling/state/requeue.h"
+#include "scheduling/state/unsupported.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr std::string_view kAssignedDelete = "AssignedPodDelete";
+
+ActionType actionsOf(const ClusterCache::NodeChange& change) {
+  if (change.before == nullptr) return ActionType::kAdd;
+  const kubeapi::Node& old = *change.before;
+  const kubeapi::Node& now = *change.info->node;
+  ActionType actions = ActionType::kNone;
+  if (!(old.meta.labels == now.meta.labels)) actions |= ActionType::kUpdateNodeLabel;
+  if (!(old.taints == now.taints) || old.unschedulable != now.unschedulable)
+    actions |= ActionType::kUpdateNodeTaint;
+  if (!(old.allocatable == now.allocatable)) actions |= ActionType::kUpdateNodeAllocatable;
+  if (old.declared_features != now.declared_features)
+    actions |= ActionType::kUpdateNodeDeclaredFeature;
+  return actions;
+}
+
+// Upstream counts an update of several properties under each; one of them is enough here.
+std::string_view nodeLabelOf(ActionType actions) {
+  if (anyOf(actions, ActionType::kAdd)) return "NodeAdd";
+  if (anyOf(actions, ActionType::kUpdateNodeAllocatable)) return "NodeUpdateNodeAllocatable";
+  if (anyOf(actions, ActionType::kUpdateNodeTaint)) return "NodeUpdateNodeTaint";
+  if (anyOf(actions, ActionType::kUpdateNodeDeclaredFeature))
+    return "NodeUpdateNodeDeclaredFeature";
+  return "NodeUpdateNodeLabel";
+}
+
+// The API server raises the generation whenever the spec changes (pods: since 1.34).
+bool specUnchanged(const kubeapi::Pod& a, const kubeapi::Pod& b) {
+  return a.meta.generation > 0 && a.meta.generation == b.meta.generation;
+}
+
+}  // namespace
+
+EventHandlers::EventHandlers(Context& context, BindingCycle& binding, Evictions& evictions,
+                             PreemptionState& preemption)
+    : context_(context), binding_(binding), evictions_(evictions), preemption_(preemption) {
+  mapProfiles();
+}
+
+// ---- profiles ----
+
+void EventHandlers::mapProfiles() {
+  profiles_.clear();
+  Symbols names;
+  for (std::uint32_t i = 0; i < context_.profiles.size(); ++i) {
+    if (context_.profiles[i]->retired()) continue;
+    const Symbol name(context_.profiles[i]->schedulerName());
+    profiles_.emplace(name, i);
+    names.insert(name);
+  }
+  preemption_.setOwnSchedulers(std::move(names));
+}
+
+std::optional<std::uint32_t> EventHandlers::profileOf(const kubeapi::Pod& pod) const {
+  const auto found = profiles_.find(pod.spec.scheduler_name);
+  if (found == profiles_.end()) return std::nullopt;
+  return found->second;
+}
+
+void EventHandlers::keepForLaterProfiles(const kubeapi::PodPtr& pod) {
+  other_pods_.insert_or_assign(pod->meta.uid, pod);
+}
+
+void EventHandlers::onProfilesChange() {
+  mapProfiles();
+  std::vector<kubeapi::PodPtr> ours;
+  std::erase_if(other_pods_, [&](const auto& item) {
+    if (!profileOf(*item.second)) return false;
+    ours.push_back(item.second);
+    return true;
+  });
+  for (const kubeapi::PodPtr& pod : ours) onPodUpdate(pod);
+}
+
+// ---- pods ----
+
+void EventHandlers::onChange(const PodChange& change) {
+  if (change.after == nullptr) return onPodDelete(change.before);
+  onPodUpdate(change.after);
+}
+
+void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
+  if (pod->meta.uid.empty()) return;
+  if (!other_pods_.empty()) other_pods_.erase(pod->meta.uid);
+  if (kubeapi::isTerminal(*pod)) {
+    onPodDelete(pod);
+  } else if (!pod->spec.node_name.empty()) {
+    onAssignedPod(pod);
+  } else if (const auto profile = profileOf(*pod)) {
+    onUnscheduledPod(pod, *profile);
+  } else if (!pod->meta.deletion_time) {
+    keepForLaterProfiles(pod);
+    nominationSeen(context_, pod);  // by its own scheduler
+  } else {
+    endNomination(context_, pod, Symbol());
+  }
+}
+
+void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
+  const Symbol& uid = pod->meta.uid;
+  const CachedPod* known = context_.cache.find(uid);
+  preemption_.onPodUpdate(known == nullptr ? nullptr : known->pod.get(), *pod);
+  learnFromUpdate(context_.outcomes, context_.clock, known, *pod);
+  const ClusterCache::PlacedChange change = context_.cache.setPlaced(pod);
+  binding_.onAssignedPod(uid);
+  evictions_.onAssignedPod(*pod);
+  endNomination(context_, pod, pod->spec.node_name);
+  if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
+  if (change.what == ClusterCache::Placed::kMoved) {
+    base::log().warn(
+        "a pod is on another node than expected; the watch is right",
+        {{"pod", kubeapi::objectKey(pod->meta)}, {"node", pod->spec.node_name.view()}});
+  }
+  requeueAfterPlaced(context_, change, pod);
+}
+
+void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t profile) {
+  // In the cache although it has no node: the pod is assumed, and the event is older than its
+  // binding or the echo of our own status patch.
+  const bool assumed = context_.cache.find(pod->meta.uid) != nullptr;
+  if (pod->meta.deletion_time) {
+    endNomination(context_, pod, Symbol());
+    // A finalizer may keep it for long, and it needs no volumes and no node any more.
+    if (assumed) binding_.cancel(pod->meta.uid, "the pod is being deleted");
+  } else if (!assumed) {
+    nominationSeen(context_, pod);
+  }
+  QueuedPod* entry = context_.queue.find(pod->meta.uid);
+  if (entry != nullptr) {
+    updateQueuedPod(*entry, pod);
+    return;
+  }
+  if (assumed || pod->meta.deletion_time) return;
+  const ShapeId shape = context_.profiles[profile]->acquireShape(*pod);
+  context_.queue.add(pod, profile, shape);
+}
+
+void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod) {
+  const kubeapi::PodPtr old = entry.pod;
+  if (old == pod) return;
+  const bool same_labels = old->meta.labels == pod->meta.labels;
+  if (specUnchanged(*old, *pod)) {
+    context_.queue.replacePod(entry, pod);
+    if (!same_labels) context_.queue.requeueUpdated(entry, *old);
+    return;
+  }
+  const auto before = unsupportedFeature(*old);
+  const auto now = unsupportedFeature(*pod);
+  const bool same_refusal =
+      before.has_value() == now.has_value() && (!now || now->message == before->message);
+  const bool another_shape = replacePodAndShape(context_, entry, pod);
+  if (another_shape || !same_labels || !same_refusal) {
+    entry.faults = 0;
+    context_.queue.requeueUpdated(entry, *old);
+  }
+}
+
+void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
+  const Symbol uid = last_known->meta.uid;
+  if (!other_pods_.empty()) other_pods_.erase(uid);
+  binding_.onPodDelete(uid);
+  evictions_.onPodDelete(uid);
+  endNomination(context_, last_known, Symbol());
+  if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
+  const ClusterCache::Left left = context_.cache.remove(uid);
+  if (!left.found) return;
+  learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
+  if (left.node != nullptr && profileOf(*last_known))
+    reserveForRestart(context_, last_known, left.node->name);
+  requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);
+  if (left.node != nullptr) requeueNominated(context_, left.node->name);
+}
+
+// ---- nodes ----
+
+void EventHandlers::onChange(const NodeChange& change) {
+  if (change.after == nullptr) return onNodeDelete(change);
+  const kubeapi::NodePtr& node = change.after;
+  if (node->meta.name.empty()) return;
+  const ClusterCache::NodeChange cached = context_.cache.setNode(node);
+  if (!cached.changed) return;
+  if (cached.resource_appeared) {
+    for (const auto& profile : context_.profiles) profile->resourceAppeared();
+  }
+  binding_.onChange(change);
+  const NodeView view = context_.cache.view(*cached.info);
+  ClusterEvent event;
+  event.resource = EventResource::kNode;
+  event.actions = actionsOf(cached);
+  event.label = nodeLabelOf(event.actions);
+  event.node = &view;
+  event.old_node = cached.before.get();
+  event.old_allocatable = cached.allocatable_before;
+  if (event.actions != ActionType::kNone) requeuePods(context_, event);
+}
+
+void EventHandlers::onNodeDelete(const NodeChange& change) {
+  const kubeapi::Node& last_known = *change.before;
+  const Symbol& name = last_known.meta.name;
+  const bool known = context_.cache.removeNode(name);
+  if (known) requeueNominated(context_, name);
+  context_.outcomes.forgetNode(name);
+  binding_.onChange(change);
+  if (!known) return;
+  ClusterEvent event;
+  event.resource = EventResource::kNode;
+  event.actions = ActionType::kDelete;
+  event.label = "NodeDelete";
+  event.old_node = &last_known;
+  requeuePods(context_, event);
+}
+
+// ---- what rules between pods and preemption read ----
+
+void EventHandlers::onChange(const ObjectChange<kubeapi::Namespace>& change) {
+  const bool changed = change.after != nullptr
+                           ? context_.cache.setNamespace(change.after)
+                           : context_.cache.removeNamespace(change.before->meta.name);
+  if (!changed) return;
+  ClusterEvent event;
+  event.resource = EventResource::kNamespace;
+  event.actions = ActionType::kUpdate;
+  event.label = "NamespaceUpdate";
+  requeuePods(context_, event);
+}
+
+// Upstream waits for the five-minute flush here.
+void EventHandlers::onChange(const WorkloadChange& change) {
+  if (!context_.cache.workloads().apply(change)) return;
+  static const PluginSet spreading = bitOf(pluginId("PodTopologySpread"));
+  context_.queue.requeueWhere("WorkloadUpdate", [](const QueuedPod& entry) {
+    return (entry.unschedulable_plugins & spreading) != 0 && entry.pod->spec.spread.empty();
+  });
+}
+
+void EventHandlers::onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& change) {
+  if (change.after != nullptr) {
+    preemption_.budgets().set(change.after);
+  } else {
+    preemption_.budgets().remove(change.before->meta.ns, change.before->meta.name);
+  }
+}
+
+void EventHandlers::onBudgetAccess(bool readable) {
+  if (preemption_.budgets().known() == readable) return;
+  preemption_.budgets().setKnown(readable);
+  ++context_.rule_changes;
+  if (!readable) return;
+  // Pods that need preemption have waited for the budgets.
+  context_.queue.requeueWhere("PodDisruptionBudgetAdd", [](const QueuedPod& entry) {
+    return (entry.unschedulable_plugins & kQuarantineRejector) == 0;
+  });
+}
+
+// ---- storage ----
+
+void EventHandlers::onChange(const StorageChange& change) {
+  const StorageChange applied = context_.cache.setStorage(change);
+  requeueAfterStorageChange(context_, applied);
+  std::visit([this](const auto& each) { binding_.onChange(each); }, applied);
+}
+
+void EventHandlers::onStorageAccess(const StorageOutage& outage) {
+  if (!context_.cache.storage().apply(outage)) return;
+  const std::string_view resource = resourceNameOf(outage.kind);
+  if (!outage.why.empty()) {
+    base::log().error("cannot read storage objects; pods that need them wait",
+                      {{"resource", resource}, {"error", outage.why}});
+    return;
+  }
+  base::log().info("storage objects can be read again", {{"resource", resource}});
+  ClusterEvent event;
+  // Any of them: pods with persistent volumes need all storage resources.
+  event.resource = EventResource::kPersistentVolumeClaim;
+  event.actions = ActionType::kReadable;
+  event.label = "StorageReadable";
+  requeuePods(context_, event);
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,214 @@
+#include "scheduling/cycle/evictions.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/log.h"
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/state/nominations.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr std::string_view kVictimDeleted = "AssignedPodDelete";
+
+std::string namespacedName(const PodRef& pod) { return pod.ns.str() + "/" + pod.name.str(); }
+
+}  // namespace
+
+bool Evictions::start(QueuedPod& entry, const Symbol& node,
+                      const std::vector<kubeapi::PodPtr>& victims, const PodStatusPatch& patch) {
+  const kubeapi::PodPtr pod = entry.pod;
+  if (!context_.ports.evictor->nominate(patch)) return false;
+  PendingPreemption pending;
+  pending.preemptor = refOf(*pod);
+  pending.profile = entry.profile;
+  pending.node = node;
+  for (const kubeapi::PodPtr& victim : victims) pending.victims.push_back(refOf(*victim));
+  pending_.insert_or_assign(pod->meta.uid, std::move(pending));
+  context_.queue.hold(entry);
+  nominate(context_, pod, node);
+  clearLowerNominations(*pod, node);
+  reportLoops(entry, node, victims);
+  return true;
+}
+
+// Our pods of lower priority that are nominated there look for another node at once. The
+// nominations of other schedulers are theirs to clear.
+void Evictions::clearLowerNominations(const kubeapi::Pod& preemptor, const Symbol& node) {
+  const std::vector<kubeapi::PodPtr> nominated = context_.nominator.on(node);
+  for (const kubeapi::PodPtr& pod : nominated) {
+    if (pod->spec.priority >= preemptor.spec.priority) continue;
+    QueuedPod* entry = context_.queue.find(pod->meta.uid);
+    if (entry == nullptr || entry->held) continue;
+    nominate(context_, pod, Symbol());
+    reporter_.clearNomination(*pod);
+    context_.queue.requeue(*entry, kVictimDeleted);
+  }
+}
+
+// Notices when another scheduler and we undo each other's preemptions (preemption_loops.h).
+void Evictions::reportLoops(const QueuedPod& preemptor, const Symbol& node,
+                            const std::vector<kubeapi::PodPtr>& victims) {
+  std::vector<kubeapi::PodPtr> foreign;
+  for (const kubeapi::PodPtr& victim : victims) {
+    if (state_.isForeign(*victim)) foreign.push_back(victim);
+  }
+  const std::string& scheduler = context_.profiles[preemptor.profile]->schedulerName();
+  const base::SteadyTime now = context_.clock.now();
+  for (const auto& loop : state_.loops().preempting(*preemptor.pod, foreign, now)) {
+    context_.metrics.preemptionLoopFound();
+    reporter_.preemptionLoop(*preemptor.pod, *loop.victim, node, loop.rounds, loop.pause,
+                             scheduler);
+  }
+}
+
+void Evictions::nominationFinished(const PodRef& pod, WriteOutcome outcome,
+                                   const std::string& message) {
+  const auto found = pending_.find(pod.uid);
+  if (found == pending_.end() || !found->second.nominating) return;
+  PendingPreemption& pending = found->second;
+  pending.nominating = false;
+  if (outcome == WriteOutcome::kDone) {
+    evictAll(pending);
+  } else {
+    pending.failure = message.empty() ? "the nomination could not be written" : message;
+  }
+  if (pending.unanswered == 0) finish(pod.uid);
+}
+
+// The cluster has changed while the nomination was written.
+bool Evictions::fitsAlready(const PendingPreemption& pending) const {
+  const QueuedPod* entry = context_.queue.find(pending.preemptor.uid);
+  const placement::NodeIndex node = context_.cache.state().findNode(pending.node);
+  if (entry == nullptr || node == placement::kNoNode) return false;
+  const Attempt attempt{*entry->pod, entry->shape};
+  const auto result =
+      checkWithNominated(cluster_, *context_.profiles[pending.profile], attempt, node);
+  return result.fit == placement::Fit::kFits || fitsElsewhere(*entry);
+}
+
+// Events that would have requeued the preemptor found it held: a new node, for example.
+bool Evictions::fitsElsewhere(const QueuedPod& entry) const {
+  // Nodes that extenders rejected look feasible here.
+  if (!entry.requeued_in_hold || (entry.unschedulable_plugins & kExtenderRejector) != 0)
+    return false;
+  ProfileRunner& profile = *context_.profiles[entry.profile];
+  const Attempt attempt{*entry.pod, entry.shape};
+  return !profile.search()
+              .feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt))
+              .empty();
+}
+
+void Evictions::evictAll(PendingPreemption& pending) {
+  const QueuedPod* entry = context_.queue.find(pending.preemptor.uid);
+  if (entry == nullptr || entry->pod->meta.deletion_time) return;
+  if (context_.cache.state().findNode(pending.node) == placement::kNoNode) {
+    pending.failure = "the node is gone";
+    return;
+  }
+  if (fitsAlready(pending)) return;
+  std::size_t calls = 0;
+  for (const PodRef& victim : pending.victims) {
+    const std::size_t before = pending.unanswered;
+    evict(pending, victim);
+    calls += pending.unanswered - before;
+  }
+  if (calls > 0) context_.metrics.preempted(pending.victims.size());
+}
+
+void Evictions::evict(PendingPreemption& pending, const PodRef& victim) {
+  const CachedPod* known = context_.cache.find(victim.uid);
+  if (known == nullptr || !(known->node->name == pending.node)) return;  // has left already
+  const kubeapi::PodPtr pod = known->pod;
+  if (pod->meta.deletion_time || state_.terminating().contains(victim.uid)) return;  // is leaving
+  const std::string& name = context_.profiles[pending.profile]->schedulerName();
+  if (binding_.cancel(victim.uid, "preempted")) {
+    reporter_.preempted(victim, pod->meta.resource_version, pending.preemptor, pending.node, name,
+                        context_.features().tells_preemption_in_memory);
+    return;
+  }
+  Eviction eviction{victim, pending.preemptor, reporter_.disruptionMark(*pod, name)};
+  if (context_.ports.evictor->evict(eviction)) {
+    ++pending.unanswered;
+  } else {
+    pending.failure = "too many calls wait for the API server";
+  }
+}
+
+void Evictions::evictionFinished(const Eviction& eviction, WriteOutcome outcome,
+                                 const std::string& message) {
+  if (outcome == WriteOutcome::kFailed) {
+    state_.refused().refused(eviction.victim.uid, context_.clock.now());
+  } else {
+    state_.refused().forget(eviction.victim.uid);
+  }
+  const auto found = pending_.find(eviction.preemptor.uid);
+  if (found == pending_.end() || found->second.unanswered == 0) return;
+  PendingPreemption& pending = found->second;
+  if (outcome == WriteOutcome::kDone) {
+    const CachedPod* known = context_.cache.find(eviction.victim.uid);
+    if (known != nullptr && !known->pod->meta.deletion_time)
+      state_.terminating().insert(eviction.victim.uid);
+    reporter_.preempted(eviction.victim,
+                        known == nullptr ? std::string() : known->pod->meta.resource_version,
+                        pending.preemptor, pending.node,
+                        context_.profiles[pending.profile]->schedulerName(), false);
+  } else if (outcome == WriteOutcome::kFailed) {
+    pending.failure = namespacedName(eviction.victim) + ": " + message;
+  }
+  if (--pending.unanswered == 0) finish(eviction.preemptor.uid);
+}
+
+void Evictions::onAssignedPod(const kubeapi::Pod& pod) {
+  cancelBeforeEviction(pod.meta.uid);
+  if (pod.meta.deletion_time) state_.terminating().erase(pod.meta.uid);
+}
+
+void Evictions::onPodDelete(const Symbol& uid) {
+  cancelBeforeEviction(uid);
+  state_.terminating().erase(uid);
+  state_.refused().forget(uid);
+}
+
+void Evictions::cancelBeforeEviction(const Symbol& preemptor) {
+  const auto found = pending_.find(preemptor);
+  // Evictions that were sent will be answered. The answer to a nomination finds nothing here.
+  if (found != pending_.end() && found->second.nominating) pending_.erase(found);
+}
+
+void Evictions::finish(const Symbol& uid) {
+  const auto found = pending_.find(uid);
+  const PendingPreemption pending = std::move(found->second);
+  pending_.erase(found);
+  QueuedPod* entry = context_.queue.find(uid);
+  if (entry == nullptr || !entry->held) return;
+  if (!pending.failure.empty()) {
+    giveUp(*entry, pending);
+    return;
+  }
+  context_.queue.release(*entry);
+  // Events of victims that left early found the preemptor held.
+  const bool all_left =
+      std::none_of(pending.victims.begin(), pending.victims.end(), [&](const PodRef& victim) {
+        const CachedPod* known = context_.cache.find(victim.uid);
+        return known != nullptr && known->node->name == pending.node;
+      });
+  const bool node_left = context_.cache.state().findNode(pending.node) == placement::kNoNode;
+  if (all_left || node_left || fitsAlready(pending)) context_.queue.requeue(*entry, kVictimDeleted);
+}
+
+void Evictions::giveUp(QueuedPod& entry, const PendingPreemption& pending) {
+  base::log().warn("a preemption failed", {{"pod", namespacedName(pending.preemptor)},
+                                           {"node", pending.node.view()},
+                                           {"error", pending.failure}});
+  context_.metrics.preemptionFailed();
+  const kubeapi::PodPtr pod = entry.pod;
+  nominate(context_, pod, Symbol());
+  reporter_.clearNomination(*pod);
+  uncountUnschedulable(context_, entry);
+  context_.queue.addAfterError(entry);
+  context_.queue.release(entry);
+}
+
+}  // namespace stowage::scheduling

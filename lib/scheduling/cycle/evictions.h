@@ -1,0 +1,76 @@
+// Evictions: carries out preemptions that were decided. kube-scheduler calls this the preemption
+// executor. Single-threaded; the calls themselves happen behind the Evictor port.
+// Source of the semantics: kube-scheduler framework/preemption/executor.go, v1.36.3.
+//
+//   start() ─► nomination is written ─► victims are marked and deleted ─► preemptor is released
+//                   │ fails                      │ one of them fails        and waits for their
+//                   └────────────────────────────┴─► backoff                deletion events
+//
+// The nomination is on the server before any victim is touched. So another scheduler, or our own
+// successor after a crash, knows for which pod the resources are meant. Meanwhile the preemptor is
+// held in its queue.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "scheduling/algorithm/cluster_view.h"
+#include "scheduling/binding/binding_cycle.h"
+#include "scheduling/ports.h"
+#include "scheduling/state/context.h"
+#include "scheduling/state/status_reporter.h"
+
+namespace stowage::scheduling {
+
+class Evictions {
+ public:
+  Evictions(Context& context, const ClusterView& cluster, PreemptionState& state,
+            StatusReporter& reporter, BindingCycle& binding)
+      : context_(context),
+        cluster_(cluster),
+        state_(state),
+        reporter_(reporter),
+        binding_(binding) {}
+
+  // Begins a preemption for a pod that was just put among the unschedulable ones. `patch` carries
+  // the nomination. False: too many writes wait for the API server; nothing has been done.
+  bool start(QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims,
+             const PodStatusPatch& patch);
+  void nominationFinished(const PodRef& pod, WriteOutcome outcome, const std::string& message);
+  void evictionFinished(const Eviction& eviction, WriteOutcome outcome, const std::string& message);
+  // The watch shows the pod on a node, or that it was deleted. It may be a preemptor or a victim.
+  void onAssignedPod(const kubeapi::Pod& pod);
+  void onPodDelete(const Symbol& uid);
+
+ private:
+  struct PendingPreemption {
+    PodRef preemptor;
+    std::uint32_t profile = 0;
+    Symbol node;
+    std::vector<PodRef> victims;
+    std::size_t unanswered = 0;  // evictions
+    bool nominating = true;
+    std::string failure;  // of one of the calls; empty: none so far
+  };
+  void cancelBeforeEviction(const Symbol& preemptor);
+  void evictAll(PendingPreemption& pending);
+  void evict(PendingPreemption& pending, const PodRef& victim);
+  [[nodiscard]] bool fitsAlready(const PendingPreemption& pending) const;
+  [[nodiscard]] bool fitsElsewhere(const QueuedPod& entry) const;
+  void finish(const Symbol& uid);
+  void giveUp(QueuedPod& entry, const PendingPreemption& pending);
+  void clearLowerNominations(const kubeapi::Pod& preemptor, const Symbol& node);
+  void reportLoops(const QueuedPod& preemptor, const Symbol& node,
+                   const std::vector<kubeapi::PodPtr>& victims);
+
+  Context& context_;
+  const ClusterView& cluster_;
+  PreemptionState& state_;
+  StatusReporter& reporter_;
+  BindingCycle& binding_;
+  std::unordered_map<Symbol, PendingPreemption> pending_;  // by uid of the preemptor
+};
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,21 @@
+// Storage events: which waiting pods a change of a storage object may help. Single-threaded. Source
+// of the semantics: EventsToRegister and the queueing hints of kube-scheduler's volume plugins,
+// v1.36.3.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "scheduling/state/context.h"
+#include "scheduling/volumes/storage_change.h"
+
+namespace stowage::scheduling {
+
+// `change` is what ClusterCache::setStorage() returned.
+void requeueAfterStorageChange(Context& context, const StorageChange& change);
+
+// Why a pod must wait until storage objects can be read: a volume of it needs them. nullopt: none
+// does, or all can be read.
+std::optional<std::string> storageOutageOf(const StorageState& storage, const kubeapi::Pod& pod);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,78 @@
+#include "scheduling/report/inspect_pod.h"
+
+#include <utility>
+
+#include "scheduling/algorithm/decide.h"
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/outcomes/pod_outcomes.h"
+#include "scheduling/plugins/default_preemption/default_preemption.h"
+#include "scheduling/state/unsupported.h"
+
+namespace stowage::scheduling {
+namespace {
+
+PreemptionFinding describe(const Preempt& preemption, const ClusterCache& cache) {
+  PreemptionFinding finding;
+  for (const Candidate& candidate : preemption.candidates) {
+    auto& of = finding.candidates.emplace_back();
+    of.node = cache.nodeAt(candidate.node).name;
+    of.violations = candidate.victims.violations;
+    for (const kubeapi::PodPtr& victim : candidate.victims.pods) {
+      of.victims.push_back(victim->meta.ns.str() + "/" + victim->meta.name.str());
+    }
+  }
+  finding.chosen = finding.candidates[preemption.chosen].node;
+  return finding;
+}
+
+}  // namespace
+
+PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
+                         const kubeapi::Pod& pod, const InspectOptions& options) {
+  PodInspection found;
+  if (const auto refusal = unsupportedFeature(pod)) {
+    found.refusal = refusal->message;
+    return found;
+  }
+  const std::vector<ExtenderSpec> no_extenders;
+  NodeOutcomes no_outcomes;
+  NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
+  ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
+                   cluster.preemption, cluster.rng,       cluster.clock};
+  const ShapeId shape = profile.acquireShape(pod);
+  PodToPlace to_place{.pod = pod, .shape = shape};
+  to_place.every_node = true;
+  const DecisionOutcome outcome = decide(view, profile, to_place).outcome;
+  if (view.cache.nodeCount() > 0) {
+    const Attempt attempt{pod, shape};
+    const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
+    found = options.only_node.empty()
+                ? profile.diagnosis().inspect(attempt, blocked)
+                : profile.diagnosis().inspectNode(attempt, blocked,
+                                                  view.cache.state().findNode(options.only_node));
+    for (NodeFinding& finding : found.nodes) {
+      const placement::NodeIndex node = view.cache.state().findNode(finding.node);
+      if (findNode(blocked, node) != nullptr)
+        finding.facts = factsWithNominated(view, profile, attempt, node);
+    }
+  }
+  found.avoided = outcomes.avoidedBy(workloadOf(pod), view.clock.now());
+  profile.shapes().release(shape);
+
+  const bool preempts = view.preemption != nullptr && preemptionOf(profile.profile()).enabled;
+  if (const auto* selected = std::get_if<SelectedNode>(&outcome)) {
+    found.chosen = view.cache.nodeAt(selected->node).name;
+  } else if (const auto* victims = std::get_if<Preempt>(&outcome)) {
+    found.message = victims->message;
+    found.preemption = describe(*victims, view.cache);
+  } else if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
+    found.message = rejected->message;
+    if (preempts && !found.pre_filter && !rejected->preemption.empty()) {
+      found.message = rejected->text();
+      found.preemption.emplace().message = rejected->preemption;
+    }
+  }
+  return found;
+}
+
+}  // namespace stowage::scheduling

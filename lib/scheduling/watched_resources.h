@@ -1,0 +1,140 @@
+// The resources that the scheduler watches. Everything else follows from this table: the informers
+// (cmd/scheduler/watch/watches.cc), the input of the scheduling thread (scheduler_input.h), the
+// metrics, the reports of missing permissions, and what snapshots and the kubectl plugin read.
+//
+// To watch another resource, add a line to kWatchedResources. The build then asks for:
+//   - EventHandlers::onChange(): what a change means for the cache and for waiting pods
+//   - its decoder, if lib/kubeapi has none yet (kubeapi/decoders.h)
+//   - encode(), which writes it into snapshots (kubeapi/encode.h)
+// The scheduler also needs the permission: charts/stowage/templates/_rules.tpl.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <tuple>
+#include <variant>
+
+#include "kubeapi/node.h"
+#include "kubeapi/object_change.h"
+#include "kubeapi/pod.h"
+#include "kubeapi/policy.h"
+#include "kubeapi/storage.h"
+#include "kubeapi/workloads.h"
+
+namespace stowage::scheduling {
+
+using kubeapi::ObjectChange;
+
+// The feature that is off while a resource cannot be read. It also says how long the first decision
+// waits for the first list of the resource.
+enum class NeededFor : std::uint8_t {
+  kScheduling,        // waits until the list has arrived
+  kPreemption,        // waits until the first error of any kind, at most
+  kVolumes,           // waits until the API server refuses the resource (403, 404), at most
+  kDefaultSpreading,  // waits as kVolumes; only watched if a profile spreads pods by default
+};
+
+enum class Scope : std::uint8_t { kCluster, kNamespaced };
+
+template <typename T>
+struct WatchedResource {
+  const char* group;  // "": the core group. The version is v1.
+  const char* plural;
+  const char* kind;
+  Scope scope;
+  NeededFor needed_for;
+  const char* event = "";  // its name in the metric label `event`; "": its changes are not measured
+
+  // "v1", "apps/v1".
+  [[nodiscard]] std::string apiVersion() const {
+    return *group == '\0' ? "v1" : std::string(group) + "/v1";
+  }
+};
+
+inline constexpr std::tuple kWatchedResources{
+    WatchedResource<kubeapi::Namespace>{"", "namespaces", "Namespace", Scope::kCluster,
+                                        NeededFor::kScheduling},
+    WatchedResource<kubeapi::Node>{"", "nodes", "Node", Scope::kCluster, NeededFor::kScheduling,
+                                   "Node"},
+    // The label `event` of a pod depends on whether the pod has a node (event_times.cc).
+    WatchedResource<kubeapi::Pod>{"", "pods", "Pod", Scope::kNamespaced, NeededFor::kScheduling},
+    WatchedResource<kubeapi::PodDisruptionBudget>{"policy", "poddisruptionbudgets",
+                                                  "PodDisruptionBudget", Scope::kNamespaced,
+                                                  NeededFor::kPreemption},
+    WatchedResource<kubeapi::PersistentVolumeClaim>{"", "persistentvolumeclaims",
+                                                    "PersistentVolumeClaim", Scope::kNamespaced,
+                                                    NeededFor::kVolumes, "PersistentVolumeClaim"},
+    WatchedResource<kubeapi::PersistentVolume>{"", "persistentvolumes", "PersistentVolume",
+                                               Scope::kCluster, NeededFor::kVolumes,
+                                               "PersistentVolume"},
+    WatchedResource<kubeapi::StorageClass>{"storage.k8s.io", "storageclasses", "StorageClass",
+                                           Scope::kCluster, NeededFor::kVolumes,
+                                           "storage.k8s.io/StorageClass"},
+    WatchedResource<kubeapi::CsiNode>{"storage.k8s.io", "csinodes", "CSINode", Scope::kCluster,
+                                      NeededFor::kVolumes, "storage.k8s.io/CSINode"},
+    WatchedResource<kubeapi::CsiDriver>{"storage.k8s.io", "csidrivers", "CSIDriver",
+                                        Scope::kCluster, NeededFor::kVolumes,
+                                        "storage.k8s.io/CSIDriver"},
+    WatchedResource<kubeapi::CsiStorageCapacity>{
+        "storage.k8s.io", "csistoragecapacities", "CSIStorageCapacity", Scope::kNamespaced,
+        NeededFor::kVolumes, "storage.k8s.io/CSIStorageCapacity"},
+    WatchedResource<kubeapi::VolumeAttachment>{
+        "storage.k8s.io", "volumeattachments", "VolumeAttachment", Scope::kCluster,
+        NeededFor::kVolumes, "storage.k8s.io/VolumeAttachment"},
+    WatchedResource<kubeapi::Service>{"", "services", "Service", Scope::kNamespaced,
+                                      NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::ReplicationController>{"", "replicationcontrollers",
+                                                    "ReplicationController", Scope::kNamespaced,
+                                                    NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::ReplicaSet>{"apps", "replicasets", "ReplicaSet", Scope::kNamespaced,
+                                         NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::StatefulSet>{"apps", "statefulsets", "StatefulSet", Scope::kNamespaced,
+                                          NeededFor::kDefaultSpreading},
+};
+
+// Calls `visit` with each WatchedResource<T>, in the order of the table.
+template <typename Visit>
+void forEachWatchedResource(const Visit& visit) {
+  std::apply([&](const auto&... each) { (visit(each), ...); }, kWatchedResources);
+}
+
+template <typename T>
+constexpr const WatchedResource<T>& watchedResource() {
+  return std::get<WatchedResource<T>>(kWatchedResources);
+}
+
+// Whether the API server lets the scheduler read a resource. Reported after the first list, and
+// whenever it changes.
+template <typename T>
+struct ResourceAccess {
+  std::string refusal;  // in the API server's words; "": the resource can be read
+};
+
+template <typename Table>
+struct InputsOf;
+template <typename... T>
+struct InputsOf<const std::tuple<WatchedResource<T>...>> {
+  using Change = std::variant<ObjectChange<T>...>;
+  using Access = std::variant<ResourceAccess<T>...>;
+};
+// A change of an object of any watched resource.
+using ResourceChange = InputsOf<decltype(kWatchedResources)>::Change;
+using AccessChange = InputsOf<decltype(kWatchedResources)>::Access;
+
+using PodChange = ObjectChange<kubeapi::Pod>;
+using NodeChange = ObjectChange<kubeapi::Node>;
+
+// "NodeAdd", "storage.k8s.io/CSINodeDelete": the metric label `event`, which lives for ever. "" if
+// changes of the resource are not measured.
+template <typename T>
+std::string_view changeLabel(const ObjectChange<T>& change) {
+  static const std::string kEvent = watchedResource<T>().event;
+  static const std::array<std::string, 3> kLabels = {kEvent + "Add", kEvent + "Update",
+                                                     kEvent + "Delete"};
+  if (kEvent.empty()) return "";
+  return kLabels[change.after == nullptr ? 2 : change.before == nullptr ? 0 : 1];
+}
+
+}  // namespace stowage::scheduling
