@@ -243,7 +243,8 @@ TEST(Versions, Since137TheNodeWithTheMostStorageIsPreferred) {
     h.add(makePod("p").claim("data"));
     h.settle();
     ASSERT_THAT(h.volumes.writes, SizeIs(1));
-    EXPECT_EQ(h.volumes.writes[0].node, minor < 37 ? "a" : "b");
+    EXPECT_EQ(std::get<scheduling::SelectNode>(h.volumes.writes[0].change).node,
+              minor < 37 ? "a" : "b");
   }
 }
 

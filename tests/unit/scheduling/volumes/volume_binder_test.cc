@@ -77,7 +77,7 @@ TEST(VolumeBinder, WhereNoVolumeCouldBeMadeIsTriedLast) {
   Bench h;
   h.add(makeNode("n2").cpu("4").memory("8Gi"));
   h.podWithVolumeToMake();
-  const base::Symbol first = h.volumes.writes.at(0).node;
+  const base::Symbol first = std::get<scheduling::SelectNode>(h.volumes.writes.at(0).change).node;
   const char* const names[] = {"n1", "n2"};
   const std::string other = first == names[0] ? names[1] : names[0];
   h.answer(0, "2");
@@ -85,7 +85,8 @@ TEST(VolumeBinder, WhereNoVolumeCouldBeMadeIsTriedLast) {
   h.see(makeClaim("data").cls("made").version("3"));  // the provisioner gives up
   h.advance(20s);
   h.settle();
-  EXPECT_EQ(h.volumes.writes.back().node, base::Symbol(other));
+  EXPECT_EQ(std::get<scheduling::SelectNode>(h.volumes.writes.back().change).node,
+            base::Symbol(other));
 }
 
 // A finalizer may keep it for long.
