@@ -36,7 +36,7 @@ base::Result<kubeapi::hooks::Role> HookRunner::role(const std::stop_token& stop)
   if (!settings) return base::fail(settings.error());
   const auto found = settings->hooks.find("role");
   if (found == settings->hooks.end())
-    return base::fail(base::invalid("the revision of this pod has no agent.role"));
+    return base::fail(base::invalid("agent.role has not reached this pod yet"));
   const Hook& hook = found->second;
   Variables variables = own_;
   variables["STOWAGE_HOOK"] = "role";
@@ -72,22 +72,23 @@ hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Req
     return {Verdict::kWorking, fmt::format("{} of another operation is still running", run.hook)};
   const bool has_result =
       run.key == key && run.result && clock_.now() - run.ended < kResultLifetime;
-  const bool switches_over = std::string_view(verb.hook) == "switchover";
   if (!run.running && !has_result) {
     if (!settings) return {Verdict::kFailed, settings.error().message()};
     const auto hook = settings->hooks.find(verb.hook);
-    if (hook == settings->hooks.end()) {
-      // The operator asks for both hooks of a pair, such as join and leave, if the spec has one.
-      if (!switches_over) return {};
-      return {Verdict::kRefused, "the revision of this pod has no agent.switchover"};
-    }
+    if (hook == settings->hooks.end())
+      return {Verdict::kWorking, fmt::format("agent.{} has not reached this pod yet", verb.hook)};
     start(verb, key, hook->second, withRequest(own_, request));
   }
+  const bool switches_over = std::string_view(verb.hook) == "switchover";
   ended_.wait_for(lock, switches_over ? kWaitInSwitchover : kWaitInCall,
                   [&] { return !run.running || run.key != key; });
   if (finished_.contains(key)) return {};
   // Another call may have taken the result.
-  if (run.key != key || !run.result) return {Verdict::kWorking, "the hook is running"};
+  if (run.key != key || !run.result) {
+    const bool failed = run.key == key && !run.last_failure.empty();
+    return {Verdict::kWorking,
+            failed ? "the hook is running again after " + run.last_failure : "the hook is running"};
+  }
   const base::Status result = *std::exchange(run.result, std::nullopt);
   return {result.ok() ? Verdict::kDone : Verdict::kRefused, result.message()};
 }
@@ -101,6 +102,7 @@ bool HookRunner::switchoverRuns() {
 void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Variables variables) {
   variables["STOWAGE_HOOK"] = verb.hook;
   Run& run = runs_.at(verb.lane);
+  if (run.key != key) run.last_failure.clear();
   run.key = key;
   run.hook = verb.hook;
   run.result.reset();
@@ -145,6 +147,7 @@ void HookRunner::finish(const Verb& verb, base::Status result) {
     }
   }
   run.running = false;
+  run.last_failure = result.message();
   run.result = std::move(result);
   run.ended = clock_.now();
   ended_.notify_all();

@@ -52,6 +52,7 @@ class HookRunner {
     std::string hook;
     bool running = false;
     std::optional<base::Status> result;  // until a call has taken it
+    std::string last_failure;            // of this key
     base::SteadyTime ended;
     std::jthread thread;
   };

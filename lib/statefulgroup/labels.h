@@ -45,6 +45,8 @@ inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
 // The run of the containers that has caught up (runOf() in plan/member.h). Absent: the present one.
 inline constexpr std::string_view kCaughtUpRunAnnotation = "stowage.dev/caught-up-run";
+// The port of stowage-agent in this pod. The spec may name another one by now.
+inline constexpr std::string_view kAgentPortAnnotation = "stowage.dev/agent-port";
 // The member was asked to give its role away (plan/switchover_record.h).
 inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchover";
 // Annotation of claims: the labels and annotations of their template that they were last given.

@@ -43,6 +43,7 @@ struct ObservedRole {
   Symbol role;
   std::int64_t term = 0;    // 0: it tells none
   bool unanswered = false;  // every probe of this operator has failed, up to the threshold
+  std::string error = {};   // why probes fail, once they have reached the threshold
 };
 
 struct Observed {

@@ -41,7 +41,11 @@ std::string adviceFor(const GroupReport& report) {
   if (!report.seen || report.deleting || report.hibernated) return {};
   const std::string group = fmt::format("{} -n {}", report.name, report.ns);
   // A template that is refused becomes no revision.
-  if (says(report, "TemplateValid", "Rejected")) return fixTemplate(report, 1);
+  if (says(report, "TemplateValid", "Rejected")) {
+    return fixTemplate(report, 1) +
+           (report.has_agent ? "; spec.agent.resources sets the resources of stowage-agent" : "");
+  }
+  if (says(report, "Ready", "RoleUnknown")) return "fix spec.agent.role, or its names";
   if (says(report, "Available", "QuorumLost")) {
     const MemberReport* member = missing(report);
     return member == nullptr || !member->age

@@ -45,6 +45,7 @@ struct GroupReport {
   std::string ns;
   std::string name;
   int replicas = 0;  // of each shard
+  bool has_agent = false;
   bool paused = false;
   bool hibernated = false;
   bool deleting = false;

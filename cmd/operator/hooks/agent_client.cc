@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "base/parse_number.h"
 #include "k8sclient/transport/beast_transport.h"
+#include "statefulgroup/labels.h"
 
 namespace stowage::operator_cmd {
 
@@ -16,7 +18,10 @@ k8sclient::Endpoint endpointOf(const kubeapi::MemberPod& pod, const kubeapi::gro
   k8sclient::Endpoint endpoint;
   endpoint.scheme = hook.scheme == HookScheme::kHttps ? "https" : "http";
   endpoint.host = pod.ip;
-  endpoint.port = std::to_string(hook.port);
+  const base::Symbol* own = pod.meta.annotations.find(statefulgroup::kAgentPortAnnotation);
+  const auto port = hook.of_agent && own != nullptr ? base::parseNumber<std::uint16_t>(own->view())
+                                                    : std::nullopt;
+  endpoint.port = std::to_string(port ? *port : hook.port);
   // Agents have self-signed certificates. The only secret in a request is the token, and only
   // agents of this namespace accept it.
   endpoint.insecure_skip_verify = true;
@@ -48,6 +53,10 @@ const base::MetricFamily& durationsFamily() {
                                           {"path"},
                                           base::exponentialBuckets(0.001, 2, 14)};
   return kFamily;
+}
+
+std::string failureText(int status, const std::string& message) {
+  return "HTTP " + std::to_string(status) + (message.empty() ? "" : ": " + message);
 }
 
 // The limit on an answer is none on asking.
@@ -141,8 +150,7 @@ HookAnswer AgentClient::askNow(const HookRequest& request) {
     case kubeapi::hooks::Verdict::kFailed:
       break;
   }
-  return {HookAnswer::Kind::kFailed,
-          "HTTP " + std::to_string(answer->status) + (message.empty() ? "" : ": " + message)};
+  return {HookAnswer::Kind::kFailed, failureText(answer->status, message)};
 }
 
 base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& pod,
@@ -150,7 +158,8 @@ base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& p
   auto answer = exchange(probing_, pod, hook, std::string(kubeapi::hooks::kRolePath), {});
   if (!answer) return base::fail(answer.error());
   if (answer->status != 200)
-    return base::fail(base::Code::kInternal, "HTTP " + std::to_string(answer->status));
+    return base::fail(base::Code::kInternal,
+                      failureText(answer->status, kubeapi::hooks::messageOf(answer->body)));
   return kubeapi::hooks::decodeRole(answer->body);
 }
 

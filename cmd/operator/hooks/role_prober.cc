@@ -98,6 +98,7 @@ void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
   known.last_failure.reset();
   known.answered = true;
   known.role.unanswered = false;
+  known.role.error.clear();
   const bool lower = answer.term != 0 && answer.term < known.role.term;
   known.lower_terms = lower ? known.lower_terms + 1 : 0;
   const bool doubtful = lower && known.lower_terms < threshold;
@@ -114,6 +115,8 @@ void RoleProber::keepFailure(Known& known, const Subject& subject, const base::S
   known.last_failure = clock_.now();
   if (++known.failures < rules.failure_threshold) return;
   known.role.role = {};
+  // The first one stays: texts that differ would write the status at every probe.
+  if (known.role.error.empty()) known.role.error = error.message();
   // An operator that has never had a token knows nothing against the labels.
   if (!known.answered && error.code() != base::Code::kUnauthorized) known.role.unanswered = true;
   // Logged once each time that an agent stops answering.
@@ -140,7 +143,8 @@ bool RoleProber::keep(const std::string& pod_key, const Subject& subject,
     keepFailure(known, subject, answer.error());
   }
   return answered != known.answered || !(before.role == known.role.role) ||
-         before.term != known.role.term || before.unanswered != known.role.unanswered;
+         before.term != known.role.term || before.unanswered != known.role.unanswered ||
+         before.error != known.role.error;
 }
 
 // Clients wait for the next leader's label. The pause grows with the wait, since a shard may have

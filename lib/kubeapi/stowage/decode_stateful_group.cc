@@ -167,7 +167,7 @@ void connectAgentHooks(group::Spec& spec) {
                            std::optional<group::Hook>& http, std::int32_t seconds) {
     if (!present || http || mode != decltype(http_mode){}) return;
     mode = http_mode;
-    http = {agent.port, group::HookScheme::kHttps, seconds};
+    http = {agent.port, group::HookScheme::kHttps, seconds, true};
   };
   constexpr std::int32_t kCallSeconds = 5;  // the agent answers 202 if a command takes longer
   connect(!agent.role.empty(), spec.role_probe.source, group::RoleSource::kHttp,

@@ -67,6 +67,7 @@ struct Hook {
   std::int32_t port = 0;
   HookScheme scheme = HookScheme::kHttp;
   std::int32_t timeout_seconds = 2;
+  bool of_agent = false;  // no field of the spec: spec.agent has switched the hook on
 };
 
 struct RoleProbe {

@@ -29,6 +29,11 @@ bool isAbleToLead(const Member& member) { return member.inSync() && member.voter
 
 }  // namespace
 
+bool isKnownRole(const Spec& spec, const Symbol& role) {
+  return std::any_of(spec.roles.begin(), spec.roles.end(),
+                     [&](const auto& known) { return known.name == role; });
+}
+
 bool isSingleRole(const Spec& spec, const Symbol& role) {
   return !role.empty() && std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& known) {
     return known.name == role && known.cardinality == kubeapi::group::RoleCardinality::kOne;

@@ -8,6 +8,7 @@
 
 namespace stowage::statefulgroup {
 
+bool isKnownRole(const kubeapi::group::Spec& spec, const Symbol& role);
 // The spec gives that role the cardinality One.
 bool isSingleRole(const kubeapi::group::Spec& spec, const Symbol& role);
 // The member reports such a role, rightly or not.

@@ -275,7 +275,7 @@ class ShardObserver {
     // A pod from before the probe was added has no agent. Its label is the user's.
     if (probed.unanswered && member.outdated() && !hasAnswered(member)) return;
     member.agent.role = {probed.role, probed.term != 0 ? probed.term : member.agent.role.term,
-                         probed.unanswered};
+                         probed.unanswered, probed.error};
     member.agent.role_reported = !probed.unanswered;
   }
 

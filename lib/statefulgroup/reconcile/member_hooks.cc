@@ -38,6 +38,23 @@ bool hasNoAgent(const Member& member) {
          member.node.state == ObservedNode::State::kGone;
 }
 
+// spec.agent may have only one hook of a pair, such as leave without join.
+bool isLeftOut(HookVerb verb, const kubeapi::group::Agent& agent) {
+  switch (verb) {
+    case HookVerb::kSwitchover:
+      return agent.switchover.empty();
+    case HookVerb::kPreDisruption:
+      return agent.pre_disruption.empty();
+    case HookVerb::kPostRestart:
+      return agent.post_restart.empty();
+    case HookVerb::kLeave:
+      return agent.leave.empty();
+    case HookVerb::kJoin:
+      break;
+  }
+  return agent.join.empty();
+}
+
 // Since when the member's own agent has refused or failed to let it leave, without a break.
 std::string unableKey(const Operation& operation) { return "unable " + operation.id; }
 
@@ -112,6 +129,9 @@ kubeapi::hooks::Request MemberHooks::factsFor(HookVerb verb,
 
 HookAnswer MemberHooks::ask(const Question& question) {
   if (question.mode == Mode::kNone) return {};
+  if (question.http && question.http->of_agent &&
+      isLeftOut(question.verb, *context_.group.spec.agent))
+    return {};
   if (question.mode == Mode::kHttp && !may_ask_)
     return {HookAnswer::Kind::kNotAsked, "the operator waits for other agents of the group first"};
   HookAnswer answer;

@@ -102,16 +102,18 @@ ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member&
   const std::string& id = disruption.operation.id;
   const std::string key = keyOf(HookVerb::kSwitchover, id);
   const bool leads = claimsToLead(member, spec);
-  const bool follows = !leads && !isSwitchingOver(member) && !member.agent.role.role.empty();
+  // A word that the spec lacks may be the system's name for its leader.
+  const Symbol& role = member.agent.role.role;
+  const bool known = !role.empty() && (spec.roles.empty() || isKnownRole(spec, role));
+  const bool follows = !leads && !isSwitchingOver(member) && known;
   const Member* successor = successorOf(shard, member, spec);
   if (follows || successor != nullptr) {
     reportSuccessor(key, member, successor);
     return {};
   }
   HookAnswer answer{HookAnswer::Kind::kFailed,
-                    member.agent.role.role.empty()
-                        ? "its role is unknown, and no other member leads"
-                        : "it has stepped down, and no other member leads in a later term yet"};
+                    !known ? "its role is unknown, and no other member leads"
+                           : "it has stepped down, and no other member leads in a later term yet"};
   if (leads) {
     // An agent acts once on each id. A member that was elected again needs another one.
     const SwitchoverRecord* record = recordOf(member);

@@ -85,7 +85,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   const GroupPlan plan = planGroup(group);
 
   if (mode != GroupMode::kPaused)
-    syncAgentAnnotations(context, mode != GroupMode::kRunning, result);
+    syncAgentAnnotations(context, group, revisions.history(), mode != GroupMode::kRunning, result);
   std::string headless_conflict;
   if (mode == GroupMode::kRunning || mode == GroupMode::kHibernated) {
     headless_conflict = syncServices(context, group, result);

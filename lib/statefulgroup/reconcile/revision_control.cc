@@ -19,6 +19,12 @@ namespace {
 
 constexpr int kMaxCollisions = 10;
 
+// Earlier operators stored data that the API server cannot patch (render/revision_renderer.cc).
+bool isUnpatchable(const Answer& answer) {
+  return answer.code == base::Code::kInvalidArgument &&
+         answer.message.find("field is immutable") != std::string::npos;
+}
+
 }  // namespace
 
 // restartTime is a request, and no state. If all that has changed is that it was removed or set
@@ -73,6 +79,8 @@ std::optional<ReconcileResult> RevisionControl::sync() {
       case RevisionChoice::Kind::kBlocked:
         hold(choice.problem.message());
         template_check_.message = choice.problem.message();
+        if (choice.problem.code() == base::Code::kInvalidArgument)
+          template_check_.state = TemplateCheck::State::kRejected;
         result_.explain(choice.problem.message());
         result_.requeueAfter(kRequeueAfterRejection);
         return std::nullopt;
@@ -90,9 +98,11 @@ std::optional<ReconcileResult> RevisionControl::adoptOrphans() {
     return result_.requeueSoon();
   }
   for (const auto& orphan : history_.orphans) {
-    const Answer answer =
+    Answer answer =
         context_.writes.patch(Resource::kRevisions, orphan->meta.name.str(), {},
                               revisionAdoptionPatch(context_.group, preconditionsOf(orphan->meta)));
+    if (const auto revision = Revision::parse(*orphan); revision && isUnpatchable(answer))
+      answer = recreate(*revision);
     if (!answer.ok()) result_.fail(answer, "adopting revision " + orphan->meta.name.str());
   }
   return result_.requeueSoon();
@@ -101,11 +111,22 @@ std::optional<ReconcileResult> RevisionControl::adoptOrphans() {
 // The spec is that of an earlier revision again, which becomes the newest one.
 ReconcileResult RevisionControl::renumber(const Revision& revision) {
   const std::string& name = revision.name();
-  const Answer answer = context_.writes.patch(
+  Answer answer = context_.writes.patch(
       Resource::kRevisions, name, {},
       revisionNumberPatch(revision.number(), preconditionsOfRevision(name), context_.now));
+  if (isUnpatchable(answer)) answer = recreate(revision);
   if (!answer.ok()) result_.fail(answer, "renumbering revision " + name);
   return result_.requeueSoon();
+}
+
+// Under the same name, so that pods of this revision stay.
+Answer RevisionControl::recreate(const Revision& revision) {
+  const std::string& name = revision.name();
+  Answer removed =
+      context_.writes.remove(Resource::kRevisions, name, preconditionsOfRevision(name));
+  if (!removed.ok()) return removed;
+  return context_.writes.create(Resource::kRevisions, name,
+                                renderRevision(context_.group, revision).json);
 }
 
 // Without a value and while members follow the spec: another revision has the name.

@@ -185,6 +185,8 @@ Json agentAnnotations(const PodInputs& inputs) {
   Json settings = hooksOfAgent(content.agent);
   if (!settings.empty() && !inputs.operator_account.empty())
     annotations[std::string(kOperatorAccountAnnotation)] = inputs.operator_account;
+  if (!settings.empty())
+    annotations[std::string(kAgentPortAnnotation)] = toText(content.agent.at("port"));
   if (content.pre_stop) settings["preStop"] = *content.pre_stop;
   if (!settings.empty()) annotations[std::string(kAgentAnnotation)] = toText(settings);
   return annotations;

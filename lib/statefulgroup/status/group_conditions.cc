@@ -10,8 +10,9 @@
 #include "statefulgroup/plan/claim_progress.h"
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
-#include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/status/flights.h"
+#include "statefulgroup/status/needed_voters.h"
+#include "statefulgroup/status/role_problems.h"
 
 namespace stowage::statefulgroup {
 
@@ -134,7 +135,19 @@ class Conditions {
       if (!input_.plan.halted.empty()) return {"False", "ProgressDeadlineExceeded", stuck()};
       return {"False", "Progressing", waitsFor()};
     }
+    if (std::string problem = problemOfRoleHook(); !problem.empty())
+      return {"False", "RoleUnknown", std::move(problem)};
     return {"True", "AllReady", ""};
+  }
+
+  // Only for spec.agent: its command is a part of the spec that does not work.
+  [[nodiscard]] std::string problemOfRoleHook() const {
+    const auto& hook = group_.spec.role_probe.http;
+    if (!hook || !hook->of_agent) return {};
+    for (const ShardView& shard : view_.shards) {
+      if (std::string problem = roleProblemOf(shard, group_.spec); !problem.empty()) return problem;
+    }
+    return {};
   }
 
   // Which shard is stuck, and why.

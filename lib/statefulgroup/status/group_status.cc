@@ -17,6 +17,7 @@
 #include "statefulgroup/status/flights.h"
 #include "statefulgroup/status/group_conditions.h"
 #include "statefulgroup/status/needed_voters.h"
+#include "statefulgroup/status/role_problems.h"
 
 namespace stowage::statefulgroup {
 
@@ -65,6 +66,7 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
   status.in_flight = flightOf(input, i);
   const std::string& error = input.errors.at(i);
   status.reason = bounded(error.empty() ? input.plan.shards[i].waits_for : error);
+  if (status.reason.empty()) status.reason = bounded(roleProblemOf(shard, spec));
   status.rule = input.plan.shards[i].rule;
   return status;
 }

@@ -105,6 +105,41 @@ TEST_F(FeaturesIt, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   EXPECT_EQ(imageOf("db-0-0"), "example.test/db:3");
 }
 
+// Go escapes these characters in JSON, and the API server compares the data of revisions as bytes.
+TEST_F(FeaturesIt, AGroupReturnsToRevisionsWithShellCharacters) {
+  const auto note = [](const char* text) {
+    return Json{{"updateStrategy", {{"rollingUpdate", {{"podUpdatePolicy", "InPlaceIfPossible"}}}}},
+                {"template", {{"metadata", {{"annotations", {{"note", text}}}}}}}};
+  };
+  const k8sclient::ResourceType revisions{"apps", "v1", "controllerrevisions"};
+  const char* first = "a >/dev/null && b <c \u2028";
+  createGroup("db", note(first));
+  awaitRest("db");
+  const auto before = uids("db");
+  const std::string path = pathOf(revisions, getGroup("db")["status"]["updateRevision"]);
+  Json stored = get(path).value();
+  const auto leaveAndReturn = [&](const auto& meanwhile) {
+    changeGroup("db", note("other"));
+    awaitRest("db");
+    meanwhile();
+    changeGroup("db", note(first));
+    awaitRest("db");
+    EXPECT_EQ(getGroup("db")["status"]["updateRevision"], stored["metadata"]["name"]);
+    EXPECT_EQ(uids("db"), before);
+  };
+  leaveAndReturn([] {});
+  EXPECT_EQ(get(path).value()["metadata"]["uid"], stored["metadata"]["uid"]);
+
+  // As earlier operators have stored it: without escapes.
+  for (const char* field : {"uid", "resourceVersion", "managedFields"})
+    stored["metadata"].erase(field);
+  leaveAndReturn([&] {
+    ASSERT_TRUE(api_->call(k8sclient::Method::kDelete, path, {}, {}, {}, {}));
+    ASSERT_TRUE(create(revisions, stored, false));
+  });
+  EXPECT_GT(get(path).value()["revision"], stored["revision"]);
+}
+
 TEST_F(FeaturesIt, ABudgetOfASingleReplicaBlocksEvictionsUnlessTheSpecAllowsThem) {
   createGroup("db", {{"replicas", 1}});
   awaitRest("db");

@@ -148,6 +148,12 @@ class Operations(AgentCase):
         self.assertEqual([self.result(verb)[0] for verb in ("leave", "join")], [200] * 2)
         self.assertEqual(self.lines("runs"), ["join", "leave"])
 
+    def test_a_slow_gate_names_its_last_failure(self):
+        os.mkfifo(self.folder / "go")
+        self.hooks(preDisruption=sh("test -e ran && cat go; touch ran; echo behind; exit 1"))
+        self.assertEqual(self.result("pre-disruption")[0], 409)
+        self.assertEqual(self.ask("pre-disruption"), (202, {"message": "the hook is running again after exit code 1: behind"}))
+
     def test_unless_skips_what_is_done(self):
         self.hooks(leave=sh("echo >>runs", unless=sh("test -s runs")))
         self.assertEqual([self.result("leave", operation)[0] for operation in "12"], [200] * 2)
@@ -155,7 +161,8 @@ class Operations(AgentCase):
 
     def test_missing_and_broken_hooks(self):
         self.hooks(leave={"command": ["no-such-program"]})
-        self.assertEqual([self.result(verb)[0] for verb in ("join", "post-restart", "switchover")], [200, 200, 409])
+        self.assertEqual(self.ask("join"), (202, {"message": "agent.join has not reached this pod yet"}))
+        self.assertEqual([self.ask(verb)[0] for verb in ("pre-disruption", "post-restart", "switchover")], [202] * 3)
         self.assertIn("cannot start no-such-program: No such file", self.result("leave")[1]["message"])
         for text in ("", "[", '{"join": {"command": 7}}', '{"join": {}}'):
             self.agent.write("agent", text)

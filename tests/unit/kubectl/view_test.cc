@@ -244,6 +244,8 @@ TEST(AdviceTest, EveryTroubleHasItsNextStep) {
   refused.revisions.clear();
   EXPECT_EQ(adviceFor(stuck), "fix spec.template");
   EXPECT_EQ(adviceFor(refused), "fix spec.template");
+  refused.has_agent = true;
+  EXPECT_THAT(adviceFor(refused), HasSubstr("spec.agent.resources"));
   EXPECT_THAT(adviceFor(saying("Progressing", "RolledBack")), HasSubstr("spec.template"));
   EXPECT_EQ(adviceFor(saying("BudgetsSynced", "Conflict")), "delete the other PodDisruptionBudget");
   EXPECT_EQ(adviceFor(saying("Progressing", "Idle")), "");

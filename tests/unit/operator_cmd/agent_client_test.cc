@@ -70,6 +70,16 @@ TEST_F(AgentClientTest, AsksAtThePodsAddressAndPort) {
             R"(POST /v1/switchover {"operationId":"u1/Update/r2","pod":"db-0-1","podUID":"u1"})");
 }
 
+TEST_F(AgentClientTest, StowageAgentIsAskedAtThePortOfItsPod) {
+  server_.onRequest(answerJson(200, "{}"));
+  pod_.meta.annotations.set("stowage.dev/agent-port", server_.portText());
+  const ScriptedServer port_of_the_spec;
+  hook_.port = port_of_the_spec.port();
+  hook_.of_agent = true;
+  EXPECT_EQ(ask().kind, HookAnswer::Kind::kDone);
+  EXPECT_EQ(port_of_the_spec.requestCount(), 0U);
+}
+
 TEST_F(AgentClientTest, HttpStatusesBecomeAnswers) {
   server_.enqueue(answerJson(202, R"({"message":"electing"})"));
   server_.enqueue(answerJson(409, R"({"message":"no quorum"})"));
@@ -290,6 +300,16 @@ TEST_F(RoleProberTest, FailuresAreCountedByTheirReason) {
   probe();
   probe();
   EXPECT_THAT(metrics_.render(), AllOf(failed("answer", 3), failed("token", 1)));
+}
+
+TEST_F(RoleProberTest, TheAgentsWordsSayWhyItsRoleIsUnknown) {
+  group_.spec.role_probe.failure_threshold = 1;
+  server_.enqueue(answerJson(503, R"({"message":"cannot start cli"})"));
+  server_.enqueue(answerJson(200, R"({"role":"leader"})"));
+  probe();
+  EXPECT_EQ(prober_.roleOf("u1")->error, "HTTP 503: cannot start cli");
+  probe();
+  EXPECT_EQ(prober_.roleOf("u1")->error, "");
 }
 
 TEST_F(RoleProberTest, AMemberThatIsNotProbedKeepsItsRole) {

@@ -1,0 +1,25 @@
+#include "statefulgroup/status/role_problems.h"
+
+#include <fmt/format.h>
+
+#include "statefulgroup/plan/roles.h"
+
+namespace stowage::statefulgroup {
+
+std::string roleProblemOf(const ShardView& shard, const kubeapi::group::Spec& spec) {
+  if (spec.role_probe.source != kubeapi::group::RoleSource::kHttp || !shard.wanted ||
+      leaderOf(shard, spec) != nullptr)
+    return {};
+  for (const Member& member : shard.members) {
+    if (!member.available()) continue;
+    const ObservedRole& role = member.agent.role;
+    const std::string_view pod = member.pod->meta.name.view();
+    if (!role.error.empty()) return fmt::format("role of {}: {}", pod, role.error);
+    if (!role.role.empty() && !spec.roles.empty() && !isKnownRole(spec, role.role))
+      return fmt::format("{} reports the role {}, which is not in spec.roles", pod,
+                         role.role.view());
+  }
+  return {};
+}
+
+}  // namespace stowage::statefulgroup
