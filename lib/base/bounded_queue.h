@@ -2,7 +2,6 @@
 // producer instead of filling memory. Any number of producers and consumers.
 #pragma once
 
-#include <condition_variable>
 #include <cstddef>
 #include <deque>
 #include <optional>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "base/clock.h"
+#include "base/condition_variable.h"
 #include "base/mutex.h"
 
 namespace stowage::base {
@@ -29,13 +29,13 @@ class BoundedQueue {
     const auto ready = [&]() REQUIRES(mutex_) { return closed_ || items_.size() < capacity_; };
     if (!ready()) {
       ++waiting_producers_;
-      not_full_.wait(lock, stop, ready);
+      not_full_.wait(lock, stop, SteadyTime::max(), ready);
       --waiting_producers_;
     }
     if (!putLocked(std::move(value))) return false;
     const bool wake = waiting_consumers_ > 0;
     lock.unlock();
-    if (wake) not_empty_.notify_one();
+    if (wake) not_empty_.notifyOne();
     return true;
   }
 
@@ -45,7 +45,7 @@ class BoundedQueue {
     if (!putLocked(std::move(value))) return false;
     const bool wake = waiting_consumers_ > 0;
     lock.unlock();
-    if (wake) not_empty_.notify_one();
+    if (wake) not_empty_.notifyOne();
     return true;
   }
 
@@ -55,17 +55,13 @@ class BoundedQueue {
     const auto ready = [&]() REQUIRES(mutex_) { return closed_ || !items_.empty(); };
     if (!ready()) {
       ++waiting_consumers_;
-      if (deadline == SteadyTime::max()) {
-        not_empty_.wait(lock, stop, ready);
-      } else {
-        not_empty_.wait_until(lock, stop, deadline, ready);
-      }
+      not_empty_.wait(lock, stop, deadline, ready);
       --waiting_consumers_;
     }
     std::optional<T> value = takeLocked();
     const bool wake = value && waiting_producers_ > 0;
     lock.unlock();
-    if (wake) not_full_.notify_one();
+    if (wake) not_full_.notifyOne();
     return value;
   }
 
@@ -74,7 +70,7 @@ class BoundedQueue {
     std::optional<T> value = takeLocked();
     const bool wake = value && waiting_producers_ > 0;
     lock.unlock();
-    if (wake) not_full_.notify_one();
+    if (wake) not_full_.notifyOne();
     return value;
   }
 
@@ -85,7 +81,7 @@ class BoundedQueue {
     all.swap(items_);
     const bool wake = waiting_producers_ > 0;
     lock.unlock();
-    if (wake) not_full_.notify_all();
+    if (wake) not_full_.notifyAll();
     return all;
   }
 
@@ -93,8 +89,8 @@ class BoundedQueue {
   void close() {
     const MutexLock lock(mutex_);
     closed_ = true;
-    not_full_.notify_all();
-    not_empty_.notify_all();
+    not_full_.notifyAll();
+    not_empty_.notifyAll();
   }
 
   [[nodiscard]] std::size_t size() const {
@@ -119,8 +115,8 @@ class BoundedQueue {
 
   const std::size_t capacity_;
   mutable Mutex mutex_;
-  std::condition_variable_any not_full_;
-  std::condition_variable_any not_empty_;
+  ConditionVariable not_full_;
+  ConditionVariable not_empty_;
   std::size_t waiting_producers_ GUARDED_BY(mutex_) = 0;
   std::size_t waiting_consumers_ GUARDED_BY(mutex_) = 0;
   std::deque<T> items_ GUARDED_BY(mutex_);

@@ -1,5 +1,7 @@
 #include "base/clock.h"
 
+#include "base/condition_variable.h"
+
 namespace stowage::base {
 
 SteadyTime SystemClock::now() const { return std::chrono::steady_clock::now(); }
@@ -7,9 +9,9 @@ WallTime SystemClock::wallNow() const { return std::chrono::system_clock::now();
 
 bool SystemClock::sleepUntil(SteadyTime deadline, const std::stop_token& stop) {
   Mutex mutex;
-  std::condition_variable_any wake;
+  ConditionVariable wake;
   MutexLock lock(mutex);
-  wake.wait_until(lock, stop, deadline, [] { return false; });
+  wake.wait(lock, stop, deadline, [] { return false; });
   return !stop.stop_requested();
 }
 

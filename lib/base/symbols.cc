@@ -9,10 +9,9 @@
 namespace stowage::base {
 
 struct Symbol::Entry {
-  explicit Entry(std::string_view value, std::size_t shard_index)
-      : text(value), shard(shard_index) {}
+  Entry(std::string_view value, std::size_t hash_of_value) : text(value), hash(hash_of_value) {}
   const std::string text;
-  const std::size_t shard;
+  const std::size_t hash;
   mutable std::atomic<std::uint32_t> references{1};
 };
 
@@ -21,9 +20,19 @@ namespace {
 // 64 shards: watch threads of a dozen resources rarely meet in one.
 constexpr std::size_t kShards = 64;
 
+// A text with its hash, which picks both the shard and the bucket.
+struct Key {
+  std::size_t hash;
+  std::string_view text;
+  friend bool operator==(const Key&, const Key&) = default;
+};
+struct HashOfKey {
+  std::size_t operator()(const Key& key) const noexcept { return key.hash; }
+};
+
 struct Shard {
   Mutex mutex;
-  std::unordered_map<std::string_view, std::unique_ptr<Symbol::Entry>> entries GUARDED_BY(mutex);
+  std::unordered_map<Key, std::unique_ptr<Symbol::Entry>, HashOfKey> entries GUARDED_BY(mutex);
 };
 
 // Leaked on purpose: Symbols of static objects are released after any destructor order.
@@ -34,27 +43,27 @@ std::array<Shard, kShards>& shards() {
 
 const Symbol::Entry* acquire(std::string_view text) {
   if (text.empty()) return nullptr;
-  const std::size_t index = std::hash<std::string_view>()(text) % kShards;
-  Shard& shard = shards()[index];
+  const std::size_t hash = std::hash<std::string_view>()(text);
+  Shard& shard = shards()[hash % kShards];
   const MutexLock lock(shard.mutex);
-  auto found = shard.entries.find(text);
+  auto found = shard.entries.find({hash, text});
   if (found != shard.entries.end()) {
     found->second->references.fetch_add(1, std::memory_order_relaxed);
     return found->second.get();
   }
-  auto entry = std::make_unique<Symbol::Entry>(text, index);
+  auto entry = std::make_unique<Symbol::Entry>(text, hash);
   const Symbol::Entry* raw = entry.get();
-  shard.entries.emplace(raw->text, std::move(entry));
+  shard.entries.emplace(Key{hash, raw->text}, std::move(entry));
   return raw;
 }
 
 // The count falls to zero only under the shard's lock, so that acquire() never meets a dying entry.
 // Not inlined, so that the common cases of release() save no registers.
 [[gnu::noinline]] void releaseUnderLock(const Symbol::Entry* entry) {
-  Shard& shard = shards()[entry->shard];
+  Shard& shard = shards()[entry->hash % kShards];
   const MutexLock lock(shard.mutex);
   if (entry->references.fetch_sub(1, std::memory_order_acq_rel) == 1) {
-    shard.entries.erase(shard.entries.find(std::string_view(entry->text)));
+    shard.entries.erase(shard.entries.find({entry->hash, entry->text}));
   }
 }
 

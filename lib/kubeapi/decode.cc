@@ -177,6 +177,34 @@ struct Decoder<T>::State {
     event.resource_version = std::move(identity.resource_version);
   }
 
+  // Nearly every line is a sound change, which one pass decodes. False: this line needs a closer
+  // look.
+  bool decodeSoundChange(std::string_view line, Event& event) {
+    const auto root = parser.parse(line, 0);
+    simdjson::dom::object members;
+    if (!root || root->get(members) != simdjson::SUCCESS || members.size() != 2) return false;
+    std::string_view type;
+    JsonElement element;
+    if (members["type"].get(type) != simdjson::SUCCESS ||
+        members["object"].get(element) != simdjson::SUCCESS)
+      return false;
+    const auto change = changeOf(type);
+    if (!change) return false;
+    auto object = decodeElement<T>(element);
+    if (!object) return false;
+    event.type = *change;
+    event.resource_version = (*object)->meta.resource_version;
+    event.object = std::move(*object);
+    return true;
+  }
+
+  static std::optional<EventType> changeOf(std::string_view type) {
+    if (type == "ADDED") return EventType::kAdded;
+    if (type == "MODIFIED") return EventType::kModified;
+    if (type == "DELETED") return EventType::kDeleted;
+    return std::nullopt;
+  }
+
   void decodeBookmark(std::string_view line, std::string_view text, Event& event) {
     if (text.empty()) {
       event.object_error = base::invalid("no object");
@@ -231,6 +259,8 @@ auto Decoder<T>::list(std::string_view json) -> base::Result<List> {
 
 template <typename T>
 auto Decoder<T>::event(std::string_view line) -> base::Result<Event> {
+  Event event;
+  if (state_->decodeSoundChange(line, event)) return event;
   std::string type;
   std::string_view object;
   JsonScan scan(line);
@@ -245,11 +275,8 @@ auto Decoder<T>::event(std::string_view line) -> base::Result<Event> {
   if (!scan.ok()) return base::fail(base::invalid("event: malformed JSON"));
   if (type.empty()) return base::fail(base::invalid("event: no type"));
 
-  Event event;
-  if (type == "ADDED" || type == "MODIFIED" || type == "DELETED") {
-    event.type = type == "ADDED"      ? EventType::kAdded
-                 : type == "MODIFIED" ? EventType::kModified
-                                      : EventType::kDeleted;
+  if (const auto change = State::changeOf(type)) {
+    event.type = *change;
     state_->decodeEventObject(line, object, event);
   } else if (type == "BOOKMARK") {
     event.type = EventType::kBookmark;

@@ -116,7 +116,7 @@ def check(path, known, problems):
         for pattern, places in DIRECT:
             if pattern.search(code) and not (places and str(path).startswith(places)):
                 problems.append(f"{where}: take time, waiting and randomness from base::Clock and base::Rng")
-        if BARE_LOCK.search(code) and str(path) != "lib/base/mutex.h":
+        if BARE_LOCK.search(code) and str(path) not in ("lib/base/mutex.h", "lib/base/condition_variable.h"):
             problems.append(f"{where}: take mutexes and locks from base/mutex.h")
 
 

@@ -122,7 +122,7 @@ CallDispatcher::Submitted CallDispatcher::submit(std::unique_ptr<ObjectCall> cal
       at->second.waiting = std::move(call);
     }
   }
-  if (work) work_.notify_one();
+  if (work) work_.notifyOne();
   return Submitted::kQueued;
 }
 
@@ -175,7 +175,8 @@ void CallDispatcher::send(const std::stop_token& stop) {
     std::unique_ptr<ObjectCall> call;
     {
       base::MutexLock lock(mutex_);
-      work_.wait(lock, stop, [&]() REQUIRES(mutex_) { return !nothingWaitsLocked(); });
+      work_.wait(lock, stop, base::SteadyTime::max(),
+                 [&]() REQUIRES(mutex_) { return !nothingWaitsLocked(); });
       if (stop.stop_requested()) return;
       if (auto superseded = takeSupersededLocked()) {
         lock.unlock();
@@ -216,7 +217,7 @@ void CallDispatcher::finish(std::unique_ptr<ObjectCall> call, const base::Status
     }
     if (allSentLocked()) idle_.notify_all();
   }
-  if (queued) work_.notify_one();  // this sender may be busy with finished()
+  if (queued) work_.notifyOne();  // this sender may be busy with finished()
   call->finished(CallEnd::kExecuted, status);
 }
 

@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "base/condition_variable.h"
 #include "base/metric_sink.h"
 #include "base/mutex.h"
 #include "base/status.h"
@@ -125,7 +126,7 @@ class CallDispatcher {
   std::unique_ptr<Metrics> metrics_;
 
   mutable base::Mutex mutex_;
-  std::condition_variable_any work_;  // a sender waits for the queue; one call wakes one of them
+  base::ConditionVariable work_;      // a sender waits for the queue; one call wakes one of them
   std::condition_variable_any idle_;  // stop() waits for the last call
   std::unordered_map<base::Symbol, Slot> slots_ GUARDED_BY(mutex_);
   // Objects whose waiting call may be sent, oldest first.

@@ -11,13 +11,13 @@ namespace {
 
 constexpr std::size_t kMaxNote = 1024;
 constexpr std::size_t kMaxField = 128;  // action, reason, reportingInstance
+constexpr std::size_t kUsualKey = 160;
 constexpr std::string_view kNoteEnd = " ...";
 
+// `key` needs no escapes.
 void appendField(std::string& out, std::string_view key, std::string_view value) {
   if (value.empty()) return;
-  if (out.back() != '{') out += ',';
-  base::appendJsonString(out, key);
-  out += ':';
+  out.append(out.back() == '{' ? "\"" : ",\"").append(key).append("\":");
   base::appendJsonString(out, value);
 }
 
@@ -40,6 +40,7 @@ void appendSeries(std::string& out, const SeriesState& series) {
 
 std::string joined(std::initializer_list<std::string_view> parts) {
   std::string key;
+  key.reserve(kUsualKey);
   for (const std::string_view part : parts) {
     key += part;
     key += '\0';  // in none of the parts

@@ -66,7 +66,6 @@ EventRecorder::EventRecorder(EventRecorderOptions options, ApiClient& api, base:
       api_(api),
       clock_(clock),
       metrics_(std::make_unique<Metrics>(metrics)),
-      wakeup_(clock),
       book_(options.series, seed) {}
 
 EventRecorder::~EventRecorder() { stop(base::Duration::zero()); }
@@ -74,11 +73,13 @@ EventRecorder::~EventRecorder() { stop(base::Duration::zero()); }
 void EventRecorder::start() {
   STOWAGE_CHECK(threads_.empty(), "a recorder starts once");
   for (int i = 0; i < options_.workers; ++i) {
-    threads_.emplace_back([this](const std::stop_token& stop) { work(stop); });
+    base::Wakeup& wakeup = wakeups_.emplace_back(clock_);
+    threads_.emplace_back([this, &wakeup](const std::stop_token& stop) { work(wakeup, stop); });
   }
 }
 
 bool EventRecorder::record(EventRecord record) {
+  base::Wakeup* worker = nullptr;
   {
     const base::MutexLock lock(queue_mutex_);
     if (!accepting_) return false;
@@ -87,25 +88,31 @@ bool EventRecorder::record(EventRecord record) {
       return false;
     }
     queue_.push_back({std::move(record), clock_.now(), clock_.wallNow()});
+    if (sleeping_.empty()) return true;
+    worker = sleeping_.back();
+    sleeping_.pop_back();
   }
-  wakeup_.notify();
+  worker->notify();
   return true;
 }
 
-void EventRecorder::work(const std::stop_token& stop) {
+void EventRecorder::work(base::Wakeup& wakeup, const std::stop_token& stop) {
   while (!stop.stop_requested()) {
-    const std::uint64_t notifications = wakeup_.notifications();
+    const std::uint64_t notifications = wakeup.notifications();
     std::optional<base::SteadyTime> due;
-    if (const auto write = nextWrite(due)) {
+    if (const auto write = nextWrite(wakeup, due)) {
       perform(*write, stop);
       continue;
     }
     const base::SteadyTime latest = clock_.now() + kLongSleep;
-    wakeup_.sleepUntil(due ? std::min(*due, latest) : latest, notifications, stop);
+    wakeup.sleepUntil(due ? std::min(*due, latest) : latest, notifications, stop);
+    const base::MutexLock lock(queue_mutex_);
+    std::erase(sleeping_, &wakeup);
   }
 }
 
-std::optional<EventWrite> EventRecorder::nextWrite(std::optional<base::SteadyTime>& due) {
+std::optional<EventWrite> EventRecorder::nextWrite(base::Wakeup& wakeup,
+                                                   std::optional<base::SteadyTime>& due) {
   const base::MutexLock book_lock(book_mutex_);
   for (;;) {
     // One record at a time: what cannot be written yet stays in the bounded queue.
@@ -117,7 +124,9 @@ std::optional<EventWrite> EventRecorder::nextWrite(std::optional<base::SteadyTim
     std::optional<Queued> next;
     {
       const base::MutexLock queue_lock(queue_mutex_);
-      if (!queue_.empty()) {
+      if (queue_.empty()) {
+        sleeping_.push_back(&wakeup);
+      } else {
         next.emplace(std::move(queue_.front()));
         queue_.pop_front();
       }
@@ -148,8 +157,6 @@ void EventRecorder::perform(const EventWrite& write, const std::stop_token& stop
   book_.finished(write.series, result, clock_.now());
   metrics_->publish(book_.counts());
   idle_.notify_all();
-  // Others may sleep past what is due now.
-  wakeup_.notify();
 }
 
 bool EventRecorder::nothingLeftToSend() {

@@ -55,9 +55,9 @@ class EventRecorder {
     base::WallTime wall;
   };
 
-  void work(const std::stop_token& stop);
-  // The next write, or when there may be one.
-  std::optional<EventWrite> nextWrite(std::optional<base::SteadyTime>& due);
+  void work(base::Wakeup& wakeup, const std::stop_token& stop);
+  // The next write, or when there may be one. Without a write, the worker counts as sleeping.
+  std::optional<EventWrite> nextWrite(base::Wakeup& wakeup, std::optional<base::SteadyTime>& due);
   void perform(const EventWrite& write, const std::stop_token& stop);
   bool nothingLeftToSend() REQUIRES(book_mutex_);
 
@@ -65,11 +65,12 @@ class EventRecorder {
   ApiClient& api_;
   base::Clock& clock_;
   std::unique_ptr<Metrics> metrics_;
-  base::Wakeup wakeup_;
+  std::deque<base::Wakeup> wakeups_;  // one for each worker, so that a record wakes only one
 
   base::Mutex queue_mutex_;  // held for moments only
   std::deque<Queued> queue_ GUARDED_BY(queue_mutex_);
   bool accepting_ GUARDED_BY(queue_mutex_) = true;
+  std::vector<base::Wakeup*> sleeping_ GUARDED_BY(queue_mutex_);
 
   base::Mutex book_mutex_;  // taken before queue_mutex_
   EventSeriesBook book_ GUARDED_BY(book_mutex_);

@@ -33,6 +33,11 @@ constexpr int kKeepAliveProbes = 3;
 // Records without data that an idle connection may have got: a server sends a few session tickets.
 constexpr int kMaxIdleRecords = 16;
 
+// ERR_clear_error() walks the whole queue, although that is nearly always empty.
+void clearTlsErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 int millisecondsUntil(base::SteadyTime deadline) {
   if (deadline == base::SteadyTime::max()) return -1;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - socketNow());
@@ -84,7 +89,7 @@ PolledConnection::~PolledConnection() {
   if (ssl_ != nullptr) {
     // Says good-bye if that needs no waiting; a session not ended so may not be resumed.
     if (SSL_is_init_finished(ssl_) == 1 && !peer_closed_ && !woken()) SSL_shutdown(ssl_);
-    ERR_clear_error();
+    clearTlsErrors();
     SSL_free(ssl_);
   }
   closeSocket();
@@ -168,10 +173,10 @@ Io PolledConnection::afterTls(int result, const char* what) {
   const int error = SSL_get_error(ssl_, result);
   switch (error) {
     case SSL_ERROR_WANT_READ:
-      ERR_clear_error();
+      clearTlsErrors();
       return wait(POLLIN);
     case SSL_ERROR_WANT_WRITE:
-      ERR_clear_error();
+      clearTlsErrors();
       return wait(POLLOUT);
     case SSL_ERROR_ZERO_RETURN:
       peer_closed_ = true;
@@ -183,7 +188,7 @@ Io PolledConnection::afterTls(int result, const char* what) {
   std::string text(what);
   const long verdict = SSL_get_verify_result(ssl_);
   const char* reason = ERR_reason_error_string(ERR_get_error());
-  ERR_clear_error();
+  clearTlsErrors();
   if (verdict != X509_V_OK && SSL_is_init_finished(ssl_) == 0) {
     text += std::string(": server certificate: ") + X509_verify_cert_error_string(verdict);
   } else if (reason != nullptr) {
@@ -207,7 +212,7 @@ Io PolledConnection::startTls(SSL_CTX* context, const std::string& sni, SSL_SESS
   if (resume != nullptr) SSL_set_session(ssl_, resume);
   for (;;) {
     errno = 0;
-    ERR_clear_error();  // SSL_get_error() reads this thread's whole queue
+    clearTlsErrors();  // SSL_get_error() reads this thread's whole queue
     const int result = SSL_connect(ssl_);
     if (result == 1) return Io::kDone;
     const Io io = afterTls(result, "TLS handshake");
@@ -223,7 +228,7 @@ Io PolledConnection::write(std::string_view data) {
     std::ptrdiff_t count = 0;
     if (ssl_ != nullptr) {
       const int size = static_cast<int>(std::min<std::size_t>(data.size(), INT_MAX));
-      ERR_clear_error();
+      clearTlsErrors();
       count = SSL_write(ssl_, data.data(), size);
     } else {
       count = rawWrite(data.data(), data.size());
@@ -259,7 +264,7 @@ Io PolledConnection::read(std::string& to) {
     }
     poll_first = false;
     errno = 0;
-    ERR_clear_error();
+    clearTlsErrors();
     const std::ptrdiff_t count = ssl_ != nullptr
                                      ? SSL_read(ssl_, piece.data(), static_cast<int>(piece.size()))
                                      : rawRead(piece.data(), piece.size());
@@ -282,23 +287,23 @@ Io PolledConnection::read(std::string& to) {
 
 bool PolledConnection::idleAndOpen() {
   char byte = 0;
-  if (ssl_ == nullptr) {
-    return ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 &&
-           (errno == EAGAIN || errno == EINTR);
-  }
+  const bool nothing_came =
+      ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) < 0 && (errno == EAGAIN || errno == EINTR);
+  if (ssl_ == nullptr) return nothing_came;
+  if (nothing_came && SSL_has_pending(ssl_) == 0) return true;
   // Reads the available records one at a time: session tickets are allowed. An unexpected answer or
   // the end of the connection, perhaps behind them, is not.
   bool silent = true;
   bool more = true;
   for (int records = 0; silent && more; ++records) {
-    ERR_clear_error();
+    clearTlsErrors();
     const int result = SSL_peek(ssl_, &byte, 1);
     silent = result <= 0 && SSL_get_error(ssl_, result) == SSL_ERROR_WANT_READ &&
              records < kMaxIdleRecords;
     more = ::recv(fd_, &byte, 1, MSG_PEEK | MSG_DONTWAIT) >= 0;
   }
   if (!silent) peer_closed_ = true;
-  ERR_clear_error();
+  clearTlsErrors();
   return silent;
 }
 
