@@ -92,8 +92,11 @@ part() {
     groups) step "$1" env STOWAGE_GROUPS=500 "$it/operator/stowage_operator_it" --gtest_filter='ManyGroups*' ;;
     etcd) step "$1" env STOWAGE_ETCD_SHARDS=3 "$it/etcd_group/stowage_etcd_group_it" ;;
     recipes) make --no-print-directory check-deps PACKAGES=zookeeper
-      step "$1" env STOWAGE_RECIPES="etcd valkey postgresql zookeeper" STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
-        STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD" ;;
+      # One after another: together they keep two cores busy, and the pauses would measure that.
+      for system in etcd valkey postgresql zookeeper; do
+        step "$1-$system" env STOWAGE_RECIPES=$system STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
+          STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
+      done ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;

@@ -35,7 +35,7 @@ class ServerRuntime {
   base::Status connect(const k8sclient::ClientConfig& config, k8sclient::RestOptions options);
   // `configz`: gives the configuration in use, as YAML; called from any thread.
   void prepareEndpoint(const CommonOptions& common, std::function<std::string()> configz);
-  // After that: a path of the program's own, for clients with the right to get it.
+  // After that: a path of the program's own, for clients with the permission to get it.
   void serve(const std::string& path, serving::HttpHandler handler) {
     endpoint_->serve(path, std::move(handler));
   }

@@ -155,7 +155,7 @@ Access AccessGate::review(const std::string& token, const std::string& token_key
   const Access access = *may ? Access::kAllowed : Access::kForbidden;
   const base::MutexLock lock(mutex_);
   warned_ = false;
-  // An account that is deleted loses its rights with its identity.
+  // An account that is deleted loses its permissions with its identity.
   decisions_.put(decision_key, access,
                  std::min(clock_.now() + limits_.remember, identified->until));
   return access;
@@ -167,7 +167,7 @@ void AccessGate::warnOnce(const base::Status& why) {
     const base::MutexLock lock(mutex_);
     if (std::exchange(warned_, true)) return;
   }
-  base::log().warn("cannot review access; requests that need a right are refused",
+  base::log().warn("cannot review access; requests that need a permission are refused",
                    {{"error", why.toString()}});
 }
 

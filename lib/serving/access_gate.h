@@ -1,5 +1,5 @@
 // AccessGate: decides about one request with an AccessReviewer, remembers answers for ten seconds,
-// a right no longer than the identity that it was asked for, and never asks more than a few
+// a permission no longer than the identity that it was asked for, and never asks more than a few
 // questions at once. Fails closed. Thread safety: decide() from any thread; it may block for the
 // reviewer.
 #pragma once
@@ -21,7 +21,7 @@ namespace stowage::serving {
 enum class Access {
   kAllowed,
   kUnauthenticated,  // 401: no token, or an invalid one
-  kForbidden,        // 403: a valid token without the right
+  kForbidden,        // 403: a valid token without the permission
   kUnavailable,      // 503: the review failed, or too many requests wait
 };
 

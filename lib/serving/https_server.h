@@ -59,8 +59,9 @@ class HttpsServer {
   HttpsServer(const HttpsServer&) = delete;
   HttpsServer& operator=(const HttpsServer&) = delete;
 
-  // Answers exactly `path`, for clients with the right. Replaces an earlier handler. `path` should
-  // be a constant of ours: it becomes a metric label. May be called before and after start().
+  // Answers exactly `path`, for clients with the permission. Replaces an earlier handler. `path`
+  // should be a constant of ours: it becomes a metric label. May be called before and after
+  // start().
   void handle(const std::string& path, HttpHandler handler);
   // The same for PUT; the body has at most HttpExchange::kMaxBodyBytes.
   void handlePut(const std::string& path, HttpHandler handler);

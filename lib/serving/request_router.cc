@@ -126,7 +126,7 @@ HttpReply RequestRouter::routeHealth(const HttpCall& call) const {
 
 HttpReply RequestRouter::routeOther(const HttpCall& call, const std::stop_token& stop,
                                     std::string& label) {
-  // A client without rights does not learn which paths exist.
+  // A client without permission does not learn which paths exist.
   const auto handlers = find(call.path);
   label = handlers ? call.path : "other";
   const bool reads = call.method == "GET" || call.method == "HEAD";

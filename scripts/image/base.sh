@@ -22,7 +22,7 @@ if [[ -f $out && -z ${FRESH:-} ]]; then
   exit 0
 fi
 
-# With the updates: what is linked into the image's programs' address space is what the distribution has mended.
+# With the updates, so that the image's libraries have the distribution's fixes.
 own_suite="$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)"
 # shellcheck disable=SC2016  # apt's own variables
 sources="$(apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Created-By: Packages' 'Origin: Debian' \

@@ -3,8 +3,8 @@ import sys
 
 
 def write_or_check(root, wanted, remedy):
-    """Writes the texts of `wanted`, by path, that differ. With --check on the command line it names them instead, with what
-    mends them, and ends with 1 when there are any."""
+    """Writes the texts of `wanted`, by path, that differ. With --check on the command line it names them instead, with the
+    command that writes them, and ends with 1 when there are any."""
     old = [path for path, text in wanted.items() if not path.exists() or path.read_text() != text]
     if "--check" in sys.argv[1:]:
         for path in old:

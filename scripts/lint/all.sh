@@ -55,7 +55,7 @@ step monitoring monitoring
 step planted-bugs planted_bugs
 step clang-tidy tidy
 if ((${#failed[@]})); then
-  echo "lint failed: ${failed[*]} (make fmt mends the format)"
+  echo "lint failed: ${failed[*]} (make fmt fixes the format)"
   exit 1
 fi
 echo "lint: all fine"

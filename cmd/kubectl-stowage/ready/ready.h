@@ -1,5 +1,5 @@
 // Ready: asks servers of Stowage whether they are ready, as a probe does: GET /readyz at every
-// address that a name has, which is what `helm test` runs. It asks for no rights, sends none, and
+// address that a name has, which is what `helm test` runs. It sends no credentials, and
 // needs no API server. Answers are hostile input. Blocks its caller; belongs to one thread.
 // Ownership: the clock outlives it.
 #pragma once

@@ -2,7 +2,7 @@
 // is handed to the scheduling loop in watch order.
 //
 // Without pods, nodes and namespaces there is no scheduling. If the API server refuses another
-// resource (no right, not served), the refusal is reported and scheduling goes on.
+// resource (no permission, not served), the refusal is reported and scheduling goes on.
 //
 // Thread safety: start(), stop() and watchWorkloads() from one owner; the rest from any thread.
 // Ownership: api, loop, clock and metrics outlive it.

@@ -14,7 +14,7 @@ namespace {
 const ResourceType kLeases{"coordination.k8s.io", "v1", "leases"};
 // Giving the lease away must not hold up the end of the process.
 constexpr base::Duration kReleaseTimeout = std::chrono::seconds(1);
-// A standby without a right tries every two seconds; a leader has ten in all.
+// Limits repeated log lines: a standby without permission fails every two seconds.
 constexpr base::Duration kRepeatLeaseWarning = std::chrono::seconds(30);
 constexpr base::Duration kLeastCallTimeout = std::chrono::seconds(1);
 // How often watchOver() checks the elector's thread.
@@ -191,7 +191,7 @@ bool LeaderElector::tryOnce(base::SteadyTime deadline, const std::stop_token& st
 }
 
 void LeaderElector::complain(const LeaseMachine::Call& call, const ApiError& error) {
-  // That there is no lease yet is how it begins. That none can be made is not: the namespace may be
+  // A 404 on GET is normal at the first start. A failed create is logged: the namespace may be
   // missing.
   constexpr int kNotFound = 404;
   if (call.kind == LeaseMachine::Call::Kind::kGet && error.http_status == kNotFound) return;

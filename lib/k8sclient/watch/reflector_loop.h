@@ -41,9 +41,9 @@ struct ReflectorOptions {
   BackoffOptions backoff;
   // Called for each list or watch that failed, on the reflector's thread. May be empty.
   std::function<void(const std::string& error)> on_error;
-  // Called on the reflector's thread when the server refuses the resource itself (403: no right to
-  // it, 404: not served), with its message; and with "" once the resource can be read again. The
-  // same refusal is reported once.
+  // Called on the reflector's thread when the server refuses the resource itself (403: no
+  // permission to it, 404: not served), with its message; and with "" once the resource can be read
+  // again. The same refusal is reported once.
   std::function<void(const std::string& why)> on_refusal;
 };
 

@@ -108,7 +108,7 @@ TEST(StateDump, ShowsNoMoreThanItsLimitAndThoseThatWaitLongestFirst) {
   EXPECT_THAT(namesIn(h.scheduler->dump(request)), IsEmpty());
 }
 
-TEST(StateDump, ANodeThatIsNotThereIsNoNode) {
+TEST(StateDump, ANodeThatOnlyAPodNamesIsNotShown) {
   SchedulerHarness h;
   h.add(makePod("lost").node("gone"));
   EXPECT_THAT(h.scheduler->dump(nodes("gone")).shown_nodes, IsEmpty());

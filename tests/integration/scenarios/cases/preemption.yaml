@@ -232,7 +232,7 @@
       noisy: {on: n1, leaving: true, disrupted: true, events: [Preempted]}
 
 - name: preemption-for-spreading
-  shows: A skew can be mended by eviction.
+  shows: A skew can be removed by eviction.
   steps:
   - nodes: {n1: {labels: {zone: a}}, n2: {labels: {zone: b}, unschedulable: true}}
   - pods:
@@ -367,7 +367,7 @@
       b2: {on: n2, leaving: true, disrupted: true, events: [Preempted]}
 
 - name: preemption-not-where-it-cannot-help
-  shows: Nodes whose rejection nothing can mend are not tried; reasons of those tried are told.
+  shows: Unresolvable nodes are not tried; the reasons of the others are reported.
   steps:
   - nodes:
       n1: {}

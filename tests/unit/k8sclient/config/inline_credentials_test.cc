@@ -1,5 +1,5 @@
-// A token or certificate that stands in the kubeconfig itself and ends: whoever mends the file need
-// not restart what runs.
+// A token or certificate in the kubeconfig itself that expires. After the file is fixed, running
+// programs continue without a restart.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -38,7 +38,7 @@ TEST_F(EvictionsTest, ANodeThatComesWhileTheNominationIsWrittenSparesTheVictims)
   EXPECT_EQ(h.boundTo("high"), "m");
 }
 
-TEST_F(EvictionsTest, RoomThatSomebodyElseTookSparesNobody) {
+TEST_F(EvictionsTest, VictimsAreEvictedIfANewNodeIsAlreadyFull) {
   h.add(wanting("high", "3", 100));
   h.settle();
   h.add(node("m"));

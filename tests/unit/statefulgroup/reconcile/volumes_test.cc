@@ -204,7 +204,7 @@ TEST_F(GroupVolumes, NoNeededMemberIsReplacedToGrowItsFileSystem) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
 }
 
-// That it is full may be why its member is down.
+// A full volume may be the reason why the member is unavailable.
 TEST_F(GroupVolumes, TheVolumeOfAnUnavailableMemberGrows) {
   put(1, 3, claimsOf("1Gi"));
   have("1Gi");
@@ -232,7 +232,7 @@ TEST_F(GroupVolumes, AChangeThatNeverCompletesDelaysNoUpdate) {
 // With whenDeleted Delete the group owns its claims. The last policy applies, also if the owner
 // references do not follow it yet.
 TEST_F(GroupVolumes, AreKeptIfTheRetentionPolicyChangesDuringHibernation) {
-  // Without an order no finalizer gives the operator time.
+  // With terminationOrder Unordered there is no finalizer, so the deletion does not wait.
   for (const auto& [rest, order] : {std::pair("Hibernated", "RoleAware"),
                                     {"Paused", "RoleAware"},
                                     {"Hibernated", "Unordered"},
