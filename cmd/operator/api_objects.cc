@@ -1,5 +1,6 @@
 #include "cmd/operator/api_objects.h"
 
+#include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -44,6 +45,26 @@ k8sclient::ResourceType typeOf(Resource resource) {
   }
 }
 
+// The API server keeps the data of a ControllerRevision byte for byte, but Go escapes these
+// characters when it encodes a patched object. Without the escapes, every later patch would count
+// as a change of that immutable field.
+std::string escapedAsByGo(std::string_view json) {
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kEscapes = {
+      {{"<", "\\u003c"},
+       {">", "\\u003e"},
+       {"&", "\\u0026"},
+       {"\u2028", "\\u2028"},
+       {"\u2029", "\\u2029"}}};
+  std::string out;
+  while (!json.empty()) {
+    const auto* escape = std::ranges::find_if(
+        kEscapes, [&](const auto& one) { return json.starts_with(one.first); });
+    out += escape == kEscapes.end() ? json.substr(0, 1) : escape->second;
+    json.remove_prefix(escape == kEscapes.end() ? 1 : escape->first.size());
+  }
+  return out;
+}
+
 // Rendered objects have no type, and the API server requires it in the body. It follows from the
 // path.
 std::string typed(Resource resource, std::string_view json) {
@@ -56,7 +77,7 @@ std::string typed(Resource resource, std::string_view json) {
   const k8sclient::ResourceType type = typeOf(resource);
   body["apiVersion"] = type.group.empty() ? type.version : type.group + "/" + type.version;
   body["kind"] = kKinds.at(static_cast<std::size_t>(resource));
-  return body.dump();
+  return resource == Resource::kRevisions ? escapedAsByGo(body.dump()) : body.dump();
 }
 
 Answer answerOf(const ApiResult<std::string>& result) {

@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kMaxCollisions = 10;
 
-// Earlier operators stored data that the API server cannot patch (render/revision_renderer.cc).
+// Earlier operators stored data that the API server cannot patch (cmd/operator/api_objects.cc).
 bool isUnpatchable(const Answer& answer) {
   return answer.code == base::Code::kInvalidArgument &&
          answer.message.find("field is immutable") != std::string::npos;

@@ -1,7 +1,5 @@
 #include "statefulgroup/render/revision_renderer.h"
 
-#include <algorithm>
-#include <array>
 #include <utility>
 
 #include "base/check.h"
@@ -22,25 +20,6 @@ Json metadataWith(const Preconditions& preconditions) {
   return metadata;
 }
 
-// The API server keeps `data` byte for byte, but Go escapes these characters whenever it encodes a
-// patched object. Unescaped, every later patch would count as a change of the immutable field.
-std::string escapedAsByGo(const std::string& json) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kEscapes = {
-      {{"<", "\\u003c"},
-       {">", "\\u003e"},
-       {"&", "\\u0026"},
-       {"\u2028", "\\u2028"},
-       {"\u2029", "\\u2029"}}};
-  std::string out;
-  for (std::string_view rest = json; !rest.empty();) {
-    const auto* escape = std::ranges::find_if(
-        kEscapes, [&](const auto& one) { return rest.starts_with(one.first); });
-    out += escape == kEscapes.end() ? rest.substr(0, 1) : escape->second;
-    rest.remove_prefix(escape == kEscapes.end() ? 1 : escape->first.size());
-  }
-  return out;
-}
-
 }  // namespace
 
 RenderedObject renderRevision(const kubeapi::StatefulGroup& group, const Revision& revision) {
@@ -48,11 +27,11 @@ RenderedObject renderRevision(const kubeapi::StatefulGroup& group, const Revisio
   metadata["ownerReferences"] = Json::array({ownerReference(group.meta, Ownership::kController)});
   auto data = parseJson(revision.data());
   STOWAGE_CHECK(data.has_value(), "the data of a revision is JSON");
-  return {revision.name(), escapedAsByGo(toText({{"apiVersion", "apps/v1"},
-                                                 {"kind", "ControllerRevision"},
-                                                 {"metadata", std::move(metadata)},
-                                                 {"revision", revision.number()},
-                                                 {"data", std::move(*data)}}))};
+  return {revision.name(), toText({{"apiVersion", "apps/v1"},
+                                   {"kind", "ControllerRevision"},
+                                   {"metadata", std::move(metadata)},
+                                   {"revision", revision.number()},
+                                   {"data", std::move(*data)}})};
 }
 
 std::string revisionNumberPatch(std::int64_t number, const Preconditions& preconditions,

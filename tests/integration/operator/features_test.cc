@@ -65,7 +65,18 @@ TEST_F(FeaturesIt, ShardsAreAddedUpdatedTwoAtATimeAndRemovedOnlyIfAllowed) {
   next["updateStrategy"] = {{"rollingUpdate", {{"maxUnavailableShards", "50%"}}}};
   const std::size_t mark = auditMark(cluster_);
   GroupWatcher watcher(*api_, ns_);
+  // Else the first shard's pod may be back before the operator gets to the second shard.
+  const auto setFinalizers = [&](const Json& finalizers) {
+    for (const auto& [name, pod] : pods("db")) {
+      const auto patched =
+          patch(pathOf({"", "v1", "pods"}, name), {{"metadata", {{"finalizers", finalizers}}}});
+      EXPECT_TRUE(patched || patched.error().code == base::Code::kNotFound) << name;
+    }
+  };
+  setFinalizers(Json::array({"example.test/hold"}));
   changeGroup("db", next);
+  EXPECT_TRUE(waitFor([&] { return readyPods("db") == 10; }, kPatience));
+  setFinalizers(nullptr);
   awaitRest("db");
   EXPECT_THAT(removals(mark), SizeIs(12));
   EXPECT_EQ(mostShardsAtOnce(watcher.stop()), 2);
