@@ -211,7 +211,7 @@ class Install(unittest.TestCase):
                '[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "example.org/db:2"}]')
         reaches("updatedReplicas", "3")
         self.k("delete", "sfg", "db", f"--timeout={LIMIT}s")
-        self.assertEqual(self.k("get", "sfg", "db", "-n", "elsewhere", "-o", "jsonpath={.status}{.metadata.finalizers}"), "")
+        self.assertEqual(self.k("get", "sfg", "db", "-n", "elsewhere", "-o", "jsonpath={.status}{.metadata.finalizers}"), '{"observedGeneration":-1}')
         self.assertEqual(self.k("get", "pods,services,controllerrevisions", "-n", "elsewhere", "-o", "name"), "")
 
         self.assertIsNone(self.cluster.processes["one"].poll(), self.cluster.log_of("one").read_text()[-2000:])
