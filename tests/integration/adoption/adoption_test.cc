@@ -122,7 +122,8 @@ TEST_F(AdoptionIt, TheExampleIsAccepted) {
   EXPECT_TRUE(waitFor([&] { return pods("log").size() == 3; }, 30s));
   EXPECT_THAT(namesOf("services", "log"),
               ElementsAre("log-0-client", "log-0-peers", "log-0-primary"));
-  EXPECT_EQ(getObject(cluster_, {"pdb", "log-0", "-n", ns_})["spec"]["minAvailable"], 2);
+  // One above the steady 2, because no member has caught up (docs/decisions/0029).
+  EXPECT_EQ(getObject(cluster_, {"pdb", "log-0", "-n", ns_})["spec"]["minAvailable"], 3);
 }
 
 }  // namespace

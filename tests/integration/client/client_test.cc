@@ -337,7 +337,7 @@ TEST_F(ClientOnRealApi, LeaseGoesToTheSecondCandidateWhenTheFirstStops) {
   first.request_stop();
   first.join();
   EXPECT_TRUE(waitFor([&] { return two.isLeader(); }, 15s));
-  EXPECT_EQ(started.load(), 2);
+  EXPECT_TRUE(waitFor([&] { return started == 2; }, 15s)) << started;
 }
 
 }  // namespace
