@@ -1,5 +1,6 @@
 #include "base/text.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -140,8 +141,8 @@ std::string formatTime(WallTime time) {
 
 std::string formatMicroTime(WallTime time) {
   const CivilTime t = civil(time);
-  return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z", t.year, t.month, t.day, t.hour,
-                     t.minute, t.second, t.micros);
+  return fmt::format(FMT_COMPILE("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}Z"), t.year, t.month,
+                     t.day, t.hour, t.minute, t.second, t.micros);
 }
 
 std::optional<WallTime> parseTime(std::string_view text) {

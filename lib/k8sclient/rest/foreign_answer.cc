@@ -21,9 +21,10 @@ bool isOfApiServer(std::string_view type, bool success) {
 
 std::string foreignAnswer(const HttpResponse& response) {
   const std::string* header = response.header("content-type");
+  const bool redirect = response.status / 100 == 3;
+  if (!redirect && header != nullptr && *header == "application/json") return {};  // nearly always
   const std::string type =
       header == nullptr ? "" : base::lowerCase(base::trimmed(header->substr(0, header->find(';'))));
-  const bool redirect = response.status / 100 == 3;
   if (!redirect && isOfApiServer(type, response.status / 100 == 2)) return {};
   std::string text =
       fmt::format("this is no Kubernetes API server: it answers with HTTP {}", response.status);

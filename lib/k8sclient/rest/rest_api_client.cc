@@ -179,6 +179,7 @@ RestApiClient::RestApiClient(std::unique_ptr<SessionSource> sessions, base::Cloc
 }
 
 void RestApiClient::addHeaders(const Session& session, HttpRequest& request) const {
+  request.headers.reserve(session.headers.size() + 3);
   request.headers = session.headers;
   // The API server has its public keys only in their own media type, and answers 406 to another.
   const bool keys = request.target == "/openid/v1/jwks";

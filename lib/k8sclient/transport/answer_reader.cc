@@ -13,6 +13,7 @@ namespace beast_http = boost::beast::http;
 using boost::beast::error_code;
 
 constexpr std::uint32_t kHeaderLimit = 64 << 10;
+constexpr std::size_t kUsualHeaders = 8;
 
 }  // namespace
 
@@ -32,6 +33,7 @@ TransportError errorOf(Io io, Phase phase, const std::string& detail) {
 HttpResponse AnswerReader::headers() {
   HttpResponse response;
   response.status = static_cast<int>(parser_->get().result_int());
+  response.headers.reserve(kUsualHeaders);
   for (const auto& field : parser_->get()) {
     response.headers.emplace_back(
         base::lowerCase({field.name_string().data(), field.name_string().size()}),
