@@ -95,6 +95,8 @@ spec:
         [ "$standbys" -ge 2 ] || { echo "fewer than two standbys are in sync"; exit 1; }
         curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$POD_IP:8008/switchover" \
           -d "{\"leader\": \"$PATRONI_NAME\", \"candidate\": \"$STOWAGE_CANDIDATE\"}"
+        # Patroni can hang if it is stopped while it demotes the member. The preStop hook waits for this command.
+        until curl -fs "http://$POD_IP:8008/replica" > /dev/null; do sleep 0.5; done
     # The member is the primary, or a synchronous standby that streams.
     postRestart:
       command:
