@@ -30,6 +30,7 @@ class ClusterFacts {
   // it. All others are workload pods.
   struct Occupancy {
     std::int64_t workload_pods = 0;
+    std::int64_t pinned_pods = 0;  // those of them that may never be moved
     std::vector<const Requests*> terminating;
   };
   using VisitPod = std::function<void(const Requests&, const NodeSelection&)>;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/self_check.h"
 
 namespace stowage::scheduling {
@@ -217,6 +218,7 @@ void ClusterCache::detach(CachedPod& pod) {
 std::unique_ptr<CachedPod> ClusterCache::newPod(const kubeapi::PodPtr& pod) {
   auto fresh = std::make_unique<CachedPod>();
   fresh->pod = pod;
+  fresh->pinned = isPinned(*pod);
   fresh->requests = requestsOf(*pod);
   fresh->ports = kubeapi::hostPorts(*pod);
   return fresh;
@@ -228,6 +230,7 @@ void ClusterCache::move(CachedPod& known, const kubeapi::PodPtr& pod) {
   NodeInfo& from = *known.node;
   detach(known);
   known.pod = pod;
+  known.pinned = isPinned(*pod);
   known.requests = std::move(requests);
   known.ports = kubeapi::hostPorts(*pod);
   attach(known, to);
@@ -273,12 +276,14 @@ void ClusterCache::replaceObject(CachedPod& pod, const kubeapi::PodPtr& fresh) {
   const kubeapi::ObjectMeta& before = pod.pod->meta;
   const bool counts_alike =
       before.labels == fresh->meta.labels && before.owners == fresh->meta.owners &&
-      before.deletion_time.has_value() == fresh->meta.deletion_time.has_value();
+      before.deletion_time.has_value() == fresh->meta.deletion_time.has_value() &&
+      (before.annotations == fresh->meta.annotations || pod.pinned == isPinned(*fresh));
   const bool recount = !counts_alike && pod.node->index != kNoNode;
   if (recount) peers_.podLeft(pod);
   pod.pod = fresh;
   if (counts_alike) return;
   pod.role = roleOf(*fresh);
+  pod.pinned = isPinned(*fresh);
   ++changes_;
   if (!recount) return;
   peers_.podPlaced(pod);
@@ -290,6 +295,7 @@ void ClusterCache::assume(const kubeapi::PodPtr& pod, placement::NodeIndex node,
   STOWAGE_CHECK(node < by_index_.size() && by_index_[node] != nullptr, "assumed on no node");
   auto assumed = std::make_unique<CachedPod>();
   assumed->pod = pod;
+  assumed->pinned = isPinned(*pod);
   assumed->requests = std::move(requests);
   assumed->ports = kubeapi::hostPorts(*pod);
   // The cache owns the pod before its node refers to it: either step may run out of memory.

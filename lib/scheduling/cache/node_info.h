@@ -31,6 +31,7 @@ struct CachedPod {
   std::uint32_t position = 0;  // in node->pods
   bool assumed = false;
   PodRole role = PodRole::kWorkload;
+  bool pinned = false;        // isPinned()
   std::int32_t priority = 0;  // as counted on the node
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/hashing.h"
 
 namespace stowage::scheduling {
@@ -99,6 +100,7 @@ ShapeSpec shapeSpecOf(const kubeapi::Pod& pod, bool with_images,
   spec.tolerations = tolerationsOf(pod, features);
   spec.ports = kubeapi::hostPorts(pod);
   spec.features = kubeapi::requiredFeatures(pod, features);
+  spec.pinned = isPinned(pod);
   if (with_images) spec.images = podImages(pod, features);
   spec.volumes = volumeNeedsOf(pod);
   return spec;

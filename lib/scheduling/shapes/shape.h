@@ -40,6 +40,7 @@ struct ShapeSpec {
   std::vector<kubeapi::Toleration> tolerations;
   std::vector<kubeapi::HostPort> ports;
   kubeapi::FeatureSet features = 0;  // that its node must declare
+  bool pinned = false;               // isPinned(); no filter reads it
   // Only in profiles that score by images: elsewhere they would only split shapes.
   std::optional<PodImages> images;
   std::optional<VolumeNeeds> volumes;  // only of pods with volumes that filters read
