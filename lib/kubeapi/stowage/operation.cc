@@ -64,6 +64,7 @@ std::string encodeOperation(const Operation& operation) {
                        {"start", base::formatTime(operation.start)}};
   if (operation.down_before) record["downBefore"] = true;
   if (operation.agreed) record["agreed"] = true;
+  if (operation.move) record["move"] = true;
   for (const ContainerMark& mark : operation.was)
     record["was"].push_back({{"name", mark.name},
                              {"id", mark.id},
@@ -89,6 +90,7 @@ std::optional<Operation> decodeOperation(std::string_view annotation) {
   operation.was = marksIn(record);
   operation.down_before = isTrueIn(record, "downBefore");
   operation.agreed = isTrueIn(record, "agreed");
+  operation.move = isTrueIn(record, "move");
   return operation;
 }
 
@@ -101,6 +103,7 @@ bool isBeingRecreated(const Pod& pod) {
   bool update = false;
   JsonScan scan(record->view());
   while (scan.next()) {
+    if (scan.key() == "move" && scan.value() == "true") return false;
     if (scan.key() == "kind") update = scan.value() == "\"Update\"";
   }
   return update && scan.ok() && scan.isObject();

@@ -4,6 +4,7 @@
 // Value types; pure functions.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -20,6 +21,12 @@ namespace stowage::kubeapi::group {
 inline constexpr std::string_view kOperationAnnotation = "stowage.dev/operation";
 // A user wants another pod in place of this one (kubectl stowage replace). Any value.
 inline constexpr std::string_view kReplaceAnnotation = "stowage.dev/replace";
+
+// A condition of pods. With status True, the scheduler has reserved another node for the member,
+// and asks the operator to evict the pod. Status False withdraws the request.
+inline constexpr std::string_view kMoveRequestedCondition = "stowage.dev/MoveRequested";
+// The request expires this long after its lastTransitionTime.
+inline constexpr std::chrono::seconds kMoveRequestLifetime{60};
 
 enum class OperationKind : std::uint8_t {
   kUpdate,   // the pod is recreated
@@ -54,6 +61,8 @@ struct Operation {
   // Restart in place: all agents that had to be asked have agreed, and the shard's
   // PodDisruptionBudget has been raised.
   bool agreed = false;
+  // An Update to the pod's own revision, because of kMoveRequestedCondition.
+  bool move = false;
   friend bool operator==(const Operation&, const Operation&) = default;
 };
 
@@ -62,8 +71,8 @@ std::string encodeOperation(const Operation& operation);
 // nullopt: the value is no record of an operation. Any user may have written it.
 std::optional<Operation> decodeOperation(std::string_view annotation);
 
-// Whether the operator deleted this pod of a StatefulGroup to recreate it, and no user has asked
-// for the next one elsewhere (kReplaceAnnotation).
+// Whether the operator deleted this pod of a StatefulGroup to recreate it, and nobody has asked
+// for the next one elsewhere (kReplaceAnnotation, Operation::move).
 bool isBeingRecreated(const Pod& pod);
 
 }  // namespace stowage::kubeapi::group
