@@ -80,14 +80,15 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
 }
 
-std::string avoidedText(const std::vector<Symbol>& nodes) {
+void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::string> why,
+                 Explanation& out) {
+  if (nodes.empty()) return;
   constexpr std::size_t kNamed = 5;
   std::vector<std::string> names;
   for (std::size_t i = 0; i < std::min(nodes.size(), kNamed); ++i) names.push_back(nodes[i].str());
   if (nodes.size() > kNamed) names.push_back(fmt::format("{} more", nodes.size() - kNamed));
-  return fmt::format(
-      "Pods have failed on {} lately, so other nodes go first, whatever the scores are.",
-      listed(names));
+  out.notes.push_back(fmt::format(why, listed(names)) +
+                      ", so other nodes go first, whatever the scores are.");
 }
 
 void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
@@ -104,7 +105,9 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   rankNodes(found, found.chosen, out);
   out.groups = groupsOf(facts, *pod, found.nodes);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
-  if (!found.avoided.empty()) out.notes.push_back(avoidedText(found.avoided));
+  noteAvoided(found.avoided, "Pods have failed on {} lately", out);
+  noteAvoided(found.avoided_by_all.hot, "The real usage of {} is high", out);
+  noteAvoided(found.avoided_by_all.emptying, "The rebalancer is emptying {}", out);
   out.sentence = fmt::format("{} fits: {} would take it now", podName(*pod), found.chosen.view());
   const kubeapi::Condition* last = kubeapi::findCondition(pod->status.conditions, "PodScheduled");
   if (last != nullptr && last->reason == "Unschedulable")

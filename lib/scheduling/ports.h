@@ -123,7 +123,6 @@ struct PodEvent {
   std::string reporting_controller;  // the profile's scheduler name
 };
 
-// A warning about a node.
 struct NodeEvent {
   std::string reason;
   std::string action;
@@ -131,6 +130,7 @@ struct NodeEvent {
   Symbol node;
   Symbol uid;
   std::string reporting_controller;
+  bool warning = true;
 };
 
 class EventSink {

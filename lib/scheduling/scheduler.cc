@@ -74,14 +74,16 @@ class Scheduler::Impl {
                 options.extenders,
                 ports.evictor == nullptr ? nullptr : &preemption,
                 rng,
-                clock},
+                clock,
+                &context.avoided_by_all},
         reporter(this->ports, clock),
         failures(context, reporter),
         binding(context, reporter, failures, plugins, sink),
         evictions(context, cluster, preemption, reporter, binding),
         event_handlers(context, binding, evictions, preemption),
         extender_queue(context),
-        cycle(context, cluster, reporter, failures, binding, evictions, extender_queue) {
+        moves(context, cluster),
+        cycle(context, cluster, reporter, failures, binding, evictions, extender_queue, moves) {
     STOWAGE_CHECK(ports.binder != nullptr, "a scheduler without a binder");
     publish();
   }
@@ -148,6 +150,7 @@ class Scheduler::Impl {
   Evictions evictions;
   EventHandlers event_handlers;
   ExtenderQueue extender_queue;
+  MoveReservations moves;
   SchedulingCycle cycle;
 };
 
@@ -220,6 +223,7 @@ void Scheduler::runTimers() {
   impl_->queue.runTimers();
   impl_->binding.runTimers();
   expireReservations(impl_->context);
+  impl_->moves.runTimers();
   impl_->publish();
 }
 
@@ -243,7 +247,8 @@ void Scheduler::checkSome() { impl_->self_check.step(impl_->cache); }
 
 base::SteadyTime Scheduler::nextTimer() const {
   return std::min({impl_->queue.nextTimer(), impl_->binding.nextTimer(),
-                   impl_->reservations.nextTimer(), impl_->cycle.nextTimer()});
+                   impl_->reservations.nextTimer(), impl_->cycle.nextTimer(),
+                   impl_->moves.nextTimer()});
 }
 
 PodInspection Scheduler::inspect(const kubeapi::PodPtr& pod, const InspectOptions& options) {
@@ -260,6 +265,12 @@ StateDump Scheduler::dump(const DumpRequest& request) { return dumpState(impl_->
 SchedulerState Scheduler::state() { return saveState(impl_->context); }
 void Scheduler::restore(const SchedulerMemory& memory) { restoreMemory(impl_->context, memory); }
 void Scheduler::replayArrivals() { scheduling::replayArrivals(impl_->context); }
+
+MoveReservations& Scheduler::moves() { return impl_->moves; }
+SchedulerMemory Scheduler::avoidedNodes() const { return saveAvoidedNodes(impl_->context); }
+void Scheduler::setHotNodes(std::vector<Symbol> nodes) {
+  impl_->context.avoided_by_all.hot = std::move(nodes);
+}
 
 QueueCounts Scheduler::queueCounts() const { return impl_->queue.counts(); }
 std::size_t Scheduler::assumedPods() const { return impl_->cache.assumedCount(); }

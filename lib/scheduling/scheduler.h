@@ -24,6 +24,8 @@
 
 namespace stowage::scheduling {
 
+class MoveReservations;
+
 class Scheduler {
  public:
   // `plugins` take part in the binding cycle; by default all that are registered.
@@ -75,6 +77,12 @@ class Scheduler {
   // Packing takes a new estimate from the last arrivals: the one that restore() gives another
   // Scheduler. Without this call, the estimate also depends on when it was last renewed.
   void replayArrivals();
+
+  // For the rebalancer.
+  MoveReservations& moves();
+  // The part of state() that says which nodes pods avoid. Its cost does not grow with the pods.
+  [[nodiscard]] SchedulerMemory avoidedNodes() const;
+  void setHotNodes(std::vector<Symbol> nodes);
 
   [[nodiscard]] QueueCounts queueCounts() const;
   [[nodiscard]] std::size_t assumedPods() const;  // decided, not yet confirmed by the watch

@@ -9,6 +9,7 @@
 #include "scheduling/algorithm/preemption/preemption_state.h"
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/extenders/extender_port.h"
+#include "scheduling/outcomes/avoided_nodes.h"
 #include "scheduling/outcomes/node_outcomes.h"
 #include "scheduling/queue/nominator.h"
 
@@ -23,6 +24,7 @@ struct ClusterView {
   const PreemptionState* preemption;  // null: no pod is preempted
   base::Rng& rng;                     // picks the node at which a search for victims begins
   const base::Clock& clock;
+  const AvoidedByAll* avoided_by_all = &kNoneAvoided;
 };
 
 }  // namespace stowage::scheduling

@@ -17,6 +17,9 @@ namespace {
 using placement::kNoNode;
 using placement::NodeIndex;
 
+constexpr std::uint32_t kRankOfEmptying = 1;
+constexpr std::uint32_t kRankOfHot = 2;
+constexpr std::uint32_t kRankOfFailures = 4;
 // Ranks of avoided nodes count nodes: none is as high as this.
 constexpr std::uint32_t kAfterAllOthers = std::uint32_t{1} << 31;
 
@@ -46,7 +49,8 @@ std::optional<Unschedulable> runPreFilter(ProfileRunner& profile, const Attempt&
 // avoids it. kNoNode: there is none, or it does not take the pod.
 Step<NodeIndex> evaluateNominatedNode(ClusterView& view, ProfileRunner& profile,
                                       const Attempt& attempt, const PodToPlace& pod) {
-  const Symbol name = view.nominator.nodeOf(pod.pod.meta.uid);
+  const Symbol name =
+      pod.reserved_node != nullptr ? *pod.reserved_node : view.nominator.nodeOf(pod.pod.meta.uid);
   if (name.empty() || pod.every_node) return kNoNode;
   const NodeIndex node = view.cache.state().findNode(name);
   if (node == kNoNode || rankOf(node, attempt.avoided) > 0) return kNoNode;
@@ -56,23 +60,19 @@ Step<NodeIndex> evaluateNominatedNode(ClusterView& view, ProfileRunner& profile,
   return *allowed ? node : kNoNode;
 }
 
-// The same cluster gives the same decision. So nodes on which the binding failed rank behind all
-// others, or the pod would be sent there again and again.
-AvoidedNodes withFailedNodes(const placement::ClusterState& state,
-                             std::span<const AvoidedNode> avoided, std::span<const Symbol> failed) {
-  AvoidedNodes all(avoided.begin(), avoided.end());
-  for (const Symbol& name : failed) {
+void addRank(AvoidedNodes& all, const placement::ClusterState& state, std::span<const Symbol> nodes,
+             std::uint32_t rank) {
+  for (const Symbol& name : nodes) {
     const NodeIndex node = state.findNode(name);
     if (node == kNoNode) continue;
     const auto at = std::lower_bound(all.begin(), all.end(), node,
                                      [](const AvoidedNode& a, NodeIndex n) { return a.node < n; });
     if (at != all.end() && at->node == node) {
-      at->rank += kAfterAllOthers;
+      at->rank += rank;
     } else {
-      all.insert(at, {node, kAfterAllOthers});
+      all.insert(at, {node, rank});
     }
   }
-  return all;
 }
 
 // Filter and Score. Only the feasible nodes that the pod avoids least take part. Of nodes with
@@ -83,8 +83,14 @@ AvoidedNodes withFailedNodes(const placement::ClusterState& state,
 placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, Attempt attempt,
                              std::span<const NodeFilterResult> blocked,
                              std::span<const Symbol> failed_nodes) {
-  if (failed_nodes.empty()) return profile.search().bestNode(attempt, blocked);
-  const AvoidedNodes avoided = withFailedNodes(view.cache.state(), attempt.avoided, failed_nodes);
+  const AvoidedByAll& by_all = *view.avoided_by_all;
+  if (failed_nodes.empty() && by_all.empty()) return profile.search().bestNode(attempt, blocked);
+  AvoidedNodes avoided(attempt.avoided.begin(), attempt.avoided.end());
+  for (AvoidedNode& node : avoided) node.rank *= kRankOfFailures;
+  addRank(avoided, view.cache.state(), by_all.emptying, kRankOfEmptying);
+  addRank(avoided, view.cache.state(), by_all.hot, kRankOfHot);
+  // The same cluster gives the same decision, so the pod would be sent there again and again.
+  addRank(avoided, view.cache.state(), failed_nodes, kAfterAllOthers);
   attempt.avoided = avoided;
   return profile.search().bestNode(attempt, blocked);
 }

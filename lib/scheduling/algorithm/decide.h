@@ -31,6 +31,7 @@ struct PodToPlace {
   // For inspection: compares all nodes, although the nominated node or some of the candidates of a
   // preemption would do.
   bool every_node = false;
+  const Symbol* reserved_node = nullptr;  // by a move; it counts as the nominated node
 };
 
 Decision decide(ClusterView& view, ProfileRunner& profile, const PodToPlace& pod);

@@ -56,7 +56,13 @@ struct Failed {
   std::string error;
 };
 
-using DecisionOutcome = std::variant<SelectedNode, Unschedulable, Preempt, AskExtenders, Failed>;
+// The pod fits on this node once the pods that the rebalancer has evicted have terminated.
+struct WaitForEvictions {
+  base::Symbol node;
+};
+
+using DecisionOutcome =
+    std::variant<SelectedNode, Unschedulable, Preempt, AskExtenders, Failed, WaitForEvictions>;
 
 // Which extension points ran, for metrics and traces.
 struct DecisionStats {

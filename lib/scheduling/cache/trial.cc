@@ -40,6 +40,14 @@ const CachedPod& Trial::putOn(const kubeapi::PodPtr& pod, placement::NodeIndex n
   return *guests_.back();
 }
 
+void Trial::takeBack(const CachedPod& pod) {
+  const auto found =
+      std::ranges::find_if(guests_, [&](const auto& guest) { return guest.get() == &pod; });
+  STOWAGE_CHECK(found != guests_.end(), "a trial takes a pod back that it did not place");
+  cache_.detach(**found);
+  guests_.erase(found);
+}
+
 void Trial::commit() {
   STOWAGE_CHECK(taken_.empty(), "a trial that took pods off their nodes cannot be committed");
   for (auto& guest : guests_) cache_.keepAssumed(std::move(guest));

@@ -27,6 +27,8 @@ class Trial {
   void putBack(const CachedPod& pod);
   // Puts a pod that occupies no node on a present node, e.g. one that is nominated there.
   const CachedPod& putOn(const kubeapi::PodPtr& pod, placement::NodeIndex node);
+  // Undoes putOn().
+  void takeBack(const CachedPod& pod);
   // Keeps all placements. The trial has taken no pod off its node, and no placed pod is in the
   // cache already.
   void commit();

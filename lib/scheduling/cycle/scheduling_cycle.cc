@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "scheduling/cycle/storage_events.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
+#include "scheduling/state/nominations.h"
 #include "scheduling/state/unsupported.h"
 
 namespace stowage::scheduling {
@@ -72,7 +73,7 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     return;
   }
   countArrival(entry);
-  if (known_failures_.rejectIfKnown(entry)) return;
+  if (!moves_.isReplacement(*entry.pod) && known_failures_.rejectIfKnown(entry)) return;
   work_since_report_ += kWorkOfDecision - 1;
 
   const Decision decision = decidePod(attempt);
@@ -91,6 +92,8 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
                   {AttemptResult::kUnschedulable, rejected->text(), rejected->plugins, nomination});
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     handleFailure(attempt, {AttemptResult::kError, failed->error});
+  } else if (const auto* wait = std::get_if<WaitForEvictions>(&outcome)) {
+    waitForEvictions(entry, wait->node);
   }
   // AskExtenders: decidePod() has parked the pod.
 }
@@ -130,8 +133,9 @@ Decision SchedulingCycle::decidePod(const CurrentAttempt& attempt) {
   const QueuedPod& entry = attempt.entry;
   const Symbol& uid = entry.pod->meta.uid;
   const auto decideWith = [&](const ExtenderAnswers* answers) {
-    return decide(cluster_, profileOf(entry),
-                  {*entry.pod, entry.shape, entry.failed_nodes, answers});
+    const PodToPlace pod{*entry.pod, entry.shape, entry.failed_nodes, answers};
+    return moves_.idle() ? decide(cluster_, profileOf(entry), pod)
+                         : moves_.decideBesideMoves(profileOf(entry), pod);
   };
   Decision decision = decideWith(extender_queue_.answersFor(uid));
   auto* ask = std::get_if<AskExtenders>(&decision.outcome);
@@ -187,11 +191,19 @@ void SchedulingCycle::startPreemption(const CurrentAttempt& attempt, const Preem
   context_.queue.addAfterError(entry);
 }
 
+// The pod gets no condition Unschedulable, or an autoscaler would add a node for it.
+void SchedulingCycle::waitForEvictions(QueuedPod& entry, const Symbol& node) {
+  nominate(context_, entry.pod, node);
+  if (entry.pod->status.nominated_node != node) reporter_.expects({refOf(*entry.pod), node});
+  entry.consecutive_errors = 0;
+  context_.queue.addAfterError(entry);
+}
+
 void SchedulingCycle::handleFailure(const CurrentAttempt& attempt, const Failure& failure) {
   QueuedPod& entry = attempt.entry;
   if (failure.result == AttemptResult::kError) {
     logError(*entry.pod, failure.message);
-  } else {
+  } else if (!moves_.isReplacement(*entry.pod)) {
     known_failures_.failed(entry, failure.message, failure.unschedulable_plugins);
   }
   failures_.handle(entry, attempt.record, failure);

@@ -5,6 +5,7 @@
 //   next pod ─► skip? ─► decide ─┬─ SelectedNode ───────────► binding cycle (binding_cycle.h)
 //                                ├─ Preempt ────────────────► preemption (evictions.h)
 //                                ├─ AskExtenders ───────────► parked until extenders answer
+//                                ├─ WaitForEvictions ───────► nominated (move_reservations.h)
 //                                └─ Unschedulable, Failed ──► failure handler: back to the queue
 //
 // scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
@@ -22,6 +23,7 @@
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/extender_queue.h"
 #include "scheduling/cycle/known_failures.h"
+#include "scheduling/cycle/move_reservations.h"
 #include "scheduling/state/context.h"
 #include "scheduling/state/failure_handler.h"
 #include "scheduling/state/status_reporter.h"
@@ -32,7 +34,7 @@ class SchedulingCycle {
  public:
   SchedulingCycle(Context& context, ClusterView& cluster, StatusReporter& reporter,
                   FailureHandler& failures, BindingCycle& binding, Evictions& evictions,
-                  ExtenderQueue& extender_queue)
+                  ExtenderQueue& extender_queue, MoveReservations& moves)
       : context_(context),
         cluster_(cluster),
         reporter_(reporter),
@@ -40,6 +42,7 @@ class SchedulingCycle {
         binding_(binding),
         evictions_(evictions),
         extender_queue_(extender_queue),
+        moves_(moves),
         known_failures_(context, cluster, reporter) {}
 
   // Tries the next pod that is due. False: no pod is due, or too many binds wait to be sent.
@@ -65,6 +68,7 @@ class SchedulingCycle {
   Decision decidePod(const CurrentAttempt& attempt);
   void measure(CurrentAttempt& attempt, const DecisionStats& stats);
   void startPreemption(const CurrentAttempt& attempt, const Preempt& decision);
+  void waitForEvictions(QueuedPod& entry, const Symbol& node);
 
   void handleFailure(const CurrentAttempt& attempt, const Failure& failure);
   void logError(const kubeapi::Pod& pod, const std::string& message);
@@ -83,6 +87,7 @@ class SchedulingCycle {
   BindingCycle& binding_;
   Evictions& evictions_;
   ExtenderQueue& extender_queue_;
+  MoveReservations& moves_;
   KnownFailures known_failures_;
   int work_since_report_ = 0;
   base::LogThrottle logged_{std::chrono::minutes(1)};

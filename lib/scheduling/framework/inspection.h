@@ -13,6 +13,7 @@
 #include "placement/filter_result.h"
 #include "scheduling/framework/filter_facts.h"
 #include "scheduling/framework/plugin_id.h"
+#include "scheduling/outcomes/avoided_nodes.h"
 
 namespace stowage::scheduling {
 
@@ -68,6 +69,7 @@ struct PodInspection {
   std::string message;                          // what users read when no node is feasible
   // Nodes that go after all others, since pods failed there (outcomes/node_outcomes.h).
   std::vector<base::Symbol> avoided;
+  AvoidedByAll avoided_by_all;
 };
 
 struct InspectOptions {

@@ -1,6 +1,7 @@
 #include "scheduling/framework/node_search.h"
 
 #include <algorithm>
+#include <array>
 
 #include "scheduling/hashing.h"
 
@@ -205,6 +206,27 @@ FilterResult NodeSearch::checkPrepared(ShapeId shape, NodeIndex node) {
 FilterResult NodeSearch::checkNow(const Attempt& attempt, NodeIndex node) {
   plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape));
   return checkPrepared(attempt.shape, node);
+}
+
+std::string NodeSearch::preferenceLessMet(const Attempt& attempt, NodeIndex node, NodeIndex other) {
+  const Shape& shape = shapes_.at(attempt.shape);
+  for (const std::size_t i : plugins_.preferences) {
+    ScorePlugin& plugin = *plugins_.scores[i];
+    if (!plugin.applies(shape)) continue;
+    const std::int64_t gain = plugin.score(shape, cache_.view(cache_.nodeAt(node))) -
+                              plugin.score(shape, cache_.view(cache_.nodeAt(other)));
+    const bool reversed = plugins_.columns[i].normalise == placement::Normalise::kMaxReversed;
+    if (reversed ? gain > 0 : gain < 0) return plugins_.score_names[i];
+  }
+  plugins_.inter_pod.prepare(attempt, shape);
+  std::vector<ScoreFinding> findings;
+  plugins_.inter_pod.inspectScores(std::array{node, other}, findings);
+  for (const ScoreFinding& score : findings) {
+    // Default constraints are the profile's preference, not the pod's.
+    if (score.plugin == "PodTopologySpread" && attempt.pod.spec.spread.empty()) continue;
+    if (score.normalised[0] < score.normalised[1]) return score.plugin;
+  }
+  return {};
 }
 
 std::vector<NodeFilterResult> NodeSearch::resolvableNodes(const Attempt& attempt) {

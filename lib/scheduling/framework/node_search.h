@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -57,6 +58,11 @@ class NodeSearch final : private placement::NodeRules {
   std::optional<placement::FilterResult> stillTooSmall(const Attempt& attempt,
                                                        const NodeFilterResult& now,
                                                        std::span<const placement::Amount> freed);
+
+  // The name of a score of the pod's own preferences that is lower on `node` than on `other`; "":
+  // there is none. Without cached results, too.
+  std::string preferenceLessMet(const Attempt& attempt, placement::NodeIndex node,
+                                placement::NodeIndex other);
 
   // Single steps, for Diagnosis. prepareFilters() comes before the next two.
   void prepareFilters(const Attempt& attempt);

@@ -19,6 +19,15 @@ struct AvoidedNode {
 };
 using AvoidedNodes = std::vector<AvoidedNode>;
 
+// Nodes that every pod takes only if no other node fits.
+struct AvoidedByAll {
+  std::vector<base::Symbol> emptying;  // by the rebalancer; they go before the hot ones
+  std::vector<base::Symbol> hot;       // by their real usage
+
+  [[nodiscard]] bool empty() const { return emptying.empty() && hot.empty(); }
+};
+inline const AvoidedByAll kNoneAvoided;
+
 inline AvoidedNodes avoidedNodes(const placement::ClusterState& state,
                                  const std::vector<base::Symbol>& least_bad_first) {
   AvoidedNodes nodes;

@@ -39,6 +39,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
   ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
                    cluster.preemption, cluster.rng,       cluster.clock};
+  if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
   const ShapeId shape = profile.acquireShape(pod);
   PodToPlace to_place{.pod = pod, .shape = shape};
   to_place.every_node = true;
@@ -57,6 +58,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
     }
   }
   found.avoided = outcomes.avoidedBy(workloadOf(pod), view.clock.now());
+  found.avoided_by_all = *view.avoided_by_all;
   profile.shapes().release(shape);
 
   const bool preempts = view.preemption != nullptr && preemptionOf(profile.profile()).enabled;

@@ -58,15 +58,22 @@ void saveReservations(const Context& context, SchedulerMemory& memory) {
 
 }  // namespace
 
+SchedulerMemory saveAvoidedNodes(const Context& context) {
+  SchedulerMemory memory;
+  memory.failures = context.outcomes.save(context.clock.now());
+  memory.avoided_by_all = context.avoided_by_all;
+  return memory;
+}
+
 SchedulerState saveState(Context& context) {
   SchedulerState state;
+  state.memory = saveAvoidedNodes(context);
   state.profiles = context.options.profiles;
   state.features = context.features();
   state.pods.reserve(context.cache.podCount() + context.queue.size());
   saveNodes(context.cache, state);
   saveQueue(context, state);
   saveReservations(context, state.memory);
-  state.memory.failures = context.outcomes.save(context.clock.now());
   for (const auto& profile : context.profiles) {
     if (!profile->retired())
       state.memory.arrivals.push_back({profile->schedulerName(), profile->arrivals()});
@@ -76,6 +83,7 @@ SchedulerState saveState(Context& context) {
 
 void restoreMemory(Context& context, const SchedulerMemory& memory) {
   context.outcomes.restore(memory.failures, context.clock.now());
+  context.avoided_by_all = memory.avoided_by_all;
   for (const Symbol& uid : memory.tried) {
     if (QueuedPod* entry = context.queue.find(uid)) entry->attempts = std::max(entry->attempts, 1U);
   }

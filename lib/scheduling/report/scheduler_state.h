@@ -10,6 +10,7 @@
 #include "kubeapi/pod.h"
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/framework/profile.h"
+#include "scheduling/outcomes/avoided_nodes.h"
 #include "scheduling/outcomes/node_outcomes.h"
 
 namespace stowage::scheduling {
@@ -24,6 +25,7 @@ struct SchedulerMemory {
   std::vector<NodeOutcomes::Saved> failures;
   std::vector<Symbol> tried;              // uids of waiting pods that have counted as arrivals
   std::vector<kubeapi::PodPtr> reserved;  // deleted pods whose node is kept for their successor
+  AvoidedByAll avoided_by_all;
 };
 
 struct SchedulerState {
@@ -39,6 +41,8 @@ struct SchedulerState {
 struct Context;
 // Linear in the cluster, but it copies only the pods that are ahead of the API server.
 SchedulerState saveState(Context& context);
+// Only `failures` and `avoided_by_all`.
+SchedulerMemory saveAvoidedNodes(const Context& context);
 // Call it after all objects have been handled.
 void restoreMemory(Context& context, const SchedulerMemory& memory);
 // Scores that learn from arrivals start over from the last ones, as restoreMemory() does.

@@ -41,6 +41,7 @@ struct Context {
   // The number of changes to the configuration, and to whether disruption budgets are known. They
   // end KnownFailures, as a change to the cache does.
   std::uint64_t rule_changes = 0;
+  AvoidedByAll avoided_by_all = {};
 };
 
 // Replaces the pod of the entry by its present state. True: it has another shape now.

@@ -1,0 +1,114 @@
+#include "scheduling/algorithm/move_check.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/trial.h"
+#include "scheduling/outcomes/pod_outcomes.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using placement::kNoNode;
+using placement::NodeIndex;
+
+struct MoveOnTrial {
+  std::size_t position = 0;
+  kubeapi::PodPtr replacement;
+  ProfileRunner* profile = nullptr;
+  NodeIndex to = kNoNode;
+  const CachedPod* on_source = nullptr;
+};
+
+std::string whyAvoided(const ClusterView& view, const kubeapi::Pod& pod, const Symbol& node) {
+  const auto among = [&](const std::vector<Symbol>& nodes) {
+    return std::ranges::count(nodes, node) > 0;
+  };
+  if (among(view.avoided_by_all->hot)) return node.str() + " is hot";
+  if (among(view.avoided_by_all->emptying)) return node.str() + " is being emptied";
+  if (!view.outcomes.empty() && among(view.outcomes.avoidedBy(workloadOf(pod), view.clock.now())))
+    return fmt::format("pods have failed on {} lately", node.view());
+  return {};
+}
+
+std::optional<MoveRefusal> judgeMove(const ClusterView& view, const MoveOnTrial& move,
+                                     const Attempt& attempt, NodeIndex source) {
+  ProfileRunner& profile = *move.profile;
+  const Symbol& target = view.cache.nodeAt(move.to).name;
+  if (std::string why = whyAvoided(view, attempt.pod, target); !why.empty())
+    return MoveRefusal{move.position, std::move(why)};
+  auto rejection = profile.search().preFilter(attempt);
+  profile.search().endDecision();
+  if (rejection) return MoveRefusal{move.position, std::move(rejection->message)};
+  const placement::FilterResult result = checkWithNominated(view, profile, attempt, move.to);
+  if (result.fit != placement::Fit::kFits) {
+    const auto& names = profile.plugins().filter_names;
+    return MoveRefusal{move.position,
+                       fmt::format("filter {} rejects {}",
+                                   result.rule < names.size() ? names[result.rule] : "NodeAffinity",
+                                   target.view())};
+  }
+  const std::string score = profile.search().preferenceLessMet(attempt, move.to, source);
+  if (score.empty()) return std::nullopt;
+  return MoveRefusal{move.position,
+                     fmt::format("{} meets its preferences less ({})", target.view(), score), true};
+}
+
+// Leaves the pod on its target, or after a refusal on the source.
+std::optional<MoveRefusal> tryMove(const ClusterView& view, Trial& trial, MoveOnTrial& move,
+                                   NodeIndex source) {
+  trial.takeBack(*move.on_source);
+  const ShapeId shape = move.profile->acquireShape(*move.replacement);
+  auto refusal = judgeMove(view, move, {*move.replacement, shape}, source);
+  move.profile->shapes().release(shape);
+  move.on_source = &trial.putOn(move.replacement, refusal ? source : move.to);
+  return refusal;
+}
+
+}  // namespace
+
+std::optional<MoveRefusal> checkMoves(const ClusterView& view,
+                                      std::span<const std::unique_ptr<ProfileRunner>> profiles,
+                                      const Symbol& source, std::span<const PlannedMove> moves,
+                                      MoveOrder order) {
+  const NodeIndex from = view.cache.state().findNode(source);
+  Trial trial(view.cache);
+  std::vector<MoveOnTrial> left;
+  for (const PlannedMove& move : moves) {
+    const std::size_t position = left.size();
+    const CachedPod* pod = view.cache.find(move.uid);
+    if (pod == nullptr || from == kNoNode) return MoveRefusal{position, "it or its node is gone"};
+    const NodeIndex to = view.cache.state().findNode(move.to);
+    if (to == kNoNode) return MoveRefusal{position, move.to.str() + " is gone"};
+    const auto profile = std::ranges::find_if(profiles, [&](const auto& each) {
+      return !each->retired() && each->schedulerName() == move.scheduler_name.view();
+    });
+    if (profile == profiles.end())
+      return MoveRefusal{position, "no profile is named " + move.scheduler_name.str()};
+    auto replacement = std::make_shared<kubeapi::Pod>(*pod->pod);
+    replacement->spec.node_name = {};
+    trial.takeOff(*pod);
+    left.push_back({position, replacement, profile->get(), to, &trial.putOn(replacement, from)});
+  }
+  // A pod may have to follow another one, for example by its affinity.
+  std::optional<MoveRefusal> first_refusal;
+  for (auto next = left.begin(); next != left.end();) {
+    auto refusal = tryMove(view, trial, *next, from);
+    if (!refusal) {
+      left.erase(next);
+      next = left.begin();
+      first_refusal.reset();
+      continue;
+    }
+    if (order == MoveOrder::kFirstNow && next->position == 0) return refusal;
+    if (!first_refusal) first_refusal = std::move(refusal);
+    ++next;
+  }
+  return first_refusal;
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,236 @@
+#include "scheduling/cycle/move_reservations.h"
+
+#include <algorithm>
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/trial.h"
+#include "scheduling/queue/replacements.h"
+#include "scheduling/state/nominations.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr const char* kReservationsExpired = "the reservations have expired";
+
+// With the highest priority, since even an important pod should take other room if there is any.
+kubeapi::PodPtr placeholderOf(const kubeapi::Pod& pod) {
+  auto copy = std::make_shared<kubeapi::Pod>(pod);
+  copy->meta.uid = pod.meta.uid.str() + "/move";
+  copy->spec.node_name = {};
+  copy->spec.priority = std::numeric_limits<std::int32_t>::max();
+  copy->status = {};
+  return copy;
+}
+
+bool foundNoRoom(const Decision& decision) {
+  return std::holds_alternative<Unschedulable>(decision.outcome) ||
+         std::holds_alternative<Preempt>(decision.outcome);
+}
+
+placement::NodeIndex nodeTakenBy(const Decision& decision) {
+  if (const auto* selected = std::get_if<SelectedNode>(&decision.outcome)) return selected->node;
+  const auto* victims = std::get_if<Preempt>(&decision.outcome);
+  return victims == nullptr ? placement::kNoNode : victims->candidates[victims->chosen].node;
+}
+
+}  // namespace
+
+// Takes some placeholders out of the Nominator for as long as it lives.
+class MoveReservations::Lifted {
+ public:
+  template <typename Which>
+  Lifted(MoveReservations& all, const Which& which) : nominator_(all.context_.nominator) {
+    for (Move& move : all.moves_) {
+      if (!move.held || !which(move)) continue;
+      moves_.push_back(&move);
+      nominator_.forget(move.placeholder->meta.uid);
+    }
+  }
+  ~Lifted() {
+    for (const Move* move : moves_) nominator_.decide(move->placeholder, move->planned.to);
+  }
+  Lifted(const Lifted&) = delete;
+  Lifted& operator=(const Lifted&) = delete;
+
+  [[nodiscard]] const std::vector<Move*>& moves() const { return moves_; }
+
+ private:
+  Nominator& nominator_;
+  std::vector<Move*> moves_;
+};
+
+std::optional<MoveRefusal> MoveReservations::check(const Symbol& source,
+                                                   std::span<const PlannedMove> moves) const {
+  return checkMoves(cluster_, context_.profiles, source, moves, MoveOrder::kAny);
+}
+
+std::string MoveReservations::worded(const std::optional<MoveRefusal>& refusal,
+                                     std::span<const PlannedMove> moves) const {
+  if (!refusal) return {};
+  const CachedPod* pod = context_.cache.find(moves[refusal->move].uid);
+  if (pod == nullptr) return "a pod has been deleted";
+  return "pod " + kubeapi::objectKey(pod->pod->meta) + ": " + refusal->why;
+}
+
+std::string MoveReservations::reserve(const Symbol& source, std::span<const PlannedMove> moves) {
+  releaseNode(source);
+  if (const auto refusal = check(source, moves)) return worded(refusal, moves);
+  expiries_[source] = context_.clock.now() + kLifetime;
+  context_.avoided_by_all.emptying.push_back(source);
+  for (const PlannedMove& move : moves) {
+    moves_.push_back({move, source, placeholderOf(*context_.cache.find(move.uid)->pod)});
+    nominate(context_, moves_.back().placeholder, move.to);
+  }
+  return {};
+}
+
+std::string MoveReservations::renew(const Symbol& source) {
+  const auto expiry = expiries_.find(source);
+  if (expiry == expiries_.end()) return kReservationsExpired;
+  expiry->second = context_.clock.now() + kLifetime;
+  for (const Move& move : moves_) {
+    if (move.source == source && !move.begun && !move.held)
+      return "another pod needed the room on " + move.planned.to.str();
+  }
+  return {};
+}
+
+std::string MoveReservations::begin(const Symbol& uid) {
+  Move* move = find(uid);
+  if (move == nullptr) return kReservationsExpired;
+  if (std::string lost = renew(move->source); !lost.empty()) return lost;
+  const Lifted lifted(*this, [&](const Move& each) {
+    return &each == move || (each.source == move->source && !each.begun);
+  });
+  std::vector<PlannedMove> remaining = {move->planned};
+  for (const Move* other : lifted.moves()) {
+    if (other != move) remaining.push_back(other->planned);
+  }
+  const auto refusal =
+      checkMoves(cluster_, context_.profiles, move->source, remaining, MoveOrder::kFirstNow);
+  move->begun = !refusal;
+  return worded(refusal, remaining);
+}
+
+void MoveReservations::undoBegin(const Symbol& uid) {
+  if (Move* move = find(uid)) move->begun = false;
+}
+
+void MoveReservations::free(Move& move) {
+  if (std::exchange(move.held, false)) endNomination(context_, move.placeholder, Symbol());
+}
+
+void MoveReservations::release(const Symbol& uid) {
+  Move* move = find(uid);
+  if (move == nullptr) return;
+  free(*move);
+  // From now on the replacement is a pod like any other, and may preempt.
+  if (QueuedPod* entry = context_.queue.find(move->replacement))
+    context_.queue.requeue(*entry, "AssignedPodDelete");
+  moves_.erase(moves_.begin() + (move - moves_.data()));
+}
+
+void MoveReservations::releaseNode(const Symbol& source) {
+  for (std::size_t i = moves_.size(); i-- > 0;) {
+    if (moves_[i].source == source) release(moves_[i].planned.uid);
+  }
+  std::erase(context_.avoided_by_all.emptying, source);
+  expiries_.erase(source);
+}
+
+void MoveReservations::runTimers() {
+  for (const auto& [source, expiry] : std::map(expiries_)) {
+    if (expiry <= context_.clock.now()) releaseNode(source);
+  }
+}
+
+base::SteadyTime MoveReservations::nextTimer() const {
+  base::SteadyTime next = base::SteadyTime::max();
+  for (const auto& [source, expiry] : expiries_) next = std::min(next, expiry);
+  return next;
+}
+
+MoveReservations::Move* MoveReservations::find(const Symbol& uid) {
+  const auto found =
+      std::ranges::find_if(moves_, [&](const Move& move) { return move.planned.uid == uid; });
+  return found == moves_.end() ? nullptr : &*found;
+}
+
+MoveReservations::Move* MoveReservations::moveOf(const kubeapi::Pod& replacement) {
+  const auto found = std::ranges::find_if(moves_, [&](const Move& move) {
+    if (!move.replacement.empty()) return move.replacement == replacement.meta.uid;
+    return move.begun && mayReplace(replacement, *move.placeholder);
+  });
+  return found == moves_.end() ? nullptr : &*found;
+}
+
+// True: the node takes the pod once the evicted pods have terminated, and not before.
+bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPlace& pod,
+                                          const Symbol& node) {
+  const placement::NodeIndex index = context_.cache.state().findNode(node);
+  if (index == placement::kNoNode) return false;
+  const auto fits = [&] {
+    const Attempt attempt{pod.pod, pod.shape};
+    const bool rejected = profile.search().preFilter(attempt).has_value();
+    profile.search().endDecision();
+    return !rejected &&
+           checkWithNominated(cluster_, profile, attempt, index).fit == placement::Fit::kFits;
+  };
+  if (fits()) return false;
+  Trial trial(context_.cache);
+  for (const Move& move : moves_) {
+    const CachedPod* evicted = move.begun ? context_.cache.find(move.planned.uid) : nullptr;
+    if (evicted != nullptr) trial.takeOff(*evicted);
+  }
+  return fits();
+}
+
+// For a pod that no node takes beside the reservations.
+Decision MoveReservations::giveWay(ClusterView& view, ProfileRunner& profile,
+                                   const PodToPlace& pod) {
+  Decision decision;
+  std::vector<Move*> yielding;
+  {
+    const Lifted lifted(*this, [](const Move& move) { return !move.begun; });
+    yielding = lifted.moves();
+    decision = decide(view, profile, pod);
+  }
+  for (const auto& [source, expiry] : expiries_) {
+    if (foundNoRoom(decision) && fitsAfterEvictions(profile, pod, source))
+      return {WaitForEvictions{source}, decision.stats};
+  }
+  const placement::NodeIndex taken = nodeTakenBy(decision);
+  for (Move* move : yielding) {
+    if (taken != placement::kNoNode && move->planned.to == context_.cache.nodeAt(taken).name)
+      free(*move);
+  }
+  return decision;
+}
+
+Decision MoveReservations::decideBesideMoves(ProfileRunner& profile, PodToPlace pod) {
+  const Symbol& uid = pod.pod.meta.uid;
+  const bool has_waited = std::erase(waiting_, uid) > 0;
+  std::erase_if(waiting_, [&](const Symbol& each) { return context_.queue.find(each) == nullptr; });
+  ClusterView view = cluster_;
+  Move* own = moveOf(pod.pod);
+  if (own != nullptr) {
+    own->replacement = uid;
+    free(*own);
+    pod.reserved_node = &own->planned.to;
+    view.preemption = nullptr;
+  }
+  Decision decision = own != nullptr && fitsAfterEvictions(profile, pod, own->planned.to)
+                          ? Decision{WaitForEvictions{own->planned.to}, {}}
+                          : decide(view, profile, pod);
+  if (foundNoRoom(decision)) decision = giveWay(view, profile, pod);
+  if (std::holds_alternative<WaitForEvictions>(decision.outcome)) waiting_.push_back(uid);
+  // Autoscalers add no node for a pod that is still nominated.
+  if (auto* rejected = std::get_if<Unschedulable>(&decision.outcome))
+    rejected->ends_nomination |= has_waited;
+  return decision;
+}
+
+}  // namespace stowage::scheduling

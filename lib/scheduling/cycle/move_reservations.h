@@ -1,0 +1,79 @@
+// MoveReservations: the scheduler's part in emptying a node (lib/rebalancing). It keeps room on
+// each target by a placeholder in the Nominator, and gives that room to the pod's replacement.
+// Single-threaded.
+//
+//   reserve() ─► reserved ─ begin() ─► begun ─ the replacement is decided ─► inherited
+//                   └─ a pod fits nowhere else ─► lost
+#pragma once
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "scheduling/algorithm/decide.h"
+#include "scheduling/algorithm/move_check.h"
+#include "scheduling/state/context.h"
+
+namespace stowage::scheduling {
+
+class MoveReservations {
+ public:
+  // Without renew(), all that is kept for a node ends after this time.
+  static constexpr base::Duration kLifetime = std::chrono::minutes(5);
+
+  MoveReservations(Context& context, const ClusterView& cluster)
+      : context_(context), cluster_(cluster) {}
+
+  [[nodiscard]] std::optional<MoveRefusal> check(const Symbol& source,
+                                                 std::span<const PlannedMove> moves) const;
+
+  // The next three return why they refuse; "": done.
+
+  // All targets or none. From now on, other pods avoid the source.
+  std::string reserve(const Symbol& source, std::span<const PlannedMove> moves);
+  // Refuses once a reservation of the node is lost.
+  std::string renew(const Symbol& source);
+  // Before the pod's eviction. Checks the remaining moves of its node again, with this one first.
+  std::string begin(const Symbol& uid);
+  // The eviction was refused.
+  void undoBegin(const Symbol& uid);
+  void release(const Symbol& uid);
+  void releaseNode(const Symbol& source);
+
+  void runTimers();
+  [[nodiscard]] base::SteadyTime nextTimer() const;
+
+  [[nodiscard]] bool idle() const { return expiries_.empty() && waiting_.empty(); }
+  [[nodiscard]] bool isReplacement(const kubeapi::Pod& pod) { return moveOf(pod) != nullptr; }
+  // decide(), while not idle().
+  Decision decideBesideMoves(ProfileRunner& profile, PodToPlace pod);
+
+ private:
+  struct Move {
+    PlannedMove planned;
+    Symbol source;
+    kubeapi::PodPtr placeholder;
+    bool held = true;  // the placeholder is nominated
+    bool begun = false;
+    Symbol replacement = {};  // uid
+  };
+  class Lifted;
+
+  Move* find(const Symbol& uid);
+  Move* moveOf(const kubeapi::Pod& replacement);
+  void free(Move& move);
+  [[nodiscard]] std::string worded(const std::optional<MoveRefusal>& refusal,
+                                   std::span<const PlannedMove> moves) const;
+  bool fitsAfterEvictions(ProfileRunner& profile, const PodToPlace& pod, const Symbol& node);
+  Decision giveWay(ClusterView& view, ProfileRunner& profile, const PodToPlace& pod);
+
+  Context& context_;
+  const ClusterView& cluster_;
+  std::vector<Move> moves_;
+  std::map<Symbol, base::SteadyTime> expiries_;  // by source
+  std::vector<Symbol> waiting_;                  // uids of pods that were told WaitForEvictions
+};
+
+}  // namespace stowage::scheduling
