@@ -96,6 +96,9 @@ std::string schedulerConfigYaml(const SchedulerConfig& config, const PluginCatal
   writeConnection(out, config.client_connection);
   writeElection(out, config.leader_election);
   writeExtenders(out, config.extenders);
+  // Only if they are set: earlier versions, which read snapshots too, refuse these fields.
+  if (config.rebalancing != RebalancingConfig()) config.rebalancing.write(out);
+  if (config.hot_nodes != HotNodesConfig()) config.hot_nodes.write(out);
   out.line(0, "profiles:");
   for (const Profile& profile : config.profiles) {
     out.text(0, "- schedulerName", profile.scheduler_name);

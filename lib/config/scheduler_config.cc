@@ -144,12 +144,16 @@ SchedulerConfig readConfig(const YamlNode& root, const PluginCatalogue& catalogu
     config.profiles.push_back(readProfile(node, path, catalogue, problems, config.notices));
     places.push_back(node.place);
   });
-  reader.finish();
   if (config.profiles.empty()) {
     config.profiles.push_back(defaultProfile(catalogue, config.notices));
     places.push_back(root.place);
   }
   finishProfiles(config, places, overrides, problems);
+  std::vector<std::string> names(config.profiles.size());
+  std::ranges::transform(config.profiles, names.begin(), &Profile::scheduler_name);
+  config.rebalancing.read(reader, names);
+  config.hot_nodes.read(reader);
+  reader.finish();
   return config;
 }
 

@@ -16,6 +16,7 @@
 #include "config/extender_config.h"
 #include "config/plugin_catalogue.h"
 #include "config/profile.h"
+#include "config/rebalancing_config.h"
 
 namespace stowage::config {
 
@@ -60,6 +61,8 @@ struct SchedulerConfig {
   bool delay_cache_until_active = false;  // read, not acted on yet
   std::vector<ExtenderConfig> extenders;
   std::vector<Profile> profiles;  // at least one
+  RebalancingConfig rebalancing;
+  HotNodesConfig hot_nodes;
   std::vector<Notice> notices;
 };
 

@@ -1,0 +1,51 @@
+// The fields `rebalancing` and `hotNodes` of the configuration, which are Stowage's own: see
+// docs/rebalancing.md. Value types.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "config/time_window.h"
+
+namespace stowage::config {
+
+class YamlWriter;
+
+enum class RebalancingMode : std::uint8_t { kDisabled, kDryRun, kEnabled };
+const char* modeName(RebalancingMode mode);
+
+struct RebalancingConfig {
+  RebalancingMode mode = RebalancingMode::kDisabled;
+  base::Duration interval = std::chrono::minutes(10);
+  std::vector<TimeWindow> windows;  // empty: at any time
+  std::string node_selector;        // for kubeapi::parseLabelSelector()
+  int max_moves_per_hour = 100;
+  int max_moves_per_node = 50;
+  int max_concurrent_nodes = 1;
+  int max_empty_nodes = 5;
+  base::Duration min_pod_age = std::chrono::hours(1);
+  base::Duration move_timeout = std::chrono::minutes(10);
+  // What the chart's admission policy does. An empty name: there is no such policy.
+  std::string routed_to;
+  std::vector<std::string> unrouted_namespaces;
+
+  void read(ObjectReader& root, const std::vector<std::string>& scheduler_names);
+  void write(YamlWriter& out) const;
+  [[nodiscard]] bool inWindow(base::WallTime time) const;
+  friend bool operator==(const RebalancingConfig&, const RebalancingConfig&) = default;
+};
+
+struct HotNodesConfig {
+  bool enabled = false;
+  int cpu_percent = 85;  // of allocatable
+  int memory_percent = 90;
+  base::Duration interval = std::chrono::minutes(1);
+
+  void read(ObjectReader& root);
+  void write(YamlWriter& out) const;
+  friend bool operator==(const HotNodesConfig&, const HotNodesConfig&) = default;
+};
+
+}  // namespace stowage::config

@@ -1,0 +1,75 @@
+// `rebalancing` and `hotNodes` of the configuration.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "base/text.h"
+#include "config/scheduler_config.h"
+#include "scheduling/framework/registry.h"
+#include "unit/config/config_text.h"
+
+namespace stowage::config {
+namespace {
+
+base::Result<SchedulerConfig> load(const std::string& text) {
+  return loadSchedulerConfig(withHeader(text), "s.yaml");
+}
+
+constexpr const char* kFull = R"(rebalancing:
+  mode: DryRun
+  nodeSelector: {pool: batch, spot: true}
+  minPodAge: 0s
+  maxMovesPerHour: 7
+  routing: {schedulerName: stowage-scheduler, excludedNamespaces: [kube-system]}
+  windows:
+  - days: [friday, SAT]
+    start: 22:00
+    end: "6:30"
+    timeZone: Europe/Berlin
+hotNodes: {enabled: true, cpuPercent: 70}
+)";
+
+TEST(RebalancingConfigTest, IsWrittenAsItIsRead) {
+  const auto config = load(kFull);
+  ASSERT_TRUE(config) << config.error().message();
+  EXPECT_EQ(config->rebalancing.node_selector, "pool=batch,spot=true");
+  const auto again =
+      loadSchedulerConfig(schedulerConfigYaml(*config, scheduling::pluginCatalogue()), "s.yaml");
+  ASSERT_TRUE(again) << again.error().message();
+  EXPECT_TRUE(again->rebalancing == config->rebalancing);
+  EXPECT_TRUE(again->hot_nodes == config->hot_nodes);
+}
+
+TEST(RebalancingConfigTest, AWindowGoesPastMidnightAndFollowsSummerTime) {
+  const RebalancingConfig settings = load(kFull).value().rebalancing;
+  // Summer time begins in the night to Sunday, 30 March.
+  for (const auto& [time, open] : {std::pair("2025-03-28T03:00:00Z", false),
+                                   {"2025-03-28T20:59:59Z", false},
+                                   {"2025-03-28T21:00:00Z", true},
+                                   {"2025-03-29T05:29:00Z", true},
+                                   {"2025-03-30T04:29:00Z", true},
+                                   {"2025-03-30T04:30:00Z", false},
+                                   {"2025-03-30T21:30:00Z", false}})
+    EXPECT_EQ(settings.inWindow(base::parseTime(time).value_or(base::WallTime())), open) << time;
+}
+
+TEST(RebalancingConfigTest, NamesWhatIsWrong) {
+  for (const auto& [field, advice] :
+       {std::pair("mode: enabled", "give Disabled, DryRun or Enabled"),
+        {"interval: 0s", "give 1s to 8760h"},
+        {"maxMovesPerHour: 0", "maxMovesPerHour"},
+        {"nodeSelector: {matchLabels: {a: b}}", "is no label"},
+        {"nodeSelector: 'a in b'", "kubectl -l"},
+        {"windows: [{days: [Mon-Fri]}]", "list single days"},
+        {"windows: [{start: 10pm}]", "give a time"},
+        {"windows: [{end: '24:01'}]", "give a time"},
+        {"windows: [{timeZone: Berlin}]", "Europe/Berlin"},
+        {"windows: [{timeZone: /usr/share/zoneinfo/UTC}]", "Europe/Berlin"},
+        {"routing: {schedulerName: other}", "name a profile"}}) {
+    const auto config = load(std::string("rebalancing: {") + field + "}");
+    ASSERT_FALSE(config) << field;
+    EXPECT_THAT(config.error().message(), ::testing::HasSubstr(advice));
+  }
+}
+
+}  // namespace
+}  // namespace stowage::config
