@@ -35,12 +35,22 @@ MovablePods movablePods(const SavingScope& scope) {
   for (const auto& pod : scope.objects().all<kubeapi::Pod>()) {
     if (!isActive(*pod) || mobilityOf(*pod) != Mobility::kMoves) continue;
     MovablePod& known = all[pod.get()];
-    known.controller = controllers.emplace(controllerKeyOf(*pod), controllers.size()).first->second;
+    known.controller = controllers.emplace(replicasKeyOf(*pod), controllers.size()).first->second;
     for (const auto& [name, amount] :
          kubeapi::podRequests(*pod, kubeapi::RequestSource::kSpec).amounts)
       known.size += prices.weightOf(name.view()) * static_cast<double>(amount);
   }
   return all;
+}
+
+// Recent arrivals say nothing about the pods that a plan moves.
+Evacuation evacuationOf(const SavingScope& scope, const scheduling::Profile& profile) {
+  scheduling::SchedulerMemory avoided;
+  avoided.failures = scope.snapshot().memory.failures;
+  avoided.avoided_by_all = scope.snapshot().memory.avoided_by_all;
+  VirtualClusterOptions options = scope.routedTo(profile);
+  options.memory = &avoided;
+  return {scope.objects(), options};
 }
 
 // A cluster in which a node is emptied as a whole, or not at all.
@@ -49,11 +59,11 @@ class Rehearsal {
   Rehearsal(const SavingScope& scope, const scheduling::Profile& profile, const MovablePods& pods)
       : pods_(pods),
         spreads_replicas_(profile.args.get<scheduling::PackingArgs>().spread_replicas),
-        evacuation_(scope.objects(), scope.routedTo(profile)),
+        one_by_one_(scope.options().rebalancer != nullptr),
+        evacuation_(evacuationOf(scope, profile)),
         waiting_(evacuation_.placeWaitingPods()) {
-    // Kubernetes evicts the pods of a node that stays not ready, so they need room elsewhere.
     for (const PricedNode& node : scope.today().nodes) {
-      if (node.stays != Cause::kNodeNotReady) continue;
+      if (!node.stays || !losesPods(*node.stays)) continue;
       std::ranges::move(evacuation_.drain(node.name), std::back_inserter(waiting_));
     }
     for (const auto& [pod, known] : pods) {
@@ -73,7 +83,7 @@ class Rehearsal {
         std::ranges::find_if(moves, [](const Move& move) { return move.to.empty(); });
     std::optional<Blocker> blocker = stuck != moves.end()
                                          ? Blocker{Cause::kNoRoom, node, stuck->pod, stuck->why}
-                                         : moveReplicas(node, moves);
+                                         : checkMoves(node, moves);
     if (!blocker) return moves;
     // The scheduler knows only that the plan has cordoned them.
     constexpr std::string_view kCordoned = "were unschedulable";
@@ -87,9 +97,17 @@ class Rehearsal {
   }
 
  private:
-  // Counts the moves, unless they bring all pods of a controller onto one node.
+  std::optional<Blocker> checkMoves(const Symbol& node, const std::vector<Move>& moves) {
+    auto refusal = evacuation_.checkDrain();
+    if (!refusal) return moveReplicas(node, moves);
+    return Blocker{refusal->by_preference ? Cause::kPreference : Cause::kNoRoom, node,
+                   moves[refusal->move].pod, std::move(refusal->why)};
+  }
+
+  // Counts the moves, unless they bring all pods of a controller, or two members of a shard, onto
+  // one node.
   std::optional<Blocker> moveReplicas(const Symbol& node, const std::vector<Move>& moves) {
-    if (!spreads_replicas_) return std::nullopt;
+    if (!spreads_replicas_ && !one_by_one_) return std::nullopt;
     const auto nodes_of = [&](const Move& move) -> auto& {
       return replicas_[pods_.at(move.pod.get()).controller];
     };
@@ -100,21 +118,27 @@ class Rehearsal {
     };
     std::vector<const Move*> spread;
     for (const Move& move : moves) {
-      if (nodes_of(move).size() > 1) spread.push_back(&move);
+      // One by one, the first of two moves spreads the replicas.
+      if (nodes_of(move).size() > 1 || (one_by_one_ && nodes_of(move)[node] > 1))
+        spread.push_back(&move);
     }
     for (const Move& move : moves) shift(move, node, move.to);
-    const auto together =
-        std::ranges::find_if(spread, [&](const Move* move) { return nodes_of(*move).size() == 1; });
+    const auto together = std::ranges::find_if(spread, [&](const Move* move) {
+      return nodes_of(*move).size() == 1 ||
+             (isGroupMember(*move->pod) && nodes_of(*move)[move->to] > 1);
+    });
     if (together == spread.end()) return std::nullopt;
     for (const Move& move : moves) shift(move, move.to, node);
     const Move& move = **together;
     return Blocker{
         Cause::kReplicasTogether, node, move.pod,
-        fmt::format("all pods of {} would run on {}", controllerKeyOf(*move.pod), move.to.view())};
+        fmt::format("{} pods of {} would run on {}", isGroupMember(*move.pod) ? "two" : "all",
+                    replicasKeyOf(*move.pod), move.to.view())};
   }
 
   const MovablePods& pods_;
   const bool spreads_replicas_;
+  const bool one_by_one_;
   Evacuation evacuation_;
   std::vector<Move> waiting_;
   // By controller: how many of its pods each node has.
@@ -139,6 +163,7 @@ class Planner {
       Search search = searchIn(tried.emplace_back(std::move(order)));
       if (!best || search.freed > best->freed) best = std::move(search);
     }
+    if (stopped()) return {};
     return planOf(std::move(*best));
   }
 
@@ -192,9 +217,10 @@ class Planner {
     std::unordered_set<Symbol> needed;
     for (const Move& move : best.waiting) {
       if (!move.to.empty() && needed.insert(move.to).second) {
-        const char* why = move.from.empty()
-                              ? "it waits, and fits there"
-                              : "it must leave a node that is not ready, and fits there";
+        const char* why =
+            move.from.empty()
+                ? "it waits, and fits there"
+                : "it must leave a node that is not ready or is drained, and fits there";
         best.failures.emplace(move.to, Blocker{Cause::kWaitingPod, move.to, move.pod, why});
       }
     }
@@ -202,7 +228,7 @@ class Planner {
     for (int round = 0; round < kRounds; ++round) {
       const std::size_t before = going.size();
       const std::unordered_set<std::size_t> gone(going.begin(), going.end());
-      for (std::size_t at = 0; at < order.size(); ++at) {
+      for (std::size_t at = 0; at < order.size() && !stopped(); ++at) {
         const Symbol& node = nodes_[order[at]].name;
         if (gone.contains(order[at]) || needed.contains(node)) continue;
         report("nodes tried", at, order.size());
@@ -234,6 +260,7 @@ class Planner {
       std::vector<RemovalPlan::Step> steps;
       std::vector<std::size_t> gone;
       for (const std::size_t i : going) {
+        if (stopped()) return {};
         report("nodes drained", steps.size(), going.size());
         if (auto moves = cluster->empty(nodes_[i].name)) {
           steps.push_back({nodes_[i].name, std::move(*moves)});
@@ -265,6 +292,8 @@ class Planner {
     for (const std::size_t i : positions) cost += nodes_[i].capacity.cost;
     return cost;
   }
+
+  [[nodiscard]] bool stopped() const { return scope_.options().stop.stop_requested(); }
 
   void report(std::string_view what, std::size_t done, std::size_t all) const {
     constexpr std::size_t kEvery = 20;
@@ -318,7 +347,7 @@ RemovalPlan planRemovals(const Snapshot& snapshot, const Policy* policy,
                          const SavingOptions& options, const Progress& progress) {
   const SavingScope scope(snapshot, options);
   RemovalPlan plan = Planner(scope, policy, Staying::kByRules, progress).plan();
-  if (scope.marksMatter()) {
+  if (options.rebalancer == nullptr && scope.marksMatter()) {
     plan.saving.freed_if_marked =
         Planner(scope, policy, Staying::kIfMarked, progress).plan().saving.freed;
   }

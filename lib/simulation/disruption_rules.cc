@@ -3,44 +3,20 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <string_view>
 #include <utility>
 
-#include "base/text.h"
 #include "config/go_duration.h"
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/cache/pod_marks.h"
 #include "simulation/node_labels.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
 namespace {
 
-constexpr std::string_view kMovable = "stowage.dev/movable";
-// Of system-cluster-critical. Classes of users end below it.
-constexpr std::int32_t kCriticalPriority = 2'000'000'000;
-
-// An annotation, else a label: CAST AI takes both, and people mix them up. In lower case.
-std::optional<std::string> markOf(const kubeapi::ObjectMeta& meta, std::string_view name) {
-  for (const kubeapi::Labels* marks : {&meta.annotations, &meta.labels}) {
-    for (const auto& [key, value] : *marks) {
-      if (key.view() == name) return base::lowerCase(value.view());
-    }
-  }
-  return std::nullopt;
-}
-
 std::string hasMark(std::string_view name, std::string_view value) {
   return fmt::format("it has {}: \"{}\"", name, value);
-}
-
-// A kubelet always writes the condition. Files that are written by hand leave it out.
-bool countsAsReady(const kubeapi::Pod& pod) {
-  static const Symbol ready("Ready");
-  if (pod.meta.deletion_time) return false;
-  const kubeapi::Condition* condition = kubeapi::findCondition(pod.status.conditions, ready);
-  return condition != nullptr ? condition->status.view() == "True"
-                              : pod.status.phase.view() != "Pending";
 }
 
 // A static pod has the name of its node at the end.
@@ -53,27 +29,6 @@ bool isPartOfControlPlane(const kubeapi::Pod& pod) {
          !name.starts_with("kube-apiserver-proxy");
 }
 
-bool isGangMember(const kubeapi::Pod& pod) {
-  constexpr std::array<std::string_view, 5> kGroupNames = {
-      kubeapi::kVolcanoGroup, "gang.scheduling.koordinator.sh/name",
-      "scheduling.x-k8s.io/pod-group", "pod-group.scheduling.sigs.k8s.io/name",
-      "kueue.x-k8s.io/pod-group-name"};
-  return !pod.spec.scheduling_group.empty() || std::ranges::any_of(kGroupNames, [&](auto name) {
-    return markOf(pod.meta, name).has_value();
-  });
-}
-
-// The first one that Cluster Autoscaler's annotation does not list; null: there is none.
-const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
-  std::string safe = "," + markOf(pod.meta, kubeapi::kSafeToEvictLocalVolumes).value_or("") + ",";
-  std::erase(safe, ' ');
-  for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
-    if (volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos)
-      return &volume;
-  }
-  return nullptr;
-}
-
 }  // namespace
 
 CauseText causeText(Cause cause) {
@@ -84,6 +39,8 @@ CauseText causeText(Cause cause) {
       return {"VirtualNode", "virtual"};
     case Cause::kNotSelected:
       return {"NotSelected", "not selected"};
+    case Cause::kDraining:
+      return {"Draining", "cordoned or being removed"};
     case Cause::kNodeNotReady:
       return {"NodeNotReady", "not ready"};
     case Cause::kInputMissing:
@@ -92,6 +49,12 @@ CauseText causeText(Cause cause) {
       return {"NodeOptOut", "an annotation keeps the node"};
     case Cause::kLocalVolume:
       return {"LocalVolume", "a local PersistentVolume"};
+    case Cause::kTooManyPods:
+      return {"TooManyPods", "more pods than may move"};
+    case Cause::kBackoff:
+      return {"Backoff", "an earlier attempt failed"};
+    case Cause::kNotOptedIn:
+      return {"NotOptedIn", "the namespace has not opted in"};
     case Cause::kNotRouted:
       return {"NotRouted", "of another scheduler"};
     case Cause::kOptOut:
@@ -104,8 +67,8 @@ CauseText causeText(Cause cause) {
       return {"Gang", "member of a gang"};
     case Cause::kNotSimulated:
       return {"NotSimulated", "cannot be simulated"};
-    case Cause::kStatefulGroup:
-      return {"StatefulGroup", "member of a StatefulGroup"};
+    case Cause::kSharedVolume:
+      return {"SharedVolume", "shares a ReadWriteOnce volume"};
     case Cause::kTooYoung:
       return {"TooYoung", "too young"};
     case Cause::kNotReady:
@@ -124,6 +87,8 @@ CauseText causeText(Cause cause) {
       return {"NoRoom", "no other node takes a pod"};
     case Cause::kReplicasTogether:
       return {"ReplicasTogether", "all replicas would share a node"};
+    case Cause::kPreference:
+      return {"Preference", "a pod prefers its node"};
   }
   return {"", ""};
 }
@@ -135,7 +100,11 @@ DisruptionRules::DisruptionRules(const Snapshot& snapshot, DisruptionOptions opt
       local_volumes_(snapshot.objects) {
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (isActive(*pod) && !pod->spec.node_name.empty() && countsAsReady(*pod))
-      ++ready_pods_[controllerKeyOf(*pod)];
+      ++ready_pods_[replicasKeyOf(*pod)];
+    for (const kubeapi::PodVolume& volume : pod->spec.volumes) {
+      if (!volume.claim_name.empty() && isActive(*pod))
+        claim_users_[{pod->meta.ns, volume.claim_name}].insert(pod->meta.name);
+    }
     if (isPartOfControlPlane(*pod)) run_control_plane_.insert(pod->spec.node_name);
   }
   for (const MissingInput& missing : snapshot.input.missing) {
@@ -155,11 +124,13 @@ std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::Node& node) cons
     return because(Cause::kNotSelected, "the selector does not match it");
   if (!isReady(node)) return because(Cause::kNodeNotReady, "it is not ready");
   if (node.meta.deletion_time) return because(Cause::kNodeNotReady, "it is being deleted");
+  if (auto reason = options_.node_rule ? options_.node_rule(node) : std::nullopt)
+    return because(reason->cause, std::move(reason->why));
   if (const auto missing = input_missing_.find(node.meta.name); missing != input_missing_.end())
     return because(Cause::kInputMissing, missing->second);
   for (const auto name :
        {kubeapi::kScaleDownDisabled, kubeapi::kDoNotDisrupt, kubeapi::kRemovalDisabled}) {
-    if (const auto value = markOf(node.meta, name); value && *value != "false")
+    if (const auto value = scheduling::markOf(node.meta, name); value && *value != "false")
       return because(Cause::kNodeOptOut, hasMark(name, *value));
   }
   if (const std::string volume = local_volumes_.firstOn(node); !volume.empty())
@@ -167,39 +138,32 @@ std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::Node& node) cons
   return std::nullopt;
 }
 
-std::optional<DisruptionRules::Reason> DisruptionRules::optOutOf(const kubeapi::Pod& pod) const {
-  if (const auto value = markOf(pod.meta, kubeapi::kDoNotDisrupt); value && *value != "false") {
-    const auto duration = config::parseGoDuration(*value);
-    const auto& start = pod.status.start_time;
-    if (!duration || !start || snapshot_.taken - *start < *duration)
-      return Reason{Cause::kOptOut, hasMark(kubeapi::kDoNotDisrupt, *value)};
+// No filter keeps such pods together, but on a second node the volume would not attach.
+Symbol DisruptionRules::sharedClaimOf(const kubeapi::Pod& pod) const {
+  for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
+    const auto users = claim_users_.find({pod.meta.ns, volume.claim_name});
+    if (users == claim_users_.end() || users->second.size() < 2) continue;
+    const auto claim =
+        snapshot_.objects.find<kubeapi::PersistentVolumeClaim>(pod.meta.ns, volume.claim_name);
+    const auto for_many = [](const Symbol& mode) { return mode.view().ends_with("Many"); };
+    if (claim != nullptr && std::ranges::none_of(claim->access_modes, for_many))
+      return volume.claim_name;
   }
-  // Of the others, none keeps a node for the pod of a DaemonSet.
-  if (mobilityOf(pod) == Mobility::kStays) return std::nullopt;
-  for (const auto name : {kMovable, kubeapi::kSafeToEvict}) {
-    if (const auto value = markOf(pod.meta, name); value && *value != "true")
-      return Reason{Cause::kOptOut, hasMark(name, *value)};
-  }
-  for (const auto name : {kubeapi::kPreferNoEviction, kubeapi::kRemovalDisabled}) {
-    if (const auto value = markOf(pod.meta, name); value && *value != "false")
-      return Reason{Cause::kOptOut, hasMark(name, *value)};
-  }
-  return std::nullopt;
+  return {};
 }
 
-std::optional<DisruptionRules::Reason> DisruptionRules::whyNeverMoves(
-    const kubeapi::Pod& pod) const {
+std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod) const {
   const kubeapi::OwnerReference* owner = controllerOf(pod);
   if (owner == nullptr) return Reason{Cause::kNoController, "no controller creates it again"};
-  if (options_.is_routed && !options_.is_routed(pod))
-    return Reason{Cause::kNotRouted, "its replacement would not come to Stowage"};
-  if (pod.spec.priority >= kCriticalPriority)
+  if (auto reason = options_.pod_rule ? options_.pod_rule(pod) : std::nullopt) return reason;
+  if (scheduling::isCritical(pod))
     return Reason{Cause::kCritical, "its priority class is critical"};
-  if (isGangMember(pod)) return Reason{Cause::kGang, "it is a member of a gang"};
+  if (scheduling::isGangMember(pod)) return Reason{Cause::kGang, "it is a member of a gang"};
   if (std::string why = whyNotSimulated(pod, snapshot_.objects); !why.empty())
     return Reason{Cause::kNotSimulated, std::move(why)};
-  if (owner->kind.view() == "StatefulGroup")
-    return Reason{Cause::kStatefulGroup, "it is a member of StatefulGroup " + owner->name.str()};
+  if (const Symbol claim = sharedClaimOf(pod); !claim.empty())
+    return Reason{Cause::kSharedVolume,
+                  "another pod also uses its ReadWriteOnce claim " + claim.str()};
   const auto& created = pod.meta.creation_time;
   if (options_.min_pod_age > base::Duration::zero() && created &&
       snapshot_.taken - *created < options_.min_pod_age) {
@@ -214,22 +178,18 @@ std::optional<DisruptionRules::Reason> DisruptionRules::whyNeverMoves(
   return std::nullopt;
 }
 
-std::optional<DisruptionRules::Reason> DisruptionRules::whyNeedsMark(
-    const kubeapi::Pod& pod) const {
-  constexpr std::array<std::string_view, 3> kReplicating = {"ReplicaSet", "StatefulSet",
-                                                            "ReplicationController"};
-  if (markOf(pod.meta, kMovable) == "true" || markOf(pod.meta, kubeapi::kSafeToEvict) == "true")
-    return std::nullopt;
+std::optional<Reason> DisruptionRules::whyNeedsMark(const kubeapi::Pod& pod) const {
+  if (scheduling::isMarkedMovable(pod)) return std::nullopt;
   const kubeapi::OwnerReference& owner = *controllerOf(pod);
   const auto of_owner = [&](std::string_view what) {
     return fmt::format("{} {} {}", what, owner.kind.view(), owner.name.view());
   };
-  if (std::ranges::count(kReplicating, owner.kind.view()) == 0)
+  if (!scheduling::keepsReplicas(owner))
     return Reason{Cause::kOtherController, of_owner("it belongs to")};
-  const auto ready = ready_pods_.find(controllerKeyOf(pod));
+  const auto ready = ready_pods_.find(replicasKeyOf(pod));
   if (ready == ready_pods_.end() || ready->second < 2)
     return Reason{Cause::kOnlyReplica, of_owner("it is the only ready pod of")};
-  if (const kubeapi::LocalVolume* volume = volumeWithData(pod)) {
+  if (const kubeapi::LocalVolume* volume = scheduling::volumeWithData(pod)) {
     return Reason{Cause::kLocalData,
                   fmt::format("it would lose the data of {} {}",
                               volume->host_path ? "hostPath" : "emptyDir", volume->name.view())};
@@ -238,8 +198,10 @@ std::optional<DisruptionRules::Reason> DisruptionRules::whyNeedsMark(
 }
 
 std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::PodPtr& pod) const {
-  std::optional<Reason> reason = optOutOf(*pod);
-  if (!reason && mobilityOf(*pod) != Mobility::kStays) {
+  std::optional<Reason> reason;
+  if (const auto mark = scheduling::optOutOf(*pod, snapshot_.taken)) {
+    reason = {Cause::kOptOut, hasMark(mark->name, mark->value)};
+  } else if (mobilityOf(*pod) != Mobility::kStays) {
     reason = whyNeverMoves(*pod);
     if (!reason) reason = whyNeedsMark(*pod);
   }

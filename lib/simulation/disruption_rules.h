@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
@@ -23,18 +25,22 @@ enum class Cause : std::uint8_t {
   kControlPlane,
   kVirtualNode,
   kNotSelected,
+  kDraining,
   kNodeNotReady,
   kInputMissing,
   kNodeOptOut,
   kLocalVolume,
+  kTooManyPods,
+  kBackoff,  // also of a pod
   // Of one of its pods.
+  kNotOptedIn,
   kNotRouted,
   kOptOut,
   kNoController,
   kCritical,
   kGang,
   kNotSimulated,
-  kStatefulGroup,
+  kSharedVolume,
   kTooYoung,
   kNotReady,
   kBudget,
@@ -45,6 +51,7 @@ enum class Cause : std::uint8_t {
   kWaitingPod,
   kNoRoom,
   kReplicasTogether,
+  kPreference,
 };
 struct CauseText {
   const char* name;     // in JSON
@@ -53,6 +60,10 @@ struct CauseText {
 CauseText causeText(Cause cause);
 // Such a node is no worker: its cost counts apart.
 inline bool countsApart(Cause cause) { return cause <= Cause::kNodeNotReady; }
+// Kubernetes or another program evicts the pods of such a node, so they need room elsewhere.
+inline bool losesPods(Cause cause) {
+  return cause == Cause::kDraining || cause == Cause::kNodeNotReady;
+}
 // A node that stays for this cause of its own is an ordinary worker otherwise.
 inline bool takesPods(Cause cause) { return cause >= Cause::kNodeOptOut; }
 // The annotation stowage.dev/movable: "true" would let the pod move.
@@ -67,11 +78,17 @@ struct Blocker {
   std::string why;
 };
 
+struct Reason {
+  Cause cause;
+  std::string why;
+};
+
 struct DisruptionOptions {
   kubeapi::LabelSelector node_selector = {};
-  // Whether the replacement of a pod comes to Stowage. Empty: all do.
-  std::function<bool(const kubeapi::Pod&)> is_routed = {};
   base::Duration min_pod_age = {};
+  // More reasons to stay, of a node and of a pod with a controller. They may be empty.
+  std::function<std::optional<Reason>(const kubeapi::Node&)> node_rule = {};
+  std::function<std::optional<Reason>(const kubeapi::Pod&)> pod_rule = {};
 };
 
 class DisruptionRules {
@@ -84,14 +101,11 @@ class DisruptionRules {
   [[nodiscard]] std::optional<Blocker> whyStays(const kubeapi::PodPtr& pod) const;
   // Of all nodes, in their order: the node's own cause, else those of its pods.
   [[nodiscard]] std::vector<Blocker> blockers() const;
+  [[nodiscard]] const EvictionApi& evictions() const { return evictions_; }
 
  private:
-  struct Reason {
-    Cause cause;
-    std::string why;
-  };
-  [[nodiscard]] std::optional<Reason> optOutOf(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::optional<Reason> whyNeverMoves(const kubeapi::Pod& pod) const;
+  [[nodiscard]] Symbol sharedClaimOf(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::optional<Reason> whyNeedsMark(const kubeapi::Pod& pod) const;
 
   const Snapshot& snapshot_;
@@ -99,8 +113,9 @@ class DisruptionRules {
   const EvictionApi evictions_;
   const LocalVolumes local_volumes_;
   std::unordered_set<Symbol> run_control_plane_;             // nodes, by their static pods
-  std::unordered_map<std::string, std::size_t> ready_pods_;  // by controllerKeyOf()
+  std::unordered_map<std::string, std::size_t> ready_pods_;  // by replicasKeyOf()
   std::unordered_map<Symbol, std::string> input_missing_;    // by node
+  std::map<std::pair<Symbol, Symbol>, std::set<Symbol>> claim_users_;  // names of pods
 };
 
 }  // namespace stowage::simulation

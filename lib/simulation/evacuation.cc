@@ -111,6 +111,14 @@ std::vector<Move> Evacuation::drainUntilStuck(const Symbol& node) {
   return finishMoves();
 }
 
+std::optional<scheduling::MoveRefusal> Evacuation::checkDrain() {
+  std::vector<scheduling::PlannedMove> planned;
+  planned.reserve(moves_.size());
+  for (std::size_t i = 0; i < moves_.size(); ++i)
+    planned.push_back({created_[i]->meta.uid, moves_[i].to, created_[i]->spec.scheduler_name});
+  return cluster_.checkMoves(source_, planned);
+}
+
 void Evacuation::undoDrain() {
   for (std::size_t i = moves_.size(); i-- > 0;) {
     if (moves_[i].to.empty()) continue;

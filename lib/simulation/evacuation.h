@@ -41,6 +41,8 @@ class Evacuation {
   std::vector<Move> drain(const Symbol& node);
   // The same, but the pods come back one by one in their order, up to the first that finds no node.
   std::vector<Move> drainUntilStuck(const Symbol& node);
+  // scheduling::checkMoves() for the last drain, in which each pod has found a node.
+  std::optional<scheduling::MoveRefusal> checkDrain();
   // Takes back the last drain. The node stays cordoned.
   void undoDrain();
 

@@ -21,11 +21,10 @@ class EvictionApi {
     kubeapi::PodDisruptionBudgetPtr budget;  // for which that counts as a disruption, or null
   };
   [[nodiscard]] Answer dryRun(const kubeapi::Pod& pod) const;
-
- private:
   [[nodiscard]] std::vector<kubeapi::PodDisruptionBudgetPtr> budgetsOf(
       const kubeapi::Pod& pod) const;
 
+ private:
   // By namespace and a label that their pods must have; empty: the selector demands none.
   std::map<std::tuple<Symbol, Symbol, Symbol>, std::vector<kubeapi::PodDisruptionBudgetPtr>>
       budgets_;

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "kubeapi/kept_annotations.h"
-#include "scheduling/cache/node_info.h"
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
 
@@ -21,11 +20,27 @@ std::string controllerKeyOf(const kubeapi::Pod& pod) {
                           : owner->kind.str() + " " + pod.meta.ns.str() + "/" + owner->name.str();
 }
 
+bool isGroupMember(const kubeapi::Pod& pod) {
+  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  return owner != nullptr && owner->kind.view() == "StatefulGroup";
+}
+
+std::string replicasKeyOf(const kubeapi::Pod& pod) {
+  const Symbol* shard = isGroupMember(pod) ? pod.meta.labels.find("stowage.dev/shard") : nullptr;
+  return shard == nullptr ? controllerKeyOf(pod)
+                          : "shard " + shard->str() + " of " + controllerKeyOf(pod);
+}
+
+bool countsAsReady(const kubeapi::Pod& pod) {
+  static const Symbol ready("Ready");
+  if (pod.meta.deletion_time) return false;
+  const kubeapi::Condition* condition = kubeapi::findCondition(pod.status.conditions, ready);
+  return condition != nullptr ? condition->status.view() == "True"
+                              : pod.status.phase.view() != "Pending";
+}
+
 Mobility mobilityOf(const kubeapi::Pod& pod) {
-  static const Symbol mirror(kubeapi::kMirrorPod);
-  if (scheduling::roleOf(pod) == scheduling::PodRole::kDaemon ||
-      pod.meta.annotations.find(mirror) != nullptr)
-    return Mobility::kStays;
+  if (scheduling::belongsToNode(pod)) return Mobility::kStays;
   return controllerOf(pod) == nullptr ? Mobility::kEnds : Mobility::kMoves;
 }
 

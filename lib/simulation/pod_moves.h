@@ -20,6 +20,11 @@ Mobility mobilityOf(const kubeapi::Pod& pod);
 const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
 // "ReplicaSet shop/web"; empty: it has none.
 std::string controllerKeyOf(const kubeapi::Pod& pod);
+bool isGroupMember(const kubeapi::Pod& pod);  // of a StatefulGroup
+// The same as controllerKeyOf(), but each shard of a StatefulGroup has a key of its own.
+std::string replicasKeyOf(const kubeapi::Pod& pod);
+// Also without the condition, which a kubelet always writes and files written by hand leave out.
+bool countsAsReady(const kubeapi::Pod& pod);
 // It has not ended, and is not being deleted. A pod of a StatefulSet or StatefulGroup that is being
 // deleted stands for its successor, which is created only when the pod has gone.
 bool isActive(const kubeapi::Pod& pod);

@@ -51,10 +51,14 @@ kubeapi::NodePtr cordoned(const kubeapi::Node& node) {
 
 SavingScope::SavingScope(const Snapshot& snapshot, const SavingOptions& options)
     : snapshot_(snapshot),
+      options_(options),
       prices_(scheduling::priceArgsOf(snapshot.profiles)),
       objects_(snapshot.objects) {
   for (const auto& [type, price] : options.instance_prices) prices_.instance_types[type] = price;
-  today_.blockers = DisruptionRules(snapshot, {.node_selector = options.node_selector}).blockers();
+  const DisruptionOptions plain{.node_selector = options.node_selector};
+  today_.blockers =
+      DisruptionRules(snapshot, options.rebalancer != nullptr ? *options.rebalancer : plain)
+          .blockers();
   for (const Blocker& blocker : today_.blockers) {
     if (blocker.pod == nullptr) {
       node_causes_.emplace(blocker.node, blocker.cause);
@@ -154,9 +158,8 @@ bool SavingScope::stays(const kubeapi::Pod& pod, Staying staying) const {
   if (mobilityOf(pod) == Mobility::kStays) return true;
   if (pod.spec.node_name.empty()) return false;
   if (const auto node = node_causes_.find(pod.spec.node_name); node != node_causes_.end()) {
-    // Kubernetes evicts the pods of a node that stays not ready, so they need room elsewhere.
-    const bool may_leave = node->second == Cause::kNodeNotReady ||
-                           (takesPods(node->second) && staying == Staying::kNotSimulated);
+    const bool may_leave =
+        losesPods(node->second) || (takesPods(node->second) && staying == Staying::kNotSimulated);
     if (!may_leave) return true;
   }
   const auto found = pod_causes_.find(&pod);
@@ -183,6 +186,9 @@ VirtualClusterOptions SavingScope::routedTo(const scheduling::Profile& profile) 
   VirtualClusterOptions options = optionsFor(snapshot_, nullptr);
   options.memory = nullptr;
   for (scheduling::Profile& each : options.profiles) {
+    if (options_.rebalancer != nullptr &&
+        configuredProfile(snapshot_, each.scheduler_name) != nullptr)
+      continue;
     std::string name = std::move(each.scheduler_name);
     each = profile;
     each.scheduler_name = std::move(name);

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -17,6 +18,10 @@ struct SavingOptions {
   kubeapi::LabelSelector node_selector = {};
   double max_fullness = 1;  // share of a node's cpu and memory up to which it takes pods
   scheduling::PriceArgs::Table instance_prices = {};  // they go before those of the snapshot
+  // For a plan that the rebalancer carries out: its rules, which replace `node_selector`. Each pod
+  // is then placed by its own profile, and no move may leave all replicas on one node.
+  const DisruptionOptions* rebalancer = nullptr;
+  std::stop_token stop = {};  // ends the search for a plan early
 };
 
 struct Saving {
@@ -45,6 +50,7 @@ class SavingScope {
   SavingScope(const Snapshot& snapshot, const SavingOptions& options);
 
   [[nodiscard]] const Snapshot& snapshot() const { return snapshot_; }
+  [[nodiscard]] const SavingOptions& options() const { return options_; }
   // Nodes that take no pods are cordoned, and the others have only the room that may be used.
   [[nodiscard]] const ClusterObjects& objects() const { return objects_; }
   [[nodiscard]] const scheduling::PriceArgs& prices() const { return prices_; }
@@ -56,7 +62,7 @@ class SavingScope {
 
   // Null: the first profile of the snapshot, else that of Stowage without a configuration.
   [[nodiscard]] scheduling::Profile profile(const Policy* policy) const;
-  // All pods are placed by `profile`, whatever their scheduler is.
+  // All pods are placed by `profile`, whatever their scheduler is; but see SavingOptions.
   [[nodiscard]] VirtualClusterOptions routedTo(const scheduling::Profile& profile) const;
   // Nodes that may not go are in use, too.
   [[nodiscard]] std::vector<NodeLoad> settled(std::vector<NodeLoad> loads, Staying staying) const;
@@ -67,6 +73,7 @@ class SavingScope {
   void noteOnMixedNodes();
 
   const Snapshot& snapshot_;
+  const SavingOptions options_;
   scheduling::PriceArgs prices_;
   ClusterObjects objects_;
   Saving today_;

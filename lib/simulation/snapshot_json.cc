@@ -77,6 +77,8 @@ void encodeState(const Snapshot& snapshot, kubeapi::JsonOut& out) {
   if (!snapshot.profiles.empty()) out.text("configuration", configurationOf(snapshot));
   out.objects("arrivals", memory.arrivals, [&](const auto& each) { encodeArrivals(each, out); });
   out.objects("failures", memory.failures, [&](const auto& each) { encodeFailures(each, out); });
+  out.texts("hotNodes", memory.avoided_by_all.hot);
+  out.texts("emptyingNodes", memory.avoided_by_all.emptying);
   out.texts("triedPods", memory.tried);
   out.objects("reservations", memory.reserved, [&](const auto& pod) { encode(*pod, out); });
 }

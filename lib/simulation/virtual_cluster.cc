@@ -8,6 +8,7 @@
 
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/cycle/move_reservations.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
 #include "scheduling/state/unsupported.h"
@@ -72,6 +73,7 @@ class VirtualCluster::Impl {
   scheduling::PodInspection inspect(const kubeapi::PodPtr& pod, const Symbol& only_node) {
     return scheduler_.inspect(pod, {.avoid_nodes = true, .only_node = only_node});
   }
+  scheduling::MoveReservations& moves() { return scheduler_.moves(); }
   void restore(const scheduling::SchedulerMemory& memory) { scheduler_.restore(memory); }
 
   std::vector<PodResult> schedule(const std::function<void(std::size_t)>& progress) {
@@ -303,6 +305,10 @@ void VirtualCluster::applyChange(const scheduling::ResourceChange& change) { imp
 scheduling::PodInspection VirtualCluster::inspect(const kubeapi::PodPtr& pod,
                                                   const Symbol& only_node) {
   return impl_->inspect(pod, only_node);
+}
+std::optional<scheduling::MoveRefusal> VirtualCluster::checkMoves(
+    const Symbol& source, std::span<const scheduling::PlannedMove> moves) {
+  return impl_->moves().check(source, moves);
 }
 std::vector<PodResult> VirtualCluster::schedule(const std::function<void(std::size_t)>& progress) {
   return impl_->schedule(progress);

@@ -19,6 +19,7 @@
 
 #include "base/clock.h"
 #include "kubeapi/scheduler_features.h"
+#include "scheduling/algorithm/move_check.h"
 #include "scheduling/framework/inspection.h"
 #include "scheduling/framework/profile.h"
 #include "scheduling/report/scheduler_state.h"
@@ -61,6 +62,9 @@ class VirtualCluster {
   // What the scheduler would do with the pod now. Changes nothing. With `only_node`, the result
   // lists this node alone, and no scores.
   scheduling::PodInspection inspect(const kubeapi::PodPtr& pod, const Symbol& only_node = {});
+
+  std::optional<scheduling::MoveRefusal> checkMoves(const Symbol& source,
+                                                    std::span<const scheduling::PlannedMove> moves);
 
   // Lets the scheduler try all waiting pods until nothing changes any more. Returns first the pods
   // that have got a node, in the order of the decisions, then those that still wait, oldest first.

@@ -103,8 +103,12 @@ base::Status readStateMembers(const nlohmann::json& state, Snapshot& snapshot) {
     return read.withPrefix("arrivals");
   for (const nlohmann::json& each : arrayAt(state, "failures"))
     memory.failures.push_back(failuresOf(each));
-  for (const nlohmann::json& uid : arrayAt(state, "triedPods"))
-    memory.tried.emplace_back(uid.get<std::string>());
+  for (const auto& [field, list] : {std::pair("triedPods", &memory.tried),
+                                    {"hotNodes", &memory.avoided_by_all.hot},
+                                    {"emptyingNodes", &memory.avoided_by_all.emptying}}) {
+    for (const nlohmann::json& name : arrayAt(state, field))
+      list->emplace_back(name.get<std::string>());
+  }
   const base::Status read = readPodList(arrayAt(state, "reservations"), memory.reserved);
   return read.ok() ? read : read.withPrefix("reservations");
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "kubeapi/decode.h"
+#include "testing/builders/storage_builder.h"
 #include "unit/simulation/small_cluster.h"
 
 namespace stowage::simulation {
@@ -57,7 +58,6 @@ TEST(DisruptionRules, EachRowKeepsAPodAndOnlySomeYieldToAMark) {
       {"Gang", false, [](auto& pod) { pod.meta.labels.set("scheduling.x-k8s.io/pod-group", "g"); }},
       {"NotReady", false, [](auto& pod) { pod.status.conditions[0].status = "False"; }},
       {"Budget", false, [](auto& pod) { pod.meta.labels.set("app", "guarded"); }},
-      {"StatefulGroup", false, [](auto& pod) { pod.meta.owners[0].kind = "StatefulGroup"; }},
       {"OtherController", true, [](auto& pod) { pod.meta.owners[0].kind = "Job"; }},
       {"OtherController", true, [](auto& pod) { pod.meta.owners[0].kind = "Cluster"; }},
       {"OnlyReplica", true, [](auto& pod) { pod.meta.owners[0].name = "other"; }},
@@ -76,7 +76,8 @@ TEST(DisruptionRules, EachRowKeepsAPodAndOnlySomeYieldToAMark) {
 }
 
 TEST(DisruptionRules, RoutingAndAgeCountWhenTheyAreAskedFor) {
-  EXPECT_EQ(causeFor(replicaOnNode(), {.is_routed = [](const auto&) { return false; }}),
+  EXPECT_EQ(causeFor(replicaOnNode(),
+                     {.pod_rule = [](const auto&) { return Reason{Cause::kNotRouted, ""}; }}),
             "NotRouted");
   EXPECT_EQ(causeFor(replicaOnNode(), {.min_pod_age = hours(3)}), "TooYoung");
   EXPECT_EQ(causeFor(replicaOnNode(), {.min_pod_age = hours(1)}), "");
@@ -156,6 +157,36 @@ TEST(EvictionApi, JudgesBudgetsAsTheServerDoes) {
   EXPECT_FALSE(evicts(ready, always));
   EXPECT_FALSE(evicts(ready, met));
   EXPECT_TRUE(evicts(PodBuilder(unready).phase("Pending"), used_up, 2));
+}
+
+TEST(DisruptionRulesOfPeers, AMemberMovesIfItsShardHasAnotherOne) {
+  SmallCluster cluster;
+  cluster.node("n1");
+  for (const std::string name : {"0a", "0b", "1a"}) {
+    cluster.snapshot.objects.put(testing::makePod(name)
+                                     .owner("StatefulGroup", "db")
+                                     .label("stowage.dev/shard", name.substr(0, 1))
+                                     .node("n1")
+                                     .build());
+  }
+  const auto blockers = DisruptionRules(cluster.snapshot, {}).blockers();
+  ASSERT_EQ(blockers.size(), 1U);
+  EXPECT_EQ(blockers[0].pod->meta.name, "1a");
+  EXPECT_EQ(blockers[0].cause, Cause::kOnlyReplica);
+}
+
+TEST(DisruptionRulesOfPeers, PodsThatShareASingleNodeClaimStay) {
+  for (const auto& [mode, staying] : {std::pair("ReadWriteOnce", 2), {"ReadWriteMany", 0}}) {
+    SmallCluster cluster;
+    ClusterObjects& objects = cluster.node("n1").snapshot.objects;
+    objects.put(testing::makeClaim("data").modes({mode}).build());
+    for (const char* name : {"a", "b"})
+      objects.put(
+          testing::makePod(name).owner("ReplicaSet", "web").claim("data").node("n1").build());
+    EXPECT_EQ(std::ranges::count(DisruptionRules(cluster.snapshot, {}).blockers(),
+                                 Cause::kSharedVolume, &Blocker::cause),
+              staying);
+  }
 }
 
 }  // namespace

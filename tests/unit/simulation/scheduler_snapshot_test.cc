@@ -156,7 +156,10 @@ TEST(SchedulerSnapshot, KeepsWhatLimitsTheAvoidanceOfNodes) {
   saved.workload.ns = "shop";
   saved.fails_for = std::chrono::minutes(7);
   saved.nodes.push_back({.node = "a", .failures = 1, .rejected = true, .beside_success = true});
+  written.memory.avoided_by_all = {.emptying = {"b"}, .hot = {"c"}};
   const Snapshot read = throughAFile(written);
+  EXPECT_EQ(read.memory.avoided_by_all.emptying.at(0), "b");
+  EXPECT_EQ(read.memory.avoided_by_all.hot.at(0), "c");
   ASSERT_EQ(read.memory.failures.size(), 1U);
   EXPECT_EQ(read.memory.failures[0].workload, saved.workload);
   EXPECT_EQ(read.memory.failures[0].fails_for, saved.fails_for);
