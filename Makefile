@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator bench-simulate bench-plans controlplane demo full clean
+.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-operator bench-simulate bench-plans bench-rebalancing controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -148,6 +148,9 @@ conformance-mutations: check-deps check-go ## check that conformance finds plant
 operator-mutations: check-deps ## check that the operator's tests find planted bugs
 	@tests/unit/statefulgroup/mutations.py
 
+rebalancer-mutations: check-deps ## check that the rebalancer's random stories find planted bugs
+	@tests/unit/rebalancing/mutations.py
+
 ##@ Install and release
 
 install-plugin: PACKAGES := $(BUILD_PACKAGES)
@@ -252,6 +255,11 @@ bench-plans: check-deps ## compare the savings of simulate --consolidate and --c
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release kubectl-stowage
 	bench/simulate/plans.py
+
+bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with the rebalancer: DATA=folder MODE INTERVAL
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release rebalancing_quality
+	for role in CN HN; do build/release/bench/rebalancing_quality "$(DATA)/dlrm2025" $$role $(or $(MODE),Enabled) $(or $(INTERVAL),24h); done
 
 ##@ Setup and maintenance
 

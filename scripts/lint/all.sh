@@ -32,7 +32,8 @@ shell() {
   done | xargs -0 shellcheck -x
 }
 planted_bugs() {
-  tests/conformance/mutations.py --places && tests/unit/statefulgroup/mutations.py --places
+  tests/conformance/mutations.py --places && tests/unit/statefulgroup/mutations.py --places &&
+    tests/unit/rebalancing/mutations.py --places
 }
 # Each source by itself (cmake/batches.cmake).
 tidy() {

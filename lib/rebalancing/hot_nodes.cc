@@ -1,0 +1,84 @@
+#include "rebalancing/hot_nodes.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/text.h"
+#include "kubeapi/json_scan.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+// Starting pods spike.
+constexpr int kSamplesUntilHot = 3;
+// Of the threshold: below it, a hot node recovers.
+constexpr double kRecoveryShare = 0.9;
+constexpr base::Duration kOldestSample = std::chrono::minutes(5);
+
+std::string_view memberOf(std::string_view object, std::string_view key) {
+  kubeapi::JsonScan scan(object);
+  while (scan.next()) {
+    if (scan.key() == key) return scan.value();
+  }
+  return {};
+}
+
+std::string textOf(std::string_view object, std::string_view key) {
+  return kubeapi::decodeJsonString(memberOf(object, key)).value_or("");
+}
+
+// Names a resource above that share of its threshold; "": there is none.
+std::string excessOf(std::string_view usage, const kubeapi::Node& node,
+                     const config::HotNodesConfig& config, double share) {
+  for (const auto& [name, threshold] :
+       {std::pair("cpu", config.cpu_percent), {"memory", config.memory_percent}}) {
+    const auto used = kubeapi::Quantity::parse(textOf(usage, name));
+    const kubeapi::Quantity* all = kubeapi::findResource(node.allocatable, name);
+    if (!used || all == nullptr || all->milliValue() <= 0) continue;
+    const double percent =
+        100 * static_cast<double>(used->milliValue()) / static_cast<double>(all->milliValue());
+    if (percent > share * threshold) return fmt::format("{:.0f} % of its {}", percent, name);
+  }
+  return {};
+}
+
+}  // namespace
+
+base::Result<std::vector<HotNodes::NewlyHot>> HotNodes::update(
+    std::string_view json, const simulation::ClusterObjects& objects,
+    const config::HotNodesConfig& config, base::WallTime now) {
+  auto before = std::exchange(nodes_, {});
+  std::vector<NewlyHot> newly_hot;
+  bool any_recent = false;
+  kubeapi::JsonScan items(memberOf(json, "items"));
+  while (items.next()) {
+    const std::string_view item = items.value();
+    const auto node = objects.find<kubeapi::Node>({}, textOf(memberOf(item, "metadata"), "name"));
+    const auto time = base::parseTime(textOf(item, "timestamp"));
+    if (node == nullptr || !time || *time < now - kOldestSample) continue;
+    any_recent = true;
+    Streak streak = before[node->meta.name];
+    const bool was_hot = streak.samples == kSamplesUntilHot;
+    std::string excess =
+        excessOf(memberOf(item, "usage"), *node, config, was_hot ? kRecoveryShare : 1);
+    if (excess.empty()) continue;
+    if (!was_hot && *time != streak.last_sample) streak = {*time, streak.samples + 1};
+    if (!was_hot && streak.samples == kSamplesUntilHot)
+      newly_hot.push_back({node, std::move(excess)});
+    nodes_[node->meta.name] = streak;
+  }
+  if (!any_recent)
+    return base::fail(base::Code::kUnavailable, "no node has a sample of the last five minutes");
+  return newly_hot;
+}
+
+std::vector<base::Symbol> HotNodes::names() const {
+  std::vector<base::Symbol> hot;
+  for (const auto& [name, streak] : nodes_) {
+    if (streak.samples == kSamplesUntilHot) hot.push_back(name);
+  }
+  return hot;
+}
+
+}  // namespace stowage::rebalancing

@@ -1,0 +1,225 @@
+#include "rebalancing/move_rules.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "kubeapi/selector_text.h"
+#include "scheduling/extenders/extender_interest.h"
+#include "simulation/node_labels.h"
+#include "simulation/pod_moves.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+using simulation::Cause;
+using simulation::Reason;
+
+bool hasValue(const kubeapi::Labels& labels, const Symbol& key, std::string_view value) {
+  const Symbol* found = labels.find(key);
+  return found != nullptr && found->view() == value;
+}
+
+bool hasTaint(const kubeapi::Node& node, std::string_view key) {
+  return std::ranges::any_of(node.taints, [&](const auto& each) { return each.key.view() == key; });
+}
+
+// The last one is of Karpenter before 1.0.
+bool isDrainedByAutoscaler(const kubeapi::Node& node) {
+  return hasTaint(node, "ToBeDeletedByClusterAutoscaler") ||
+         hasTaint(node, "karpenter.sh/disrupted") || hasTaint(node, "karpenter.sh/disruption");
+}
+
+// In any namespace: it only decides whether two pods move at the same time.
+bool hasRuleAbout(const kubeapi::Pod& pod, const kubeapi::Pod& other) {
+  const auto selects = [&](const auto& rule) {
+    return kubeapi::matches(rule.label_selector, other.meta.labels);
+  };
+  for (const auto* rules :
+       {&pod.spec.affinity.pod_affinity, &pod.spec.affinity.pod_anti_affinity}) {
+    if (std::ranges::any_of(rules->required, selects) ||
+        std::ranges::any_of(rules->preferred, selects, &kubeapi::WeightedPodAffinityTerm::term))
+      return true;
+  }
+  return std::ranges::any_of(pod.spec.spread, selects);
+}
+
+bool mayReject(const config::ExtenderConfig& extender, const kubeapi::Pod& pod) {
+  scheduling::ExtenderSpec spec;
+  for (const auto& resource : extender.managed_resources)
+    spec.managed_resources.emplace_back(resource.name);
+  return !extender.filter_verb.empty() && scheduling::isInterested(spec, pod);
+}
+
+Reason backoffReason(const Backoff& backoff) {
+  return {Cause::kBackoff,
+          fmt::format("left alone until {}: {}", base::formatTime(backoff.until), backoff.why)};
+}
+
+}  // namespace
+
+std::string workloadKeyOf(const kubeapi::Pod& pod) {
+  static const Symbol hash_label("pod-template-hash");
+  const kubeapi::OwnerReference* owner = simulation::controllerOf(pod);
+  const Symbol* hash = pod.meta.labels.find(hash_label);
+  if (owner == nullptr || hash == nullptr || !owner->name.view().ends_with("-" + hash->str()))
+    return simulation::controllerKeyOf(pod);
+  std::string_view name = owner->name.view();
+  name.remove_suffix(hash->view().size() + 1);
+  return fmt::format("Deployment {}/{}", pod.meta.ns.view(), name);
+}
+
+std::string kindOf(const kubeapi::Node& node) {
+  return simulation::platformOf(node) + (simulation::isSpot(node) ? ", spot" : "");
+}
+
+bool hasAutoscalerTaint(const kubeapi::Node& node) {
+  return isDrainedByAutoscaler(node) || hasTaint(node, "DeletionCandidateOfClusterAutoscaler");
+}
+
+MoveRules::MoveRules(const simulation::Snapshot& snapshot, const config::SchedulerConfig& config,
+                     const History& history)
+    : snapshot_(snapshot),
+      config_(config),
+      history_(history),
+      // A plan works on changed copies of the nodes.
+      options_{kubeapi::parseLabelSelector(config.rebalancing.node_selector).value(),
+               config.rebalancing.min_pod_age,
+               [this](const kubeapi::Node& copy) { return nodeRule(*node(copy.meta.name)); },
+               [this](const kubeapi::Pod& pod) { return podRule(pod); }},
+      disruption_(snapshot, options_) {
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!simulation::isActive(*pod)) continue;
+    by_node_[pod->spec.node_name].push_back(pod);
+    if (simulation::mobilityOf(*pod) != simulation::Mobility::kMoves) continue;
+    Workload& workload = workloads_[workloadKeyOf(*pod)];
+    workload.pods.push_back(pod);
+    if (!simulation::countsAsReady(*pod)) workload.unready = pod;
+  }
+}
+
+kubeapi::NodePtr MoveRules::node(const Symbol& name) const {
+  return snapshot_.objects.find<kubeapi::Node>({}, name);
+}
+
+kubeapi::PodPtr MoveRules::current(const kubeapi::Pod& pod) const {
+  const auto found = snapshot_.objects.find<kubeapi::Pod>(pod.meta.ns, pod.meta.name);
+  return found != nullptr && found->meta.uid == pod.meta.uid && !kubeapi::isTerminal(*found)
+             ? found
+             : nullptr;
+}
+
+std::span<const kubeapi::PodPtr> MoveRules::podsOn(const Symbol& node) const {
+  const auto found = by_node_.find(node);
+  if (found == by_node_.end()) return {};
+  return found->second;
+}
+
+std::span<const kubeapi::PodPtr> MoveRules::workloadOf(const kubeapi::Pod& pod) const {
+  const auto found = workloads_.find(workloadKeyOf(pod));
+  if (found == workloads_.end()) return {};
+  return found->second.pods;
+}
+
+std::size_t MoveRules::podsToMove(const Symbol& node) const {
+  return static_cast<std::size_t>(std::ranges::count_if(podsOn(node), [](const auto& pod) {
+    return simulation::mobilityOf(*pod) != simulation::Mobility::kStays;
+  }));
+}
+
+bool MoveRules::awaitsRemoval(const kubeapi::Node& node) const {
+  return podsToMove(node.meta.name) == 0 && !disruption_.whyStays(node) &&
+         std::ranges::none_of(podsOn(node.meta.name), [&](const auto& pod) {
+           return disruption_.whyStays(pod).has_value();
+         });
+}
+
+bool MoveRules::namespaceHas(const Symbol& ns, const Symbol& label) const {
+  const auto found = snapshot_.objects.find<kubeapi::Namespace>({}, ns);
+  return found != nullptr && hasValue(found->meta.labels, label, "true");
+}
+
+bool MoveRules::isOwnScheduler(const Symbol& name) const {
+  return std::ranges::count(config_.profiles, name.view(), &config::Profile::scheduler_name) > 0;
+}
+
+// The same conditions as in the chart's admission policy.
+Symbol MoveRules::schedulerOf(const kubeapi::Pod& pod) const {
+  static const Symbol schedule("stowage.dev/schedule");
+  static const Symbol routed("stowage.dev/routed");
+  static const Symbol upstream("default-scheduler");
+  const Symbol& in_template =
+      hasValue(pod.meta.annotations, routed, "true") ? upstream : pod.spec.scheduler_name;
+  if (isOwnScheduler(in_template)) return in_template;
+  const config::RebalancingConfig& settings = config_.rebalancing;
+  const Symbol* own_label = pod.meta.labels.find(schedule);
+  const bool is_routed = in_template == upstream && namespaceHas(pod.meta.ns, schedule) &&
+                         (own_label == nullptr || base::lowerCase(own_label->view()) != "false") &&
+                         std::ranges::count(settings.unrouted_namespaces, pod.meta.ns.view()) == 0;
+  return is_routed ? Symbol(settings.routed_to) : Symbol();
+}
+
+std::optional<Reason> MoveRules::nodeRule(const kubeapi::Node& node) const {
+  if (isDrainedByAutoscaler(node)) return Reason{Cause::kDraining, "an autoscaler is removing it"};
+  if (node.unschedulable) return Reason{Cause::kDraining, "it is cordoned"};
+  const std::size_t pods = podsToMove(node.meta.name);
+  const config::RebalancingConfig& settings = config_.rebalancing;
+  for (const auto& [field, most] : {std::pair("maxMovesPerNode", settings.max_moves_per_node),
+                                    {"maxMovesPerHour", settings.max_moves_per_hour}}) {
+    if (pods > static_cast<std::size_t>(most))
+      return Reason{Cause::kTooManyPods,
+                    fmt::format("it has {} pods; {} is {}", pods, field, most)};
+  }
+  const auto backoff = history_.nodes.find(node.meta.name);
+  if (pods > 0 && backoff != history_.nodes.end() && snapshot_.taken < backoff->second.until)
+    return backoffReason(backoff->second);
+  return std::nullopt;
+}
+
+std::optional<Reason> MoveRules::podRule(const kubeapi::Pod& pod) const {
+  static const Symbol rebalance("stowage.dev/rebalance");
+  if (!namespaceHas(pod.meta.ns, rebalance))
+    return Reason{Cause::kNotOptedIn, "its namespace lacks the label stowage.dev/rebalance=true"};
+  if (schedulerOf(pod).empty()) {
+    return Reason{Cause::kNotRouted,
+                  "its replacement would not come to Stowage; route it, or set its schedulerName"};
+  }
+  if (std::ranges::any_of(config_.extenders,
+                          [&](const auto& each) { return mayReject(each, pod); }))
+    return Reason{Cause::kNotSimulated, "an HTTP extender filters its nodes"};
+  if (history_.replacements.contains(pod.meta.uid))
+    return Reason{Cause::kTooYoung, "it has moved within the last hour"};
+  return workloadRule(pod);
+}
+
+std::optional<Reason> MoveRules::workloadRule(const kubeapi::Pod& pod) const {
+  const std::string key = workloadKeyOf(pod);
+  const Workload& workload = workloads_.at(key);
+  if (const auto found = history_.workloads.find(key); found != history_.workloads.end()) {
+    const Backoff& backoff = found->second;
+    if (snapshot_.taken < backoff.until) return backoffReason(backoff);
+    if (workload.pods.size() < backoff.ready_pods)
+      return Reason{Cause::kBackoff, fmt::format("{} still lacks a pod: {}", key, backoff.why)};
+  }
+  if (workload.unready == nullptr || !simulation::countsAsReady(pod)) return std::nullopt;
+  return Reason{Cause::kNotReady,
+                fmt::format("pod {} of {} is not ready", workload.unready->meta.name.view(), key)};
+}
+
+std::string MoveRules::whyNoTarget(const Symbol& name) const {
+  const kubeapi::NodePtr target = node(name);
+  if (target == nullptr) return "it is gone";
+  if (hasAutoscalerTaint(*target)) return "an autoscaler has tainted it";
+  if (auto own = disruption_.whyStays(*target); own && !simulation::takesPods(own->cause))
+    return std::move(own->why);
+  return awaitsRemoval(*target) ? "it is empty" : "";
+}
+
+bool MoveRules::areRelated(const kubeapi::Pod& a, const kubeapi::Pod& b) const {
+  if (workloadKeyOf(a) == workloadKeyOf(b) || hasRuleAbout(a, b) || hasRuleAbout(b, a)) return true;
+  const auto budgets = disruption_.evictions().budgetsOf(a);
+  return !budgets.empty() && budgets == disruption_.evictions().budgetsOf(b);
+}
+
+}  // namespace stowage::rebalancing

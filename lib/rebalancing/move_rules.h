@@ -1,0 +1,78 @@
+// MoveRules: what the rebalancer may do with a cluster at one moment: the rules of `simulate`
+// (simulation/disruption_rules.h) and its own. The table is in docs/rebalancing.md. Not thread
+// safe. Ownership: snapshot, configuration and history outlive it.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "config/scheduler_config.h"
+#include "rebalancing/history.h"
+#include "simulation/disruption_rules.h"
+
+namespace stowage::rebalancing {
+
+using base::Symbol;
+
+// "Deployment shop/web", so that two revisions count as one; else the pod's controller.
+std::string workloadKeyOf(const kubeapi::Pod& pod);
+// Pods move only between nodes of one kind, such as "linux/arm64, spot": no scheduler knows what an
+// image is built for, or which pods can live on spot nodes.
+std::string kindOf(const kubeapi::Node& node);
+// Cluster Autoscaler or Karpenter is about to remove it.
+bool hasAutoscalerTaint(const kubeapi::Node& node);
+
+class MoveRules {
+ public:
+  MoveRules(const simulation::Snapshot& snapshot, const config::SchedulerConfig& config,
+            const History& history);
+  MoveRules(const MoveRules&) = delete;
+  MoveRules& operator=(const MoveRules&) = delete;
+
+  [[nodiscard]] const simulation::Snapshot& snapshot() const { return snapshot_; }
+  [[nodiscard]] const config::SchedulerConfig& config() const { return config_; }
+  [[nodiscard]] const simulation::DisruptionOptions& options() const { return options_; }
+  [[nodiscard]] const simulation::DisruptionRules& disruption() const { return disruption_; }
+
+  // Null: it is gone.
+  [[nodiscard]] kubeapi::NodePtr node(const Symbol& name) const;
+  [[nodiscard]] kubeapi::PodPtr current(const kubeapi::Pod& pod) const;
+  // Active pods (simulation::isActive()).
+  [[nodiscard]] std::span<const kubeapi::PodPtr> podsOn(const Symbol& node) const;
+  [[nodiscard]] std::span<const kubeapi::PodPtr> workloadOf(const kubeapi::Pod& pod) const;
+  // Without the pods that go with the node.
+  [[nodiscard]] std::size_t podsToMove(const Symbol& node) const;
+  // It has no pods to move, and nothing keeps it.
+  [[nodiscard]] bool awaitsRemoval(const kubeapi::Node& node) const;
+
+  // The profile that gets the pod's replacement. Empty: another scheduler does.
+  [[nodiscard]] Symbol schedulerOf(const kubeapi::Pod& pod) const;
+  [[nodiscard]] bool isOwnScheduler(const Symbol& name) const;
+  // "": the node may take moved pods, as far as its object shows.
+  [[nodiscard]] std::string whyNoTarget(const Symbol& name) const;
+  // They share a workload or a budget, or a rule of one selects the other: one moves at a time.
+  [[nodiscard]] bool areRelated(const kubeapi::Pod& a, const kubeapi::Pod& b) const;
+
+ private:
+  struct Workload {
+    std::vector<kubeapi::PodPtr> pods;
+    kubeapi::PodPtr unready;  // one of them
+  };
+  [[nodiscard]] std::optional<simulation::Reason> nodeRule(const kubeapi::Node& node) const;
+  [[nodiscard]] std::optional<simulation::Reason> podRule(const kubeapi::Pod& pod) const;
+  [[nodiscard]] std::optional<simulation::Reason> workloadRule(const kubeapi::Pod& pod) const;
+  [[nodiscard]] bool namespaceHas(const Symbol& ns, const Symbol& label) const;
+
+  const simulation::Snapshot& snapshot_;
+  const config::SchedulerConfig& config_;
+  const History& history_;
+  const simulation::DisruptionOptions options_;
+  const simulation::DisruptionRules disruption_;
+  std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>> by_node_;
+  std::unordered_map<std::string, Workload> workloads_;
+};
+
+}  // namespace stowage::rebalancing

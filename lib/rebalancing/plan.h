@@ -1,0 +1,61 @@
+// Plan: the nodes that the rebalancer empties, how far it has come, and why the other nodes stay.
+// Plain values and pure functions.
+#pragma once
+
+#include <cstdint>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/status.h"
+#include "kubeapi/pod.h"
+#include "simulation/progress.h"
+
+namespace stowage::rebalancing {
+
+class MoveRules;
+
+enum class Phase : std::uint8_t { kPending, kRunning, kSucceeded, kFailed, kSkipped };
+const char* phaseName(Phase phase);
+inline bool hasEnded(Phase phase) { return phase > Phase::kRunning; }
+
+struct Plan {
+  struct Move {
+    kubeapi::PodPtr pod;  // as it was planned; from JSON, only with namespace and name
+    base::Symbol to;
+    Phase phase = Phase::kPending;
+  };
+  struct Step {
+    base::Symbol node;
+    double cost = 0;
+    std::vector<Move> moves = {};  // none: the node is empty already
+    Phase phase = Phase::kPending;
+    std::string message = {};  // what it waits for, or why it has ended early
+  };
+  struct Kept {
+    std::string node;
+    std::string cause;  // simulation::CauseText::name
+    std::string pod;    // "namespace/name"; empty: the cause is the node's own
+    std::string message;
+  };
+
+  std::string mode;
+  std::string state;  // what the rebalancer does or waits for
+  base::WallTime planned{};
+  double worker_cost = 0;
+  double freed_cost = 0;  // by all steps
+  std::vector<Step> steps;
+  std::vector<Kept> kept;
+};
+
+// By simulation::planRemovals(). Equal clusters give equal plans, in whatever order they were read.
+Plan makePlan(const MoveRules& rules, const simulation::Progress& progress = {},
+              const std::stop_token& stop = {});
+
+// docs/rebalancing.md has the format.
+std::string planJson(const Plan& plan);
+base::Result<Plan> planFromJson(std::string_view json);
+
+}  // namespace stowage::rebalancing

@@ -1,0 +1,90 @@
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <nlohmann/json.hpp>
+
+#include "base/text.h"
+#include "rebalancing/plan.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr std::array<const char*, 5> kPhases = {"Pending", "Running", "Succeeded", "Failed",
+                                                "Skipped"};
+
+Phase phaseIn(const Json& object) {
+  const auto* found = std::find(kPhases.begin(), kPhases.end(), object.value("phase", ""));
+  return found == kPhases.end() ? Phase::kPending : static_cast<Phase>(found - kPhases.begin());
+}
+
+Plan::Step stepIn(const Json& object) {
+  Plan::Step step{object.value("node", ""),
+                  object.value("cost", 0.0),
+                  {},
+                  phaseIn(object),
+                  object.value("message", "")};
+  for (const Json& move : object.at("moves")) {
+    const std::string key = move.value("pod", "");
+    auto pod = std::make_shared<kubeapi::Pod>();
+    pod->meta.ns = key.substr(0, key.find('/'));
+    pod->meta.name = key.substr(key.find('/') + 1);
+    step.moves.push_back({std::move(pod), move.value("to", ""), phaseIn(move)});
+  }
+  return step;
+}
+
+}  // namespace
+
+const char* phaseName(Phase phase) { return kPhases[static_cast<std::size_t>(phase)]; }
+
+std::string planJson(const Plan& plan) {
+  Json all = {{"mode", plan.mode},
+              {"state", plan.state},
+              {"workerCost", plan.worker_cost},
+              {"freedCost", plan.freed_cost},
+              {"steps", Json::array()},
+              {"kept", Json::array()}};
+  if (plan.planned != base::WallTime()) all["planned"] = base::formatTime(plan.planned);
+  for (const Plan::Step& step : plan.steps) {
+    Json moves = Json::array();
+    for (const Plan::Move& move : step.moves) {
+      moves.push_back({{"pod", kubeapi::objectKey(move.pod->meta)},
+                       {"to", move.to.str()},
+                       {"phase", phaseName(move.phase)}});
+    }
+    all["steps"].push_back({{"node", step.node.str()},
+                            {"cost", step.cost},
+                            {"phase", phaseName(step.phase)},
+                            {"message", step.message},
+                            {"moves", std::move(moves)}});
+  }
+  for (const Plan::Kept& kept : plan.kept) {
+    all["kept"].push_back(
+        {{"node", kept.node}, {"cause", kept.cause}, {"pod", kept.pod}, {"message", kept.message}});
+  }
+  return all.dump(2, ' ', true, Json::error_handler_t::replace) + "\n";
+}
+
+base::Result<Plan> planFromJson(std::string_view json) {
+  try {
+    const Json all = Json::parse(json);
+    Plan plan;
+    plan.mode = all.value("mode", "");
+    plan.state = all.value("state", "");
+    plan.planned = base::parseTime(all.value("planned", "")).value_or(base::WallTime());
+    plan.worker_cost = all.value("workerCost", 0.0);
+    plan.freed_cost = all.value("freedCost", 0.0);
+    for (const Json& step : all.at("steps")) plan.steps.push_back(stepIn(step));
+    for (const Json& kept : all.at("kept")) {
+      plan.kept.push_back({kept.value("node", ""), kept.value("cause", ""), kept.value("pod", ""),
+                           kept.value("message", "")});
+    }
+    return plan;
+  } catch (const Json::exception& error) {
+    return base::fail(base::invalid(std::string("the answer is no plan: ") + error.what()));
+  }
+}
+
+}  // namespace stowage::rebalancing

@@ -1,0 +1,82 @@
+#include "rebalancing/running_move.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "config/go_duration.h"
+#include "kubeapi/stowage/operation.h"
+#include "scheduling/queue/replacements.h"
+#include "simulation/pod_moves.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+// A pod without a readiness probe is ready as soon as it starts, even if it is about to crash.
+constexpr base::Duration kMinReadyTime = std::chrono::seconds(30);
+constexpr base::Duration kOperatorPatience = 2 * kubeapi::group::kMoveRequestLifetime;
+
+}  // namespace
+
+RunningMove::RunningMove(Plan::Move& move, const MoveRules& rules)
+    : move_(&move), began_(rules.snapshot().taken) {
+  for (const kubeapi::PodPtr& pod : rules.workloadOf(*move.pod)) known_.insert(pod->meta.uid);
+}
+
+kubeapi::PodPtr RunningMove::findReplacement(const MoveRules& rules) const {
+  const kubeapi::PodPtr old = rules.current(*move_->pod);
+  if (old != nullptr && !old->meta.deletion_time) return nullptr;
+  kubeapi::PodPtr found;
+  for (const kubeapi::PodPtr& pod : rules.workloadOf(*move_->pod)) {
+    if (known_.contains(pod->meta.uid)) continue;
+    // In a rollout, a pod of the next revision may be the only one that comes.
+    const bool other_revision = pod->meta.owners != move_->pod->meta.owners;
+    if (!other_revision && !scheduling::mayReplace(*pod, *move_->pod)) continue;
+    if (found == nullptr || pod->spec.node_name == move_->to) found = pod;
+  }
+  return found;
+}
+
+std::string RunningMove::whyFailed(const MoveRules& rules, const kubeapi::Pod* replacement) const {
+  const base::Duration timeout = rules.config().rebalancing.move_timeout;
+  const base::Duration waited = rules.snapshot().taken - began_;
+  const auto late = [&](std::string_view what) {
+    return waited < timeout ? ""
+                            : fmt::format("{} within {}", what, config::formatGoDuration(timeout));
+  };
+  if (replacement != nullptr) {
+    const std::string it = "its replacement " + replacement->meta.name.str();
+    if (!rules.isOwnScheduler(replacement->spec.scheduler_name))
+      return it + " went to " + replacement->spec.scheduler_name.str();
+    if (replacement->spec.node_name == move_->pod->spec.node_name)
+      return it + " came back to this node";
+    return ready_since_ ? "" : late(it + " was not ready");
+  }
+  const kubeapi::PodPtr old = rules.current(*move_->pod);
+  if (old == nullptr || old->meta.deletion_time) return late("no replacement was created");
+  if (simulation::isGroupMember(*old) && waited >= kOperatorPatience &&
+      old->meta.annotations.find(kubeapi::group::kOperationAnnotation) == nullptr)
+    return "the operator has not begun to move it; see kubectl stowage status";
+  return late("it was not evicted");
+}
+
+RunningMove::Progress RunningMove::observe(const MoveRules& rules) {
+  const base::WallTime now = rules.snapshot().taken;
+  Progress progress;
+  progress.replacement = findReplacement(rules);
+  if (progress.replacement == nullptr || !simulation::countsAsReady(*progress.replacement)) {
+    ready_since_.reset();
+  } else if (!ready_since_) {
+    ready_since_ = now;
+  }
+  progress.why = whyFailed(rules, progress.replacement.get());
+  const base::Duration proof = std::min(kMinReadyTime, rules.config().rebalancing.min_pod_age);
+  if (!progress.why.empty()) {
+    progress.phase = Phase::kFailed;
+  } else if (ready_since_ && now - *ready_since_ >= proof) {
+    progress.phase = Phase::kSucceeded;
+  }
+  return progress;
+}
+
+}  // namespace stowage::rebalancing

@@ -1,0 +1,2 @@
+stowage_library(stowage_testing_rebalancing DEPS stowage_rebalancing stowage_testing_builders)
+target_include_directories(stowage_testing_rebalancing PUBLIC ${CMAKE_SOURCE_DIR}/tests)

@@ -1,0 +1,245 @@
+#include "testing/rebalancing/invariants.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+
+namespace stowage::testing {
+
+using std::chrono::hours;
+using std::chrono::minutes;
+
+void Invariants::require(bool holds, const std::string& rule, const Symbol& about) {
+  if (!holds)
+    violations.push_back(base::formatTime(cluster_.clock.wallNow()) + " " + rule + " " +
+                         about.str());
+}
+
+void Invariants::leaderChanged() {
+  leads_since_ = cluster_.clock.wallNow();
+  moves_.clear();
+  tried_.clear();
+}
+
+Symbol Invariants::reservedFor(const ModelPod& pod) const {
+  for (const auto& [name, node] : cluster_.nodes) {
+    for (const auto& held : cluster_.nominatedOn(name)) {
+      if (held->meta.name == pod.object->meta.name) return name;
+    }
+  }
+  return {};
+}
+
+bool Invariants::isRecent(const Move& move) const {
+  return cluster_.clock.wallNow() - move.at < cluster_.config.rebalancing.move_timeout;
+}
+
+// By the evicted pod or its replacement.
+const Invariants::Move* Invariants::runningMoveOf(const Symbol& uid) const {
+  for (const Move& move : moves_) {
+    if (isRecent(move) && (move.pod->meta.uid == uid || move.replacement == uid)) return &move;
+  }
+  return nullptr;
+}
+
+std::int64_t Invariants::cpuOf(const kubeapi::PodPtr& pod) const { return ModelPod{pod}.cpu(); }
+
+std::size_t Invariants::siblingsNear(const ModelPod& pod, const Symbol& node,
+                                     const Symbol& key) const {
+  const auto domain = [&](const Symbol& name) {
+    return *cluster_.nodes.at(name)->meta.labels.find(key);
+  };
+  std::size_t count = 0;
+  for (const Symbol& name : pod.workload->pods) {
+    const ModelPod& other = cluster_.pods.at(name);
+    // Spreading does not count pods that terminate; affinity does.
+    if (&other == &pod || other.node().empty() ||
+        (other.terminates() && !pod.object->spec.spread.empty()))
+      continue;
+    count += domain(other.node()) == domain(node) ? 1 : 0;
+  }
+  return count;
+}
+
+bool Invariants::rulesAllow(const ModelPod& pod, const Symbol& node) const {
+  const kubeapi::Node& object = *cluster_.nodes.at(node);
+  for (const auto& taint : object.taints) {
+    if (taint.effect == kubeapi::TaintEffect::kNoSchedule) return false;
+  }
+  for (const auto& [key, value] : pod.object->spec.node_selector) {
+    if (*object.meta.labels.find(key) != value) return false;
+  }
+  return std::ranges::all_of(
+      pod.object->spec.affinity.pod_anti_affinity.required,
+      [&](const auto& term) { return siblingsNear(pod, node, term.topology_key) == 0; });
+}
+
+void Invariants::checkReservations(const Symbol& source) {
+  for (const ModelPod* pod : cluster_.podsOn(source)) {
+    const kubeapi::ObjectMeta& meta = pod->object->meta;
+    if (pod->terminates() || runningMoveOf(meta.uid) != nullptr) continue;
+    const Symbol to = reservedFor(*pod);
+    require(!to.empty(), "R1: no reservation", meta.name);
+    require(tried_.contains(meta.uid), "R1: no dry run", meta.name);
+    if (to.empty()) continue;
+    std::int64_t free = cluster_.freeCpu(to);
+    for (const auto& held : cluster_.nominatedOn(to))
+      free -= held->spec.priority >= pod->object->spec.priority &&
+                      held->meta.uid.view().ends_with("/move")
+                  ? cpuOf(held)
+                  : 0;
+    require(free >= 0 || pod->cpu() == 0, "R1: the target is too small", meta.name);
+  }
+}
+
+void Invariants::checkPod(const ModelPod& pod) {
+  const kubeapi::ObjectMeta& meta = pod.object->meta;
+  const base::WallTime now = cluster_.clock.wallNow();
+  const kubeapi::Labels& ns = cluster_.namespaces.at(meta.ns)->meta.labels;
+  require(ns.find("stowage.dev/rebalance") != nullptr, "R3: not opted in", meta.name);
+  require(pod.workload->pod.spec.scheduler_name.view() == "stowage-scheduler" ||
+              ns.find("stowage.dev/schedule") != nullptr,
+          "R3: not routed", meta.name);
+  require(meta.annotations.find("karpenter.sh/do-not-disrupt") == nullptr, "R3: opted out",
+          meta.name);
+  require(meta.owners[0].kind.view() != "Job", "R3: of a Job", meta.name);
+  require(meta.creation_time <= now - cluster_.config.rebalancing.min_pod_age, "R3: too young",
+          meta.name);
+  std::size_t ready = 0;
+  for (const Symbol& name : pod.workload->pods) {
+    const ModelPod& sibling = cluster_.pods.at(name);
+    ready += sibling.ready ? 1 : 0;
+    require(sibling.ready || sibling.terminates(), "R4: a pod is not ready", name);
+  }
+  require(pod.ready && ready >= 2, "R3: not one of several ready pods", meta.name);
+  for (const Move& move : moves_) {
+    require(move.workload != pod.workload || move.bound || !isRecent(move), "R4: a second move",
+            meta.name);
+    require(move.replacement != meta.uid || now - move.at > hours(1), "R6: moved twice", meta.name);
+  }
+}
+
+void Invariants::checkLimits(const ModelPod& pod) {
+  const config::RebalancingConfig& settings = cluster_.config.rebalancing;
+  const base::WallTime now = cluster_.clock.wallNow();
+  require(settings.mode == config::RebalancingMode::kEnabled, "R10: not enabled");
+  require(now - leads_since_ >= settings.interval, "R4: a new leader did not wait");
+  const auto time_of_day = now.time_since_epoch() % hours(24);
+  for (const auto& window : settings.windows)
+    require(time_of_day >= window.start && time_of_day < window.end, "R3: outside of the window");
+  int of_last_hour = 1;
+  std::set<Symbol> emptied;
+  std::set<Symbol> sources = {pod.node()};
+  for (const Move& move : moves_) {
+    const Symbol& from = move.pod->spec.node_name;
+    of_last_hour += now - move.at < hours(1) ? 1 : 0;
+    if (!move.bound && isRecent(move) && cluster_.policy_routes) sources.insert(from);
+  }
+  for (const auto& event : cluster_.events.node_events) {
+    if (event.reason == "NodeEmptied" && cluster_.nodes.contains(event.node) &&
+        cluster_.nodes.at(event.node)->taints.empty() && cluster_.podsOn(event.node).empty())
+      emptied.insert(event.node);
+  }
+  require(of_last_hour <= settings.max_moves_per_hour, "R3: maxMovesPerHour");
+  require(std::ranges::count_if(cluster_.podsOn(pod.node()), &ModelPod::ready) <=
+              settings.max_moves_per_node,
+          "R3: maxMovesPerNode");
+  require(std::ssize(sources) <= settings.max_concurrent_nodes, "R3: maxConcurrentNodes");
+  require(std::ssize(emptied) < settings.max_empty_nodes, "R9: maxEmptyNodes");
+}
+
+void Invariants::checkTarget(const ModelPod& pod, const Symbol& to) {
+  const kubeapi::PodSpec& spec = pod.object->spec;
+  const Symbol& name = pod.object->meta.name;
+  const kubeapi::Node& source = *cluster_.nodes.at(pod.node());
+  const kubeapi::Node& target = *cluster_.nodes.at(to);
+  require(rulesAllow(pod, to), "R1: a filter rejects the target", name);
+  require(!cluster_.podsOn(to).empty(), "R6: the target is empty", name);
+  const auto ready = std::ranges::count_if(pod.workload->pods, [&](const Symbol& each) {
+    const ModelPod& other = cluster_.pods.at(each);
+    return other.ready && other.node() != to;
+  });
+  require(ready >= 2, "R7: all replicas on one node", name);
+  for (const auto& soft : spec.spread) {
+    require(siblingsNear(pod, to, soft.topology_key) <=
+                siblingsNear(pod, pod.node(), soft.topology_key),
+            "R7: spread less", name);
+  }
+  for (const auto& preferred : spec.affinity.node_preferred) {
+    const auto& wish = preferred.term.match_expressions[0];
+    require(*source.meta.labels.find(wish.key) != wish.values[0] ||
+                *target.meta.labels.find(wish.key) == wish.values[0],
+            "R7: leaves its preferred zone", name);
+  }
+  require(target.taints.empty() && target.conditions[0].status.view() == "True" &&
+              std::ranges::count(cluster_.hot_nodes, to) == 0,
+          "R8: the target", to);
+  for (const auto& taint : source.taints)
+    require(taint.effect != kubeapi::TaintEffect::kNoSchedule, "R8: the source", pod.node());
+}
+
+void Invariants::evicting(const ModelPod& pod) {
+  checkReservations(pod.node());
+  checkPod(pod);
+  checkLimits(pod);
+  const Symbol to = reservedFor(pod);
+  if (!to.empty()) checkTarget(pod, to);
+  moves_.push_back({pod.object, pod.workload, to, cluster_.clock.wallNow()});
+}
+
+void Invariants::created(const ModelPod& pod) {
+  for (Move& move : moves_) {
+    const bool by_name = move.pod->meta.owners[0].kind.view() != "ReplicaSet";
+    if (move.workload == pod.workload && move.replacement.empty() && isRecent(move) &&
+        (!by_name || move.pod->meta.name == pod.object->meta.name))
+      move.replacement = pod.object->meta.uid;
+  }
+}
+
+void Invariants::binding(const ModelPod& pod, const Symbol& node) {
+  require(pod.cpu() == 0 || pod.cpu() <= cluster_.freeCpu(node), "a node is overcommitted", node);
+  for (Move& move : moves_) {
+    if (move.replacement != pod.object->meta.uid) continue;
+    move.bound = true;
+    ++(node == move.to ? on_target : elsewhere);
+  }
+}
+
+// Only the reservations of evicted pods may be in the way, and the evicted pods themselves may not.
+void Invariants::unschedulable(const ModelPod& pod) {
+  ++unschedulable_pods;
+  for (const auto& [name, node] : cluster_.nodes) {
+    std::int64_t free = cluster_.freeCpu(name);
+    bool beside_sibling = false;
+    for (const auto& held : cluster_.nominatedOn(name)) {
+      const std::string_view uid = held->meta.uid.view();
+      const bool begun = std::ranges::any_of(
+          moves_, [&](const Move& move) { return uid == move.pod->meta.uid.str() + "/move"; });
+      if ((uid.ends_with("/move") && !begun) || held->meta.uid == pod.object->meta.uid) continue;
+      free -= cpuOf(held);
+      beside_sibling |= held->meta.owners == pod.object->meta.owners;
+    }
+    for (const ModelPod* other : cluster_.podsOn(name)) {
+      const Move* move = runningMoveOf(other->object->meta.uid);
+      if (move != nullptr && move->pod->meta.uid == other->object->meta.uid && other->terminates())
+        free += other->cpu();
+    }
+    require(free < pod.cpu() || beside_sibling || !rulesAllow(pod, name),
+            "R5: Unschedulable, although " + name.str() + " has room for", pod.object->meta.name);
+  }
+}
+
+void Invariants::preempting(const ModelPod& preemptor) {
+  require(runningMoveOf(preemptor.object->meta.uid) == nullptr, "R2: a replacement preempts",
+          preemptor.object->meta.name);
+}
+
+void Invariants::expectNothingHeld() {
+  for (const auto& [name, node] : cluster_.nodes) {
+    for (const auto& held : cluster_.nominatedOn(name))
+      require(!held->meta.uid.view().ends_with("/move"), "R5, R10: a reservation is left",
+              held->meta.name);
+  }
+}
+
+}  // namespace stowage::testing

@@ -1,0 +1,62 @@
+// Invariants: judges a ModelCluster by R1 to R10 of docs/rebalancing.md. It shares no rule and no
+// arithmetic with the product, and so knows only what stories use: cpu, zones, and rules of a pod
+// about its own workload. Not thread safe.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "testing/rebalancing/model_cluster.h"
+
+namespace stowage::testing {
+
+class Invariants : public ModelObserver {
+ public:
+  explicit Invariants(ModelCluster& cluster) : cluster_(cluster) { cluster.observer = this; }
+
+  void leaderChanged() override;
+  void dryRunPassed(const ModelPod& pod) override { tried_.insert(pod.object->meta.uid); }
+  void evicting(const ModelPod& pod) override;
+  void created(const ModelPod& pod) override;
+  void binding(const ModelPod& pod, const Symbol& node) override;
+  void unschedulable(const ModelPod& pod) override;
+  void preempting(const ModelPod& preemptor) override;
+  // No room may be reserved now.
+  void expectNothingHeld();
+  void require(bool holds, const std::string& rule, const Symbol& about = {});
+
+  std::vector<std::string> violations;
+  std::size_t on_target = 0;
+  std::size_t elsewhere = 0;
+  std::size_t unschedulable_pods = 0;
+
+ private:
+  struct Move {
+    kubeapi::PodPtr pod;
+    const ModelWorkload* workload = nullptr;
+    Symbol to;
+    base::WallTime at;
+    Symbol replacement = {};  // uid
+    bool bound = false;
+  };
+  [[nodiscard]] Symbol reservedFor(const ModelPod& pod) const;
+  [[nodiscard]] const Move* runningMoveOf(const Symbol& uid) const;
+  [[nodiscard]] bool isRecent(const Move& move) const;
+  [[nodiscard]] std::size_t siblingsNear(const ModelPod& pod, const Symbol& node,
+                                         const Symbol& key) const;
+  [[nodiscard]] bool rulesAllow(const ModelPod& pod, const Symbol& node) const;
+  [[nodiscard]] std::int64_t cpuOf(const kubeapi::PodPtr& pod) const;
+  void checkReservations(const Symbol& source);
+  void checkPod(const ModelPod& pod);
+  void checkLimits(const ModelPod& pod);
+  void checkTarget(const ModelPod& pod, const Symbol& to);
+
+  ModelCluster& cluster_;
+  base::WallTime leads_since_ = cluster_.clock.wallNow();
+  std::vector<Move> moves_;  // of the present leader
+  std::set<Symbol> tried_;   // uids
+};
+
+}  // namespace stowage::testing

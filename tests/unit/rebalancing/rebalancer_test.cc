@@ -1,0 +1,236 @@
+// The rebalancer and the scheduler in single situations.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "testing/builders/node_builder.h"
+#include "testing/builders/pod_builder.h"
+#include "testing/builders/print.h"
+#include "testing/rebalancing/invariants.h"
+
+namespace stowage::testing {
+namespace {
+
+using namespace std::chrono_literals;
+using rebalancing::Phase;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+// Nodes a, b and c of four cores. Jobs keep b and c, and c is the fuller one.
+class RebalancerTest : public ::testing::Test {
+ protected:
+  RebalancerTest() {
+    configure("");
+    for (const char* name : {"a", "b", "c"}) cluster.setNode(node(name));
+    cluster.add(makePod("job").owner("Job", "job").cpu("1").edit(), {"b", "c", "c"});
+  }
+  static NodeBuilder node(const std::string& name) {
+    return makeNode(name).cpu("4").memory("16Gi").zone(name == "c" ? "2" : "1");
+  }
+  void configure(const std::string& more, const std::string& mode = "Enabled") {
+    cluster.configure("rebalancing: {interval: 1m, mode: " + mode + ", " + more + "}");
+  }
+  ModelWorkload& web(PodBuilder pod = makePod("web")) {
+    return cluster.add(pod.cpu("1").edit(), {"a", "c"});
+  }
+  void runUntilReserved() {
+    for (int i = 0; i < 100 && cluster.nominatedOn("b").empty(); ++i) cluster.tick(5s);
+    ASSERT_FALSE(cluster.nominatedOn("b").empty());
+  }
+  std::vector<std::string> reasons() const {
+    std::vector<std::string> all;
+    all.reserve(cluster.events.node_events.size());
+    for (const auto& event : cluster.events.node_events) all.push_back(event.reason);
+    return all;
+  }
+  std::string lastNote() const { return cluster.events.node_events.back().note; }
+  std::string whyStays() {
+    cluster.killLeader();
+    cluster.tick(1s);
+    const auto& kept = cluster.plan().kept.at(0);
+    return kept.node == "a" ? kept.cause : "";
+  }
+  std::vector<Symbol> nodesOf(const ModelWorkload& workload) const {
+    std::multiset<Symbol> all;
+    for (const Symbol& name : workload.pods) all.insert(cluster.pods.at(name).node());
+    return {all.begin(), all.end()};
+  }
+  double metric(const std::string& name, const std::string& labels = "") const {
+    return cluster.metrics.value("stowage_rebalancer_" + name, labels);
+  }
+
+  ModelCluster cluster{""};
+};
+
+TEST_F(RebalancerTest, DryRunShowsWhatEnabledDoes) {
+  const ModelWorkload& workload = web();
+  configure("", "DryRun");
+  cluster.run(5min);
+  EXPECT_EQ(cluster.evictions, 0U);
+  EXPECT_EQ(cluster.plan().steps.at(0).moves.at(0).to, "b");
+  EXPECT_EQ(metric("planned_cost"), 6);
+  const std::string json = planJson(cluster.plan());
+  EXPECT_EQ(planJson(rebalancing::planFromJson(json).value()), json);
+
+  configure("");
+  cluster.run(5min);
+  EXPECT_THAT(nodesOf(workload), ElementsAre("b", "c"));
+  EXPECT_THAT(reasons(), ElementsAre("RebalancePlanned", "EmptyingNode", "NodeEmptied"));
+  EXPECT_EQ(cluster.events.events.at(0).note,
+            "Moving from node a to node b, so that a can be removed");
+  EXPECT_EQ(cluster.events.events.at(1).reason, "Moved");
+  EXPECT_EQ(metric("moves_total", "result=on_target"), 1);
+  EXPECT_EQ(metric("freed_cost_total"), 6);
+  EXPECT_EQ(metric("empty_nodes"), 1);
+
+  cluster.add(makePod("other").edit(), {"a"});
+  cluster.run(1min);
+  EXPECT_EQ(metric("nodes_total", "result=refilled"), 1);
+}
+
+TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsComeToStowage) {
+  web(makePod("web").annotation("stowage.dev/routed", "true"));
+  EXPECT_EQ(whyStays(), "NotRouted");
+  configure("routing: {schedulerName: stowage-scheduler, excludedNamespaces: [default]}");
+  EXPECT_EQ(whyStays(), "NotRouted");
+  configure("routing: {schedulerName: stowage-scheduler}");
+  EXPECT_EQ(whyStays(), "");
+  cluster.setNamespace("default", labels({{"stowage.dev/schedule", "true"}}));
+  EXPECT_EQ(whyStays(), "NotOptedIn");
+}
+
+TEST_F(RebalancerTest, LeavesPodsOfExtendersAndNodesOutsideOfTheSelector) {
+  web();
+  configure("nodeSelector: {pool: batch}");
+  EXPECT_EQ(whyStays(), "NotSelected");
+  cluster.configure(
+      "rebalancing: {mode: DryRun}\nextenders: [{urlPrefix: 'http://x', filterVerb: f}]");
+  EXPECT_EQ(whyStays(), "NotSimulated");
+}
+
+TEST_F(RebalancerTest, KeepsPodsOnTheirArchitectureAndOffSpotNodes) {
+  web();
+  EXPECT_EQ(whyStays(), "");
+  cluster.setNode(node("b").label("kubernetes.io/arch", "arm64"));
+  EXPECT_EQ(whyStays(), "ReplicasTogether");
+  cluster.setNode(node("b").label("karpenter.sh/capacity-type", "spot"));
+  EXPECT_EQ(whyStays(), "ReplicasTogether");
+}
+
+TEST_F(RebalancerTest, KeepsAPodOnANodeThatItPrefers) {
+  web(makePod("web").preferNode(1, "kubernetes.io/hostname", kubeapi::SelectorOperator::kIn,
+                                {"a"}));
+  EXPECT_EQ(whyStays(), "Preference");
+}
+
+TEST_F(RebalancerTest, WaitsForAllRevisionsOfADeployment) {
+  web(makePod("old").owner("ReplicaSet", "web-1").label("pod-template-hash", "1"));
+  cluster
+      .add(makePod("new")
+               .owner("ReplicaSet", "web-2")
+               .label("pod-template-hash", "2")
+               .cpu("9")
+               .edit())
+      .replicas = 1;
+  EXPECT_EQ(whyStays(), "NotReady");
+}
+
+TEST_F(RebalancerTest, AReplacementWaitsQuietlyForItsPredecessor) {
+  ModelWorkload& workload =
+      web(makePod("web").antiAffinity("app=web", "topology.kubernetes.io/zone"));
+  workload.grace = 1min;
+  const Invariants seen(cluster);
+  runUntilReserved();
+  cluster.run(30s);
+  EXPECT_EQ(cluster.podsOn("").at(0)->object->status.nominated_node, "b");
+  cluster.run(1min);
+  EXPECT_THAT(nodesOf(workload), ElementsAre("b", "c"));
+  EXPECT_EQ(seen.unschedulable_pods, 0U);
+}
+
+TEST_F(RebalancerTest, APodFollowsThePodThatItNeeds) {
+  cluster.add(makePod("db").cpu("100m").edit(), {"a", "c"}).startup = 20s;
+  const ModelWorkload& workload = web(makePod("web").affinity("app=db", "kubernetes.io/hostname"));
+  cluster.run(5min);
+  EXPECT_THAT(nodesOf(workload), ElementsAre("b", "c"));
+  EXPECT_EQ(metric("moves_total", "result=on_target"), 2);
+}
+
+TEST_F(RebalancerTest, NewPodsAvoidTheSourceAndHotNodesWhileOthersHaveRoom) {
+  web();
+  runUntilReserved();
+  cluster.setHotNodes({"c"});
+  ModelWorkload& other = cluster.add(makePod("other").owner("Job", "other").cpu("1").edit());
+  std::string order;
+  for (int i = 0; i < 7; ++i) {
+    const ModelPod& pod = cluster.createPod(other);
+    cluster.settle();
+    order += pod.node().str();
+  }
+  EXPECT_EQ(order, "bbaaacb") << "the last one takes the reserved room";
+  cluster.run(10s);
+  EXPECT_EQ(cluster.evictions, 0U);
+  EXPECT_THAT(lastNote(), HasSubstr("another pod needed the room on b"));
+}
+
+TEST_F(RebalancerTest, EvictsNothingIfOneDryRunFails) {
+  web();
+  cluster.add(makePod("db").edit(), {"a", "c"}).denies_evictions = true;
+  cluster.run(3min);
+  EXPECT_EQ(cluster.evictions, 0U);
+  EXPECT_THAT(lastNote(), HasSubstr("a webhook denied the request"));
+  EXPECT_THAT(cluster.nominatedOn("b"), IsEmpty());
+}
+
+TEST_F(RebalancerTest, GoesOnOnceItHasThePermission) {
+  web();
+  cluster.api_fault = rebalancing::EvictionResult::Outcome::kNoPermission;
+  cluster.run(90s);
+  EXPECT_THAT(cluster.plan().state, HasSubstr("no pod can be evicted"));
+  cluster.api_fault.reset();
+  cluster.run(1min);
+  EXPECT_EQ(cluster.evictions, 1U);
+}
+
+TEST_F(RebalancerTest, AWorkloadThatCannotCreatePodsLosesOnlyOne) {
+  cluster.add(makePod("web").cpu("100m").edit(), {"a", "a", "b", "c"}).over_quota = true;
+  cluster.run(3h, 1min);
+  EXPECT_EQ(cluster.evictions, 1U);
+  EXPECT_THAT(cluster.plan().kept.at(0).message, HasSubstr("still lacks a pod"));
+}
+
+TEST_F(RebalancerTest, BacksOffFromAPodThatComesBack) {
+  web().pod.spec.node_name = "a";
+  cluster.run(48h, 5min);
+  EXPECT_LE(cluster.evictions, 5U);
+  EXPECT_THAT(lastNote(), HasSubstr("came back to this node"));
+}
+
+TEST_F(RebalancerTest, WithdrawsARequestThatNoOperatorAnswers) {
+  web(makePod("db").owner("StatefulGroup", "db"));
+  cluster.operator_runs = false;
+  cluster.run(2min);
+  EXPECT_TRUE(cluster.pods.at("db-0").move_requested);
+  cluster.run(2min);
+  EXPECT_FALSE(cluster.pods.at("db-0").move_requested);
+  EXPECT_EQ(cluster.pods.at("db-0").node(), "a");
+  EXPECT_THAT(lastNote(), HasSubstr("the operator has not begun"));
+}
+
+TEST_F(RebalancerTest, SaysWhatItWaitsFor) {
+  web();
+  configure("windows: [{days: [Sun]}]");
+  cluster.run(90s);
+  EXPECT_EQ(metric("paused", "reason=window"), 1);
+  cluster.setNode(node("spare"));
+  configure("maxEmptyNodes: 1");
+  cluster.run(90s);
+  EXPECT_THAT(cluster.plan().state, HasSubstr("removal of empty nodes, such as spare"));
+  EXPECT_EQ(cluster.plan().steps.back().phase, Phase::kPending);
+  cluster.removeNode("spare");
+  cluster.run(1min);
+  EXPECT_EQ(cluster.evictions, 1U);
+}
+
+}  // namespace
+}  // namespace stowage::testing
