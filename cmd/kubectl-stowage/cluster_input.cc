@@ -158,8 +158,9 @@ base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {
   if (!config) return base::fail(config.error());
   auto snapshot = readObjects(session);
   if (!snapshot) return snapshot;
-  snapshot->profiles = std::move(config->profiles);
-  if (!config->extenders.empty())
+  loaded_ = std::move(*config);
+  snapshot->profiles = loaded_.profiles;
+  if (!loaded_.extenders.empty())
     snapshot->input.missing.push_back(
         {.message = "HTTP extenders are not asked", .only_for_placing = true});
   return snapshot;

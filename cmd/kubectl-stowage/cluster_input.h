@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cmd/kubectl-stowage/command.h"
+#include "config/scheduler_config.h"
 #include "simulation/progress.h"
 #include "simulation/snapshot.h"
 
@@ -18,6 +19,8 @@ class ClusterInput {
   // Adds --config, for verbs that place pods.
   void addConfigFlag(CLI::App& app);
   [[nodiscard]] bool hasConfig() const { return !config_.empty(); }
+  // After load(), if hasConfig().
+  [[nodiscard]] const config::SchedulerConfig& config() const { return loaded_; }
   [[nodiscard]] bool fromFiles() const { return !paths_.empty(); }
 
   // `session` is used only without files. An error says what is missing or wrong.
@@ -28,6 +31,7 @@ class ClusterInput {
 
   std::vector<std::string> paths_;
   std::string config_;
+  config::SchedulerConfig loaded_;
 };
 
 // Writes what the input lacks to standard error, a line each.

@@ -21,6 +21,7 @@
 #include "cmd/scheduler/extenders/http_extenders.h"
 #include "cmd/scheduler/pages/debug_pages.h"
 #include "cmd/scheduler/pages/snapshot_pages.h"
+#include "cmd/scheduler/rebalance/rebalance_threads.h"
 #include "cmd/scheduler/self_events.h"
 #include "cmd/scheduler/watch/degraded_features.h"
 #include "cmd/scheduler/watch/watches.h"
@@ -116,6 +117,7 @@ class App::Impl {
   std::unique_ptr<Watches> watches_;
   std::unique_ptr<serving::ApiAccessReviewer> reviewer_;
   std::unique_ptr<SnapshotPages> snapshot_pages_;
+  std::unique_ptr<RebalanceThreads> rebalance_;
   bool extenders_started_ = false;
   std::unique_ptr<ConfigReload> reload_;
   std::atomic<bool> leads_{false};
@@ -178,6 +180,10 @@ void App::Impl::wire() {
                                        [this](const std::string& resource, const std::string& why) {
                                          degraded_->resourceRefused(resource, why);
                                        });
+  rebalance_ =
+      std::make_unique<RebalanceThreads>(ClusterAccess{foundation_.api(), *loop_, clock, *events_,
+                                                       [this] { return watches_->objects(); }},
+                                         settings_.config, *degraded_, metrics);
   reload_ = std::make_unique<ConfigReload>(
       ConfigReload::Source{settings_.options.config_file, overridesOf(settings_.options),
                            settings_.config_text},
@@ -199,6 +205,7 @@ void App::Impl::servePages() {
   foundation_.serve("/debug/cache", cachePage(*loop_, kDebugPatience));
   foundation_.serve("/debug/snapshot",
                     [this](const auto& call) { return snapshot_pages_->snapshotPage(call); });
+  foundation_.serve("/debug/rebalance", [this](const auto&) { return rebalance_->page(); });
   foundation_.serve("/explain",
                     [this](const auto& call) { return snapshot_pages_->explainPage(call); });
 }
@@ -269,7 +276,9 @@ void App::Impl::makeVersion() {
 
 void App::Impl::decideOnce(std::atomic<bool>& condition) {
   if (condition.exchange(true)) return;
-  if (leads_ && knows_version_) loop_->setDeciding(true);
+  if (!leads_ || !knows_version_) return;
+  loop_->setDeciding(true);
+  rebalance_->start();
 }
 
 void App::Impl::makeScheduler(scheduling::SchedulerOptions options) {
@@ -310,6 +319,7 @@ base::Status App::Impl::reconfigure(const config::SchedulerConfig& config) {
         scheduler.reconfigure(std::move(options));
       },
       answers_stop_.get_token());
+  rebalance_->configure(config);
   return {};
 }
 
@@ -375,6 +385,7 @@ void App::Impl::elect(std::function<void()> on_lost) {
 
 // Called once: by the leader's thread, or by stop() when there is no election or no leadership.
 void App::Impl::endScheduling() {
+  rebalance_->requestStop();
   loop_->setDeciding(false);
   loop_thread_.request_stop();
   if (loop_thread_.joinable()) loop_thread_.join();

@@ -6,7 +6,7 @@
 
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/command.h"
-#include "cmd/kubectl-stowage/explain/scheduler_endpoint.h"
+#include "cmd/kubectl-stowage/scheduler_endpoint.h"
 #include "explain/pod_selection.h"
 
 namespace stowage::kubectl {

@@ -29,7 +29,7 @@ void ApiEventSink::record(const scheduling::PodEvent& event) {
 
 void ApiEventSink::recordNode(const scheduling::NodeEvent& event) {
   k8sclient::EventRecord record;
-  record.type = k8sclient::EventType::kWarning;
+  record.type = event.warning ? k8sclient::EventType::kWarning : k8sclient::EventType::kNormal;
   record.reason = event.reason;
   record.action = event.action;
   record.note = event.note;

@@ -36,6 +36,7 @@ DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& 
     Feature& feature = by_resource_[watched.plural];
     std::tie(feature.name, feature.lost) = featureOf(watched.needed_for, watched.plural);
   });
+  by_resource_[kNodeMetrics] = {"hot-nodes", "no node is avoided for its real usage"};
   for (auto& [resource, feature] : by_resource_) {
     feature.degraded = &metrics.gauge(
         "stowage_feature_degraded",

@@ -15,6 +15,9 @@
 
 namespace stowage::scheduler_cmd {
 
+// The one resource that is listed now and then instead of watched.
+inline constexpr const char* kNodeMetrics = "nodes.metrics.k8s.io";
+
 class DegradedFeatures {
  public:
   DegradedFeatures(serving::HealthRegistry& health, SelfEvents& events, base::MetricSink& metrics);

@@ -1,4 +1,4 @@
-#include "cmd/kubectl-stowage/explain/scheduler_endpoint.h"
+#include "cmd/kubectl-stowage/scheduler_endpoint.h"
 
 #include <fmt/format.h>
 
@@ -36,11 +36,11 @@ base::Result<std::string> tokenOfUser(const k8sclient::ClientConfig& user, base:
                     "context with a token"));
 }
 
-std::string adviceAboutScheduler(const k8sclient::ApiError& error) {
+std::string adviceAboutScheduler(const k8sclient::ApiError& error, const std::string& path) {
   if (error.http_status == 401) return "; it does not accept your token";
   // The refusal of the path has no other words; that of the pod names the user.
   if (error.http_status == 403 && error.message.find("this pod") == std::string::npos)
-    return "; you need the permission to get the non-resource URL /explain";
+    return "; you need the permission to get the non-resource URL " + path;
   if (error.http_status == 0 && error.message.find("certificate") != std::string::npos)
     return "; name the authority of its certificate with --scheduler-ca";
   return {};
@@ -97,10 +97,9 @@ base::Result<k8sclient::ClientConfig> SchedulerEndpoint::configWith(std::string 
   return config;
 }
 
-base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
-    Session& session, const explain::PodReference& reference, bool as_kube) const {
-  const Connection& connection = session.connection();
-  if (!connection.impersonate.user.empty())
+base::Result<std::string> SchedulerEndpoint::get(Session& session, const std::string& path,
+                                                 k8sclient::Query query) const {
+  if (!session.connection().impersonate.user.empty())
     return base::fail(
         base::invalid("the scheduler does not impersonate; leave out --as, or --scheduler-url and "
                       "STOWAGE_SCHEDULER_URL"));
@@ -114,6 +113,19 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
   const auto client =
       program::connect(*config, session.restOptions(), session.clock(), base::nullMetricSink());
   if (!client) return base::fail(client.error());
+  auto answer =
+      (*client)->get(path, {.timeout = std::chrono::seconds(60), .query = std::move(query)}, {});
+  if (answer) return std::move(*answer);
+  return base::fail(answer.error().code,
+                    fmt::format("asking the scheduler: {}{}", base::oneLine(answer.error().message),
+                                adviceAboutScheduler(answer.error(), path)));
+}
+
+base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
+    Session& session, const explain::PodReference& reference, bool as_kube) const {
+  const Connection& connection = session.connection();
+  const auto user = session.clientConfig();
+  if (!user) return base::fail(user.error());
   const std::string& ns = !reference.ns.empty()    ? reference.ns
                           : !connection.ns.empty() ? connection.ns
                                                    : user->ns;
@@ -125,15 +137,10 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
     pod = one->pod->meta.name.str();
     selected = one->why;
   }
-  k8sclient::CallOptions options;
-  options.timeout = std::chrono::seconds(60);
-  options.query = {{"namespace", ns}, {"pod", pod}};
-  if (as_kube) options.query.emplace_back("scheduler", "kube");
-  const auto answer = (*client)->get("/explain", options, {});
-  if (!answer)
-    return base::fail(answer.error().code, fmt::format("asking the scheduler: {}{}",
-                                                       base::oneLine(answer.error().message),
-                                                       adviceAboutScheduler(answer.error())));
+  k8sclient::Query query = {{"namespace", ns}, {"pod", pod}};
+  if (as_kube) query.emplace_back("scheduler", "kube");
+  const auto answer = get(session, "/explain", std::move(query));
+  if (!answer) return base::fail(answer.error());
   auto found = explain::explanationFromJson(*answer);
   if (!found) return base::fail(found.error().withPrefix(url_));
   found->selected = std::move(selected);

@@ -1,6 +1,6 @@
 // SchedulerEndpoint: the HTTPS port of a running stowage-scheduler, which explains pods to users
-// who may not list nodes. The request carries the token of the user's kubeconfig. Belongs to one
-// thread.
+// who may not list nodes, and shows its rebalancer. The request carries the token of the user's
+// kubeconfig. Belongs to one thread.
 #pragma once
 
 #include <string>
@@ -20,6 +20,8 @@ class SchedulerEndpoint {
   // After parsing: what is wrong and what to type instead. Empty: nothing.
   [[nodiscard]] std::string settle() const;
 
+  base::Result<std::string> get(Session& session, const std::string& path,
+                                k8sclient::Query query = {}) const;
   base::Result<explain::Explanation> explainPod(Session& session,
                                                 const explain::PodReference& reference,
                                                 bool as_kube) const;

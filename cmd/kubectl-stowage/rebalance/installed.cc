@@ -1,0 +1,89 @@
+#include "cmd/kubectl-stowage/rebalance/installed.h"
+
+#include <algorithm>
+#include <functional>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "base/text.h"
+#include "cmd/kubectl-stowage/group/group_reader.h"
+#include "rebalancing/reporter.h"
+#include "scheduling/framework/registry.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// Null if there is nothing.
+const nlohmann::json& fieldAt(const nlohmann::json& object, const char* pointer) {
+  static const nlohmann::json none;
+  const nlohmann::json::json_pointer at(pointer);
+  return object.is_object() && object.contains(at) ? object[at] : none;
+}
+
+std::string stringAt(const nlohmann::json& object, const char* pointer) {
+  const nlohmann::json& value = fieldAt(object, pointer);
+  return value.is_string() ? value.get<std::string>() : "";
+}
+
+base::Result<nlohmann::json> getJson(k8sclient::ApiClient& api, const std::string& what,
+                                     const std::string& path, k8sclient::Query query = {}) {
+  const auto answer = api.get(path, {.query = std::move(query)}, {});
+  if (!answer) return base::fail(failed(what, answer.error()));
+  return nlohmann::json::parse(*answer, nullptr, false);
+}
+
+}  // namespace
+
+base::Result<std::optional<config::SchedulerConfig>> installedConfig(k8sclient::ApiClient& api,
+                                                                     const std::string& ns) {
+  const auto list = getJson(
+      api, "looking for the scheduler", k8sclient::resourcePath({"apps", "v1", "deployments"}, ns),
+      {{"labelSelector",
+        "app.kubernetes.io/part-of=stowage,app.kubernetes.io/component=scheduler"}});
+  if (!list) return base::fail(list.error());
+  const nlohmann::json& items = fieldAt(*list, "/items");
+  if (items.empty() && !ns.empty())
+    return base::fail(
+        base::invalid("-n names the scheduler's namespace, and " + ns + " has no scheduler"));
+  if (items.empty()) return std::nullopt;
+  if (items.size() > 1)
+    return base::fail(
+        base::invalid("several schedulers are installed; -n selects one by its namespace"));
+  std::string name;
+  for (const nlohmann::json& volume : fieldAt(items.front(), "/spec/template/spec/volumes")) {
+    if (stringAt(volume, "/name") == "config") name = stringAt(volume, "/configMap/name");
+  }
+  if (name.empty())
+    return base::fail(base::invalid("the scheduler's Deployment mounts no ConfigMap as config"));
+  const auto map =
+      getJson(api, "reading the scheduler's ConfigMap",
+              k8sclient::resourcePath({"", "v1", "configmaps"},
+                                      stringAt(items.front(), "/metadata/namespace"), name));
+  if (!map) return base::fail(map.error());
+  auto config = config::loadSchedulerConfig(stringAt(*map, "/data/scheduler.yaml"),
+                                            "ConfigMap " + name, scheduling::pluginCatalogue());
+  if (!config) return base::fail(config.error());
+  return std::move(*config);
+}
+
+base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api) {
+  const auto list = getJson(
+      api, "listing events", k8sclient::resourcePath({"", "v1", "events"}, "default"),
+      {{"fieldSelector",
+        std::string("involvedObject.kind=Node,reason!=RebalancePlanned,reportingComponent=") +
+            rebalancing::kRebalancer}});
+  if (!list) return base::fail(list.error());
+  std::vector<NodeProgress> events;
+  for (const nlohmann::json& event : fieldAt(*list, "/items")) {
+    auto time = base::parseTime(stringAt(event, "/series/lastObservedTime"));
+    if (!time) time = base::parseTime(stringAt(event, "/eventTime"));
+    events.push_back({time.value_or(base::WallTime()), stringAt(event, "/involvedObject/name"),
+                      stringAt(event, "/reason"), stringAt(event, "/message")});
+  }
+  std::ranges::stable_sort(events, std::greater(), &NodeProgress::time);
+  std::set<std::string> seen;
+  std::erase_if(events, [&](const NodeProgress& each) { return !seen.insert(each.node).second; });
+  return events;
+}
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,27 @@
+// What the API server shows of an installed rebalancer: its configuration and its events.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "config/scheduler_config.h"
+#include "k8sclient/rest/api_client.h"
+
+namespace stowage::kubectl {
+
+// From the ConfigMap of the chart's scheduler in `ns`, or in any namespace if that is empty.
+// nullopt: no scheduler is installed.
+base::Result<std::optional<config::SchedulerConfig>> installedConfig(k8sclient::ApiClient& api,
+                                                                     const std::string& ns);
+
+struct NodeProgress {
+  base::WallTime time;
+  std::string node;
+  std::string reason;
+  std::string note;
+};
+// The last event of each node that the rebalancer has worked on, the newest first.
+base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api);
+
+}  // namespace stowage::kubectl

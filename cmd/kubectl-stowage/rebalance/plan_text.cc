@@ -1,0 +1,102 @@
+#include "cmd/kubectl-stowage/rebalance/plan_text.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+#include "base/one_line.h"
+#include "cmd/kubectl-stowage/table.h"
+
+namespace stowage::kubectl {
+namespace {
+
+using rebalancing::Phase;
+using rebalancing::Plan;
+using PlanRows = std::vector<std::vector<Cell>>;
+
+std::string planSection(const std::string& title, const std::vector<std::string>& head,
+                        PlanRows rows, const PlanStyle& style) {
+  constexpr std::size_t kMostRows = 20;
+  if (rows.empty()) return {};
+  const std::size_t shown = style.wide ? rows.size() : std::min(rows.size(), kMostRows);
+  Table table(head);
+  for (std::size_t i = 0; i < shown; ++i) table.add(std::move(rows[i]));
+  std::string text = "\n" + title + ":\n" + table.text("  ", style.colours);
+  if (shown < rows.size())
+    text += fmt::format("  and {} more: -o wide lists all\n", rows.size() - shown);
+  return text;
+}
+
+Cell phaseCell(Phase phase) {
+  if (phase == Phase::kFailed) return {phaseName(phase), Tint::kBad};
+  if (phase == Phase::kRunning) return {phaseName(phase), Tint::kCare};
+  return {phaseName(phase), phase == Phase::kSucceeded ? Tint::kGood : Tint::kPlain};
+}
+
+std::string planSummary(const Plan& plan) {
+  if (plan.planned == base::WallTime()) return {};
+  if (plan.steps.empty()) return "No node can be emptied.\n";
+  std::size_t moves = 0;
+  for (const Plan::Step& step : plan.steps) moves += step.moves.size();
+  return fmt::format(
+      "The plan frees {} of {} nodes with {} move{}: {:.0f} % of the workers' cost. Empty so far: "
+      "{}.\n",
+      plan.steps.size(), plan.steps.size() + plan.kept.size(), moves, moves == 1 ? "" : "s",
+      plan.worker_cost > 0 ? 100 * plan.freed_cost / plan.worker_cost : 0,
+      std::ranges::count(plan.steps, Phase::kSucceeded, &Plan::Step::phase));
+}
+
+std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) {
+  std::ranges::stable_partition(steps,
+                                [](const auto& step) { return step.phase != Phase::kSucceeded; });
+  PlanRows nodes;
+  PlanRows moves;
+  for (const Plan::Step& step : steps) {
+    const auto moved = std::ranges::count(step.moves, Phase::kSucceeded, &Plan::Move::phase);
+    nodes.push_back({step.node.str(), fmt::format("{:.4g}", step.cost),
+                     fmt::format("{}/{}", moved, step.moves.size()), phaseCell(step.phase),
+                     step.message});
+    for (const Plan::Move& move : step.moves) {
+      if (style.wide || step.phase == Phase::kRunning)
+        moves.push_back({kubeapi::objectKey(move.pod->meta), step.node.str(), move.to.str(),
+                         phaseCell(move.phase)});
+    }
+  }
+  return planSection("Nodes to empty", {"NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
+                     std::move(nodes), style) +
+         planSection("Moves", {"POD", "FROM", "TO", "PHASE"}, std::move(moves), style);
+}
+
+std::string keptSection(std::vector<Plan::Kept> kept, const PlanStyle& style) {
+  // Full nodes are the goal. The other causes are those that an administrator can act on.
+  std::ranges::stable_partition(kept, [](const auto& each) { return each.cause != "NoRoom"; });
+  std::map<std::string, std::size_t> counts;
+  PlanRows rows;
+  for (const Plan::Kept& each : kept) {
+    ++counts[each.cause];
+    rows.push_back({each.node, each.cause, each.pod, each.message});
+  }
+  std::string causes;
+  for (const auto& [cause, count] : counts)
+    causes += fmt::format("{}{} {}", causes.empty() ? "" : ", ", count, base::oneLine(cause));
+  return planSection("Nodes that stay (" + causes + ")", {"NODE", "CAUSE", "POD", "MESSAGE"},
+                     std::move(rows), style);
+}
+
+}  // namespace
+
+std::string planText(const Plan& plan, std::span<const NodeProgress> progress,
+                     const PlanStyle& style) {
+  PlanRows events;
+  for (const NodeProgress& each : progress)
+    events.push_back({roughly(style.now - each.time), each.node, each.reason, each.note});
+  return fmt::format("Mode {}: {}.\n", base::oneLine(plan.mode), base::oneLine(plan.state)) +
+         planSummary(plan) +
+         planSection("Recent events", {"AGE", "NODE", "REASON", "MESSAGE"}, std::move(events),
+                     style) +
+         stepSections(plan.steps, style) + keptSection(plan.kept, style);
+}
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,134 @@
+// `rebalance`: the plan of the rebalancer, its progress, and what keeps each other node.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/kubectl-stowage/cluster_input.h"
+#include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/rebalance/plan_text.h"
+#include "cmd/kubectl-stowage/scheduler_endpoint.h"
+#include "cmd/kubectl-stowage/terminal_progress.h"
+#include "rebalancing/move_rules.h"
+#include "scheduling/framework/registry.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// What a scheduler with these settings would do with the plan, as far as the objects show it.
+std::string stateOfOwnPlan(const rebalancing::Plan& plan,
+                           const config::RebalancingConfig& settings) {
+  if (settings.mode != config::RebalancingMode::kEnabled) return "no pod moves in this mode";
+  if (!settings.inWindow(plan.planned)) return "waiting for the next window";
+  const auto empty =
+      std::ranges::count_if(plan.steps, [](const auto& step) { return step.moves.empty(); });
+  if (empty < settings.max_empty_nodes)
+    return "a plan from now on; --scheduler-url shows the one under way";
+  return fmt::format("waiting for the removal of empty nodes: maxEmptyNodes is {}",
+                     settings.max_empty_nodes);
+}
+
+class RebalanceCommand final : public Command {
+ public:
+  [[nodiscard]] CommandText text() const override {
+    return {
+        "rebalance", "show which nodes the rebalancer empties, and what keeps the others",
+        "Examples:\n"
+        "  kubectl stowage rebalance                    # plan with the installed configuration\n"
+        "  kubectl stowage rebalance -o wide            # with each pod and its target\n"
+        "  kubectl stowage rebalance --config new.yaml  # try other settings\n"
+        "  kubectl stowage rebalance --scheduler-url https://127.0.0.1:10259 "
+        "--scheduler-insecure\n\n"
+        "The cluster is only read. Pods move if the scheduler has rebalancing.mode: Enabled,\n"
+        "and their namespace has the label stowage.dev/rebalance=true.\n"
+        "The plan is made here, by the scheduler's own planner. With --scheduler-url it is that "
+        "of\n"
+        "the leading scheduler, which also knows hot nodes, failed attempts and moves under way.\n"
+        "Exit codes: 0 there is an answer; 2 there is none."};
+  }
+
+  void addFlags(CLI::App& app) override {
+    input_.addFlags(app);
+    input_.addConfigFlag(app);
+    scheduler_.addFlags(app);
+    app.add_option("-o,--output", output_, "output format: wide or json")
+        ->check(CLI::IsMember({"wide", "json"}));
+  }
+
+  std::string settle() override { return scheduler_.settle(); }
+
+  int run(Session& session) override {
+    // The address may come from the environment: flags that name files go first.
+    const bool asks = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
+    const auto plan =
+        asks ? scheduler_.get(session, "/debug/rebalance").and_then(rebalancing::planFromJson)
+             : planHere(session);
+    if (!plan) return Session::complain(plan.error().message(), 2);
+    if (output_ == "json") return Session::print(rebalancing::planJson(*plan)) == 0 ? 0 : 2;
+    std::vector<NodeProgress> progress;
+    if (!asks && !input_.fromFiles()) {
+      const auto events = recentProgress(**session.connect());
+      if (!events) Session::complain("note: " + events.error().message(), 0);
+      progress = events.value_or(progress);
+    }
+    const PlanStyle style{output_ == "wide", Session::showsColours(), session.clock().wallNow()};
+    return Session::print(planText(*plan, progress, style)) == 0 ? 0 : 2;
+  }
+
+ private:
+  base::Result<config::SchedulerConfig> configFor(Session& session, const std::string& ns,
+                                                  const simulation::Snapshot& snapshot) {
+    if (input_.hasConfig()) return input_.config();
+    if (!input_.fromFiles()) {
+      auto installed = installedConfig(**session.connect(), ns);
+      if (!installed) {
+        return base::fail(
+            installed.error().code(),
+            installed.error().message() + "; or give its configuration with --config");
+      }
+      if (auto& found = *installed) return std::move(*found);
+    }
+    Session::complain(
+        "note: no configuration was found or given with --config, so the defaults apply, with "
+        "routing",
+        0);
+    auto config = config::defaultSchedulerConfig(scheduling::pluginCatalogue());
+    if (!config) return config;
+    if (!snapshot.profiles.empty()) config->profiles = snapshot.profiles;
+    config->rebalancing.routed_to = config->profiles.front().scheduler_name;
+    config->rebalancing.unrouted_namespaces = {"kube-system"};
+    return config;
+  }
+
+  base::Result<rebalancing::Plan> planHere(Session& session) {
+    const Connection typed = session.connection();  // load() adds the context's namespace
+    const auto snapshot = input_.load(session);
+    if (!snapshot) return base::fail(snapshot.error());
+    noteMissingInput(*snapshot);
+    using simulation::MissingInput;
+    if (std::ranges::count(snapshot->input.missing, MissingInput::Effect::kNoAnswer,
+                           &MissingInput::effect) > 0)
+      return base::fail(base::invalid("too much input is missing for a plan"));
+    if (snapshot->objects.all<kubeapi::Namespace>().empty())
+      return base::fail(
+          base::invalid("no namespaces were read, and their labels say which pods may move; save "
+                        "them, too: kubectl get namespaces -o json"));
+    const auto config = configFor(session, typed.ns, *snapshot);
+    if (!config) return base::fail(config.error());
+    const rebalancing::History none;
+    rebalancing::Plan plan =
+        rebalancing::makePlan({*snapshot, *config, none}, TerminalProgress().report());
+    plan.state = stateOfOwnPlan(plan, config->rebalancing);
+    return plan;
+  }
+
+  ClusterInput input_;
+  SchedulerEndpoint scheduler_;
+  std::string output_;
+};
+
+}  // namespace
+
+std::unique_ptr<Command> rebalanceCommand() { return std::make_unique<RebalanceCommand>(); }
+
+}  // namespace stowage::kubectl
