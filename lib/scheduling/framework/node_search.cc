@@ -221,10 +221,14 @@ std::string NodeSearch::preferenceLessMet(const Attempt& attempt, NodeIndex node
   plugins_.inter_pod.prepare(attempt, shape);
   std::vector<ScoreFinding> findings;
   plugins_.inter_pod.inspectScores(std::array{node, other}, findings);
+  const kubeapi::PodSpec& spec = attempt.pod.spec;
   for (const ScoreFinding& score : findings) {
-    // Default constraints are the profile's preference, not the pod's.
-    if (score.plugin == "PodTopologySpread" && attempt.pod.spec.spread.empty()) continue;
-    if (score.normalised[0] < score.normalised[1]) return score.plugin;
+    // These scores also count default constraints, and the affinity of other pods.
+    const bool own = score.plugin == "PodTopologySpread"
+                         ? !spec.spread.empty()
+                         : !spec.affinity.pod_affinity.preferred.empty() ||
+                               !spec.affinity.pod_anti_affinity.preferred.empty();
+    if (own && score.normalised[0] < score.normalised[1]) return score.plugin;
   }
   return {};
 }

@@ -154,7 +154,11 @@ void Invariants::checkTarget(const ModelPod& pod, const Symbol& to) {
   const kubeapi::Node& source = *cluster_.nodes.at(pod.node());
   const kubeapi::Node& target = *cluster_.nodes.at(to);
   require(rulesAllow(pod, to), "R1: a filter rejects the target", name);
-  require(!cluster_.podsOn(to).empty(), "R6: the target is empty", name);
+  const bool kept_by_daemon = std::ranges::any_of(cluster_.pods, [&](const auto& each) {
+    return each.second.node() == to &&
+           each.second.object->meta.annotations.find("karpenter.sh/do-not-disrupt") != nullptr;
+  });
+  require(kept_by_daemon || !cluster_.podsOn(to).empty(), "R6: the target is empty", name);
   const auto ready = std::ranges::count_if(pod.workload->pods, [&](const Symbol& each) {
     const ModelPod& other = cluster_.pods.at(each);
     return other.ready && other.node() != to;

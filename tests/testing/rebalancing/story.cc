@@ -29,6 +29,7 @@ class Story final : public Invariants {
 
   StoryResult play() {
     build();
+    if (calm_) removeEmptyNodes();
     world_.tick(seconds(1));
     const rebalancing::Plan first = world_.plan();
     world_.clock.advance(seconds(110));
@@ -37,6 +38,11 @@ class Story final : public Invariants {
       if (troubled_ && oneIn(3)) disturb();
       if (removes_nodes_) removeEmptyNodes();
       world_.tick(seconds(5));
+      for (const auto& step : world_.plan().steps) {
+        const bool given_up = step.phase > rebalancing::Phase::kSucceeded;
+        if (calm_ && die_at_ == 0 && violations.empty())
+          require(!given_up, "R6: a step failed: " + step.message, step.node);
+      }
     }
     troubled_ = false;
     if (calm_) {

@@ -43,7 +43,9 @@ class RebalancerTest : public ::testing::Test {
     for (const auto& event : cluster.events.node_events) all.push_back(event.reason);
     return all;
   }
-  std::string lastNote() const { return cluster.events.node_events.back().note; }
+  std::string lastNote() const {
+    return reasons().empty() ? "" : cluster.events.node_events.back().note;
+  }
   std::string whyStays() {
     cluster.killLeader();
     cluster.tick(1s);
@@ -149,7 +151,7 @@ TEST_F(RebalancerTest, AReplacementWaitsQuietlyForItsPredecessor) {
 }
 
 TEST_F(RebalancerTest, APodFollowsThePodThatItNeeds) {
-  cluster.add(makePod("db").cpu("100m").edit(), {"a", "c"}).startup = 20s;
+  cluster.add(makePod("db").cpu("1").edit(), {"a", "c"}).startup = 20s;
   const ModelWorkload& workload = web(makePod("web").affinity("app=db", "kubernetes.io/hostname"));
   cluster.run(5min);
   EXPECT_THAT(nodesOf(workload), ElementsAre("b", "c"));
@@ -201,13 +203,13 @@ TEST_F(RebalancerTest, AWorkloadThatCannotCreatePodsLosesOnlyOne) {
 
 TEST_F(RebalancerTest, BacksOffFromAPodThatComesBack) {
   web().pod.spec.node_name = "a";
-  cluster.run(48h, 5min);
+  cluster.run(48h, 2min);
   EXPECT_LE(cluster.evictions, 5U);
   EXPECT_THAT(lastNote(), HasSubstr("came back to this node"));
 }
 
 TEST_F(RebalancerTest, WithdrawsARequestThatNoOperatorAnswers) {
-  web(makePod("db").owner("StatefulGroup", "db"));
+  web(makePod("db").owner("StatefulGroup", "db").antiAffinity("app=db", "kubernetes.io/hostname"));
   cluster.operator_runs = false;
   cluster.run(2min);
   EXPECT_TRUE(cluster.pods.at("db-0").move_requested);
