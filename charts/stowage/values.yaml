@@ -120,6 +120,11 @@ scheduler:
   extraPodSpec: {}
   # schedulerName: spec.schedulerName of the pods to place; each release needs its own.
   schedulerName: "stowage-scheduler"
+  routing:
+    # enabled: Whether to send the new pods of namespaces with the label stowage.dev/schedule=true to this scheduler; needs the API MutatingAdmissionPolicy (docs/routing.md).
+    enabled: false
+    # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
+    excludedNamespaces: []
   # config: Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName.
   config: {}
   # existingConfigMap: Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName.
@@ -140,6 +145,10 @@ scheduler:
     volumes: true
     # defaultSpreading: Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap.
     defaultSpreading: "auto"
+    # rebalancing: Permissions of the rebalancer, to evict pods and read PodDisruptionBudgets: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.
+    rebalancing: "auto"
+    # hotNodes: Permission to read the usage of nodes from metrics.k8s.io: on, off or auto. auto follows config.hotNodes.enabled, and is off if you use existingConfigMap.
+    hotNodes: "auto"
 operator:
   # enabled: Whether to install the operator.
   enabled: true

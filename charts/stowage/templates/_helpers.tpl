@@ -58,7 +58,7 @@ app.kubernetes.io/component: {{ .program }}
 {{- default .Values.scheduler.schedulerName $profile.schedulerName -}}
 {{- end -}}
 
-{{/* The scheduler's configuration. The user's fields override the chart's, except for the name and namespace of the lease. */}}
+{{/* The scheduler's configuration. The user's fields override the chart's, except for the lease's name and namespace, and routing. */}}
 {{- define "stowage.schedulerConfig" -}}
 {{- with .Values.scheduler.config.leaderElection -}}
 {{- if and (hasKey . "leaderElect") (not .leaderElect) -}}
@@ -76,6 +76,9 @@ app.kubernetes.io/component: {{ .program }}
 {{/* A single profile without a name gets scheduler.schedulerName. */}}
 {{- if eq (len (default list $config.profiles)) 1 -}}
 {{- $_ := set $config "profiles" (list (merge (first $config.profiles) $name)) -}}
+{{- end -}}
+{{- if .Values.scheduler.routing.enabled -}}
+{{- $_ := set $config "rebalancing" (set (default dict $config.rebalancing) "routing" (include "stowage.routing" . | fromYaml)) -}}
 {{- end -}}
 {{- $lease := dict "leaderElection" (dict "resourceName" (include "stowage.name" (dict "root" . "program" "scheduler"))
     "resourceNamespace" (include "stowage.namespace" .)) -}}

@@ -1,6 +1,8 @@
 {{/* The permissions of each program. scripts/chart_roles.py writes the manifests of the integration tests from them. */}}
 {{- define "stowage.schedulerRules" }}
 {{- $rbac := .root.Values.scheduler.rbac }}
+{{- $config := ternary .root.Values.scheduler.config dict (empty .root.Values.scheduler.existingConfigMap) }}
+{{- $mode := get (dict "on" "Enabled" "auto" ($config.rebalancing).mode) $rbac.rebalancing | toString }}
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch]
@@ -21,9 +23,23 @@
 - apiGroups: [""]
   resources: [pods]
   verbs: [delete]
+{{- end }}
+{{- if or $rbac.preemption (has $mode (list "DryRun" "Enabled")) }}
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list, watch]
+{{- end }}
+{{- if eq $mode "Enabled" }}
+# The rebalancer moves pods.
+- apiGroups: [""]
+  resources: [pods/eviction]
+  verbs: [create]
+{{- end }}
+{{- if get (dict "on" true "auto" ($config.hotNodes).enabled) $rbac.hotNodes }}
+# Finds hot nodes.
+- apiGroups: [metrics.k8s.io]
+  resources: [nodes]
+  verbs: [list]
 {{- end }}
 {{- if $rbac.volumes }}
 # Pods with persistent volumes.

@@ -1,0 +1,17 @@
+{{/* What the policy does, in the form of rebalancing.routing of the scheduler's configuration. */}}
+{{- define "stowage.routing" -}}
+{{- $excluded := concat (list "kube-system" (include "stowage.namespace" .)) (default list .Values.scheduler.routing.excludedNamespaces) -}}
+{{- toYaml (dict "schedulerName" (include "stowage.schedulerName" .) "excludedNamespaces" (uniq $excluded)) -}}
+{{- end -}}
+
+{{/* The apiVersion of MutatingAdmissionPolicy. Without a cluster Helm knows no kind at all, and the version decides. */}}
+{{- define "stowage.policyApi" -}}
+{{- $group := "admissionregistration.k8s.io" -}}
+{{- $served := .Capabilities.APIVersions -}}
+{{- if $served.Has (printf "%s/v1/MutatingAdmissionPolicy" $group) -}}{{ $group }}/v1
+{{- else if $served.Has (printf "%s/v1beta1/MutatingAdmissionPolicy" $group) -}}{{ $group }}/v1beta1
+{{- else if and (not ($served.Has "apps/v1/Deployment")) (semverCompare ">=1.36.0-0" .Capabilities.KubeVersion.Version) -}}{{ $group }}/v1
+{{- else -}}
+{{- fail (printf "scheduler.routing.enabled needs the API MutatingAdmissionPolicy, which this Kubernetes %s does not serve. It is on by default from 1.36. Turn it on (docs/routing.md), or set schedulerName in your pod templates. For helm template, pass --kube-version or --api-versions" .Capabilities.KubeVersion.Version) -}}
+{{- end -}}
+{{- end -}}

@@ -1,0 +1,106 @@
+{{- if and .Values.scheduler.enabled .Values.scheduler.routing.enabled }}
+{{- $me := dict "root" . "program" "scheduler" }}
+{{- $routing := include "stowage.routing" . | fromYaml }}
+{{- $api := include "stowage.policyApi" . }}
+apiVersion: {{ $api }}
+kind: MutatingAdmissionPolicy
+metadata:
+  name: {{ include "stowage.clusterName" $me | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+  annotations:
+    # For kubectl stowage check.
+    stowage.dev/scheduler-name: {{ $routing.schedulerName | quote }}
+spec:
+  failurePolicy: Ignore
+  reinvocationPolicy: Never
+  # The scheduler's pods, which the API server watches anyway. Its cache of Deployments would freeze with the first
+  # uninstall, until it restarts (https://github.com/kubernetes/kubernetes/issues/130887).
+  paramKind: {apiVersion: v1, kind: Pod}
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchLabels: {stowage.dev/schedule: "true"}
+      matchExpressions:
+      - {key: kubernetes.io/metadata.name, operator: NotIn, values: {{ toJson $routing.excludedNamespaces }}}
+    objectSelector:
+      matchExpressions:
+      - {key: stowage.dev/schedule, operator: NotIn, values: ["false"]}
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE], scope: Namespaced}
+  matchConditions:
+  - name: scheduler-is-ready
+    expression: >-
+      !has(params.metadata.deletionTimestamp) &&
+      params.?status.?conditions.orValue([]).exists(c, c.type == 'Ready' && c.status == 'True')
+  - name: of-default-scheduler
+    expression: object.spec.schedulerName == 'default-scheduler'
+  # Mirror pods always have one.
+  - name: no-node
+    expression: object.spec.?nodeName.orValue('') == ''
+  - name: no-daemon
+    expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+  - name: no-device-claims
+    expression: >-
+      size(object.spec.?resourceClaims.orValue([])) == 0 &&
+      ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
+      c.?resources.?requests.orValue({}).exists(name, name.startsWith('deviceclass.resource.kubernetes.io/'))))
+  # The keys are those of lib/simulation/disruption_rules.cc. Kubernetes 1.35 has workloadRef for schedulingGroup.
+  - name: no-gang
+    expression: >-
+      !has(object.spec.schedulingGroup) && !has(object.spec.workloadRef) &&
+      !['scheduling.k8s.io/group-name', 'gang.scheduling.koordinator.sh/name', 'scheduling.x-k8s.io/pod-group',
+      'pod-group.scheduling.sigs.k8s.io/name', 'kueue.x-k8s.io/pod-group-name'].exists(key,
+      key in object.metadata.?labels.orValue({}) || key in object.metadata.?annotations.orValue({}))
+  # The limits of lib/scheduling/state/unsupported.cc. The mutation checks them, because conditions cannot use variables.
+  variables:
+  {{- range $field, $term := dict "nodeAffinity" "preference" "podAffinity" "podAffinityTerm" "podAntiAffinity" "podAffinityTerm" }}
+  - name: {{ $field }}Terms
+    expression: >-
+      object.spec.?affinity.?{{ $field }}.?requiredDuringSchedulingIgnoredDuringExecution{{ if eq $field "nodeAffinity" }}.?nodeSelectorTerms{{ end }}.orValue([]).map(t, t) +
+      object.spec.?affinity.?{{ $field }}.?preferredDuringSchedulingIgnoredDuringExecution.orValue([]).map(t, t.{{ $term }})
+  {{- end }}
+  - name: constraints
+    expression: object.spec.?topologySpreadConstraints.orValue([]).map(c, c)
+  - name: peerRules
+    expression: variables.podAffinityTerms + variables.podAntiAffinityTerms + variables.constraints
+  - name: selectors
+    expression: >-
+      variables.nodeAffinityTerms + variables.peerRules.map(r, has(r.labelSelector), r.labelSelector) +
+      variables.peerRules.map(r, has(r.namespaceSelector), r.namespaceSelector)
+  # A label key counts twice: after admission the API server also adds it to the selector.
+  - name: entries
+    expression: >-
+      variables.selectors.map(s, size(s.?matchLabels.orValue({})) + size(s.?matchFields.orValue([])) +
+      s.?matchExpressions.orValue([]).map(e, [size(e.?values.orValue([])), 1].max()).sum()).sum() +
+      variables.peerRules.map(r, size(r.?namespaces.orValue([])) +
+      2 * (size(r.?matchLabelKeys.orValue([])) + size(r.?mismatchLabelKeys.orValue([])))).sum()
+  - name: withinLimits
+    expression: >-
+      size(object.spec.?volumes.orValue([])) <= 256 &&
+      size(variables.podAffinityTerms) <= 128 && size(variables.podAntiAffinityTerms) <= 128 && size(variables.constraints) <= 128 &&
+      variables.nodeAffinityTerms.map(t, size(t.?matchExpressions.orValue([])) + size(t.?matchFields.orValue([]))).sum() <= 1000 &&
+      variables.entries <= 10000
+  mutations:
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: >-
+        !variables.withinLimits ? [] : [
+        JSONPatch{op: 'replace', path: '/spec/schedulerName', value: {{ toJson $routing.schedulerName }}},
+        size(object.metadata.?annotations.orValue({})) > 0
+        ? JSONPatch{op: 'add', path: '/metadata/annotations/stowage.dev~1routed', value: 'true'}
+        : JSONPatch{op: 'add', path: '/metadata/annotations', value: {'stowage.dev/routed': 'true'}}]
+---
+apiVersion: {{ $api }}
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  name: {{ include "stowage.clusterName" $me | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+spec:
+  policyName: {{ include "stowage.clusterName" $me | quote }}
+  # The API server applies the policy once for each replica, so one ready replica is enough.
+  paramRef:
+    namespace: {{ include "stowage.namespace" . | quote }}
+    selector:
+      matchLabels: {{- include "stowage.selector" $me | nindent 8 }}
+    parameterNotFoundAction: Allow
+{{- end }}
