@@ -256,6 +256,7 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
                                        const simulation::Snapshot& snapshot) {
   std::vector<CheckFinding> findings = checkObjects(snapshot);
   checkPrograms(input, findings);
+  checkRouting(input, snapshot, findings);
   checkRivals(input.scheduled, findings);
   for (const std::string& text : input.unread)
     findings.push_back({Severity::kNote, "not-checked", text, ""});

@@ -58,6 +58,18 @@ struct DefinitionState {
   bool serves_version = false;  // that this plugin uses
 };
 
+// A MutatingAdmissionPolicy of the chart.
+struct RoutingPolicy {
+  std::string name;                   // "DEPLOYMENT.NAMESPACE" of its scheduler
+  std::string scheduler;              // the schedulerName that it sets
+  std::vector<std::string> excluded;  // namespaces
+  bool lacks_binding = false;         // false if the bindings could not be read
+};
+struct RoutingState {
+  bool served = false;  // whether the API server has such policies
+  std::vector<RoutingPolicy> policies;
+};
+
 struct CheckInput {
   base::WallTime now;
   int server_minor = 0;  // 37 is 1.37; 0: not known
@@ -66,6 +78,7 @@ struct CheckInput {
   bool programs_unread = false;  // then there may be some
   std::vector<ProgramPermissions> permissions;
   std::optional<DefinitionState> definition;  // of StatefulGroups; nullopt: it could not be read
+  std::optional<RoutingState> routing;        // nullopt: it could not be read
   std::vector<kubeapi::EventPtr> scheduled;   // events with the reason Scheduled
   std::vector<std::string> unread;            // what could not be read, a sentence each
 };
@@ -79,6 +92,8 @@ std::vector<CheckFinding> checkObjects(const simulation::Snapshot& snapshot);
 
 // About single questions.
 void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out);
+void checkRouting(const CheckInput& input, const simulation::Snapshot& snapshot,
+                  std::vector<CheckFinding>& out);
 void checkPods(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkNodes(const simulation::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<CheckFinding>& out);

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <utility>
@@ -68,6 +69,28 @@ std::size_t numberAt(const Json& object, const char* pointer) {
              : 0;
 }
 
+Json listAt(const Json& object, const char* pointer) {
+  const Json::json_pointer at(pointer);
+  return object.is_object() && object.contains(at) && object[at].is_array() ? object[at]
+                                                                            : Json::array();
+}
+
+std::vector<std::string> excludedNamespaces(const Json& policy) {
+  std::vector<std::string> names;
+  for (const Json& rule :
+       listAt(policy, "/spec/matchConstraints/namespaceSelector/matchExpressions")) {
+    if (textAt(rule, "/key") != "kubernetes.io/metadata.name" ||
+        textAt(rule, "/operator") != "NotIn")
+      continue;
+    for (const Json& name : listAt(rule, "/values")) {
+      if (name.is_string()) names.push_back(name.get<std::string>());
+    }
+  }
+  return names;
+}
+
+k8sclient::Query ofTheChart() { return {{"labelSelector", "app.kubernetes.io/part-of=stowage"}}; }
+
 k8sclient::CallOptions withQuery(k8sclient::Query query = {}) {
   k8sclient::CallOptions options;
   options.timeout = std::chrono::seconds(30);
@@ -109,6 +132,7 @@ CheckInput CheckReader::read(base::WallTime now) {
   readVersion();
   readPrograms();
   readDefinition();
+  readRouting();
   readEvents();
   return std::move(input_);
 }
@@ -123,8 +147,8 @@ void CheckReader::readVersion() {
 }
 
 void CheckReader::readPrograms() {
-  const Json list = parsed(get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments",
-                               {{"labelSelector", "app.kubernetes.io/part-of=stowage"}}));
+  const Json list =
+      parsed(get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments", ofTheChart()));
   input_.programs_unread = !list.is_object();
   if (!list.is_object() || !list.contains("items") || !list["items"].is_array()) return;
   for (const Json& item : list["items"]) {
@@ -205,6 +229,40 @@ void CheckReader::readDefinition() {
     if (textAt(version, "/name") == "v1alpha1" && version.contains("served"))
       state.serves_version = version["served"] == true;
   }
+}
+
+void CheckReader::readRouting() {
+  RoutingState state;
+  for (const char* version : {"v1", "v1beta1"}) {
+    const auto path = [&](const char* plural) {
+      return resourcePath({"admissionregistration.k8s.io", version, plural}, "");
+    };
+    const auto answer = api_.get(path("mutatingadmissionpolicies"), withQuery(ofTheChart()), {});
+    if (!answer) {
+      if (answer.error().code == base::Code::kNotFound) continue;
+      input_.unread.push_back("the routing policies could not be read: " + answer.error().message);
+      return;
+    }
+    state.served = true;
+    const Json policies = listAt(parsed(*answer), "/items");
+    if (policies.empty()) break;
+    const Json list = parsed(get(path("mutatingadmissionpolicybindings"),
+                                 "the bindings of the routing policies", ofTheChart()));
+    const Json bindings = listAt(list, "/items");
+    for (const Json& item : policies) {
+      const std::string name = textAt(item, "/metadata/name");
+      const std::string scheduler =
+          textAt(item, "/metadata/annotations/stowage.dev~1scheduler-name");
+      if (scheduler.empty()) continue;  // one of extraObjects
+      const bool bound = std::any_of(bindings.begin(), bindings.end(), [&](const Json& binding) {
+        return textAt(binding, "/spec/policyName") == name;
+      });
+      state.policies.push_back(
+          {name, scheduler, excludedNamespaces(item), list.is_object() && !bound});
+    }
+    break;
+  }
+  input_.routing = std::move(state);
 }
 
 void CheckReader::readEvents() {

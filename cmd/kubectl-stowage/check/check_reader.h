@@ -1,7 +1,7 @@
 // CheckReader: asks the API server what `check` needs beside the objects that scheduling reads: the
-// programs of Stowage, their Leases and permissions, versions, and events. What the user may not
-// read is left out and named. Blocks its caller; belongs to one thread. Ownership: the client
-// outlives it.
+// programs of Stowage, their Leases and permissions, versions, routing, and events. What the user
+// may not read is left out and named. Blocks its caller; belongs to one thread. Ownership: the
+// client outlives it.
 #pragma once
 
 #include <string>
@@ -25,6 +25,7 @@ class CheckReader {
   void readLease(InstalledProgram& program);
   void readPermissions(const InstalledProgram& program);
   void readDefinition();
+  void readRouting();
   void readEvents();
 
   k8sclient::ApiClient& api_;

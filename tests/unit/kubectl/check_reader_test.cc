@@ -36,6 +36,8 @@ testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
                            ? R"({"status": {"allowed": true}})"
                            : R"({"status": {"allowed": false}})");
   if (asks("/customresourcedefinitions/")) return kDefinition;
+  if (asks("/mutatingadmissionpolicies"))
+    return tl::unexpected(testing::apiError(404, "NotFound", "no such resource"));
   return tl::unexpected(testing::apiError(403, "Forbidden", "no events for you"));
 }
 
@@ -112,6 +114,25 @@ TEST(ClusterInputTest, SaysWhatTheServerRefusesAndTriesTheOwnNamespace) {
   EXPECT_EQ(missing[2].message,
             "the API server refuses to list persistentvolumes, priorityclasses; and limitranges "
             "outside namespace shop");
+}
+
+TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
+  for (const bool may_list : {true, false}) {
+    testing::ScriptedApiClient api;
+    api.otherwise([may_list](const testing::AskedCall& call,
+                             const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.path.find("/v1beta1/mutatingadmissionpolicies") != std::string::npos)
+        return R"({"items": [7, {"metadata": {"name": "p", "annotations": {"stowage.dev/scheduler-name": "s"}}}]})";
+      if (may_list &&
+          call.path.find("/v1beta1/mutatingadmissionpolicybindings") != std::string::npos)
+        return R"({"items": [{"spec": {"policyName": "another"}}]})";
+      return answerTo(call);
+    });
+    const RoutingState routing = CheckReader(api).read({}).routing.value_or(RoutingState());
+    ASSERT_THAT(routing.policies, SizeIs(1));
+    EXPECT_EQ(routing.policies[0].scheduler, "s");
+    EXPECT_EQ(routing.policies[0].lacks_binding, may_list);
+  }
 }
 
 TEST(CheckReaderTest, RemembersWhatItMayNotRead) {

@@ -1,0 +1,151 @@
+// Routing (docs/routing.md): which namespaces send their new pods to Stowage, and what keeps them
+// from it.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "explain/object_text.h"
+#include "simulation/missing_input.h"
+
+namespace stowage::kubectl {
+
+namespace {
+
+constexpr std::string_view kScheduleLabel = "stowage.dev/schedule";
+constexpr std::string_view kRoutedAnnotation = "stowage.dev/routed";
+constexpr const char* kTurnRoutingOn = "set scheduler.routing.enabled=true (docs/routing.md)";
+
+bool selects(const RoutingPolicy& policy, const std::string& ns) {
+  return std::ranges::count(policy.excluded, ns) == 0;
+}
+
+// Without a policy: whether all schedulers are. False if that is not known.
+bool schedulerIsDown(const CheckInput& input, const RoutingPolicy* policy) {
+  return !input.programs_unread &&
+         std::ranges::none_of(input.programs, [&](const InstalledProgram& program) {
+           return program.component == "scheduler" && program.ready > 0 &&
+                  (policy == nullptr || policy->name == program.name + "." + program.ns);
+         });
+}
+
+CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy,
+                            const simulation::ClusterObjects& objects,
+                            std::vector<std::string> labelled) {
+  if (policy.lacks_binding)
+    return {Severity::kWrong, "routing",
+            fmt::format("the policy {} routes no pod: it has no binding", policy.name),
+            "apply the chart again"};
+  if (schedulerIsDown(input, &policy))
+    return {Severity::kNote, "routing",
+            fmt::format("new pods go to default-scheduler until a replica of {} is ready",
+                        policy.scheduler),
+            ""};
+  // Every cluster has some.
+  if (objects.all<kubeapi::Namespace>().empty())
+    return {Severity::kNote, "routing",
+            fmt::format("routing to {} is on; the namespaces could not be read", policy.scheduler),
+            ""};
+  std::erase_if(labelled, [&](const std::string& ns) { return !selects(policy, ns); });
+  if (labelled.empty())
+    return {Severity::kNote, "routing",
+            fmt::format("routing to {} is on, but no namespace uses it", policy.scheduler),
+            fmt::format("kubectl label namespace NAMESPACE {}=true", kScheduleLabel)};
+  const std::set<std::string_view> routed(labelled.begin(), labelled.end());
+  std::size_t all = 0;
+  std::size_t ours = 0;
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (!routed.contains(pod->meta.ns.view())) continue;
+    ++all;
+    if (pod->spec.scheduler_name.view() == policy.scheduler) ++ours;
+  }
+  return {Severity::kGood, "routing",
+          fmt::format("new pods in {} go to {}, which has {} of the {} there",
+                      simulation::firstFewNames(labelled), policy.scheduler, ours,
+                      explain::counted(all, "pod")),
+          ""};
+}
+
+// Each labelled namespace needs exactly one policy.
+void checkLabelled(const RoutingState& routing, const std::vector<std::string>& labelled,
+                   std::vector<CheckFinding>& out) {
+  std::vector<std::string> unrouted;
+  std::vector<std::string> contested;
+  for (const std::string& ns : labelled) {
+    const auto count = std::ranges::count_if(
+        routing.policies, [&](const RoutingPolicy& policy) { return selects(policy, ns); });
+    if (count != 1) (count == 0 ? unrouted : contested).push_back(ns);
+  }
+  if (!contested.empty())
+    out.push_back({Severity::kWrong, "routing",
+                   "several releases route the pods in " + simulation::firstFewNames(contested),
+                   "in all but one, add these namespaces to scheduler.routing.excludedNamespaces"});
+  if (unrouted.empty()) return;
+  const auto note = [&](std::string_view why, const char* next) {
+    out.push_back({Severity::kNote, "routing",
+                   fmt::format("the label {} has no effect in {}: {}", kScheduleLabel,
+                               simulation::firstFewNames(unrouted), why),
+                   next});
+  };
+  if (!routing.served) {
+    note("the API server does not serve MutatingAdmissionPolicy", "see docs/routing.md");
+  } else if (routing.policies.empty()) {
+    note("routing is off", kTurnRoutingOn);
+  } else {
+    note("the policy excludes these namespaces", "remove the label");
+  }
+}
+
+// A pod's schedulerName cannot be changed.
+void checkLeftPods(const CheckInput& input, const simulation::ClusterObjects& objects,
+                   std::vector<CheckFinding>& out) {
+  std::map<std::string, std::vector<std::string>> waiting;
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name.empty() && pod->spec.scheduler_name.view() != "default-scheduler" &&
+        pod->meta.annotations.find(kRoutedAnnotation) != nullptr)
+      waiting[pod->spec.scheduler_name.str()].push_back(explain::podName(*pod));
+  }
+  const std::vector<RoutingPolicy> policies = input.routing.value_or(RoutingState()).policies;
+  for (const auto& [scheduler, pods] : waiting) {
+    const auto policy = std::ranges::find(policies, scheduler, &RoutingPolicy::scheduler);
+    if (!schedulerIsDown(input, policy == policies.end() ? nullptr : &*policy)) continue;
+    // Tenants may write any schedulerName, so it stays out of the command.
+    out.push_back({Severity::kWrong, "routed-pods",
+                   fmt::format("routed pods wait for {}, which does not run: {}", scheduler,
+                               simulation::firstFewNames(pods)),
+                   "start that scheduler, or delete these pods if they have a controller: "
+                   "docs/routing.md has the command"});
+  }
+}
+
+}  // namespace
+
+void checkRouting(const CheckInput& input, const simulation::Snapshot& snapshot,
+                  std::vector<CheckFinding>& out) {
+  checkLeftPods(input, snapshot.objects, out);
+  std::vector<std::string> labelled;
+  std::vector<std::string> mistyped;
+  for (const auto& ns : snapshot.objects.all<kubeapi::Namespace>()) {
+    const base::Symbol* value = ns->meta.labels.find(kScheduleLabel);
+    if (value != nullptr && value->view() != "false")
+      (value->view() == "true" ? labelled : mistyped).push_back(ns->meta.name.str());
+  }
+  if (!mistyped.empty())
+    out.push_back({Severity::kNote, "routing",
+                   fmt::format("the label {} is neither true nor false in {}", kScheduleLabel,
+                               simulation::firstFewNames(mistyped)),
+                   "only the value true routes pods"});
+  if (!input.routing) return;
+  const RoutingState& routing = *input.routing;
+  for (const RoutingPolicy& policy : routing.policies)
+    out.push_back(describePolicy(input, policy, snapshot.objects, labelled));
+  checkLabelled(routing, labelled, out);
+  if (routing.policies.empty() && labelled.empty() && !schedulerIsDown(input, nullptr))
+    out.push_back({Severity::kNote, "routing",
+                   "routing is off: Stowage places only the pods that name it",
+                   fmt::format("if you need it, {}", kTurnRoutingOn)});
+}
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,98 @@
+// What `kubectl stowage check` says about routing.
+#include <gmock/gmock.h>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "testing/builders/pod_builder.h"
+
+namespace stowage::kubectl {
+namespace {
+
+using ::testing::HasSubstr;
+using testing::makePod;
+using ::testing::Not;
+
+class CheckRoutingTest : public ::testing::Test {
+ protected:
+  CheckRoutingTest() { input_.programs = {{"scheduler", "home", "one", "", "", 2, 2, nullptr}}; }
+
+  void label(std::string_view name, const std::string& value = "true") {
+    auto ns = std::make_shared<kubeapi::Namespace>();
+    ns->meta.name = name;
+    ns->meta.labels = testing::labels({{"stowage.dev/schedule", value}});
+    snapshot_.objects.put(kubeapi::NamespacePtr(ns));
+  }
+  std::string text() {
+    input_.routing = routing_;
+    std::vector<CheckFinding> findings;
+    checkRouting(input_, snapshot_, findings);
+    return checkText(findings);
+  }
+
+  RoutingState routing_{true, {{"one.home", "stowage-scheduler", {"kube-system", "home"}}}};
+  CheckInput input_;
+  simulation::Snapshot snapshot_;
+};
+
+TEST_F(CheckRoutingTest, CountsThePodsOfRoutedNamespaces) {
+  label("shop");
+  snapshot_.objects.put(makePod("new").ns("shop").build());
+  snapshot_.objects.put(makePod("old").ns("shop").scheduler("default-scheduler").build());
+  snapshot_.objects.put(makePod("elsewhere").build());
+  EXPECT_EQ(text(),
+            "good   new pods in shop go to stowage-scheduler, which has 1 of the 2 pods there\n");
+}
+
+TEST_F(CheckRoutingTest, SaysWhyNothingIsRouted) {
+  label("lab", "yes");
+  label("off", "false");
+  label("kube-system");
+  EXPECT_THAT(text(), HasSubstr("neither true nor false in lab\n"));
+  EXPECT_THAT(text(), HasSubstr("no effect in kube-system: the policy excludes"));
+  EXPECT_THAT(text(), HasSubstr("no namespace uses it"));
+  input_.programs[0].ready = 0;
+  EXPECT_THAT(text(), HasSubstr("new pods go to default-scheduler until"));
+  routing_.policies[0].lacks_binding = true;
+  EXPECT_THAT(text(), HasSubstr("wrong  the policy one.home routes no pod"));
+  routing_.policies.clear();
+  EXPECT_THAT(text(), HasSubstr("no effect in kube-system: routing is off"));
+  routing_.served = false;
+  EXPECT_THAT(text(), HasSubstr("does not serve MutatingAdmissionPolicy"));
+}
+
+TEST_F(CheckRoutingTest, MentionsThatItIsOffOnlyWhereStowageRuns) {
+  routing_.policies.clear();
+  EXPECT_THAT(text(), HasSubstr("note   routing is off"));
+  input_.programs.clear();
+  EXPECT_EQ(text(), "");
+}
+
+TEST_F(CheckRoutingTest, TwoReleasesMustNotShareANamespace) {
+  label("shop");
+  label("lab");
+  routing_.policies.push_back({"two.home", "stowage-batch", {"lab"}});
+  EXPECT_THAT(text(), HasSubstr("wrong  several releases route the pods in shop\n"));
+}
+
+TEST_F(CheckRoutingTest, FindsRoutedPodsWhoseSchedulerIsGone) {
+  snapshot_.objects.put(makePod("left").annotation("stowage.dev/routed", "true").build());
+  snapshot_.objects.put(makePod("runs").annotation("stowage.dev/routed", "true").node("n").build());
+  const auto left = HasSubstr("wait for stowage-scheduler, which does not run: default/left\n");
+  EXPECT_THAT(text(), Not(left));
+  input_.programs[0].name = "of-another-release";
+  EXPECT_THAT(text(), left);
+  routing_.policies.clear();
+  EXPECT_THAT(text(), Not(left)) << "it may be the pod's scheduler";
+  input_.programs.clear();
+  EXPECT_THAT(text(), left);
+}
+
+TEST_F(CheckRoutingTest, ConcludesNothingFromWhatWasNotRead) {
+  snapshot_.objects.put(makePod("waits").annotation("stowage.dev/routed", "true").build());
+  input_.programs.clear();
+  input_.programs_unread = true;
+  EXPECT_EQ(text(),
+            "note   routing to stowage-scheduler is on; the namespaces could not be read\n");
+}
+
+}  // namespace
+}  // namespace stowage::kubectl
