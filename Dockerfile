@@ -1,4 +1,4 @@
-# The image `stowage`: the programs, the shared libraries that they load, and nothing else. It has no shell, no package manager
+# The image `stowage`: the programs, the shared libraries that they load, and time zones. It has no shell, no package manager
 # and no CA certificates. docs/image.md describes how to build and test it.
 #
 #   docker build -t stowage:0.1.0 .          (or podman; make image also creates a base without a registry, and the SBOM)
@@ -17,7 +17,7 @@ ARG CROSS=""
 COPY scripts/packages.mk scripts/packages.mk
 RUN if [ -n "${CROSS}" ]; then dpkg --add-architecture "${CROSS}"; fi && apt-get update -qq && \
     apt-get install -y -qq --no-install-recommends make >/dev/null && \
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(make -s -f scripts/packages.mk print-build-packages) >/dev/null && \
+    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends tzdata $(make -s -f scripts/packages.mk print-build-packages) >/dev/null && \
     rm -rf /var/lib/apt/lists/*
 
 FROM packages AS sources

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # closure.sh BUILD_DIR OUT: fills OUT with the root of the image: the programs of BUILD_DIR/cmd, stripped, every shared
-# library that they load, the loader, the few files of /etc that the C library reads, and the papers: the SBOM, licences,
+# library that they load, the loader, time zones, the few files of /etc that the C library reads, and the papers: the SBOM, licences,
 # and the entries of dpkg's database that scanners look for. Runs where the programs were built, on Debian.
 #
 # SOURCE_DATE_EPOCH   time of every file; STOWAGE_COMMIT what the SBOM says that it was built from
@@ -35,6 +35,11 @@ for name in lib lib64; do
   [[ ! -d $out/$name ]] || { echo "error: /$name is no link to usr/$name: this is not a system with a merged /usr" >&2; exit 1; }
   [[ ! -d $out/usr/$name ]] || ln -s "usr/$name" "$out/$name"
 done
+
+# For the rebalancer's windows. Names of zones begin with a capital; the rest is tables, variants and a link to /etc.
+[[ -f /usr/share/zoneinfo/UTC ]] || { echo "error: there are no time zones. Type: apt-get install tzdata" >&2; exit 1; }
+mkdir "$out/usr/share/zoneinfo"
+cp -RP /usr/share/zoneinfo/[[:upper:]]* "$out/usr/share/zoneinfo/"
 
 echo 'hosts: files dns' >"$out/etc/nsswitch.conf"
 echo 'stowage:x:65532:65532:stowage:/:/usr/sbin/nologin' >"$out/etc/passwd"

@@ -18,7 +18,7 @@ def main():
     total = sum(f.size for f in files.values())
     print(f"{sys.argv[1]}\n  digest {image.digest or 'is known when it is pushed'}")
     print(f"  {image.packed / 1e6:.1f} MB packed, {total / 1e6:.1f} MB unpacked: programs {programs / 1e6:.1f}, libraries"
-          f" {libraries / 1e6:.1f}, papers {(total - programs - libraries) / 1e6:.1f}; {len(files)} files")
+          f" {libraries / 1e6:.1f}, time zones and papers {(total - programs - libraries) / 1e6:.1f}; {len(files)} files")
 
 
 if __name__ == "__main__":

@@ -184,7 +184,7 @@ def main():
     build, root = sys.argv[1], pathlib.Path(sys.argv[2])
     known = owners()
     files = ["/" + str(p.relative_to(root)) for p in (root / "usr").glob("lib*/**/*") if p.is_file()]
-    contained = {owner_of(f, known) for f in [*files, "/etc/os-release", "/etc/debian_version"]}
+    contained = {owner_of(f, known) for f in [*files, "/etc/os-release", "/etc/debian_version", "/usr/share/zoneinfo/UTC"]}
     for name in contained:
         papers_of(name, root)
     programs = {f"/usr/bin/{p.name}": p for p in sorted((root / "usr/bin").iterdir())}

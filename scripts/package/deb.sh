@@ -60,7 +60,7 @@ Version: $version
 Architecture: $arch
 Maintainer: $maintainer
 Installed-Size: $(du -sk --apparent-size "$root/usr" | cut -f1)
-Depends: ${depends#shlibs:Depends=}
+Depends: ${depends#shlibs:Depends=}, tzdata
 Suggests: kubectl | kubernetes-client
 Section: admin
 Priority: optional

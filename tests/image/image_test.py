@@ -45,7 +45,7 @@ class Content(unittest.TestCase):
         self.assertEqual({n.removeprefix("usr/bin/") for n in self.files if n.startswith("usr/bin/")}, PROGRAMS)
         expected = (r"usr/bin/(?:[a-z]+-)?stowage(?:-[a-z]+)*|usr/lib(?:64)?/(?:[^/]+/)?(?:lib|ld-)[^/]*\.so(?:\.[0-9.]+)?|lib(?:64)?"
                     r"|etc/(?:passwd|group|nsswitch\.conf|os-release|debian_version)|usr/share/doc/[^/]+/copyright|var/lib/dpkg/status\.d/[^/]+"
-                    r"|usr/share/doc/stowage/(?:LICENSE|sbom\.spdx\.json)")
+                    r"|usr/share/zoneinfo/[A-Z].*|usr/share/doc/stowage/(?:LICENSE|sbom\.spdx\.json)")
         self.assertEqual([n for n in self.files if not re.fullmatch(expected, n)], [])
 
     def test_belongs_to_root_and_only_root_writes_it(self):
@@ -83,7 +83,7 @@ class Sbom(unittest.TestCase):
     def test_names_what_scanners_find(self):
         entries = {n.removeprefix("var/lib/dpkg/status.d/") for n in self.files if n.startswith("var/lib/dpkg/status.d/")}
         self.assertEqual(entries, self.related("CONTAINS") - PROGRAMS - {"debian"})
-        self.assertLessEqual({"libc6", "libssl3", "libstdc++6"}, entries)
+        self.assertLessEqual({"libc6", "libssl3", "libstdc++6", "tzdata"}, entries)
         versions = {p["name"]: p["versionInfo"] for p in self.sbom["packages"]}
         for entry in entries:
             self.assertIn(f"\nVersion: {versions[entry]}\n", self.files[f"var/lib/dpkg/status.d/{entry}"].content.decode())
