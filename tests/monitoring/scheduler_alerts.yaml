@@ -135,3 +135,31 @@ tests:
               summary: No stowage-scheduler answers in one.
               description: New pods with its schedulerName stay pending. Prometheus has reached none of its replicas for five minutes.
               runbook_url: docs/runbooks/StowageSchedulerDown.md
+
+  - name: the rebalancer pauses
+    interval: 1m
+    input_series:
+      - {series: 'stowage_rebalancer_paused{job="stowage-scheduler", instance="a", reason="window"}', values: '1x80'}
+      - {series: 'stowage_rebalancer_paused{job="stowage-scheduler", instance="a", reason="empty_nodes"}', values: '0x9 1x70'}
+      - {series: 'stowage_rebalancer_paused{job="stowage-scheduler", instance="b", reason="empty_nodes"}', values: '0x80'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowageEmptyNodesStay", alertstate="firing"}', eval_time: 69m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowageEmptyNodesStay", alertstate="firing"}'
+        eval_time: 70m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowageEmptyNodesStay", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
+
+  - name: one rebalancer mostly fails, another succeeds as often
+    interval: 1m
+    input_series:
+      - {series: 'stowage_rebalancer_nodes_total{job="stowage-scheduler", namespace="one", result="failed"}', values: '0x29 1x29 2x29 3x90'}
+      - {series: 'stowage_rebalancer_nodes_total{job="stowage-scheduler", namespace="one", result="emptied"}', values: '0x29 1x150'}
+      - {series: 'stowage_rebalancer_nodes_total{job="stowage-scheduler", namespace="two", result="failed"}', values: '0x29 5x150'}
+      - {series: 'stowage_rebalancer_nodes_total{job="stowage-scheduler", namespace="two", result="emptied"}', values: '0x29 5x150'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowageMovesFail", alertstate="firing"}', eval_time: 89m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowageMovesFail", alertstate="firing"}'
+        eval_time: 91m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowageMovesFail", alertstate="firing", job="stowage-scheduler", namespace="one", severity="warning"}', value: 1}
+      - {expr: 'ALERTS{alertname="StowageMovesFail", alertstate="firing"}', eval_time: 155m, exp_samples: []}

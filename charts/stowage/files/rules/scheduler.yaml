@@ -120,7 +120,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A feature of stowage-scheduler is off.
-          description: The API server refuses a resource that {{ $labels.feature }} needs.
+          description: The scheduler cannot read a resource that {{ $labels.feature }} needs.
           runbook_url: docs/runbooks/StowageFeatureDegraded.md
       - alert: StowagePodsQuarantined
         expr: sum by (cluster, namespace, job) (increase(stowage_scheduler_pods_quarantined_total{job="stowage-scheduler"}[15m])) > 0
@@ -144,3 +144,21 @@ groups:
           summary: 'stowage-scheduler refuses its configuration file.'
           description: The last valid configuration stays in use.
           runbook_url: docs/runbooks/StowageConfigRejected.md
+      - alert: StowageEmptyNodesStay
+        expr: max by (cluster, namespace, job) (stowage_rebalancer_paused{job="stowage-scheduler", reason="empty_nodes"}) == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: Emptied nodes are not removed.
+          description: The rebalancer has paused for an hour. Its moves save nothing until an autoscaler removes the empty nodes.
+          runbook_url: docs/runbooks/StowageEmptyNodesStay.md
+      # It counts nodes: one incident can fail many moves of a node, and a refused dry run starts none.
+      - alert: StowageMovesFail
+        expr: >-
+          sum by (cluster, namespace, job) (increase(stowage_rebalancer_nodes_total{job="stowage-scheduler", result="failed"}[2h])) >= 3
+          > sum by (cluster, namespace, job) (increase(stowage_rebalancer_nodes_total{job="stowage-scheduler", result="emptied"}[2h]))
+        labels: {severity: warning}
+        annotations:
+          summary: The rebalancer's moves keep failing.
+          description: 'It gave up on a node {{ $value | printf "%.0f" }} times in two hours. The events RebalanceFailed say why.'
+          runbook_url: docs/runbooks/StowageMovesFail.md
