@@ -93,7 +93,7 @@ it: build controlplane ## run all integration tests on a real kube-apiserver and
 
 chart: check-deps check-go ## lint and render the Helm chart, and install it on a real kube-apiserver
 	@cmake --preset dev >/dev/null
-	$(NINJA) -C $(BUILD) stowage-scheduler stowage-operator
+	$(NINJA) -C $(BUILD) stowage-scheduler stowage-operator kubectl-stowage
 	tests/chart/render_test.py
 	tests/chart/values_test.py
 	tests/chart/checkers_test.py

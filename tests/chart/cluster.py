@@ -26,6 +26,13 @@ def wait_for(what, condition, limit=LIMIT):
     raise AssertionError(f"not within {limit} s: {what}")
 
 
+def policy_options():
+    """For a Cluster that serves MutatingAdmissionPolicy, which is off by default before 1.36."""
+    minor = int(chart.command(chart.CONTROLPLANE, "version").stdout.split(".")[1])
+    return () if minor >= 36 else ("--apiserver-arg", "--feature-gates=MutatingAdmissionPolicy=true",
+                                   "--apiserver-arg", "--runtime-config=admissionregistration.k8s.io/v1beta1=true")
+
+
 class Cluster:
     def __init__(self, *options, kubelets=False):
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-chart."))

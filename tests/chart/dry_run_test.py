@@ -5,12 +5,12 @@ import unittest
 
 import chart
 import yaml
-from cluster import Cluster
+from cluster import Cluster, policy_options
 
 
 class DryRun(unittest.TestCase):
     def setUp(self):
-        self.cluster = Cluster()
+        self.cluster = Cluster(*policy_options())
         self.addCleanup(self.cluster.close)
         self.k = self.cluster.k
         for namespace in ("stowage-system", "other"):
@@ -26,9 +26,10 @@ class DryRun(unittest.TestCase):
         for namespace in ("open", "observe", "stowage-elsewhere"):
             self.k("create", "namespace", namespace)
         kinds = set()
+        beta = ["--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy"] if policy_options() else []
         for values in chart.CI:
             with self.subTest(values=values.name):
-                shown = chart.render(self.cluster.helm, "-f", values, release="dry",
+                shown = chart.render(self.cluster.helm, "-f", values, *beta, release="dry",
                                      namespace="open" if "hostNetwork" in values.read_text() else "other")
                 for document in shown:
                     document["metadata"].pop("annotations", None)
@@ -37,7 +38,7 @@ class DryRun(unittest.TestCase):
                 done = chart.command(self.cluster.kubectl, "--kubeconfig", self.cluster.admin, "create", "--dry-run=server",
                                      "--validate=strict", "-f", "-", stdin=yaml.safe_dump_all(shown))
                 self.assertFalse(re.search("(?i)warning", done.stderr), done.stderr)
-        self.assertLessEqual({"ServiceMonitor", "PodMonitor", "PrometheusRule", "NetworkPolicy", "FlowSchema"}, kinds)
+        self.assertLessEqual({"ServiceMonitor", "PodMonitor", "PrometheusRule", "NetworkPolicy", "FlowSchema", "MutatingAdmissionPolicy"}, kinds)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ the restricted Pod Security Standard; kube-controller-manager, kube-scheduler an
 processes of those pods do not run: the real programs are started here, with the tokens of the chart's service accounts and the
 chart's configuration, and the audit log shows no refusal.
 
-tests/chart/install_test.py [BUILD_DIR]     needs stowage-scheduler and stowage-operator in it
+tests/chart/install_test.py [BUILD_DIR]     needs stowage-scheduler, stowage-operator and kubectl-stowage in it
 """
 import os
 import pathlib
@@ -17,7 +17,8 @@ import unittest
 import yaml
 
 import chart
-from cluster import LIMIT, Cluster, refusals, wait_for
+from cluster import LIMIT, Cluster, policy_options, refusals, wait_for
+from routing import Routing
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 and not sys.argv[1].startswith("-") else "build/dev").resolve()
 # What other tests have not: owner references that block need a right of their own, and lists are not streamed.
@@ -46,10 +47,12 @@ spec:
 """
 
 
-class Install(unittest.TestCase):
+class Install(Routing, unittest.TestCase):
+    build = BUILD
+
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster("--with-controller-manager", "--with-scheduler", *SERVER, kubelets=True)
+        cls.cluster = Cluster("--with-controller-manager", "--with-scheduler", *SERVER, *policy_options(), kubelets=True)
         cls.addClassCleanup(cls.cluster.close)
         cls.k, cls.h = cls.cluster.k, cls.cluster.h
         for namespace in ("stowage-system", "other"):

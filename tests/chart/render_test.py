@@ -11,6 +11,7 @@ import chart
 HELMS = chart.helms()
 HELM = HELMS["helm"]
 MANIFESTS = chart.ROOT / "tests/controlplane/manifests"
+ROUTING = ("--set", "scheduler.routing.enabled=true")
 
 
 def put(tree, path, value):
@@ -100,12 +101,12 @@ class Render(unittest.TestCase):
             return {(d["kind"], d["metadata"].get("namespace"), d["metadata"]["name"]) for d in documents
                     if d["kind"] != "CustomResourceDefinition"}
         for other in [("second", "one"), ("first", "two"), ("second", "two")]:
-            both = names(chart.render(HELM)) & names(chart.render(HELM, release=other[0], namespace=other[1]))
+            both = names(chart.render(HELM, *ROUTING)) & names(chart.render(HELM, *ROUTING, release=other[0], namespace=other[1]))
             self.assertEqual(both, set(), other)
 
     def test_the_namespace_is_overridden_everywhere(self):
         """What a release has in one namespace, one with the override has in the other, and nothing names the release's."""
-        flags = ("--set", "networkPolicy.enabled=true", "--set", "metrics.dashboards.enabled=true", "--set", "scheduler.rbac.defaultSpreading=on")
+        flags = (*ROUTING, "--set", "networkPolicy.enabled=true", "--set", "metrics.dashboards.enabled=true", "--set", "scheduler.rbac.defaultSpreading=on")
         for kind in ("serviceMonitor", "prometheusRule"):
             flags += ("--set", f"metrics.{kind}.enabled=true", "--set", f"metrics.{kind}.renderMode=alwaysRender")
         there = chart.render(HELM, *flags, namespace="elsewhere")
@@ -131,6 +132,7 @@ class Render(unittest.TestCase):
                     for d in chart.render(HELM, *flags) if d["kind"] == "Deployment" and "scheduler" in d["metadata"]["name"]]
         self.assertNotEqual(checksum(), checksum("--set", "scheduler.config.leaderElection.leaseDuration=20s"))
         self.assertEqual(checksum(), checksum("--set", "scheduler.config.podMaxBackoffSeconds=20"))
+        self.assertEqual(checksum(), checksum("-f", chart.CHART / "ci/rebalancing-values.yaml"))
         # What may not be watched is not tried again, and what may be is watched from the start.
         self.assertNotEqual(checksum(), checksum("--set", "scheduler.rbac.volumes=false"))
         self.assertNotEqual(checksum(), checksum("-f", chart.CHART / "ci/profiles-values.yaml"))
@@ -155,6 +157,25 @@ class Render(unittest.TestCase):
             self.assertEqual(shown(*flags, *apis), what)
         self.assertRefused("monitoring.coreos.com/v1/ServiceMonitor is not installed", *service,
                            "--set", "metrics.serviceMonitor.renderMode=failIfMissing")
+
+    def test_routing_takes_the_api_that_is_served(self):
+        def versions(*flags):
+            return [d["apiVersion"].split("/")[1] for d in chart.render(HELM, *ROUTING, *flags) if d["kind"].startswith("Mutating")]
+        stable, beta = (f"--api-versions=admissionregistration.k8s.io/{v}/MutatingAdmissionPolicy" for v in ("v1", "v1beta1"))
+        self.assertEqual(versions(), ["v1"] * 2)
+        self.assertEqual(versions(beta, stable), ["v1"] * 2)
+        self.assertEqual(versions(beta, "--kube-version=1.34.3"), ["v1beta1"] * 2)
+        self.assertEqual(versions("--set", "scheduler.enabled=false"), [])
+        for cluster in ("--kube-version=1.35.2", "--api-versions=apps/v1/Deployment"):
+            self.assertRefused("scheduler.routing.enabled needs the API MutatingAdmissionPolicy", *ROUTING, cluster)
+
+    def test_the_rebalancer_knows_of_routing_only_with_the_policy(self):
+        def rebalancing(*flags):
+            shown = chart.render(HELM, "-f", chart.CHART / "ci/rebalancing-values.yaml", *flags)
+            return yaml.safe_load(next(d for d in shown if d["kind"] == "ConfigMap")["data"]["scheduler.yaml"])["rebalancing"]
+        self.assertEqual(rebalancing("--set", "scheduler.config.profiles[0].schedulerName=tight"), {
+            "mode": "Enabled", "routing": {"schedulerName": "tight", "excludedNamespaces": ["kube-system", "one", "monitoring"]}})
+        self.assertEqual(rebalancing("--set", "scheduler.routing.enabled=false"), {"mode": "Enabled"})
 
     def assertRefused(self, why, *flags):
         """By one line that says what to do, after helm's own words."""
@@ -267,6 +288,21 @@ class Rights(unittest.TestCase):
             self.assertEqual({r for _, r, _, _ in gone} - {"pods"}, resources)
         self.assertNotIn(("", "pods", "", "delete"), self.granted("scheduler", "--set", "scheduler.rbac.preemption=false"))
         self.assertFalse([g for g in self.granted("operator", "--set", "operator.rbac.hooks=false") if "token" in g[1] and "serviceaccounts" in g[1]])
+
+    def test_the_rebalancer_and_hot_nodes_get_rights_only_when_they_are_on(self):
+        def granted(*settings):
+            return self.granted("scheduler", *(f"--set=scheduler.{s}" for s in ("rbac.preemption=false", *settings)))
+        budgets = {("policy", "poddisruptionbudgets", "", verb) for verb in ("list", "watch")}
+        evict, usage = {("", "pods/eviction", "", "create")}, {("metrics.k8s.io", "nodes", "", "list")}
+        enabled, hot, own = "config.rebalancing.mode=Enabled", "config.hotNodes.enabled=true", "existingConfigMap=mine"
+        least = granted("rbac.defaultSpreading=on")
+        for more, *settings in [(set(), "config.rebalancing.mode=Disabled", "config.hotNodes.enabled=false", "routing.enabled=true"),
+                                (set(), "config.rebalancing=null", "config.hotNodes=null", "routing.enabled=true"),
+                                (budgets, "config.rebalancing.mode=DryRun"), (budgets | evict, enabled), (usage, hot),
+                                (set(), enabled, hot, "rbac.rebalancing=off", "rbac.hotNodes=off"), (set(), enabled, hot, own),
+                                (budgets | evict | usage, own, "rbac.rebalancing=on", "rbac.hotNodes=on")]:
+            with self.subTest(settings=settings):
+                self.assertEqual(granted("rbac.defaultSpreading=on", *settings) ^ least, more)
 
     def test_spreading_rights_come_with_profiles_that_need_them(self):
         service = ("", "services", "", "watch")

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The roles are sufficient and minimal: all that both programs asked the real API server for during the integration tests,
 by its audit logs, against tests/controlplane/manifests, which they ran with (and which are the chart's: render_test.py).
+These roles have the rebalancer and hot nodes off, so a scheduler that evicts or reads usage without being asked fails here.
 
 tests/chart/rights_test.py FOLDER    logs that STOWAGE_AUDIT_KEEP=FOLDER has gathered; `make it` does it
 """

@@ -26,6 +26,7 @@ SPECIAL = {
 }
 # What else has to be set for a value to count.
 WITH = {f"{program}.serviceAccount.create": {program: {"serviceAccount": {"name": "x"}}} for program in ("scheduler", "operator")}
+WITH["scheduler.routing.excludedNamespaces"] = {"scheduler": {"routing": {"enabled": True}}}
 WITH["scheduler.tracing.samplingRatePerMillion"] = {"scheduler": {"tracing": {"endpoint": "http://collector"}}}
 
 

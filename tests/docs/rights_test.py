@@ -10,11 +10,12 @@ sys.path.insert(0, str(ROOT / "tests/chart"))
 import chart  # noqa: E402
 
 PAGE = ROOT / "docs/security.md"
-SPREADING = "scheduler.rbac.defaultSpreading"
+SWITCHES = [f"scheduler.rbac.{name}" for name in ("defaultSpreading", "rebalancing", "hotNodes")]
+ALL_ON = [f"{value}=on" for value in SWITCHES]
 
 
 def told():
-    """(role, group, resource, resourceName, verb) -> the value that gives it, "" for always."""
+    """(role, group, resource, resourceName, verb) -> the values of which each gives it; none for always."""
     rows = PAGE.read_text().split("<!-- rights -->")[1].split("\n\n")[0].strip().splitlines()[2:]
     found = {}
     for row in rows:
@@ -25,7 +26,7 @@ def told():
             for verb in verbs.split(", "):
                 right = (role.strip("`"), group, resource, name.strip("`"), verb)
                 assert right not in found, f"twice: {right}"
-                found[right] = value.strip("`")
+                found[right] = frozenset(re.findall("`([^`]+)`", value))
     return found
 
 
@@ -46,22 +47,22 @@ class Rights(unittest.TestCase):
         self.assertEqual(sorted(one - other), sorted(other - one))
 
     def test_the_table_is_what_the_chart_gives(self):
-        self.same(set(told()), given(f"{SPREADING}=on"))
+        self.same(set(told()), given(*ALL_ON))
 
     def test_each_value_takes_away_what_the_table_says(self):
         rights = told()
-        values = set(rights.values()) - {""}
-        self.assertGreaterEqual(len(values), 4)
-        for value in values:
-            with self.subTest(value=value):
-                flags = [f"{SPREADING}=off"] if value == SPREADING else [f"{SPREADING}=on", f"{value}=false"]
-                self.same({r for r, when in rights.items() if when != value}, given(*flags))
+        conditions = set(rights.values()) - {frozenset()}
+        self.assertGreaterEqual(len(conditions), 4)
+        for values in conditions:
+            with self.subTest(values=values):
+                off = [f"{value}={'off' if value in SWITCHES else 'false'}" for value in values]
+                self.same({r for r, when in rights.items() if not when or when - values}, given(*ALL_ON, *off))
 
     def test_an_operator_of_one_namespace_has_the_same_rights_there(self):
-        self.same(set(told()), given(f"{SPREADING}=on", "operator.namespace=db"))
+        self.same(set(told()), given(*ALL_ON, "operator.namespace=db"))
 
     def test_what_the_page_rules_out(self):
-        for _, group, resource, _, verb in given(f"{SPREADING}=on"):
+        for _, group, resource, _, verb in given(*ALL_ON):
             self.assertNotIn("*", (group, resource, verb))
             self.assertNotIn(resource, ("secrets", "pods/exec", "roles", "clusterroles", "rolebindings", "clusterrolebindings"))
             self.assertNotIn(verb, ("escalate", "bind", "impersonate"))
