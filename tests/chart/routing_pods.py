@@ -54,6 +54,7 @@ def routed():
 def left_alone(minor):
     device = {**CONTAINER, "name": "device", "resources": {"limits": {"deviceclass.resource.kubernetes.io/gpu": 1}}}
     pods = [pod("opted-out", {"labels": {"stowage.dev/schedule": "false"}}), pod("of-another", schedulerName="another"),
+            pod("capital", {"labels": {"stowage.dev/schedule": "False"}}),
             pod("bound", nodeName="n"), pod("mirror", {"annotations": {"kubernetes.io/config.mirror": "1"}}, nodeName="n"),
             pod("daemon", owned_by("DaemonSet")), pod("claim", resourceClaims=[{"name": "a", "resourceClaimName": "a"}]),
             pod("device", containers=[device]), pod("init-device", initContainers=[device]), *at_the_limits(1)]

@@ -24,7 +24,7 @@ spec:
       - {key: kubernetes.io/metadata.name, operator: NotIn, values: {{ toJson $routing.excludedNamespaces }}}
     objectSelector:
       matchExpressions:
-      - {key: stowage.dev/schedule, operator: NotIn, values: ["false"]}
+      - {key: stowage.dev/schedule, operator: NotIn, values: ["false", "False", "FALSE"]}
     resourceRules:
     - {apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE], scope: Namespaced}
   matchConditions:
