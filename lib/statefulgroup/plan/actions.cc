@@ -8,8 +8,12 @@ Replica replicaOf(const Action& action) {
 
 Operation operationOn(const Member& member, OperationKind kind, const Symbol& revision,
                       WallTime now) {
-  if (member.operation && member.operation->kind == kind && member.operation->revision == revision)
-    return *member.operation;
+  if (member.operation && member.operation->kind == kind &&
+      member.operation->revision == revision) {
+    Operation same = *member.operation;
+    same.move = false;  // a rule that takes over a move has a reason of its own
+    return same;
+  }
   Operation operation = newOperation(member.pod->meta.uid, kind, revision, now);
   // It takes over the operation that made the member unavailable.
   operation.down_before = member.operation ? member.operation->down_before : !member.available();

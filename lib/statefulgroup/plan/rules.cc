@@ -73,6 +73,8 @@ constexpr std::array kRules = {
          "replaces one pod", Job::kChange, replaceRequestedPods},
     Rule{"update-members", "outdated members", Needs::kIdle,
          "updates one of them, in place or with a new pod", Job::kChange, updateMembers},
+    Rule{"move-members", "members that the scheduler asks to move to another node", Needs::kIdle,
+         "evicts one pod", Job::kChange, moveMembers},
     Rule{"remove-absent-members-late",
          "members of remove-absent-members that are still there after `membership.timeoutSeconds`",
          Needs::kNoDisruption, "asks again for one of them", Job::kRemove, removeAbsentMembersLate},

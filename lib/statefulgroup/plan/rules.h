@@ -80,6 +80,8 @@ Outcome updateUnjoinedMembers(PlanDraft& draft);
 Outcome updateBrokenAgents(PlanDraft& draft);
 Outcome replaceRequestedPods(PlanDraft& draft);
 Outcome updateMembers(PlanDraft& draft);
+// move_members.cc
+Outcome moveMembers(PlanDraft& draft);
 // sync_metadata.cc
 Outcome compactVoterSlots(PlanDraft& draft);
 Outcome clearOperations(PlanDraft& draft);

@@ -8,6 +8,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/move_members.h"
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/recreation.h"
 #include "statefulgroup/plan/roles.h"
@@ -28,6 +29,14 @@ bool isPending(const PlanDraft& draft, const Member& member) {
                          !whyRecreated(member, draft.spec, draft.context.now).empty();
   return recreated && (operation.revision == member.revisions.target ||
                        (member.replacement_asked && operation.revision == member.revisions.pod));
+}
+
+// No event reports that the time of a move is up.
+bool isMoving(PlanDraft& draft, const Member& member) {
+  if (!member.operation->move || member.outdated()) return false;
+  const auto left = timeLeftToMove(member, draft.context.now);
+  if (left) draft.requeueAfter(*left);
+  return left.has_value();
 }
 
 // The rollout has halted before the containers were changed: the record only raises the budget.
@@ -69,7 +78,8 @@ Outcome compactVoterSlots(PlanDraft& draft) {
 Outcome clearOperations(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     if (!member.operation || !hasUndeletedPod(member)) continue;
-    if (!isPending(draft, member) || isStoppedByHalt(draft, member) || isBlocked(draft, member))
+    const bool pending = isPending(draft, member) || isMoving(draft, member);
+    if (!pending || isStoppedByHalt(draft, member) || isBlocked(draft, member))
       draft.note(ClearOperation{member.replica, member.pod},
                  "the operation is at its end, or not wanted any more");
   }

@@ -165,10 +165,16 @@ ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
   reportSuccessor(keyOf(HookVerb::kSwitchover, record.id), *member,
                   successorOf(*shard, *member, context_.group.spec));
   record.done = true;
-  return resultOf(context_.writes.patch(
-      Resource::kPods, member->pod->meta.name.str(), preconditionsOf(member->pod->meta),
-      annotationPatch(kSwitchoverAnnotation,
-                      keep ? nlohmann::json(encodeSwitchover(record)) : nlohmann::json())));
+  nlohmann::json patch;
+  nlohmann::json& annotations = patch["metadata"]["annotations"];
+  annotations[std::string(kSwitchoverAnnotation)] =
+      keep ? nlohmann::json(encodeSwitchover(record)) : nlohmann::json();
+  // A pod that stays must not go on asking for a switchover that nobody waits for.
+  const Symbol* asked = member->pod->meta.annotations.find(kRequestAnnotation);
+  if (!keep && asked != nullptr && asked->view().starts_with(text(HookVerb::kSwitchover)))
+    annotations[std::string(kRequestAnnotation)] = nullptr;
+  return resultOf(context_.writes.patch(Resource::kPods, member->pod->meta.name.str(),
+                                        preconditionsOf(member->pod->meta), patch.dump()));
 }
 
 }  // namespace stowage::statefulgroup

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <memory>
 
+#include "base/text.h"
 #include "integration/operator/agent_world.h"
 
 namespace stowage::testing {
@@ -95,6 +96,46 @@ TEST_F(AgentsIt, ATaintOfAnAutoscalerMovesTheLeaderAndItsLabel) {
   EXPECT_TRUE(waitFor([&] { return leads("db-0-" + std::to_string(successor)); }, kPatience));
   EXPECT_FALSE(leads("db-0-0"));
   EXPECT_EQ(cluster_.kubectl({"taint", "node", node, taint + "-"}).exit_code, 0);
+}
+
+// The test asks as the rebalancer does: a dry run of the eviction, then the condition.
+TEST_F(AgentsIt, ALeaderSwitchesOverBeforeItIsMoved) {
+  create(switchover(60, "Block"));
+  setRoles();
+  const auto before = pods("db");
+  for (const auto& pod : before) {
+    const Json eviction = {
+        {"apiVersion", "policy/v1"}, {"kind", "Eviction"}, {"metadata", {{"name", pod.first}}}};
+    const std::string path = pathOf({"", "v1", "pods"}, pod.first, "eviction") + "?dryRun=All";
+    const auto passes = [&] {
+      return cluster_.kubectlWithInput({"create", "--raw", path, "-f", "-"}, eviction.dump())
+                 .exit_code == 0;
+    };
+    ASSERT_TRUE(waitFor(passes, kPatience)) << sightOf("db");
+  }
+  const std::size_t mark = auditMark(cluster_);
+  const Json request = {{"type", "stowage.dev/MoveRequested"},
+                        {"status", "True"},
+                        {"reason", "Rebalancing"},
+                        {"lastTransitionTime", base::formatTime(clock_.wallNow())}};
+  const Json status = {{"status", {{"conditions", Json::array({request})}}}};
+  const CommandResult asked = cluster_.kubectl(
+      {"patch", "pod", "db-0-2", "-n", ns_, "--subresource=status", "-p", status.dump()});
+  ASSERT_EQ(asked.exit_code, 0) << asked.output;
+  awaitReason("switchover of db-0-2: no other member has reported the role");
+  EXPECT_THAT(removals(mark), IsEmpty());
+
+  setRole("db-0-2", "follower");
+  setRole("db-0-0", "leader");
+  awaitEvent("SuccessfulDelete", "evicted pod db-0-2: the scheduler moves it");
+  const Json& old = before.at("db-0-2")["metadata"];
+  ASSERT_TRUE(waitFor(
+      [&] { return uids("db")["db-0-2"] != old["uid"].get<std::string>() && readyPods("db") == 3; },
+      kPatience));
+  awaitRest("db");
+  EXPECT_THAT(removals(mark), ElementsAre("db-0-2"));
+  EXPECT_EQ(pods("db").at("db-0-2")["metadata"]["labels"]["controller-revision-hash"],
+            old["labels"]["controller-revision-hash"]);
 }
 
 TEST_F(AgentsIt, TheOperatorWaitsForASilentAgentAsLongAsThePolicySays) {

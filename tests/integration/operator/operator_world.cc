@@ -116,6 +116,7 @@ std::set<std::string> OperatorWorld::drained() {
   std::set<std::string> pods;
   forEachRequest(cluster_, start_, [&](const Json& event) {
     if (event["user"].value("username", "") == kUser) return;
+    if (event.value("requestURI", "").find("dryRun=") != std::string::npos) return;
     const int code = event.value("/responseStatus/code"_json_pointer, 0);
     const Json object = event.value("objectRef", Json::object());
     if (object.value("namespace", "") == ns_ && object.value("subresource", "") == "eviction" &&

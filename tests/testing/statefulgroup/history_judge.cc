@@ -250,6 +250,10 @@ std::vector<ShardPod> HistoryJudge::shardOfPod(const Json& pod) const {
 bool HistoryJudge::hasReasonToGo(const Json& pod, const Json& group, const Json& spec) const {
   const Json notes = pod["metadata"].value("annotations", Json::object());
   const bool asked_for = notes.contains("stowage.dev/replace");  // by a user
+  for (const Json& condition : pod.value("/status/conditions"_json_pointer, Json::array())) {
+    if (condition["type"] == "stowage.dev/MoveRequested" && condition["status"] == "True")
+      return true;
+  }
   return asked_for || !isWanted(pod, spec) || isOutdated(pod, group) || waitsForItsVolume(pod) ||
          waitsForItsNode(pod);
 }

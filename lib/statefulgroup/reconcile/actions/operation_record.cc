@@ -3,6 +3,7 @@
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/move_members.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
@@ -30,7 +31,7 @@ bool wouldBePlannedAlike(const kubeapi::MemberPod& now, const kubeapi::MemberPod
          !now.meta.deletion_time && ownerText(now.meta) == ownerText(then.meta) &&
          kubeapi::isReady(now) == kubeapi::isReady(then) && runOf(now) == runOf(then) &&
          label(kRoleLabel) && label(kRevisionLabel) && annotation(kTermAnnotation) &&
-         annotation(kReplaceAnnotation) &&
+         annotation(kReplaceAnnotation) && moveRequestedAt(now) == moveRequestedAt(then) &&
          (record ? record->id == operation.id : annotation(kOperationAnnotation));
 }
 

@@ -1,0 +1,87 @@
+// The rule that evicts a member for which the scheduler has reserved another node. A move is an
+// update to the pod's own revision. It only saves cost, so all other work of the shard comes first.
+#include "statefulgroup/plan/move_members.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "statefulgroup/plan/disruption.h"
+#include "statefulgroup/plan/plan_draft.h"
+#include "statefulgroup/plan/recreation.h"
+#include "statefulgroup/plan/voluntary.h"
+
+namespace stowage::statefulgroup {
+
+using kubeapi::group::kMoveRequestLifetime;
+
+namespace {
+
+// A move that began at the last moment has time for its switchover. There has to be an end: a
+// scheduler that has crashed withdraws nothing, and its reservation is gone.
+constexpr auto kBegunMoveLifetime = 2 * kMoveRequestLifetime;
+
+// Why the member cannot move now; empty: it can.
+std::string moveObstacle(const PlanDraft& draft, const Member& member) {
+  // With strategy OnDelete, the user decides when that happens.
+  if (member.outdated()) return "its next pod would have another revision";
+  const bool busy = draft.any([&](const Member& other) {
+    return other.membership == Membership::kDeparted ||
+           (other.operation && !(other.replica == member.replica && other.operation->move));
+  });
+  if (busy) return "another operation runs in its shard";
+  if (!draft.context.voluntary_off.empty()) return draft.context.voluntary_off;
+  if (!draft.context.updates_off.text.empty()) return draft.context.updates_off.text;
+  if (!maySpare(draft.shard, member, draft.spec) || removalOf(draft, member) != Removal::kEvict)
+    return "its shard cannot spare it";
+  for (const ObservedClaim& claim : member.claims) {
+    if (std::string why = volumeObstacle(claim); !why.empty()) return why;
+  }
+  return {};
+}
+
+}  // namespace
+
+std::optional<WallTime> moveRequestedAt(const kubeapi::MemberPod& pod) {
+  static const Symbol kType(kubeapi::group::kMoveRequestedCondition);
+  const kubeapi::Condition* request = kubeapi::findCondition(pod.conditions, kType);
+  if (request == nullptr || request->status != "True") return std::nullopt;
+  return request->last_transition_time;
+}
+
+std::optional<base::Duration> timeLeftToMove(const Member& member, WallTime now) {
+  if (!member.wanted || !hasUndeletedPod(member)) return std::nullopt;
+  const auto asked = moveRequestedAt(*member.pod);
+  // The scheduler's clock may be a little ahead.
+  if (!asked || *asked > now + kMoveRequestLifetime) return std::nullopt;
+  // A new request does not revive an old record: agents would repeat their old answers.
+  const WallTime end = member.operation && member.operation->move
+                           ? std::min(*asked, member.operation->start) + kBegunMoveLifetime
+                           : *asked + kMoveRequestLifetime;
+  if (end <= now) return std::nullopt;
+  return end - now;
+}
+
+Outcome moveMembers(PlanDraft& draft) {
+  for (const Member* one : inUpdateOrder(draft.shard, draft.spec)) {
+    const Member& member = *one;
+    const auto left = timeLeftToMove(member, draft.context.now);
+    if (!left) continue;
+    if (const std::string why = moveObstacle(draft, member); !why.empty()) {
+      draft.waitFor(fmt::format("{} is not moved: {}", draft.podOf(member), why));
+      draft.requeueAfter(*left);
+      continue;
+    }
+    Operation operation =
+        operationOn(member, OperationKind::kUpdate, member.revisions.pod, draft.context.now);
+    operation.move = true;
+    draft.act(RemovePod{member.replica, member.pod, Removal::kEvict, true, std::move(operation)},
+              "the scheduler moves it to another node", ShardWork::kRollingOut);
+    return Outcome::kActs;
+  }
+  return Outcome::kNothing;
+}
+
+}  // namespace stowage::statefulgroup
