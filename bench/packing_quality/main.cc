@@ -1,7 +1,8 @@
 // packing_quality: replays workloads by every placement policy, and prints how much each of them
 // places, and at which cost. Progress goes to standard error.
 //   packing_quality [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]
-//                   [--policies NAME,NAME] [--parts openb,compaction,dlrm,clusters,selection]
+//                   [--policies NAME,NAME] [--parts
+//                   openb,compaction,dlrm,clusters,pinned,selection]
 //                   [--threads N]
 #include <algorithm>
 #include <cstdint>
@@ -18,6 +19,7 @@
 
 #include "packing_quality/clusters.h"
 #include "packing_quality/parallel.h"
+#include "packing_quality/pinned.h"
 #include "packing_quality/report.h"
 #include "packing_quality/selection.h"
 #include "replay/dlrm.h"
@@ -36,7 +38,7 @@ struct Options {
   std::vector<const replay::PolicyEntry*> policies;
   // Each value takes dozens of replays.
   std::vector<const replay::PolicyEntry*> compacting;
-  std::string parts = "openb,compaction,dlrm,clusters,selection";
+  std::string parts = "openb,compaction,dlrm,clusters,pinned,selection";
   std::size_t threads = std::max(std::thread::hardware_concurrency(), 1U);
 
   [[nodiscard]] bool has(const std::string& part) const {
@@ -237,7 +239,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr,
                  "usage: %s [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]\n"
                  "       [--policies NAME,NAME] "
-                 "[--parts openb,compaction,dlrm,clusters,selection]\n"
+                 "[--parts openb,compaction,dlrm,clusters,pinned,selection]\n"
                  "       [--threads N]\n",
                  argv[0]);
     return 2;
@@ -245,6 +247,7 @@ int main(int argc, char** argv) {
   if (!options.data.empty() && !runOpenb(options)) return 1;
   if (!options.data.empty() && options.has("dlrm") && !runDlrm(options)) return 1;
   if (options.has("clusters")) printClusters(options.first_seed, options.seeds, options.threads);
+  if (options.has("pinned")) printPinned(options.first_seed, options.seeds, options.threads);
   if (options.has("selection")) printSelection(options.first_seed, options.seeds);
   return 0;
 }

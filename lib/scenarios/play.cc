@@ -57,6 +57,14 @@ class Player {
     return mean;
   }
 
+  [[nodiscard]] simulation::ClusterObjects objects() const {
+    simulation::ClusterObjects all = lasting_;
+    for (const Controller& controller : controllers_) {
+      for (const Symbol& uid : controller.pods) all.put(pods_.at(uid));
+    }
+    return all;
+  }
+
  private:
   struct Controller {
     kubeapi::OwnerReference owner;
@@ -64,11 +72,7 @@ class Player {
   };
 
   void startScheduler() {
-    simulation::ClusterObjects objects = lasting_;
-    for (const Controller& controller : controllers_) {
-      for (const Symbol& uid : controller.pods) objects.put(pods_.at(uid));
-    }
-    cluster_ = std::make_unique<simulation::VirtualCluster>(objects, options_);
+    cluster_ = std::make_unique<simulation::VirtualCluster>(objects(), options_);
   }
 
   // A Deployment gets a new ReplicaSet. Default spreading finds siblings by these objects.
@@ -238,8 +242,12 @@ void Outcome::add(const Outcome& other, double times) {
   }
 }
 
-Outcome play(const Scenario& scenario, const scheduling::Profile& profile) {
-  return Player(scenario, profile).run();
+Outcome play(const Scenario& scenario, const scheduling::Profile& profile,
+             simulation::ClusterObjects* last) {
+  Player player(scenario, profile);
+  const Outcome outcome = player.run();
+  if (last != nullptr) *last = player.objects();
+  return outcome;
 }
 
 }  // namespace stowage::scenarios

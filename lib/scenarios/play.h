@@ -4,6 +4,7 @@
 
 #include "scenarios/scenario.h"
 #include "scheduling/framework/profile.h"
+#include "simulation/cluster_objects.h"
 
 namespace stowage::scenarios {
 
@@ -23,7 +24,9 @@ struct Outcome {
   void add(const Outcome& other, double times);
 };
 
-// `profile` places the pods of kOurScheduler, whatever its name is.
-Outcome play(const Scenario& scenario, const scheduling::Profile& profile);
+// `profile` places the pods of kOurScheduler, whatever its name is. `last`, unless null, gets the
+// cluster as it is in the end.
+Outcome play(const Scenario& scenario, const scheduling::Profile& profile,
+             simulation::ClusterObjects* last = nullptr);
 
 }  // namespace stowage::scenarios

@@ -34,11 +34,16 @@ void NodeUsage::read(NodeIndex index) {
   node = {.version = state_.nodeVersion(index)};
   if (!state_.present(index)) return;
   occupancy_.workload_pods = 0;
+  occupancy_.pinned_pods = 0;
   occupancy_.terminating.clear();
   facts_.occupancyOf(index, occupancy_);
   node.present = true;
   node.workload_pods = occupancy_.workload_pods;
   node.in_use = node.workload_pods > 0;
+  if (node.in_use) {
+    node.pinned_share =
+        static_cast<double>(occupancy_.pinned_pods) / static_cast<double>(node.workload_pods);
+  }
   node.price = facts_.priceOf(index);
   node.allocatable = scale_.allocatable(index);
   node.node_class = scale_.classOf(node.allocatable);

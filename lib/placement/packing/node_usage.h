@@ -23,6 +23,7 @@ class NodeUsage {
     // Equal for empty nodes with the same amounts and price. kMostKinds: it has none.
     std::size_t empty_kind = kMostKinds;
     std::int64_t workload_pods = 0;
+    double pinned_share = 0;  // of the workload pods
     double price = 0;
     ResourceScale::Amounts allocatable{};
     ResourceScale::Amounts free{};

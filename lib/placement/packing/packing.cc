@@ -86,7 +86,7 @@ void PackingScore::setPod(const Requests& requests) {
   pod_.best_effort = requests.amounts.empty() || requests.amounts.front().resource > kMemory;
 }
 
-PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests) {
+PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool pinned) {
   if (snapshot_ == 0) renew();
   setPod(requests);
   const NodeUsage::Node& node = usage_.at(index);
@@ -105,6 +105,10 @@ PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests) {
   }
   terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
   if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);
+  if (pinned || node.pinned_share > 0) {
+    const double left = std::max(kWorstFit - terms.stranding - terms.fullness, 0.0);
+    terms.pinning = std::min(pinningOf(node, pinned), left);
+  }
   return terms;
 }
 
@@ -174,6 +178,12 @@ double PackingScore::lastOf(const NodeUsage::Node& node, const Scarcity::Node& s
   return weights_.last_of_size * scarce.last_of_size + weights_.last_of_pool * scarce.last_of_pool;
 }
 
+// Pods that may move pay too: they would else fill each node that a pinned pod has just opened.
+double PackingScore::pinningOf(const NodeUsage::Node& node, bool pinned) const {
+  if (!node.in_use) return 0;
+  return weights_.pinning * (pinned ? 1 - node.pinned_share : node.pinned_share);
+}
+
 // By the count of kube-scheduler's scores: 100m and 200Mi for a container without requests. Of
 // nodes that are full by it, the least overcommitted one is best.
 double PackingScore::overcommitmentOf(NodeIndex node) const {
@@ -188,12 +198,12 @@ double PackingScore::overcommitmentOf(NodeIndex node) const {
   return most <= 0 ? 0 : kOvercommitted * (1 + std::min(most / kMost, 1.0));
 }
 
-std::int64_t PackingScore::score(NodeIndex node, const Requests& requests) {
+std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool pinned) {
   constexpr double kMostCost = 1e15;
   // Many pods cost nothing on many nodes: 0 must not be the border between two steps.
   constexpr double kOffset = 0.25;
   const std::int64_t quantum = std::max<std::int64_t>(weights_.quantum, 1);
-  const double cost = std::clamp(terms(node, requests).sum(), -kMostCost, kMostCost);
+  const double cost = std::clamp(terms(node, requests, pinned).sum(), -kMostCost, kMostCost);
   return -quantum *
          static_cast<std::int64_t>(std::floor(cost / static_cast<double>(quantum) + kOffset));
 }

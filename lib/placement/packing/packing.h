@@ -31,9 +31,10 @@ struct PackingTerms {
   double opening = 0;         // of an empty node (opening.h)
   double scarcity = 0;        // other pods will need the node (scarcity.h)
   double overcommitment = 0;  // a pod without requests, on a node that has enough of them
+  double pinning = 0;         // pods that may never be moved would share a node with others
 
   [[nodiscard]] double sum() const {
-    return fragmentation + stranding + fullness + opening + scarcity + overcommitment;
+    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + pinning;
   }
 };
 
@@ -51,11 +52,11 @@ class PackingScore {
   // large cluster), or the nodes or their use have changed by a 64th of the cluster.
   bool renewIfStale();
 
-  // Of a node on which the pod fits.
-  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests);
+  // Of a node on which the pod fits. A `pinned` pod may never be moved.
+  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests, bool pinned = false);
   // Their sum in whole quanta, negated: higher is better. Of equal nodes the first one is selected,
   // which keeps the others empty.
-  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests);
+  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, bool pinned = false);
 
   // Whether a pod may go to `other` instead of `best` without taking what other pods need. It
   // opens a node only if that is as good as a node in use, or if it `may_open` one.
@@ -92,6 +93,7 @@ class PackingScore {
   [[nodiscard]] double strandingOf(const NodeUsage::Node& node) const;
   [[nodiscard]] double demandOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const;
   [[nodiscard]] double lastOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const;
+  [[nodiscard]] double pinningOf(const NodeUsage::Node& node, bool pinned) const;
   [[nodiscard]] double overcommitmentOf(NodeIndex node) const;
 
   ClusterState& state_;

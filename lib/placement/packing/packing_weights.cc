@@ -13,6 +13,7 @@ PackingWeights packingWeights(PackingMode mode) {
             .demand = 20'000,
             .last_of_size = 4000,
             .last_of_pool = 2000,
+            .pinning = 650,  // just above opening and fullness together
             .quantum = 20};
   }
   return {.mode = mode,

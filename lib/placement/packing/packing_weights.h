@@ -30,7 +30,7 @@ struct PackingWeights {
   double demand = 0;   // Scarcity::Node
   double last_of_size = 0;
   double last_of_pool = 0;
-  double pinning = 0;         // a pinned pod on a node in use that has none
+  double pinning = 0;         // a pinned pod among only others, or the reverse
   std::int64_t quantum = 1;   // costs within one such step are equal
   std::size_t window = 1024;  // the arrivals that count beside the running pods
 };

@@ -100,7 +100,9 @@ bool isPinned(const kubeapi::Pod& pod) {
   const auto owner = std::ranges::find_if(pod.meta.owners, &kubeapi::OwnerReference::controller);
   if (owner == pod.meta.owners.end()) return true;
   if (owner->kind.view() == "Job") return false;
-  if (isCritical(pod) || isGangMember(pod) || optOutOf(pod, std::nullopt)) return true;
+  if (isCritical(pod) || pod.spec.has_resource_claims || isGangMember(pod) ||
+      optOutOf(pod, std::nullopt))
+    return true;
   return (!keepsReplicas(*owner) || volumeWithData(pod) != nullptr) && !isMarkedMovable(pod);
 }
 

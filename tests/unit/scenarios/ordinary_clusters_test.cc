@@ -3,7 +3,9 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <vector>
 
+#include "scenarios/pinned_pods.h"
 #include "scenarios/play.h"
 #include "simulation/policies.h"
 
@@ -39,6 +41,30 @@ TEST(OrdinaryClusters, TheDefaultProfileCostsLessThanMostAllocatedAndStrandsNoPo
     }
   }
   EXPECT_LE(ratios / static_cast<double>(families().size()), 0.98);
+}
+
+TEST(OrdinaryClusters, PinnedPodsKeepFewNodes) {
+  const Halving together = fillAndHalve({.pinned = 0.11, .seed = 201});
+  const Halving mixed = fillAndHalve({.pinned = 0.11, .seed = 201, .marked_late = true});
+  EXPECT_LE(together.nodes_left, 110);
+  EXPECT_GE(mixed.nodes_left, 140);
+  EXPECT_LE(together.full.nodes, mixed.full.nodes + 2);
+  EXPECT_EQ(together.full.waiting, 0);
+  EXPECT_EQ(together.full.on_one_node, 0);
+}
+
+TEST(OrdinaryClusters, PinningAllPodsChangesNoDecision) {
+  Scenario scenario = generate(*findFamily("everything"), 201, 0.2);
+  for (Scenario::Workload& workload : scenario.workloads)
+    workload.kind = Scenario::Workload::Kind::kDeployment;  // Jobs are never pinned
+  const auto nodes = [&](double share) {
+    simulation::ClusterObjects last;
+    play(withPinnedPods(scenario, share, 1), scheduling::defaultProfile(kOurScheduler), &last);
+    std::vector<base::Symbol> names;
+    for (const auto& pod : last.all<kubeapi::Pod>()) names.push_back(pod->spec.node_name);
+    return names;
+  };
+  EXPECT_EQ(nodes(1), nodes(0));
 }
 
 TEST(OrdinaryClusters, TheSeedDecidesTheOutcome) {

@@ -228,5 +228,32 @@ TEST_F(PackingCluster, ReplicasThatShareAReadWriteOnceClaimStayTogether) {
   EXPECT_EQ(deploy(2, wanting(100).claim("many")), (PodsByNode{{"a", 1}, {"b", 1}}));
 }
 
+PodBuilder pinned(PodBuilder pod) { return pod.annotation("stowage.dev/movable", "false"); }
+
+TEST_F(PackingCluster, PinnedPodsJoinEachOtherButReplicasStayApart) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  harness().add(wanting(8000, "web").owner("ReplicaSet", "web").node("a"));
+  harness().add(pinned(wanting(1000, "db")).owner("StatefulSet", "db").node("b"));
+  EXPECT_EQ(deploy(1, wanting(100)), (PodsByNode{{"a", 1}}));
+  EXPECT_EQ(deploy(1, pinned(wanting(100))), (PodsByNode{{"b", 1}}));
+  EXPECT_EQ(deploy(2, pinned(wanting(100))), (PodsByNode{{"a", 1}, {"b", 1}}));
+}
+
+TEST_F(PackingCluster, APinnedPodOpensNoNodeWhileThereIsMuchRoom) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  EXPECT_EQ(deploy(1, wanting(1000)), (PodsByNode{{"a", 1}}));
+  EXPECT_EQ(deploy(1, pinned(wanting(1000))), (PodsByNode{{"a", 1}}));
+}
+
+TEST_F(PackingCluster, AMarkOnARunningPodRenewsTheScoresOfItsNode) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  const PodBuilder db = wanting(8000, "db").owner("StatefulSet", "db").node("a");
+  harness().add(db.build());
+  harness().add(wanting(1000, "web").owner("ReplicaSet", "web").node("b"));
+  EXPECT_EQ(deploy(1, wanting(10)), (PodsByNode{{"a", 1}}));
+  harness().update(pinned(db).build());
+  EXPECT_EQ(deploy(1, wanting(10)), (PodsByNode{{"b", 1}}));
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -128,7 +128,10 @@ void CacheFacts::findPoolLabels() {
 
 void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
   for (const CachedPod* pod : cache_.nodeAt(node).pods) {
-    if (pod->role == PodRole::kWorkload) ++out.workload_pods;
+    if (pod->role == PodRole::kWorkload) {
+      ++out.workload_pods;
+      out.pinned_pods += pod->pinned ? 1 : 0;
+    }
     if (pod->role == PodRole::kTerminating) out.terminating.push_back(&pod->requests->amounts());
   }
 }

@@ -43,14 +43,16 @@ void PackingPlugin::arrived(const Shape& shape) {
 }
 
 std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
-  const placement::PackingTerms terms = score_->terms(node.info.index, shape.requests->amounts());
+  const placement::PackingTerms terms =
+      score_->terms(node.info.index, shape.requests->amounts(), shape.spec.pinned);
   std::string text;
   for (const auto& [name, points] : {std::pair("fragmentation", terms.fragmentation),
                                      {"stranding", terms.stranding},
                                      {"fullness", terms.fullness},
                                      {"opening", terms.opening},
                                      {"scarcity", terms.scarcity},
-                                     {"overcommitment", terms.overcommitment}}) {
+                                     {"overcommitment", terms.overcommitment},
+                                     {"pinning", terms.pinning}}) {
     if (const long long whole = std::llround(points); whole != 0)
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, whole);
   }

@@ -27,7 +27,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
     return placement::Normalise::kNearMax;
   }
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
-    return score_->score(node.info.index, shape.requests->amounts());
+    return score_->score(node.info.index, shape.requests->amounts(), shape.spec.pinned);
   }
   [[nodiscard]] bool rawBreaksTies() const override { return true; }
   void arrived(const Shape& shape) override;

@@ -1,0 +1,37 @@
+#include "scheduling/cache/pod_marks.h"
+
+#include <gtest/gtest.h>
+
+#include "testing/builders/pod_builder.h"
+
+namespace stowage::testing {
+namespace {
+
+PodBuilder podOfA(const char* kind, const char* empty_dir = nullptr) {
+  PodBuilder pod = makePod("p").owner(kind, "owner");
+  if (empty_dir != nullptr) pod.edit().spec.local_volumes = {{empty_dir, false}};
+  return pod;
+}
+bool staysForGood(const PodBuilder& pod) { return scheduling::isPinned(*pod.build()); }
+
+TEST(PodMarks, LastingReasonsPinAPod) {
+  EXPECT_TRUE(staysForGood(makePod("bare")));
+  EXPECT_TRUE(staysForGood(podOfA("Unknown")));
+  EXPECT_TRUE(staysForGood(podOfA("ReplicaSet").priority(2'000'000'000)));
+  EXPECT_TRUE(staysForGood(podOfA("ReplicaSet").annotation("karpenter.sh/do-not-disrupt", "true")));
+  EXPECT_TRUE(staysForGood(podOfA("ReplicaSet").label("scheduling.x-k8s.io/pod-group", "g")));
+  EXPECT_TRUE(staysForGood(podOfA("ReplicaSet", "stowage-agent")));
+  EXPECT_TRUE(staysForGood(podOfA("StatefulGroup", "data")));
+}
+
+TEST(PodMarks, PassingAndWaivedReasonsDoNot) {
+  EXPECT_FALSE(staysForGood(podOfA("ReplicaSet")));
+  EXPECT_FALSE(staysForGood(podOfA("Job", "tmp").annotation("stowage.dev/movable", "false")));
+  EXPECT_FALSE(staysForGood(podOfA("DaemonSet", "tmp")));
+  EXPECT_FALSE(staysForGood(podOfA("ReplicaSet").annotation("karpenter.sh/do-not-disrupt", "1h")));
+  EXPECT_FALSE(staysForGood(podOfA("Unknown", "tmp").annotation("stowage.dev/movable", "true")));
+  EXPECT_FALSE(staysForGood(podOfA("StatefulGroup", "stowage-agent")));
+}
+
+}  // namespace
+}  // namespace stowage::testing
