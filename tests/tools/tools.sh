@@ -13,9 +13,11 @@ usage() {
 usage: tools.sh COMMAND [ARGUMENTS]
 
 commands
-  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew or prometheus3 into the cache, once.
+  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew, prometheus3, descheduler or karpenter
+                             into the cache, once.
                              helm is taken prebuilt if it can be had (prebuilt.py); all else is compiled, in minutes each
   path NAME                  print where the binary is
+  source NAME                print the folder of its Go module
   kubelets-start DIR KUBECONFIG [OWNER]
                              simulate a kubelet for every node: nodes become Ready, bound pods run, deleted
                              pods go; logs and the process id are kept in DIR; ends with the process OWNER
@@ -36,7 +38,10 @@ module_of() {
     krew) printf 'sigs.k8s.io/krew 0.4.3 cmd/krew\n' ;;
     # Without its pages, and without what finds targets in clouds.
     prometheus3) printf 'github.com/prometheus/prometheus 0.315.0 cmd/prometheus remove_all_sd\n' ;;
-    *) die "no such tool: $1 (helm, helm4, helm-unittest, kube-score, krew or prometheus3)" ;;
+    descheduler) printf 'sigs.k8s.io/descheduler 0.36.0 cmd/descheduler\n' ;;
+    # With the provider that creates Node objects instead of machines.
+    karpenter) printf 'sigs.k8s.io/karpenter 1.14.1 kwok\n' ;;
+    *) die "no such tool: $1 (see --help)" ;;
   esac
 }
 
@@ -51,11 +56,20 @@ describe() {
 
 binary() { if [[ ! -x "$pinned" && -x "$from_conda" ]]; then printf '%s\n' "$from_conda"; else printf '%s\n' "$pinned"; fi; }
 
+module_folder() {
+  require_go
+  (cd / && go mod download "$module@v$version") >&2 || die "$module cannot be downloaded"
+  printf '%s/%s@v%s\n' "$(go env GOMODCACHE)" "$module" "$version"
+}
+
 # In the module's own folder: go install refuses one that replaces a dependency, as helm-unittest does.
 compile() {
-  require_go
-  (cd / && go mod download "$module@v$version") >&2
-  build_go_binary "$(go env GOMODCACHE)/$module@v$version" "./$package" "$pinned" '-s -w' 'some minutes on 2 cores' -mod=readonly -tags "$tags"
+  local folder
+  local -a flags=(-mod=readonly -tags "$tags")
+  folder="$(module_folder)"
+  # These take far longer to compile than they run, so they are not optimised.
+  case "$module" in */descheduler | */karpenter) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
+  build_go_binary "$folder" "./$package" "$pinned" '-s -w' 'some minutes on 2 cores' "${flags[@]}"
 }
 
 build() {
@@ -106,6 +120,10 @@ main() {
     path)
       describe "${1:?path needs a name}"
       binary
+      ;;
+    source)
+      describe "${1:?source needs a name}"
+      module_folder
       ;;
     kubelets-start | kwok-start) kubelets_start "$@" ;;
     kubelets-stop | kwok-stop) end_process "${1:?kubelets-stop needs a folder}/kubelets.pid" 0 ;;
