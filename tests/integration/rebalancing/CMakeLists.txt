@@ -1,0 +1,2 @@
+stowage_script_test(stowage_rebalancing_it rebalancing_test.py LABEL integration TIMEOUT 900 SECONDS 60
+  PROGRAMS stowage-scheduler stowage-operator kubectl-stowage)

@@ -1,0 +1,166 @@
+"""A control plane with the controllers of workloads and simulated kubelets, and the chart's release on a node of its own."""
+import http.client
+import json
+import os
+import pathlib
+import select
+import ssl
+import sys
+
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path[1:1] = [str(TESTS / "integration"), str(TESTS / "chart")]
+import chart
+import objects
+import yaml
+from api_server import MERGE, Api, run
+from cluster import Cluster, policy_options, wait_for
+from pod_watch import PodWatch
+
+SYSTEM = "stowage-system"
+# tests/chart/rights_test.py compares what the usual accounts do with the default permissions.
+ACCOUNTS = {"scheduler": "rebalancer", "operator": "groups"}
+CONTROLLERS = ",".join(f"{name}-controller" for name in ("deployment", "replicaset", "statefulset", "daemonset", "disruption"))
+PATHS = {"Node": "/api/v1/nodes", "Pod": "/api/v1/namespaces/{}/pods"}
+
+
+class ReconnectingApi(Api):
+    """The API server closes a connection that was idle for 90 seconds."""
+
+    def __call__(self, *request):
+        if self.line.sock and select.select([self.line.sock], [], [], 0)[0]:
+            self.line.close()
+        return super().__call__(*request)
+
+
+class LiveCluster(Cluster):
+    def __init__(self, build):
+        super().__init__("--no-node-taints", *policy_options())
+        self.build = build
+        self.api = ReconnectingApi(self._dir)
+        self.config = self.folder / "scheduler.yaml"
+        self.ports = {}
+        self.control("start-controller-manager", CONTROLLERS)
+        self._kubelets = True
+        run(chart.TOOLS, "kubelets-start", self.folder / "kubelets", self.admin, os.getpid())
+        control = objects.node("control")
+        control["metadata"]["labels"][objects.CONTROL_PLANE] = ""
+        self.create([control | {"spec": {"taints": [{"key": "CriticalAddonsOnly", "effect": "NoSchedule"}]}}])
+        # The scheduler's pages take tokens only.
+        self.k("create", "serviceaccount", "reader")
+        self.k("create", "clusterrole", "reader", "--verb=get", "--non-resource-url=/metrics,/debug/rebalance")
+        self.k("create", "clusterrolebinding", "reader", "--clusterrole=reader", "--serviceaccount=default:reader")
+        self.reader = self.as_account("default", "reader")
+        self.token = yaml.safe_load(self.reader.read_text())["users"][0]["user"]["token"]
+
+    def close(self):
+        if hasattr(self, "api"):
+            self.api.line.close()
+        super().close()
+
+    def control(self, command, *words):
+        run(chart.CONTROLPLANE, command, self._dir, *words)
+
+    def create(self, items, namespace="default"):
+        for item in items:
+            path = PATHS.get(item["kind"], f"/apis/{item['apiVersion']}/namespaces/{{}}/{item['kind'].lower()}s")
+            self.api.must("POST", path.format(namespace), item)
+
+    def items(self, path):
+        return self.api.must("GET", path)["items"]
+
+    def workers(self):
+        return {node["metadata"]["name"]: node for node in self.items(f"/api/v1/nodes?labelSelector=!{objects.CONTROL_PLANE}")}
+
+    def await_workers(self, count):
+        def ready(node):
+            conditions = node["status"].get("conditions", [])
+            return not node["spec"].get("taints") and any(each["type"] == "Ready" and each["status"] == "True" for each in conditions)
+        wait_for(f"{count} workers are ready", lambda: sum(map(ready, self.workers().values())) == count)
+
+    def await_budgets(self, namespace):
+        def current(budget):
+            status = budget["status"]
+            return 0 < status["expectedPods"] == status["currentHealthy"] and not status.get("disruptedPods")
+        wait_for("the budgets count all pods", lambda: all(map(current, self.items(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets"))))
+
+    def remove_nodes(self, names):
+        for name in names:
+            self.api.must("DELETE", f"/api/v1/nodes/{name}")
+
+    def events(self, reason, namespace="default"):
+        return self.items(f"/api/v1/namespaces/{namespace}/events?fieldSelector=reason%3D{reason}")
+
+    def watched_namespace(self, name):
+        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
+        return PodWatch(Api(self._dir), name)
+
+    def opt_in(self, namespace):
+        labels = {"stowage.dev/schedule": "true", "stowage.dev/rebalance": "true"}
+        self.api.must("PATCH", f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": labels}}, MERGE)
+        path = f"/api/v1/namespaces/{namespace}/pods?dryRun=All"
+        wait_for("new pods are routed", lambda: self.api.must("POST", path, objects.pod("probe"))["spec"]["schedulerName"] == "stowage-scheduler")
+
+    def install(self, mode, config=None, **settings):
+        """Installs or upgrades the release. Running schedulers reload its configuration."""
+        values = {program: {"serviceAccount": {"name": account}, "replicaCount": 1, "nodeSelector": {objects.HOSTNAME: "control"}}
+                  for program, account in ACCOUNTS.items()}
+        rebalancing = {"mode": mode, "interval": "1s", "minPodAge": "0s", "maxEmptyNodes": 100, **settings}
+        values["scheduler"] |= {"routing": {"enabled": True}, "config": {"rebalancing": rebalancing, **(config or {})}}
+        file = self.folder / "values.json"
+        file.write_text(json.dumps(values))
+        self.h("upgrade", "--install", "stowage", chart.CHART, "--namespace", SYSTEM, "--create-namespace", "-f", file)
+        review = {"spec": {"user": f"system:serviceaccount:{SYSTEM}:{ACCOUNTS['scheduler']}",
+                           "resourceAttributes": {"verb": "create", "resource": "pods", "subresource": "eviction"}}}
+        wait_for("only mode Enabled may evict", lambda: self.api.must(
+            "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"] == (mode == "Enabled"))
+        self.write_config(self.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")["data"]["scheduler.yaml"])
+
+    def write_config(self, text):
+        self.config.with_suffix(".new").write_text(text)
+        self.config.with_suffix(".new").rename(self.config)
+
+    def start_scheduler(self, name="scheduler"):
+        self.ports[name] = run("bash", "-c", 'source "$0" && free_port', chart.ROOT / "scripts/lib/processes.sh")
+        self.run_program(self.build, "scheduler", "--config", self.config, f"--secure-port={self.ports[name]}",
+                         account=ACCOUNTS["scheduler"], name=name)
+        wait_for(f"{name} is ready", lambda: self.page("/readyz", name))
+
+    def start_operator(self):
+        self.run_program(self.build, "operator", "--leader-elect=false", account=ACCOUNTS["operator"])
+
+    def page(self, path, name="scheduler"):
+        """None unless the scheduler serves it."""
+        assert self.processes[name].poll() is None, self.log_of(name).read_text()[-3000:]
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls.check_hostname, tls.verify_mode = False, ssl.CERT_NONE  # the certificate is self-signed
+        line = http.client.HTTPSConnection("127.0.0.1", int(self.ports[name]), context=tls, timeout=60)
+        try:
+            line.request("GET", path, headers={"Authorization": f"Bearer {self.token}"})
+            answer = line.getresponse()
+            return answer.read().decode() if answer.status == 200 else None
+        except ConnectionRefusedError:
+            return None
+        finally:
+            line.close()
+
+    def metric(self, series, name="scheduler"):
+        (line,) = (line for line in self.page("/metrics", name).splitlines() if line.startswith(f"stowage_{series} "))
+        return float(line.split()[-1])
+
+    def plan(self, name="scheduler"):
+        return json.loads(wait_for(f"{name} leads", lambda: self.page("/debug/rebalance", name)))
+
+    def at_rest(self, name="scheduler"):
+        """A plan of mode Enabled has found nothing to move."""
+        plan = self.plan(name)
+        return plan["state"].startswith("nothing is left") and not any(step["moves"] for step in plan["steps"])
+
+    def print_state(self):
+        for name, process in self.processes.items():
+            print(self.log_of(name).read_text()[-3000:])
+            if name in self.ports and process.poll() is None:
+                print(self.page("/debug/rebalance", name))
+
+    def stowage(self, *words, ask_scheduler=False):
+        where = [self.reader, "--scheduler-insecure", f"--scheduler-url=https://127.0.0.1:{self.ports['scheduler']}"] if ask_scheduler else [self.admin]
+        return run(self.build / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", *where)
