@@ -25,16 +25,17 @@ import time
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(ROOT / "scripts/lint"))
+sys.path[:0] = [str(ROOT / "scripts/lint"), str(ROOT / "tests/chart")]
 import docs  # noqa: E402
+from cluster import policy_options  # noqa: E402
 
 SHOW = "--show" in sys.argv
 ARGUMENTS = [a for a in sys.argv[1:] if a != "--show"] if __name__ == "__main__" else []
 BUILD = pathlib.Path(ARGUMENTS[0] if ARGUMENTS else "build/dev").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 TOOLS = str(ROOT / "tests/tools/tools.sh")
-PAGES = ("docs/explain.md", "docs/quick-start.md", "docs/operations.md", "docs/placement.md", "docs/migration.md", "docs/metrics.md",
-         "docs/configuration.md", "docs/versions.md")
+PAGES = ("docs/explain.md", "docs/quick-start.md", "docs/savings.md", "docs/operations.md", "docs/placement.md", "docs/migration.md",
+         "docs/metrics.md", "docs/configuration.md", "docs/versions.md")
 LIMIT = 300  # seconds that one block may take
 NAMESPACE = "stowage-system"
 
@@ -68,7 +69,8 @@ class Cluster:
                      BUILD / "cmd/scheduler/stowage-scheduler", BUILD / "cmd/operator/stowage-operator",
                      BUILD / "cmd/kubectl-stowage/kubectl-stowage"):
             (self.bin / pathlib.Path(path).name.split("-v")[0]).symlink_to(path)
-        command(CONTROLPLANE, "start", self.folder / "cp", "--with-controller-manager", "--with-scheduler", "--owner-pid", os.getpid())
+        command(CONTROLPLANE, "start", self.folder / "cp", "--with-controller-manager", "--with-scheduler", "--owner-pid", os.getpid(),
+                *policy_options())
         self.k("create", "-f", "-", stdin=command("python3", ROOT / "demo/workload.py", "nodes"))
         command(TOOLS, "kubelets-start", self.folder / "kubelets", self.admin, os.getpid())
         self.k("wait", "--for=condition=Ready", "node", "--all", "--timeout=60s")
@@ -98,6 +100,7 @@ class Cluster:
         """What the kubelets would do for the pods of both Deployments."""
         config = self.folder / "scheduler.yaml"
         self.follow(config)
+        self.closing.clear()
         self.follower = threading.Thread(target=self.keep_following, args=(config,), daemon=True)
         self.follower.start()
         for program, port in (("scheduler", "10259"), ("operator", "8443")):
@@ -132,6 +135,9 @@ class Cluster:
                 pass  # the release may be gone
 
     def end_programs(self):
+        self.closing.set()
+        if self.follower:
+            self.follower.join()
         for program, process in self.processes.items():
             ended = process.poll()
             process.send_signal(signal.SIGTERM)
@@ -141,9 +147,6 @@ class Cluster:
         self.processes = {}
 
     def close(self):
-        self.closing.set()
-        if self.follower:
-            self.follower.join()
         try:
             self.end_programs()
         finally:
@@ -197,7 +200,7 @@ def missing(wanted, printed):
 
 
 def only_reads(lines):
-    reads = r"(kubectl (get|events|describe|stowage (status|history))|curl (?!.*-X)) ?"
+    reads = r"(kubectl (get|events|describe|run .*--dry-run=server|stowage (status|history|rebalance))|curl (?!.*-X)) ?"
     return all(re.match(reads, line) and "$(" not in line for line in docs.commands(lines))
 
 
