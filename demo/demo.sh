@@ -66,6 +66,25 @@ wait_ready() {
 
 k() { "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" "$@"; }
 
+delete_pods() {
+  k delete --raw "/api/v1/namespaces/shop/pods?gracePeriodSeconds=0" >/dev/null
+  until [[ -z $(k get pods -n shop -o name) ]]; do read -rt 0.3 <> <(:) || true; done
+}
+
+# configure [LINE...]: writes the scheduler's configuration. A running scheduler reloads it.
+configure() {
+  printf '%s\n' 'apiVersion: kubescheduler.config.k8s.io/v1' 'kind: KubeSchedulerConfiguration' "$@" >"$dir/scheduler.new"
+  mv "$dir/scheduler.new" "$dir/scheduler.yaml"
+}
+
+# Starts or restarts the scheduler.
+start_stowage() {
+  if [[ -n $stowage_pid ]]; then kill -TERM "$stowage_pid" && wait "$stowage_pid"; fi
+  "$bin" --kubeconfig "$identity" --config "$dir/scheduler.yaml" --secure-port "$port" --bind-address 127.0.0.1 \
+    --leader-elect-resource-namespace kube-system >>"$dir/stowage.log" 2>&1 &
+  stowage_pid=$!
+}
+
 # Shows progress until `total` pods of namespace shop are bound.
 wait_bound() {
   local start=$SECONDS bound=0 line
@@ -119,8 +138,7 @@ k get nodes -o json >"$dir/nodes.json"
 k get pods -A -o json >"$dir/left.json"
 
 say "Deleting the 300 pods, and letting Stowage place the same 300"
-k delete --raw "/api/v1/namespaces/shop/pods?gracePeriodSeconds=0" >/dev/null
-until [[ -z $(k get pods -n shop -o name) ]]; do read -rt 0.3 <> <(:) || true; done
+delete_pods
 
 identity=$("$controlplane" scheduler-identity "$dir/cp" 2>/dev/null)
 k create serviceaccount metrics-reader -n stowage-system >/dev/null
@@ -128,9 +146,8 @@ k create clusterrole metrics-reader --verb=get --non-resource-url=/metrics,/conf
 k create clusterrolebinding metrics-reader --clusterrole=metrics-reader \
   --serviceaccount=stowage-system:metrics-reader >/dev/null
 port=$(source "$root/scripts/lib/processes.sh" && free_port)
-"$bin" --kubeconfig "$identity" --secure-port "$port" --bind-address 127.0.0.1 \
-  --leader-elect-resource-namespace kube-system >"$dir/stowage.log" 2>&1 &
-stowage_pid=$!
+configure
+start_stowage
 python3 "$root/demo/workload.py" pods --scheduler stowage-scheduler >"$dir/stowage.json"
 k create -f "$dir/stowage.json" >/dev/null &
 creating=$!
@@ -140,6 +157,33 @@ k get pods -A -o json >"$dir/right.json"
 
 say "The same 300 pods (and 12 platform pods), placed twice"
 python3 "$root/demo/picture.py" "$dir/nodes.json" kube-scheduler "$dir/left.json" Stowage "$dir/right.json"
+
+say "A cluster that is already spread: the same pods as 10 Deployments, placed by kube-scheduler's default scores"
+delete_pods
+configure 'profiles: [{schedulerName: stowage-scheduler, plugins: {}}]'
+start_stowage
+python3 "$root/demo/workload.py" deployments | k create -f - >/dev/null
+wait_bound
+k wait --for=jsonpath='{.status.disruptionsAllowed}'=1 poddisruptionbudget --all -n shop --timeout=120s >/dev/null
+k get pods -A -o json >"$dir/left.json"
+
+say "Namespace shop opts in to rebalancing. The plan: kubectl stowage rebalance"
+k label namespace shop stowage.dev/rebalance=true >/dev/null
+pace='interval: 1s, minPodAge: 0s, maxMovesPerHour: 300, maxEmptyNodes: 20'
+configure "rebalancing: {mode: DryRun, $pace}"
+stowage rebalance --config "$dir/scheduler.yaml"
+stowage rebalance --config "$dir/scheduler.yaml" -o json >"$dir/plan.json"
+
+say "Mode Enabled: Stowage reserves a place for each pod of a node, and then evicts them"
+k create clusterrole stowage-evictions --verb=create --resource=pods/eviction >/dev/null
+k create clusterrolebinding stowage-evictions --clusterrole=stowage-evictions --user=stowage-scheduler >/dev/null
+k get --raw /api/v1/namespaces/shop/pods >"$dir/shop.json"
+configure "rebalancing: {mode: Enabled, $pace}"
+python3 "$root/demo/emptying.py" "$dir/plan.json" "$dir/shop.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
+configure "rebalancing: {mode: DryRun, $pace}"
+k get pods -A -o json >"$dir/right.json"
+echo
+python3 "$root/demo/picture.py" "$dir/nodes.json" before "$dir/left.json" after "$dir/right.json"
 
 say "Now stowage-operator: a StatefulGroup of 2 shards of 3 replicas, placed by Stowage"
 k apply -f "$root/lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml" >/dev/null
@@ -174,7 +218,7 @@ cat <<TEXT
   export KUBECONFIG=$dir/cp/admin.kubeconfig
   export PATH=$(dirname "$kubectl"):$(dirname "$verbs_bin"):\$PATH
   kubectl get pods -n shop -o wide                        # the node of each pod
-  kubectl describe pod -n shop web-00                     # the Scheduled event, by stowage-scheduler
+  kubectl get events -n shop --field-selector reason=Rebalanced   # each move; docs/savings.md is the guide
   kubectl get lease -n kube-system stowage-scheduler      # which replica leads
   kubectl run big --image=pause --overrides='{"spec":{"schedulerName":"stowage-scheduler","containers":[{"name":"c","image":"pause","resources":{"requests":{"cpu":"64"}}}]}}'
   kubectl describe pod big                                # FailedScheduling has the reasons

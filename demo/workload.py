@@ -4,6 +4,7 @@
   workload.py nodes                      20 nodes of three shapes in three zones
   workload.py platform                   12 pods for the cluster's own scheduler
   workload.py pods --scheduler NAME      300 pods of a real-looking mix for scheduler NAME
+  workload.py deployments                the same pods as Deployments, each with a PodDisruptionBudget
 
 The mix is fixed (seeded), so two schedulers get exactly the same input in the same order.
 """
@@ -106,13 +107,26 @@ def workload_pods(scheduler, seed):
     return items
 
 
+def deployments(scheduler):
+    items = []
+    # Large and choosy pods first: in a spread cluster they would find no room later.
+    for app, replicas, cpu, memory, extra in reversed(APPS):
+        labels, metadata = {"app": app}, {"name": app, "namespace": "shop"}
+        template = {"metadata": {"labels": labels}, "spec": pod(app, "shop", scheduler, cpu, memory, extra, labels)["spec"]}
+        items.append({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata,
+                      "spec": {"replicas": replicas, "selector": {"matchLabels": labels}, "template": template}})
+        items.append({"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": metadata,
+                      "spec": {"maxUnavailable": 1, "selector": {"matchLabels": labels}}})
+    return items
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("what", choices=["nodes", "platform", "pods"])
+    parser.add_argument("what", choices=["nodes", "platform", "pods", "deployments"])
     parser.add_argument("--scheduler", default="stowage-scheduler")
     parser.add_argument("--seed", type=int, default=7)
     args = parser.parse_args()
-    items = {"nodes": node_list, "platform": platform_pods,
+    items = {"nodes": node_list, "platform": platform_pods, "deployments": lambda: deployments(args.scheduler),
              "pods": lambda: workload_pods(args.scheduler, args.seed)}[args.what]()
     print(json.dumps({"apiVersion": "v1", "kind": "List", "items": items}))
 
