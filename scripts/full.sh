@@ -31,7 +31,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   soak     two schedulers beside each other for two minutes
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
-  rebalance  100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
+  rebalance  20,000 random stories; 100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
   twice    the image built again from nothing: the same bytes
@@ -103,6 +103,7 @@ part() {
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;
     rebalance) make --no-print-directory check-deps PACKAGES=iproute2
+      step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;

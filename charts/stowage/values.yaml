@@ -145,7 +145,7 @@ scheduler:
     volumes: true
     # defaultSpreading: Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap.
     defaultSpreading: "auto"
-    # rebalancing: Permissions of the rebalancer, to evict pods and read PodDisruptionBudgets: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.
+    # rebalancing: Permission of the rebalancer to evict pods: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.
     rebalancing: "auto"
     # hotNodes: Permission to read the usage of nodes from metrics.k8s.io: on, off or auto. auto follows config.hotNodes.enabled, and is off if you use existingConfigMap.
     hotNodes: "auto"

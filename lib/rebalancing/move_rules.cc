@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "kubeapi/selector_text.h"
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/extenders/extender_interest.h"
 #include "simulation/node_labels.h"
 #include "simulation/pod_moves.h"
@@ -179,6 +180,9 @@ std::optional<Reason> MoveRules::nodeRule(const kubeapi::Node& node) const {
 
 std::optional<Reason> MoveRules::podRule(const kubeapi::Pod& pod) const {
   static const Symbol rebalance("stowage.dev/rebalance");
+  if (std::ranges::count(config_.rebalancing.unrouted_namespaces, pod.meta.ns.view()) > 0 &&
+      schedulerOf(pod).empty())
+    return Reason{Cause::kNotRouted, "the pods of its namespace are never routed to Stowage"};
   if (!namespaceHas(pod.meta.ns, rebalance))
     return Reason{Cause::kNotOptedIn, "its namespace lacks the label stowage.dev/rebalance=true"};
   if (schedulerOf(pod).empty()) {
@@ -201,6 +205,14 @@ std::optional<Reason> MoveRules::workloadRule(const kubeapi::Pod& pod) const {
     if (snapshot_.taken < backoff.until) return backoffReason(backoff);
     if (workload.pods.size() < backoff.ready_pods)
       return Reason{Cause::kBackoff, fmt::format("{} still lacks a pod: {}", key, backoff.why)};
+  }
+  // People put safe-to-evict on all pods with a sidecar, for its emptyDir. That accepts no outage.
+  if (workload.pods.size() < 2 && scheduling::isMarkedMovable(pod) &&
+      !scheduling::markOf(pod.meta, "stowage.dev/movable")) {
+    return Reason{
+        Cause::kOnlyReplica,
+        fmt::format("it is the only pod of {}; stowage.dev/movable=true accepts the downtime",
+                    key)};
   }
   if (workload.unready == nullptr || !simulation::countsAsReady(pod)) return std::nullopt;
   return Reason{Cause::kNotReady,

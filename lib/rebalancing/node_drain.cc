@@ -158,7 +158,13 @@ void NodeDrain::observe(const MoveRules& rules) {
   const std::string lost = context_.cluster.withReservations(
       [node = step_.node](MoveReservations& all) { return all.renew(node); });
   if (!lost.empty() && pendingMoves() > 0) giveUp(rules, lost);
-  if (running_.empty() && pendingMoves() == 0) finish(rules);
+  if (pendingMoves() > 0) return;
+  if (running_.empty()) return finish(rules);
+  if (stopped_) return;
+  const kubeapi::Pod& pod = *running_.front().move().pod;
+  const kubeapi::PodPtr now = rules.current(pod);
+  const bool asked = simulation::isGroupMember(pod) && now != nullptr && !now->meta.deletion_time;
+  step_.message = about(pod, asked ? "waiting for the operator" : "waiting for its replacement");
 }
 
 // ---- acting ----

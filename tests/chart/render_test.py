@@ -292,15 +292,15 @@ class Rights(unittest.TestCase):
     def test_the_rebalancer_and_hot_nodes_get_rights_only_when_they_are_on(self):
         def granted(*settings):
             return self.granted("scheduler", *(f"--set=scheduler.{s}" for s in ("rbac.preemption=false", *settings)))
-        budgets = {("policy", "poddisruptionbudgets", "", verb) for verb in ("list", "watch")}
+        # No PodDisruptionBudgets: a scheduler that can read them begins to preempt.
         evict, usage = {("", "pods/eviction", "", "create")}, {("metrics.k8s.io", "nodes", "", "list")}
         enabled, hot, own = "config.rebalancing.mode=Enabled", "config.hotNodes.enabled=true", "existingConfigMap=mine"
         least = granted("rbac.defaultSpreading=on")
         for more, *settings in [(set(), "config.rebalancing.mode=Disabled", "config.hotNodes.enabled=false", "routing.enabled=true"),
                                 (set(), "config.rebalancing=null", "config.hotNodes=null", "routing.enabled=true"),
-                                (budgets, "config.rebalancing.mode=DryRun"), (budgets | evict, enabled), (usage, hot),
+                                (set(), "config.rebalancing.mode=DryRun"), (evict, enabled), (usage, hot),
                                 (set(), enabled, hot, "rbac.rebalancing=off", "rbac.hotNodes=off"), (set(), enabled, hot, own),
-                                (budgets | evict | usage, own, "rbac.rebalancing=on", "rbac.hotNodes=on")]:
+                                (evict | usage, own, "rbac.rebalancing=on", "rbac.hotNodes=on")]:
             with self.subTest(settings=settings):
                 self.assertEqual(granted("rbac.defaultSpreading=on", *settings) ^ least, more)
 

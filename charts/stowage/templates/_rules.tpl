@@ -23,8 +23,6 @@
 - apiGroups: [""]
   resources: [pods]
   verbs: [delete]
-{{- end }}
-{{- if or $rbac.preemption (has $mode (list "DryRun" "Enabled")) }}
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [list, watch]

@@ -44,7 +44,7 @@ spec:
       size(object.spec.?resourceClaims.orValue([])) == 0 &&
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
       c.?resources.?requests.orValue({}).exists(name, name.startsWith('deviceclass.resource.kubernetes.io/'))))
-  # The keys are those of lib/simulation/disruption_rules.cc. Kubernetes 1.35 has workloadRef for schedulingGroup.
+  # The keys are those of lib/scheduling/cache/pod_marks.cc. Kubernetes 1.35 has workloadRef for schedulingGroup.
   - name: no-gang
     expression: >-
       !has(object.spec.schedulingGroup) && !has(object.spec.workloadRef) &&

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/cycle/storage_events.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/state/nominations.h"
@@ -154,7 +155,7 @@ void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod
   const kubeapi::PodPtr old = entry.pod;
   if (old == pod) return;
   const bool same_labels = old->meta.labels == pod->meta.labels;
-  if (specUnchanged(*old, *pod)) {
+  if (specUnchanged(*old, *pod) && isPinned(*old) == isPinned(*pod)) {
     context_.queue.replacePod(entry, pod);
     if (!same_labels) context_.queue.requeueUpdated(entry, *old);
     return;

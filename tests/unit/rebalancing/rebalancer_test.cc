@@ -99,6 +99,20 @@ TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsComeToStowage) {
   EXPECT_EQ(whyStays(), "");
   cluster.setNamespace("default", labels({{"stowage.dev/schedule", "true"}}));
   EXPECT_EQ(whyStays(), "NotOptedIn");
+  configure("routing: {schedulerName: stowage-scheduler, excludedNamespaces: [default]}");
+  EXPECT_EQ(whyStays(), "NotRouted") << "the label would not help";
+}
+
+TEST_F(RebalancerTest, TakesASingleReplicaDownOnlyWithStowagesOwnAnnotation) {
+  cluster.add(makePod("one")
+                  .owner("StatefulSet", "one")
+                  .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict", "true")
+                  .edit(),
+              {"a"});
+  EXPECT_EQ(whyStays(), "OnlyReplica");
+  cluster.edit(cluster.pods.at("one-0"),
+               [](kubeapi::Pod& pod) { pod.meta.annotations.set("stowage.dev/movable", "true"); });
+  EXPECT_EQ(whyStays(), "");
 }
 
 TEST_F(RebalancerTest, LeavesPodsOfExtendersAndNodesOutsideOfTheSelector) {
@@ -213,6 +227,7 @@ TEST_F(RebalancerTest, WithdrawsARequestThatNoOperatorAnswers) {
   cluster.operator_runs = false;
   cluster.run(2min);
   EXPECT_TRUE(cluster.pods.at("db-0").move_requested);
+  EXPECT_THAT(cluster.plan().steps.at(0).message, HasSubstr("waiting for the operator"));
   cluster.run(2min);
   EXPECT_FALSE(cluster.pods.at("db-0").move_requested);
   EXPECT_EQ(cluster.pods.at("db-0").node(), "a");
