@@ -220,14 +220,17 @@ class Rebalancing(unittest.TestCase):
         def targets():
             return {to for _, _, to in moves_of(cluster.plan())}
 
-        def place(name):
-            self.deploy(objects.pod(name))
-            return next(pod.node for pod in self.watch.pods() if pod.name == name)
+        def place(name, cores=1, gib=1, **spec):
+            """With a controller, or Packing would keep the pod apart from those that may move."""
+            single = objects.workload("Deployment", name, cores, gib, replicas=1)
+            single["spec"]["template"]["spec"] |= spec
+            self.deploy(single)
+            return next(pod.node for pod in self.watch.pods() if pod.workload == name)
 
         cluster, degraded = self.cluster, 'feature_degraded{feature="hot-nodes"}'
         self.spread("hot")
         hot = self.nodes[0]
-        self.deploy(objects.pod("large", nodeName=hot, **objects.pod_spec(3, 12)))
+        place("large", 3, 12, nodeName=hot)
         self.start("DryRun", {"hotNodes": {"enabled": True, "interval": "1s"}})
         self.await_metric(degraded, 1)
         self.assertEqual(place("before"), hot)
