@@ -130,6 +130,12 @@ void MoveReservations::release(const Symbol& uid) {
   // From now on the replacement is a pod like any other, and may preempt.
   if (QueuedPod* entry = context_.queue.find(move->replacement))
     context_.queue.requeue(*entry, "AssignedPodDelete");
+  // Others may wait for the room of a pod that still terminates. No waiting pod has its uid.
+  const CachedPod* evicted = move->begun ? context_.cache.find(uid) : nullptr;
+  if (evicted != nullptr && evicted->pod->meta.deletion_time) {
+    move->replacement = move->planned.uid;
+    return;
+  }
   moves_.erase(moves_.begin() + (move - moves_.data()));
 }
 
@@ -137,6 +143,7 @@ void MoveReservations::releaseNode(const Symbol& source) {
   for (std::size_t i = moves_.size(); i-- > 0;) {
     if (moves_[i].source == source) release(moves_[i].planned.uid);
   }
+  std::erase_if(moves_, [&](const Move& move) { return move.source == source; });
   std::erase(context_.avoided_by_all.emptying, source);
   expiries_.erase(source);
 }

@@ -34,7 +34,11 @@ void ModelCluster::configure(const std::string& settings) {
       "settings", scheduling::pluginCatalogue());
   if (!read) throw std::invalid_argument(read.error().message());
   config = std::move(*read);
-  if (rebalancer_ != nullptr) rebalancer_->configure(config);
+  try {
+    if (rebalancer_ != nullptr) rebalancer_->configure(config);
+  } catch (const LeaderDied&) {
+    killLeader();
+  }
 }
 
 void ModelCluster::killLeader() {

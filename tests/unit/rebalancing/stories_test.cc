@@ -30,6 +30,10 @@ TEST(RebalancerStories, KeepTheInvariants) {
   EXPECT_GT(evictions, stories / 2) << "too few pods move to show anything";
 }
 
+TEST(RebalancerStories, APodWaitsForTheEvictedPodOfAFailedMove) {
+  EXPECT_EQ(playStory(7119).violations, std::vector<std::string>());
+}
+
 TEST(RebalancerStories, KeepTheInvariantsIfTheLeaderDiesAtAnyCall) {
   const std::uint64_t stories = 5 + fromEnvironment("STOWAGE_STORIES", 0) / 400;
   std::size_t deaths = 0;
