@@ -87,7 +87,7 @@ const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
   std::erase(safe, ' ');
   const bool is_member = isControlledBy(pod, "StatefulGroup");
   for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
-    // The operator adds these, and each pod fills them anew.
+    // The operator adds these volumes, and an init container fills them in each pod.
     if (is_member && volume.name.view().starts_with("stowage-")) continue;
     if (volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos)
       return &volume;
