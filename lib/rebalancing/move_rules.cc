@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <utility>
 
 #include "base/text.h"
 #include "kubeapi/selector_text.h"
@@ -61,14 +63,19 @@ Reason backoffReason(const Backoff& backoff) {
 }  // namespace
 
 std::string workloadKeyOf(const kubeapi::Pod& pod) {
-  static const Symbol hash_label("pod-template-hash");
+  static const std::array<std::pair<const char*, Symbol>, 2> hash_labels = {
+      {{"Deployment", Symbol("pod-template-hash")},
+       {"Rollout", Symbol("rollouts-pod-template-hash")}}};
   const kubeapi::OwnerReference* owner = simulation::controllerOf(pod);
-  const Symbol* hash = pod.meta.labels.find(hash_label);
-  if (owner == nullptr || hash == nullptr || !owner->name.view().ends_with("-" + hash->str()))
-    return simulation::controllerKeyOf(pod);
-  std::string_view name = owner->name.view();
-  name.remove_suffix(hash->view().size() + 1);
-  return fmt::format("Deployment {}/{}", pod.meta.ns.view(), name);
+  for (const auto& [kind, label] : hash_labels) {
+    const Symbol* hash = pod.meta.labels.find(label);
+    if (owner == nullptr || hash == nullptr || !owner->name.view().ends_with("-" + hash->str()))
+      continue;
+    std::string_view name = owner->name.view();
+    name.remove_suffix(hash->view().size() + 1);
+    return fmt::format("{} {}/{}", kind, pod.meta.ns.view(), name);
+  }
+  return simulation::controllerKeyOf(pod);
 }
 
 std::string kindOf(const kubeapi::Node& node) {

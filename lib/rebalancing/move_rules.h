@@ -17,7 +17,8 @@ namespace stowage::rebalancing {
 
 using base::Symbol;
 
-// "Deployment shop/web", so that two revisions count as one; else the pod's controller.
+// "Deployment shop/web" or Argo's "Rollout shop/web", so that two revisions count as one; else the
+// pod's controller.
 std::string workloadKeyOf(const kubeapi::Pod& pod);
 // Pods move only between nodes of one kind, such as "linux/arm64, spot": no scheduler knows what an
 // image is built for, or which pods can live on spot nodes.

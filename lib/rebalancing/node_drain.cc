@@ -101,6 +101,7 @@ void NodeDrain::endMove(const MoveRules& rules, const RunningMove& running,
   Plan::Move& move = running.move();
   move.phase = progress.phase;
   std::erase(context_.moving, move.pod);
+  if (progress.phase == Phase::kSkipped) return release(move);
   if (progress.replacement != nullptr)
     context_.history.replacements[progress.replacement->meta.uid] = rules.snapshot().taken;
   if (progress.phase == Phase::kSucceeded) {
@@ -142,7 +143,7 @@ void NodeDrain::finish(const MoveRules& rules) {
   if (rules.podsToMove(step_.node) > 0) giveUp(rules, "new pods have arrived on the node");
   step_.phase = stopped_ ? Phase::kFailed : Phase::kSucceeded;
   if (stopped_) return context_.reporter.notEmptied(*node_, step_);
-  step_.message.clear();
+  step_.message = terminating ? "evicted pods are still terminating" : "";
   context_.history.emptied[step_.node] = node_->meta.uid;
   context_.reporter.emptied(*node_, step_);
 }

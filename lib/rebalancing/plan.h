@@ -34,6 +34,10 @@ struct Plan {
     Phase phase = Phase::kPending;
     std::string message = {};  // what it waits for, or why it has ended early
   };
+  struct EarlierStep {
+    base::WallTime planned;
+    Step step;
+  };
   struct Kept {
     std::string node;
     std::string cause;  // simulation::CauseText::name
@@ -48,6 +52,7 @@ struct Plan {
   double freed_cost = 0;  // by all steps
   std::vector<Step> steps;
   std::vector<Kept> kept;
+  std::vector<EarlierStep> earlier;  // the last ones that were carried out, the newest first
 };
 
 // By simulation::planRemovals(). Equal clusters give equal plans, in whatever order they were read.

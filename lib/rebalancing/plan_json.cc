@@ -35,6 +35,24 @@ Plan::Step stepIn(const Json& object) {
   return step;
 }
 
+base::WallTime plannedIn(const Json& object) {
+  return base::parseTime(object.value("planned", "")).value_or(base::WallTime());
+}
+
+Json stepJson(const Plan::Step& step) {
+  Json moves = Json::array();
+  for (const Plan::Move& move : step.moves) {
+    moves.push_back({{"pod", kubeapi::objectKey(move.pod->meta)},
+                     {"to", move.to.str()},
+                     {"phase", phaseName(move.phase)}});
+  }
+  return {{"node", step.node.str()},
+          {"cost", step.cost},
+          {"phase", phaseName(step.phase)},
+          {"message", step.message},
+          {"moves", std::move(moves)}};
+}
+
 }  // namespace
 
 const char* phaseName(Phase phase) { return kPhases[static_cast<std::size_t>(phase)]; }
@@ -45,21 +63,12 @@ std::string planJson(const Plan& plan) {
               {"workerCost", plan.worker_cost},
               {"freedCost", plan.freed_cost},
               {"steps", Json::array()},
-              {"kept", Json::array()}};
+              {"kept", Json::array()},
+              {"earlier", Json::array()}};
   if (plan.planned != base::WallTime()) all["planned"] = base::formatTime(plan.planned);
-  for (const Plan::Step& step : plan.steps) {
-    Json moves = Json::array();
-    for (const Plan::Move& move : step.moves) {
-      moves.push_back({{"pod", kubeapi::objectKey(move.pod->meta)},
-                       {"to", move.to.str()},
-                       {"phase", phaseName(move.phase)}});
-    }
-    all["steps"].push_back({{"node", step.node.str()},
-                            {"cost", step.cost},
-                            {"phase", phaseName(step.phase)},
-                            {"message", step.message},
-                            {"moves", std::move(moves)}});
-  }
+  for (const Plan::Step& step : plan.steps) all["steps"].push_back(stepJson(step));
+  for (const auto& [planned, step] : plan.earlier)
+    all["earlier"].emplace_back(stepJson(step))["planned"] = base::formatTime(planned);
   for (const Plan::Kept& kept : plan.kept) {
     all["kept"].push_back(
         {{"node", kept.node}, {"cause", kept.cause}, {"pod", kept.pod}, {"message", kept.message}});
@@ -73,7 +82,7 @@ base::Result<Plan> planFromJson(std::string_view json) {
     Plan plan;
     plan.mode = all.value("mode", "");
     plan.state = all.value("state", "");
-    plan.planned = base::parseTime(all.value("planned", "")).value_or(base::WallTime());
+    plan.planned = plannedIn(all);
     plan.worker_cost = all.value("workerCost", 0.0);
     plan.freed_cost = all.value("freedCost", 0.0);
     for (const Json& step : all.at("steps")) plan.steps.push_back(stepIn(step));
@@ -81,6 +90,8 @@ base::Result<Plan> planFromJson(std::string_view json) {
       plan.kept.push_back({kept.value("node", ""), kept.value("cause", ""), kept.value("pod", ""),
                            kept.value("message", "")});
     }
+    for (const Json& step : all.value("earlier", Json::array()))
+      plan.earlier.push_back({plannedIn(step), stepIn(step)});
     return plan;
   } catch (const Json::exception& error) {
     return base::fail(base::invalid(std::string("the answer is no plan: ") + error.what()));

@@ -19,6 +19,17 @@ constexpr base::Duration kFreshness = std::chrono::seconds(1);
 // Planning takes at most a quarter of a core.
 constexpr int kRestPerPlan = 3;
 
+std::vector<Plan::EarlierStep> stepsCarriedOut(Plan plan) {
+  constexpr std::size_t kMostSteps = 20;
+  for (Plan::Step& step : plan.steps) {
+    if (step.moves.empty() || (step.phase != Phase::kSucceeded && step.phase != Phase::kFailed))
+      continue;
+    plan.earlier.insert(plan.earlier.begin(), Plan::EarlierStep{plan.planned, std::move(step)});
+    if (plan.earlier.size() > kMostSteps) plan.earlier.pop_back();
+  }
+  return std::move(plan.earlier);
+}
+
 }  // namespace
 
 Rebalancer::Rebalancer(Cluster& cluster, const base::Clock& clock, scheduling::EventSink& events,
@@ -82,7 +93,8 @@ void Rebalancer::replan(const MoveRules& rules, const std::stop_token& stop) {
   }
   const base::SteadyTime began = context_.clock.now();
   drains_.clear();
-  plan_ = makePlan(rules, {}, stop);
+  Plan last = std::exchange(plan_, makePlan(rules, {}, stop));
+  plan_.earlier = stepsCarriedOut(std::move(last));
   const base::SteadyTime now = context_.clock.now();
   next_plan_ = now + std::max(settings().interval, kRestPerPlan * (now - began));
   if (!leads_since_) leads_since_ = now;

@@ -97,7 +97,8 @@ void Reporter::emptied(const kubeapi::Node& node, const Plan::Step& step) {
   nodes_[0]->increment();
   freed_cost_.add(step.cost);
   onNode(node, "NodeEmptied",
-         fmt::format("The node can be removed after the move of {}", podsOf(step)));
+         fmt::format("The node can be removed after the move of {}{}", podsOf(step),
+                     step.message.empty() ? "" : "; " + step.message));
 }
 
 void Reporter::notEmptied(const kubeapi::Node& node, const Plan::Step& step) {

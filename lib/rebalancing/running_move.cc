@@ -14,6 +14,8 @@ namespace {
 
 // A pod without a readiness probe is ready as soon as it starts, even if it is about to crash.
 constexpr base::Duration kMinReadyTime = std::chrono::seconds(30);
+// A controller that wants a deleted pod back creates it within this time.
+constexpr base::Duration kControllerPatience = std::chrono::seconds(30);
 constexpr base::Duration kOperatorPatience = 2 * kubeapi::group::kMoveRequestLifetime;
 
 }  // namespace
@@ -42,18 +44,25 @@ std::string RunningMove::whyFailed(const MoveRules& rules, const kubeapi::Pod* r
   const base::Duration waited = rules.snapshot().taken - began_;
   const auto late = [&](std::string_view what) {
     return waited < timeout ? ""
-                            : fmt::format("{} within {}", what, config::formatGoDuration(timeout));
+                            : fmt::format("{} within the moveTimeout of {}", what,
+                                          config::formatGoDuration(timeout));
   };
+  const kubeapi::PodPtr old = rules.current(*move_->pod);
+  const bool terminates = old != nullptr && old->meta.deletion_time;
   if (replacement != nullptr) {
     const std::string it = "its replacement " + replacement->meta.name.str();
     if (!rules.isOwnScheduler(replacement->spec.scheduler_name))
       return it + " went to " + replacement->spec.scheduler_name.str();
     if (replacement->spec.node_name == move_->pod->spec.node_name)
       return it + " came back to this node";
+    if (replacement->spec.node_name.empty())
+      return late(terminates ? "it did not terminate, and " + it + " got no node"
+                             : it + " got no node");
     return ready_since_ ? "" : late(it + " was not ready");
   }
-  const kubeapi::PodPtr old = rules.current(*move_->pod);
-  if (old == nullptr || old->meta.deletion_time) return late("no replacement was created");
+  // A StatefulSet creates the next pod only when this one is gone.
+  if (terminates && simulation::isActive(*old)) return late("it did not terminate");
+  if (old == nullptr || terminates) return late("no replacement was created");
   if (simulation::isGroupMember(*old) && waited >= kOperatorPatience &&
       old->meta.annotations.find(kubeapi::group::kOperationAnnotation) == nullptr)
     return "the operator has not begun to move it; see kubectl stowage status";
@@ -68,6 +77,13 @@ RunningMove::Progress RunningMove::observe(const MoveRules& rules) {
     ready_since_.reset();
   } else if (!ready_since_) {
     ready_since_ = now;
+  }
+  if (progress.replacement != nullptr) {
+    last_placed_ = progress.replacement->spec.node_name.empty() ? std::nullopt : std::optional(now);
+  } else if (last_placed_) {
+    // A scale-down deletes the pod that is not ready, or the youngest: the replacement.
+    if (now - *last_placed_ >= kControllerPatience) progress.phase = Phase::kSkipped;
+    return progress;
   }
   progress.why = whyFailed(rules, progress.replacement.get());
   const base::Duration proof = std::min(kMinReadyTime, rules.config().rebalancing.min_pod_age);

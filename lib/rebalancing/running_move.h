@@ -16,9 +16,9 @@ class RunningMove {
   RunningMove(Plan::Move& move, const MoveRules& rules);
 
   struct Progress {
-    Phase phase = Phase::kRunning;
-    kubeapi::PodPtr replacement;  // null: there is none yet
-    std::string why;              // of kFailed
+    Phase phase = Phase::kRunning;  // kSkipped: the workload no longer wants the pod
+    kubeapi::PodPtr replacement;    // null: there is none yet
+    std::string why;                // of kFailed
   };
   Progress observe(const MoveRules& rules);
 
@@ -34,6 +34,7 @@ class RunningMove {
   base::WallTime began_;
   std::unordered_set<Symbol> known_;  // uids of the workload's pods at that time
   std::optional<base::WallTime> ready_since_;
+  std::optional<base::WallTime> last_placed_;  // when a replacement was last seen on a node
 };
 
 }  // namespace stowage::rebalancing

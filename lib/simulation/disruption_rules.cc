@@ -29,6 +29,20 @@ bool isPartOfControlPlane(const kubeapi::Pod& pod) {
          !name.starts_with("kube-apiserver-proxy");
 }
 
+// All of them, since safe-to-evict-local-volumes has to list each.
+std::string volumesWithData(const kubeapi::Pod& pod) {
+  kubeapi::Pod with_one;
+  with_one.meta = pod.meta;
+  std::string names;
+  for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
+    with_one.spec.local_volumes = {volume};
+    if (scheduling::volumeWithData(with_one) == nullptr) continue;
+    names += fmt::format("{}{} {}", names.empty() ? "" : ", ",
+                         volume.host_path ? "hostPath" : "emptyDir", volume.name.view());
+  }
+  return names;
+}
+
 }  // namespace
 
 CauseText causeText(Cause cause) {
@@ -189,11 +203,8 @@ std::optional<Reason> DisruptionRules::whyNeedsMark(const kubeapi::Pod& pod) con
   const auto ready = ready_pods_.find(replicasKeyOf(pod));
   if (ready == ready_pods_.end() || ready->second < 2)
     return Reason{Cause::kOnlyReplica, of_owner("it is the only ready pod of")};
-  if (const kubeapi::LocalVolume* volume = scheduling::volumeWithData(pod)) {
-    return Reason{Cause::kLocalData,
-                  fmt::format("it would lose the data of {} {}",
-                              volume->host_path ? "hostPath" : "emptyDir", volume->name.view())};
-  }
+  if (scheduling::volumeWithData(pod) != nullptr)
+    return Reason{Cause::kLocalData, "it would lose the data of " + volumesWithData(pod)};
   return std::nullopt;
 }
 

@@ -151,6 +151,66 @@ TEST_F(RebalancerTest, WaitsForAllRevisionsOfADeployment) {
   EXPECT_EQ(whyStays(), "NotReady");
 }
 
+TEST_F(RebalancerTest, WaitsForTheCanaryOfAnArgoRollout) {
+  const auto revision = [](const std::string& hash) {
+    return makePod(hash)
+        .owner("ReplicaSet", "web-" + hash)
+        .label("rollouts-pod-template-hash", hash);
+  };
+  web(revision("stable"));
+  cluster.add(revision("canary").cpu("9").edit()).replicas = 1;
+  EXPECT_EQ(whyStays(), "NotReady");
+}
+
+TEST_F(RebalancerTest, GoesOnIfAScaleDownDeletesTheReplacement) {
+  ModelWorkload& workload = cluster.add(makePod("web").cpu("100m").edit(), {"a", "a", "b", "c"});
+  workload.startup = 1min;
+  runUntilReserved();
+  cluster.run(30s);
+  const auto starting =
+      std::ranges::find_if(cluster.pods, [](const auto& each) { return !each.second.ready; });
+  ASSERT_TRUE(starting != cluster.pods.end());
+  --workload.replicas;
+  cluster.terminate(starting->second);
+  cluster.run(4min);
+  EXPECT_THAT(reasons(), ElementsAre("EmptyingNode", "NodeEmptied"));
+  EXPECT_EQ(cluster.evictions, 2U);
+  EXPECT_EQ(metric("moves_total", "result=failed"), 0);
+}
+
+TEST_F(RebalancerTest, SaysThatAPodOfAStatefulSetTerminatesTooSlowly) {
+  web(makePod("db").owner("StatefulSet", "db")).grace = 1h;
+  cluster.run(13min);
+  EXPECT_THAT(lastNote(), HasSubstr("it did not terminate within the moveTimeout of 10m"));
+  EXPECT_EQ(cluster.plan().earlier.at(0).step.phase, Phase::kFailed);
+}
+
+TEST_F(RebalancerTest, SaysThatPodsStillTerminateOnAnEmptiedNode) {
+  web().grace = 1h;
+  cluster.run(13min);
+  EXPECT_THAT(lastNote(), HasSubstr("1 pod; evicted pods are still terminating"));
+}
+
+TEST_F(RebalancerTest, LaterPlansShowTheMovesOfEarlierOnes) {
+  web();
+  cluster.run(10min);
+  const auto plan = rebalancing::planFromJson(planJson(cluster.plan())).value();
+  ASSERT_EQ(plan.earlier.size(), 1U);
+  EXPECT_LT(plan.earlier[0].planned, plan.planned);
+  EXPECT_EQ(plan.earlier[0].step.moves.at(0).phase, Phase::kSucceeded);
+  EXPECT_EQ(planJson(plan), planJson(cluster.plan()));
+}
+
+TEST_F(RebalancerTest, NamesEachVolumeThatKeepsAPod) {
+  PodBuilder pod = makePod("web").annotation(
+      "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes", "tmp");
+  pod.edit().spec.local_volumes = {{"cache", false}, {"tmp", false}, {"logs", true}};
+  web(pod);
+  EXPECT_EQ(whyStays(), "LocalData");
+  EXPECT_EQ(cluster.plan().kept.at(0).message,
+            "it would lose the data of emptyDir cache, hostPath logs");
+}
+
 TEST_F(RebalancerTest, AReplacementWaitsQuietlyForItsPredecessor) {
   ModelWorkload& workload =
       web(makePod("web").antiAffinity("app=web", "topology.kubernetes.io/zone"));
