@@ -112,6 +112,14 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
     if (kind.need == simulation::KnownKind::Need::kNone) continue;
     const base::Status listed = listAll(api, kind, "", reader);
     if (listed.ok()) continue;
+    if (listed.code() == base::Code::kForbidden &&
+        kind.need == simulation::KnownKind::Need::kRequired) {
+      return base::fail(
+          listed.code(),
+          listed.message() +
+              "; you need to list namespaces, nodes and pods in the whole cluster, and for savings "
+              "and plans also poddisruptionbudgets; or read a saved cluster with --from");
+    }
     if (!isRefused(listed) || kind.need == simulation::KnownKind::Need::kRequired)
       return base::fail(listed);
     const bool partly =

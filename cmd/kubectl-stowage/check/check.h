@@ -46,6 +46,7 @@ struct Permission {
   std::string purpose;  // "pods with persistent volumes"; empty: nothing works without it
   std::string value;    // of the chart, that grants it; empty: always granted
   bool allowed = true;
+  bool configured = false;  // the configuration turns its purpose on
 };
 struct ProgramPermissions {
   std::string program;  // "stowage-system/stowage-scheduler"

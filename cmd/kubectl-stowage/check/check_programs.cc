@@ -50,6 +50,12 @@ void checkLeader(const CheckInput& input, const InstalledProgram& program,
   const std::string look =
       fmt::format("kubectl get pods -n {} and kubectl logs -n {} deployment/{}", program.ns,
                   program.ns, program.name);
+  if (program.pods == 0) {
+    out.push_back(
+        {Severity::kWrong, "leader", name + " is scaled to 0 replicas",
+         fmt::format("kubectl scale -n {} deployment/{} --replicas=2", program.ns, program.name)});
+    return;
+  }
   if (program.ready == 0) {
     out.push_back(
         {Severity::kWrong, "leader",
@@ -83,12 +89,13 @@ void checkPermissions(const ProgramPermissions& program, std::vector<CheckFindin
   for (const Permission& permission : program.permissions) {
     if (permission.allowed) continue;
     ++refused;
-    const bool optional = !permission.purpose.empty();
+    const bool has_purpose = !permission.purpose.empty();
+    const bool optional = has_purpose && !permission.configured;
+    const std::string set = (optional ? "if you need it, set " : "set ") + permission.value;
     out.push_back({optional ? Severity::kNote : Severity::kWrong, "permissions",
                    fmt::format("{} may not {}{}", program.program, permission.text,
-                               optional ? ", needed for " + permission.purpose : ""),
-                   permission.value.empty() ? "apply the roles of the chart again"
-                                            : "if you need it, set " + permission.value});
+                               has_purpose ? ", needed for " + permission.purpose : ""),
+                   permission.value.empty() ? "apply the roles of the chart again" : set});
   }
   if (refused == 0)
     out.push_back(

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/version.h"
+#include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "kubeapi/decode.h"
 
 namespace stowage::kubectl {
@@ -25,6 +26,8 @@ struct Need {
   const char* resource;  // with its subresource
   const char* purpose;   // "": nothing works without it
   const char* value;
+  bool configured = false;
+  const char* shown_as = resource;
 };
 constexpr const char* kPreemption = "scheduler.rbac.preemption=true";
 constexpr const char* kVolumes = "scheduler.rbac.volumes=true";
@@ -51,6 +54,17 @@ constexpr Need kNeeds[] = {
     {"list", "storage.k8s.io", "csidrivers", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "csistoragecapacities", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes}};
+
+std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config) {
+  std::vector<Need> needs(std::begin(kNeeds), std::end(kNeeds));
+  if (config && config->rebalancing.mode == config::RebalancingMode::kEnabled)
+    needs.push_back({"create", "", "pods/eviction", "rebalancing in mode Enabled",
+                     "scheduler.rbac.rebalancing=on", true});
+  if (config && config->hot_nodes.enabled)
+    needs.push_back({"list", "metrics.k8s.io", "nodes", "hotNodes", "scheduler.rbac.hotNodes=on",
+                     true, "nodes.metrics.k8s.io"});
+  return needs;
+}
 
 // Null when the answer is not what the API server sends.
 Json parsed(const std::string& text) { return Json::parse(text, nullptr, false); }
@@ -162,7 +176,7 @@ void CheckReader::readPrograms() {
     program.ready = numberAt(item, "/status/readyReplicas");
     if (program.component != "scheduler" && program.component != "operator") continue;
     readLease(program);
-    if (program.component == "scheduler") readPermissions(program);
+    if (program.component == "scheduler") readPermissions(program, item);
     input_.programs.push_back(std::move(program));
   }
 }
@@ -182,9 +196,10 @@ void CheckReader::readLease(InstalledProgram& program) {
   if (lease) program.lease = std::move(*lease);
 }
 
-void CheckReader::readPermissions(const InstalledProgram& program) {
+void CheckReader::readPermissions(const InstalledProgram& program, const Json& deployment) {
   ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
-  for (const Need& need : kNeeds) {
+  const auto config = mountedConfig(api_, deployment);
+  for (const Need& need : needsOf(config)) {
     const auto answer =
         api_.create(resourcePath({"authorization.k8s.io", "v1", "subjectaccessreviews"}, ""),
                     reviewOf(program, need), withQuery(), {});
@@ -196,9 +211,14 @@ void CheckReader::readPermissions(const InstalledProgram& program) {
     const Json review = parsed(*answer);
     const Json::json_pointer allowed("/status/allowed");
     found.permissions.push_back(
-        {fmt::format("{} {}", need.verb, need.resource), need.purpose, need.value,
-         review.is_object() && review.contains(allowed) && review[allowed] == true});
+        {fmt::format("{} {}", need.verb, need.shown_as), need.purpose, need.value,
+         review.is_object() && review.contains(allowed) && review[allowed] == true,
+         need.configured});
   }
+  if (!config)
+    input_.unread.push_back(
+        fmt::format("the permissions of {} for rebalancing and hotNodes could not be checked: {}",
+                    found.program, config.error().message()));
   input_.permissions.push_back(std::move(found));
 }
 

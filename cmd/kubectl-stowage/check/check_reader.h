@@ -4,6 +4,7 @@
 // client outlives it.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "cmd/kubectl-stowage/check/check.h"
@@ -23,7 +24,7 @@ class CheckReader {
   void readVersion();
   void readPrograms();
   void readLease(InstalledProgram& program);
-  void readPermissions(const InstalledProgram& program);
+  void readPermissions(const InstalledProgram& program, const nlohmann::json& deployment);
   void readDefinition();
   void readRouting();
   void readEvents();

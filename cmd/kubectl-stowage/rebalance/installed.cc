@@ -34,8 +34,25 @@ base::Result<nlohmann::json> getJson(k8sclient::ApiClient& api, const std::strin
 
 }  // namespace
 
-base::Result<std::optional<config::SchedulerConfig>> installedConfig(k8sclient::ApiClient& api,
-                                                                     const std::string& ns) {
+base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
+                                                    const nlohmann::json& deployment) {
+  std::string name;
+  for (const nlohmann::json& volume : fieldAt(deployment, "/spec/template/spec/volumes")) {
+    if (stringAt(volume, "/name") == "config") name = stringAt(volume, "/configMap/name");
+  }
+  if (name.empty())
+    return base::fail(base::invalid("the scheduler's Deployment mounts no ConfigMap as config"));
+  const auto map =
+      getJson(api, "reading the scheduler's ConfigMap",
+              k8sclient::resourcePath({"", "v1", "configmaps"},
+                                      stringAt(deployment, "/metadata/namespace"), name));
+  if (!map) return base::fail(map.error());
+  return config::loadSchedulerConfig(stringAt(*map, "/data/scheduler.yaml"), "ConfigMap " + name,
+                                     scheduling::pluginCatalogue());
+}
+
+base::Result<std::optional<InstalledScheduler>> installedScheduler(k8sclient::ApiClient& api,
+                                                                   const std::string& ns) {
   const auto list = getJson(
       api, "looking for the scheduler", k8sclient::resourcePath({"apps", "v1", "deployments"}, ns),
       {{"labelSelector",
@@ -49,21 +66,10 @@ base::Result<std::optional<config::SchedulerConfig>> installedConfig(k8sclient::
   if (items.size() > 1)
     return base::fail(
         base::invalid("several schedulers are installed; -n selects one by its namespace"));
-  std::string name;
-  for (const nlohmann::json& volume : fieldAt(items.front(), "/spec/template/spec/volumes")) {
-    if (stringAt(volume, "/name") == "config") name = stringAt(volume, "/configMap/name");
-  }
-  if (name.empty())
-    return base::fail(base::invalid("the scheduler's Deployment mounts no ConfigMap as config"));
-  const auto map =
-      getJson(api, "reading the scheduler's ConfigMap",
-              k8sclient::resourcePath({"", "v1", "configmaps"},
-                                      stringAt(items.front(), "/metadata/namespace"), name));
-  if (!map) return base::fail(map.error());
-  auto config = config::loadSchedulerConfig(stringAt(*map, "/data/scheduler.yaml"),
-                                            "ConfigMap " + name, scheduling::pluginCatalogue());
+  auto config = mountedConfig(api, items.front());
   if (!config) return base::fail(config.error());
-  return std::move(*config);
+  return InstalledScheduler{std::move(*config),
+                            fieldAt(items.front(), "/status/readyReplicas") > 0};
 }
 
 base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api) {

@@ -1,6 +1,7 @@
 // What the API server shows of an installed rebalancer: its configuration and its events.
 #pragma once
 
+#include <nlohmann/json_fwd.hpp>
 #include <optional>
 #include <string>
 #include <vector>
@@ -10,10 +11,18 @@
 
 namespace stowage::kubectl {
 
-// From the ConfigMap of the chart's scheduler in `ns`, or in any namespace if that is empty.
+// From the ConfigMap that the Deployment of a scheduler mounts.
+base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
+                                                    const nlohmann::json& deployment);
+
+struct InstalledScheduler {
+  config::SchedulerConfig config;
+  bool ready = false;  // any replica
+};
+// The chart's scheduler in `ns`, or in any namespace if that is empty.
 // nullopt: no scheduler is installed.
-base::Result<std::optional<config::SchedulerConfig>> installedConfig(k8sclient::ApiClient& api,
-                                                                     const std::string& ns);
+base::Result<std::optional<InstalledScheduler>> installedScheduler(k8sclient::ApiClient& api,
+                                                                   const std::string& ns);
 
 struct NodeProgress {
   base::WallTime time;

@@ -40,6 +40,8 @@ std::string planSummary(const Plan& plan) {
   if (plan.steps.empty()) return "No node can be emptied.\n";
   std::size_t moves = 0;
   for (const Plan::Step& step : plan.steps) moves += step.moves.size();
+  if (moves == 0)
+    return fmt::format("No more nodes can be emptied. Empty so far: {}.\n", plan.steps.size());
   return fmt::format(
       "The plan frees {} of {} nodes with {} move{}: {:.0f} % of the workers' cost. Empty so far: "
       "{}.\n",
@@ -48,21 +50,40 @@ std::string planSummary(const Plan& plan) {
       std::ranges::count(plan.steps, Phase::kSucceeded, &Plan::Step::phase));
 }
 
+std::vector<Cell> stepRow(const Plan::Step& step) {
+  const auto moved = std::ranges::count(step.moves, Phase::kSucceeded, &Plan::Move::phase);
+  return {step.node.str(), fmt::format("{:.4g}", step.cost),
+          fmt::format("{}/{}", moved, step.moves.size()), phaseCell(step.phase), step.message};
+}
+
+void addMoveRows(const Plan::Step& step, PlanRows& rows) {
+  for (const Plan::Move& move : step.moves)
+    rows.push_back({kubeapi::objectKey(move.pod->meta), step.node.str(), move.to.str(),
+                    phaseCell(move.phase)});
+}
+
+std::string earlierSections(const Plan& plan, const PlanStyle& style) {
+  PlanRows nodes;
+  PlanRows moves;
+  for (const auto& [planned, step] : plan.earlier) {
+    std::vector<Cell>& row = nodes.emplace_back(stepRow(step));
+    row.insert(row.begin(), Cell{roughly(style.now - planned)});
+    if (style.wide) addMoveRows(step, moves);
+  }
+  return planSection("Nodes of earlier plans", {"AGE", "NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
+                     std::move(nodes), style) +
+         planSection("Moves of earlier plans", {"POD", "FROM", "TO", "PHASE"}, std::move(moves),
+                     style);
+}
+
 std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) {
   std::ranges::stable_partition(steps,
                                 [](const auto& step) { return step.phase != Phase::kSucceeded; });
   PlanRows nodes;
   PlanRows moves;
   for (const Plan::Step& step : steps) {
-    const auto moved = std::ranges::count(step.moves, Phase::kSucceeded, &Plan::Move::phase);
-    nodes.push_back({step.node.str(), fmt::format("{:.4g}", step.cost),
-                     fmt::format("{}/{}", moved, step.moves.size()), phaseCell(step.phase),
-                     step.message});
-    for (const Plan::Move& move : step.moves) {
-      if (style.wide || step.phase == Phase::kRunning)
-        moves.push_back({kubeapi::objectKey(move.pod->meta), step.node.str(), move.to.str(),
-                         phaseCell(move.phase)});
-    }
+    nodes.push_back(stepRow(step));
+    if (style.wide || step.phase == Phase::kRunning) addMoveRows(step, moves);
   }
   return planSection("Nodes to empty", {"NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
                      std::move(nodes), style) +
@@ -81,8 +102,13 @@ std::string keptSection(std::vector<Plan::Kept> kept, const PlanStyle& style) {
   std::string causes;
   for (const auto& [cause, count] : counts)
     causes += fmt::format("{}{} {}", causes.empty() ? "" : ", ", count, base::oneLine(cause));
+  const bool mark_helps = counts.contains("LocalData") || counts.contains("OnlyReplica") ||
+                          counts.contains("OtherController");
   return planSection("Nodes that stay (" + causes + ")", {"NODE", "CAUSE", "POD", "MESSAGE"},
-                     std::move(rows), style);
+                     std::move(rows), style) +
+         (mark_helps ? "\nThe annotation stowage.dev/movable=true lets a pod move despite "
+                       "LocalData, OnlyReplica or OtherController.\n"
+                     : "");
 }
 
 }  // namespace
@@ -96,7 +122,8 @@ std::string planText(const Plan& plan, std::span<const NodeProgress> progress,
          planSummary(plan) +
          planSection("Recent events", {"AGE", "NODE", "REASON", "MESSAGE"}, std::move(events),
                      style) +
-         stepSections(plan.steps, style) + keptSection(plan.kept, style);
+         stepSections(plan.steps, style) + earlierSections(plan, style) +
+         keptSection(plan.kept, style);
 }
 
 }  // namespace stowage::kubectl

@@ -80,13 +80,20 @@ class RebalanceCommand final : public Command {
                                                   const simulation::Snapshot& snapshot) {
     if (input_.hasConfig()) return input_.config();
     if (!input_.fromFiles()) {
-      auto installed = installedConfig(**session.connect(), ns);
+      auto installed = installedScheduler(**session.connect(), ns);
       if (!installed) {
         return base::fail(
             installed.error().code(),
             installed.error().message() + "; or give its configuration with --config");
       }
-      if (auto& found = *installed) return std::move(*found);
+      if (auto& found = *installed) {
+        if (!found->ready)
+          Session::complain(
+              "note: no replica of the scheduler is ready, so no pod moves; see kubectl stowage "
+              "check",
+              0);
+        return std::move(found->config);
+      }
     }
     Session::complain(
         "note: no configuration was found or given with --config, so the defaults apply, with "

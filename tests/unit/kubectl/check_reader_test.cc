@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "cmd/kubectl-stowage/cluster_input.h"
+#include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "testing/api/scripted_api_client.h"
 
 namespace stowage::kubectl {
@@ -15,11 +16,18 @@ using ::testing::SizeIs;
 constexpr const char* kDeployments = R"({"items": [{
   "metadata": {"namespace": "stowage-system", "name": "stowage-scheduler", "labels": {
     "app.kubernetes.io/component": "scheduler", "app.kubernetes.io/version": "0.1.0"}},
-  "spec": {"replicas": 2, "template": {"spec": {"serviceAccountName": "stowage"}}},
+  "spec": {"replicas": 2, "template": {"spec": {"serviceAccountName": "stowage",
+    "volumes": [{"name": "config", "configMap": {"name": "own"}}]}}},
   "status": {"readyReplicas": 1}}]})";
 constexpr const char* kDefinition = R"({
   "spec": {"versions": [{"name": "v1alpha1", "served": true}]},
   "status": {"conditions": [{"type": "Established", "status": "True"}]}})";
+
+std::string configMapWith(const std::string& fields) {
+  return R"({"data": {"scheduler.yaml": "apiVersion: kubescheduler.config.k8s.io/v1\n)"
+         R"(kind: KubeSchedulerConfiguration\n)" +
+         fields + R"("}})";
+}
 
 // An API server that lets the scheduler do everything but read volumes.
 testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
@@ -28,6 +36,7 @@ testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
   };
   if (asks("/version")) return R"({"major": "1", "minor": "36+"})";
   if (asks("/deployments")) return kDeployments;
+  if (asks("/configmaps/own")) return configMapWith("");
   if (asks("/leases/"))
     return k8sclient::ApiResult<std::string>(
         R"({"metadata": {"name": "x"}, "spec": {"holderIdentity": "pod-1"}})");
@@ -65,6 +74,49 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   ASSERT_TRUE(input.definition.has_value());
   EXPECT_TRUE(input.definition->established && input.definition->serves_version);
   EXPECT_THAT(input.unread, ::testing::ElementsAre(HasSubstr("the events could not be read")));
+}
+
+TEST(CheckReaderTest, ReviewsThePermissionsThatTheConfigurationNeeds) {
+  const auto report = [](const std::string& fields) {
+    testing::ScriptedApiClient api;
+    api.otherwise([&](const testing::AskedCall& call,
+                      const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.path.ends_with("/configmaps/own")) return configMapWith(fields);
+      for (const char* refused : {R"("subresource":"eviction")", R"("group":"metrics.k8s.io")"}) {
+        if (call.body.find(refused) != std::string::npos) return R"({"status": {}})";
+      }
+      return answerTo(call);
+    });
+    return checkText(checkCluster(CheckReader(api).read({}), {}));
+  };
+  const std::string wrong = "wrong  stowage-system/stowage-scheduler may not ";
+  EXPECT_THAT(report("rebalancing: {mode: DryRun}"), ::testing::Not(HasSubstr(wrong)));
+  EXPECT_THAT(report("rebalancing: {mode: Enabled}"), HasSubstr(wrong + "create pods/eviction"));
+  EXPECT_THAT(report("hotNodes: {enabled: true}"), HasSubstr(wrong + "list nodes.metrics.k8s.io"));
+  EXPECT_THAT(report("hotNodes: ["), HasSubstr("rebalancing and hotNodes could not be checked"));
+}
+
+TEST(InstalledSchedulerTest, IsReadyOnlyWithAReadyReplica) {
+  std::string deployments = kDeployments;
+  testing::ScriptedApiClient api;
+  api.otherwise([&](const testing::AskedCall& call, const std::stop_token&) {
+    return call.path.ends_with("/configmaps/own") ? configMapWith("") : deployments;
+  });
+  const auto ready = [&] {
+    return installedScheduler(api, "").value().value_or(InstalledScheduler()).ready;
+  };
+  EXPECT_TRUE(ready());
+  deployments.insert(deployments.find("readyReplicas"), "un");
+  EXPECT_FALSE(ready());
+}
+
+TEST(ClusterInputTest, NamesAllPermissionsThatItCannotDoWithout) {
+  testing::ScriptedApiClient api;
+  api.fail(testing::apiError(403, "Forbidden", "not for you"));
+  base::ManualClock clock;
+  const auto snapshot = readCluster(api, clock, "shop");
+  ASSERT_FALSE(snapshot.has_value());
+  EXPECT_THAT(snapshot.error().message(), HasSubstr("list namespaces, nodes and pods"));
 }
 
 TEST(CheckReaderTest, CommandsFollowTheVersionThatTheServerEmulates) {

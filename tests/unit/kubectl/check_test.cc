@@ -74,6 +74,11 @@ TEST_F(CheckTest, TellsThatNobodyLeads) {
   EXPECT_THAT(findings.front().next, HasSubstr("kubectl logs"));
 }
 
+TEST_F(CheckTest, TellsWhenAProgramIsScaledToZero) {
+  input_.programs[0].pods = input_.programs[0].ready = 0;
+  EXPECT_EQ(run().front().text, "stowage-system/stowage-scheduler is scaled to 0 replicas");
+}
+
 TEST_F(CheckTest, TellsWhichPermissionIsMissingAndWhatItIsFor) {
   input_.permissions = {{"ns/s",
                          {{"list nodes", "", "", false},
