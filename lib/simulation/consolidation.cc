@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <functional>
 #include <iterator>
+#include <limits>
 #include <map>
 #include <optional>
 #include <unordered_map>
@@ -43,24 +45,36 @@ MovablePods movablePods(const SavingScope& scope) {
   return all;
 }
 
+// Packing's stranding term keeps room for mean pods that may come. A plan may need that room now.
+enum class Targets : std::uint8_t { kByProfile, kBestFit };
+
 // Recent arrivals say nothing about the pods that a plan moves.
-Evacuation evacuationOf(const SavingScope& scope, const scheduling::Profile& profile) {
+Evacuation evacuationOf(const SavingScope& scope, const scheduling::Profile& profile,
+                        Targets targets) {
   scheduling::SchedulerMemory avoided;
   avoided.failures = scope.snapshot().memory.failures;
   avoided.avoided_by_all = scope.snapshot().memory.avoided_by_all;
   VirtualClusterOptions options = scope.routedTo(profile);
   options.memory = &avoided;
+  if (targets == Targets::kBestFit) {
+    for (scheduling::Profile& each : options.profiles) {
+      auto& args = each.args.edit<scheduling::PackingArgs>();
+      args.imbalance_weight = 0;
+      args.quantum = 1;  // with the default, nodes that differ by a tenth may count as equally full
+    }
+  }
   return {scope.objects(), options};
 }
 
 // A cluster in which a node is emptied as a whole, or not at all.
 class Rehearsal {
  public:
-  Rehearsal(const SavingScope& scope, const scheduling::Profile& profile, const MovablePods& pods)
+  Rehearsal(const SavingScope& scope, const scheduling::Profile& profile, Targets targets,
+            const MovablePods& pods)
       : pods_(pods),
         spreads_replicas_(profile.args.get<scheduling::PackingArgs>().spread_replicas),
         one_by_one_(scope.options().rebalancer != nullptr),
-        evacuation_(evacuationOf(scope, profile)),
+        evacuation_(evacuationOf(scope, profile, targets)),
         waiting_(evacuation_.placeWaitingPods()) {
     for (const PricedNode& node : scope.today().nodes) {
       if (!node.stays || !losesPods(*node.stays)) continue;
@@ -157,12 +171,17 @@ class Planner {
 
   RemovalPlan plan() {
     std::optional<Search> best;
+    const auto keep_best = [&](Search search) {
+      if (!best || search.freed > best->freed) best = std::move(search);
+    };
     std::vector<std::vector<std::size_t>> tried;
     for (std::vector<std::size_t>& order : orders()) {
       if (std::ranges::count(tried, order) > 0) continue;
-      Search search = searchIn(tried.emplace_back(std::move(order)));
-      if (!best || search.freed > best->freed) best = std::move(search);
+      keep_best(searchIn(tried.emplace_back(std::move(order)), Targets::kByProfile));
     }
+    // Only the rebalancer reserves its targets: after kubectl drain, the profile decides.
+    if (scope_.options().rebalancer != nullptr)
+      keep_best(searchIn(emptiestFirst(tried.back()), Targets::kBestFit));
     if (stopped()) return {};
     return planOf(std::move(*best));
   }
@@ -210,9 +229,24 @@ class Planner {
     return order;
   }
 
-  Search searchIn(const std::vector<std::size_t>& order) const {
+  // Such nodes free the most for the room that their pods take elsewhere.
+  std::vector<std::size_t> emptiestFirst(std::vector<std::size_t> order) const {
+    std::unordered_map<Symbol, double> moving;
+    // Not in the order of pods_, in which the sums would be rounded differently from run to run.
+    for (const auto& pod : scope_.objects().all<kubeapi::Pod>()) {
+      if (const auto known = pods_.find(pod.get()); known != pods_.end())
+        moving[pod->spec.node_name] += known->second.size;
+    }
+    std::ranges::stable_sort(order, std::greater(), [&](std::size_t i) {
+      const double size = moving[nodes_[i].name];
+      return size > 0 ? nodes_[i].capacity.cost / size : std::numeric_limits<double>::max();
+    });
+    return order;
+  }
+
+  Search searchIn(const std::vector<std::size_t>& order, Targets targets) const {
     Search best;
-    std::optional<Rehearsal> cluster(std::in_place, scope_, profile_, pods_);
+    std::optional<Rehearsal> cluster(std::in_place, scope_, profile_, targets, pods_);
     best.waiting = cluster->waiting();
     std::unordered_set<Symbol> needed;
     for (const Move& move : best.waiting) {
@@ -240,7 +274,7 @@ class Planner {
         }
       }
       if (going.size() == before) break;
-      std::vector<RemovalPlan::Step> steps = rehearse(going, cluster, best.failures);
+      std::vector<RemovalPlan::Step> steps = rehearse(going, targets, cluster, best.failures);
       if (round > 0 && costOf(going) <= best.freed) break;
       best.steps = std::move(steps);
       best.freed = costOf(going);
@@ -250,12 +284,12 @@ class Planner {
 
   // Carries the plan out as an administrator would, so that no pod moves twice. A node that fails
   // leaves `going`. The other pods would then have been placed differently, so all begins again.
-  std::vector<RemovalPlan::Step> rehearse(std::vector<std::size_t>& going,
+  std::vector<RemovalPlan::Step> rehearse(std::vector<std::size_t>& going, Targets targets,
                                           std::optional<Rehearsal>& cluster,
                                           std::unordered_map<Symbol, Blocker>& failures) const {
     sortByLargestPod(going);
     for (int pass = 1;; ++pass) {
-      cluster.emplace(scope_, profile_, pods_);
+      cluster.emplace(scope_, profile_, targets, pods_);
       for (const std::size_t i : going) cluster->cordon(nodes_[i].name);
       std::vector<RemovalPlan::Step> steps;
       std::vector<std::size_t> gone;

@@ -27,6 +27,11 @@ class RebalancerTest : public ::testing::Test {
   static NodeBuilder node(const std::string& name) {
     return makeNode(name).cpu("4").memory("16Gi").zone(name == "c" ? "2" : "1");
   }
+  static PodBuilder movable(const std::string& name) {
+    PodBuilder pod = makePod(name);
+    pod.edit().meta.annotations.set("stowage.dev/movable", "true");
+    return pod;
+  }
   void configure(const std::string& more, const std::string& mode = "Enabled") {
     cluster.configure("rebalancing: {interval: 1m, mode: " + mode + ", " + more + "}");
   }
@@ -63,6 +68,32 @@ class RebalancerTest : public ::testing::Test {
 
   ModelCluster cluster{""};
 };
+
+TEST_F(RebalancerTest, APodStrandsResourcesIfThatEmptiesItsNode) {
+  cluster.add(makePod("cache").owner("Job", "cache").memory("8Gi").edit(), {"c"});
+  // The profile would put it on b, the only node with room for the other pod.
+  const ModelWorkload& first =
+      cluster.add(movable("first").cpu("1500m").memory("8Gi").edit(), {"a"});
+  const ModelWorkload& second = cluster.add(movable("second").cpu("2100m").edit(), {"a"});
+  cluster.run(5min);
+  EXPECT_THAT(nodesOf(first), ElementsAre("c"));
+  EXPECT_THAT(nodesOf(second), ElementsAre("b"));
+}
+
+TEST_F(RebalancerTest, TheEmptiestNodesGoIfThatFreesMoreThanThoseWithTheFewestPods) {
+  const auto add = [&](const std::string& name, const char* cpu, const std::string& on) {
+    PodBuilder pod = movable(name);
+    pod.edit().spec.node_selector.set("topology.kubernetes.io/zone", "2");
+    cluster.add(pod.cpu(cpu).edit(), {on});
+  };
+  add("large", "2", "a");
+  for (const char* name : {"d", "e"}) {
+    cluster.setNode(node(name));
+    for (const char* pod : {"one-", "two-"}) add(std::string(pod) + name, "500m", name);
+  }
+  cluster.run(10min);
+  EXPECT_EQ(metric("empty_nodes"), 2);
+}
 
 TEST_F(RebalancerTest, DryRunShowsWhatEnabledDoes) {
   const ModelWorkload& workload = web();
