@@ -125,6 +125,14 @@ scheduler:
     enabled: false
     # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
     excludedNamespaces: []
+  podGroups:
+    # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, and routing of their pods; gangs without a PodGroup always work (docs/gangs.md).
+    enabled: true
+    installCRDs:
+      # volcano: Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it.
+      volcano: false
+      # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it.
+      schedulerPlugins: false
   # config: Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName.
   config: {}
   # existingConfigMap: Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName.

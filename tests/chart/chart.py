@@ -28,6 +28,11 @@ def tool(name):
     return command(TOOLS, "path", name).stdout.strip()
 
 
+def minor_version():
+    """Of the Kubernetes that tests start."""
+    return int(command(CONTROLPLANE, "version").stdout.split(".")[1])
+
+
 def helms():
     """Every helm that the chart is for."""
     return {name: tool(name) for name in HELMS}

@@ -28,7 +28,7 @@ def wait_for(what, condition, limit=LIMIT):
 
 def policy_options():
     """For a Cluster that serves MutatingAdmissionPolicy, which is off by default before 1.36."""
-    minor = int(chart.command(chart.CONTROLPLANE, "version").stdout.split(".")[1])
+    minor = chart.minor_version()
     return () if minor >= 36 else ("--apiserver-arg", "--feature-gates=MutatingAdmissionPolicy=true",
                                    "--apiserver-arg", "--runtime-config=admissionregistration.k8s.io/v1beta1=true")
 

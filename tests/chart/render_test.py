@@ -304,6 +304,14 @@ class Rights(unittest.TestCase):
             with self.subTest(settings=settings):
                 self.assertEqual(granted("rbac.defaultSpreading=on", *settings) ^ least, more)
 
+    def test_pod_groups_can_be_turned_off(self):
+        full = self.granted("scheduler")
+        self.assertEqual(full ^ self.granted("scheduler", "--set=scheduler.podGroups.enabled=false"), {g for g in full if "podgroups" in g[1]})
+
+    def test_members_of_kubernetes_pod_groups_are_routed_from_1_37(self):
+        for version, left_alone in (("1.36.3", True), ("1.37.0-gke.1", False)):
+            self.assertEqual("no-scheduling-group" in json.dumps(chart.render(HELM, *ROUTING, f"--kube-version={version}")), left_alone)
+
     def test_spreading_rights_come_with_profiles_that_need_them(self):
         service = ("", "services", "", "watch")
         self.assertNotIn(service, self.granted("scheduler"))

@@ -31,9 +31,14 @@ UNSEEN = {
         ("apps", "controllerrevisions", "", "get"),
     },
 }
+# Older versions do not serve Kubernetes' PodGroup as v1beta1.
+if chart.minor_version() < 37:
+    UNSEEN["scheduler"] |= {("scheduling.k8s.io", resource, "", verb)
+                            for resource, verb in (("podgroups", "list"), ("podgroups", "watch"), ("podgroups/status", "patch"))}
 
-# Every user may read it: Kubernetes' own role system:public-info-viewer.
-PUBLIC = {("", "/version", "", "get")}
+# Every user may read them: Kubernetes' own roles system:public-info-viewer and system:discovery.
+PUBLIC = {("", path, "", "get") for path in ("/version", "/apis/scheduling.k8s.io/v1beta1", "/apis/scheduling.x-k8s.io/v1alpha1",
+                                             "/apis/scheduling.volcano.sh/v1beta1")}
 
 
 def program_of(event):

@@ -1,8 +1,10 @@
 """Pods on both sides of each condition of charts/stowage/templates/routing.yaml, for routing.py."""
 REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 PREFERRED = "preferredDuringSchedulingIgnoredDuringExecution"
-GANG_KEYS = ("scheduling.k8s.io/group-name", "gang.scheduling.koordinator.sh/name", "scheduling.x-k8s.io/pod-group",
-             "pod-group.scheduling.sigs.k8s.io/name", "kueue.x-k8s.io/pod-group-name")
+ROUTED_GANGS = ("scheduling.k8s.io/group-name", "scheduling.volcano.sh/group-name", "scheduling.x-k8s.io/pod-group",
+                "stowage.dev/pod-group", "stowage.dev/min-count", "kueue.x-k8s.io/pod-group-name")
+REFUSED_GANGS = ("gang.scheduling.koordinator.sh/name", "yunikorn.apache.org/task-group-name", "pod-group-name",
+                 "pod-group.scheduling.sigs.k8s.io", "pod-group.scheduling.sigs.k8s.io/name")
 CONTAINER = {"name": "main", "image": "example.org/pod:1"}
 EXISTS = {"key": "a", "operator": "Exists"}
 
@@ -43,11 +45,16 @@ def at_the_limits(excess):
             affinity={"nodeAffinity": nodes([long_list]), "podAntiAffinity": {REQUIRED: [nine_entries]}})]
 
 
+def members(name, keys):
+    return [pod(f"{name}-{where}-{i}", {where: {key: "2"}}) for i, key in enumerate(keys) for where in ("labels", "annotations")]
+
+
 def routed():
     return [pod("plain"), pod("explicit", schedulerName="default-scheduler"), pod("annotated", {"annotations": {"a": "b"}}),
             pod("empty-fields", {"annotations": {}, "labels": {}}, resourceClaims=[], nodeName="",
                 affinity={"nodeAffinity": {PREFERRED: [{"weight": 1, "preference": {}}]}, "podAffinity": {}}),
             pod("replica", owned_by("ReplicaSet")), pod("gated", schedulingGates=[{"name": "a"}]),
+            *members("gang", ROUTED_GANGS), pod("two-marks", {"labels": {ROUTED_GANGS[0]: "a", REFUSED_GANGS[0]: "a"}}),
             pod("gpu", containers=[{**CONTAINER, "resources": {"limits": {"nvidia.com/gpu": 1}}}]), *at_the_limits(0)]
 
 
@@ -58,8 +65,8 @@ def left_alone(minor):
             pod("bound", nodeName="n"), pod("mirror", {"annotations": {"kubernetes.io/config.mirror": "1"}}, nodeName="n"),
             pod("daemon", owned_by("DaemonSet")), pod("claim", resourceClaims=[{"name": "a", "resourceClaimName": "a"}]),
             pod("device", containers=[device]), pod("init-device", initContainers=[device]), *at_the_limits(1)]
-    pods += [pod(f"gang-{where}-{i}", {where: {key: "a"}}) for i, key in enumerate(GANG_KEYS) for where in ("labels", "annotations")]
+    pods += members("refused", REFUSED_GANGS)
     pods += [pod(f"in-{namespace}", {"namespace": namespace}) for namespace in ("default", "kube-system", "router", "monitoring")]
-    if minor >= 36:
+    if minor == 36:  # later versions: tests/integration/pod_groups
         pods.append(pod("group", schedulingGroup={"podGroupName": "a"}))
     return pods

@@ -136,6 +136,19 @@ tests:
               description: New pods with its schedulerName stay pending. Prometheus has reached none of its replicas for five minutes.
               runbook_url: docs/runbooks/StowageSchedulerDown.md
 
+  - name: a gang is partly bound, first briefly and then for long
+    interval: 1m
+    input_series:
+      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="a", state="waiting"}', values: '3x40'}
+      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="a", state="partial"}', values: '1x4 0x4 1x30'}
+      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="b", state="partial"}', values: '0x40'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}', eval_time: 24m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}'
+        eval_time: 25m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
+
   - name: the rebalancer pauses
     interval: 1m
     input_series:

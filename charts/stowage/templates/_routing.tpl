@@ -15,3 +15,8 @@
 {{- fail (printf "scheduler.routing.enabled needs the API MutatingAdmissionPolicy, which this Kubernetes %s does not serve. It is on by default from 1.36. Turn it on (docs/routing.md), or set schedulerName in your pod templates. For helm template, pass --kube-version or --api-versions" .Capabilities.KubeVersion.Version) -}}
 {{- end -}}
 {{- end -}}
+
+{{/* CEL: the pod has a label or an annotation with one of these keys. */}}
+{{- define "stowage.hasMark" -}}
+{{ toJson . }}.exists(key, key in object.metadata.?labels.orValue({}) || key in object.metadata.?annotations.orValue({}))
+{{- end -}}

@@ -48,6 +48,18 @@
   resources: [storageclasses, csinodes, csidrivers, csistoragecapacities, volumeattachments]
   verbs: [list, watch]
 {{- end }}
+{{- if .root.Values.scheduler.podGroups.enabled }}
+# Gangs. Volcano's PodGroup has no status subresource.
+- apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io, scheduling.volcano.sh]
+  resources: [podgroups]
+  verbs: [list, watch]
+- apiGroups: [scheduling.k8s.io]
+  resources: [podgroups/status]
+  verbs: [patch]
+- apiGroups: [scheduling.volcano.sh]
+  resources: [podgroups]
+  verbs: [patch]
+{{- end }}
 {{- if include "stowage.spreadsByDefault" .root }}
 # Default spreading of pods without constraints of their own.
 - apiGroups: [""]

@@ -44,13 +44,25 @@ spec:
       size(object.spec.?resourceClaims.orValue([])) == 0 &&
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
       c.?resources.?requests.orValue({}).exists(name, name.startsWith('deviceclass.resource.kubernetes.io/'))))
-  # The keys are those of lib/scheduling/cache/pod_marks.cc. Kubernetes 1.35 has workloadRef for schedulingGroup.
-  - name: no-gang
+  {{- $podGroups := .Values.scheduler.podGroups.enabled }}
+  {{- $ofPodGroups := list "scheduling.x-k8s.io/pod-group" "scheduling.k8s.io/group-name" "scheduling.volcano.sh/group-name" }}
+  {{- $unknown := list "gang.scheduling.koordinator.sh/name" "yunikorn.apache.org/task-group-name" "pod-group-name"
+      "pod-group.scheduling.sigs.k8s.io" "pod-group.scheduling.sigs.k8s.io/name" }}
+  # The keys are those of lib/scheduling/cache/groups/membership.cc.
+  - name: no-unknown-gang
     expression: >-
-      !has(object.spec.schedulingGroup) && !has(object.spec.workloadRef) &&
-      !['scheduling.k8s.io/group-name', 'gang.scheduling.koordinator.sh/name', 'scheduling.x-k8s.io/pod-group',
-      'pod-group.scheduling.sigs.k8s.io/name', 'kueue.x-k8s.io/pod-group-name'].exists(key,
-      key in object.metadata.?labels.orValue({}) || key in object.metadata.?annotations.orValue({}))
+      !{{ include "stowage.hasMark" $unknown }} || has(object.spec.schedulingGroup) ||
+      {{ include "stowage.hasMark" (concat $ofPodGroups (list "stowage.dev/pod-group" "stowage.dev/min-count")) }}
+  {{- if not $podGroups }}
+  - name: no-pod-group
+    expression: >-
+      !{{ include "stowage.hasMark" $ofPodGroups }}
+  {{- end }}
+  {{- if not (and $podGroups (semverCompare ">=1.37.0-0" .Capabilities.KubeVersion.Version)) }}
+  # Stowage reads Kubernetes' PodGroup as v1beta1, which 1.37 is the first to serve. 1.35 has workloadRef for schedulingGroup.
+  - name: no-scheduling-group
+    expression: "!has(object.spec.schedulingGroup) && !has(object.spec.workloadRef)"
+  {{- end }}
   # The limits of lib/scheduling/state/unsupported.cc. The mutation checks them, because conditions cannot use variables.
   variables:
   {{- range $field, $term := dict "nodeAffinity" "preference" "podAffinity" "podAffinityTerm" "podAntiAffinity" "podAffinityTerm" }}

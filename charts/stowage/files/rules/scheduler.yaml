@@ -162,3 +162,11 @@ groups:
           summary: The rebalancer's moves keep failing.
           description: 'It gave up on a node {{ $value | printf "%.0f" }} times in two hours. The events RebalanceFailed say why.'
           runbook_url: docs/runbooks/StowageMovesFail.md
+      - alert: StowagePodGroupPartlyBound
+        expr: max by (cluster, namespace, job) (stowage_scheduler_pod_groups{job="stowage-scheduler", state="partial"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A gang holds nodes with fewer pods than its minimum.
+          description: Its bound members may be idle until the others get nodes. The events PodGroupBelowMinimum name the group.
+          runbook_url: docs/runbooks/StowagePodGroupPartlyBound.md
