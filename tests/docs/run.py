@@ -248,8 +248,8 @@ def check_yaml(cluster):
     configuration. How many there were."""
     count = 0
     for page in docs.pages_of(ROOT).values():
-        for number, language, _, lines in page.blocks:
-            if language != "yaml":
+        for number, language, above, lines in page.blocks:
+            if language != "yaml" or above.startswith("<!-- run by "):  # that test has the APIs that this cluster lacks
                 continue
             for item in yaml.safe_load_all("\n".join(lines)):
                 if not isinstance(item, dict) or not {"apiVersion", "kind"} <= set(item):

@@ -13,7 +13,7 @@ usage() {
 usage: tools.sh COMMAND [ARGUMENTS]
 
 commands
-  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew, prometheus3, descheduler or karpenter
+  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew, prometheus3, descheduler, karpenter or kueue
                              into the cache, once.
                              helm is taken prebuilt if it can be had (prebuilt.py); all else is compiled, in minutes each
   path NAME                  print where the binary is
@@ -41,6 +41,7 @@ module_of() {
     descheduler) printf 'sigs.k8s.io/descheduler 0.36.0 cmd/descheduler\n' ;;
     # With the provider that creates Node objects instead of machines.
     karpenter) printf 'sigs.k8s.io/karpenter 1.14.1 kwok\n' ;;
+    kueue) printf 'sigs.k8s.io/kueue 0.17.8 cmd/kueue\n' ;;
     *) die "no such tool: $1 (see --help)" ;;
   esac
 }
@@ -68,7 +69,7 @@ compile() {
   local -a flags=(-mod=readonly -tags "$tags")
   folder="$(module_folder)"
   # These take far longer to compile than they run, so they are not optimised.
-  case "$module" in */descheduler | */karpenter) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
+  case "$module" in */descheduler | */karpenter | */kueue) flags+=('-gcflags=all=-dwarf=false -N -l') ;; esac
   build_go_binary "$folder" "./$package" "$pinned" '-s -w' 'some minutes on 2 cores' "${flags[@]}"
 }
 

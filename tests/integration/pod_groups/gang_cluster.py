@@ -1,0 +1,134 @@
+"""A control plane with the chart's release, and namespaces that each have nodes of their own. No kubelet runs."""
+import pathlib
+import re
+import sys
+
+TESTS = pathlib.Path(__file__).resolve().parents[2]
+sys.path[1:1] = [str(TESTS / "integration"), str(TESTS / "chart")]
+import chart
+import yaml
+from api_server import MERGE, Api, run
+from cluster import Cluster, policy_options, wait_for
+
+OURS = "stowage-scheduler"
+RELEASE = ("stowage", "--namespace", "stowage-system")
+HOSTNAME = "kubernetes.io/hostname"
+GPU = "nvidia.com/gpu"
+SERVES_POD_GROUPS = chart.minor_version() >= 37
+
+
+def examples(page):
+    """The documents of its YAML blocks."""
+    blocks = re.findall(r"```yaml\n(.*?)```", (chart.ROOT / "docs" / page).read_text(), re.DOTALL)
+    return [item for block in blocks for item in yaml.safe_load_all(block)]
+
+
+def example(page, kind):
+    return next(item for item in examples(page) if item.get("kind") == kind)
+
+
+def condition(item, kind):
+    return next((each for each in item.get("status", {}).get("conditions", []) if each["type"] == kind), {})
+
+
+def pod(name, meta=None, scheduler=OURS, **spec):
+    """It fills a node."""
+    container = {"name": "main", "image": "example.test/job:1", "resources": {"limits": {"cpu": "1", "memory": "1Gi", GPU: "8"}}}
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, **(meta or {})},
+            "spec": {"schedulerName": scheduler, "containers": [container], **spec}}
+
+
+class GangCluster(Cluster):
+    def __init__(self, build):
+        gates = ("--apiserver-arg", "--feature-gates=GenericWorkload=true", "--apiserver-arg", "--runtime-config=scheduling.k8s.io/v1beta1=true")
+        super().__init__("--no-node-taints", *policy_options(), *(gates if SERVES_POD_GROUPS else ()))
+        self.build = build
+        self.pki = self._dir / "pki"
+        self.api = Api(self._dir)
+        run(chart.CONTROLPLANE, "start-controller-manager", self._dir, "job-controller,persistentvolume-binder-controller")
+
+    def close(self):
+        if hasattr(self, "api"):
+            self.api.line.close()
+        super().close()
+
+    def install(self, *flags, check=True):
+        return self.h("upgrade", "--install", *RELEASE, chart.CHART, "--create-namespace", "-f", chart.CHART / "ci/gangs-values.yaml",
+                      "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true", *flags, check=check)
+
+    def start_scheduler(self, profiles=None):
+        """Replaces the one that runs. It has the release's account and configuration, but waits for no lease."""
+        if "scheduler" in self.processes:
+            self.end("scheduler")
+        config = yaml.safe_load(self.api.must("GET", f"/api/v1/namespaces/stowage-system/configmaps/{OURS}")["data"]["scheduler.yaml"])
+        config |= {"podMaxBackoffSeconds": 1, "profiles": profiles or config["profiles"]}
+        file = self.folder / "scheduler.yaml"
+        file.write_text(yaml.safe_dump(config))
+        self.run_program(self.build, "scheduler", "--config", file, "--leader-elect=false")
+
+    def print_logs(self):
+        for name in self.processes:
+            print(self.log_of(name).read_text()[-3000:])
+
+
+class Team:
+    """A namespace and its nodes. Its GPUs get a resource name of their own, because minResources counts the whole cluster."""
+
+    def __init__(self, cluster, name, nodes=0, routed=False):
+        self.api, self.name, self.nodes = cluster.api, name, []
+        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": {"stowage.dev/schedule": str(routed).lower()}}})
+        for _ in range(nodes):
+            self.add_node()
+
+    def own(self, item):
+        return yaml.safe_load(yaml.safe_dump(item).replace(GPU, f"example.test/{self.name}"))
+
+    def add_node(self, labels=None):
+        name = f"{self.name}-{len(self.nodes)}"
+        room = self.own({"cpu": "8", "memory": "32Gi", "pods": "110", GPU: "8"})
+        self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": {HOSTNAME: name, **(labels or {})}},
+                                                "status": {"allocatable": room, "capacity": room}})
+        self.nodes.append(name)
+        return name
+
+    def _path(self, item):
+        prefix = "api" if item["apiVersion"] == "v1" else "apis"
+        return f"/{prefix}/{item['apiVersion']}/namespaces/{self.name}/{item['kind'].lower()}s"
+
+    def create(self, *items):
+        for item in items:
+            self.api.must("POST", f"{self._path(item)}?fieldValidation=Strict", self.own(item))
+
+    def get(self, item):
+        return self.api.must("GET", f"{self._path(item)}/{item['metadata']['name']}")
+
+    def patch(self, item, change, subresource=""):
+        self.api.must("PATCH", f"{self._path(item)}/{item['metadata']['name']}{subresource}", change, MERGE)
+
+    def scheduler_of(self, item):
+        return self.api.must("POST", f"{self._path(item)}?dryRun=All", item)["spec"]["schedulerName"]
+
+    def items(self, resource="pods"):
+        return self.api.must("GET", f"/api/v1/namespaces/{self.name}/{resource}")["items"]
+
+    def bound(self):
+        return {each["metadata"]["name"]: each["spec"]["nodeName"] for each in self.items() if "nodeName" in each["spec"]}
+
+    def wait(self, what, check):
+        try:
+            wait_for(f"{self.name}: {what}", check, 60)
+        except AssertionError as error:
+            raise AssertionError(f"{error}\n{[condition(each, 'PodScheduled') for each in self.items()]}") from None
+
+    def await_bound(self, count):
+        self.wait(f"{count} pods are bound", lambda: len(self.bound()) == count)
+
+    def await_waiting(self, count, message, reason="Unschedulable", bound=0):
+        def says_so(each):
+            found = condition(each, "PodScheduled")
+            return found.get("reason") == reason and re.search(message, found["message"]) is not None
+        self.wait(f"{count} pods say {message}", lambda: sum(map(says_so, self.items())) == count)
+        assert len(self.bound()) == bound, self.bound()
+
+    def await_phase(self, group, phase):
+        self.wait(f"the phase is {phase}", lambda: self.get(group).get("status", {}).get("phase") == phase)
