@@ -2,7 +2,7 @@
 // places, and at which cost. Progress goes to standard error.
 //   packing_quality [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]
 //                   [--policies NAME,NAME] [--parts
-//                   openb,compaction,dlrm,clusters,pinned,selection]
+//                   openb,gangs,compaction,dlrm,clusters,pinned,selection]
 //                   [--threads N]
 #include <algorithm>
 #include <cstdint>
@@ -23,6 +23,7 @@
 #include "packing_quality/report.h"
 #include "packing_quality/selection.h"
 #include "replay/dlrm.h"
+#include "replay/gangs.h"
 #include "replay/measures.h"
 #include "replay/openb.h"
 #include "replay/policy.h"
@@ -38,7 +39,7 @@ struct Options {
   std::vector<const replay::PolicyEntry*> policies;
   // Each value takes dozens of replays.
   std::vector<const replay::PolicyEntry*> compacting;
-  std::string parts = "openb,compaction,dlrm,clusters,pinned,selection";
+  std::string parts = "openb,gangs,compaction,dlrm,clusters,pinned,selection";
   std::size_t threads = std::max(std::thread::hardware_concurrency(), 1U);
 
   [[nodiscard]] bool has(const std::string& part) const {
@@ -108,6 +109,21 @@ void printCompaction(const replay::OpenbTrace& trace, const Options& options) {
   std::printf("\n");
 }
 
+void printGangs(const replay::OpenbTrace& trace, const replay::PolicyEntry& policy,
+                const Options& options) {
+  std::vector<double> allocated(options.seeds);
+  std::vector<double> admitted(options.seeds);
+  forEach("gangs: " + policy.name, options.seeds, options.threads, [&](std::size_t i) {
+    const std::uint64_t seed = options.first_seed + i;
+    const replay::Admission end = replay::admit(replay::drawGangs(trace, seed), policy, seed);
+    allocated[i] = end.allocated;
+    admitted[i] = end.admitted;
+  });
+  std::printf("%-14s%-24s%16.2f%16.2f\n", trace.name.c_str(), policy.name.c_str(),
+              meanOf(allocated), meanOf(admitted));
+  std::fflush(stdout);
+}
+
 bool runOpenb(const Options& options) {
   const std::string inner = options.data + "/openb";
   const std::string folder = std::filesystem::is_directory(inner) ? inner : options.data;
@@ -143,6 +159,12 @@ bool runOpenb(const Options& options) {
       std::fprintf(stderr, "%s: cannot be written\n", options.out.c_str());
       return false;
     }
+  }
+  if (options.has("gangs")) {
+    std::printf("\nGangs of 1 to 16 pods have asked for all GPUs; in per cent\n%38s%16s%16s\n", "",
+                "GPUs allocated", "gangs admitted");
+    for (const replay::PolicyEntry* policy : options.policies)
+      printGangs(traces.front(), *policy, options);
   }
   if (options.has("compaction")) {
     std::printf("\nNodes that 60 %% load needs, as a multiple of the lower bound\n");
@@ -239,7 +261,7 @@ int main(int argc, char** argv) {
     std::fprintf(stderr,
                  "usage: %s [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]\n"
                  "       [--policies NAME,NAME] "
-                 "[--parts openb,compaction,dlrm,clusters,pinned,selection]\n"
+                 "[--parts openb,gangs,compaction,dlrm,clusters,pinned,selection]\n"
                  "       [--threads N]\n",
                  argv[0]);
     return 2;
