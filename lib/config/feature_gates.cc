@@ -51,18 +51,12 @@ struct NotBuilt {
   bool value;
   std::string_view instead;
 };
-constexpr std::string_view kNoGangs = "pods with spec.schedulingGroup are refused";
 constexpr NotBuilt kNotBuilt[] = {
-    {"CompositePodGroup", true, kNoGangs},
+    {"CompositePodGroup", true, "a PodGroup with a parent is refused"},
     {"DRA*", true, "pods with resource claims are refused"},
-    {"GangScheduling", true, kNoGangs},
-    {"GenericWorkload", true, kNoGangs},
     {"InPlacePodVerticalScalingSchedulerPreemption", true,
      "no pod is evicted for a resize that its node has deferred"},
-    {"PodGroupPreemptionPolicy", true, kNoGangs},
-    {"TopologyAwareWorkloadScheduling", true, kNoGangs},
     {"VolumeAttributesClass", false, "a claim gets volumes of its own class of attributes only"},
-    {"WorkloadAwarePreemption", true, kNoGangs},
 };
 
 const NotBuilt* notBuilt(std::string_view gate, bool value) {

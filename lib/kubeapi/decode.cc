@@ -304,6 +304,8 @@ template class Decoder<CsiStorageCapacity>;
 template class Decoder<VolumeAttachment>;
 template class Decoder<PodDisruptionBudget>;
 template class Decoder<PodGroup>;
+template class Decoder<CoschedulingPodGroup>;
+template class Decoder<VolcanoPodGroup>;
 template class Decoder<Service>;
 template class Decoder<ReplicationController>;
 template class Decoder<ReplicaSet>;

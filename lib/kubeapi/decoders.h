@@ -34,6 +34,8 @@ void decodeInto(JsonReading& reading, JsonElement element, CsiStorageCapacity& o
 void decodeInto(JsonReading& reading, JsonElement element, VolumeAttachment& out);
 void decodeInto(JsonReading& reading, JsonElement element, PodDisruptionBudget& out);
 void decodeInto(JsonReading& reading, JsonElement element, PodGroup& out);
+void decodeInto(JsonReading& reading, JsonElement element, CoschedulingPodGroup& out);
+void decodeInto(JsonReading& reading, JsonElement element, VolcanoPodGroup& out);
 void decodeInto(JsonReading& reading, JsonElement element, Service& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicationController& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicaSet& out);

@@ -6,6 +6,7 @@
 #include "kubeapi/json_out.h"
 #include "kubeapi/node.h"
 #include "kubeapi/pod.h"
+#include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/workloads.h"
@@ -28,6 +29,9 @@ void encode(const Service& object, JsonOut& out);
 void encode(const ReplicationController& object, JsonOut& out);
 void encode(const ReplicaSet& object, JsonOut& out);
 void encode(const StatefulSet& object, JsonOut& out);
+void encode(const PodGroup& object, JsonOut& out);
+void encode(const CoschedulingPodGroup& object, JsonOut& out);
+void encode(const VolcanoPodGroup& object, JsonOut& out);
 
 // Parts that several types share.
 void encodeMeta(const ObjectMeta& meta, JsonOut& out);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "kubeapi/pod_group.h"
+
 namespace stowage::kubeapi {
 
 bool isKeptAnnotation(std::string_view key) {
@@ -12,6 +14,9 @@ bool isKeptAnnotation(std::string_view key) {
                                        kBoundByController,
                                        kSelectedNode,
                                        kVolcanoGroup,
+                                       kVolcanoOwnGroup,
+                                       kYuniKornTaskGroup,
+                                       kKaiGroup,
                                        kStorageProvisioner,
                                        kBetaStorageClass,
                                        kMigratedPlugins,

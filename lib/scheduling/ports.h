@@ -151,7 +151,16 @@ struct SelectNode {
   Symbol node;
 };
 
-// A conditional write of a BindingPlugin: the API server refuses it if the object has changed since
+// Sets a condition of Kubernetes' PodGroup.
+struct SetGroupCondition {
+  kubeapi::Condition condition;
+};
+// Sets status.phase of Volcano's PodGroup.
+struct SetGroupPhase {
+  Symbol phase;
+};
+
+// A conditional write of a plugin: the API server refuses it if the object has changed since
 // the decision. To write another kind of object, add an alternative to `change`; the build then
 // asks for its request (cmd/scheduler/api/api_object_writer.cc) and its effect in simulations.
 struct ObjectWrite {
@@ -161,7 +170,7 @@ struct ObjectWrite {
   Symbol ns;
   Symbol name;
   std::string resource_version;  // that the decision saw
-  std::variant<ClaimVolume, SelectNode> change;
+  std::variant<ClaimVolume, SelectNode, SetGroupCondition, SetGroupPhase> change;
 };
 
 struct ObjectWriteAnswer {

@@ -80,10 +80,12 @@ class Scheduler::Impl {
         failures(context, reporter),
         binding(context, reporter, failures, plugins, sink),
         evictions(context, cluster, preemption, reporter, binding),
-        event_handlers(context, binding, evictions, preemption),
         extender_queue(context),
         moves(context, cluster),
-        cycle(context, cluster, reporter, failures, binding, evictions, extender_queue, moves) {
+        groups(context, cluster, reporter, binding, evictions, moves, sink),
+        event_handlers(context, binding, evictions, preemption, groups),
+        cycle(context, cluster, reporter, failures, binding, evictions, extender_queue, moves,
+              groups) {
     STOWAGE_CHECK(ports.binder != nullptr, "a scheduler without a binder");
     publish();
   }
@@ -102,8 +104,10 @@ class Scheduler::Impl {
   }
 
   void handle(const BindAnswer& answer) {
-    apply("bind answer", answer.request.pod.name.view(),
-          [&] { binding.bindFinished(answer.request, answer.outcome, answer.message); });
+    apply("bind answer", answer.request.pod.name.view(), [&] {
+      binding.bindFinished(answer.request, answer.outcome, answer.message);
+      binding.sendGroups();
+    });
   }
   void handle(const PodReadAnswer& answer) {
     apply("pod read", answer.ref.name.view(), [&] { binding.podRead(answer.ref, answer.pod); });
@@ -117,7 +121,11 @@ class Scheduler::Impl {
           [&] { evictions.evictionFinished(answer.eviction, answer.outcome, answer.message); });
   }
   void handle(const ObjectWriteAnswer& answer) {
-    apply("answer to a write", answer.write.name.view(), [&] { binding.written(answer); });
+    apply("answer to a write", answer.write.name.view(), [&] {
+      if (answer.write.plugin.view() == GroupStatus::kPlugin)
+        return groups.status().written(answer);
+      binding.written(answer);
+    });
   }
   void handle(const ExtenderAnswer& answer) {
     apply("answer of extenders", answer.pod.name.view(), [&] { extender_queue.answered(answer); });
@@ -148,9 +156,10 @@ class Scheduler::Impl {
   FailureHandler failures;
   BindingCycle binding;
   Evictions evictions;
-  EventHandlers event_handlers;
   ExtenderQueue extender_queue;
   MoveReservations moves;
+  GroupCycle groups;
+  EventHandlers event_handlers;
   SchedulingCycle cycle;
 };
 
@@ -233,6 +242,7 @@ void Scheduler::reportPacking(bool leading) {
     if (!runner->retired()) profiles.push_back(runner->profile());
   }
   impl_->packing.show(leading ? packingOf(impl_->cache, priceArgsOf(profiles)) : PackingReport());
+  impl_->groups.status().reportGauges(leading);
 }
 
 void Scheduler::reportBadNodes(bool leading) {

@@ -56,7 +56,8 @@ class Scheduler {
   bool scheduleOne();
   // Moves pods whose time has come. Cheap; call when nextTimer() has passed.
   void runTimers();
-  // Shows how well the cluster is filled; zeros while another instance leads. Linear in the nodes.
+  // Shows how well the cluster is filled, and its pod groups; zeros while another instance leads.
+  // Linear in the nodes.
   void reportPacking(bool leading);
   // Reports nodes on which pods fail that run elsewhere, by a gauge and, when this instance leads,
   // by events.

@@ -19,6 +19,7 @@
 #include "kubeapi/node.h"
 #include "kubeapi/object_change.h"
 #include "kubeapi/pod.h"
+#include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/workloads.h"
@@ -34,22 +35,28 @@ enum class NeededFor : std::uint8_t {
   kPreemption,        // waits until the first error of any kind, at most
   kVolumes,           // waits until the API server refuses the resource (403, 404), at most
   kDefaultSpreading,  // waits as kVolumes; only watched if a profile spreads pods by default
+  kPodGroups,         // optional
 };
+
+// Many clusters lack the resource or the permission, which is no fault. The scheduler watches it
+// once it can be listed, and the first decision waits for one try.
+constexpr bool isOptional(NeededFor needed_for) { return needed_for >= NeededFor::kPodGroups; }
 
 enum class Scope : std::uint8_t { kCluster, kNamespaced };
 
 template <typename T>
 struct WatchedResource {
-  const char* group;  // "": the core group. The version is v1.
+  const char* group;  // "": the core group
   const char* plural;
   const char* kind;
   Scope scope;
   NeededFor needed_for;
   const char* event = "";  // its name in the metric label `event`; "": its changes are not measured
+  const char* version = "v1";
 
   // "v1", "apps/v1".
   [[nodiscard]] std::string apiVersion() const {
-    return *group == '\0' ? "v1" : std::string(group) + "/v1";
+    return *group == '\0' ? version : std::string(group) + "/" + version;
   }
 };
 
@@ -92,6 +99,14 @@ inline constexpr std::tuple kWatchedResources{
                                          NeededFor::kDefaultSpreading},
     WatchedResource<kubeapi::StatefulSet>{"apps", "statefulsets", "StatefulSet", Scope::kNamespaced,
                                           NeededFor::kDefaultSpreading},
+    WatchedResource<kubeapi::PodGroup>{"scheduling.k8s.io", "podgroups", "PodGroup",
+                                       Scope::kNamespaced, NeededFor::kPodGroups, "", "v1beta1"},
+    WatchedResource<kubeapi::CoschedulingPodGroup>{"scheduling.x-k8s.io", "podgroups", "PodGroup",
+                                                   Scope::kNamespaced, NeededFor::kPodGroups, "",
+                                                   "v1alpha1"},
+    WatchedResource<kubeapi::VolcanoPodGroup>{"scheduling.volcano.sh", "podgroups", "PodGroup",
+                                              Scope::kNamespaced, NeededFor::kPodGroups, "",
+                                              "v1beta1"},
 };
 
 // Calls `visit` with each WatchedResource<T>, in the order of the table.

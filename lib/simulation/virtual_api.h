@@ -51,7 +51,8 @@ class VirtualApi final : public scheduling::Binder,
     return true;
   }
   bool write(const scheduling::ObjectWrite& write) override {
-    requests_.emplace_back(write);
+    // Nothing here reads the status of a PodGroup.
+    if (write.plugin.view() != "GangScheduling") requests_.emplace_back(write);
     return true;
   }
 

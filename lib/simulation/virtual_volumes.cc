@@ -213,8 +213,9 @@ Symbol defaultStorageClass(const ClusterObjects& objects) {
 
 BoundClaim bindClaim(const ClusterObjects& objects, const ObjectWrite& write,
                      const std::string& version) {
-  return std::visit([&](const auto& change) { return applied(objects, write, change, version); },
-                    write.change);
+  if (const auto* claimed = std::get_if<scheduling::ClaimVolume>(&write.change))
+    return applied(objects, write, *claimed, version);
+  return applied(objects, write, std::get<scheduling::SelectNode>(write.change), version);
 }
 
 }  // namespace stowage::simulation

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/text.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/kept_annotations.h"
 #include "kubeapi/node.h"
@@ -25,6 +26,36 @@ k8sclient::ResourceType resourceOf(const scheduling::SelectNode& /*change*/) {
   return {"", "v1", "persistentvolumeclaims"};
 }
 
+k8sclient::ResourceType resourceOf(const scheduling::SetGroupCondition& /*change*/) {
+  return {"scheduling.k8s.io", "v1beta1", "podgroups"};
+}
+k8sclient::ResourceType resourceOf(const scheduling::SetGroupPhase& /*change*/) {
+  return {"scheduling.volcano.sh", "v1beta1", "podgroups"};
+}
+
+// Volcano's CRD has no status subresource.
+bool writesStatus(const ObjectWrite& write) {
+  return std::holds_alternative<scheduling::SetGroupCondition>(write.change);
+}
+
+Json patchOf(const scheduling::SetGroupCondition& change) {
+  const kubeapi::Condition& condition = change.condition;
+  Json patch;
+  patch["status"]["conditions"][0] = {
+      {"type", condition.type.view()},
+      {"status", condition.status.view()},
+      {"reason", condition.reason},
+      {"message", condition.message},
+      {"lastTransitionTime",
+       base::formatTime(condition.last_transition_time.value_or(base::WallTime()))},
+      {"observedGeneration", condition.observed_generation}};
+  return patch;
+}
+Json patchOf(const scheduling::SetGroupPhase& change) {
+  Json patch;
+  patch["status"]["phase"] = change.phase.view();
+  return patch;
+}
 Json patchOf(const scheduling::ClaimVolume& change) {
   Json patch;
   patch["spec"]["claimRef"] = {
@@ -43,7 +74,8 @@ Json patchOf(const scheduling::SelectNode& change) {
 
 std::string pathOf(const ObjectWrite& write) {
   const auto type = std::visit([](const auto& change) { return resourceOf(change); }, write.change);
-  return k8sclient::resourcePath(type, write.ns.view(), write.name.view());
+  return k8sclient::resourcePath(type, write.ns.view(), write.name.view(),
+                                 writesStatus(write) ? "status" : "");
 }
 
 // The decoder of namespaces reads metadata alone, so it serves for any kind.
@@ -65,17 +97,22 @@ class ConditionalPatch final : public k8sclient::ObjectCall {
   // Of its own: two pods may write to one object, and each wants its answer.
   [[nodiscard]] base::Symbol object() const override {
     const ObjectWrite& write = answer_.write;
-    return write.pod.uid.str() + "/" + write.ns.str() + "/" + write.name.str();
+    return write.pod.uid.str() + "/" + write.ns.str() + "/" + write.name.str() + "/" +
+           write.resource_version;
   }
-  [[nodiscard]] std::string_view callType() const override { return kVolumeCall; }
+  [[nodiscard]] std::string_view callType() const override {
+    return answer_.write.plugin.view() == "GangScheduling" ? kPodGroupCall : kVolumeCall;
+  }
   [[nodiscard]] int relevance() const override { return k8sclient::kBindRelevance; }
 
   base::Status execute(const std::stop_token& stop) override {
     k8sclient::CallOptions options;
     options.timeout = kWriteTimeout;
     options.lane = k8sclient::CallOptions::Lane::kFast;
-    auto body = api_.patch(pathOf(answer_.write), k8sclient::PatchType::kMerge,
-                           patchBody(answer_.write), options, stop);
+    // A strategic merge keeps the conditions of others.
+    const auto type = writesStatus(answer_.write) ? k8sclient::PatchType::kStrategicMerge
+                                                  : k8sclient::PatchType::kMerge;
+    auto body = api_.patch(pathOf(answer_.write), type, patchBody(answer_.write), options, stop);
     if (!body) {
       base::Status status = body.error().toStatus();
       const std::string& said = body.error().message;

@@ -15,6 +15,7 @@
 namespace stowage::scheduler_cmd {
 
 inline constexpr const char* kVolumeCall = "volume_bind";
+inline constexpr const char* kPodGroupCall = "pod_group_status";
 
 class ApiObjectWriter final : public scheduling::ObjectWriter {
  public:

@@ -20,7 +20,7 @@ std::pair<std::string, std::string> featureOf(scheduling::NeededFor needed_for,
     case kDefaultSpreading:
       return {"default-spreading-" + resource,
               "pods without constraints are not spread by this kind"};
-    case kScheduling:
+    default:
       break;
   }
   return {"scheduling-" + resource,
@@ -33,6 +33,7 @@ DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& 
                                    base::MetricSink& metrics)
     : health_(health), events_(events) {
   scheduling::forEachWatchedResource([&](const auto& watched) {
+    if (scheduling::isOptional(watched.needed_for)) return;
     Feature& feature = by_resource_[watched.plural];
     std::tie(feature.name, feature.lost) = featureOf(watched.needed_for, watched.plural);
   });

@@ -28,7 +28,7 @@ constexpr bool kIsPod = std::is_same_v<T, kubeapi::Pod>;
 template <typename T>
 k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) {
   k8sclient::ReflectorOptions options;
-  options.type = {watched.group, "v1", watched.plural};
+  options.type = {watched.group, watched.version, watched.plural};
   if constexpr (kIsPod<T>) {
     // Every pod causes at least two events: its creation and its binding.
     options.lane = k8sclient::CallOptions::Lane::kFast;
@@ -48,12 +48,32 @@ std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta
   return order;
 }
 
+constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
+
+// Empty: it can be listed. Discovery comes first, since it needs no permission.
+std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceType& type,
+                           const std::stop_token& stop) {
+  k8sclient::CallOptions options;
+  options.timeout = kDiscoveryPeriod;
+  auto answer = api.get("/apis/" + type.group + "/" + type.version, options, stop);
+  const bool absent = answer ? answer->find('"' + type.plural + '"') == std::string::npos
+                             : answer.error().code == base::Code::kNotFound;
+  if (absent) return "the API server does not serve it as " + type.version;
+  options.query = {{"limit", "1"}};
+  if (answer) answer = api.get(k8sclient::resourcePath(type, ""), options, stop);
+  if (answer) return {};
+  return answer.error().message.empty() ? answer.error().toStatus().toString()
+                                        : answer.error().message;
+}
+
 }  // namespace
 
 struct Watches::Resource {
   NeededFor needed_for = NeededFor::kScheduling;
   std::atomic<bool> settled{false};  // the first decision does not wait for it any longer
   std::unique_ptr<k8sclient::AnyInformer> informer;
+  k8sclient::ResourceType type;
+  std::function<void(const std::string& why)> refuse;
 };
 
 template <typename T>
@@ -68,7 +88,9 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
     if (refused_) refused_(watched.plural, why);
     if (!why.empty() && resource.needed_for != NeededFor::kScheduling) settle(resource);
   };
-  if (resource.needed_for == NeededFor::kPreemption) {
+  resource.type = options.reflector.type;
+  resource.refuse = options.reflector.on_refusal;
+  if (resource.needed_for == NeededFor::kPreemption || isOptional(resource.needed_for)) {
     options.reflector.on_error = [this, &resource, &watched](const std::string& error) {
       if (resource.settled) return;
       base::log().warn("a resource cannot be listed; the feature that needs it is off",
@@ -129,11 +151,34 @@ void Watches::watchWorkloads() {
 Watches::~Watches() { stop(); }
 
 void Watches::start() {
-  for (const auto& resource : resources_) resource->informer->start();
+  for (const auto& resource : resources_) {
+    if (!isOptional(resource->needed_for)) resource->informer->start();
+  }
+  discovery_ = std::jthread([this] { discover(); });
+}
+
+void Watches::discover() {
+  std::vector<Resource*> unwatched;
+  for (const auto& resource : resources_) {
+    if (isOptional(resource->needed_for)) unwatched.push_back(resource.get());
+  }
+  const auto startIfListable = [this](Resource* resource) {
+    const std::string why = whyNotListable(api_, resource->type, stopping_);
+    if (why.empty()) {
+      resource->informer->start();
+    } else {
+      resource->refuse(why);
+    }
+    return why.empty();
+  };
+  std::erase_if(unwatched, startIfListable);
+  while (!unwatched.empty() && clock_.sleepFor(kDiscoveryPeriod, stopping_))
+    std::erase_if(unwatched, startIfListable);
 }
 
 void Watches::stop() {
   stop_.requestStop();
+  if (discovery_.joinable()) discovery_.join();
   const std::array<const Resources*, 2> all = {&resources_, &late_workloads_};
   for (const Resources* each : all) {
     for (const auto& resource : *each) resource->informer->requestStop();
@@ -156,7 +201,7 @@ void Watches::push(scheduling::SchedulerInput input) { loop_.push(std::move(inpu
 std::vector<std::string> Watches::resources() const {
   std::vector<std::string> names;
   for (const auto& resource : resources_) {
-    if (resource->needed_for != NeededFor::kPreemption)
+    if (resource->needed_for != NeededFor::kPreemption && !isOptional(resource->needed_for))
       names.push_back(resource->informer->resource());
   }
   return names;

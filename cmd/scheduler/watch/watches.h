@@ -2,7 +2,9 @@
 // is handed to the scheduling loop in watch order.
 //
 // Without pods, nodes and namespaces there is no scheduling. If the API server refuses another
-// resource (no permission, not served), the refusal is reported and scheduling goes on.
+// resource (no permission, not served), the refusal is reported and scheduling goes on. The
+// informer of an optional resource starts once the resource can be listed, such as after its CRD
+// was installed.
 //
 // Thread safety: start(), stop() and watchWorkloads() from one owner; the rest from any thread.
 // Ownership: api, loop, clock and metrics outlive it.
@@ -14,6 +16,7 @@
 #include <memory>
 #include <stop_token>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "base/clock.h"
@@ -59,6 +62,7 @@ class Watches {
   template <typename T>
   std::unique_ptr<Resource> open(const scheduling::WatchedResource<T>& watched);
   void openAll(bool for_default_spreading, Resources& to);
+  void discover();
   void settle(Resource& resource);
   void push(scheduling::SchedulerInput input);
 
@@ -78,6 +82,7 @@ class Watches {
   using Lister = std::function<void(simulation::ClusterObjects&)>;
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
+  std::jthread discovery_;
 };
 
 }  // namespace stowage::scheduler_cmd

@@ -44,66 +44,6 @@ void readBudgetStatus(JsonReading& reading, JsonElement element, PodDisruptionBu
   });
 }
 
-// The member of schedulingPolicy that is set says which policy it is.
-void readGroupPolicy(JsonReading& reading, JsonElement element, PodGroup& out) {
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (value.is_null()) return;
-    if (key == "basic") {
-      out.policy = PodGroup::Policy::kBasic;
-    } else if (key == "gang") {
-      out.policy = PodGroup::Policy::kGang;
-      readObject(reading, value, [&](std::string_view name, JsonElement field) {
-        if (name == "minCount") readValue(reading, field, out.min_count);
-      });
-    }
-  });
-}
-
-void readGroupTemplate(JsonReading& reading, JsonElement element, PodGroup& out) {
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (key != "workload") return;
-    readObject(reading, value, [&](std::string_view name, JsonElement field) {
-      if (name == "workloadName") {
-        readValue(reading, field, out.workload);
-      } else if (name == "podGroupTemplateName") {
-        readValue(reading, field, out.workload_template);
-      }
-    });
-  });
-}
-
-void readTopologyKeys(JsonReading& reading, JsonElement element, std::vector<Symbol>& out) {
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (key != "topology") return;
-    readList(reading, value, out, [&](JsonElement item, Symbol& topology_key) {
-      readObject(reading, item, [&](std::string_view name, JsonElement field) {
-        if (name == "key") readValue(reading, field, topology_key);
-      });
-    });
-  });
-}
-
-void readGroupSpec(JsonReading& reading, JsonElement element, PodGroup& out) {
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (key == "podGroupTemplateRef") {
-      readGroupTemplate(reading, value, out);
-    } else if (key == "schedulingPolicy") {
-      readGroupPolicy(reading, value, out);
-    } else if (key == "schedulingConstraints") {
-      readTopologyKeys(reading, value, out.topology_keys);
-    } else if (key == "disruptionMode") {
-      if (const auto mode = readText(reading, value))
-        out.disrupted_as_a_whole = *mode == "PodGroup";
-    } else if (key == "priorityClassName") {
-      readValue(reading, value, out.priority_class);
-    } else if (key == "priority") {
-      readValue(reading, value, out.priority);
-    } else if (key == "resourceClaims") {
-      readArray(reading, value, [&](JsonElement) { out.has_resource_claims = true; });
-    }
-  });
-}
-
 }  // namespace
 
 const DisruptedPod* findDisrupted(const PodDisruptionBudget& budget, const Symbol& pod) {
@@ -122,20 +62,6 @@ void decodeInto(JsonReading& reading, JsonElement element, PodDisruptionBudget& 
       readBudgetSpec(reading, value, out);
     } else if (key == "status") {
       readBudgetStatus(reading, value, out);
-    }
-  });
-}
-
-void decodeInto(JsonReading& reading, JsonElement element, PodGroup& out) {
-  readObject(reading, element, [&](std::string_view key, JsonElement value) {
-    if (key == "metadata") {
-      readMeta(reading, value, out.meta);
-    } else if (key == "spec") {
-      readGroupSpec(reading, value, out);
-    } else if (key == "status") {
-      readObject(reading, value, [&](std::string_view name, JsonElement field) {
-        if (name == "conditions") readConditions(reading, field, out.conditions);
-      });
     }
   });
 }

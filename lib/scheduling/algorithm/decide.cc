@@ -53,7 +53,7 @@ Step<NodeIndex> evaluateNominatedNode(ClusterView& view, ProfileRunner& profile,
       pod.reserved_node != nullptr ? *pod.reserved_node : view.nominator.nodeOf(pod.pod.meta.uid);
   if (name.empty() || pod.every_node) return kNoNode;
   const NodeIndex node = view.cache.state().findNode(name);
-  if (node == kNoNode || rankOf(node, attempt.avoided) > 0) return kNoNode;
+  if (node == kNoNode || !attempt.allows(node) || rankOf(node, attempt.avoided) > 0) return kNoNode;
   if (checkWithNominated(view, profile, attempt, node).fit != placement::Fit::kFits) return kNoNode;
   Step<bool> allowed = extendersAllowNominatedNode(view, pod, node);
   if (!allowed) return endWith(std::move(allowed.error()));
@@ -120,7 +120,7 @@ DecisionOutcome runPhases(ClusterView& view, ProfileRunner& profile, const PodTo
     return Unschedulable{std::string(kNoNodesMessage), {}, kNoNodesRejector, true};
   }
   const AvoidedNodes avoided = nodesToAvoid(view, pod.pod);
-  Attempt attempt{.pod = pod.pod, .shape = pod.shape, .avoided = avoided};
+  Attempt attempt{.pod = pod.pod, .shape = pod.shape, .avoided = avoided, .group = pod.group};
 
   if (auto rejected = runPreFilter(profile, attempt, stats)) {
     stats.ended_at = view.clock.now();

@@ -32,6 +32,7 @@ struct PodToPlace {
   // preemption would do.
   bool every_node = false;
   const Symbol* reserved_node = nullptr;  // by a move; it counts as the nominated node
+  const GroupAttempt* group = nullptr;
 };
 
 Decision decide(ClusterView& view, ProfileRunner& profile, const PodToPlace& pod);

@@ -14,6 +14,7 @@ namespace {
 using base::SteadyTime;
 
 constexpr base::Duration kBinderPause = std::chrono::milliseconds(20);
+constexpr std::uint32_t kFailuresWithRoom = 5;
 
 // Remembers where a plugin failed for a pod: other nodes are tried first.
 void rememberFailure(QueuedPod& entry, const Symbol& node) {
@@ -152,7 +153,9 @@ void BindingCycle::announce(PendingBind& pending) {
 }
 
 void BindingCycle::bind(PendingBind& pending) {
-  if (pending.announced) {
+  if (pending.barrier != nullptr) {
+    waitForGroup(pending);
+  } else if (pending.announced) {
     // Before the call: if the binder throws, runTimers() tries again.
     setState(pending, State::kReadyToBind);
     if (!binderFull()) send(pending);
@@ -220,7 +223,9 @@ void BindingCycle::abandon(const Symbol& uid) {
   const auto found = pending_.find(uid);
   if (found != pending_.end()) {
     if (wasSent(found->second.state)) return;
-    unreserve(take(found));
+    const PendingBind pending = take(found);
+    unreserve(pending);
+    leaveGroup(pending, "internal error");
   }
   const CachedPod* pod = context_.cache.find(uid);
   if (pod != nullptr && pod->assumed) release(uid);
@@ -270,6 +275,7 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
   const Symbol& uid = pending.request.pod.uid;  // `pod` may be part of what was erased
   unreserve(pending);
   release(uid);
+  leaveGroup(pending, message);
   QueuedPod* entry = context_.queue.find(uid);
   if (entry == nullptr) {
     attemptEnded(context_, pending.request.pod, pending.attempt, AttemptResult::kError, message);
@@ -289,6 +295,14 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
     failure.nomination = Failure::Nomination::kEnd;  // upstream: clearNominatedNode
   }
   failures_.handle(*entry, pending.attempt, failure);
+  if (pending.barrier == nullptr || deleted) return;
+  // The binds of the other members cannot be undone, so this one keeps its room.
+  const bool keeps_room = pending.barrier->state == GroupBarrier::State::kOpen &&
+                          report == Report::kEvent &&
+                          entry->consecutive_errors <= kFailuresWithRoom;
+  nominate(context_, entry->pod, keeps_room ? pending.request.node : Symbol());
+  if (!keeps_room && !entry->pod->status.nominated_node.empty())
+    reporter_.clearNomination(*entry->pod);
 }
 
 // Text: schedule_one.go bindingCycle and framework.go RunBindPlugins. The error of an extender
@@ -310,6 +324,7 @@ void BindingCycle::complete(const Symbol& pod, bool bound) {
     }
   }
   if (bound) reportBound(pending);
+  leaveGroup(pending, "it was deleted, or bound by another client");
 }
 
 void BindingCycle::written(const ObjectWriteAnswer& answer) {
@@ -320,6 +335,8 @@ void BindingCycle::written(const ObjectWriteAnswer& answer) {
 
 void BindingCycle::onChange(const ResourceChange& change) {
   for (const Plugin& each : plugins_) each.plugin->onChange(change);
+  const auto* node = std::get_if<NodeChange>(&change);
+  if (node != nullptr && node->after == nullptr) failMembersOn(node->before->meta.name);
 }
 
 }  // namespace stowage::scheduling

@@ -10,6 +10,8 @@
 //                                   kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                                  kWaitingForWatch ◄────┘ (without a PodReader)
 //
+// The members of a pod group wait after PreBind, in kWaitingForGroup (group_barrier.cc).
+//
 // Only setState() moves a pod along these arrows. What a pod needs besides a node, such as its
 // volumes, is the matter of plugins.
 //
@@ -27,8 +29,10 @@
 
 #include <array>
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -43,6 +47,16 @@
 
 namespace stowage::scheduling {
 
+// Keeps the binds of a group back until enough of them are ready.
+struct GroupBarrier {
+  enum class State : std::uint8_t { kClosed, kOpen, kBroken };
+  State state = State::kClosed;
+  std::size_t needed = 0;
+  std::vector<Symbol> members;  // uids, in the order of the decision
+  std::size_t lost = 0;         // members that have left the binding cycle
+  std::size_t ready = 0;        // members that wait for the barrier
+};
+
 class BindingCycle final : private BindingHandle {
  public:
   BindingCycle(Context& context, StatusReporter& reporter, FailureHandler& failures,
@@ -51,6 +65,17 @@ class BindingCycle final : private BindingHandle {
   // Takes a popped pod to the node. While the binder is full, the pod returns to its queue as if it
   // had not been popped.
   void start(QueuedPod& entry, placement::NodeIndex node, const AttemptRecord& attempt);
+  // The same for members of a group, of which `needed` are bound together, or none.
+  struct Placement {
+    QueuedPod& entry;
+    placement::NodeIndex node;
+    AttemptRecord attempt;
+  };
+  std::shared_ptr<GroupBarrier> startGroup(std::span<const Placement> members, std::size_t needed);
+  // If no bind of the group has been sent, all its members give back their nodes.
+  void cancelGroup(GroupBarrier& barrier, const std::string& why);
+  // Sends binds of groups that the Binder had no room for. An orderly stop does this, too.
+  void sendGroups();
   // Ends the binding of a pod after an exception, if the binder has not taken it.
   void abandon(const Symbol& uid);
   // Takes back a decision whose bind has not been sent. True: the node is free again and the pod
@@ -80,6 +105,7 @@ class BindingCycle final : private BindingHandle {
   enum class State : std::uint8_t {
     kWaitingOnPermit,
     kPreBinding,
+    kWaitingForGroup,
     kReadyToBind,  // the bind waits to be sent
     kBinding,
     kReadingPod,
@@ -92,7 +118,8 @@ class BindingCycle final : private BindingHandle {
   }
   // The Binder has taken the bind, so the pod may be bound.
   static bool wasSent(State state) {
-    return !waitsForPlugin(state) && state != State::kReadyToBind;
+    return !waitsForPlugin(state) && state != State::kWaitingForGroup &&
+           state != State::kReadyToBind;
   }
   // Whether the user sees a failure, as the event FailedScheduling and in the pod's condition.
   enum class Report : std::uint8_t { kEvent, kNone };
@@ -113,7 +140,8 @@ class BindingCycle final : private BindingHandle {
     base::SteadyTime send_at{};  // kReadyToBind: not before
     base::SteadyTime first_attempt{};
     base::SteadyTime read_at{};
-    std::string error;  // of the last bind, while the pod is read
+    std::string error;                      // of the last bind, while the pod is read
+    std::shared_ptr<GroupBarrier> barrier;  // null: the pod is bound alone
   };
   using Pending = std::unordered_map<Symbol, PendingBind>;  // by uid of the pod
   struct Plugin {
@@ -144,6 +172,11 @@ class BindingCycle final : private BindingHandle {
   bool repeatBind(PendingBind& pending);
   void putBack(const PendingBind& pending);
 
+  PendingBind* memberOf(const GroupBarrier& barrier, const Symbol& uid);
+  void waitForGroup(PendingBind& pending);
+  void leaveGroup(const PendingBind& pending, std::string_view why);
+  void failMembersOn(const Symbol& deleted_node);
+
   // Each ends the binding of the pod.
   void pluginFailed(const PendingBind& pending, std::string_view point, const BindingPlugin& plugin,
                     const std::string& error);
@@ -164,6 +197,7 @@ class BindingCycle final : private BindingHandle {
   FailureHandler& failures_;
   std::vector<Plugin> plugins_;
   Pending pending_;
+  std::deque<Symbol> unsent_members_;          // uids; their barrier is open
   std::array<std::size_t, kStates> counts_{};  // of pending_, by state
   base::SteadyTime full_until_{};
 };

@@ -1,13 +1,13 @@
 #include "scheduling/cache/pod_marks.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <utility>
 
 #include "base/text.h"
 #include "config/go_duration.h"
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/cache/node_info.h"
 
 namespace stowage::scheduling {
@@ -66,13 +66,9 @@ bool belongsToNode(const kubeapi::Pod& pod) {
 bool isCritical(const kubeapi::Pod& pod) { return pod.spec.priority >= kCriticalPriority; }
 
 bool isGangMember(const kubeapi::Pod& pod) {
-  constexpr std::array<std::string_view, 5> kGroupNames = {
-      kubeapi::kVolcanoGroup, "gang.scheduling.koordinator.sh/name",
-      "scheduling.x-k8s.io/pod-group", "pod-group.scheduling.sigs.k8s.io/name",
-      "kueue.x-k8s.io/pod-group-name"};
-  return !pod.spec.scheduling_group.empty() || std::ranges::any_of(kGroupNames, [&](auto name) {
-    return markOf(pod.meta, name).has_value();
-  });
+  static const Symbol kueue("kueue.x-k8s.io/pod-group-name");
+  return groupKeyOf(pod) || !unknownGroupMark(pod).empty() ||
+         pod.meta.labels.find(kueue) != nullptr;
 }
 
 bool keepsReplicas(const kubeapi::OwnerReference& controller) {

@@ -8,6 +8,7 @@
 namespace stowage::scheduling {
 
 Trial::~Trial() {
+  for (; !undo_.empty(); undo_.pop_back()) undo_.back()();
   for (const auto& guest : guests_) cache_.detach(*guest);
   // The order of a node's pods may differ from before: it has no meaning.
   for (auto taken = taken_.rbegin(); taken != taken_.rend(); ++taken) {
@@ -46,13 +47,6 @@ void Trial::takeBack(const CachedPod& pod) {
   STOWAGE_CHECK(found != guests_.end(), "a trial takes a pod back that it did not place");
   cache_.detach(**found);
   guests_.erase(found);
-}
-
-void Trial::commit() {
-  STOWAGE_CHECK(taken_.empty(), "a trial that took pods off their nodes cannot be committed");
-  for (auto& guest : guests_) cache_.keepAssumed(std::move(guest));
-  guests_.clear();
-  changes_ = cache_.changes_;
 }
 
 }  // namespace stowage::scheduling

@@ -1,11 +1,11 @@
 // Trial: tentative changes of the real cache. Takes pods off nodes and puts pods on nodes; every
-// sum, port and counter follows. The destructor rolls everything back, unless commit() was called:
-// then the pods that were put on nodes stay there as assumed pods. So several pods can be placed
-// together or not at all. Preemption's dry run and the check of nominated pods use it: there is no
-// second copy of the cluster that could count differently. Single-threaded. While a trial is open,
-// only the trial may change the cache. A trial within a trial ends first.
+// sum, port and counter follows. The destructor rolls everything back. Pod groups, preemption's dry
+// run and the check of nominated pods use it: there is no second copy of the cluster that could
+// count differently. Single-threaded. While a trial is open, only the trial may change the cache. A
+// trial within a trial ends first.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <vector>
 
@@ -29,9 +29,9 @@ class Trial {
   const CachedPod& putOn(const kubeapi::PodPtr& pod, placement::NodeIndex node);
   // Undoes putOn().
   void takeBack(const CachedPod& pod);
-  // Keeps all placements. The trial has taken no pod off its node, and no placed pod is in the
-  // cache already.
-  void commit();
+  // For what plugins assume beside the pod, such as its volumes. The last step is undone first.
+  void onRollBack(std::function<void()> undo) { undo_.push_back(std::move(undo)); }
+  [[nodiscard]] ClusterCache& cache() { return cache_; }
 
  private:
   struct Taken {
@@ -42,6 +42,7 @@ class Trial {
   std::uint64_t changes_;  // of the cache, when the trial began
   std::vector<Taken> taken_;
   std::vector<std::unique_ptr<CachedPod>> guests_;
+  std::vector<std::function<void()>> undo_;
 };
 
 }  // namespace stowage::scheduling

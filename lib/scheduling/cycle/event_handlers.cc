@@ -48,8 +48,12 @@ bool specUnchanged(const kubeapi::Pod& a, const kubeapi::Pod& b) {
 }  // namespace
 
 EventHandlers::EventHandlers(Context& context, BindingCycle& binding, Evictions& evictions,
-                             PreemptionState& preemption)
-    : context_(context), binding_(binding), evictions_(evictions), preemption_(preemption) {
+                             PreemptionState& preemption, GroupCycle& groups)
+    : context_(context),
+      binding_(binding),
+      evictions_(evictions),
+      preemption_(preemption),
+      groups_(groups) {
   mapProfiles();
 }
 
@@ -86,6 +90,7 @@ void EventHandlers::onProfilesChange() {
     return true;
   });
   for (const kubeapi::PodPtr& pod : ours) onPodUpdate(pod);
+  groups_.onProfilesChange();
 }
 
 // ---- pods ----
@@ -98,9 +103,8 @@ void EventHandlers::onChange(const PodChange& change) {
 void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
   if (pod->meta.uid.empty()) return;
   if (!other_pods_.empty()) other_pods_.erase(pod->meta.uid);
-  if (kubeapi::isTerminal(*pod)) {
-    onPodDelete(pod);
-  } else if (!pod->spec.node_name.empty()) {
+  if (kubeapi::isTerminal(*pod)) return onPodDelete(pod);
+  if (!pod->spec.node_name.empty()) {
     onAssignedPod(pod);
   } else if (const auto profile = profileOf(*pod)) {
     onUnscheduledPod(pod, *profile);
@@ -110,6 +114,7 @@ void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
   } else {
     endNomination(context_, pod, Symbol());
   }
+  groups_.onPodUpdate(pod);
 }
 
 void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
@@ -178,6 +183,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   evictions_.onPodDelete(uid);
   endNomination(context_, last_known, Symbol());
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
+  groups_.onPodDelete(uid);
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
@@ -255,6 +261,14 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& c
   } else {
     preemption_.budgets().remove(change.before->meta.ns, change.before->meta.name);
   }
+  // Groups preempt within the budgets only.
+  const bool allows_more = change.before != nullptr &&
+                           (change.after == nullptr ||
+                            change.after->disruptions_allowed > change.before->disruptions_allowed);
+  if (!allows_more || (context_.queue.waitingFor() & kGroupRejector) == 0) return;
+  context_.queue.requeueWhere("PodDisruptionBudgetUpdate", [](const QueuedPod& entry) {
+    return (entry.unschedulable_plugins & kGroupRejector) != 0;
+  });
 }
 
 void EventHandlers::onBudgetAccess(bool readable) {

@@ -21,6 +21,7 @@
 // semantics: kube-scheduler eventhandlers.go, v1.36.3.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <optional>
 #include <unordered_map>
@@ -29,6 +30,7 @@
 #include "scheduling/algorithm/preemption/preemption_state.h"
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cycle/evictions.h"
+#include "scheduling/cycle/group_cycle.h"
 #include "scheduling/state/context.h"
 #include "scheduling/watched_resources.h"
 
@@ -37,7 +39,7 @@ namespace stowage::scheduling {
 class EventHandlers {
  public:
   EventHandlers(Context& context, BindingCycle& binding, Evictions& evictions,
-                PreemptionState& preemption);
+                PreemptionState& preemption, GroupCycle& groups);
 
   // One overload for every type in kWatchedResources. Either side of a change may be null, but not
   // both. Both sides of a PodChange are the same pod.
@@ -47,12 +49,19 @@ class EventHandlers {
   void onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& change);
   void onChange(const StorageChange& change);   // claims, volumes, classes and CSI objects
   void onChange(const WorkloadChange& change);  // Services and controllers
+  template <std::derived_from<kubeapi::PodGroup> T>
+  void onChange(const ObjectChange<T>& change) {
+    const kubeapi::ObjectMeta& meta = change.latest()->meta;
+    groups_.onObject({groupApiOf<T>(), meta.ns, meta.name}, change.after);
+  }
 
   // A resource can be read now, or cannot any more. Most resources need no reaction.
   template <typename T>
   void onAccess(const ResourceAccess<T>& access) {
     if constexpr (std::is_same_v<T, kubeapi::PodDisruptionBudget>) {
       onBudgetAccess(access.refusal.empty());
+    } else if constexpr (std::derived_from<T, kubeapi::PodGroup>) {
+      groups_.onAccess(groupApiOf<T>(), access.refusal);
     } else if constexpr (std::is_constructible_v<StorageChange, ObjectChange<T>>) {
       onStorageAccess({storageKindOf<T>(), access.refusal});
     }
@@ -80,6 +89,7 @@ class EventHandlers {
   BindingCycle& binding_;
   Evictions& evictions_;
   PreemptionState& preemption_;
+  GroupCycle& groups_;
   std::unordered_map<Symbol, std::uint32_t> profiles_;  // by scheduler name
   // Waiting pods of other schedulers, by uid. The objects are shared with the informer.
   std::unordered_map<Symbol, kubeapi::PodPtr> other_pods_;

@@ -16,21 +16,60 @@ std::string namespacedName(const PodRef& pod) { return pod.ns.str() + "/" + pod.
 
 }  // namespace
 
+Evictions::PendingPreemption Evictions::pendingFor(
+    const QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims) const {
+  PendingPreemption pending;
+  pending.preemptor = refOf(*entry.pod);
+  pending.profile = entry.profile;
+  pending.node = node;
+  for (const kubeapi::PodPtr& victim : victims) {
+    if (const CachedPod* known = context_.cache.find(victim->meta.uid))
+      pending.victims.push_back({refOf(*victim), known->node->name});
+  }
+  return pending;
+}
+
 bool Evictions::start(QueuedPod& entry, const Symbol& node,
                       const std::vector<kubeapi::PodPtr>& victims, const PodStatusPatch& patch) {
   const kubeapi::PodPtr pod = entry.pod;
   if (!context_.ports.evictor->nominate(patch)) return false;
-  PendingPreemption pending;
-  pending.preemptor = refOf(*pod);
-  pending.profile = entry.profile;
-  pending.node = node;
-  for (const kubeapi::PodPtr& victim : victims) pending.victims.push_back(refOf(*victim));
-  pending_.insert_or_assign(pod->meta.uid, std::move(pending));
+  pending_.insert_or_assign(pod->meta.uid, pendingFor(entry, node, victims));
   context_.queue.hold(entry);
   nominate(context_, pod, node);
   clearLowerNominations(*pod, node);
   reportLoops(entry, node, victims);
   return true;
+}
+
+void Evictions::startGroup(std::span<const PodStatusPatch> nominations,
+                           const std::vector<kubeapi::PodPtr>& victims,
+                           std::function<bool()> still_helps) {
+  const Symbol first = nominations.front().pod.uid;
+  const auto nodeOf = [](const PodStatusPatch& patch) {
+    return Symbol(patch.nominated_node.value_or(""));
+  };
+  PendingPreemption& pending = pending_[first] =
+      pendingFor(*context_.queue.find(first), nodeOf(nominations.front()), victims);
+  pending.still_helps = std::move(still_helps);
+  pending.nominating = 0;
+  for (const PodStatusPatch& patch : nominations) {
+    QueuedPod& entry = *context_.queue.find(patch.pod.uid);
+    pending.members.push_back(patch.pod.uid);
+    context_.queue.hold(entry);
+  }
+  for (const PodStatusPatch& patch : nominations) {
+    if (!context_.ports.evictor->nominate(patch)) {
+      pending.failure = "too many calls wait for the API server";
+      break;
+    }
+    ++pending.nominating;
+    preemptor_of_[patch.pod.uid] = first;
+    const kubeapi::PodPtr pod = context_.queue.find(patch.pod.uid)->pod;
+    nominate(context_, pod, nodeOf(patch));
+    clearLowerNominations(*pod, nodeOf(patch));
+  }
+  if (pending.nominating == 0) return finish(first);
+  reportLoops(*context_.queue.find(first), pending.node, victims);
 }
 
 // Our pods of lower priority that are nominated there look for another node at once. The
@@ -65,16 +104,16 @@ void Evictions::reportLoops(const QueuedPod& preemptor, const Symbol& node,
 
 void Evictions::nominationFinished(const PodRef& pod, WriteOutcome outcome,
                                    const std::string& message) {
-  const auto found = pending_.find(pod.uid);
-  if (found == pending_.end() || !found->second.nominating) return;
+  const auto member = preemptor_of_.extract(pod.uid);
+  const Symbol preemptor = member.empty() ? pod.uid : member.mapped();
+  const auto found = pending_.find(preemptor);
+  if (found == pending_.end() || found->second.nominating == 0) return;
   PendingPreemption& pending = found->second;
-  pending.nominating = false;
-  if (outcome == WriteOutcome::kDone) {
-    evictAll(pending);
-  } else {
+  if (outcome != WriteOutcome::kDone)
     pending.failure = message.empty() ? "the nomination could not be written" : message;
-  }
-  if (pending.unanswered == 0) finish(pod.uid);
+  if (--pending.nominating > 0) return;
+  if (pending.failure.empty()) evictAll(pending);
+  if (pending.unanswered == 0) finish(preemptor);
 }
 
 // The cluster has changed while the nomination was written.
@@ -107,9 +146,9 @@ void Evictions::evictAll(PendingPreemption& pending) {
     pending.failure = "the node is gone";
     return;
   }
-  if (fitsAlready(pending)) return;
+  if (pending.members.empty() ? fitsAlready(pending) : !pending.still_helps()) return;
   std::size_t calls = 0;
-  for (const PodRef& victim : pending.victims) {
+  for (const Victim& victim : pending.victims) {
     const std::size_t before = pending.unanswered;
     evict(pending, victim);
     calls += pending.unanswered - before;
@@ -117,14 +156,14 @@ void Evictions::evictAll(PendingPreemption& pending) {
   if (calls > 0) context_.metrics.preempted(pending.victims.size());
 }
 
-void Evictions::evict(PendingPreemption& pending, const PodRef& victim) {
+void Evictions::evict(PendingPreemption& pending, const Victim& victim) {
   const CachedPod* known = context_.cache.find(victim.uid);
-  if (known == nullptr || !(known->node->name == pending.node)) return;  // has left already
+  if (known == nullptr || known->node->name != victim.node) return;  // has left already
   const kubeapi::PodPtr pod = known->pod;
   if (pod->meta.deletion_time || state_.terminating().contains(victim.uid)) return;  // is leaving
   const std::string& name = context_.profiles[pending.profile]->schedulerName();
   if (binding_.cancel(victim.uid, "preempted")) {
-    reporter_.preempted(victim, pod->meta.resource_version, pending.preemptor, pending.node, name,
+    reporter_.preempted(victim, pod->meta.resource_version, pending.preemptor, victim.node, name,
                         context_.features().tells_preemption_in_memory);
     return;
   }
@@ -150,10 +189,11 @@ void Evictions::evictionFinished(const Eviction& eviction, WriteOutcome outcome,
     const CachedPod* known = context_.cache.find(eviction.victim.uid);
     if (known != nullptr && !known->pod->meta.deletion_time)
       state_.terminating().insert(eviction.victim.uid);
-    reporter_.preempted(eviction.victim,
-                        known == nullptr ? std::string() : known->pod->meta.resource_version,
-                        pending.preemptor, pending.node,
-                        context_.profiles[pending.profile]->schedulerName(), false);
+    const auto victim = std::ranges::find(pending.victims, eviction.victim.uid, &Victim::uid);
+    reporter_.preempted(
+        eviction.victim, known == nullptr ? std::string() : known->pod->meta.resource_version,
+        pending.preemptor, victim == pending.victims.end() ? pending.node : victim->node,
+        context_.profiles[pending.profile]->schedulerName(), false);
   } else if (outcome == WriteOutcome::kFailed) {
     pending.failure = namespacedName(eviction.victim) + ": " + message;
   }
@@ -174,17 +214,20 @@ void Evictions::onPodDelete(const Symbol& uid) {
 void Evictions::cancelBeforeEviction(const Symbol& preemptor) {
   const auto found = pending_.find(preemptor);
   // Evictions that were sent will be answered. The answer to a nomination finds nothing here.
-  if (found != pending_.end() && found->second.nominating) pending_.erase(found);
+  if (found != pending_.end() && found->second.nominating > 0 && found->second.members.empty())
+    pending_.erase(found);
 }
 
 void Evictions::finish(const Symbol& uid) {
   const auto found = pending_.find(uid);
   const PendingPreemption pending = std::move(found->second);
   pending_.erase(found);
+  if (!pending.members.empty()) return finishGroup(pending);
   QueuedPod* entry = context_.queue.find(uid);
   if (entry == nullptr || !entry->held) return;
   if (!pending.failure.empty()) {
-    giveUp(*entry, pending);
+    reportFailure(pending);
+    giveUp(*entry);
     return;
   }
   context_.queue.release(*entry);
@@ -198,11 +241,29 @@ void Evictions::finish(const Symbol& uid) {
   if (all_left || node_left || fitsAlready(pending)) context_.queue.requeue(*entry, kVictimDeleted);
 }
 
-void Evictions::giveUp(QueuedPod& entry, const PendingPreemption& pending) {
+// The next attempt of the group finds out whether victims are still leaving.
+void Evictions::finishGroup(const PendingPreemption& pending) {
+  if (!pending.failure.empty()) reportFailure(pending);
+  for (const Symbol& uid : pending.members) {
+    QueuedPod* entry = context_.queue.find(uid);
+    if (entry == nullptr || !entry->held) continue;
+    if (pending.failure.empty()) {
+      context_.queue.release(*entry);
+      context_.queue.requeue(*entry, kVictimDeleted);
+    } else {
+      giveUp(*entry);
+    }
+  }
+}
+
+void Evictions::reportFailure(const PendingPreemption& pending) {
   base::log().warn("a preemption failed", {{"pod", namespacedName(pending.preemptor)},
                                            {"node", pending.node.view()},
                                            {"error", pending.failure}});
   context_.metrics.preemptionFailed();
+}
+
+void Evictions::giveUp(QueuedPod& entry) {
   const kubeapi::PodPtr pod = entry.pod;
   nominate(context_, pod, Symbol());
   reporter_.clearNomination(*pod);

@@ -12,6 +12,8 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -38,6 +40,10 @@ class Evictions {
   // the nomination. False: too many writes wait for the API server; nothing has been done.
   bool start(QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims,
              const PodStatusPatch& patch);
+  // The same for members of a group, each with the patch that nominates it. No victim is evicted
+  // before all patches are written, nor if `still_helps` returns false then.
+  void startGroup(std::span<const PodStatusPatch> nominations,
+                  const std::vector<kubeapi::PodPtr>& victims, std::function<bool()> still_helps);
   void nominationFinished(const PodRef& pod, WriteOutcome outcome, const std::string& message);
   void evictionFinished(const Eviction& eviction, WriteOutcome outcome, const std::string& message);
   // The watch shows the pod on a node, or that it was deleted. It may be a preemptor or a victim.
@@ -45,22 +51,32 @@ class Evictions {
   void onPodDelete(const Symbol& uid);
 
  private:
+  struct Victim : PodRef {
+    Symbol node;
+  };
   struct PendingPreemption {
     PodRef preemptor;
     std::uint32_t profile = 0;
     Symbol node;
-    std::vector<PodRef> victims;
+    std::vector<Victim> victims;
     std::size_t unanswered = 0;  // evictions
-    bool nominating = true;
+    std::size_t nominating = 1;  // nominations without an answer
+    // Of a group: the uids of all nominated members, `preemptor` first.
+    std::vector<Symbol> members;
+    std::function<bool()> still_helps;
     std::string failure;  // of one of the calls; empty: none so far
   };
+  [[nodiscard]] PendingPreemption pendingFor(const QueuedPod& entry, const Symbol& node,
+                                             const std::vector<kubeapi::PodPtr>& victims) const;
+  void finishGroup(const PendingPreemption& pending);
   void cancelBeforeEviction(const Symbol& preemptor);
   void evictAll(PendingPreemption& pending);
-  void evict(PendingPreemption& pending, const PodRef& victim);
+  void evict(PendingPreemption& pending, const Victim& victim);
   [[nodiscard]] bool fitsAlready(const PendingPreemption& pending) const;
   [[nodiscard]] bool fitsElsewhere(const QueuedPod& entry) const;
   void finish(const Symbol& uid);
-  void giveUp(QueuedPod& entry, const PendingPreemption& pending);
+  void reportFailure(const PendingPreemption& pending);
+  void giveUp(QueuedPod& entry);
   void clearLowerNominations(const kubeapi::Pod& preemptor, const Symbol& node);
   void reportLoops(const QueuedPod& preemptor, const Symbol& node,
                    const std::vector<kubeapi::PodPtr>& victims);
@@ -71,6 +87,7 @@ class Evictions {
   StatusReporter& reporter_;
   BindingCycle& binding_;
   std::unordered_map<Symbol, PendingPreemption> pending_;  // by uid of the preemptor
+  std::unordered_map<Symbol, Symbol> preemptor_of_;  // by uid of a member that is being nominated
 };
 
 }  // namespace stowage::scheduling

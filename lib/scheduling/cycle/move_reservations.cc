@@ -217,6 +217,15 @@ Decision MoveReservations::giveWay(ClusterView& view, ProfileRunner& profile,
   return decision;
 }
 
+void MoveReservations::giveWayIf(const std::function<bool()>& fits) {
+  std::vector<Move*> yielding;
+  {
+    const Lifted lifted(*this, [](const Move& move) { return !move.begun; });
+    if (!lifted.moves().empty() && fits()) yielding = lifted.moves();
+  }
+  for (Move* move : yielding) free(*move);
+}
+
 Decision MoveReservations::decideBesideMoves(ProfileRunner& profile, PodToPlace pod) {
   const Symbol& uid = pod.pod.meta.uid;
   const bool has_waited = std::erase(waiting_, uid) > 0;

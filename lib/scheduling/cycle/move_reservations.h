@@ -6,6 +6,7 @@
 //                   └─ a pod fits nowhere else ─► lost
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -49,6 +50,8 @@ class MoveReservations {
   [[nodiscard]] bool isReplacement(const kubeapi::Pod& pod) { return moveOf(pod) != nullptr; }
   // decide(), while not idle().
   Decision decideBesideMoves(ProfileRunner& profile, PodToPlace pod);
+  // For a pod group: ends the reservations of moves that have not begun, if it fits without them.
+  void giveWayIf(const std::function<bool()>& fits);
 
  private:
   struct Move {

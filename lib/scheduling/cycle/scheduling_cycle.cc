@@ -28,6 +28,7 @@ constexpr const char* kNotAsked = "the extenders cannot be asked now";
 bool SchedulingCycle::scheduleOne() {
   if (binding_.binderFull()) return false;
   const SteadyTime now = context_.clock.now();
+  if (groups_.nextTimer() <= now) groups_.report();
   QueuedPod* entry = nextPod();
   if (entry == nullptr) return known_failures_.owesMore();
   const kubeapi::PodPtr pod = entry->pod;
@@ -68,6 +69,8 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     return;
   }
   if (skipPod(entry)) return;
+  const Group* group = context_.cache.groups().of(entry.pod->meta.uid);
+  if (group != nullptr && groups_.schedule(entry, *group)) return;
   if (const auto failure = cannotBeTried(entry)) {
     handleFailure(attempt, *failure);
     return;

@@ -10,7 +10,7 @@
 //
 // scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
 // PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, Permit, PreBind,
-// Bind and PostBind.
+// Bind and PostBind. The members of a pod group take another way: group_cycle.h.
 #pragma once
 
 #include <optional>
@@ -22,6 +22,7 @@
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/extender_queue.h"
+#include "scheduling/cycle/group_cycle.h"
 #include "scheduling/cycle/known_failures.h"
 #include "scheduling/cycle/move_reservations.h"
 #include "scheduling/state/context.h"
@@ -34,7 +35,7 @@ class SchedulingCycle {
  public:
   SchedulingCycle(Context& context, ClusterView& cluster, StatusReporter& reporter,
                   FailureHandler& failures, BindingCycle& binding, Evictions& evictions,
-                  ExtenderQueue& extender_queue, MoveReservations& moves)
+                  ExtenderQueue& extender_queue, MoveReservations& moves, GroupCycle& groups)
       : context_(context),
         cluster_(cluster),
         reporter_(reporter),
@@ -43,6 +44,7 @@ class SchedulingCycle {
         evictions_(evictions),
         extender_queue_(extender_queue),
         moves_(moves),
+        groups_(groups),
         known_failures_(context, cluster, reporter) {}
 
   // Tries the next pod that is due. False: no pod is due, or too many binds wait to be sent.
@@ -50,7 +52,8 @@ class SchedulingCycle {
   // When scheduleOne() has something to do although no pod is due.
   [[nodiscard]] base::SteadyTime nextTimer() const {
     // The answer to a bind ends the wait for the binder.
-    return binding_.binderFull() ? base::SteadyTime::max() : known_failures_.nextTimer();
+    return binding_.binderFull() ? base::SteadyTime::max()
+                                 : std::min(known_failures_.nextTimer(), groups_.nextTimer());
   }
 
  private:
@@ -88,6 +91,7 @@ class SchedulingCycle {
   Evictions& evictions_;
   ExtenderQueue& extender_queue_;
   MoveReservations& moves_;
+  GroupCycle& groups_;
   KnownFailures known_failures_;
   int work_since_report_ = 0;
   base::LogThrottle logged_{std::chrono::minutes(1)};

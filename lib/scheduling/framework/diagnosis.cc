@@ -61,6 +61,10 @@ FitError Diagnosis::explainNamed(const Attempt& attempt,
     const NodeIndex node = cache_.state().findNode(name);
     if (node == kNoNode) continue;
     ++named;
+    if (!attempt.allows(node)) {
+      ++counts[std::string(kOutsideDomainReason)];
+      continue;
+    }
     const NodeFilterResult* held = findNode(blocked, node);
     const FilterResult result =
         held != nullptr ? held->result : search_.checkPrepared(attempt.shape, node);
@@ -92,7 +96,7 @@ FitError Diagnosis::explain(const Attempt& attempt, std::span<const NodeFilterRe
   const bool each_differs = !amounts.empty() && amounts.back().resource >= kFirstSharedBit;
   ReasonCounts counts;
   FitError error;
-  search_.forEachResult(attempt.shape, blocked, [&](NodeIndex node, const FilterResult& result) {
+  search_.forEachResult(attempt, blocked, [&](NodeIndex node, const FilterResult& result) {
     if (result.fit == Fit::kFits) return;
     if (result.rule == kExtenderRule) {
       error.unschedulable_plugins |= kExtenderRejector;
@@ -117,6 +121,8 @@ FitError Diagnosis::explain(const Attempt& attempt, std::span<const NodeFilterRe
       error.unschedulable_plugins |= bitOf(plugins_.filters[rule].id);
     }
   }
+  if (const std::size_t inside = attempt.domain().size(); inside > 0 && inside < cache_.nodeCount())
+    counts[std::string(kOutsideDomainReason)] = cache_.nodeCount() - inside;
   error.message = fitErrorMessage(cache_.nodeCount(), counts);
   return error;
 }

@@ -83,7 +83,7 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   }
   std::vector<NodeIndex> feasible;
   plugins_.inter_pod.prepare(attempt, shape);
-  search_.forEachResult(attempt.shape, blocked, [&](NodeIndex node, const FilterResult& result) {
+  search_.forEachResult(attempt, blocked, [&](NodeIndex node, const FilterResult& result) {
     if (result.fit == Fit::kFits) feasible.push_back(node);
     found.nodes.push_back(findingOf(attempt, node, result));
   });

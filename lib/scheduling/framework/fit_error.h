@@ -26,6 +26,8 @@ std::string fitErrorMessage(std::size_t nodes, const ReasonCounts& reasons);
 // "0/3 nodes are available: <why>." when the pod was rejected before any node was checked.
 std::string fitErrorMessage(std::size_t nodes, std::string_view why);
 
+inline constexpr std::string_view kOutsideDomainReason =
+    "node(s) were outside the topology domain of the pod group";
 inline constexpr std::string_view kNoNodesMessage = "no nodes available to schedule pods";
 
 }  // namespace stowage::scheduling

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "placement/score_index.h"
 #include "scheduling/hashing.h"
 
 namespace stowage::scheduling {
@@ -132,7 +133,13 @@ Choice NodeSearch::decideAmongNamed(ShapeId id, std::span<const NodeFilterResult
 }
 
 void NodeSearch::keepCandidates(const Attempt& attempt, std::span<const NodeFilterResult> blocked) {
-  cached_results_.feasible(attempt.shape, candidates_);
+  if (const auto domain = attempt.domain(); domain.empty()) {
+    cached_results_.feasible(attempt.shape, candidates_);
+  } else {
+    const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
+    candidates_.assign(domain.begin(), domain.end());
+    std::erase_if(candidates_, [&](NodeIndex node) { return !index.feasible(node); });
+  }
   timer_.enter(CycleTimer::Phase::kFilter);
   std::erase_if(candidates_, [&](NodeIndex node) { return findNode(blocked, node) != nullptr; });
   plugins_.inter_pod.keepFeasible(candidates_, evaluations_.filters, timer_);
@@ -184,6 +191,7 @@ Choice NodeSearch::choose(const Attempt& attempt, std::span<const NodeFilterResu
   forgetScoresIfStale(id);
   crowded_ = kNoNode;
   const bool inter_pod = plugins_.inter_pod.prepare(attempt, shape);
+  if (!attempt.domain().empty()) return decideAmongAll(attempt, blocked);
   if (plugins_.namesNodes(shape) && shape.required_nodes.nodeNames()->size() <= kFewNames) {
     const Choice choice = decideAmongNamed(id, blocked);
     if (choice.feasible <= 1) return choice;
@@ -236,7 +244,7 @@ std::string NodeSearch::preferenceLessMet(const Attempt& attempt, NodeIndex node
 std::vector<NodeFilterResult> NodeSearch::resolvableNodes(const Attempt& attempt) {
   prepareFilters(attempt);
   std::vector<NodeFilterResult> nodes;
-  forEachResult(attempt.shape, {}, [&](NodeIndex node, const FilterResult& result) {
+  forEachResult(attempt, {}, [&](NodeIndex node, const FilterResult& result) {
     if (result.fit == Fit::kUnschedulable) nodes.push_back({node, result});
   });
   return nodes;

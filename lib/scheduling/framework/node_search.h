@@ -67,11 +67,17 @@ class NodeSearch final : private placement::NodeRules {
   // Single steps, for Diagnosis. prepareFilters() comes before the next two.
   void prepareFilters(const Attempt& attempt);
   placement::FilterResult checkPrepared(ShapeId shape, placement::NodeIndex node);
-  // Calls visit(node, result) for all nodes. A node in `blocked` has the result that it has there.
+  // Calls visit(node, result) for all allowed nodes. A node in `blocked` has the result that it has
+  // there.
   template <typename Visit>
-  void forEachResult(ShapeId shape, std::span<const NodeFilterResult> blocked, const Visit& visit) {
-    const std::span<const placement::FilterResult> results = cached_results_.verdicts(shape);
-    for (placement::NodeIndex node = 0; node < results.size(); ++node) {
+  void forEachResult(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
+                     const Visit& visit) {
+    const std::span<const placement::FilterResult> results =
+        cached_results_.verdicts(attempt.shape);
+    const auto domain = attempt.domain();
+    const std::size_t count = domain.empty() ? results.size() : domain.size();
+    for (placement::NodeIndex i = 0; i < count; ++i) {
+      const placement::NodeIndex node = domain.empty() ? i : domain[i];
       if (!cache_.state().present(node)) continue;
       const NodeFilterResult* held = findNode(blocked, node);
       visit(node, held != nullptr

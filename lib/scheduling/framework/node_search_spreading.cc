@@ -1,4 +1,5 @@
-// The part of NodeSearch that passes over a node with too many replicas (ReplicaSpreading).
+// The part of NodeSearch that passes over a node with too many replicas (ReplicaSpreading). The
+// members of a gang fail together wherever they are, so the rule does not apply to them.
 #include <algorithm>
 #include <utility>
 
@@ -28,7 +29,8 @@ bool NodeSearch::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex nod
 // all nodes.
 Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   Choice choice = cached_results_.choose(attempt.shape);
-  if (plugins_.spreading == nullptr || choice.feasible < 2) return choice;
+  if (plugins_.spreading == nullptr || attempt.group != nullptr || choice.feasible < 2)
+    return choice;
   const Share share = plugins_.spreading->shareOf(attempt.pod, choice.node);
   if (share == Share::kFair) return choice;
   const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
@@ -45,7 +47,7 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
 }
 
 void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
-  if (plugins_.spreading == nullptr || totals_.size() < 2) return;
+  if (plugins_.spreading == nullptr || attempt.group != nullptr || totals_.size() < 2) return;
   const Share share = plugins_.spreading->shareOf(attempt.pod, choice.node);
   if (share == Share::kFair) return;
   const placement::ScoreIndex& index = cached_results_.index(attempt.shape);

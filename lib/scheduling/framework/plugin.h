@@ -21,6 +21,8 @@
 
 namespace stowage::scheduling {
 
+class Trial;
+
 // A pod that cannot be placed whatever the nodes are like, e.g. because its claim is missing.
 struct PreFilterRejection {
   bool unresolvable = true;  // false: removing pods may help
@@ -54,6 +56,11 @@ class FilterPlugin {
   [[nodiscard]] virtual EventSet events() const = 0;
   // Whether a pod that this filter rejected may fit after the event (upstream: queueing hint).
   [[nodiscard]] virtual bool queueingHint(const Shape& shape, const ClusterEvent& event) const = 0;
+
+  // The trial is about to put the pod on a node that check() accepts. Takes what Reserve would, so
+  // that the next member of its group cannot have it.
+  virtual void assume(const kubeapi::Pod& /*pod*/, const Shape& /*shape*/, const NodeView& /*node*/,
+                      Trial& /*trial*/) const {}
 
   // For explanations. A plugin without these two is explained by its reasons() alone.
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "scheduling/cache/peers/rule_entries.h"
+#include "scheduling/cache/trial.h"
 
 namespace stowage::scheduling {
 
@@ -27,6 +28,17 @@ ShapeId ProfileRunner::acquireShape(const kubeapi::Pod& pod) {
   // Such a pod is refused: its lists are never asked, and need no second copy while it waits.
   if (ruleEntries(pod).total() > kMaxRuleEntries) return shapes().acquire({});
   return shapes().acquire(shapeSpecOf(pod, plugins_.reads_images, cache_.features()));
+}
+
+void ProfileRunner::putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id,
+                          placement::NodeIndex node) {
+  const Shape& shape = shapes().at(id);
+  const NodeView view = cache_.view(cache_.nodeAt(node));
+  for (std::size_t i = 0; i < plugins_.filters.size(); ++i) {
+    if ((shape.active_filters >> i & 1) != 0)
+      plugins_.filters[i].plugin->assume(*pod, shape, view, trial);
+  }
+  trial.putOn(pod, node);
 }
 
 void ProfileRunner::arrived(ShapeId id) {

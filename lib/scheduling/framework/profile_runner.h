@@ -43,6 +43,9 @@ class ProfileRunner final {
   // A node has a resource name that no node had before: prepares the shapes that request it again.
   void resourceAppeared();
 
+  // Puts a pod on a node that takes it, with its volumes, until the trial ends.
+  void putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id, placement::NodeIndex node);
+
   // A pod of this shape is tried for the first time.
   void arrived(ShapeId shape);
   // The last of these pods, as far as scores depend on them; oldest first.

@@ -19,7 +19,13 @@ inline constexpr PluginSet kExtenderRejector = PluginSet{1} << 60;
 // Pods that use what this version cannot honour, beside the plugin that would handle it: no event
 // requeues them, only their own update or the flush.
 inline constexpr PluginSet kRefusedRejector = PluginSet{1} << 59;
-inline constexpr PluginSet kOwnRejectors = kNoNodesRejector | kQuarantineRejector |
+// Members of a group that is incomplete or refused: only a change of the group requeues them.
+inline constexpr PluginSet kIncompleteGroupRejector = PluginSet{1} << 58;
+// Members of a group that does not fit. Room on any node may change where each member goes, so
+// every event that makes room requeues them.
+inline constexpr PluginSet kGroupRejector = PluginSet{1} << 57;
+inline constexpr PluginSet kOwnRejectors = kIncompleteGroupRejector | kGroupRejector |
+                                           kNoNodesRejector | kQuarantineRejector |
                                            kStorageRejector | kExtenderRejector | kRefusedRejector;
 
 }  // namespace stowage::scheduling

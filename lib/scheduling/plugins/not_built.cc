@@ -1,14 +1,12 @@
-// Plugins of kube-scheduler v1.37 that are off there by default, and that this version does not
-// have.
+// Plugins of kube-scheduler v1.37 that are off there by default, and have no code here. Pod groups
+// are scheduled in every profile (cycle/group_cycle.h).
 #include "scheduling/framework/registry.h"
 
 namespace stowage::scheduling {
 
 PluginDefinition defineGangScheduling() {
   using enum ExtensionPoint;
-  return {{.name = "GangScheduling",
-           .points = {kPreEnqueue, kPermit},
-           .support = config::Support::kRefusesPods}};
+  return {{.name = "GangScheduling", .points = {kPreEnqueue, kPermit}}};
 }
 
 PluginDefinition defineTopologyPlacementGenerator() {

@@ -121,7 +121,7 @@ void SchedulingQueue::enter(QueuedPod& entry, Place place, std::string_view even
     case Place::kNone:
       return;
   }
-  entered_(place, event);
+  if (!event.empty()) entered_(place, event);
 }
 
 QueuedPod& SchedulingQueue::add(const kubeapi::PodPtr& pod, std::uint32_t profile, ShapeId shape) {
@@ -162,13 +162,32 @@ QueuedPod* SchedulingQueue::pop(bool with_extenders) {
     entry = backoff_.top();
     entered_(Place::kActive, kPopFromBackoff);
   }
-  leave(*entry);
-  ++popped_;
-  entry->place = Place::kInFlight;
-  entry->owed = Owed::kNothing;
-  ++entry->attempts;
-  if (!entry->first_attempt) entry->first_attempt = clock_.now();
+  take(*entry);
   return entry;
+}
+
+void SchedulingQueue::take(QueuedPod& entry) {
+  leave(entry);
+  ++popped_;
+  entry.place = Place::kInFlight;
+  entry.owed = Owed::kNothing;
+  ++entry.attempts;
+  if (!entry.first_attempt) entry.first_attempt = clock_.now();
+}
+
+void SchedulingQueue::delay(QueuedPod& entry, SteadyTime until) {
+  leave(entry);
+  if (entry.attempts > 0) --entry.attempts;
+  entry.backoff_until = until;
+  enter(entry, Place::kErrorBackoff, kAttemptFailure);
+}
+
+void SchedulingQueue::setCompletesGroup(QueuedPod& entry, bool completes) {
+  if (entry.completes_group == completes) return;
+  const Place place = entry.place;
+  leave(entry);
+  entry.completes_group = completes;
+  enter(entry, place, {});
 }
 
 void SchedulingQueue::tryLate(QueuedPod& entry) {

@@ -23,6 +23,9 @@ struct SchedulerOptions {
   base::Duration pod_initial_backoff = std::chrono::seconds(1);
   base::Duration pod_max_backoff = std::chrono::seconds(10);
   base::Duration unschedulable_flush = std::chrono::minutes(5);  // longest stay without an event
+  // The members of an incomplete group get their condition when it has not changed for so long.
+  // Most groups are complete before, and cost no writes.
+  base::Duration incomplete_group_delay = std::chrono::seconds(2);
   // Recompute and compare at every decision (debug, tests); a difference ends the process.
   bool verify_caches = false;
   // Reject a pod without an attempt if one of the same signature has just failed. False: tests.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/cache/peers/rule_entries.h"
 
 namespace stowage::scheduling {
@@ -91,7 +92,12 @@ std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod) {
         return refusal("DynamicResources", "a request for deviceclass.resource.kubernetes.io/...");
     }
   }
-  if (!pod.spec.scheduling_group.empty()) return refusal("GangScheduling", "spec.schedulingGroup");
+  if (const std::string_view mark = unknownGroupMark(pod); !mark.empty()) {
+    Refusal gang = refusal("GangScheduling", "a gang that is named by " + std::string(mark));
+    gang.message +=
+        "; add the label stowage.dev/pod-group and the annotation stowage.dev/min-count";
+    return gang;
+  }
   if (auto found = ofSize(pod)) return found;
   return ofLists(pod);
 }

@@ -31,6 +31,7 @@ struct VolumePlan {
   };
   std::vector<Binding> bindings;
   std::vector<Provision> provisions;
+  bool fits = true;
   [[nodiscard]] bool empty() const { return bindings.empty() && provisions.empty(); }
 };
 

@@ -56,11 +56,13 @@ TEST_F(DegradedFeaturesTest, WithoutWhatSchedulingNeedsItSaysWhatToDo) {
                                "cannot read nodes: cannot list resource \"nodes\"")));
 }
 
-TEST_F(DegradedFeaturesTest, ReportsEveryWatchedResource) {
+TEST_F(DegradedFeaturesTest, ReportsEveryResourceThatIsNotOptional) {
   std::size_t refused = 0;
   scheduling::forEachWatchedResource([&](const auto& watched) {
     features_.resourceRefused(watched.plural, "forbidden");
-    EXPECT_EQ(health_.degraded().size(), ++refused) << watched.plural;
+    EXPECT_EQ(health_.degraded().size(),
+              scheduling::isOptional(watched.needed_for) ? refused : ++refused)
+        << watched.plural;
   });
 }
 

@@ -49,36 +49,14 @@ TEST_F(TrialTest, RollsAllPlacementsBack) {
   EXPECT_TRUE(cache_.consistent());
 }
 
-TEST_F(TrialTest, CommittedPodsStayAsAssumedPods) {
-  const std::uint64_t changes = cache_.changes();
+TEST_F(TrialTest, UndoesTheStepsOfPluginsInReverseOrder) {
+  std::string undone;
   {
     Trial trial(cache_);
-    place(trial);
-    trial.commit();
+    trial.onRollBack([&] { undone += "first"; });
+    trial.onRollBack([&] { undone += "second "; });
   }
-  EXPECT_EQ(requestedCpu("a"), 1000);
-  EXPECT_EQ(requestedCpu("b"), 2000);
-  EXPECT_EQ(cache_.assumedCount(), 2U);
-  EXPECT_GT(cache_.changes(), changes);
-  EXPECT_TRUE(cache_.consistent());
-  // Like any assumed pod, each can be confirmed or removed by itself.
-  EXPECT_EQ(cache_.setPlaced(makePod("first").cpu("1").node("a")).what,
-            ClusterCache::Placed::kConfirmed);
-  EXPECT_TRUE(cache_.remove(second_->meta.uid).was_assumed);
-  EXPECT_EQ(requestedCpu("b"), 0);
-  EXPECT_TRUE(cache_.consistent());
-}
-
-TEST_F(TrialTest, WhatFollowsACommitIsRolledBackAgain) {
-  {
-    Trial trial(cache_);
-    trial.putOn(first_, node("a"));
-    trial.commit();
-    trial.putOn(second_, node("b"));
-  }
-  EXPECT_EQ(cache_.assumedCount(), 1U);
-  EXPECT_EQ(requestedCpu("b"), 0);
-  EXPECT_TRUE(cache_.consistent());
+  EXPECT_EQ(undone, "second first");
 }
 
 }  // namespace

@@ -15,17 +15,39 @@ void sortByImportance(std::vector<PodPtr>& pods) {
             [](const PodPtr& a, const PodPtr& b) { return moreImportant(*a, *b); });
 }
 
-// Puts back each pod beside which the preemptor still fits. The others are the victims.
-std::size_t reprieve(WhatIf& node, const std::vector<PodPtr>& pods, std::vector<PodPtr>& victims) {
-  std::size_t lost = 0;
-  for (const PodPtr& pod : pods) {
-    node.putBack(pod);
-    if (node.fits()) continue;
-    node.takeOff(pod);
-    victims.push_back(pod);
-    ++lost;
+// A pod, and the pods that are spared or evicted with it.
+struct VictimUnit {
+  PodPtr pod;
+  std::vector<PodPtr> siblings;
+  std::size_t violations = 0;
+};
+
+// The most important first. Within a priority, that is the unit with more pods.
+std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
+  sortByImportance(pods);
+  std::vector<VictimUnit> units;
+  units.reserve(pods.size());
+  bool any_group = false;
+  for (PodPtr& pod : pods) {
+    std::vector<PodPtr> siblings = node.siblingsOf(*pod);
+    any_group |= !siblings.empty();
+    units.push_back({std::move(pod), std::move(siblings)});
   }
-  return lost;
+  if (!any_group) return units;
+  std::ranges::stable_sort(units, std::greater(), [](const VictimUnit& unit) {
+    return std::pair(unit.pod->spec.priority, unit.siblings.size());
+  });
+  return units;
+}
+
+// Puts the unit back if the preemptor still fits beside it. Otherwise its pods are victims.
+void reprieve(WhatIf& node, const VictimUnit& unit, Victims& victims) {
+  node.putBack(unit.pod);
+  if (node.fits()) return;
+  node.takeOff(unit.pod);
+  victims.pods.push_back(unit.pod);
+  victims.pods.insert(victims.pods.end(), unit.siblings.begin(), unit.siblings.end());
+  victims.violations += unit.violations;
 }
 
 }  // namespace
@@ -39,15 +61,19 @@ Victims selectVictims(WhatIf& node, std::vector<PodPtr> evictable, const Disrupt
     result.outcome = Victims::Outcome::kDoesNotFit;
     return result;
   }
-  sortByImportance(evictable);
-  BudgetLedger ledger(budgets, features.stops_at_exhausted_disruption_budget);
-  std::vector<PodPtr> overdrawing;
-  std::vector<PodPtr> others;
-  for (PodPtr& pod : evictable) {
-    (ledger.overdraws(*pod) ? overdrawing : others).push_back(std::move(pod));
+  std::vector<VictimUnit> units = unitsOf(node, std::move(evictable));
+  BudgetLedger ledger = node.spent() != nullptr
+                            ? *node.spent()
+                            : BudgetLedger(budgets, features.stops_at_exhausted_disruption_budget);
+  for (VictimUnit& unit : units) {
+    if (ledger.overdraws(*unit.pod)) ++unit.violations;
+    for (const PodPtr& sibling : unit.siblings)
+      unit.violations += ledger.overdraws(*sibling) ? 1 : 0;
+    if (unit.violations > 0) reprieve(node, unit, result);
   }
-  result.violations = reprieve(node, overdrawing, result.pods);
-  reprieve(node, others, result.pods);
+  for (const VictimUnit& unit : units) {
+    if (unit.violations == 0) reprieve(node, unit, result);
+  }
   sortByImportance(result.pods);
   result.outcome = result.pods.empty() ? Victims::Outcome::kNoneNeeded : Victims::Outcome::kFound;
   return result;

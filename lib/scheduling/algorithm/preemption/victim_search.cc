@@ -4,6 +4,7 @@
 #include <iterator>
 #include <limits>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "scheduling/algorithm/nominated_pods.h"
@@ -18,18 +19,41 @@ using placement::NodeIndex;
 
 constexpr std::string_view kNoVictims = "No preemption victims found for incoming pod";
 
+// Null: the pod leaves alone.
+const Group* wholeGroupOf(const ClusterCache& cache, const kubeapi::Pod& pod) {
+  const Group* group = cache.groups().of(pod.meta.uid);
+  return group != nullptr && group->spec.disrupted_as_a_whole ? group : nullptr;
+}
+
 // One node of the real cache under a trial.
 class NodeUnderTrial final : public WhatIf {
  public:
   NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                  NodeIndex node)
-      : view_(view), profile_(profile), attempt_(attempt), node_(node), trial_(view.cache) {}
+      : view_(view), profile_(profile), attempt_(attempt), node_(node), trial_(view.cache) {
+    if (view.cache.groups().all().empty()) return;
+    for (const CachedPod* pod : view.cache.nodeAt(node).pods) {
+      if (const Group* group = wholeGroupOf(view.cache, *pod->pod)) members_[group].push_back(pod);
+    }
+  }
 
   void takeOff(const kubeapi::PodPtr& victim) override {
-    trial_.takeOff(*view_.cache.find(victim->meta.uid));
+    visitUnit(*victim, [this](const CachedPod& pod) { trial_.takeOff(pod); });
   }
   void putBack(const kubeapi::PodPtr& victim) override {
-    trial_.putBack(*view_.cache.find(victim->meta.uid));
+    visitUnit(*victim, [this](const CachedPod& pod) { trial_.putBack(pod); });
+  }
+  std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& victim) override {
+    std::vector<kubeapi::PodPtr> siblings;
+    const Group* group = wholeGroupOf(view_.cache, victim);
+    if (group == nullptr) return siblings;
+    for (const auto& [uid, member] : group->members) {
+      if (uid != victim.meta.uid && view_.cache.find(uid) != nullptr) siblings.push_back(member);
+    }
+    return siblings;
+  }
+  [[nodiscard]] const BudgetLedger* spent() const override {
+    return attempt_.group == nullptr ? nullptr : attempt_.group->budgets;
   }
   bool fits() override {
     last_ = checkWithNominated(view_, profile_, attempt_, node_);
@@ -38,11 +62,19 @@ class NodeUnderTrial final : public WhatIf {
   [[nodiscard]] const FilterResult& last() const { return last_; }
 
  private:
+  template <typename Visit>
+  void visitUnit(const kubeapi::Pod& victim, const Visit& visit) {
+    const Group* group = wholeGroupOf(view_.cache, victim);
+    if (group == nullptr) return visit(*view_.cache.find(victim.meta.uid));
+    for (const CachedPod* member : members_.at(group)) visit(*member);
+  }
+
   const ClusterView& view_;
   ProfileRunner& profile_;
   const Attempt& attempt_;
   const NodeIndex node_;
   FilterResult last_;
+  std::map<const Group*, std::vector<const CachedPod*>> members_;  // on this node
   Trial trial_;
 };
 
@@ -65,14 +97,30 @@ void addFreed(const std::vector<placement::Amount>& held, std::vector<placement:
 // Whether the preemptor may evict `victim`, which is on a node. The scheduler skips a pod whose
 // deletion the API server has refused repeatedly (refused_evictions.h). It skips a pod of another
 // scheduler with spareOtherSchedulers, or after a preemption loop (preemption_loops.h).
-bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
+bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
   const kubeapi::Pod& preemptor = attempt_.pod;
   if (victim.spec.priority >= preemptor.spec.priority) return false;
+  if (attempt_.group != nullptr && victim.spec.priority >= attempt_.group->priority) return false;
   const PreemptionState& state = *view_.preemption;
   // A pod that is being deleted needs no eviction.
   if (!victim.meta.deletion_time && state.refused().barred(victim.meta.uid, now_)) return false;
   if (!state.isForeign(victim)) return true;
   return !settings_.spare_other_schedulers && !state.loops().barred(preemptor, victim, now_);
+}
+
+// No pod evicts a member of its own group. A group that leaves whole must be evictable whole.
+bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
+  const GroupTable& groups = view_.cache.groups();
+  const Group* group = groups.of(victim.meta.uid);
+  if (group != nullptr && group == groups.of(attempt_.pod.meta.uid)) return false;
+  if (group == nullptr || !group->spec.disrupted_as_a_whole) return mayEvictAlone(victim);
+  const auto [known, is_new] = evictable_groups_.try_emplace(group, false);
+  if (is_new) {
+    known->second = std::ranges::all_of(group->members, [&](const auto& member) {
+      return view_.cache.find(member.first) == nullptr || mayEvictAlone(*member.second);
+    });
+  }
+  return known->second;
 }
 
 // Nodes that reject the pod, possibly because of pods of lower priority.
@@ -83,7 +131,7 @@ std::vector<NodeFilterResult> VictimSearch::worthTrying(
   std::erase_if(
       nodes, [&](const NodeFilterResult& one) { return findNode(blocked, one.node) != nullptr; });
   for (const NodeFilterResult& each : blocked) {
-    if (each.result.fit == Fit::kUnschedulable) nodes.push_back(each);
+    if (each.result.fit == Fit::kUnschedulable && attempt_.allows(each.node)) nodes.push_back(each);
   }
   std::sort(nodes.begin(), nodes.end(),
             [](const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; });
@@ -116,8 +164,11 @@ std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const
   const std::int32_t priority = attempt_.pod.spec.priority;
   // All pods of most clusters have one priority. Then none is read here.
   if (!node.priorities.anyBelow(priority)) return pods;
+  std::set<const Group*> listed;
   for (const CachedPod* pod : node.pods) {
-    if (pod->priority < priority && mayEvict(*pod->pod)) pods.push_back(pod->pod);
+    if (pod->priority >= priority || !mayEvict(*pod->pod)) continue;
+    const Group* group = wholeGroupOf(view_.cache, *pod->pod);
+    if (group == nullptr || listed.insert(group).second) pods.push_back(pod->pod);
   }
   return pods;
 }

@@ -43,6 +43,7 @@ class VictimSearch {
     std::size_t offset = 0;
     std::size_t wanted = 0;
   };
+  [[nodiscard]] bool mayEvictAlone(const kubeapi::Pod& victim) const;
   [[nodiscard]] bool mayEvict(const kubeapi::Pod& victim) const;
   [[nodiscard]] std::vector<NodeFilterResult> worthTrying(
       std::span<const NodeFilterResult> blocked) const;
@@ -57,6 +58,7 @@ class VictimSearch {
   const DefaultPreemptionArgs& settings_;  // found once: every possible victim needs them
   const base::SteadyTime now_;
   std::vector<placement::Amount> freed_;  // scratch
+  mutable std::unordered_map<const Group*, bool> evictable_groups_;
 };
 
 }  // namespace stowage::scheduling

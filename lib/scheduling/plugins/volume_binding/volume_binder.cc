@@ -72,6 +72,7 @@ VolumeBinder::VolumeBinder(const BindingPluginEnvironment& environment)
 // Assumes the volumes, so that no other pod is decided with them.
 base::Status VolumeBinder::reserve(const PodOnNode& pod) {
   const VolumePlan plan = planVolumes(environment_.cache, pod.shape, pod.node);
+  if (!plan.fits) return {base::Code::kUnavailable, "the volumes no longer fit the node"};
   if (plan.empty()) return {};
   const Symbol& uid = pod.pod.uid;
   forget(uid);

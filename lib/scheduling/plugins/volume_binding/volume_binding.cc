@@ -1,5 +1,6 @@
 #include "scheduling/plugins/volume_binding/volume_binding.h"
 
+#include "scheduling/cache/trial.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/plugins/shape_volumes.h"
 #include "scheduling/plugins/volume_binding/storage_capacity_score.h"
@@ -98,6 +99,27 @@ void VolumeBinding::describe(const Shape& shape, const NodeView& node, FilterFac
   }
 }
 
+void VolumeBinding::assume(const kubeapi::Pod& pod, const Shape& shape, const NodeView& node,
+                           Trial& trial) const {
+  StorageState& storage = trial.cache().storage();
+  const Symbol uid = pod.meta.uid;
+  const VolumePlan plan = planVolumes(cache_, shape, node);
+  // Pods may share a claim: an assumption for another pod must outlast this trial.
+  for (const VolumePlan::Binding& binding : plan.bindings) {
+    const Symbol volume = binding.volume->meta.name;
+    if (storage.volume(volume)->assumed_claim) continue;
+    const kubeapi::ObjectMeta& claim = binding.claim->meta;
+    storage.assumeClaimed(volume, {claim.ns, claim.name, claim.uid}, uid);
+    trial.onRollBack([&storage, volume, uid] { storage.revertVolume(volume, uid); });
+  }
+  for (const VolumePlan::Provision& provision : plan.provisions) {
+    const ClaimKey claim = keyOf(*provision.claim);
+    if (storage.claim(claim)->selectedNode() != nullptr) continue;
+    storage.assumeSelected(claim, node.info.name, uid);
+    trial.onRollBack([&storage, claim, uid] { storage.revertClaim(claim, uid); });
+  }
+}
+
 EventSet VolumeBinding::events() const {
   using enum ActionType;
   return {{EventResource::kNode, kAdd | kUpdateNodeLabel},
@@ -118,7 +140,7 @@ bool VolumeBinding::queueingHint(const Shape& shape, const ClusterEvent& event) 
 
 VolumePlan planVolumes(const ClusterCache& cache, const Shape& shape, const NodeView& node) {
   VolumePlan plan;
-  if (hasVolume(shape, isClaim)) judge(cache, shape, node, &plan);
+  if (hasVolume(shape, isClaim)) plan.fits = judge(cache, shape, node, &plan) == 0;
   return plan;
 }
 

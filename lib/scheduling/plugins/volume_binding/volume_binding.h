@@ -24,6 +24,8 @@ class VolumeBinding final : public FilterPlugin {
                std::vector<std::string>& out) const override;
   [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& result) const override;
   void describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const override;
+  void assume(const kubeapi::Pod& pod, const Shape& shape, const NodeView& node,
+              Trial& trial) const override;
   [[nodiscard]] EventSet events() const override;
   [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
 

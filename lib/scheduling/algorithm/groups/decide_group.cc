@@ -1,0 +1,245 @@
+#include "scheduling/algorithm/groups/decide_group.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <limits>
+
+#include "base/one_line.h"
+#include "scheduling/algorithm/groups/group_checks.h"
+#include "scheduling/extenders/extender_interest.h"
+#include "scheduling/plugins/default_preemption/default_preemption.h"
+
+namespace stowage::scheduling {
+namespace {
+
+// Devices weigh most, then cpu, then memory.
+std::array<std::int64_t, 3> sizeOfMember(const Shape& shape) {
+  std::array<std::int64_t, 3> size = {0, shape.spec.non_zero_cpu, shape.spec.non_zero_memory};
+  for (const placement::Amount& amount : shape.requests->amounts().amounts) {
+    if (amount.resource >= placement::kFirstScalar)
+      size[0] = kubeapi::saturatingAdd(size[0], amount.value);
+  }
+  return size;
+}
+
+// The highest priority among the victims, then their number.
+std::pair<std::int32_t, std::size_t> lossOf(const MemberTrial& trial) {
+  std::int32_t highest = std::numeric_limits<std::int32_t>::min();
+  for (const kubeapi::PodPtr& victim : trial.victims)
+    highest = std::max(highest, victim->spec.priority);
+  return {highest, trial.victims.size()};
+}
+
+// One call of decideGroup().
+class GroupSearch {
+ public:
+  GroupSearch(const ClusterView& view, ProfileRunner& profile, const Group& group,
+              std::vector<GroupMember> members)
+      : view_(view),
+        profile_(profile),
+        group_(group),
+        members_(std::move(members)),
+        others_(view.nominator) {
+    for (GroupMember& member : members_) {
+      // In the trial, a nominated member would count twice.
+      member.nominated_node = others_.forget(member.pod->meta.uid);
+      priority_ = std::min(priority_, member.pod->spec.priority);
+    }
+    for (const auto& [uid, pod] : group.members)
+      decision_.running += view.cache.find(uid) != nullptr ? 1 : 0;
+    const std::size_t missing =
+        group.spec.min_count - std::min(group.spec.min_count - 1, decision_.running);
+    const bool strict = group.bound == 0 || group.key.api == GroupApi::kKubernetes;
+    decision_.needed = strict ? missing : std::min(missing, members_.size());
+    sortMembers();
+  }
+
+  GroupDecision run() && {
+    if (decision_.running == 0) {
+      decision_.message = whyBelowMinResources(
+          view_.cache, group_,
+          whyIneligible().empty() ? priority_ : std::numeric_limits<std::int32_t>::min());
+    }
+    if (decision_.message.empty() && findDomains() && !place()) {
+      const MemberTrial failed = decision_.trial;
+      const Symbol best_domain = decision_.domain.value;
+      decision_.message = describe(failed, best_domain, preempt());
+    }
+    return std::move(decision_);
+  }
+
+ private:
+  using Outcome = GroupDecision::Outcome;
+
+  // Kubernetes' groups keep kube-scheduler's order. Nominated members claim their nodes first.
+  void sortMembers() {
+    const bool by_size = group_.key.api != GroupApi::kKubernetes;
+    std::ranges::sort(members_, [&](const GroupMember& a, const GroupMember& b) {
+      if (a.nominated_node.empty() != b.nominated_node.empty()) return b.nominated_node.empty();
+      if (a.pod->spec.priority != b.pod->spec.priority)
+        return a.pod->spec.priority > b.pod->spec.priority;
+      if (by_size && a.shape != b.shape) {
+        const auto order = sizeOfMember(profile_.shapes().at(a.shape)) <=>
+                           sizeOfMember(profile_.shapes().at(b.shape));
+        if (std::is_neq(order)) return std::is_gt(order);
+      }
+      return std::tie(a.pod->meta.creation_time, a.pod->meta.name) <
+             std::tie(b.pod->meta.creation_time, b.pod->meta.name);
+    });
+  }
+
+  bool findDomains() {
+    const Symbol& key = group_.spec.topology_key;
+    if (key.empty()) {
+      domains_.emplace_back();
+      return true;
+    }
+    auto found = topologyDomains(view_.cache, group_,
+                                 profile_.shapes().at(members_.front().shape).requests->amounts());
+    if (!found) {
+      decision_.outcome = Outcome::kError;
+      decision_.message = found.error().message();
+      return false;
+    }
+    domains_ = *std::move(found);
+    if (domains_.empty())
+      decision_.message =
+          "no feasible placements found: no node has the label " + base::oneLine(key.view(), 317);
+    return !domains_.empty();
+  }
+
+  [[nodiscard]] bool suffices(const MemberTrial& trial) const {
+    return trial.placed.size() >= decision_.needed;
+  }
+
+  MemberTrial tryIn(const TopologyDomain& domain, const PreemptionState* preemption) {
+    const ClusterView view{view_.cache, others_,   view_.outcomes, view_.extenders,
+                           preemption,  view_.rng, view_.clock,    view_.avoided_by_all};
+    const GroupAttempt attempt{domain.nodes, priority_};
+    MemberTrial trial = tryMembers(view, profile_, members_, decision_.needed, attempt);
+    const bool order_matters = (trial.plugins & profile_.plugins().inter_pod.filters()) != 0 ||
+                               std::ranges::any_of(members_, [&](const auto& each) {
+                                 return each.shape != members_.front().shape;
+                               });
+    if (suffices(trial) || !order_matters || group_.key.api == GroupApi::kKubernetes) return trial;
+    // Small members may need certain nodes, or the large ones may need to be beside them.
+    const std::vector<GroupMember> reversed(members_.rbegin(), members_.rend());
+    MemberTrial second = tryMembers(view, profile_, reversed, decision_.needed, attempt);
+    trial.plugins |= second.plugins;
+    return suffices(second) ? std::move(second) : std::move(trial);
+  }
+
+  // The first domain that takes all members, else the one that takes most.
+  bool place() {
+    PluginSet plugins = 0;
+    for (const TopologyDomain& domain : domains_) {
+      MemberTrial trial = tryIn(domain, nullptr);
+      plugins |= trial.plugins;
+      if (&domain != domains_.data() && trial.placed.size() <= decision_.trial.placed.size())
+        continue;
+      decision_.trial = std::move(trial);
+      decision_.domain = domain;
+      if (decision_.trial.placed.size() == members_.size()) break;
+    }
+    decision_.trial.plugins = plugins;
+    if (suffices(decision_.trial)) decision_.outcome = Outcome::kPlace;
+    return decision_.outcome == Outcome::kPlace;
+  }
+
+  [[nodiscard]] std::string_view whyIneligible() const {
+    if (view_.preemption == nullptr || !preemptionOf(profile_.profile()).enabled)
+      return "not enabled";
+    for (const GroupMember& member : members_) {
+      if (member.pod->spec.preempt_never ||
+          (group_.object != nullptr && group_.object->preempt_never))
+        return "not eligible due to preemptionPolicy=Never.";
+      if (!interestedIn(view_.extenders, *member.pod).preempters.empty())
+        return "not possible with an extender that preempts";
+    }
+    return view_.preemption->budgets().known()
+               ? ""
+               : "not possible while poddisruptionbudgets cannot be listed";
+  }
+
+  [[nodiscard]] bool waitsForVictims(const GroupMember& member) const {
+    const placement::NodeIndex node = view_.cache.state().findNode(member.nominated_node);
+    return node != placement::kNoNode &&
+           std::ranges::any_of(view_.cache.nodeAt(node).pods, [&](const CachedPod* each) {
+             const kubeapi::ObjectMeta& meta = each->pod->meta;
+             return each->priority < priority_ &&
+                    (meta.deletion_time || view_.preemption->terminating().contains(meta.uid));
+           });
+  }
+
+  [[nodiscard]] bool anyLowerPriority() const {
+    for (placement::NodeIndex node = 0; node < view_.cache.state().slots(); ++node) {
+      if (view_.cache.state().present(node) &&
+          view_.cache.nodeAt(node).priorities.anyBelow(priority_))
+        return true;
+    }
+    return false;
+  }
+
+  // Takes the domain with the smallest loss. Returns what users read about preemption.
+  std::string preempt() {
+    if (const std::string_view why = whyIneligible(); !why.empty()) return std::string(why);
+    if (std::ranges::any_of(members_, [&](const auto& each) { return waitsForVictims(each); })) {
+      decision_.outcome = Outcome::kWaitForVictims;
+      return "ongoing preemption on nominated nodes";
+    }
+    if (!anyLowerPriority()) return "No preemption victims found for incoming preemptor";
+    bool kept_by_budget = false;
+    for (const TopologyDomain& domain : domains_) {
+      MemberTrial trial = tryIn(domain, view_.preemption);
+      kept_by_budget |= trial.kept_by_budget;
+      if (!suffices(trial) ||
+          (decision_.outcome == Outcome::kPreempt && lossOf(trial) >= lossOf(decision_.trial)))
+        continue;
+      decision_.outcome = Outcome::kPreempt;
+      trial.plugins |= decision_.trial.plugins;
+      decision_.trial = std::move(trial);
+      decision_.domain = domain;
+    }
+    if (decision_.outcome == Outcome::kPreempt)
+      return fmt::format("found a placement for podgroup, preempting {} victims",
+                         decision_.trial.victims.size());
+    return kept_by_budget ? "it would violate a PodDisruptionBudget"
+                          : "the group does not fit without the pods of lower priority either";
+  }
+
+  [[nodiscard]] std::string describe(const MemberTrial& trial, const Symbol& domain,
+                                     const std::string& preemption) const {
+    const std::size_t scheduled = decision_.running + trial.placed.size();
+    std::string text =
+        scheduled >= group_.spec.min_count
+            ? "no further member fits"
+            : fmt::format("minCount ({}) cannot be satisfied: {} scheduled, {} remaining",
+                          group_.spec.min_count, scheduled, trial.untried);
+    if (const Symbol& key = group_.spec.topology_key; !key.empty())
+      text = fmt::format("0/{} placements are available, best placement {}={}: {}", domains_.size(),
+                         key.view(), domain.view(), text);
+    text += ", pod group preemption: " + preemption;
+    if (trial.rejected)
+      text += fmt::format("; pod {}: {}", trial.rejected->pod->meta.name.view(), trial.message);
+    return text;
+  }
+
+  const ClusterView& view_;
+  ProfileRunner& profile_;
+  const Group& group_;
+  std::vector<GroupMember> members_;
+  Nominator others_;                                                  // without the members
+  std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member
+  std::vector<TopologyDomain> domains_;
+  GroupDecision decision_;
+};
+
+}  // namespace
+
+GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
+                          std::vector<GroupMember> members) {
+  return GroupSearch(view, profile, group, std::move(members)).run();
+}
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,36 @@
+// decideGroup(): the scheduling algorithm for the waiting members of a pod group. Like decide(), it
+// returns plain values and changes nothing.
+//
+//   minResources ─► a trial in each topology domain ─ the minimum fits ─► kPlace
+//                     └─► the same with preemption ── the minimum fits ─► kPreempt
+//                           └─► kUnschedulable
+//
+// Texts: kube-scheduler plugins/gangscheduling and podgrouppreemption.go, v1.37.3.
+#pragma once
+
+#include "scheduling/algorithm/groups/member_trial.h"
+#include "scheduling/algorithm/groups/topology_domains.h"
+
+namespace stowage::scheduling {
+
+struct GroupDecision {
+  enum class Outcome : std::uint8_t {
+    kPlace,
+    kPreempt,
+    kWaitForVictims,  // of an earlier preemption; the nominations stay
+    kUnschedulable,
+    kError,
+  };
+  Outcome outcome = Outcome::kUnschedulable;
+  std::size_t running = 0;  // members that have a node already
+  std::size_t needed = 0;   // waiting members that must get one together
+  MemberTrial trial;        // the best one; without preemption unless kPreempt
+  TopologyDomain domain;    // of that trial; without nodes if the group has no topology key
+  std::string message;      // why the group waits
+};
+
+// `members` is not empty, and the group has passed the checks of group_checks.h.
+GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
+                          std::vector<GroupMember> members);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,144 @@
+#include "scheduling/algorithm/groups/group_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/one_line.h"
+#include "scheduling/extenders/extender_interest.h"
+
+namespace stowage::scheduling {
+namespace {
+
+// Texts: kube-scheduler schedule_one_podgroup.go, v1.37.3.
+std::string whyDiffers(const Group& group, const kubeapi::Pod& pod, const kubeapi::Pod& other) {
+  constexpr std::string_view kSame = "all pods in a single pod group should have the same";
+  if (other.spec.scheduler_name != pod.spec.scheduler_name) {
+    // Routing may send a restarted member to another scheduler than the first ones.
+    if (group.key.api != GroupApi::kKubernetes && !other.spec.node_name.empty()) return {};
+    return fmt::format(R"({} .spec.schedulerName set, got: "{}" and "{}")", kSame,
+                       other.spec.scheduler_name.view(), pod.spec.scheduler_name.view());
+  }
+  if (group.key.api != GroupApi::kKubernetes) return {};
+  if (const auto priority = group.object->priority.value_or(0); other.spec.priority != priority)
+    return fmt::format("{} priority as the pod group's priority, got {} and {}", kSame,
+                       other.spec.priority, priority);
+  if (other.spec.preempt_never == pod.spec.preempt_never) return {};
+  return fmt::format("{} preemption policy, got Never and PreemptLowerPriority", kSame);
+}
+
+// Volcano ignores minTaskMember if its sum exceeds minMember. If all pods must start, it is met.
+bool needsMinimumPerTask(const Group& group) {
+  if (group.object == nullptr || group.object->min_task_members.size() < 2 || group.bound > 0)
+    return false;
+  std::int64_t sum = 0;
+  for (const auto& [task, count] : group.object->min_task_members) sum += count;
+  return sum > 0 && sum <= group.object->min_count && group.members.size() > group.spec.min_count;
+}
+
+std::int64_t amountIn(const placement::Requests& requests, placement::ResourceId resource) {
+  const auto found = std::ranges::find(requests.amounts, resource, &placement::Amount::resource);
+  return found == requests.amounts.end() ? 0 : found->value;
+}
+
+std::int64_t freeInCluster(const ClusterCache& cache, const Symbol& name, std::int32_t priority) {
+  const placement::ClusterState& state = cache.state();
+  placement::ResourceId resource = 0;
+  while (resource < state.resources() && state.resourceName(resource) != name) ++resource;
+  if (resource == state.resources()) return 0;
+  std::int64_t sum = 0;
+  for (placement::NodeIndex node = 0; node < state.slots(); ++node) {
+    if (!state.present(node) || cache.nodeAt(node).node->unschedulable) continue;
+    sum = kubeapi::saturatingAdd(sum, std::max<std::int64_t>(state.free(resource, node), 0));
+    if (!cache.nodeAt(node).priorities.anyBelow(priority)) continue;
+    for (const CachedPod* pod : cache.nodeAt(node).pods) {
+      if (pod->priority < priority)
+        sum = kubeapi::saturatingAdd(sum, amountIn(pod->requests->amounts(), resource));
+    }
+  }
+  return sum;
+}
+
+}  // namespace
+
+bool isIncomplete(const Group& group) {
+  if (!group.known()) return true;
+  if (!group.spec.refusal.empty() || group.started()) return false;
+  if (group.key.api == GroupApi::kKubernetes)
+    return group.gated > 0 || group.members.size() < group.spec.min_count;
+  // The watch does not show members that have succeeded, so a running group waits for none.
+  return group.bound == 0 && group.members.size() - group.gated < group.spec.min_count;
+}
+
+std::string whyIncomplete(const GroupTable& table, const Group& group) {
+  if (!isIncomplete(group)) return {};
+  const std::string head =
+      fmt::format("waiting for pod group \"{}\"", base::oneLine(group.key.name.view(), 253));
+  const std::string_view resource = resourceOf(group.key.api);
+  if (!group.known()) {
+    const std::string& outage = table.outage(group.key.api);
+    if (outage.empty()) return fmt::format("{}: it does not exist in {}", head, resource);
+    return fmt::format(
+        "{}: cannot read {}: {}; see the chart's values scheduler.podGroups.enabled and "
+        "scheduler.podGroups.installCRDs",
+        head, resource, outage);
+  }
+  if (group.members.size() < group.spec.min_count)
+    return fmt::format("{}: {} of its {} pods exist", head, group.members.size(),
+                       group.spec.min_count);
+  return fmt::format("{}: {} of its pods have scheduling gates", head, group.gated);
+}
+
+std::string whyRefused(const ClusterView& view, const Group& group, const kubeapi::Pod& pod) {
+  if (!group.spec.refusal.empty()) return group.spec.refusal;
+  if (needsMinimumPerTask(group))
+    return "spec.minTaskMember of a PodGroup with more pods than minMember is not supported by "
+           "this version of stowage-scheduler";
+  GroupAnnotations common;
+  for (const auto& [uid, member] : group.members) {
+    if (std::string why = whyDiffers(group, pod, *member); !why.empty()) return why;
+    if (!member->spec.node_name.empty()) continue;
+    // Extenders answer later, and a trial cannot stay open.
+    if (!interestedIn(view.extenders, *member).deciders.empty())
+      return "a pod group with a pod that an extender filters or scores is not supported by this "
+             "version of stowage-scheduler";
+    const GroupAnnotations own = groupAnnotationsOf(member->meta);
+    if (common == GroupAnnotations()) common = own;
+    if (own != GroupAnnotations() && own != common)
+      return fmt::format("all pods in a single pod group should have the same {}, {} and {}",
+                         kGroupMinCount, kGroupTopologyKey, kGroupDisruptionMode);
+  }
+  return {};
+}
+
+bool isDecidedAlone(const Group& group, const kubeapi::Pod& pod) {
+  return group.started() && group.spec.topology_key.empty() && group.spec.refusal.empty() &&
+         whyDiffers(group, pod, pod).empty();
+}
+
+std::string whyBelowMinResources(const ClusterCache& cache, const Group& group,
+                                 std::int32_t priority) {
+  if (group.spec.min_resources.empty()) return {};
+  std::unordered_map<Symbol, std::int64_t> requested;
+  for (const auto& [uid, member] : group.members) {
+    const auto requests =
+        kubeapi::podRequests(*member, kubeapi::RequestSource::kSpec, cache.features());
+    for (const auto& [name, amount] : requests.amounts)
+      requested[name] = kubeapi::saturatingAdd(requested[name], amount);
+  }
+  for (const auto& [name, quantity] : group.spec.min_resources) {
+    // Volcano's controllers add the names of resource quotas.
+    const std::string_view text = name.view();
+    if (!kubeapi::isCountedResource(text) || text.starts_with("count/") ||
+        text.starts_with("limits."))
+      continue;
+    const std::int64_t wanted = kubeapi::amountOf(name, quantity);
+    if (wanted > requested[name] && wanted > freeInCluster(cache, name, priority))
+      return fmt::format(
+          "minResources cannot be satisfied: less than {} {} is free on all nodes together",
+          quantity.toString(), base::oneLine(text, 253));
+  }
+  return {};
+}
+
+}  // namespace stowage::scheduling

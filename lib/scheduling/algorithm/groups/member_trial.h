@@ -1,0 +1,39 @@
+// tryMembers(): decides the members of a group one after another, each beside the earlier ones. It
+// leaves the cache as it was.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "scheduling/algorithm/decide.h"
+
+namespace stowage::scheduling {
+
+struct GroupMember {
+  kubeapi::PodPtr pod;
+  ShapeId shape = kNoShape;
+  std::span<const Symbol> failed_nodes = {};
+  Symbol nominated_node = {};
+  placement::NodeIndex node = placement::kNoNode;  // that the trial found
+};
+
+struct MemberTrial {
+  std::vector<GroupMember> placed;  // in the order of the decisions
+  std::vector<kubeapi::PodPtr> victims;
+  std::size_t untried = 0;  // the trial stops once the minimum is out of reach
+  // The first member without a node, how many were placed before it, and why it has none.
+  std::optional<GroupMember> rejected;
+  std::size_t placed_before = 0;
+  std::string message;
+  PluginSet plugins = 0;        // that rejected any member
+  bool kept_by_budget = false;  // a member would have fitted against a PodDisruptionBudget
+};
+
+// If the view allows preemption, members evict pods until `needed` of them are placed.
+MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
+                       std::span<const GroupMember> members, std::size_t needed,
+                       GroupAttempt group);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,294 @@
+#include "scheduling/cycle/group_cycle.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scheduling/algorithm/groups/group_checks.h"
+#include "scheduling/cache/trial.h"
+#include "scheduling/cycle/storage_events.h"
+#include "scheduling/framework/unschedulable_plugins.h"
+#include "scheduling/state/nominations.h"
+#include "scheduling/state/unsupported.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using GroupOutcome = GroupDecision::Outcome;
+
+constexpr const char* kGroupUnschedulable = "pod group is unschedulable, ";
+// Events are kept for an hour.
+constexpr base::Duration kRemindAfter = std::chrono::minutes(30);
+
+}  // namespace
+
+GroupCycle::GroupCycle(Context& context, const ClusterView& cluster, StatusReporter& reporter,
+                       BindingCycle& binding, Evictions& evictions, MoveReservations& moves,
+                       base::MetricSink& metrics)
+    : context_(context),
+      cluster_(cluster),
+      reporter_(reporter),
+      binding_(binding),
+      evictions_(evictions),
+      moves_(moves),
+      status_(context, metrics) {
+  std::size_t i = 0;
+  for (const char* result : {"scheduled", "unschedulable", "error"}) {
+    attempts_.at(i++) = &metrics.counter(
+        "stowage_scheduler_pod_group_attempts_total",
+        "Attempts to place the waiting members of a pod group together, by result.",
+        {{"result", result}});
+  }
+}
+
+bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
+  if (isDecidedAlone(group, *popped.pod)) return false;
+  const State& state = states_[group.key];
+  const base::SteadyTime now = attempt_started_ = context_.clock.now();
+  if (isIncomplete(group)) {
+    waitUntilComplete(popped, group);
+    return true;
+  }
+  // Without the backoff of the group, each deleted pod would cost an attempt for every member.
+  if (now < state.backoff_until) {
+    context_.queue.delay(popped, state.backoff_until);
+    return true;
+  }
+  const bool starting =
+      state.barrier != nullptr && state.barrier->state == GroupBarrier::State::kClosed;
+  const Members members = starting ? Members() : waitingMembers(group);
+  if (starting || std::ranges::any_of(members, &QueuedPod::held)) {
+    context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
+    return true;
+  }
+  for (QueuedPod* member : members) {
+    uncountUnschedulable(context_, *member);
+    if (member != &popped) context_.queue.take(*member);
+  }
+  try {
+    attempt(group, members);
+  } catch (...) {
+    // The caller isolates the popped pod alone.
+    for (QueuedPod* member : members) {
+      binding_.abandon(member->pod->meta.uid);
+      if (member->place == Place::kInFlight &&
+          context_.cache.find(member->pod->meta.uid) == nullptr)
+        context_.queue.addAfterError(*member);
+    }
+    throw;
+  }
+  return true;
+}
+
+// In the order of the queue.
+GroupCycle::Members GroupCycle::waitingMembers(const Group& group) const {
+  Members members;
+  for (const auto& [uid, pod] : group.members) {
+    QueuedPod* entry = context_.queue.find(uid);
+    if (entry != nullptr && entry->place != Place::kGated && context_.cache.find(uid) == nullptr)
+      members.push_back(entry);
+  }
+  std::ranges::sort(members, {}, &QueuedPod::sequence);
+  return members;
+}
+
+std::optional<GroupCycle::Rejection> GroupCycle::cannotBeTried(const Group& group,
+                                                               const Members& members) const {
+  if (std::string why = whyRefused(cluster_, group, *members.front()->pod); !why.empty())
+    return Rejection{AttemptResult::kError, std::move(why), kIncompleteGroupRejector};
+  for (const QueuedPod* member : members) {
+    const kubeapi::Pod& pod = *member->pod;
+    const auto about = [&](const std::string& why) {
+      return fmt::format("pod {} of the pod group: {}", pod.meta.name.view(), why);
+    };
+    if (const auto refusal = unsupportedFeature(pod))
+      return Rejection{AttemptResult::kError, about(refusal->message), kIncompleteGroupRejector};
+    if (const auto outage = storageOutageOf(context_.cache.storage(), pod))
+      return Rejection{AttemptResult::kError, about(*outage),
+                       kIncompleteGroupRejector | kStorageRejector};
+  }
+  return std::nullopt;
+}
+
+GroupDecision GroupCycle::decideMembers(const ClusterView& view, const Group& group,
+                                        const Members& members) const {
+  std::vector<GroupMember> to_place;
+  to_place.reserve(members.size());
+  for (const QueuedPod* member : members)
+    to_place.push_back({member->pod, member->shape, member->failed_nodes});
+  return decideGroup(view, *context_.profiles[members.front()->profile], group,
+                     std::move(to_place));
+}
+
+void GroupCycle::attempt(const Group& group, const Members& members) {
+  if (const auto rejection = cannotBeTried(group, members))
+    return reject(group, members, *rejection);
+  warnIfPartial(group, *members.front());
+  const std::uint32_t profile = members.front()->profile;
+  for (const QueuedPod* member : members) {
+    if (member->attempts == 1) context_.profiles[profile]->arrived(member->shape);
+  }
+  GroupDecision decision = decideMembers(cluster_, group, members);
+  if (decision.outcome != GroupOutcome::kPlace && !moves_.idle()) {
+    moves_.giveWayIf([&] {
+      decision = decideMembers(cluster_, group, members);
+      return decision.outcome == GroupOutcome::kPlace || decision.outcome == GroupOutcome::kPreempt;
+    });
+  }
+  context_.metrics.evaluations(profile, *context_.profiles[profile]);
+  const PluginSet plugins = decision.trial.plugins | kGroupRejector;
+  switch (decision.outcome) {
+    case GroupOutcome::kPlace:
+      return place(group, members, decision);
+    case GroupOutcome::kPreempt:
+      return preempt(group, members, decision);
+    case GroupOutcome::kWaitForVictims:
+      for (QueuedPod* member : members) {
+        member->unschedulable_count = 0;
+        waitForEvent(context_, *member, plugins);
+      }
+      states_[group.key].waits = true;
+      states_[group.key].backoff_until = members.front()->backoff_until;
+      return;
+    case GroupOutcome::kUnschedulable:
+      return reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
+    case GroupOutcome::kError:
+      return reject(group, members, {AttemptResult::kError, decision.message, plugins});
+  }
+}
+
+AttemptRecord GroupCycle::recordOf(const QueuedPod& entry) const {
+  AttemptRecord record{
+      .profile = entry.profile, .attempts = entry.attempts, .started = attempt_started_};
+  record.times.queued_at = entry.queued_at;
+  return record;
+}
+
+void GroupCycle::place(const Group& group, const Members& members, const GroupDecision& decision) {
+  attempts_.at(static_cast<std::size_t>(AttemptResult::kScheduled))->increment();
+  std::vector<BindingCycle::Placement> placements;
+  placements.reserve(decision.trial.placed.size());
+  for (const GroupMember& member : decision.trial.placed) {
+    QueuedPod& entry = *context_.queue.find(member.pod->meta.uid);
+    placements.push_back({entry, member.node, recordOf(entry)});
+  }
+  State& state = states_[group.key];
+  state.missing = missingOf(group);
+  state.barrier = binding_.startGroup(placements, decision.needed);
+  // Members beyond the minimum that found no node get an attempt of their own, and may preempt.
+  const base::SteadyTime later = context_.clock.now() + context_.options.pod_initial_backoff;
+  for (QueuedPod* member : members) {
+    if (member->place != Place::kInFlight || context_.cache.find(member->pod->meta.uid) != nullptr)
+      continue;
+    context_.queue.delay(*member, later);
+    ++member->attempts;
+  }
+}
+
+void GroupCycle::preempt(const Group& group, const Members& members,
+                         const GroupDecision& decision) {
+  const std::string message = kGroupUnschedulable + decision.message;
+  const PluginSet plugins = decision.trial.plugins | kGroupRejector;
+  const std::string& scheduler = context_.profiles[members.front()->profile]->schedulerName();
+  std::unordered_set<Symbol> placed;
+  for (const GroupMember& member : decision.trial.placed) placed.insert(member.pod->meta.uid);
+  Members others = members;
+  std::erase_if(others,
+                [&](const QueuedPod* member) { return placed.contains(member->pod->meta.uid); });
+  reject(group, others, {AttemptResult::kUnschedulable, decision.message, plugins});
+  std::vector<PodStatusPatch> nominations;
+  for (const GroupMember& member : decision.trial.placed) {
+    QueuedPod& entry = *context_.queue.find(member.pod->meta.uid);
+    attemptEnded(context_, refOf(*entry.pod), recordOf(entry), AttemptResult::kUnschedulable,
+                 message);
+    waitForEvent(context_, entry, plugins);
+    nominations.push_back(reporter_.failedWithNomination(*entry.pod, message, scheduler,
+                                                         context_.cache.nodeAt(member.node).name));
+  }
+  states_[group.key].backoff_until = context_.clock.now() + context_.options.pod_initial_backoff;
+  context_.metrics.preemptionTried();
+  const auto& victims = decision.trial.victims;
+  evictions_.startGroup(nominations, victims,
+                        [this, key = group.key, victims] { return evictionsHelp(key, victims); });
+}
+
+// The cluster may have changed while the nominations were written.
+bool GroupCycle::evictionsHelp(const GroupKey& key,
+                               const std::vector<kubeapi::PodPtr>& victims) const {
+  const Group* group = context_.cache.groups().find(key);
+  if (group == nullptr || isIncomplete(*group)) return false;
+  const Members members = waitingMembers(*group);
+  if (members.empty() || cannotBeTried(*group, members)) return false;
+  ClusterView view = cluster_;
+  view.preemption = nullptr;
+  // The rest of minResources may need victims that later pods evict.
+  Group members_only = *group;
+  members_only.spec.min_resources.clear();
+  const auto fits = [&] {
+    return decideMembers(view, members_only, members).outcome == GroupOutcome::kPlace;
+  };
+  if (fits()) return false;
+  Trial trial(context_.cache);
+  BudgetLedger budgets(cluster_.preemption->budgets());
+  for (const kubeapi::PodPtr& victim : victims) {
+    const CachedPod* known = context_.cache.find(victim->meta.uid);
+    if (known == nullptr) continue;
+    if (group->members.contains(victim->meta.uid) ||
+        (!known->pod->meta.deletion_time && budgets.overdraws(*known->pod)))
+      return false;
+    trial.takeOff(*known);
+  }
+  return fits();
+}
+
+void GroupCycle::reject(const Group& group, const Members& members, const Rejection& rejection) {
+  attempts_.at(static_cast<std::size_t>(rejection.result))->increment();
+  const bool error = rejection.result == AttemptResult::kError;
+  status_.failed(group, error ? "SchedulerError" : "Unschedulable", rejection.message);
+  const std::string message = (error ? "" : kGroupUnschedulable) + rejection.message;
+  // Before any member waits: the end of a nomination requeues waiting pods.
+  for (QueuedPod* member : members) tell(*member, rejection.result, message);
+  State& state = states_[group.key];
+  state.waits = true;
+  for (QueuedPod* member : members) {
+    attemptEnded(context_, refOf(*member->pod), recordOf(*member), rejection.result, message);
+    waitForEvent(context_, *member, rejection.plugins);
+    state.backoff_until = member->backoff_until;
+  }
+}
+
+// Ends the member's nomination, and reports why it waits unless its condition says that already.
+void GroupCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& message) {
+  const kubeapi::PodPtr pod = entry.pod;
+  const std::string& scheduler = context_.profiles[entry.profile]->schedulerName();
+  const char* reason = result == AttemptResult::kError ? "SchedulerError" : "Unschedulable";
+  const base::SteadyTime now = context_.clock.now();
+  if (!context_.nominator.nodeOf(pod->meta.uid).empty() || !pod->status.nominated_node.empty()) {
+    nominate(context_, pod, Symbol());
+    reporter_.failedExpected(*pod, reason, message, scheduler);
+  } else if (result == AttemptResult::kError) {
+    reporter_.failed(*pod, reason, message, scheduler);
+  } else if (reporter_.stillUnschedulable(*pod, message, scheduler,
+                                          now - entry.event_at >= kRemindAfter)) {
+    entry.event_at = now;
+  }
+}
+
+void GroupCycle::warnIfPartial(const Group& group, const QueuedPod& member) {
+  if (!group.partial() || context_.ports.events == nullptr) return;
+  const auto placed = static_cast<std::size_t>(std::ranges::count_if(
+      group.members, [&](const auto& each) { return context_.cache.find(each.first) != nullptr; }));
+  if (placed >= group.spec.min_count) return;
+  PodEvent event;
+  event.warning = true;
+  event.reason = "PodGroupBelowMinimum";
+  event.action = "Scheduling";
+  event.note = fmt::format("{} of the {} pods that group {} needs have a node; the others go first",
+                           placed, group.spec.min_count, group.key.name.view());
+  event.pod = refOf(*member.pod);
+  event.resource_version = member.pod->meta.resource_version;
+  event.reporting_controller = context_.profiles[member.profile]->schedulerName();
+  context_.ports.events->record(event);
+}
+
+}  // namespace stowage::scheduling
