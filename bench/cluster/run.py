@@ -98,8 +98,9 @@ class Settings:
 class Cluster:
     """A fresh API server and the scheduler on it, for one run; `with` ends both."""
 
-    def __init__(self, directory):
+    def __init__(self, directory, *apiserver_flags):
         self.dir = Path(directory)
+        self.options = [word for flag in apiserver_flags for word in ("--apiserver-arg", flag)]
         self.started = None
 
     def __enter__(self):
@@ -107,7 +108,7 @@ class Cluster:
         policy.write_text("apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n")
         # Priority and fairness knows kube-scheduler by name and would favour it.
         tool(CONTROLPLANE, "start", self.dir / "cp", "--no-node-taints", "--audit-policy", policy, "--owner-pid",
-             os.getpid(), "--apiserver-arg", "--enable-priority-and-fairness=false")
+             os.getpid(), "--apiserver-arg", "--enable-priority-and-fairness=false", *self.options)
         return self
 
     def __exit__(self, *unused):

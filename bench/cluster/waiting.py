@@ -152,8 +152,8 @@ def free_port() -> int:
 class Scheduler:
     """The program, ready; `with` ends it."""
 
-    def __init__(self, kubeconfig: str, log: Path, *flags: str) -> None:
-        program = os.environ.get("SCHEDULER", str(ROOT / "build/release/cmd/scheduler/stowage-scheduler"))
+    def __init__(self, kubeconfig: str, log: Path, *flags: str, program: str | None = None) -> None:
+        program = program or os.environ.get("SCHEDULER", str(ROOT / "build/release/cmd/scheduler/stowage-scheduler"))
         port = free_port()
         with log.open("a", encoding="utf-8") as out:
             self.process = subprocess.Popen([program, "--kubeconfig", kubeconfig, "--leader-elect=false", "--bind-address", "127.0.0.1",
