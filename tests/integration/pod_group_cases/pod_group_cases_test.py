@@ -1,0 +1,43 @@
+#!/usr/bin/env python3
+"""Corner cases of Kubernetes' PodGroups. kube-scheduler and Stowage must pass the same cases, each on an API server of its own.
+README.md says how a case states a difference, and what the cases cannot observe.
+
+tests/integration/pod_group_cases/pod_group_cases_test.py BUILD [kube-scheduler|stowage [unittest's arguments]]
+"""
+import contextlib
+import pathlib
+import re
+import subprocess
+import sys
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
+from api_server import run
+from case import Case
+from side import CONTROLPLANE, SCHEDULERS, Side
+
+CASES = ["membership", "placement", "preemption", "reports"]
+
+
+def run_side(build, scheduler, *arguments):
+    if scheduler not in SCHEDULERS:
+        sys.exit(__doc__)
+    with contextlib.ExitStack() as cleanup:
+        Case.side = Side(scheduler, pathlib.Path(build).resolve(), cleanup)
+        return unittest.main(module=None, argv=[scheduler, *arguments, *CASES], exit=False).result.wasSuccessful()
+
+
+def run_both(build="build/dev"):
+    run(CONTROLPLANE, "build")
+    if int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1]) < 37:
+        print("No cases apply: Kubernetes serves these PodGroups since 1.37.")
+        return True
+    sides = {name: subprocess.Popen([sys.executable, __file__, build, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+             for name in SCHEDULERS}
+    for name, process in sides.items():
+        print(f"{name}:\n{process.communicate()[0]}", flush=True)
+    return all(process.returncode == 0 for process in sides.values())
+
+
+if __name__ == "__main__":
+    sys.exit(not (run_side if len(sys.argv) > 2 else run_both)(*sys.argv[1:]))
