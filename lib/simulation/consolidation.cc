@@ -102,7 +102,8 @@ class Rehearsal {
     // The scheduler knows only that the plan has cordoned them.
     constexpr std::string_view kCordoned = "were unschedulable";
     if (const std::size_t at = blocker->why.find(kCordoned); at != std::string::npos)
-      blocker->why.replace(at, kCordoned.size(), "would go or take no pods");
+      blocker->why.replace(at, kCordoned.size(),
+                           "are emptied by this plan or closed to moved pods");
     if (blocker->pod->spec.node_name != node)
       blocker->why = "once it has moved here: " + blocker->why;
     evacuation_.undoDrain();
