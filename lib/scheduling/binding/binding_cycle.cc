@@ -285,21 +285,21 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
                                    {"node", pending.request.node.view()},
                                    {"error", message}});
   const bool deleted = entry->pod->meta.deletion_time.has_value();
+  // The binds of the other members cannot be undone, so this one keeps its room.
+  const bool keeps_room = pending.barrier != nullptr &&
+                          pending.barrier->state == GroupBarrier::State::kOpen &&
+                          report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
   Failure failure;
   failure.message = message;
   failure.silent = report == Report::kNone || deleted;
   failure.nomination = Failure::Nomination::kKeep;
-  if (!deleted && pending.announced) {
+  if (!deleted && !keeps_room && pending.announced) {
     failure.nomination = Failure::Nomination::kRetract;
   } else if (!deleted && pending.state == State::kWaitingOnPermit) {
     failure.nomination = Failure::Nomination::kEnd;  // upstream: clearNominatedNode
   }
   failures_.handle(*entry, pending.attempt, failure);
   if (pending.barrier == nullptr || deleted) return;
-  // The binds of the other members cannot be undone, so this one keeps its room.
-  const bool keeps_room = pending.barrier->state == GroupBarrier::State::kOpen &&
-                          report == Report::kEvent &&
-                          entry->consecutive_errors <= kFailuresWithRoom;
   nominate(context_, entry->pod, keeps_room ? pending.request.node : Symbol());
   if (!keeps_room && !entry->pod->status.nominated_node.empty())
     reporter_.clearNomination(*entry->pod);

@@ -19,6 +19,10 @@ using GroupOutcome = GroupDecision::Outcome;
 constexpr const char* kGroupUnschedulable = "pod group is unschedulable, ";
 // Events are kept for an hour.
 constexpr base::Duration kRemindAfter = std::chrono::minutes(30);
+// The time that the disruption controller gets to count an eviction in the status of a budget.
+constexpr base::Duration kBudgetLag = std::chrono::seconds(5);
+// Without a backoff, each deleted pod can cost a patch for every waiting member.
+constexpr std::size_t kMostWithoutBackoff = 16;
 
 }  // namespace
 
@@ -208,8 +212,9 @@ void GroupCycle::preempt(const Group& group, const Members& members,
   states_[group.key].backoff_until = context_.clock.now() + context_.options.pod_initial_backoff;
   context_.metrics.preemptionTried();
   const auto& victims = decision.trial.victims;
-  evictions_.startGroup(nominations, victims,
-                        [this, key = group.key, victims] { return evictionsHelp(key, victims); });
+  evictions_.startGroup(nominations, victims, [this, key = group.key, victims] {
+    return evictionsHelp(key, victims) && spendBudgets(victims);
+  });
 }
 
 // The cluster may have changed while the nominations were written.
@@ -229,16 +234,32 @@ bool GroupCycle::evictionsHelp(const GroupKey& key,
   };
   if (fits()) return false;
   Trial trial(context_.cache);
-  BudgetLedger budgets(cluster_.preemption->budgets());
   for (const kubeapi::PodPtr& victim : victims) {
     const CachedPod* known = context_.cache.find(victim->meta.uid);
     if (known == nullptr) continue;
-    if (group->members.contains(victim->meta.uid) ||
-        (!known->pod->meta.deletion_time && budgets.overdraws(*known->pod)))
-      return false;
+    if (group->members.contains(victim->meta.uid)) return false;
     trial.takeOff(*known);
   }
   return fits();
+}
+
+// False: these victims and the recent ones of all groups would overdraw a budget.
+bool GroupCycle::spendBudgets(const std::vector<kubeapi::PodPtr>& victims) {
+  const base::SteadyTime now = context_.clock.now();
+  std::erase_if(recent_victims_, [&](const auto& each) { return now - each.second >= kBudgetLag; });
+  BudgetLedger budgets = BudgetLedger::strict(cluster_.preemption->budgets());
+  for (const auto& [pod, evicted] : recent_victims_) budgets.overdraws(*pod);
+  const std::size_t earlier = recent_victims_.size();
+  for (const kubeapi::PodPtr& victim : victims) {
+    const CachedPod* known = context_.cache.find(victim->meta.uid);
+    if (known == nullptr || known->pod->meta.deletion_time) continue;
+    if (budgets.overdraws(*known->pod)) {
+      recent_victims_.resize(earlier);
+      return false;
+    }
+    recent_victims_.emplace_back(known->pod, now);
+  }
+  return true;
 }
 
 void GroupCycle::reject(const Group& group, const Members& members, const Rejection& rejection) {
@@ -250,9 +271,12 @@ void GroupCycle::reject(const Group& group, const Members& members, const Reject
   for (QueuedPod* member : members) tell(*member, rejection.result, message);
   State& state = states_[group.key];
   state.waits = true;
+  // During a backoff, other pods would take the room that a partly bound group needs.
+  const bool urgent = !error && group.partial() && members.size() <= kMostWithoutBackoff;
   for (QueuedPod* member : members) {
     attemptEnded(context_, refOf(*member->pod), recordOf(*member), rejection.result, message);
     waitForEvent(context_, *member, rejection.plugins);
+    if (urgent) member->backoff_until = {};
     state.backoff_until = member->backoff_until;
   }
 }

@@ -69,6 +69,7 @@ class GroupCycle {
   [[nodiscard]] AttemptRecord recordOf(const QueuedPod& entry) const;
   [[nodiscard]] bool evictionsHelp(const GroupKey& key,
                                    const std::vector<kubeapi::PodPtr>& victims) const;
+  bool spendBudgets(const std::vector<kubeapi::PodPtr>& victims);
   void attempt(const Group& group, const Members& members);
   void place(const Group& group, const Members& members, const GroupDecision& decision);
   void preempt(const Group& group, const Members& members, const GroupDecision& decision);
@@ -93,6 +94,7 @@ class GroupCycle {
   // Incomplete groups, and when their members get the condition.
   std::unordered_map<GroupKey, base::SteadyTime, GroupKeyHash> unreported_;
   base::SteadyTime next_report_ = base::SteadyTime::max();
+  std::vector<std::pair<kubeapi::PodPtr, base::SteadyTime>> recent_victims_;
 };
 
 }  // namespace stowage::scheduling

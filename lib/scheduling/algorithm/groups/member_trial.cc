@@ -43,7 +43,8 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
   MemberTrial result;
   result.untried = members.size();
   std::optional<BudgetLedger> budgets;
-  if (view.preemption != nullptr) group.budgets = &budgets.emplace(view.preemption->budgets());
+  if (view.preemption != nullptr)
+    group.budgets = &budgets.emplace(BudgetLedger::strict(view.preemption->budgets()));
   Trial trial(view.cache);
   ShapeId fits_nowhere = kNoShape;
   for (GroupMember member : members) {

@@ -34,10 +34,11 @@ bool granted(const PodDisruptionBudget& budget, const Symbol& pod) {
 
 }  // namespace
 
-// nullptr: an absent or empty selector protects nothing here.
+// nullptr: an absent selector protects nothing.
 std::vector<DisruptionBudgets::Ptr>* DisruptionBudgets::listFor(NamespaceBudgets& budgets,
                                                                 const PodDisruptionBudget& budget) {
-  if (!budget.selector || budget.selector->requirements.empty()) return nullptr;
+  if (!budget.selector) return nullptr;
+  if (budget.selector->requirements.empty()) return &budgets.of_all_pods;
   const auto* requirement = tooLong(budget) ? nullptr : oneValue(*budget.selector);
   if (requirement == nullptr) return &budgets.others;
   return &budgets.by_label[{requirement->key, requirement->values.front()}];
@@ -47,7 +48,7 @@ void DisruptionBudgets::unlist(NamespaceBudgets& budgets, const Ptr& budget) {
   std::vector<Ptr>* list = listFor(budgets, *budget);
   if (list == nullptr) return;
   std::erase(*list, budget);
-  if (list->empty() && list != &budgets.others) {
+  if (list->empty() && list != &budgets.others && list != &budgets.of_all_pods) {
     const auto* requirement = oneValue(*budget->selector);
     budgets.by_label.erase({requirement->key, requirement->values.front()});
   }
@@ -79,8 +80,9 @@ void DisruptionBudgets::remove(const Symbol& ns, const Symbol& name) {
 }
 
 bool DisruptionBudgets::visitProtecting(
-    const kubeapi::Pod& pod, const std::function<void(const PodDisruptionBudget&)>& visit) const {
-  if (pod.meta.labels.empty()) return true;  // no selector selects a pod without labels, here
+    const kubeapi::Pod& pod, bool strict,
+    const std::function<void(const PodDisruptionBudget&)>& visit) const {
+  if (!strict && pod.meta.labels.empty()) return true;
   const auto found = namespaces_.find(pod.meta.ns);
   if (found == namespaces_.end()) return true;
   const NamespaceBudgets& in_namespace = found->second;
@@ -97,13 +99,13 @@ bool DisruptionBudgets::visitProtecting(
     const auto list = in_namespace.by_label.find(LabelKey(key, value));
     if (list != in_namespace.by_label.end() && !visitAll(list->second)) return false;
   }
-  return visitAll(in_namespace.others);
+  return visitAll(in_namespace.others) && (!strict || visitAll(in_namespace.of_all_pods));
 }
 
 bool BudgetLedger::overdraws(const kubeapi::Pod& pod) {
   std::vector<const PodDisruptionBudget*> protecting;
   const bool all = budgets_.visitProtecting(
-      pod, [&](const PodDisruptionBudget& budget) { protecting.push_back(&budget); });
+      pod, strict_, [&](const PodDisruptionBudget& budget) { protecting.push_back(&budget); });
   if (stops_at_exhausted_) {
     std::sort(protecting.begin(), protecting.end(),
               [](const auto* a, const auto* b) { return a->meta.name < b->meta.name; });

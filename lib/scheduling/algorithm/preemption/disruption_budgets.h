@@ -1,6 +1,6 @@
 // DisruptionBudgets: every PodDisruptionBudget of the cluster, found by the pods they protect, and
-// BudgetLedger: how much of them a choice of victims has used up. Budgets are honoured softly: they
-// order victims and nodes, and never forbid. Single-threaded: the scheduling thread owns both.
+// BudgetLedger: how much of them a choice of victims has used up. For a single pod, budgets only
+// order victims and nodes. A pod group must keep them. The scheduling thread owns both classes.
 // Source of the semantics: kube-scheduler plugins/defaultpreemption/default_preemption.go
 // (filterPodsWithPDBViolation), v1.36.8, and framework/preemption/util.go, v1.37.3.
 #pragma once
@@ -37,7 +37,9 @@ class DisruptionBudgets {
   [[nodiscard]] std::size_t size() const { return size_; }
 
   // Calls `visit` with each budget that counts an eviction of this pod. False: there are too many.
-  bool visitProtecting(const kubeapi::Pod& pod,
+  // kube-scheduler ignores empty selectors and pods without labels. `strict` counts them, as the
+  // eviction API does.
+  bool visitProtecting(const kubeapi::Pod& pod, bool strict,
                        const std::function<void(const kubeapi::PodDisruptionBudget&)>& visit) const;
 
  private:
@@ -48,6 +50,7 @@ class DisruptionBudgets {
     // Budgets that ask for one value of a label are found by it; the others are tried one by one.
     std::map<LabelKey, std::vector<Ptr>> by_label;
     std::vector<Ptr> others;
+    std::vector<Ptr> of_all_pods;  // their selector is empty
   };
   static std::vector<Ptr>* listFor(NamespaceBudgets& budgets,
                                    const kubeapi::PodDisruptionBudget& budget);
@@ -65,12 +68,19 @@ class BudgetLedger {
   // budgets, which come by name.
   explicit BudgetLedger(const DisruptionBudgets& budgets, bool stops_at_exhausted = false)
       : budgets_(budgets), stops_at_exhausted_(stops_at_exhausted) {}
+  // For pod groups; see visitProtecting().
+  static BudgetLedger strict(const DisruptionBudgets& budgets) {
+    BudgetLedger ledger(budgets);
+    ledger.strict_ = true;
+    return ledger;
+  }
   // Counts the pod. True when some budget that protects it is overdrawn by it.
   bool overdraws(const kubeapi::Pod& pod);
 
  private:
   const DisruptionBudgets& budgets_;
   const bool stops_at_exhausted_;
+  bool strict_ = false;
   std::unordered_map<const kubeapi::PodDisruptionBudget*, std::int64_t> left_;
 };
 

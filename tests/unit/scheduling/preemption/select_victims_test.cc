@@ -268,8 +268,8 @@ TEST(DisruptionBudgetsTest, AreUnknownUntilTheFirstList) {
 
 std::vector<std::string> protecting(const DisruptionBudgets& budgets, const kubeapi::Pod& of) {
   std::set<std::string> names;
-  EXPECT_TRUE(
-      budgets.visitProtecting(of, [&](const auto& each) { names.insert(each.meta.name.str()); }));
+  EXPECT_TRUE(budgets.visitProtecting(
+      of, false, [&](const auto& each) { names.insert(each.meta.name.str()); }));
   return {names.begin(), names.end()};
 }
 
