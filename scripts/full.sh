@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance kueue snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance gangs kueue snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -32,6 +32,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
   rebalance  20,000 random stories; 100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
+  gangs    20,000 random stories of competing gangs, with crashes and refused binds
   kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
@@ -106,6 +107,7 @@ part() {
     rebalance) make --no-print-directory check-deps PACKAGES=iproute2
       step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
+    gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*' ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;

@@ -132,7 +132,11 @@ STOWAGE_FUZZ_TARGET(decode_stateful_group) { decodeAll<kubeapi::StatefulGroup>(i
 STOWAGE_FUZZ_TARGET(decode_member_pod) { decodeAll<kubeapi::MemberPod>(input); }
 STOWAGE_FUZZ_TARGET(decode_controller_revision) { decodeAll<kubeapi::ControllerRevision>(input); }
 STOWAGE_FUZZ_TARGET(decode_owned_service) { decodeAll<kubeapi::OwnedService>(input); }
-STOWAGE_FUZZ_TARGET(decode_pod_group) { decodeAll<kubeapi::PodGroup>(input); }
+STOWAGE_FUZZ_TARGET(decode_pod_group) {
+  decodeAll<kubeapi::PodGroup>(input);
+  decodeAll<kubeapi::CoschedulingPodGroup>(input);
+  decodeAll<kubeapi::VolcanoPodGroup>(input);
+}
 
 STOWAGE_FUZZ_TARGET(decode_status) {
   const auto status = kubeapi::decodeStatus(input, 500);

@@ -155,9 +155,7 @@ TEST(FeatureGates, AGateThatNoVersionTakesWithoutAnotherIsAnError) {
 TEST(FeatureGates, OfWhatIsNotBuiltHaveNoEffect) {
   EXPECT_THAT(
       gates("GenericWorkload=true,DRAAdminAccess=true").ignored(37),
-      ElementsAre("DRAAdminAccess=true has no effect: pods with resource claims are refused",
-                  "GenericWorkload=true has no effect: pods with spec.schedulingGroup are "
-                  "refused"));
+      ElementsAre("DRAAdminAccess=true has no effect: pods with resource claims are refused"));
   EXPECT_THAT(gates("GenericWorkload=false,SchedulerAsyncPreemption=false").ignored(37), IsEmpty());
   EXPECT_THAT(gates("VolumeAttributesClass=false").ignored(35), ::testing::SizeIs(1));
 }

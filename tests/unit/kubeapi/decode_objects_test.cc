@@ -207,6 +207,44 @@ TEST(DecodePodGroup, EachPolicy) {
       PodGroup::Policy::kUnknown);
 }
 
+TEST(DecodePodGroup, FieldsOfV1beta1) {
+  const PodGroupPtr group = decode<PodGroup>(R"({"metadata":{"name":"g"},"spec":{
+    "workloadRef":{"workloadName":"w","templateName":"t"},"disruptionMode":{"all":{}},
+    "parentCompositePodGroupName":"p","preemptionPolicy":"Never"}})");
+  EXPECT_EQ(group->workload_template, Symbol("t"));
+  EXPECT_TRUE(group->disrupted_as_a_whole);
+  EXPECT_EQ(group->parent, Symbol("p"));
+  EXPECT_TRUE(group->preempt_never);
+  EXPECT_FALSE(decode<PodGroup>(R"({"metadata":{"name":"g"},
+    "spec":{"disruptionMode":{"single":{},"all":null}}})")
+                   ->disrupted_as_a_whole);
+}
+
+TEST(DecodePodGroup, OfSchedulerPluginsWithAmountsAsNumbersOrTexts) {
+  const auto group = decode<CoschedulingPodGroup>(R"({"metadata":{"name":"g"},
+    "spec":{"minMember":3,"minResources":{"cpu":2,"memory":"1Gi"}}})");
+  EXPECT_EQ(group->policy, PodGroup::Policy::kGang);
+  EXPECT_EQ(group->min_count, 3);
+  std::string amounts;
+  for (const auto& [name, amount] : group->min_resources) amounts += amount.toString() + " ";
+  EXPECT_EQ(amounts, "2 1Gi ");
+}
+
+TEST(DecodePodGroup, OfVolcano) {
+  const auto with = [](const std::string& spec) {
+    return decode<VolcanoPodGroup>(
+        R"({"metadata":{"name":"g"},"status":{"phase":"Pending"},"spec":{)" + spec + "}}");
+  };
+  EXPECT_EQ(with("")->phase, Symbol("Pending"));
+  EXPECT_THAT(with(R"("minTaskMember":{"a":2})")->min_task_members,
+              ElementsAre(std::pair(Symbol("a"), 2)));
+  EXPECT_TRUE(with(R"("subGroupPolicy":[{}])")->has_sub_groups);
+  EXPECT_FALSE(with(R"("subGroupPolicy":[])")->has_sub_groups);
+  EXPECT_TRUE(with(R"("networkTopology":{})")->hard_network_topology);
+  EXPECT_FALSE(with(R"("networkTopology":{"mode":"soft"})")->hard_network_topology);
+  EXPECT_FALSE(with(R"("networkTopology":null)")->hard_network_topology);
+}
+
 TEST(DecodeStatus, ReadsWhatAnErrorAnswerCarries) {
   const ApiStatus status = decodeStatus(R"({"kind":"Status","status":"Failure","message":"no",
     "reason":"Conflict","code":409,"details":{"retryAfterSeconds":3,

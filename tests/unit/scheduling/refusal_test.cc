@@ -45,7 +45,6 @@ std::vector<Case> cases() {
       {with([](kubeapi::Pod& pod) { pod.spec.has_resource_claims = true; }), "spec.resourceClaims"},
       {with([](kubeapi::Pod& pod) { pod.spec.containers[0].has_resource_claims = true; }),
        "spec.containers[].resources.claims"},
-      {with([](kubeapi::Pod& pod) { pod.spec.scheduling_group = "gang"; }), "spec.schedulingGroup"},
       {makePod("p").request("deviceclass.resource.kubernetes.io/gpu.example.com", "1").build(),
        "a request for deviceclass.resource.kubernetes.io/..."},
       {with([](kubeapi::Pod& pod) {

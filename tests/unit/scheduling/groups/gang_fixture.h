@@ -1,0 +1,79 @@
+// Gangs: a whole scheduler, and short words for the tests of pod groups. Nodes have four cores, and
+// a member such as g-0 takes a whole node unless the test changes it. Not thread safe.
+#pragma once
+
+#include <fmt/format.h>
+
+#include <functional>
+
+#include "testing/builders/storage_builder.h"
+#include "unit/scheduling/preemption/preemption_fixture.h"
+
+namespace stowage::testing::gangs {
+
+using scheduling::BindOutcome;
+using ::testing::HasSubstr;
+
+class Gangs : public PreemptionTest {
+ protected:
+  using Edit = std::function<void(PodBuilder&)>;
+
+  // a0, a1, ... in rack a.
+  void addRack(const std::string& rack, int nodes) {
+    for (int i = 0; i < nodes; ++i) h.add(node(rack + std::to_string(i)).label("rack", rack));
+  }
+  static PodBuilder member(const std::string& gang, int index, int minimum) {
+    return makePod(fmt::format("{}-{}", gang, index))
+        .cpu("4")
+        .owner("Job", gang)
+        .annotation("stowage.dev/min-count", std::to_string(minimum));
+  }
+  void addGang(const std::string& gang, int pods, int minimum, const Edit& edit = {}) {
+    for (int i = 0; i < pods; ++i) {
+      PodBuilder pod = member(gang, i, minimum);
+      if (edit) edit(pod);
+      h.add(pod);
+    }
+    h.settle();
+  }
+  // The PodGroup g.
+  template <typename T = kubeapi::PodGroup>
+  static T object(int minimum) {
+    T made;
+    made.meta = makePod("g").build()->meta;
+    made.policy = kubeapi::PodGroup::Policy::kGang;
+    made.min_count = minimum;
+    return made;
+  }
+  template <typename T>
+  void show(const T& given) {
+    h.see(std::make_shared<const T>(given));
+    h.settle();
+  }
+  static void inPodGroup(PodBuilder& pod) { pod.edit().spec.scheduling_group = "g"; }
+
+  // Longer than any backoff.
+  void wait() {
+    h.settle();
+    h.advance(10s);
+    h.settle();
+  }
+  // The names of the pods whose binds were sent, in order.
+  [[nodiscard]] std::string sent() const {
+    std::string names;
+    for (const auto& request : h.binder.requests)
+      names += (names.empty() ? "" : " ") + request.pod.name.str();
+    return names;
+  }
+  // The pod's last condition, as "reason: message".
+  [[nodiscard]] std::string told(std::string_view pod) const {
+    std::string text;
+    for (const auto& patch : h.status.patches) {
+      if (patch.pod.name.view() == pod && !patch.reason.empty())
+        text = patch.reason + ": " + patch.message;
+    }
+    return text;
+  }
+};
+
+}  // namespace stowage::testing::gangs

@@ -1,0 +1,129 @@
+// GangWorld: the cluster of a random story as its API server has it, and the rules that it must
+// keep. The rules share no code with the scheduler. Not thread safe.
+#pragma once
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "kubeapi/pod.h"
+
+namespace stowage::testing {
+
+struct GangWorld {
+  enum class Kind : std::uint8_t { kKubernetes, kCoscheduling, kVolcano, kLabel, kLonePod };
+  struct Node {
+    int cores = 0;
+    int rack = 0;
+  };
+  struct Member {
+    int cores = 0;        // 1, 2 or 4
+    kubeapi::PodPtr pod;  // null: it does not exist
+    bool has_volume = false;
+    [[nodiscard]] bool alive() const { return pod != nullptr && !pod->meta.deletion_time; }
+    [[nodiscard]] bool runs() const { return alive() && !pod->spec.node_name.empty(); }
+    [[nodiscard]] bool waits() const { return alive() && !runs(); }
+  };
+  struct Gang {
+    std::string name;
+    Kind kind = Kind::kLabel;
+    int minimum = 1;
+    int priority = 0;
+    bool one_rack = false;
+    bool evicted_whole = false;
+    bool has_claims = false;
+    std::vector<Member> members;  // the largest first; all equal if they exceed the minimum
+    bool has_object = false;
+    bool ended = false;
+    bool ever_bound = false;
+    bool sent = false;  // the present leader has sent a bind
+    bool hurt = false;  // by a refused or lost bind, or by an eviction
+    [[nodiscard]] int running() const {
+      return static_cast<int>(std::ranges::count_if(members, &Member::runs));
+    }
+    [[nodiscard]] bool partial() const { return running() > 0 && running() < minimum; }
+  };
+  static constexpr int kRacks = 3;
+
+  std::map<base::Symbol, Node> nodes;
+  std::deque<Gang> gangs;
+
+  static void require(bool holds, const Gang& gang, const char* otherwise) {
+    if (!holds) throw std::runtime_error(gang.name + " " + otherwise);
+  }
+
+  [[nodiscard]] std::map<base::Symbol, Node> freeRoom() const {
+    auto room = nodes;
+    for (const Gang& gang : gangs) {
+      for (const Member& member : gang.members) {
+        if (member.pod != nullptr && !member.pod->spec.node_name.empty())
+          room.at(member.pod->spec.node_name).cores -= member.cores;
+      }
+    }
+    return room;
+  }
+
+  [[nodiscard]] bool mayUse(const Gang& gang, int rack) const {
+    return !gang.one_rack || std::ranges::none_of(gang.members, [&](const Member& member) {
+      return member.runs() && nodes.at(member.pod->spec.node_name).rack != rack;
+    });
+  }
+
+  // How many waiting members fit. Each size divides the larger ones, so first fit is exact.
+  [[nodiscard]] int roomFor(const Gang& gang) const {
+    int most = 0;
+    for (int rack = 0; rack < (gang.one_rack ? kRacks : 1); ++rack) {
+      if (!mayUse(gang, rack)) continue;
+      auto room = freeRoom();
+      int placed = 0;
+      for (const Member& member : gang.members) {
+        const auto node = std::ranges::find_if(room, [&](const auto& each) {
+          return each.second.cores >= member.cores && (!gang.one_rack || each.second.rack == rack);
+        });
+        if (!member.waits() || node == room.end()) continue;
+        node->second.cores -= member.cores;
+        ++placed;
+      }
+      most = std::max(most, placed);
+    }
+    return most;
+  }
+
+  // The scheduler has sent so many binds of the gang in one step.
+  static void checkSent(const Gang& gang, int binds) {
+    require(gang.sent || gang.ever_bound || binds >= gang.minimum, gang, "starts in part");
+  }
+
+  void checkBind(const Gang& gang, const Member& member, const base::Symbol& node) const {
+    require(freeRoom().at(node).cores >= member.cores, gang, "overfills a node");
+    require(mayUse(gang, nodes.at(node).rack), gang, "leaves its rack");
+    require(member.has_volume == gang.has_claims, gang, "is bound before its volume");
+  }
+
+  // All calls are answered, and all backoffs have ended.
+  void checkAtRest() const {
+    for (const Gang& gang : gangs) {
+      require(!gang.partial() || gang.hurt, gang, "is partly bound without a fault");
+      if (std::ranges::none_of(gang.members, &Member::waits)) continue;
+      require(!gang.has_object || roomFor(gang) < std::max(gang.minimum - gang.running(), 1), gang,
+              "waits although there is room");
+      for (const Member& member : gang.members) {
+        if (!member.waits()) continue;
+        const auto& status = member.pod->status;
+        require(status.nominated_node.empty(), gang, "waits and holds a nomination");
+        require(!status.conditions.empty() && status.conditions[0].reason == "Unschedulable", gang,
+                "has a waiting member that autoscalers do not see");
+      }
+    }
+  }
+
+  // All gangs that reached their minimum have ended.
+  void checkAtEnd() const {
+    for (const Gang& gang : gangs) require(gang.running() == 0, gang, "is in a deadlock");
+  }
+};
+
+}  // namespace stowage::testing
