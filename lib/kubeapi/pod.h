@@ -112,6 +112,7 @@ struct PodVolume {
 struct LocalVolume {
   Symbol name;
   bool host_path = false;
+  bool in_memory = false;  // an emptyDir with medium Memory
   friend bool operator==(const LocalVolume&, const LocalVolume&) = default;
 };
 

@@ -65,6 +65,7 @@ void readVolume(JsonReading& reading, JsonElement element, PodSpec& out) {
   bool matters = false;
   bool empty_dir = false;
   bool host_path = false;
+  Symbol medium;
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "name") {
       readValue(reading, value, volume.name);
@@ -73,15 +74,20 @@ void readVolume(JsonReading& reading, JsonElement element, PodSpec& out) {
     } else if (const VolumeSource* source = sourceOf(key)) {
       matters = true;
       readSource(reading, value, *source, volume);
+    } else if (key == "emptyDir") {
+      empty_dir = true;
+      if (!value.is_object()) return;
+      readObject(reading, value, [&](std::string_view name, JsonElement field) {
+        if (name == "medium") readValue(reading, field, medium);
+      });
     } else {
-      empty_dir |= key == "emptyDir";
       host_path |= key == "hostPath";
     }
   });
   if (matters) {
     out.volumes.push_back(std::move(volume));
   } else if (empty_dir || host_path) {
-    out.local_volumes.push_back({volume.name, host_path});
+    out.local_volumes.push_back({volume.name, host_path, medium.view() == "Memory"});
   }
 }
 

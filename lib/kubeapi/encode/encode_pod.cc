@@ -164,7 +164,9 @@ void encodeVolumes(const PodSpec& spec, JsonOut& out) {
               [&](std::size_t i) {
                 if (i >= local) return encodeVolume(spec.volumes[i - local], out);
                 out.text("name", spec.local_volumes[i].name.view());
-                out.present(spec.local_volumes[i].host_path ? "hostPath" : "emptyDir", [] {});
+                out.present(spec.local_volumes[i].host_path ? "hostPath" : "emptyDir", [&] {
+                  if (spec.local_volumes[i].in_memory) out.text("medium", "Memory");
+                });
               });
 }
 

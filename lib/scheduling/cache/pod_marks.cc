@@ -83,6 +83,8 @@ const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
   std::erase(safe, ' ');
   const bool is_member = isControlledBy(pod, "StatefulGroup");
   for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
+    // As for Cluster Autoscaler. Service meshes and /dev/shm use such volumes.
+    if (volume.in_memory) continue;
     // The operator adds these volumes, and an init container fills them in each pod.
     if (is_member && volume.name.view().starts_with("stowage-")) continue;
     if (volume.name.empty() || safe.find("," + volume.name.str() + ",") == std::string::npos)

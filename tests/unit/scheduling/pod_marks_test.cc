@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "kubeapi/decode.h"
 #include "testing/builders/pod_builder.h"
 
 namespace stowage::testing {
@@ -13,6 +14,14 @@ PodBuilder podOfA(const char* kind, const char* empty_dir = nullptr) {
   return pod;
 }
 bool staysForGood(const PodBuilder& pod) { return scheduling::isPinned(*pod.build()); }
+
+TEST(VolumeWithData, AnEmptyDirInMemoryHasNone) {
+  const auto pod = kubeapi::Decoder<kubeapi::Pod>().object(R"({"metadata": {"name": "a"}, "spec": {
+      "volumes": [{"name": "envoy", "emptyDir": {"medium": "Memory"}},
+                  {"name": "cache", "emptyDir": {}}]}})");
+  ASSERT_TRUE(pod);
+  EXPECT_EQ(scheduling::volumeWithData(**pod), &(*pod)->spec.local_volumes.at(1));
+}
 
 TEST(PodMarks, LastingReasonsPinAPod) {
   EXPECT_TRUE(staysForGood(makePod("bare")));
