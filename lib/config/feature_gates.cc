@@ -30,6 +30,9 @@ struct Effect {
   bool SchedulerFeatures::* feature;
 };
 constexpr Effect kEffects[] = {
+    {"DRADeviceTaintRules", &SchedulerFeatures::dra_device_taint_rules},
+    {"DRAExtendedResource", &SchedulerFeatures::dra_extended_resource},
+    {"DRAFractionalCapacityRange", &SchedulerFeatures::dra_fractional_capacity_range},
     {"InPlacePodLevelResourcesVerticalScaling",
      &SchedulerFeatures::in_place_pod_level_resources_vertical_scaling},
     {"MatchLabelKeysInPodTopologySpread",
@@ -53,13 +56,20 @@ struct NotBuilt {
 };
 constexpr NotBuilt kNotBuilt[] = {
     {"CompositePodGroup", true, "a PodGroup with a parent is refused"},
-    {"DRA*", true, "pods with resource claims are refused"},
+    {"DRA*", false, "Stowage honours the fields that the API server keeps"},
+    {"DRADerivedAttributes", true, "a claim with derived attributes is refused"},
+    {"DRADeviceCompatibilityGroups", true, "devices with compatibility groups are refused"},
+    {"DRAListTypeAttributes", true, "attributes that are lists cannot be read"},
+    {"DRANodeAllocatableResources", true, "devices that use resources of the node are refused"},
+    {"DRAOptionalNodeOperations", true, "devices that skip node operations are refused"},
+    {"DRAWorkloadResourceClaims", true, "a PodGroup with resource claims is refused"},
     {"InPlacePodVerticalScalingSchedulerPreemption", true,
      "no pod is evicted for a resize that its node has deferred"},
     {"VolumeAttributesClass", false, "a claim gets volumes of its own class of attributes only"},
 };
 
 const NotBuilt* notBuilt(std::string_view gate, bool value) {
+  if (std::ranges::count(kEffects, gate, &Effect::gate) > 0) return nullptr;
   const auto* const found =
       std::find_if(std::begin(kNotBuilt), std::end(kNotBuilt), [&](const NotBuilt& each) {
         const bool all = each.gate.ends_with('*');

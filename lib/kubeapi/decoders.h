@@ -12,6 +12,7 @@
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
+#include "kubeapi/resource_claims.h"
 #include "kubeapi/selectors.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/stowage/member_pod.h"
@@ -36,6 +37,11 @@ void decodeInto(JsonReading& reading, JsonElement element, PodDisruptionBudget& 
 void decodeInto(JsonReading& reading, JsonElement element, PodGroup& out);
 void decodeInto(JsonReading& reading, JsonElement element, CoschedulingPodGroup& out);
 void decodeInto(JsonReading& reading, JsonElement element, VolcanoPodGroup& out);
+void decodeInto(JsonReading& reading, JsonElement element, ResourceSlice& out);
+void decodeInto(JsonReading& reading, JsonElement element, DeviceClass& out);
+void decodeInto(JsonReading& reading, JsonElement element, DeviceTaintRule& out);
+void decodeInto(JsonReading& reading, JsonElement element, ResourceClaim& out);
+void decodeInto(JsonReading& reading, JsonElement element, ResourceClaimTemplate& out);
 void decodeInto(JsonReading& reading, JsonElement element, Service& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicationController& out);
 void decodeInto(JsonReading& reading, JsonElement element, ReplicaSet& out);
@@ -66,6 +72,7 @@ bool isUnmanagedAzureKind(std::string_view kind);
 // A value that is passed on unread, without blanks; null leaves `out` as it is.
 void readRaw(JsonReading& reading, JsonElement element, group::RawJson& out);
 void readVolumes(JsonReading& reading, JsonElement element, PodSpec& out);
+void readPodClaims(JsonReading& reading, JsonElement element, std::vector<PodResourceClaim>& out);
 void readClaimSpec(JsonReading& reading, JsonElement element, PersistentVolumeClaim& out);
 
 }  // namespace stowage::kubeapi

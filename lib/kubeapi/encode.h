@@ -8,6 +8,7 @@
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
+#include "kubeapi/resource_claims.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/workloads.h"
 
@@ -25,6 +26,10 @@ void encode(const CsiNode& object, JsonOut& out);
 void encode(const CsiDriver& object, JsonOut& out);
 void encode(const CsiStorageCapacity& object, JsonOut& out);
 void encode(const VolumeAttachment& object, JsonOut& out);
+void encode(const ResourceSlice& object, JsonOut& out);
+void encode(const DeviceClass& object, JsonOut& out);
+void encode(const DeviceTaintRule& object, JsonOut& out);
+void encode(const ResourceClaim& object, JsonOut& out);
 void encode(const Service& object, JsonOut& out);
 void encode(const ReplicationController& object, JsonOut& out);
 void encode(const ReplicaSet& object, JsonOut& out);
@@ -46,6 +51,11 @@ void encodeSelector(std::string_view name, const std::optional<LabelSelector>& s
 void encodeNodeTerm(const NodeSelectorTerm& term, JsonOut& out);
 void encodeNodeSelector(std::string_view name, const std::optional<NodeSelector>& selector,
                         JsonOut& out);
+// Only writes to the API server carry the parameters of opaque configuration: they may be secret.
+enum class OpaqueParameters : bool { kLeftOut, kWritten };
+void encodeAllocation(const Allocation& allocation, OpaqueParameters parameters, JsonOut& out);
+void encodeDeviceClaim(const DeviceClaim& claim, JsonOut& out);
+void encodeConsumers(const std::vector<ClaimConsumer>& consumers, JsonOut& out);
 std::string_view nameOf(TaintEffect effect);
 
 }  // namespace stowage::kubeapi

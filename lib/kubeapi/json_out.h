@@ -22,6 +22,11 @@ class JsonOut {
     begin(name);
     base::appendJsonString(out_, value);
   }
+  // `json` is a whole value.
+  void raw(std::string_view name, std::string_view json) {
+    begin(name);
+    out_ += json;
+  }
   void number(std::string_view name, std::int64_t value) {
     if (value != 0) numberAlways(name, value);
   }

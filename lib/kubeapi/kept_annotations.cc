@@ -4,6 +4,7 @@
 #include <array>
 
 #include "kubeapi/pod_group.h"
+#include "kubeapi/resource_claims.h"
 
 namespace stowage::kubeapi {
 
@@ -17,6 +18,7 @@ bool isKeptAnnotation(std::string_view key) {
                                        kVolcanoOwnGroup,
                                        kYuniKornTaskGroup,
                                        kKaiGroup,
+                                       kExtendedResourceClaim,
                                        kStorageProvisioner,
                                        kBetaStorageClass,
                                        kMigratedPlugins,

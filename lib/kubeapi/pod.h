@@ -116,6 +116,14 @@ struct LocalVolume {
   friend bool operator==(const LocalVolume&, const LocalVolume&) = default;
 };
 
+// An entry of spec.resourceClaims, or of status.resourceClaimStatuses.
+struct PodResourceClaim {
+  Symbol name;
+  Symbol claim_name;  // empty in the status: the pod needs no claim
+  Symbol template_name;
+  friend bool operator==(const PodResourceClaim&, const PodResourceClaim&) = default;
+};
+
 struct PodSpec {
   Symbol node_name;
   Symbol scheduler_name;
@@ -136,6 +144,8 @@ struct PodSpec {
   bool has_resource_claims = false;             // spec.resourceClaims is not empty
   Symbol scheduling_group;                      // spec.schedulingGroup.podGroupName
   std::vector<LocalVolume> local_volumes = {};  // they are not in `volumes`
+  // Older snapshots have only has_resource_claims.
+  std::vector<PodResourceClaim> resource_claims = {};
 };
 
 struct PodStatus {
@@ -150,6 +160,8 @@ struct PodStatus {
   std::int32_t restarts = 0;  // the highest restartCount of its containers and init containers
   std::optional<ResourceList> pod_requests;             // status.resources.requests
   std::optional<ResourceList> pod_allocated_resources;  // status.allocatedResources
+  std::vector<PodResourceClaim> resource_claims = {};
+  Symbol extended_resource_claim = {};  // its name
 };
 
 struct Pod {

@@ -14,6 +14,7 @@ void setChangesOf36(SchedulerFeatures& features, bool changed) {
   features.asks_drivers_about_missing_nodes = changed;
   features.requires_user_namespaces_host_network = changed;
   features.names_undeclared_features = !changed;
+  features.dra_extended_resource = changed;
   features.tells_preemption_in_memory = changed;
 }
 
@@ -30,6 +31,7 @@ void setChangesOf37(SchedulerFeatures& features, bool changed) {
   features.repeats_bindings = changed;
   features.calls_waiting_pods_unscheduled = changed;
   features.lists_node_name_first = changed;
+  features.dra_device_taint_rules = changed;
   features.has_pod_group_post_filter = changed;
 }
 

@@ -1,7 +1,7 @@
 // SchedulerFeatures: how the kube-schedulers of the minor versions differ, by name. Stowage decides
 // as the kube-scheduler of the API server's version does, and this is the only place that knows
-// versions: everything else asks for a feature. Value type.
-// Source: kubernetes pkg/scheduler, pkg/features/kube_features.go and component-helpers of
+// versions: everything else asks for a feature, except for the device allocator (lib/dra). Value
+// type. Source: kubernetes pkg/scheduler, pkg/features/kube_features.go and component-helpers of
 // v1.35.12, v1.36.8 and v1.37.3.
 #pragma once
 
@@ -44,6 +44,11 @@ struct SchedulerFeatures {
   bool calls_waiting_pods_unscheduled = false;        // in the metric label `event`
   bool lists_node_name_first = false;                 // in the default profile
   bool has_pod_group_post_filter = false;             // an extension point
+
+  // Feature gates of DRA. The others need no flag: the API server drops their fields.
+  bool dra_extended_resource = true;
+  bool dra_device_taint_rules = false;
+  bool dra_fractional_capacity_range = false;
 
   friend bool operator==(const SchedulerFeatures&, const SchedulerFeatures&) = default;
 };

@@ -15,8 +15,10 @@ ALLOWED = {
     "lib/placement": {"base"},
     "bench/replay": {"base", "placement"},
     "lib/config": {"base", "kubeapi"},
-    "lib/scheduling": {"base", "kubeapi", "placement", "config"},
-    "lib/simulation": {"base", "kubeapi", "placement", "config", "scheduling"},
+    "lib/cel": {"base", "kubeapi"},
+    "lib/dra": {"base", "kubeapi", "cel"},
+    "lib/scheduling": {"base", "kubeapi", "placement", "config", "dra"},
+    "lib/simulation": {"base", "kubeapi", "placement", "config", "dra", "scheduling"},
     "lib/rebalancing": {"base", "kubeapi", "config", "scheduling", "simulation"},
     "lib/scenarios": {"base", "kubeapi", "scheduling", "simulation"},
     "lib/explain": {"base", "kubeapi", "placement", "scheduling", "simulation"},
@@ -34,7 +36,7 @@ ALLOWED = {
 }
 # The folders of lib/scheduling, from the bottom. Each may include those before it. Files at its top
 # level are "ports" if SCHEDULING_PORTS has them, else "scheduler".
-SCHEDULING_ORDER = ["ports", "volumes", "cache", "outcomes", "shapes", "extenders", "framework", "queue", "plugins", "algorithm",
+SCHEDULING_ORDER = ["ports", "volumes", "devices", "cache", "outcomes", "shapes", "extenders", "framework", "queue", "plugins", "algorithm",
                     "metrics", "state", "report", "binding", "cycle", "scheduler"]
 SCHEDULING_PORTS = {"ports.h", "watched_resources.h", "hashing.h"}
 MOVED_HEADERS = pathlib.Path("packaging/moved_headers")
@@ -46,6 +48,7 @@ LIBRARIES = [
     (re.compile(r"^httplib\.h$"), ("tests/",), "cpp-httplib"),
     (re.compile(r"^yaml-cpp/"), ("lib/k8sclient/config/", "lib/config/", "lib/simulation/read/"), "yaml-cpp"),
     (re.compile(r"^simdjson\.h$"), ("lib/kubeapi/",), "simdjson"),
+    (re.compile(r"^re2/"), ("lib/cel/",), "RE2"),
     (re.compile(r"^spdlog/"), ("lib/base/",), "spdlog"),
     (re.compile(r"^CLI/"), ("cmd/", "lib/program/"), "CLI11"),
 ]

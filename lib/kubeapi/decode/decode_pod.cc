@@ -81,6 +81,12 @@ void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out) {
                      [&](JsonElement list) { readResources(reading, list, requests); });
     } else if (key == "allocatedResources") {
       if (!value.is_null()) readResources(reading, value, out.pod_allocated_resources.emplace());
+    } else if (key == "resourceClaimStatuses") {
+      readPodClaims(reading, value, out.resource_claims);
+    } else if (key == "extendedResourceClaimStatus") {
+      readObject(reading, value, [&](std::string_view name, JsonElement field) {
+        if (name == "resourceClaimName") readValue(reading, field, out.extended_resource_claim);
+      });
     }
   });
 }

@@ -138,6 +138,7 @@ bool readNeedsField(JsonReading& reading, std::string_view key, JsonElement valu
   } else if (key == "resources") {
     readPodLevelResources(reading, value, out);
   } else if (key == "resourceClaims") {
+    readPodClaims(reading, value, out.resource_claims);
     out.has_resource_claims = isNonEmptyArray(reading, value);
   } else {
     return false;

@@ -180,6 +180,15 @@ void encodeStatuses(std::string_view name, const std::vector<ContainerStatus>& s
   });
 }
 
+void encodePodClaims(std::string_view name, const std::vector<PodResourceClaim>& claims,
+                     JsonOut& out) {
+  out.objects(name, claims, [&](const PodResourceClaim& claim) {
+    out.text("name", claim.name.view());
+    out.text("resourceClaimName", claim.claim_name.view());
+    out.text("resourceClaimTemplateName", claim.template_name.view());
+  });
+}
+
 void encodeAlways(std::string_view name, const ResourceList& list, JsonOut& out) {
   out.present(name, [&] {
     for (const auto& [resource, amount] : list) out.textAlways(resource.view(), amount.toString());
@@ -205,7 +214,9 @@ void encode(const Pod& object, JsonOut& out) {
     encodeResources("overhead", spec.overhead, out);
     if (spec.pod_requests)
       out.present("resources", [&] { encodeAlways("requests", *spec.pod_requests, out); });
-    if (spec.has_resource_claims) out.texts("resourceClaims", std::vector<std::string>{"hidden"});
+    encodePodClaims("resourceClaims", spec.resource_claims, out);
+    if (spec.has_resource_claims && spec.resource_claims.empty())
+      out.texts("resourceClaims", std::vector<std::string>{"hidden"});
   });
   const PodStatus& status = object.status;
   out.object("status", [&] {
@@ -215,6 +226,9 @@ void encode(const Pod& object, JsonOut& out) {
     encodeConditions(status.conditions, out);
     encodeStatuses("containerStatuses", status.container_statuses, out);
     encodeStatuses("initContainerStatuses", status.init_container_statuses, out);
+    encodePodClaims("resourceClaimStatuses", status.resource_claims, out);
+    out.object("extendedResourceClaimStatus",
+               [&] { out.text("resourceClaimName", status.extended_resource_claim.view()); });
     if (status.pod_requests)
       out.present("resources", [&] { encodeAlways("requests", *status.pod_requests, out); });
     if (status.pod_allocated_resources)

@@ -1,0 +1,70 @@
+// Inventory: the device classes and pools of a cluster, and how much of each device is allocated.
+// Objects and allocations may come in any order. Single-threaded: reading it fills memos.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "kubeapi/resource_claims.h"
+#include "kubeapi/scheduler_features.h"
+
+namespace stowage::dra {
+
+using base::Symbol;
+
+// The nodes on which allocate() may have another result after a change.
+struct AffectedNodes {
+  std::vector<Symbol> names;
+  bool all = false;
+};
+
+// A device of a complete and valid pool. Valid during the visit.
+struct DeviceUse {
+  const kubeapi::ResourceSlice& slice;
+  const kubeapi::Device& device;
+  bool tainted = false;                   // NoSchedule or NoExecute, also by a rule
+  bool exclusive = false;                 // a claim holds it whole
+  std::size_t shares = 0;                 // allocated ones
+  const kubeapi::ResourceList& consumed;  // by the shares
+};
+
+class Inventory {
+ public:
+  Inventory();
+  ~Inventory();
+
+  void setFeatures(const kubeapi::SchedulerFeatures& features);
+
+  // A null object removes that of this name.
+  AffectedNodes set(const Symbol& name, const kubeapi::ResourceSlicePtr& slice);
+  AffectedNodes set(const Symbol& name, const kubeapi::DeviceClassPtr& device_class);
+  AffectedNodes set(const Symbol& name, const kubeapi::DeviceTaintRulePtr& rule);
+
+  // Devices are counted by reference, so two claims may hold one. Admin access holds nothing.
+  AffectedNodes hold(const kubeapi::Allocation& allocation);
+  AffectedNodes release(const kubeapi::Allocation& allocation);
+  // A device of this held allocation that is also held by another, or whose capacity or counters
+  // are exceeded. Null: there is none.
+  [[nodiscard]] const kubeapi::DeviceId* findConflict(const kubeapi::Allocation& allocation) const;
+
+  // Null: there is none.
+  [[nodiscard]] const kubeapi::DeviceClass* findClass(const Symbol& name) const;
+  [[nodiscard]] const kubeapi::DeviceClass* classServing(const Symbol& extended_resource) const;
+
+  // The devices that name this node, and the counter sets of their pools.
+  void visitLocalDevices(const Symbol& node,
+                         const std::function<void(const DeviceUse&)>& visit) const;
+  [[nodiscard]] const kubeapi::CounterSet* findCounterSet(const kubeapi::ResourceSlice& of_pool,
+                                                          const Symbol& name) const;
+
+  // For the other files of this library.
+  struct State;
+  [[nodiscard]] State& state() const { return *state_; }
+
+ private:
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace stowage::dra

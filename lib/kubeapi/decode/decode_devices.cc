@@ -1,0 +1,279 @@
+// Decoders of the objects of resource.k8s.io/v1.
+#include <algorithm>
+#include <functional>
+#include <initializer_list>
+
+#include "kubeapi/decoders.h"
+
+namespace stowage::kubeapi {
+namespace {
+
+// One overload of read() for each type. An object is a list of its fields.
+class DeviceReader {
+ public:
+  explicit DeviceReader(JsonReading& reading) : reading_(reading) {}
+
+  void read(JsonElement from, ResourceSlice& out) {
+    Present skips_node_operations;
+    const Fields pool = {field("name", out.pool), field("generation", out.pool_generation),
+                         field("resourceSliceCount", out.slice_count)};
+    const Fields spec = {field("driver", out.driver),
+                         field("pool", pool),
+                         field("nodeName", out.nodes.name),
+                         field("nodeSelector", out.nodes.selector),
+                         field("allNodes", out.nodes.all),
+                         field("perDeviceNodeSelection", out.per_device_node_selection),
+                         field("devices", out.devices),
+                         field("sharedCounters", out.shared_counters),
+                         field("skipNodeOperations", skips_node_operations)};
+    read(from, {field("metadata", out.meta), field("spec", spec)});
+    if (!skips_node_operations.found) return;
+    for (Device& device : out.devices) device.alpha_field = "skipNodeOperations";
+  }
+  void read(JsonElement from, DeviceClass& out) {
+    const Fields spec = {field("selectors", out.selectors), field("config", out.config),
+                         field("extendedResourceName", out.extended_resource_name)};
+    read(from, {field("metadata", out.meta), field("spec", spec)});
+  }
+  void read(JsonElement from, DeviceTaintRule& out) {
+    const Fields spec = {field("deviceSelector", out.selector), field("taint", out.taint)};
+    read(from, {field("metadata", out.meta), field("spec", spec)});
+  }
+  void read(JsonElement from, ResourceClaim& out) {
+    const Fields status = {field("allocation", out.allocation),
+                           field("reservedFor", out.reserved_for),
+                           field("devices", out.device_statuses)};
+    read(from, {field("metadata", out.meta), field("spec", out.spec), field("status", status)});
+  }
+  void read(JsonElement from, ResourceClaimTemplate& out) {
+    const Fields spec = {field("spec", out.spec)};
+    read(from, {field("metadata", out.meta), field("spec", spec)});
+  }
+  void read(JsonElement from, PodResourceClaim& out) {
+    read(from, {field("name", out.name), field("resourceClaimName", out.claim_name),
+                field("resourceClaimTemplateName", out.template_name)});
+  }
+
+ private:
+  struct Field {
+    std::string_view key;
+    std::function<void(JsonElement)> read;
+  };
+  using Fields = std::initializer_list<Field>;
+  // A field whose content is not kept.
+  struct Present {
+    bool found = false;
+  };
+
+  template <typename T>
+  Field field(std::string_view key, T& out) {
+    return {key, [this, &out](JsonElement from) { read(from, out); }};
+  }
+  void read(JsonElement from, Fields fields) {
+    readObject(reading_, from, [&](std::string_view key, JsonElement value) {
+      const Field* found = std::ranges::find(fields, key, &Field::key);
+      if (found != fields.end() && !value.is_null()) found->read(value);
+    });
+  }
+  template <typename T>
+  void read(JsonElement from, T& out) {
+    readValue(reading_, from, out);
+  }
+  template <typename T>
+  void read(JsonElement from, std::optional<T>& out) {
+    read(from, out.emplace());
+  }
+  template <typename T>
+  void read(JsonElement from, std::shared_ptr<const T>& out) {
+    auto value = std::make_shared<T>();
+    read(from, *value);
+    out = std::move(value);
+  }
+  template <typename T>
+  void read(JsonElement from, std::vector<T>& out) {
+    readList(reading_, from, out, [this](JsonElement item, T& each) { read(item, each); });
+  }
+  // Of equal names the last one stays.
+  template <typename T>
+  void readMap(JsonElement from, std::vector<T>& out) {
+    out.clear();
+    readObject(reading_, from, [&](std::string_view key, JsonElement value) {
+      out.emplace_back().name = key;
+      read(value, out.back());
+    });
+    std::ranges::reverse(out);
+    std::ranges::stable_sort(out, {}, [](const T& each) { return each.name.view(); });
+    out.erase(std::ranges::unique(out, {}, &T::name).begin(), out.end());
+    out.shrink_to_fit();
+  }
+
+  static void read(JsonElement /*from*/, Present& out) { out.found = true; }
+  void read(JsonElement from, ObjectMeta& out) { readMeta(reading_, from, out); }
+  void read(JsonElement from, Condition& out) { readCondition(reading_, from, out); }
+  void read(JsonElement from, NodeSelector& out) { readNodeSelector(reading_, from, out); }
+  void read(JsonElement from, ResourceList& out) { readResources(reading_, from, out); }
+  void read(JsonElement from, group::RawJson& out) { readRaw(reading_, from, out); }
+  void read(JsonElement from, std::optional<WallTime>& out) { readValue(reading_, from, out); }
+  void read(JsonElement from, std::vector<DeviceAttribute>& out) { readMap(from, out); }
+  void read(JsonElement from, std::vector<DeviceCapacity>& out) { readMap(from, out); }
+
+  void read(JsonElement from, DeviceAttribute& out) {
+    using enum DeviceAttribute::Type;
+    readObject(reading_, from, [&](std::string_view key, JsonElement value) {
+      if (value.is_null()) return;
+      if (key == "bool") {
+        bool flag = false;
+        read(value, flag);
+        out = {out.name, kBool, flag ? 1 : 0, {}};
+      } else if (key == "int") {
+        out = {out.name, kInt, 0, {}};
+        read(value, out.number);
+      } else if (key == "string" || key == "version") {
+        out = {out.name, key == "string" ? kString : kVersion, 0, {}};
+        read(value, out.text);
+      }
+    });
+  }
+  void read(JsonElement from, CapacityRange& out) {
+    read(from, {field("min", out.min), field("max", out.max), field("step", out.step)});
+  }
+  void read(JsonElement from, CapacityRequestPolicy& out) {
+    read(from, {field("default", out.default_value), field("validValues", out.valid_values),
+                field("validRange", out.valid_range)});
+  }
+  void read(JsonElement from, DeviceCapacity& out) {
+    read(from, {field("value", out.value), field("requestPolicy", out.policy)});
+  }
+  void read(JsonElement from, CounterSet& out) {
+    std::vector<DeviceCapacity> counters;
+    read(from, {field("name", out.name), field("counterSet", out.name), field("counters", counters),
+                field("compatibilityGroups", compatibility_groups_)});
+    out.counters.reserve(counters.size());
+    for (const DeviceCapacity& each : counters) out.counters.emplace_back(each.name, each.value);
+  }
+  void read(JsonElement from, DeviceTaint& out) {
+    read(from, {field("key", out.key), field("value", out.value), field("effect", out.effect)});
+  }
+  void read(JsonElement from, Device& out) {
+    Present node_allocatable;
+    compatibility_groups_ = {};
+    read(from, {field("name", out.name), field("attributes", out.attributes),
+                field("capacity", out.capacity), field("consumesCounters", out.consumes_counters),
+                field("nodeName", out.nodes.name), field("nodeSelector", out.nodes.selector),
+                field("allNodes", out.nodes.all), field("taints", out.taints),
+                field("bindsToNode", out.binds_to_node),
+                field("bindingConditions", out.binding_conditions),
+                field("bindingFailureConditions", out.binding_failure_conditions),
+                field("allowMultipleAllocations", out.allow_multiple_allocations),
+                field("nodeAllocatableResources", node_allocatable),
+                field("nodeAllocatableResourceMappings", node_allocatable),
+                field("stowage.dev/alphaField", out.alpha_field)});
+    if (node_allocatable.found) out.alpha_field = "nodeAllocatableResources";
+    if (compatibility_groups_.found) out.alpha_field = "compatibilityGroups";
+  }
+  void read(JsonElement from, DeviceTaintSelector& out) {
+    read(from, {field("driver", out.driver), field("pool", out.pool), field("device", out.device)});
+  }
+  void read(JsonElement from, DeviceSelector& out) {
+    const Fields cel = {field("expression", out.expression)};
+    read(from, {field("cel", cel)});
+  }
+  void read(JsonElement from, DeviceConfig& out) {
+    group::RawJson parameters;
+    const Fields opaque = {field("driver", out.driver), field("parameters", parameters)};
+    read(from,
+         {field("source", out.source), field("requests", out.requests), field("opaque", opaque)});
+    out.parameters = std::move(parameters.text);
+  }
+
+  void read(JsonElement from, DeviceToleration& out) {
+    read(from, {field("key", out.key), field("operator", out.op), field("value", out.value),
+                field("effect", out.effect), field("tolerationSeconds", out.seconds)});
+  }
+  void read(JsonElement from, DeviceSubRequest& out) {
+    Present derived;
+    const Fields capacity = {field("requests", out.capacity)};
+    read(from, {field("name", out.name), field("deviceClassName", out.device_class),
+                field("selectors", out.selectors), field("allocationMode", out.allocation_mode),
+                field("count", out.count), field("adminAccess", out.admin_access),
+                field("tolerations", out.tolerations), field("capacity", capacity),
+                field("derivedAttributes", derived)});
+    out.has_derived_attributes = derived.found;
+    // The API server's defaults, for manifests.
+    if (out.allocation_mode.empty()) out.allocation_mode = "ExactCount";
+    if (out.count == 0) out.count = 1;
+  }
+  void read(JsonElement from, DeviceRequest& out) {
+    std::optional<DeviceSubRequest> exactly;
+    read(from, {field("name", out.name), field("exactly", exactly),
+                field("firstAvailable", out.alternatives)});
+    out.first_available = !exactly && !out.alternatives.empty();
+    if (exactly) out.alternatives = {*std::move(exactly)};
+  }
+  void read(JsonElement from, DeviceConstraint& out) {
+    read(from, {field("requests", out.requests), field("matchAttribute", out.match_attribute),
+                field("distinctAttribute", out.distinct_attribute)});
+  }
+  void read(JsonElement from, DeviceClaim& out) {
+    const Fields devices = {field("requests", out.requests), field("constraints", out.constraints),
+                            field("config", out.config)};
+    read(from, {field("devices", devices)});
+  }
+  void read(JsonElement from, AllocatedDevice& out) {
+    read(from,
+         {field("request", out.request), field("driver", out.id.driver), field("pool", out.id.pool),
+          field("device", out.id.device), field("adminAccess", out.admin_access),
+          field("tolerations", out.tolerations), field("bindingConditions", out.binding_conditions),
+          field("bindingFailureConditions", out.binding_failure_conditions),
+          field("shareID", out.share_id), field("consumedCapacity", out.consumed_capacity)});
+  }
+  void read(JsonElement from, Allocation& out) {
+    const Fields devices = {field("results", out.devices), field("config", out.config)};
+    read(from, {field("devices", devices), field("nodeSelector", out.node_selector),
+                field("allocationTimestamp", out.time)});
+  }
+  void read(JsonElement from, ClaimConsumer& out) {
+    read(from, {field("apiGroup", out.api_group), field("resource", out.resource),
+                field("name", out.name), field("uid", out.uid)});
+  }
+  void read(JsonElement from, AllocatedDeviceStatus& out) {
+    read(from, {field("driver", out.id.driver), field("pool", out.id.pool),
+                field("device", out.id.device), field("shareID", out.share_id),
+                field("conditions", out.conditions)});
+  }
+
+  JsonReading& reading_;
+  Present compatibility_groups_;  // in the counters of the present device
+};
+
+}  // namespace
+
+void decodeInto(JsonReading& reading, JsonElement element, ResourceSlice& out) {
+  DeviceReader(reading).read(element, out);
+}
+
+void decodeInto(JsonReading& reading, JsonElement element, DeviceClass& out) {
+  DeviceReader(reading).read(element, out);
+}
+
+void decodeInto(JsonReading& reading, JsonElement element, DeviceTaintRule& out) {
+  DeviceReader(reading).read(element, out);
+}
+
+void decodeInto(JsonReading& reading, JsonElement element, ResourceClaim& out) {
+  DeviceReader(reading).read(element, out);
+}
+
+void decodeInto(JsonReading& reading, JsonElement element, ResourceClaimTemplate& out) {
+  DeviceReader(reading).read(element, out);
+}
+
+void readPodClaims(JsonReading& reading, JsonElement element, std::vector<PodResourceClaim>& out) {
+  out.clear();
+  readArray(reading, element, [&](JsonElement item) {
+    // Older snapshots have the text "hidden".
+    if (!item.is_string()) DeviceReader(reading).read(item, out.emplace_back());
+  });
+}
+
+}  // namespace stowage::kubeapi
