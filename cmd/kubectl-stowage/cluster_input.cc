@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <set>
 #include <utility>
 
 #include "cmd/kubectl-stowage/group/group_reader.h"
@@ -28,7 +29,8 @@ base::Status listAll(k8sclient::ApiClient& api, const simulation::KnownKind& kin
                      const std::string& ns, simulation::ClusterReader& reader) {
   const std::string plural(kind.plural);
   const std::string what = "listing " + plural;
-  const std::string path = k8sclient::resourcePath({std::string(kind.group), "v1", plural}, ns);
+  const std::string path =
+      k8sclient::resourcePath({std::string(kind.group), kind.version(), plural}, ns);
   std::string next;
   do {
     k8sclient::CallOptions options;
@@ -111,7 +113,8 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
   for (const simulation::KnownKind& kind : simulation::knownKinds()) {
     if (kind.need == simulation::KnownKind::Need::kNone) continue;
     const base::Status listed = listAll(api, kind, "", reader);
-    if (listed.ok()) continue;
+    const bool if_used = kind.need == simulation::KnownKind::Need::kIfUsed;
+    if (listed.ok() || (if_used && listed.code() == base::Code::kNotFound)) continue;
     if (listed.code() == base::Code::kForbidden &&
         kind.need == simulation::KnownKind::Need::kRequired) {
       return base::fail(
@@ -124,7 +127,11 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
       return base::fail(listed);
     const bool partly =
         kind.namespaced && !own_namespace.empty() && listAll(api, kind, own_namespace, reader).ok();
-    (partly ? refusals.elsewhere : refusals.everywhere).emplace_back(kind.plural);
+    if (if_used) {
+      refusals.if_used[std::string(kind.plural).append(".").append(kind.group)] = partly;
+    } else {
+      (partly ? refusals.elsewhere : refusals.everywhere).emplace_back(kind.plural);
+    }
   }
   readServerFeatures(api, snapshot.features);
   simulation::ReadReport report = reader.report();
@@ -150,12 +157,13 @@ void ClusterInput::addConfigFlag(CLI::App& app) {
 }
 
 void noteMissingInput(const simulation::Snapshot& snapshot) {
-  std::string command;
+  std::set<std::string> commands;
   for (const simulation::MissingInput& each : snapshot.input.missing) {
     Session::complain("note: " + each.message, 0);
-    if (command.empty()) command = each.command;
+    if (!each.command.empty()) commands.insert(each.command);
   }
-  if (!command.empty()) Session::complain("note: save what is missing with: " + command, 0);
+  for (const std::string& command : commands)
+    Session::complain("note: save what is missing with: " + command, 0);
 }
 
 base::Result<simulation::Snapshot> ClusterInput::load(Session& session) {

@@ -22,7 +22,9 @@ ClusterObjects withoutWaiting(const ClusterObjects& objects) {
 }  // namespace
 
 Evacuation::Evacuation(const ClusterObjects& objects, const VirtualClusterOptions& options)
-    : objects_(objects), cluster_(withoutWaiting(objects), options) {
+    : objects_(objects),
+      gangs_(objects),
+      cluster_(gangs_.adapted(withoutWaiting(objects)), options) {
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
     if (isActive(*pod) && mobilityOf(*pod) != Mobility::kStays)
       pods_[pod->spec.node_name].push_back({pod, pod});
@@ -56,7 +58,8 @@ void Evacuation::evictAll(const Symbol& node) {
 void Evacuation::recreate(const kubeapi::PodPtr& read) {
   const Symbol& from = read->spec.node_name;
   moves_.push_back({read, from, {}, from.empty() ? "" : whyNotSimulated(*read, objects_)});
-  created_.push_back(moves_.back().why.empty() ? recreated(*read, ++last_number_) : nullptr);
+  created_.push_back(moves_.back().why.empty() ? gangs_.adapted(recreated(*read, ++last_number_))
+                                               : nullptr);
   if (created_.back() == nullptr) return;
   places_.emplace(created_.back()->meta.uid, moves_.size() - 1);
   createPod(cluster_, objects_, created_.back());

@@ -8,6 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "simulation/gangs.h"
 #include "simulation/virtual_cluster.h"
 
 namespace stowage::simulation {
@@ -55,6 +56,7 @@ class Evacuation {
   std::vector<Move> finishMoves();
 
   const ClusterObjects& objects_;
+  const RunningGangs gangs_;
   VirtualCluster cluster_;
   std::unordered_map<Symbol, std::vector<Resident>> pods_;  // by node
   std::unordered_map<Symbol, kubeapi::NodePtr> cordoned_;   // as the VirtualCluster has them

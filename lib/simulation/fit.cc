@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "kubeapi/resources.h"
+#include "simulation/gangs.h"
 #include "simulation/pod_creation.h"
 
 namespace stowage::simulation {
@@ -29,9 +30,14 @@ std::vector<kubeapi::PodPtr> podsOf(const std::vector<Workload>& workloads) {
   return pods;
 }
 
+bool isGang(const Workload& workload) {
+  return !workload.pods.empty() && scheduling::groupKeyOf(*workload.pods.front());
+}
+
 // The next one of a single workload is like its last pod.
 Unit unitOf(std::vector<Workload> workloads) {
-  if (workloads.size() != 1 || workloads.front().pods.empty()) return workloads;
+  if (workloads.size() != 1 || workloads.front().pods.empty() || isGang(workloads.front()))
+    return workloads;
   Workload& only = workloads.front();
   only.pods.erase(only.pods.begin(), only.pods.end() - 1);
   const auto& volumes = only.pods.back()->spec.volumes;
@@ -42,9 +48,8 @@ Unit unitOf(std::vector<Workload> workloads) {
   return workloads;
 }
 
-// Its pods and claims under other names.
-Workload copyOf(const Workload& workload, std::size_t number) {
-  const std::string end = "-more-" + std::to_string(number);
+// Its pods, gangs and claims under other names.
+Workload copyOf(const Workload& workload, const std::string& end) {
   Workload copy;
   copy.ephemeral = workload.ephemeral;
   const auto rename = [&](kubeapi::ObjectMeta& meta) {
@@ -60,6 +65,7 @@ Workload copyOf(const Workload& workload, std::size_t number) {
   }
   for (const auto& pod : workload.pods) {
     auto renamed = std::make_shared<kubeapi::Pod>(*pod);
+    renameGang(*renamed, end);
     rename(renamed->meta);
     for (kubeapi::PodVolume& volume : renamed->spec.volumes) {
       if (own_claims.contains(volume.claim_name)) volume.claim_name = volume.claim_name.str() + end;
@@ -183,8 +189,11 @@ class FitTrial {
     for (; fit.more < most; ++fit.more) {
       if (progress && fit.more % kCopiesPerProgress == kCopiesPerProgress - 1)
         progress("copies placed", fit.more, most);
+      const std::string end = "-more-" + std::to_string(fit.more);
+      for (const auto& change : renamedPodGroups(objects_, podsOf(unit), end))
+        std::visit([&](const auto& each) { cluster_.apply(each); }, change);
       Unit copy;
-      for (const Workload& workload : unit) copy.push_back(copyOf(workload, fit.more));
+      for (const Workload& workload : unit) copy.push_back(copyOf(workload, end));
       for (const PodResult& result : place(copy)) {
         if (!result.node.empty()) continue;
         fit.limit = result.message;
@@ -277,7 +286,7 @@ Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const 
   std::vector<Workload> scalable = workloads;
   std::erase_if(scalable, [](const Workload& each) { return each.per_node; });
   Fit fit;
-  fit.counts_copies = scalable.size() > 1;
+  fit.counts_copies = scalable.size() > 1 || std::ranges::any_of(scalable, isGang);
   {
     FitTrial trial(objects, all_classes, options);
     fit.pods = trial.place(workloads);

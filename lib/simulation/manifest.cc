@@ -16,6 +16,7 @@
 #include "kubeapi/resources.h"
 #include "simulation/apply/controller_pods.h"
 #include "simulation/apply/manifest_objects.h"
+#include "simulation/apply/pod_groups.h"
 #include "simulation/apply/running_pods.h"
 #include "simulation/apply/unknown_fields.h"
 #include "simulation/missing_input.h"
@@ -42,7 +43,7 @@ class ManifestApplier {
     const std::vector<const ManifestObject*> objects = distinct(all);
     base::Status status = readEach(objects, &ManifestApplier::readSetting);
     options_.storage_class = defaultStorageClass(cluster_).str();
-    if (status.ok()) status = readEach(objects, &ManifestApplier::readClaim);
+    if (status.ok()) status = readEach(objects, &ManifestApplier::readShared);
     if (status.ok()) status = readEach(objects, &ManifestApplier::readWorkload);
     if (!status.ok()) return base::fail(status);
     const auto has_pods = [](const Workload& each) { return !each.pods.empty(); };
@@ -163,7 +164,8 @@ class ManifestApplier {
     return {};
   }
 
-  base::Status readClaim(const ManifestObject& object) {
+  base::Status readShared(const ManifestObject& object) {
+    if (object.kind == "PodGroup") return addPodGroup(object, options_.admission, shared_);
     if (object.kind != "PersistentVolumeClaim") return {};
     Workload user;
     auto claim = admittedClaim(object.fields(), object.ns, options_, user);

@@ -12,6 +12,7 @@
 
 #include "base/one_line.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/gangs.h"
 #include "simulation/read/object_kinds.h"
 
 namespace stowage::simulation {
@@ -19,6 +20,16 @@ namespace {
 
 std::string numberOfThings(std::size_t count, std::string_view thing) {
   return fmt::format("{} {}{}", count, thing, count == 1 ? "" : "s");
+}
+
+// The optional resources, as "plural.group", in which the pod names an object that was not read.
+std::vector<std::string_view> unreadResourcesOf(const kubeapi::Pod& pod,
+                                                const ClusterObjects& objects) {
+  std::vector<std::string_view> resources;
+  const auto group = scheduling::groupKeyOf(pod);
+  if (group && group->api != scheduling::GroupApi::kNone && podGroupOf(objects, *group) == nullptr)
+    resources.push_back(scheduling::resourceOf(group->api));
+  return resources;
 }
 
 class GapFinder {
@@ -36,7 +47,10 @@ class GapFinder {
       absentPods();
       absentReferences();
     }
-    if (origin_ != Origin::kScheduler) absentNodes();
+    if (origin_ != Origin::kScheduler) {
+      absentNodes();
+      absentOptionalResources();
+    }
     oddKinds();
     std::ranges::stable_sort(found_, std::greater(), &MissingInput::effect);
     return std::move(found_);
@@ -288,6 +302,28 @@ class GapFinder {
       add(fmt::format("the files lack {}", fmt::join(parts, ", and "))).only_for_placing = true;
   }
 
+  void absentOptionalResources() {
+    const Refusals& refusals = report_.refusals;
+    const bool of_files = origin_ == Origin::kFiles;
+    std::map<std::string_view, std::size_t> users;
+    for (const kubeapi::PodPtr& pod : objects_.all<kubeapi::Pod>()) {
+      if (kubeapi::isTerminal(*pod)) continue;
+      for (const std::string_view resource : unreadResourcesOf(*pod, objects_)) {
+        const auto refused = refusals.if_used.find(std::string(resource));
+        const bool listed = refused == refusals.if_used.end() ||
+                            (refused->second && pod->meta.ns.view() == refusals.own_namespace);
+        if (of_files || !listed) ++users[resource];
+      }
+    }
+    for (const auto& [resource, pods] : users) {
+      MissingInput& gap = add(fmt::format(
+          "{} the {} of {}", of_files ? "the files lack" : "the API server refuses to list",
+          resource, numberOfThings(pods, "pod")));
+      gap.only_for_placing = true;
+      if (of_files) gap.command = fmt::format("kubectl get {0} -A -o json > {0}.json", resource);
+    }
+  }
+
   void absentNodes() {
     std::set<std::string> nodes;
     std::size_t pods = 0;
@@ -336,7 +372,8 @@ std::vector<MissingInput> missingInput(const ClusterObjects& objects, const Read
 std::string saveCommand() {
   std::string plurals = "nodes,pods";
   for (const KnownKind& each : knownKinds()) {
-    if (each.need != KnownKind::Need::kNone && each.kind != "Node" && each.kind != "Pod")
+    // kubectl prints nothing if the cluster lacks one of the resources.
+    if (each.need >= KnownKind::Need::kOptional && each.kind != "Node" && each.kind != "Pod")
       plurals.append(",").append(each.plural);
   }
   return "kubectl get " + plurals + " -A -o json > cluster.json";

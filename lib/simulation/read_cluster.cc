@@ -135,7 +135,8 @@ void ClusterReader::take(const ObjectText& found, const std::string& name) {
 bool ClusterReader::decode(const ObjectText& object, const std::string& name) {
   bool watched = false;
   const auto try_one = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
-    if (watched || object.kind != resource.kind) return;
+    if (watched || object.kind != resource.kind || object.api_version != resource.apiVersion())
+      return;
     watched = true;
     auto decoded = std::get<kubeapi::Decoder<T>>(decoders_->each).object(object.json);
     if (!decoded) {

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
 #include "simulation/eviction_api.h"
 #include "simulation/local_volumes.h"
+#include "simulation/missing_input.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
@@ -63,6 +65,18 @@ class KubectlDrain {
   std::unordered_map<const kubeapi::PodDisruptionBudget*, std::int32_t> used_for_good_;
 };
 
+void noteGangs(Removal& removal) {
+  std::set<std::string> names;
+  for (const Move& move : removal.moves) {
+    if (const auto key = scheduling::groupKeyOf(*move.pod))
+      names.insert(key->ns.str() + "/" + key->name.str());
+  }
+  if (names.empty()) return;
+  removal.notes.push_back(
+      "these gangs lose members, and their controllers may restart or fail the whole job: " +
+      firstFewNames({names.begin(), names.end()}));
+}
+
 }  // namespace
 
 base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Symbol>& nodes,
@@ -103,6 +117,7 @@ base::Result<Removal> removeNodes(const Snapshot& snapshot, const std::vector<Sy
     }
     for (const auto& pod : pods) kubectl.evict(pod.read, replaced.contains(pod.read.get()));
   }
+  noteGangs(removal);
   return removal;
 }
 

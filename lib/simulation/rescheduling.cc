@@ -2,16 +2,18 @@
 
 #include <unordered_set>
 
+#include "simulation/gangs.h"
 #include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::simulation {
 
 Arrivals arrivalsOf(const SavingScope& scope) {
+  const RunningGangs gangs(scope.objects());
   Arrivals arrivals;
   for (const auto& pod : scope.objects().all<kubeapi::Pod>()) {
     if (isActive(*pod) && mobilityOf(*pod) != Mobility::kStays)
-      arrivals.push_back(recreated(*pod, 0));
+      arrivals.push_back(gangs.adapted(recreated(*pod, 0)));
   }
   return arrivals;
 }
@@ -20,7 +22,7 @@ Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
                         const scheduling::Profile& profile, Staying staying,
                         const std::function<void(std::size_t)>& placed) {
   const Snapshot& snapshot = scope.snapshot();
-  ClusterObjects before = scope.objects();
+  ClusterObjects before = RunningGangs(scope.objects()).adapted(scope.objects());
   before.removeWhere<kubeapi::Pod>([&](const kubeapi::Pod& pod) {
     return !isActive(pod) || pod.spec.node_name.empty() || !scope.stays(pod, staying);
   });

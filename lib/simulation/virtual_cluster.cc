@@ -8,6 +8,7 @@
 
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/cycle/move_reservations.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
@@ -39,12 +40,14 @@ kubeapi::PodPtr onNode(const kubeapi::Pod& pod, const Symbol& node) {
   return std::make_shared<const kubeapi::Pod>(std::move(copy));
 }
 
-// The scheduler would only write its refusal into the log, between the lines of the answer.
+// The scheduler would only write its refusal into the log, between the lines of the answer. But
+// it must know all members of a gang.
 bool addsRefusedPod(const scheduling::ResourceChange& change) {
   const auto* pod = std::get_if<PodChange>(&change);
   return pod != nullptr && pod->before == nullptr && pod->after != nullptr &&
          pod->after->spec.node_name.empty() && pod->after->status.nominated_node.empty() &&
-         scheduling::unsupportedFeature(*pod->after).has_value();
+         scheduling::unsupportedFeature(*pod->after).has_value() &&
+         !scheduling::groupKeyOf(*pod->after);
 }
 
 }  // namespace
@@ -172,7 +175,7 @@ class VirtualCluster::Impl {
     KnownPod& known = pods_[uid];
     known.node = request.node;
     placed_.push_back({known.pod, request.node, {}});
-    unseen_.push_back(uid);
+    (scheduling::groupKeyOf(*known.pod) ? unseen_members_ : unseen_).push_back(uid);
     api_.forget(uid);
     endWaiting(uid);
     last_progress_ = clock_.now();
@@ -207,13 +210,17 @@ class VirtualCluster::Impl {
   }
 
   // Waiting pods may need a pod that is bound now, for example by their affinity. While none does,
-  // the scheduler's own assumption is as good, and costs no copy of the pod.
+  // the scheduler's own assumption is as good, and costs no copy of the pod. A gang counts only
+  // the members that the watch shows as bound.
   bool showBindings() {
     const auto needs_others = [&](const auto& waiting) {
       return any_pod_needs_others_ || dependsOnOtherPods(*waiting.second);
     };
-    if (unseen_.empty() || std::ranges::none_of(waiting_, needs_others)) return false;
-    for (const Symbol& uid : std::exchange(unseen_, {})) {
+    if (unseen_members_.empty() &&
+        (unseen_.empty() || std::ranges::none_of(waiting_, needs_others)))
+      return false;
+    for (const Symbol& uid :
+         std::exchange(unseen_members_.empty() ? unseen_ : unseen_members_, {})) {
       const auto found = pods_.find(uid);
       if (found == pods_.end()) continue;
       KnownPod& known = found->second;
@@ -247,11 +254,20 @@ class VirtualCluster::Impl {
     return !underway.empty();
   }
 
+  // The members of an incomplete gang hear why they wait only after a delay.
+  [[nodiscard]] bool mayReportGangAt(base::SteadyTime time) const {
+    static const base::Duration delay = scheduling::SchedulerOptions().incomplete_group_delay;
+    return time <= clock_.now() + delay && std::ranges::any_of(waiting_, [](const auto& waiting) {
+             return scheduling::groupKeyOf(*waiting.second).has_value();
+           });
+  }
+
   // False: no time will help.
   bool passTime() {
     const scheduling::QueueCounts counts = scheduler_.queueCounts();
     const base::SteadyTime next = scheduler_.nextTimer();
-    const bool due = counts.active + counts.backoff > 0 || scheduler_.outstandingBinds() > 0;
+    const bool due = counts.active + counts.backoff > 0 || scheduler_.outstandingBinds() > 0 ||
+                     mayReportGangAt(next);
     if (!due || next == base::SteadyTime::max() || next > last_progress_ + kPatience) return false;
     clock_.advance(std::max(next - clock_.now(), base::Duration(std::chrono::milliseconds(1))));
     scheduler_.runTimers();
@@ -284,8 +300,9 @@ class VirtualCluster::Impl {
   std::map<std::uint64_t, kubeapi::PodPtr> waiting_;  // in the order in which they came
   std::unordered_map<Symbol, std::uint64_t> numbers_;
   std::uint64_t last_number_ = 0;
-  std::vector<PodResult> placed_;  // since the last takeResults()
-  std::vector<Symbol> unseen_;     // bound, and not shown by the watch yet
+  std::vector<PodResult> placed_;       // since the last takeResults()
+  std::vector<Symbol> unseen_;          // bound, and not shown by the watch yet
+  std::vector<Symbol> unseen_members_;  // the same, of gangs
   std::vector<kubeapi::PodPtr> preempted_;
   std::uint64_t last_version_ = 9'000'000'000'000'000'000U;  // newer than all that are read
   base::SteadyTime last_progress_{};

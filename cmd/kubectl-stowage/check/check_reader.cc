@@ -32,6 +32,8 @@ struct Need {
 constexpr const char* kPreemption = "scheduler.rbac.preemption=true";
 constexpr const char* kVolumes = "scheduler.rbac.volumes=true";
 constexpr const char* kForVolumes = "pods with persistent volumes";
+constexpr const char* kPodGroups = "scheduler.podGroups.enabled=true";
+constexpr const char* kForGangs = "gangs with such a PodGroup";
 constexpr Need kNeeds[] = {
     {"list", "", "pods", "", ""},
     {"watch", "", "pods", "", ""},
@@ -53,7 +55,17 @@ constexpr Need kNeeds[] = {
     {"list", "storage.k8s.io", "csinodes", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "csidrivers", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "csistoragecapacities", kForVolumes, kVolumes},
-    {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes}};
+    {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes},
+    {"list", "scheduling.k8s.io", "podgroups", kForGangs, kPodGroups, false,
+     "podgroups.scheduling.k8s.io"},
+    {"patch", "scheduling.k8s.io", "podgroups/status", kForGangs, kPodGroups, false,
+     "podgroups.scheduling.k8s.io/status"},
+    {"list", "scheduling.x-k8s.io", "podgroups", kForGangs, kPodGroups, false,
+     "podgroups.scheduling.x-k8s.io"},
+    {"list", "scheduling.volcano.sh", "podgroups", kForGangs, kPodGroups, false,
+     "podgroups.scheduling.volcano.sh"},
+    {"patch", "scheduling.volcano.sh", "podgroups", kForGangs, kPodGroups, false,
+     "podgroups.scheduling.volcano.sh"}};
 
 std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config) {
   std::vector<Need> needs(std::begin(kNeeds), std::end(kNeeds));

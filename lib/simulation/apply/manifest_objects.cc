@@ -117,7 +117,7 @@ bool ManifestObject::isBuiltInWorkload() const {
 
 bool ManifestObject::surelyMakesNoPods() const {
   if (group().empty()) return std::ranges::count(kCoreKindsWithoutPods, kind) > 0;
-  return std::ranges::count(kGroupsWithoutPods, group()) > 0;
+  return kind == "PodGroup" || std::ranges::count(kGroupsWithoutPods, group()) > 0;
 }
 
 base::Result<std::vector<ManifestObject>> readManifestObjects(const std::vector<std::string>& paths,

@@ -35,7 +35,8 @@ bool mayBeOfGroup(std::string_view api_version, const KnownKind& known) {
   const std::size_t slash = api_version.find('/');
   const std::string_view group =
       slash == std::string_view::npos ? "" : api_version.substr(0, slash);
-  return group == known.group || group.find('.') == std::string_view::npos;
+  return group == known.group ||
+         (known.need != KnownKind::Need::kIfUsed && group.find('.') == std::string_view::npos);
 }
 
 const KnownKind* kindOfFields(std::string_view json) {
@@ -74,18 +75,20 @@ const KnownKind* inferKind(const ObjectText& object, const std::string& file) {
 const std::vector<KnownKind>& knownKinds() {
   static const std::vector<KnownKind> kKinds = [] {
     std::vector<KnownKind> kinds;
-    const auto add = [&](const auto& resource, bool namespaced, bool required) {
+    using enum KnownKind::Need;
+    scheduling::forEachWatchedResource([&](const auto& resource) {
+      const auto need =
+          resource.needed_for == scheduling::NeededFor::kScheduling ? kRequired : kOptional;
+      kinds.push_back({resource.group, resource.plural, resource.kind, resource.apiVersion(),
+                       resource.scope == scheduling::Scope::kNamespaced,
+                       scheduling::isOptional(resource.needed_for) ? kIfUsed : need});
+    });
+    for (const AdmissionResource& resource : kAdmissionResources) {
       const std::string group = resource.group;
       kinds.push_back({resource.group, resource.plural, resource.kind,
-                       group.empty() ? "v1" : group + "/v1", namespaced,
-                       required ? KnownKind::Need::kRequired : KnownKind::Need::kOptional});
-    };
-    scheduling::forEachWatchedResource([&](const auto& resource) {
-      add(resource, resource.scope == scheduling::Scope::kNamespaced,
-          resource.needed_for == scheduling::NeededFor::kScheduling);
-    });
-    for (const AdmissionResource& resource : kAdmissionResources)
-      add(resource, !std::string_view(resource.kind).ends_with("Class"), false);
+                       group.empty() ? "v1" : group + "/v1",
+                       !std::string_view(resource.kind).ends_with("Class"), kOptional});
+    }
     kinds.push_back({"apps", "daemonsets", "DaemonSet", "apps/v1"});
     kinds.push_back({"apps", "deployments", "Deployment", "apps/v1"});
     return kinds;
@@ -96,7 +99,12 @@ const std::vector<KnownKind>& knownKinds() {
 const KnownKind* knownKindOf(const ObjectText& object, const std::string& file) {
   const KnownKind* known = kindNamed(object.kind);
   if (known == nullptr) known = inferKind(object, file);
-  return known != nullptr && mayBeOfGroup(object.api_version, *known) ? known : nullptr;
+  if (known == nullptr) return nullptr;
+  // Several API groups have a kind PodGroup.
+  for (const KnownKind& each : knownKinds()) {
+    if (each.kind == known->kind && mayBeOfGroup(object.api_version, each)) return &each;
+  }
+  return nullptr;
 }
 
 const KnownKind* kindOfPath(const std::string& file) {

@@ -17,8 +17,12 @@ struct KnownKind {
   std::string_view kind;
   std::string api_version;
   bool namespaced = true;
-  // kNone: it only tells how many pods there should be.
-  enum class Need : std::uint8_t { kNone, kOptional, kRequired } need = Need::kNone;
+  // kNone: it only tells how many pods there should be. kIfUsed: many clusters do not serve it.
+  enum class Need : std::uint8_t { kNone, kIfUsed, kOptional, kRequired } need = Need::kNone;
+
+  [[nodiscard]] std::string version() const {
+    return api_version.substr(api_version.find('/') + 1);
+  }
 };
 
 // What scheduling and admission read, and other controllers of pods.

@@ -17,6 +17,9 @@ struct Refusals {
   std::string own_namespace;
   std::vector<std::string> everywhere = {};
   std::vector<std::string> elsewhere = {};  // than in `own_namespace`
+  // Forbidden resources that matter only if a pod uses them, as "plural.group". True: they were
+  // listed in `own_namespace`.
+  std::map<std::string, bool> if_used = {};
 };
 
 struct ReadReport {

@@ -168,6 +168,39 @@ TEST(ClusterInputTest, SaysWhatTheServerRefusesAndTriesTheOwnNamespace) {
             "outside namespace shop");
 }
 
+TEST(ClusterInputTest, MissesOptionalResourcesOnlyIfTheyAreForbiddenAndUsed) {
+  const auto missing = [](int status, const std::string& group) {
+    testing::ScriptedApiClient api;
+    api.otherwise([&](const testing::AskedCall& call,
+                      const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.path.find("/v1beta1/") != std::string::npos)
+        return tl::unexpected(
+            testing::apiError(status, status == 403 ? "Forbidden" : "NotFound", "no"));
+      if (!call.path.starts_with("/api/v1/pods")) return R"({"items": []})";
+      return R"({"items": [{"metadata": {"name": "p", "annotations": {)"
+             R"("scheduling.k8s.io/group-name": ")" +
+             group + R"("}}, "spec": {}}]})";
+    });
+    base::ManualClock clock;
+    return readCluster(api, clock, "default").value().input.missing;
+  };
+  EXPECT_THAT(missing(403, ""), SizeIs(0));
+  EXPECT_THAT(missing(404, "g"), SizeIs(0));
+  EXPECT_EQ(missing(403, "g").at(0).message,
+            "the API server refuses to list the podgroups.scheduling.volcano.sh of 1 pod");
+}
+
+TEST(CheckReaderTest, PermissionsForPodGroupsAreOptional) {
+  testing::ScriptedApiClient api;
+  api.otherwise([](const testing::AskedCall& call,
+                   const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+    if (call.body.find("podgroups") != std::string::npos) return R"({"status": {}})";
+    return answerTo(call);
+  });
+  EXPECT_THAT(checkText(checkCluster(CheckReader(api).read({}), {})),
+              ::testing::ContainsRegex("note +[^ ]+ may not list podgroups.scheduling.volcano.sh"));
+}
+
 TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
   for (const bool may_list : {true, false}) {
     testing::ScriptedApiClient api;

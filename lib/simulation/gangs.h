@@ -1,0 +1,40 @@
+// Gangs in simulations: their PodGroups, copies of them, and gangs that run already. Pure.
+#pragma once
+
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+#include "scheduling/cache/groups/membership.h"
+#include "simulation/cluster_objects.h"
+
+namespace stowage::simulation {
+
+// Null: it is not among the objects, or the gang has none.
+kubeapi::PodGroupPtr podGroupOf(const ClusterObjects& objects, const scheduling::GroupKey& key);
+
+// Makes a member one of the gang whose name has `suffix` appended. Its labels stay, for selectors.
+void renameGang(kubeapi::Pod& pod, const std::string& suffix);
+// The PodGroups that the pods need after renameGang().
+std::vector<scheduling::ResourceChange> renamedPodGroups(const ClusterObjects& objects,
+                                                         const std::vector<kubeapi::PodPtr>& pods,
+                                                         const std::string& suffix);
+
+// Lets running members be placed again. Some members may have finished, and the PodGroup may be
+// unread or meant for another scheduler. So such a gang keeps only its topology, and a minimum of
+// at most the members that run.
+class RunningGangs {
+ public:
+  explicit RunningGangs(const ClusterObjects& objects);
+
+  // With such PodGroups.
+  [[nodiscard]] ClusterObjects adapted(ClusterObjects objects) const;
+  // With that minimum, if the pods of its gang state it.
+  [[nodiscard]] kubeapi::PodPtr adapted(kubeapi::PodPtr pod) const;
+
+ private:
+  std::vector<scheduling::ResourceChange> pod_groups_;
+  std::unordered_map<scheduling::GroupKey, Symbol, scheduling::GroupKeyHash> min_counts_;
+};
+
+}  // namespace stowage::simulation
