@@ -13,6 +13,8 @@
 #include "explain/ranking.h"
 #include "explain/scheduler_traces.h"
 #include "explain/sentences.h"
+#include "scheduling/cache/groups/membership.h"
+#include "simulation/missing_input.h"
 #include "simulation/policies.h"
 
 namespace stowage::explain {
@@ -25,7 +27,8 @@ using scheduling::PodInspection;
 // cluster-autoscaler leaves pods below this priority pending (--expendable-pods-priority-cutoff).
 constexpr std::int32_t kExpendable = -10;
 
-Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspection& found) {
+Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspection& found,
+                    const char* why_not) {
   if (found.preemption && !found.preemption->candidates.empty()) {
     const auto& candidates = found.preemption->candidates;
     const auto chosen = std::find_if(candidates.begin(), candidates.end(), [&](const auto& each) {
@@ -44,7 +47,7 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
         return std::any_of(node.pods.begin(), node.pods.end(), isLower);
       });
   if (!any_lower) return {false, fmt::format("no pod has a priority below {}", pod.spec.priority)};
-  return {false, "it would fit nowhere even without all pods of lower priority"};
+  return {false, why_not};
 }
 
 Help autoscalerHelp(const Pod& pod, const Advice& advice) {
@@ -61,7 +64,8 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   out.groups = groupsOf(facts, *pod, found.nodes);
   out.room = roomFor(found.nodes);
   out.sentence = whyNowhere(out, *pod, found);
-  out.preemption = preemptionHelp(facts, *pod, found);
+  out.preemption = preemptionHelp(facts, *pod, found,
+                                  "it would fit nowhere even without all pods of lower priority");
   if (out.preemption->helps) {
     out.outcome = Outcome::kPreempts;
     out.node = found.preemption->chosen;
@@ -80,6 +84,72 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
 }
 
+void noteLastMessage(const Pod& pod, Explanation& out) {
+  const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
+  if (last != nullptr && last->reason == "Unschedulable" && last->message != out.message)
+    out.notes.push_back(fmt::format("Its scheduler last said: {}", last->message));
+}
+
+void explainGangPreempts(const Pod& pod, const scheduling::PreemptionFinding& found,
+                         Explanation& out) {
+  const std::vector<std::string>& victims = found.candidates.front().victims;
+  const std::string text =
+      victims.empty()
+          ? "pods that were evicted for its gang are still terminating"
+          : fmt::format("evicting {} makes room for its gang", simulation::firstFewNames(victims));
+  out.outcome = Outcome::kPreempts;
+  out.node = found.chosen;
+  out.preemption = Help{true, text};
+  out.sentence = fmt::format("{} waits for room: {}", podName(pod), text);
+}
+
+// No member was tried on a node.
+void explainUntriedGang(const Pod& pod, const scheduling::GroupFinding& gang, Explanation& out) {
+  out.sentence = gang.complete
+                     ? fmt::format("{} waits with its gang: {}", podName(pod), gang.message)
+                     : fmt::format("{} is {}", podName(pod), gang.message);
+  if (gang.members < gang.min_count && !gang.complete)
+    out.notes.emplace_back(
+        "Check the parallelism of its job, and whether a ResourceQuota refuses the other pods.");
+  // A snapshot does not tell whether the scheduler can read the PodGroups.
+  noteLastMessage(pod, out);
+}
+
+void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
+                          const PodPtr& pod, const PodInspection& found, Depth depth,
+                          Explanation& out) {
+  const auto gang = found.group.value_or(scheduling::GroupFinding());
+  if (found.preemption) return explainGangPreempts(*pod, *found.preemption, out);
+  if (!found.refusal.empty()) {
+    out.sentence = whyNowhere(out, *pod, found);
+    return;
+  }
+  const PodPtr rejected = facts.objects().find<Pod>(pod->meta.ns, gang.inspected);
+  if (rejected == nullptr) return explainUntriedGang(*pod, gang, out);
+  out.groups = groupsOf(facts, *rejected, found.nodes);
+  out.room = roomFor(found.nodes);
+  const std::size_t with_room = gang.placed + gang.fitting;
+  const std::string state = with_room >= gang.min_count
+                                ? "is beyond the minimum of its gang"
+                                : fmt::format("waits with its gang, which needs room for {}",
+                                              counted(gang.min_count, "pod"));
+  out.sentence = fmt::format(
+      "{} {}{}: {}{}", podName(*pod), state, gang.domain.empty() ? "" : " in " + gang.domain,
+      with_room == 0 ? "" : fmt::format("beside {}, ", counted(with_room, "member")),
+      whyNowhere(out, *rejected, found));
+  if (!gang.fits) {
+    out.preemption = preemptionHelp(
+        facts, *pod, found,
+        "no eviction that priorities and PodDisruptionBudgets allow makes room for the gang");
+  }
+  if (depth == Depth::kSentence) return;
+  Advice advice = findNodesForGang(cluster, facts, pod, *rejected, found);
+  out.proposals = std::move(advice.proposals);
+  out.autoscaler = autoscalerHelp(*pod, advice);
+  if (out.proposals.empty())
+    out.autoscaler->text = "no number of new nodes of one kind that is here places the gang";
+}
+
 void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::string> why,
                  Explanation& out) {
   if (nodes.empty()) return;
@@ -96,6 +166,11 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   const PodInspection found = cluster.inspect(pod);
   out.nodes = found.nodes;
   out.message = found.message;
+  out.gang = found.group;
+  if (out.gang && !out.gang->inspected.empty())
+    out.gang->inspected = out.ns.str() + "/" + out.gang->inspected.str();
+  if (found.group && found.chosen.empty())
+    return explainWaitingMember(cluster, facts, pod, found, depth, out);
   if (found.chosen.empty()) {
     explainNowhere(cluster, facts, pod, found, depth, out);
     return;
@@ -109,9 +184,7 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   noteAvoided(found.avoided_by_all.hot, "The real usage of {} is high", out);
   noteAvoided(found.avoided_by_all.emptying, "The rebalancer is emptying {}", out);
   out.sentence = fmt::format("{} fits: {} would take it now", podName(*pod), found.chosen.view());
-  const kubeapi::Condition* last = kubeapi::findCondition(pod->status.conditions, "PodScheduled");
-  if (last != nullptr && last->reason == "Unschedulable")
-    out.notes.push_back(fmt::format("Its scheduler last said: {}", last->message));
+  noteLastMessage(*pod, out);
 }
 
 void explainGated(const Pod& pod, Explanation& out) {
@@ -216,6 +289,12 @@ simulation::VirtualCluster& SnapshotExplainer::clusterOf(const std::string& sche
   }
   cluster_.reset();  // one copy of the cluster at a time
   cluster_ = std::make_unique<simulation::VirtualCluster>(snapshot_.objects, options);
+  // The other members of a gang are part of the answer about one.
+  for (const PodPtr& pod : snapshot_.objects.all<Pod>()) {
+    if (!pod->spec.node_name.empty() || !scheduling::groupKeyOf(*pod)) continue;
+    const PodPtr judged = withoutUnreadVolumes(snapshot_, pod, options_.from_files).pod;
+    if (judged != pod) cluster_->apply(kubeapi::ObjectChange<Pod>{pod, judged});
+  }
   scheduler_ = scheduler;
   return *cluster_;
 }
@@ -229,6 +308,10 @@ Explanation SnapshotExplainer::explainPod(const PodPtr& pod, Depth depth) {
     known.schedulers.push_back(arrivals.scheduler_name);
   const JudgedPod judged = withoutUnreadVolumes(snapshot_, pod, options_.from_files);
   Explanation out = explain(clusterOf(scheduler), facts_, judged.pod, known);
+  if (out.gang && pod->spec.scheduling_group.empty() &&
+      (options_.as_kube || scheduler == "default-scheduler"))
+    out.notes.emplace_back(
+        "kube-scheduler ignores this kind of gang, and places its pods one by one.");
   addCaveats(snapshot_, judged, out);
   return out;
 }

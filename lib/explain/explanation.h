@@ -113,6 +113,10 @@ struct Explanation {
   std::optional<InputSummary> input;  // nullopt: not known
   std::vector<std::string> notes;     // what else one should know, a sentence each
 
+  // Of a pod that is decided with its gang. `inspected` is "namespace/name" here, and `min_count`
+  // is 0 without the PodGroup.
+  std::optional<scheduling::GroupFinding> gang;
+
   std::vector<Proposal> proposals;  // least harmful first
   std::vector<scheduling::NodeFinding> nodes;
   std::vector<ReasonGroup> groups;  // largest first

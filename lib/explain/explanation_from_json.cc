@@ -102,6 +102,21 @@ InputSummary inputFrom(const Ordered& object) {
   return input;
 }
 
+scheduling::GroupFinding gangFrom(const Ordered& object) {
+  scheduling::GroupFinding gang;
+  gang.name = stringAt(object, "name");
+  gang.domain = stringAt(object, "domain");
+  gang.inspected = stringAt(object, "inspectedPod");
+  gang.message = stringAt(object, "message");
+  object.at("members").get_to(gang.members);
+  object.at("minCount").get_to(gang.min_count);
+  object.at("placed").get_to(gang.placed);
+  object.at("fitting").get_to(gang.fitting);
+  object.at("complete").get_to(gang.complete);
+  object.at("fits").get_to(gang.fits);
+  return gang;
+}
+
 Explanation explanationFrom(const Ordered& object) {
   Explanation out;
   out.ns = stringAt(object, "namespace");
@@ -110,6 +125,7 @@ Explanation explanationFrom(const Ordered& object) {
   out.judged_by = object.value("judgedBy", "");
   out.selected = object.value("selected", "");
   if (object.contains("input")) out.input = inputFrom(object.at("input"));
+  if (object.contains("gang")) out.gang = gangFrom(object.at("gang"));
   out.outcome = enumOf(stringAt(object, "outcome"), Outcome::kEnded);
   out.node = stringAt(object, "node");
   out.sentence = stringAt(object, "summary");

@@ -87,6 +87,19 @@ Json inputJson(const InputSummary& input) {
            })}};
 }
 
+Json gangJson(const scheduling::GroupFinding& gang) {
+  return {{"name", gang.name.view()},
+          {"members", gang.members},
+          {"minCount", gang.min_count},
+          {"placed", gang.placed},
+          {"fitting", gang.fitting},
+          {"complete", gang.complete},
+          {"fits", gang.fits},
+          {"domain", gang.domain},
+          {"inspectedPod", gang.inspected.view()},
+          {"message", gang.message}};
+}
+
 std::string documentOf(const Json& json) {
   return base::escapeInJson(json.dump(2, ' ', false, Json::error_handler_t::replace)) + "\n";
 }
@@ -105,6 +118,7 @@ std::string explanationJson(const Explanation& explanation) {
   if (!explanation.judged_by.empty()) out["judgedBy"] = explanation.judged_by;
   if (!explanation.selected.empty()) out["selected"] = explanation.selected;
   if (explanation.input) out["input"] = inputJson(*explanation.input);
+  if (explanation.gang) out["gang"] = gangJson(*explanation.gang);
   out["proposals"] = listOf(explanation.proposals, proposalJson);
   out["reasons"] = listOf(explanation.groups, groupJson);
   out["room"] = listOf(explanation.room, roomJson);

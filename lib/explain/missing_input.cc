@@ -6,6 +6,7 @@
 #include <memory>
 
 #include "explain/object_text.h"
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
 
@@ -75,6 +76,19 @@ void addUnreadVolumes(const JudgedPod& judged, Explanation& out) {
   out.ranking.clear();
 }
 
+// Without this, the answer would be that the PodGroup does not exist.
+void addUnreadPodGroup(const simulation::Snapshot& snapshot, const kubeapi::Pod& pod,
+                       Explanation& out) {
+  const auto key = scheduling::groupKeyOf(pod);
+  if (!key || !out.gang || out.gang->min_count > 0 || out.outcome != Outcome::kFitsNowhere) return;
+  for (const simulation::MissingInput& each : snapshot.input.missing) {
+    if (each.message.find(scheduling::resourceOf(key->api)) == std::string::npos) continue;
+    out.sentence =
+        fmt::format("{} needs PodGroup {}, which the input lacks, and which may or may not exist",
+                    podName(pod), key->name.view());
+  }
+}
+
 }  // namespace
 
 InputSummary summaryOf(const simulation::Snapshot& snapshot) {
@@ -102,6 +116,7 @@ JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubea
 
 void addCaveats(const simulation::Snapshot& snapshot, const JudgedPod& judged, Explanation& out) {
   out.input = summaryOf(snapshot);
+  addUnreadPodGroup(snapshot, *judged.pod, out);
   if (!judged.unread.empty()) addUnreadVolumes(judged, out);
   if (out.outcome == Outcome::kFits || out.outcome == Outcome::kPreempts) {
     if (const std::string why = whyNodeMayBeFuller(snapshot, out.node); !why.empty())

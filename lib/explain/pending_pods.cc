@@ -7,6 +7,7 @@
 #include "explain/object_text.h"
 #include "explain/pod_selection.h"
 #include "explain/scheduler_traces.h"
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/shapes/shape.h"
 
 namespace stowage::explain {
@@ -23,11 +24,21 @@ bool waitsLike(const Pod& a, const Pod& b, const simulation::Snapshot& snapshot)
   const auto state = [&](const Pod& pod) {
     return std::tuple(pod.meta.ns, pod.spec.node_name, pod.spec.scheduler_name, pod.spec.priority,
                       pod.spec.scheduling_gates, isOverdue(pod, snapshot.taken),
+                      scheduling::groupKeyOf(pod),
                       scheduling::shapeSpecOf(pod, false, snapshot.features));
   };
   // Rules between pods select by labels, and a label may be the index of a replica.
   return a.status.nominated_node.empty() && b.status.nominated_node.empty() &&
          a.meta.labels == b.meta.labels && state(a) == state(b);
+}
+
+// What keeps a gang from starting keeps each of its members.
+bool waitsWithGang(const Pod& a, const Pod& b, const simulation::Snapshot& snapshot) {
+  const auto state = [&](const Pod& pod) {
+    return std::tuple(scheduling::groupKeyOf(pod), pod.spec.node_name, pod.spec.scheduler_name,
+                      pod.spec.scheduling_gates, isOverdue(pod, snapshot.taken));
+  };
+  return state(a) == state(b);
 }
 
 }  // namespace
@@ -45,13 +56,15 @@ PendingPods listPendingPods(const simulation::Snapshot& snapshot, const std::str
   });
   PendingPods list{ns, {}, summaryOf(snapshot)};
   SnapshotExplainer explainer(snapshot, options);
+  bool gang_waits = false;
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const Pod& pod = *pods[i];
     PendingPod entry;
-    if (i > 0 && waitsLike(pod, *pods[i - 1], snapshot)) {
+    if (i > 0 && (gang_waits ? waitsWithGang : waitsLike)(pod, *pods[i - 1], snapshot)) {
       entry = list.pods.back();
     } else {
       const Explanation found = explainer.explainPod(pods[i], Depth::kSentence);
+      gang_waits = found.gang && !found.gang->fits;
       entry = {pod.meta.ns, {}, found.outcome, found.node, found.sentence};
       const std::string name = podName(pod);
       if (const std::size_t at = entry.reason.find(name); at != std::string::npos)

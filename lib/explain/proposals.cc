@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "explain/node_conventions.h"
 #include "explain/node_distance.h"
@@ -318,6 +319,43 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
   for (const Solution& solution : best.take())
     advice.proposals.push_back(search.proposalOf(solution));
   return advice;
+}
+
+Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
+                        const kubeapi::PodPtr& pod, const kubeapi::Pod& rejected,
+                        const PodInspection& now) {
+  if (!now.group) return {};
+  const std::size_t waiting = now.group->members - now.group->placed;
+  for (const Target& kind : kindsOfNodes(facts, rejected, now)) {
+    const auto make = [&](std::size_t number) {
+      return nodeLike(facts, *kind.node, rejected, kind.finding->facts,
+                      fmt::format("new-node-{}", number));
+    };
+    const NewNode first = make(1);
+    Sandbox box(cluster, pod, first.facts);
+    std::size_t added = 0;
+    const auto node_with = [&](std::size_t count) {
+      while (added < count) box.apply(make(++added).remedy);
+      box.undo(std::exchange(added, count) - count);
+      return box.inspect().chosen;
+    };
+    if (node_with(waiting).empty()) continue;
+    std::size_t enough = waiting;
+    for (std::size_t too_few = 0; too_few + 1 < enough;) {
+      const std::size_t count = (too_few + enough) / 2;
+      (node_with(count).empty() ? too_few : enough) = count;
+    }
+    const Symbol node = node_with(enough);
+    if (node.empty()) continue;
+    const std::string nodes =
+        fmt::format("{} {}{}", counted(enough, "node"), first.kind,
+                    now.group->domain.empty() ? "" : " in " + now.group->domain);
+    const Step step{Subject::kCluster, "add " + nodes, {}};
+    Advice advice{{Proposal{{step}, node, box.changes()}}, first.autoscaler};
+    if (advice.autoscaler.helps) advice.autoscaler.text = "if it adds " + nodes;
+    return advice;
+  }
+  return {};
 }
 
 }  // namespace stowage::explain

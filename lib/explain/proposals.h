@@ -24,4 +24,10 @@ struct Advice {
 Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                      const kubeapi::PodPtr& pod, const scheduling::PodInspection& now);
 
+// The same for a pod that is decided with its gang; `now` is about the member `rejected`. A remedy
+// for one pod on one node starts no gang, so the only proposal is a number of new nodes.
+Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
+                        const kubeapi::PodPtr& pod, const kubeapi::Pod& rejected,
+                        const scheduling::PodInspection& now);
+
 }  // namespace stowage::explain

@@ -110,6 +110,11 @@ Explanation redacted(Explanation out, const kubeapi::Pod& pod,
   redactor.hide(out.sentence);
   redactor.hide(out.node);
   redactor.hide(out.message);
+  if (out.gang) {
+    redactor.hide(out.gang->domain);
+    redactor.hide(out.gang->inspected);
+    redactor.hide(out.gang->message);
+  }
   for (Proposal& proposal : out.proposals) {
     for (Step& step : proposal.steps) redactor.hide(step);
     redactor.hide(proposal.node);

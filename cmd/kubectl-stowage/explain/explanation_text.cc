@@ -54,6 +54,21 @@ std::string proposals(const Explanation& explanation, bool colours) {
   return text;
 }
 
+std::string gangTable(const Explanation& explanation, bool colours) {
+  if (!explanation.gang) return {};
+  const scheduling::GroupFinding& gang = *explanation.gang;
+  const bool tried = !gang.inspected.empty() || gang.fitting > 0;
+  Table table({"GANG", "PODS", "MINIMUM", "BOUND", "WOULD FIT", "DOMAIN"});
+  table.add({gang.name.str(), std::to_string(gang.members),
+             gang.min_count == 0 ? "" : std::to_string(gang.min_count), std::to_string(gang.placed),
+             tried ? std::to_string(gang.fitting) : "", gang.domain});
+  std::string text = "\n" + table.text("", colours);
+  if (!gang.inspected.empty() && !explanation.groups.empty())
+    text += fmt::format("\nThe nodes for {}, once the members before it have theirs:\n",
+                        base::oneLine(gang.inspected.view()));
+  return text;
+}
+
 std::string reasons(const Explanation& explanation, bool colours) {
   if (explanation.groups.empty()) return {};
   Table table({"NODES", "REASON", "NEAREST"});
@@ -130,8 +145,9 @@ std::string explanationText(const Explanation& explanation, bool colours) {
   if (!explanation.selected.empty()) text += base::oneLine(explanation.selected) + "\n";
   if (!explanation.judged_by.empty())
     text += fmt::format("These answers follow {}.\n", base::oneLine(explanation.judged_by));
-  text += proposals(explanation, colours) + reasons(explanation, colours) +
-          room(explanation, colours) + help(explanation, colours) + scores(explanation, colours);
+  text += proposals(explanation, colours) + gangTable(explanation, colours) +
+          reasons(explanation, colours) + room(explanation, colours) + help(explanation, colours) +
+          scores(explanation, colours);
   if (!explanation.notes.empty()) text += "\n";
   for (const std::string& note : explanation.notes) text += base::oneLine(note) + "\n";
   return explanation.input ? text + basisOf(*explanation.input) : text;

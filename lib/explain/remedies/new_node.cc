@@ -88,13 +88,13 @@ Help autoscalerOf(const NewNode& made, bool differs, const std::string& pool) {
 }  // namespace
 
 NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kubeapi::Pod& pod,
-                 const scheduling::FilterFacts& found) {
+                 const scheduling::FilterFacts& found, const std::string& name) {
   auto node = std::make_shared<kubeapi::Node>(*example.node);
-  node->meta.name = "new-node";
-  node->meta.uid = "new-node";
+  node->meta.name = name;
+  node->meta.uid = name;
   node->meta.creation_time.reset();
   node->meta.deletion_time.reset();
-  if (node->meta.labels.find(kHostname) != nullptr) node->meta.labels.set(kHostname, "new-node");
+  if (node->meta.labels.find(kHostname) != nullptr) node->meta.labels.set(kHostname, name);
   node->unschedulable = false;
   std::erase_if(node->taints, isTemporary);
   const bool like_control_plane = isControlPlane(*example.node);
@@ -124,9 +124,9 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
   for (const kubeapi::PodPtr& each : example.pods) {
     if (!comesWithNode(*each, !like_control_plane)) continue;
     auto copy = std::make_shared<kubeapi::Pod>(*each);
-    copy->meta.name = each->meta.name.str() + "-new-node";
-    copy->meta.uid = each->meta.uid.str() + "-new-node";
-    copy->spec.node_name = "new-node";
+    copy->meta.name = each->meta.name.str() + "-" + name;
+    copy->meta.uid = each->meta.uid.str() + "-" + name;
+    copy->spec.node_name = name;
     pods.push_back(std::move(copy));
   }
   NewNode made;
@@ -147,8 +147,8 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
   made.remedy.objects.emplace_back(ObjectChange<kubeapi::Node>{nullptr, node});
   if (const auto csi = facts.objects().find<kubeapi::CsiNode>({}, example.node->meta.name)) {
     auto copy = std::make_shared<kubeapi::CsiNode>(*csi);
-    copy->meta.name = "new-node";
-    copy->meta.uid = "new-node";
+    copy->meta.name = name;
+    copy->meta.uid = name;
     made.remedy.objects.emplace_back(ObjectChange<kubeapi::CsiNode>{nullptr, copy});
   }
   for (const kubeapi::PodPtr& each : pods)

@@ -76,6 +76,6 @@ struct NewNode {
 };
 // `found`: what the filters say of the pod on `example`.
 NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kubeapi::Pod& pod,
-                 const scheduling::FilterFacts& found);
+                 const scheduling::FilterFacts& found, const std::string& name = "new-node");
 
 }  // namespace stowage::explain

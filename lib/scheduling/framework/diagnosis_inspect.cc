@@ -67,7 +67,7 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   PodInspection found;
   std::vector<NodeIndex> nodes;
   for (NodeIndex node = 0; node < cache_.state().slots(); ++node) {
-    if (cache_.state().present(node)) nodes.push_back(node);
+    if (cache_.state().present(node) && attempt.allows(node)) nodes.push_back(node);
   }
   if (inspectPreFilter(attempt, nodes, found)) return found;
   const Shape& shape = shapeOf(attempt);

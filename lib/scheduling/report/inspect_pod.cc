@@ -3,9 +3,11 @@
 #include <utility>
 
 #include "scheduling/algorithm/decide.h"
+#include "scheduling/algorithm/groups/group_checks.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
+#include "scheduling/report/inspect_member.h"
 #include "scheduling/state/unsupported.h"
 
 namespace stowage::scheduling {
@@ -27,25 +29,15 @@ PreemptionFinding describe(const Preempt& preemption, const ClusterCache& cache)
 
 }  // namespace
 
-PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
-                         const kubeapi::Pod& pod, const InspectOptions& options) {
+PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
+                              const InspectOptions& options, const GroupAttempt* group) {
   PodInspection found;
-  if (const auto refusal = unsupportedFeature(pod)) {
-    found.refusal = refusal->message;
-    return found;
-  }
-  const std::vector<ExtenderSpec> no_extenders;
-  NodeOutcomes no_outcomes;
-  NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
-  ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
-                   cluster.preemption, cluster.rng,       cluster.clock};
-  if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
   const ShapeId shape = profile.acquireShape(pod);
-  PodToPlace to_place{.pod = pod, .shape = shape};
+  PodToPlace to_place{.pod = pod, .shape = shape, .group = group};
   to_place.every_node = true;
   const DecisionOutcome outcome = decide(view, profile, to_place).outcome;
   if (view.cache.nodeCount() > 0) {
-    const Attempt attempt{pod, shape};
+    const Attempt attempt{.pod = pod, .shape = shape, .group = group};
     const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
     found = options.only_node.empty()
                 ? profile.diagnosis().inspect(attempt, blocked)
@@ -57,7 +49,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
         finding.facts = factsWithNominated(view, profile, attempt, node);
     }
   }
-  found.avoided = outcomes.avoidedBy(workloadOf(pod), view.clock.now());
+  found.avoided = view.outcomes.avoidedBy(workloadOf(pod), view.clock.now());
   found.avoided_by_all = *view.avoided_by_all;
   profile.shapes().release(shape);
 
@@ -75,6 +67,25 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
     }
   }
   return found;
+}
+
+PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
+                         const kubeapi::Pod& pod, const InspectOptions& options) {
+  if (const auto refusal = unsupportedFeature(pod)) {
+    PodInspection found;
+    found.refusal = refusal->message;
+    return found;
+  }
+  const std::vector<ExtenderSpec> no_extenders;
+  NodeOutcomes no_outcomes;
+  NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
+  ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
+                   cluster.preemption, cluster.rng,       cluster.clock};
+  if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
+  const Group* group = view.cache.groups().of(pod.meta.uid);
+  if (group == nullptr || view.cache.find(pod.meta.uid) != nullptr || isDecidedAlone(*group, pod))
+    return inspectDecision(view, profile, pod, options, nullptr);
+  return inspectMember(view, profile, *group, pod, options);
 }
 
 }  // namespace stowage::scheduling

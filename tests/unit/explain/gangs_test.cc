@@ -1,0 +1,138 @@
+// What explain says about the members of a gang.
+#include <gmock/gmock.h>
+
+#include <functional>
+
+#include "explain/explain.h"
+#include "explain/explanation_json.h"
+#include "explain/pending_pods.h"
+#include "explain/redaction.h"
+#include "simulation/missing_input.h"
+#include "testing/builders/node_builder.h"
+#include "testing/builders/pod_builder.h"
+
+namespace stowage::explain {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::SizeIs;
+
+class ExplainGangTest : public ::testing::Test {
+ protected:
+  // A node for each letter, in the rack of that name. Each takes two members.
+  void nodes(const std::string& racks) {
+    for (std::size_t i = 0; i < racks.size(); ++i)
+      snapshot_.objects.put(testing::makeNode("n" + std::to_string(i))
+                                .cpu("4")
+                                .memory("8Gi")
+                                .label("rack", racks.substr(i, 1))
+                                .build());
+  }
+  void members(int count, const std::string& minimum,
+               const std::function<void(kubeapi::Pod&)>& change = {}) {
+    for (int i = 0; i < count; ++i) {
+      kubeapi::Pod pod = *testing::makePod("p" + std::to_string(i))
+                              .cpu("2")
+                              .owner("Job", "g")
+                              .label("stowage.dev/min-count", minimum)
+                              .build();
+      pod.status.conditions.push_back({"PodScheduled", "False", "Unschedulable", "", {}, {}});
+      if (change) change(pod);
+      snapshot_.objects.put(std::make_shared<const kubeapi::Pod>(pod));
+    }
+  }
+  kubeapi::PodPtr member(const Symbol& name) {
+    return snapshot_.objects.find<kubeapi::Pod>("default", name);
+  }
+  Explanation about(const Symbol& name) {
+    return SnapshotExplainer(snapshot_, {.from_files = true}).explainPod(member(name));
+  }
+  static scheduling::GroupFinding gangOf(const Explanation& found) {
+    return found.gang.value_or(scheduling::GroupFinding());
+  }
+
+  simulation::Snapshot snapshot_;
+};
+
+TEST_F(ExplainGangTest, ShowsTheFirstRejectedMemberAndHowManyNodesAreMissing) {
+  nodes("a");
+  members(7, "7");
+  const Explanation found = about("p0");
+  EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
+  EXPECT_THAT(found.sentence,
+              HasSubstr("room for 7 pods: beside 2 members, default/p2 asks for 2 cpu"));
+  EXPECT_EQ(gangOf(found).fitting, 2U);
+  ASSERT_THAT(found.proposals, SizeIs(1));
+  EXPECT_THAT(found.proposals[0].steps.at(0).text, HasSubstr("add 3 nodes like n0"));
+  EXPECT_EQ(explanationJson(explanationFromJson(explanationJson(found)).value()),
+            explanationJson(found));
+  EXPECT_EQ(gangOf(redacted(found, *member("p0"), snapshot_.objects, {})).inspected, "<pod-1>");
+  EXPECT_THAT(listPendingPods(snapshot_, "", {}).pods.at(6).reason,
+              HasSubstr("it waits with its gang"));
+}
+
+TEST_F(ExplainGangTest, ShowsTheNodesOfTheBestDomain) {
+  nodes("abb");
+  members(5, "5", [](auto& pod) { pod.meta.labels.set("stowage.dev/topology-key", "rack"); });
+  const Explanation found = about("p0");
+  EXPECT_EQ(gangOf(found).domain, "rack=b");
+  EXPECT_THAT(found.nodes, SizeIs(2));
+  EXPECT_EQ(found.proposals.at(0).steps.at(0).text,
+            "add 1 node like n1 (4 cpu, 8Gi memory) in rack=b");
+}
+
+TEST_F(ExplainGangTest, AMemberBeyondTheMinimumMayFitNowhere) {
+  nodes("a");
+  members(3, "2");
+  EXPECT_EQ(about("p1").outcome, Outcome::kFits);
+  EXPECT_THAT(about("p2").sentence, HasSubstr("is beyond the minimum"));
+}
+
+TEST_F(ExplainGangTest, NamesTheVictimsOfAllMembers) {
+  nodes("aa");
+  for (const std::string node : {"n0", "n1"})
+    snapshot_.objects.put(testing::makePod("on-" + node).cpu("4").node(node).build());
+  members(4, "4", [](auto& pod) { pod.spec.priority = 10; });
+  const Explanation found = about("p0");
+  EXPECT_EQ(found.outcome, Outcome::kPreempts);
+  EXPECT_THAT(found.sentence, ::testing::AllOf(HasSubstr("on-n0"), HasSubstr("on-n1")));
+  members(5, "5", [](auto& pod) { pod.spec.priority = 10; });
+  EXPECT_EQ(about("p0").outcome, Outcome::kFitsNowhere);
+}
+
+TEST_F(ExplainGangTest, ProposesNoNodesForAnIncompleteOrRefusedGang) {
+  nodes("aa");
+  for (const auto& [minimum, why] :
+       {std::pair("3", "2 of its 3 pods exist"), std::pair("all", "min-count is \"all\"")}) {
+    members(2, minimum);
+    const Explanation found = about("p0");
+    EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
+    EXPECT_THAT(found.sentence, HasSubstr(why));
+    EXPECT_THAT(found.proposals, SizeIs(0));
+  }
+}
+
+TEST_F(ExplainGangTest, JudgesAGatedMemberWithoutAnyGates) {
+  nodes("a");
+  members(2, "2", [](auto& pod) { pod.spec.scheduling_gates = {"queue"}; });
+  EXPECT_EQ(about("p0").outcome, Outcome::kGated);
+  EXPECT_EQ(gangOf(about("p0")).fitting, 2U);
+}
+
+TEST_F(ExplainGangTest, LeavesOutTheUnreadClaimsOfAllMembers) {
+  nodes("a");
+  members(2, "2", [](auto& pod) { pod.spec.volumes.emplace_back().claim_name = "data"; });
+  EXPECT_THAT(about("p0").sentence, HasSubstr("apart from that, n0 would take the pod"));
+}
+
+TEST_F(ExplainGangTest, TellsAnUnreadPodGroupFromAnAbsentOne) {
+  nodes("a");
+  members(1, "1", [](auto& pod) { pod.spec.scheduling_group = "g"; });
+  EXPECT_THAT(about("p0").sentence, HasSubstr("it does not exist"));
+  snapshot_.input.missing =
+      simulation::missingInput(snapshot_.objects, {}, simulation::Origin::kFiles);
+  EXPECT_THAT(about("p0").sentence, HasSubstr("PodGroup g, which the input lacks"));
+}
+
+}  // namespace
+}  // namespace stowage::explain
