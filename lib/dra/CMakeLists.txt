@@ -1,0 +1,1 @@
+stowage_library(stowage_dra DEPS stowage_cel stowage_kubeapi)

@@ -1,0 +1,146 @@
+#include "dra/allocator.h"
+
+#include <algorithm>
+
+#include "dra/allocation.h"
+#include "dra/lookahead.h"
+
+namespace stowage::dra {
+namespace {
+
+// Of all claims of a pod. It bounds the depth of the stack.
+constexpr std::size_t kMostPicks = 1024;
+
+// Finds the first allocation in the order of requests, alternatives and devices. The first run is
+// greedy. Only if that has to give a device back, a second run looks ahead before each pick.
+class Search {
+ public:
+  explicit Search(Problem& problem) : problem_(problem) {}
+
+  // True: the picks of the problem are complete.
+  base::Result<bool> run() {
+    End end = serve(0);
+    if (end == End::kNeedsLookahead) {
+      looks_ahead_ = true;
+      end = serve(0);
+    }
+    if (end == End::kStopped) return base::fail(base::Code::kInvalidArgument, error_);
+    return end == End::kFound;
+  }
+
+ private:
+  enum class End : std::uint8_t {
+    kFound,
+    kNothing,
+    kTooManyDevices,  // other devices do not help, only another alternative
+    kNeedsLookahead,
+    kStopped,  // by an error, or for lack of steps
+  };
+
+  End serve(std::size_t request) {
+    if (request == problem_.requests.size()) return End::kFound;
+    auto& alternatives = problem_.requests[request].alternatives;
+    const auto& picks = problem_.picks;
+    const auto of_other_claim = [&](const Pick& pick) {
+      return pick.alternative->claim != alternatives[0].claim;
+    };
+    const std::size_t picked =
+        std::find_if(picks.rbegin(), picks.rend(), of_other_claim) - picks.rbegin();
+    End result = End::kTooManyDevices;
+    for (Alternative& each : alternatives) {
+      if (picked + each.count > kDevicesOfClaim) continue;
+      const End end = each.count == 0 ? End::kNothing
+                                      : extend({request, each, each.count, firstWorthTrying(each)});
+      if (end == End::kTooManyDevices) continue;
+      if (end != End::kNothing) return end;
+      result = end;
+    }
+    return result;
+  }
+
+  // If the request before is the same, the two can swap their devices. The search has then already
+  // tried everything in which this one starts with the earlier device.
+  [[nodiscard]] std::size_t firstWorthTrying(Alternative& alternative) {
+    if (!looks_ahead_ || problem_.picks.empty()) return 0;
+    const Alternative& before = *problem_.picks.back().alternative;
+    if (before.unpredictable || before.spec->admin_access || before.request->first_available ||
+        *before.spec != *alternative.spec || before.constraints != alternative.constraints)
+      return 0;
+    const std::size_t first = problem_.picks[problem_.picks.size() - before.count].candidate;
+    return problem_.hasCandidate(alternative, first) ? first : 0;
+  }
+
+  End extend(const Position& at) {
+    if (at.missing == 0) return serve(at.request + 1);
+    std::int64_t& steps = problem_.on_node.steps;
+    if (problem_.picks.size() == kMostPicks) steps = -1;
+    const bool is_last = at.missing == 1 && at.request + 1 == problem_.requests.size();
+    if (looks_ahead_ && !is_last && isHopeless(problem_, at)) return End::kNothing;
+
+    Alternative& alternative = at.alternative;
+    for (std::size_t i = at.next; steps >= 0 && problem_.hasCandidate(alternative, i); ++i) {
+      const NodeDevice& device = *alternative.candidates[i].device;
+      const Obstacle obstacle = problem_.obstacle(alternative, alternative.candidates[i]);
+      if (obstacle == Obstacle::kFault) return stop(problem_.describeFault(alternative, device));
+      if (obstacle == Obstacle::kConstraint && alternative.all)
+        return stop(alternative.where() + ": cannot add device " + device.listed->id().text() +
+                    " because a claim constraint would not be satisfied");
+      if (obstacle == Obstacle::kNone) {
+        problem_.pick(alternative, i);
+        const End end = extend({at.request, alternative, at.missing - 1, i + 1});
+        if (end == End::kFound) return end;
+        problem_.unpick();
+        if (end != End::kNothing) return end;
+        if (!looks_ahead_) return End::kNeedsLookahead;
+      }
+      if (alternative.all) break;
+    }
+    return steps < 0 ? End::kStopped : End::kNothing;
+  }
+
+  End stop(std::string error) {
+    error_ = std::move(error);
+    return End::kStopped;
+  }
+
+  Problem& problem_;
+  bool looks_ahead_ = false;
+  std::string error_;
+};
+
+base::Result<bool> solve(Problem& problem, std::span<const ClaimToAllocate> claims) {
+  for (const ClaimToAllocate& claim : claims) {
+    if (problem.on_node.steps < 0) return false;
+    if (std::string error = problem.addClaim(claim); !error.empty())
+      return base::fail(base::Code::kInvalidArgument, std::move(error));
+  }
+  return Search(problem).run();
+}
+
+}  // namespace
+
+AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
+                        std::span<const ClaimToAllocate> claims, const AllocateOptions& options) {
+  using enum AllocateResult::Outcome;
+  NodeDevices on_node(inventory, node, options);
+  Problem problem(on_node);
+  const auto found = solve(problem, claims);
+  AllocateResult result;
+  result.steps = options.steps - std::max<std::int64_t>(on_node.steps, 0);
+  if (on_node.steps < 0) {
+    result.outcome = kOutOfSteps;
+  } else if (found && *found) {
+    result.outcome = kAllocated;
+    if (options.verdict_only) return result;
+    for (const auto& claim : claims) result.allocations.push_back(allocationOf(problem, claim));
+  } else if (!found || !problem.alpha_error.empty()) {
+    result.outcome = kError;
+    result.error = found ? problem.alpha_error : found.error().message();
+  } else {
+    for (const NodePool& pool : on_node.pools)
+      if (pool.view->health == PoolView::Health::kInvalid) result.outcome = kInvalidPools;
+  }
+  return result;
+}
+
+}  // namespace stowage::dra

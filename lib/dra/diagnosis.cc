@@ -1,0 +1,86 @@
+// The functions of allocator.h that explain a claim without allocating it.
+#include "dra/problem.h"
+#include "dra/shares.h"
+
+namespace stowage::dra {
+namespace {
+
+// Characters that are compiled for one claim. allocate() reports the selectors beyond them.
+constexpr std::int64_t kStepsOfCompiling = kStepsOnNode;
+
+std::string whyNotCompiled(const Inventory& inventory,
+                           const std::vector<kubeapi::DeviceSelector>& selectors,
+                           std::int64_t& steps) {
+  for (std::size_t i = 0; i < selectors.size() && steps >= 0; ++i) {
+    const auto& selector = inventory.state().selectors.compiled(selectors[i].expression, steps);
+    if (!selector)
+      return "selector #" + std::to_string(i) +
+             ": CEL compile error: " + selector.error().message();
+  }
+  return {};
+}
+
+void countMatching(const NodeDevice& device, const kubeapi::DeviceSubRequest& request,
+                   const Dialect& dialect, DeviceCounts& counts) {
+  // A device that is too small even when it is free does not match.
+  const auto share = shareOf(device.spec(), request.capacity, dialect);
+  if (!share || !*share || !hasRoom(device.spec(), {}, **share)) return;
+  ++counts.matching;
+  if (!device.isToleratedBy(request)) {
+    ++counts.tainted;
+  } else if ((device.isHeld() && !request.admin_access) || !device.hasCounters() ||
+             !hasRoom(device.spec(), device.consumed(), **share)) {
+    ++counts.in_use;
+  } else if (device.spec().alpha_field.empty()) {
+    ++counts.free;
+  }
+}
+
+}  // namespace
+
+std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim) {
+  std::int64_t steps = kStepsOfCompiling;
+  for (const auto& request : claim.spec->requests) {
+    if (request.alternatives.empty()) return whyMalformed(Alternative{&claim, &request});
+    for (const auto& spec : request.alternatives) {
+      const Alternative alternative{&claim, &request, &spec};
+      std::string why = whyMalformed(alternative);
+      if (!why.empty()) return why;
+      if (const auto* device_class = inventory.findClass(spec.device_class))
+        why = whyNotCompiled(inventory, device_class->selectors, steps);
+      if (!why.empty()) return "class " + spec.device_class.str() + ": " + why;
+      why = whyNotCompiled(inventory, spec.selectors, steps);
+      if (!why.empty()) return alternative.where() + ": " + why;
+    }
+  }
+  return whyMalformed(claim);
+}
+
+DeviceCounts countDevices(const Inventory& inventory, const kubeapi::Node& node,
+                          const kubeapi::DeviceSubRequest& request) {
+  NodeDevices on_node(inventory, node, {});
+  DeviceCounts counts;
+  for (const NodePool& pool : on_node.pools) {
+    for (const Slice* slice : pool.view->slices) {
+      for (const auto& device : slice->object->devices) {
+        if (!on_node.isReachable(*slice->object, device)) continue;
+        ++counts.reachable;
+        if (pool.view->layout == nullptr) ++counts.in_unusable_pools;
+      }
+    }
+  }
+  const auto* device_class = inventory.findClass(request.device_class);
+  if (device_class == nullptr) return counts;
+  for (const NodeDevice& device : on_node.devices) {
+    if (!on_node.isReachable(*device.listed->slice->object, device.spec())) continue;
+    const Match match = on_node.match(device, *device_class, request);
+    if (match == Match::kYes) {
+      countMatching(device, request, on_node.state.dialect, counts);
+    } else if (match != Match::kNo) {
+      ++counts.selector_errors;
+    }
+  }
+  return counts;
+}
+
+}  // namespace stowage::dra

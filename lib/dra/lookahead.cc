@@ -1,0 +1,239 @@
+#include "dra/lookahead.h"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <utility>
+
+#include "dra/shares.h"
+
+namespace stowage::dra {
+namespace {
+
+// A request needs at least `count` of these candidates, each of which could be picked now.
+struct Demand {
+  std::size_t count = 0;
+  const Alternative* only = nullptr;  // null: several alternatives are left
+  std::vector<const Candidate*> candidates = {};
+};
+using Demands = std::vector<Demand>;
+
+// A bipartite matching of demands to seats, by augmenting paths.
+class Seating {
+ public:
+  Seating(const Demands& demands, std::int64_t& steps) : steps_(steps) {
+    std::size_t total = 0;
+    for (const Demand& demand : demands) total += demand.count;
+    for (const Demand& demand : demands) {
+      // Admin access can share any device. And with enough choice a demand is always met.
+      if (demand.only != nullptr &&
+          (demand.only->spec->admin_access || demand.candidates.size() >= total))
+        continue;
+      guests_.push_back({demand.count, {}});
+      for (const Candidate* candidate : demand.candidates) {
+        steps_ -= 2 + std::ssize(candidate->share);
+        Seats& seats = seats_[candidate->device];
+        guests_.back().choices.push_back(&seats);
+        if (seats.least.empty()) seats.least = candidate->share;
+        for (std::size_t i = 0; i < seats.least.size(); ++i)
+          seats.least[i].second = std::min(seats.least[i].second, candidate->share[i].second);
+      }
+    }
+    for (auto& [device, seats] : seats_)
+      if (device->shared) seats.count = sharesThatFit(*device, seats.least);
+  }
+
+  bool seatsAll() {
+    for (Guest& guest : guests_) {
+      for (std::size_t i = 0; i < guest.count; ++i) {
+        ++round_;
+        if (!seat(guest)) return false;
+      }
+    }
+    return true;
+  }
+
+ private:
+  struct Guest;
+  struct Seats {
+    std::size_t count = 1;
+    kubeapi::ResourceList least;  // that any demand takes of each capacity
+    std::vector<Guest*> guests;
+  };
+  struct Guest {
+    std::size_t count;
+    std::vector<Seats*> choices;
+    std::size_t round = 0;  // in which it was last asked to move
+  };
+
+  std::size_t sharesThatFit(const NodeDevice& device, const kubeapi::ResourceList& share) {
+    kubeapi::ResourceList consumed = device.consumed();
+    std::size_t count = 0;
+    for (; count < guests_.size() && steps_ >= 0 && hasRoom(device.spec(), consumed, share);
+         ++count) {
+      steps_ -= 1 + std::ssize(share);
+      changeAmounts(consumed, share, true);
+    }
+    return count;
+  }
+
+  bool seat(Guest& guest) {
+    guest.round = round_;
+    for (const bool displace : {false, true}) {
+      for (Seats* seats : guest.choices) {
+        if (--steps_ < 0) return false;
+        if (std::ranges::count(seats->guests, &guest) > 0) continue;
+        if (seats->guests.size() < seats->count) {
+          seats->guests.push_back(&guest);
+          return true;
+        }
+        if (!displace) continue;
+        for (Guest*& other : seats->guests) {
+          if (other->round == round_ || !seat(*other)) continue;
+          other = &guest;
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  std::int64_t& steps_;
+  std::unordered_map<const NodeDevice*, Seats> seats_;
+  std::vector<Guest> guests_;
+  std::size_t round_ = 0;
+};
+
+// Counters of one name, such as the multiprocessors of all GPUs, must cover the least that the
+// demands draw from them.
+bool countersSuffice(const Demands& demands, std::int64_t& steps) {
+  struct Balance {
+    Quantity left;
+    // Of the present demand.
+    const Quantity* least = nullptr;
+    const Candidate* last = nullptr;
+    std::size_t drawers = 0;
+  };
+  std::unordered_map<Symbol, Balance> balances;
+  std::unordered_map<const Quantity*, Balance*> of_counter;
+  for (const Demand& demand : demands) {
+    for (const Candidate* candidate : demand.candidates) {
+      const NodeDevice& device = *candidate->device;
+      if (device.shared) continue;
+      steps -= std::ssize(device.listed->draws);
+      for (const Draw& draw : device.listed->draws) {
+        const Quantity& free = device.pool->counters[draw.counter];
+        Balance*& balance = of_counter[&free];
+        if (balance == nullptr) {
+          balance = &balances[device.pool->view->layout->counter_names[draw.counter]];
+          balance->left += free;
+        }
+        if (balance->drawers == 0 || *draw.amount < *balance->least) balance->least = draw.amount;
+        if (std::exchange(balance->last, candidate) != candidate) ++balance->drawers;
+      }
+    }
+    steps -= std::ssize(balances);
+    if (steps < 0) return false;
+    for (auto& [name, balance] : balances) {
+      for (std::size_t i = demand.candidates.size() - balance.drawers; i < demand.count; ++i)
+        balance.left -= *balance.least;
+      balance.drawers = 0;
+    }
+  }
+  return std::ranges::none_of(balances,
+                              [](const auto& each) { return each.second.left.isNegative(); });
+}
+
+bool mayBeMet(const Demands& demands, std::int64_t& steps) {
+  const auto has_choice = [](const Demand& each) { return each.candidates.size() >= each.count; };
+  return steps >= 0 && std::ranges::all_of(demands, has_choice) &&
+         Seating(demands, steps).seatsAll() && countersSuffice(demands, steps);
+}
+
+// The demands under one constraint, each with the place of its value in the candidates.
+using Constrained = std::vector<std::pair<Demand*, std::size_t>>;
+
+bool hasDistinctValues(const Constrained& constrained) {
+  std::set<ValueId> values;
+  std::size_t needed = 0;
+  for (const auto& [demand, place] : constrained) {
+    needed += demand->count;
+    for (const Candidate* candidate : demand->candidates) values.insert(candidate->values[place]);
+  }
+  return values.size() >= needed;
+}
+
+// Removes the candidates of each value whose devices cannot meet all demands by themselves.
+void keepMatchingValues(const Constrained& constrained, std::int64_t& steps) {
+  Demands blank;
+  for (const auto& [demand, place] : constrained) blank.push_back({demand->count, demand->only});
+  std::map<ValueId, Demands> of_value;
+  for (std::size_t i = 0; i < constrained.size(); ++i) {
+    const auto& [demand, place] = constrained[i];
+    for (const Candidate* candidate : std::exchange(demand->candidates, {}))
+      of_value.try_emplace(candidate->values[place], blank)
+          .first->second[i]
+          .candidates.push_back(candidate);
+  }
+  for (const auto& [value, demands] : of_value) {
+    steps -= std::ssize(demands);
+    if (!mayBeMet(demands, steps)) continue;
+    for (std::size_t i = 0; i < demands.size(); ++i)
+      std::ranges::copy(demands[i].candidates,
+                        std::back_inserter(constrained[i].first->candidates));
+  }
+}
+
+// Widens the demand by an alternative, if that has enough candidates. False: it is unpredictable.
+bool addToDemand(Problem& problem, const Position& at, Demand& demand) {
+  problem.hasCandidate(at.alternative, std::numeric_limits<std::size_t>::max());
+  if (at.alternative.unpredictable) return false;
+  const std::size_t before = demand.candidates.size();
+  for (const Candidate& candidate : std::span(at.alternative.candidates).subspan(at.next))
+    if (problem.obstacle(at.alternative, candidate) == Obstacle::kNone)
+      demand.candidates.push_back(&candidate);
+  if (at.missing == 0 || demand.candidates.size() - before < at.missing) {
+    demand.candidates.resize(before);
+  } else {
+    demand.count = before == 0 ? at.missing : std::min(demand.count, at.missing);
+    demand.only = before == 0 ? &at.alternative : nullptr;
+  }
+  return true;
+}
+
+}  // namespace
+
+bool isHopeless(Problem& problem, const Position& position) {
+  std::int64_t& steps = problem.on_node.steps;
+  Demands demands(1);
+  if (!addToDemand(problem, position, demands[0])) return false;
+  // Up to the first request that could end the search in another way than by a lack of devices.
+  for (std::size_t i = position.request + 1; i < problem.requests.size(); ++i) {
+    if (demands.back().candidates.empty() || steps < 0) break;
+    Request& request = problem.requests[i];
+    Demand demand;
+    const auto add = [&](Alternative& each) {
+      return addToDemand(problem, {i, each, each.count, 0}, demand);
+    };
+    if (request.may_exceed_limit || !std::ranges::all_of(request.alternatives, add)) break;
+    demands.push_back(std::move(demand));
+  }
+  if (demands.back().candidates.empty()) return true;
+
+  std::map<std::size_t, Constrained> by_constraint;
+  for (Demand& demand : demands) {
+    if (demand.only == nullptr) continue;
+    for (std::size_t place = 0; place < demand.only->constraints.size(); ++place) {
+      by_constraint[demand.only->constraints[place]].emplace_back(&demand, place);
+      steps -= std::ssize(demand.candidates);
+    }
+  }
+  for (const auto& [index, constrained] : by_constraint) {
+    const Constraint& constraint = problem.constraints[index];
+    if (steps < 0 || (constraint.distinct && !hasDistinctValues(constrained))) return true;
+    if (!constraint.distinct && constraint.values.empty()) keepMatchingValues(constrained, steps);
+  }
+  return !mayBeMet(demands, steps);
+}
+
+}  // namespace stowage::dra

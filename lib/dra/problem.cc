@@ -1,0 +1,242 @@
+#include "dra/problem.h"
+
+#include <algorithm>
+
+#include "dra/shares.h"
+
+namespace stowage::dra {
+
+Symbol Alternative::fullName() const {
+  if (!request->first_available) return request->name;
+  return request->name.str() + "/" + spec->name.str();
+}
+
+bool Alternative::isIn(const std::vector<Symbol>& names) const {
+  return std::ranges::count(names, request->name) > 0 || std::ranges::count(names, fullName()) > 0;
+}
+
+std::string Alternative::where() const {
+  const bool nested = request->first_available && spec != nullptr;
+  return "claim " + claim->name + ", request " + (nested ? spec->name : request->name).str();
+}
+
+std::string whyMalformed(const Alternative& alternative) {
+  if (alternative.spec == nullptr || alternative.spec->device_class.empty())
+    return alternative.where() + ": missing device class name (unsupported request type?)";
+  const kubeapi::DeviceSubRequest& spec = *alternative.spec;
+  if (spec.has_derived_attributes)
+    return alternative.where() + ": Stowage does not support derivedAttributes";
+  for (std::size_t i = 0; i < spec.selectors.size(); ++i) {
+    if (spec.selectors[i].expression.empty())
+      return alternative.where() + ", selector #" + std::to_string(i) +
+             ": CEL expression empty (unsupported selector type?)";
+  }
+  if (spec.allocation_mode.view() == "All") return {};
+  if (spec.allocation_mode.view() != "ExactCount")
+    return alternative.where() + ": unsupported count mode " + spec.allocation_mode.str();
+  if (spec.count < 1) return alternative.where() + ": count must be greater than zero";
+  return {};
+}
+
+std::string Problem::addClaim(const ClaimToAllocate& claim) {
+  const std::size_t first_constraint = constraints.size();
+  for (const auto& each : claim.spec->constraints) {
+    const bool distinct = each.match_attribute.empty();
+    constraints.push_back({distinct, distinct ? each.distinct_attribute : each.match_attribute});
+  }
+  std::size_t fewest = 0;
+  std::size_t most = 0;
+  for (const auto& request : claim.spec->requests) {
+    const Alternative unnamed{&claim, &request};
+    if (request.alternatives.empty()) return whyMalformed(unnamed);
+    auto& alternatives = requests.emplace_back().alternatives;
+    for (const auto& spec : request.alternatives) {
+      alternatives.push_back({&claim, &request, &spec});
+      Alternative& alternative = alternatives.back();
+      on_node.steps -= 1 + std::ssize(spec.selectors);
+      for (std::size_t i = 0; i < claim.spec->constraints.size(); ++i) {
+        const auto& names = claim.spec->constraints[i].requests;
+        on_node.steps -= 1 + std::ssize(names);
+        if (names.empty() || alternative.isIn(names))
+          alternative.constraints.push_back(first_constraint + i);
+      }
+      if (std::string error = prepare(alternative); !error.empty()) return error;
+    }
+    const auto [smallest, largest] =
+        std::ranges::minmax_element(alternatives, {}, &Alternative::count);
+    if (fewest + smallest->count > kDevicesOfClaim)
+      return unnamed.where() + ": adding " + std::to_string(smallest->count) +
+             " devices exceeds the claim limit of " + std::to_string(kDevicesOfClaim) + ", with " +
+             std::to_string(fewest) + " already accounted for";
+    fewest += smallest->count;
+    most += std::min(largest->count, kDevicesOfClaim + 1);
+    requests.back().may_exceed_limit = most > kDevicesOfClaim;
+  }
+  return whyMalformed(claim);
+}
+
+std::string whyMalformed(const ClaimToAllocate& claim) {
+  const auto& constraints = claim.spec->constraints;
+  for (std::size_t i = 0; i < constraints.size(); ++i) {
+    if (constraints[i].match_attribute.empty() && constraints[i].distinct_attribute.empty())
+      return "claim " + claim.name + ", constraint #" + std::to_string(i) +
+             ": empty constraint (unsupported constraint type?)";
+  }
+  return {};
+}
+
+std::string Problem::prepare(Alternative& alternative) {
+  if (std::string error = whyMalformed(alternative); !error.empty()) return error;
+  const Symbol& name = alternative.spec->device_class;
+  const auto found = on_node.state.classes.find(name);
+  if (found == on_node.state.classes.end())
+    return alternative.where() + ": could not retrieve device class " + name.str() +
+           ": deviceclass.resource.k8s.io \"" + name.str() + "\" not found";
+  alternative.device_class = found->second.get();
+  alternative.all = alternative.spec->allocation_mode.view() == "All";
+  if (alternative.all) return collectAll(alternative);
+  alternative.count = static_cast<std::size_t>(alternative.spec->count);
+  return {};
+}
+
+std::string Problem::collectAll(Alternative& alternative) {
+  const auto unusable = std::ranges::find_if(
+      on_node.pools, [](const NodePool& pool) { return pool.view->layout == nullptr; });
+  for (; hasCandidate(alternative, alternative.count); ++alternative.count) {
+    const Candidate& candidate = alternative.candidates[alternative.count];
+    // Of two errors, kube-scheduler reports that of the earlier pool.
+    if (unusable != on_node.pools.end() && candidate.device->pool > &*unusable) break;
+    if (candidate.faulty) return describeFault(alternative, *candidate.device);
+  }
+  if (!alternative.constraints.empty()) alternative.unpredictable = true;
+  if (unusable == on_node.pools.end()) return {};
+  const auto& [driver, name] = unusable->pool->key();
+  return alternative.where() + ": asks for all devices, but resource pool " + driver.str() + "/" +
+         name.str() + " is currently " +
+         (unusable->view->health == PoolView::Health::kInvalid ? "invalid" : "being updated");
+}
+
+bool Problem::hasCandidate(Alternative& alternative, std::size_t index) {
+  while (alternative.candidates.size() <= index) {
+    if (alternative.scanned == on_node.devices.size() || --on_node.steps < 0) return false;
+    NodeDevice& device = on_node.devices[alternative.scanned++];
+    auto candidate = examine(alternative, device);
+    if (!candidate) continue;
+    if (candidate->faulty || device.pool->view->layout->has_negative_draws)
+      alternative.unpredictable = true;
+    alternative.candidates.push_back(*std::move(candidate));
+  }
+  return true;
+}
+
+// A request for all devices keeps those that it cannot get: it fails on them.
+std::optional<Candidate> Problem::examine(const Alternative& alternative, NodeDevice& device) {
+  const kubeapi::DeviceSubRequest& request = *alternative.spec;
+  if (!alternative.all && !request.admin_access && device.isHeld()) return std::nullopt;
+  const Match match = on_node.match(device, *alternative.device_class, request);
+  if (match == Match::kError) return Candidate{.device = &device, .faulty = true};
+  if (match != Match::kYes || !on_node.isReachable(*device.listed->slice->object, device.spec()))
+    return std::nullopt;
+
+  Candidate candidate{&device};
+  if (device.shared || !request.capacity.empty()) {
+    const Dialect& dialect = on_node.state.dialect;
+    on_node.steps -= 2 * std::ssize(device.spec().capacity);
+    auto share = shareOf(device.spec(), request.capacity, dialect);
+    if (!share) return Candidate{.device = &device, .faulty = true};
+    const Holders& holders =
+        alternative.all && dialect.all_includes_full_devices ? kNoHolders : *device.holders;
+    if (!*share || !hasRoom(device.spec(), holders.consumed, **share)) return std::nullopt;
+    if (device.shared) candidate.share = std::move(**share);
+  }
+  on_node.steps -= std::ssize(device.listed->taints) + 2 * std::ssize(alternative.constraints);
+  const Symbol& alpha_field = device.spec().alpha_field;
+  if (!alpha_field.empty() && alpha_error.empty())
+    alpha_error = alternative.where() + ": device " + device.listed->id().text() + " uses " +
+                  alpha_field.str() + ", which Stowage does not support";
+  candidate.forbidden = !alpha_field.empty() || !device.isToleratedBy(request);
+  if (candidate.forbidden && !alternative.all) return std::nullopt;
+  for (const std::size_t constraint : alternative.constraints)
+    candidate.values.push_back(valueOf(device, constraints[constraint].attribute));
+  return candidate;
+}
+
+ValueId Problem::valueOf(const NodeDevice& device, const Symbol& attribute) {
+  using kubeapi::DeviceAttribute;
+  const auto& attributes = device.spec().attributes;
+  auto found = std::ranges::find(attributes, attribute, &DeviceAttribute::name);
+  const std::string_view name = attribute.view();
+  const std::size_t slash = name.find('/');
+  if (found == attributes.end() && name.substr(0, slash) == device.pool->pool->key().first.view())
+    found = std::ranges::find(attributes, name.substr(slash + 1),
+                              [](const DeviceAttribute& each) { return each.name.view(); });
+  if (found == attributes.end() || found->type == DeviceAttribute::Type::kUnknown) return kNoValue;
+  return value_ids_.try_emplace({found->type, found->number, found->text}, value_ids_.size() + 1)
+      .first->second;
+}
+
+Obstacle Problem::obstacle(const Alternative& alternative, const Candidate& candidate) {
+  const NodeDevice& device = *candidate.device;
+  on_node.steps -= 1 + std::ssize(candidate.values) / 2;
+  if (device.last_claim == alternative.claim) return Obstacle::kTaken;
+  if (!alternative.spec->admin_access && (device.blocked > 0 || device.isHeld()))
+    return Obstacle::kTaken;
+  if (candidate.faulty) return Obstacle::kFault;
+  bool allowed = true;
+  for (std::size_t i = 0; allowed && i < candidate.values.size(); ++i) {
+    const Constraint& constraint = constraints[alternative.constraints[i]];
+    const ValueId value = candidate.values[i];
+    allowed = value != kNoValue &&
+              (constraint.distinct ? std::ranges::count(constraint.values, value) == 0
+                                   : constraint.values.empty() || constraint.values[0] == value);
+  }
+  // Counters cost more than constraints, and only for All does it matter which one fails.
+  if (!allowed && !alternative.all) return Obstacle::kConstraint;
+  on_node.steps -= std::ssize(device.listed->draws) / 2 + std::ssize(candidate.share);
+  if (candidate.forbidden || !device.hasCounters()) return Obstacle::kUnavailable;
+  if (!allowed) return Obstacle::kConstraint;
+  if (device.shared && !hasRoom(device.spec(), device.consumed(), candidate.share))
+    return Obstacle::kCapacity;
+  return Obstacle::kNone;
+}
+
+std::string Problem::describeFault(const Alternative& alternative, const NodeDevice& device) {
+  std::string error = on_node.selectorError(device, alternative.device_class->selectors);
+  if (!error.empty()) return "class " + alternative.spec->device_class.str() + ": " + error;
+  error = on_node.selectorError(device, alternative.spec->selectors);
+  if (!error.empty()) return "claim " + alternative.claim->name + ": " + error;
+  const auto share = shareOf(device.spec(), alternative.spec->capacity, on_node.state.dialect);
+  return alternative.where() + ": checking capacity for device " +
+         (alternative.all ? device.spec().name.str() : device.listed->id().text()) + ": " +
+         (share ? "" : share.error().message());
+}
+
+bool Problem::blocks(const Alternative& alternative) const {
+  return !alternative.spec->admin_access || on_node.state.dialect.admin_access_blocks_later_claims;
+}
+
+void Problem::pick(const Alternative& alternative, std::size_t index) {
+  const Candidate& candidate = alternative.candidates[index];
+  NodeDevice& device = *candidate.device;
+  on_node.steps -= 1 + std::ssize(device.listed->draws) + std::ssize(candidate.share);
+  picks.push_back({&alternative, index, device.last_claim});
+  for (std::size_t i = 0; i < candidate.values.size(); ++i)
+    constraints[alternative.constraints[i]].values.push_back(candidate.values[i]);
+  device.take(candidate.share);
+  if (device.shared) return;
+  device.last_claim = alternative.claim;
+  if (blocks(alternative)) ++device.blocked;
+}
+
+void Problem::unpick() {
+  const auto [alternative, index, former_claim] = picks.back();
+  picks.pop_back();
+  const Candidate& candidate = alternative->candidates[index];
+  NodeDevice& device = *candidate.device;
+  for (const std::size_t each : alternative->constraints) constraints[each].values.pop_back();
+  device.giveBack(candidate.share);
+  device.last_claim = former_claim;
+  if (!device.shared && blocks(*alternative)) --device.blocked;
+}
+
+}  // namespace stowage::dra

@@ -1,0 +1,132 @@
+#include "dra/shares.h"
+
+#include <algorithm>
+#include <limits>
+
+namespace stowage::dra {
+namespace {
+
+using kubeapi::Quantity;
+using kubeapi::ResourceList;
+
+const Quantity* findAmount(const ResourceList& list, const base::Symbol& name) {
+  const auto found = std::ranges::find(list, name, &ResourceList::value_type::first);
+  return found == list.end() ? nullptr : &found->second;
+}
+
+bool isExactInMilli(const std::optional<Quantity>& amount) {
+  return !amount || Quantity::fromMilli(amount->milliValue()) == *amount;
+}
+
+base::Result<Quantity> roundIntoRange(const Quantity& asked, const kubeapi::CapacityRange& range,
+                                      const Dialect& dialect) {
+  constexpr std::int64_t kLargest = std::numeric_limits<std::int64_t>::max();
+  if (!range.min) return asked;
+  if (asked < *range.min) return *range.min;
+  if (!range.step || *range.step <= Quantity()) return asked;
+  const auto refuse = [&](const std::string& before, const char* after) {
+    return base::fail(base::Code::kInvalidArgument,
+                      "capacity request cannot be represented in the device's range arithmetic: " +
+                          before + asked.toString() + after);
+  };
+  const bool milli = dialect.fractional_ranges && isExactInMilli(range.min) &&
+                     isExactInMilli(range.max) && isExactInMilli(range.step);
+  if (milli && !isExactInMilli(asked))
+    return refuse("request ", " is not a representable milli value");
+  if (asked > Quantity::fromInteger(kLargest)) return refuse("request ", " exceeds MaxInt64");
+
+  const auto units = [milli](const Quantity& amount) -> Quantity::Wide {
+    return milli ? amount.milliValue() : amount.value();
+  };
+  const Quantity::Wide step = units(*range.step);
+  const Quantity::Wide up =
+      units(asked) + (step - (units(asked) - units(*range.min)) % step) % step;
+  if (up > kLargest)
+    return refuse("rounding request ", milli ? " up to the next step passes the milli-value range"
+                                             : " up to the next step passes MaxInt64");
+  const auto rounded = static_cast<std::int64_t>(up);
+  if (milli && rounded % 1000 != 0) return Quantity::fromMilli(rounded);
+  return Quantity::fromInteger(milli ? rounded / 1000 : rounded, dialect.rounds_in_format_of_step
+                                                                     ? range.step->format()
+                                                                     : Quantity::Format::kBinarySi);
+}
+
+base::Result<Quantity> amountByPolicy(const kubeapi::DeviceCapacity& capacity,
+                                      const Quantity* asked, const Dialect& dialect) {
+  const auto& policy = capacity.policy;
+  if (policy == nullptr) return asked == nullptr ? capacity.value : *asked;
+  if (asked == nullptr) return policy->default_value.value_or(capacity.value);
+  if (policy->valid_range) return roundIntoRange(*asked, *policy->valid_range, dialect);
+  for (const Quantity& value : policy->valid_values)
+    if (value >= *asked) return value;
+  return *asked;
+}
+
+bool exceedsPolicy(const kubeapi::CapacityRequestPolicy& policy, const Quantity& amount) {
+  if (policy.valid_range) return policy.valid_range->max && amount > *policy.valid_range->max;
+  return !policy.valid_values.empty() && std::ranges::count(policy.valid_values, amount) == 0;
+}
+
+}  // namespace
+
+base::Result<std::optional<ResourceList>> shareOf(const kubeapi::Device& device,
+                                                  const ResourceList& requests,
+                                                  const Dialect& dialect) {
+  for (const auto& [name, amount] : requests)
+    if (std::ranges::count(device.capacity, name, &kubeapi::DeviceCapacity::name) == 0)
+      return std::nullopt;
+  ResourceList share;
+  share.reserve(device.capacity.size());
+  bool allowed = true;
+  for (const auto& capacity : device.capacity) {
+    auto amount = amountByPolicy(capacity, findAmount(requests, capacity.name), dialect);
+    if (!amount || amount->isNegative())
+      return base::fail(base::Code::kInvalidArgument,
+                        "capacity \"" + capacity.name.str() + "\": " +
+                            (amount ? "capacity value is negative" : amount.error().message()));
+    if (capacity.policy != nullptr && exceedsPolicy(*capacity.policy, *amount)) allowed = false;
+    share.emplace_back(capacity.name, *std::move(amount));
+  }
+  if (!allowed) return std::nullopt;
+  return share;
+}
+
+bool hasRoom(const kubeapi::Device& device, const ResourceList& consumed,
+             const ResourceList& share) {
+  return std::ranges::all_of(device.capacity, [&](const kubeapi::DeviceCapacity& capacity) {
+    Quantity sum;
+    if (const Quantity* amount = findAmount(consumed, capacity.name)) sum = *amount;
+    if (const Quantity* amount = findAmount(share, capacity.name)) sum += *amount;
+    return sum <= capacity.value;
+  });
+}
+
+double fullness(const kubeapi::Device& device, const ResourceList& consumed) {
+  double most = 0;
+  for (const auto& capacity : device.capacity) {
+    const Quantity* amount = findAmount(consumed, capacity.name);
+    if (amount == nullptr || capacity.value.isZero()) continue;
+    most = std::max(most, static_cast<double>(amount->milliValue()) /
+                              static_cast<double>(capacity.value.milliValue()));
+  }
+  return most;
+}
+
+void change(Quantity& sum, const Quantity& amount, bool add) {
+  if (add) {
+    sum += amount;
+  } else {
+    sum -= amount;
+  }
+}
+
+void changeAmounts(ResourceList& sums, const ResourceList& amounts, bool add) {
+  for (const auto& [name, amount] : amounts) {
+    auto sum = std::ranges::lower_bound(sums, name, {}, &ResourceList::value_type::first);
+    if (sum == sums.end() || sum->first != name) sum = sums.emplace(sum, name, Quantity());
+    change(sum->second, amount, add);
+    if (sum->second.isZero()) sums.erase(sum);
+  }
+}
+
+}  // namespace stowage::dra
