@@ -219,7 +219,7 @@ void App::Impl::makePorts() {
   writes_ = std::make_unique<CallDispatcher>(
       k8sclient::CallDispatcherOptions{kSenders, 10'000},
       std::vector<std::string>{k8sclient::kBindCall, k8sclient::kStatusPatchCall,
-                               k8sclient::kEvictionCall, kVolumeCall, kPodGroupCall},
+                               k8sclient::kEvictionCall, kVolumeCall, kPodGroupCall, kClaimCall},
       clock, metrics);
   reads_ = std::make_unique<CallDispatcher>(k8sclient::CallDispatcherOptions{1, 10'000},
                                             std::vector<std::string>{kPodReadCall}, clock, metrics);

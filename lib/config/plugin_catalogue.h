@@ -55,9 +55,8 @@ class ExtensionPoints {
 
 // What happens to a pod that needs the plugin.
 enum class Support : std::uint8_t {
-  kBuilt,        // as upstream documents it, or as Stowage's own documentation does
-  kRefusesPods,  // not built: pods that need it are refused with its name; its score has no effect
-  kNoEffect,     // not built: the profile is accepted, the plugin does nothing
+  kBuilt,     // as upstream documents it, or as Stowage's own documentation does
+  kNoEffect,  // not built: the profile is accepted, the plugin does nothing
 };
 
 // What a score counts for if a plugin of the profile selects the node itself.

@@ -135,7 +135,6 @@ void readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue, P
 // Adds a notice for the plugins of the profile that do less than upstream's.
 void noteUnbuilt(const Profile& profile, const std::string& path, const PluginCatalogue& catalogue,
                  std::vector<Notice>& notices) {
-  std::vector<std::string> refusing;
   std::vector<std::string> idle;
   const auto add = [](std::vector<std::string>& list, const std::string& name) {
     if (std::find(list.begin(), list.end(), name) == list.end()) list.push_back(name);
@@ -147,18 +146,8 @@ void noteUnbuilt(const Profile& profile, const std::string& path, const PluginCa
       const PluginInfo* plugin = catalogue.find(use.name);
       if (plugin == nullptr || plugin->support == Support::kBuilt) continue;
       if (point == ExtensionPoint::kPreScore) continue;
-      if (plugin->support == Support::kRefusesPods && !score) {
-        add(refusing, use.name);
-      } else {
-        add(idle, score ? use.name + " (score)" : use.name);
-      }
+      add(idle, score ? use.name + " (score)" : use.name);
     }
-  }
-  if (!refusing.empty()) {
-    notices.push_back({path + ".plugins",
-                       fmt::format("pods that need one of these are refused, by name, because this "
-                                   "version does not have them: {}",
-                                   fmt::join(refusing, ", "))});
   }
   if (!idle.empty()) {
     notices.push_back({path + ".plugins", fmt::format("these have no effect in this version: {}",

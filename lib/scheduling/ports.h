@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/symbols.h"
 #include "kubeapi/pod.h"
+#include "kubeapi/resource_claims.h"
 #include "kubeapi/storage.h"
 
 namespace stowage::scheduling {
@@ -160,6 +161,27 @@ struct SetGroupPhase {
   Symbol phase;
 };
 
+// Creates the ResourceClaim for the extended resources of a pod, with the pod as its controller.
+struct CreateClaim {
+  kubeapi::DeviceClaim spec;
+};
+struct SetClaimFinalizers {
+  std::vector<Symbol> finalizers;
+};
+struct SetClaimStatus {
+  std::vector<kubeapi::ClaimConsumer> reserved_for;
+  kubeapi::AllocationPtr allocate;  // null: the claim has its allocation
+  bool deallocate = false;
+};
+struct DeleteClaim {};
+// Sets status.extendedResourceClaimStatus of the pod. The condition is the pod's uid.
+struct SetExtendedClaimStatus {
+  std::vector<kubeapi::ExtendedResourceMapping> mappings;
+};
+// The ObjectWrite names the ResourceClaim.
+using ClaimWrite = std::variant<CreateClaim, SetClaimFinalizers, SetClaimStatus, DeleteClaim,
+                                SetExtendedClaimStatus>;
+
 // A conditional write of a plugin: the API server refuses it if the object has changed since
 // the decision. To write another kind of object, add an alternative to `change`; the build then
 // asks for its request (cmd/scheduler/api/api_object_writer.cc) and its effect in simulations.
@@ -170,13 +192,15 @@ struct ObjectWrite {
   Symbol ns;
   Symbol name;
   std::string resource_version;  // that the decision saw
-  std::variant<ClaimVolume, SelectNode, SetGroupCondition, SetGroupPhase> change;
+  std::variant<ClaimVolume, SelectNode, SetGroupCondition, SetGroupPhase, ClaimWrite> change;
 };
 
 struct ObjectWriteAnswer {
   ObjectWrite write;
   std::string error;             // empty: written
   std::string resource_version;  // of the object as written
+  bool conflict = false;         // the object has changed, or is gone: the watch will show it
+  bool unknown = false;          // the write may have happened despite the error
 };
 
 class ObjectWriter {

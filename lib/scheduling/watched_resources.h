@@ -21,6 +21,7 @@
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
+#include "kubeapi/resource_claims.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/workloads.h"
 
@@ -36,6 +37,7 @@ enum class NeededFor : std::uint8_t {
   kVolumes,           // waits until the API server refuses the resource (403, 404), at most
   kDefaultSpreading,  // waits as kVolumes; only watched if a profile spreads pods by default
   kPodGroups,         // optional
+  kDevices,           // optional
 };
 
 // Many clusters lack the resource or the permission, which is no fault. The scheduler watches it
@@ -107,6 +109,18 @@ inline constexpr std::tuple kWatchedResources{
     WatchedResource<kubeapi::VolcanoPodGroup>{"scheduling.volcano.sh", "podgroups", "PodGroup",
                                               Scope::kNamespaced, NeededFor::kPodGroups, "",
                                               "v1beta1"},
+    WatchedResource<kubeapi::DeviceClass>{"resource.k8s.io", "deviceclasses", "DeviceClass",
+                                          Scope::kCluster, NeededFor::kDevices,
+                                          "resource.k8s.io/DeviceClass"},
+    WatchedResource<kubeapi::ResourceSlice>{"resource.k8s.io", "resourceslices", "ResourceSlice",
+                                            Scope::kCluster, NeededFor::kDevices,
+                                            "resource.k8s.io/ResourceSlice"},
+    WatchedResource<kubeapi::DeviceTaintRule>{
+        "resource.k8s.io", "devicetaintrules", "DeviceTaintRule", Scope::kCluster,
+        NeededFor::kDevices, "resource.k8s.io/DeviceTaintRule"},
+    WatchedResource<kubeapi::ResourceClaim>{"resource.k8s.io", "resourceclaims", "ResourceClaim",
+                                            Scope::kNamespaced, NeededFor::kDevices,
+                                            "resource.k8s.io/ResourceClaim"},
 };
 
 // Calls `visit` with each WatchedResource<T>, in the order of the table.
@@ -120,12 +134,18 @@ constexpr const WatchedResource<T>& watchedResource() {
   return std::get<WatchedResource<T>>(kWatchedResources);
 }
 
+template <typename T>
+concept DeviceResource = watchedResource<T>().needed_for == NeededFor::kDevices;
+
 // Whether the API server lets the scheduler read a resource. Reported after the first list, and
 // whenever it changes.
 template <typename T>
 struct ResourceAccess {
   std::string refusal;  // in the API server's words; "": the resource can be read
 };
+
+// The start of the refusal of a resource that the cluster lacks.
+inline constexpr std::string_view kNotServed = "the API server does not serve it";
 
 template <typename Table>
 struct InputsOf;

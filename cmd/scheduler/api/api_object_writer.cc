@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "cmd/scheduler/api/claim_requests.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/kept_annotations.h"
 #include "kubeapi/node.h"
@@ -72,10 +73,25 @@ Json patchOf(const scheduling::SelectNode& change) {
   return patch;
 }
 
-std::string pathOf(const ObjectWrite& write) {
-  const auto type = std::visit([](const auto& change) { return resourceOf(change); }, write.change);
-  return k8sclient::resourcePath(type, write.ns.view(), write.name.view(),
-                                 writesStatus(write) ? "status" : "");
+WriteRequest requestOf(const ObjectWrite& write, const scheduling::ClaimWrite& change) {
+  return claimRequest(write, change);
+}
+
+template <typename Change>
+WriteRequest requestOf(const ObjectWrite& write, const Change& change) {
+  Json patch = patchOf(change);
+  patch["metadata"]["resourceVersion"] = write.resource_version;
+  WriteRequest request{
+      .path = k8sclient::resourcePath(resourceOf(change), write.ns.view(), write.name.view(),
+                                      writesStatus(write) ? "status" : ""),
+      .body = patch.dump(-1, ' ', false, Json::error_handler_t::replace)};
+  // A strategic merge keeps the conditions of others.
+  if (writesStatus(write)) request.content_type = "application/strategic-merge-patch+json";
+  return request;
+}
+
+WriteRequest requestOf(const ObjectWrite& write) {
+  return std::visit([&](const auto& change) { return requestOf(write, change); }, write.change);
 }
 
 // The decoder of namespaces reads metadata alone, so it serves for any kind.
@@ -86,9 +102,9 @@ base::Result<std::string> versionIn(std::string_view body) {
   return (*object)->meta.resource_version;
 }
 
-class ConditionalPatch final : public k8sclient::ObjectCall {
+class ConditionalWrite final : public k8sclient::ObjectCall {
  public:
-  ConditionalPatch(ObjectWrite write, k8sclient::ApiClient& api, const ApiObjectWriter::Done& done)
+  ConditionalWrite(ObjectWrite write, k8sclient::ApiClient& api, const ApiObjectWriter::Done& done)
       : api_(api), done_(done) {
     answer_.write = std::move(write);
     answer_.error = "not sent";
@@ -98,9 +114,10 @@ class ConditionalPatch final : public k8sclient::ObjectCall {
   [[nodiscard]] base::Symbol object() const override {
     const ObjectWrite& write = answer_.write;
     return write.pod.uid.str() + "/" + write.ns.str() + "/" + write.name.str() + "/" +
-           write.resource_version;
+           write.resource_version + (writesClaim() ? "/" + std::to_string(write.number) : "");
   }
   [[nodiscard]] std::string_view callType() const override {
+    if (writesClaim()) return kClaimCall;
     return answer_.write.plugin.view() == "GangScheduling" ? kPodGroupCall : kVolumeCall;
   }
   [[nodiscard]] int relevance() const override { return k8sclient::kBindRelevance; }
@@ -109,17 +126,19 @@ class ConditionalPatch final : public k8sclient::ObjectCall {
     k8sclient::CallOptions options;
     options.timeout = kWriteTimeout;
     options.lane = k8sclient::CallOptions::Lane::kFast;
-    // A strategic merge keeps the conditions of others.
-    const auto type = writesStatus(answer_.write) ? k8sclient::PatchType::kStrategicMerge
-                                                  : k8sclient::PatchType::kMerge;
-    auto body = api_.patch(pathOf(answer_.write), type, patchBody(answer_.write), options, stop);
+    const WriteRequest request = requestOf(answer_.write);
+    auto body =
+        api_.call(request.method, request.path, request.body, request.content_type, options, stop);
     if (!body) {
       base::Status status = body.error().toStatus();
       const std::string& said = body.error().message;
       answer_.error = said.empty() ? status.toString() : said;
+      answer_.conflict = body.error().http_status == 409 || body.error().http_status == 404;
+      answer_.unknown = body.error().outcome_unknown || body.error().http_status >= 500;
       return status;
     }
-    auto version = versionIn(*body);
+    // The watch shows the versions of claims.
+    auto version = writesClaim() ? std::string() : versionIn(*body);
     if (!version) {
       answer_.error = version.error().message();
       return version.error();
@@ -134,6 +153,10 @@ class ConditionalPatch final : public k8sclient::ObjectCall {
   }
 
  private:
+  [[nodiscard]] bool writesClaim() const {
+    return std::holds_alternative<scheduling::ClaimWrite>(answer_.write.change);
+  }
+
   ObjectWriteAnswer answer_;
   k8sclient::ApiClient& api_;
   const ApiObjectWriter::Done& done_;
@@ -141,15 +164,11 @@ class ConditionalPatch final : public k8sclient::ObjectCall {
 
 }  // namespace
 
-std::string patchBody(const ObjectWrite& write) {
-  Json patch = std::visit([](const auto& change) { return patchOf(change); }, write.change);
-  patch["metadata"]["resourceVersion"] = write.resource_version;
-  return patch.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
+std::string patchBody(const ObjectWrite& write) { return requestOf(write).body; }
 
 bool ApiObjectWriter::write(const ObjectWrite& write) {
   using Submitted = k8sclient::CallDispatcher::Submitted;
-  return dispatcher_.submit(std::make_unique<ConditionalPatch>(write, api_, done_)) ==
+  return dispatcher_.submit(std::make_unique<ConditionalWrite>(write, api_, done_)) ==
          Submitted::kQueued;
 }
 

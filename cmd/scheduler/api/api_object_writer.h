@@ -16,6 +16,7 @@ namespace stowage::scheduler_cmd {
 
 inline constexpr const char* kVolumeCall = "volume_bind";
 inline constexpr const char* kPodGroupCall = "pod_group_status";
+inline constexpr const char* kClaimCall = "resource_claim";
 
 class ApiObjectWriter final : public scheduling::ObjectWriter {
  public:

@@ -58,7 +58,7 @@ std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceT
   auto answer = api.get("/apis/" + type.group + "/" + type.version, options, stop);
   const bool absent = answer ? answer->find('"' + type.plural + '"') == std::string::npos
                              : answer.error().code == base::Code::kNotFound;
-  if (absent) return "the API server does not serve it as " + type.version;
+  if (absent) return std::string(scheduling::kNotServed) + " as " + type.version;
   options.query = {{"limit", "1"}};
   if (answer) answer = api.get(k8sclient::resourcePath(type, ""), options, stop);
   if (answer) return {};

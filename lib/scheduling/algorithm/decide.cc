@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "scheduling/algorithm/claim_post_filter.h"
 #include "scheduling/algorithm/extender_steps.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/algorithm/preemption/preemption.h"
@@ -105,11 +106,17 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   rejected.plugins = why.unschedulable_plugins;
   if (why.unresolvable) return rejected;
   const base::SteadyTime began = view.clock.now();
+  ClaimPostFilter claims = runClaimPostFilter(view, profile, attempt);
+  rejected.frees_claims = claims.message;
   DecisionOutcome outcome = preempt(view, profile, attempt, blocked, pod, std::move(rejected));
   if (std::holds_alternative<AskExtenders>(outcome)) return outcome;
   stats.post_filter = std::holds_alternative<Preempt>(outcome) ? PointStatus::kSuccess
                                                                : PointStatus::kUnschedulable;
   stats.post_filter_time = view.clock.now() - began;
+  // A pod that waits for its victims keeps its nomination.
+  if (!claims.error.empty() && std::holds_alternative<Unschedulable>(outcome) &&
+      view.nominator.nodeOf(pod.pod.meta.uid).empty())
+    return Failed{std::move(claims.error)};
   return outcome;
 }
 

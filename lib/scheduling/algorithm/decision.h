@@ -30,6 +30,8 @@ struct Unschedulable {
   std::string preemption;        // why preemption does not help; may be empty
   PluginSet plugins = 0;         // the plugins that rejected the pod
   bool ends_nomination = false;  // its nominated node is of no use to the pod any more
+  // What PostFilter says of claims that it gives back; empty: there are none.
+  std::string_view frees_claims = {};
 
   // For the condition and the event.
   [[nodiscard]] std::string text() const {

@@ -40,8 +40,8 @@ BindingCycle::BindingCycle(Context& context, StatusReporter& reporter, FailureHa
                            const std::vector<BindingPluginFactory>& plugins,
                            base::MetricSink& metrics)
     : context_(context), reporter_(reporter), failures_(failures) {
-  const BindingPluginEnvironment environment{*this, context.cache, context.clock,
-                                             context.ports.writer, metrics};
+  const BindingPluginEnvironment environment{
+      *this, context.cache, context.clock, context.ports.writer, metrics, context.ports.events};
   for (const BindingPluginFactory& make : plugins) {
     auto plugin = make(environment);
     plugins_.push_back({bitOf(pluginId(plugin->name())), std::move(plugin)});
@@ -136,8 +136,8 @@ bool BindingCycle::permit(PendingBind& pending) {
 bool BindingCycle::preBind(PendingBind& pending) {
   while (BindingPlugin* plugin = nextPlugin(pending)) {
     if (!plugin->preBindPreFlight(pending.request.pod.uid)) continue;
-    announce(pending);
     const Symbol uid = pending.request.pod.uid;
+    announce(pending, !plugin->preBindIsBrief(uid));
     plugin->preBind(uid);  // finished() may be called within: `pending` may be erased now
     return false;
   }
@@ -146,10 +146,11 @@ bool BindingCycle::preBind(PendingBind& pending) {
 
 // Users and other schedulers see which node the pod waits for. Source: schedule_one.go
 // (bindingCycle, NominatedNodeNameForExpectation).
-void BindingCycle::announce(PendingBind& pending) {
+void BindingCycle::announce(PendingBind& pending, bool in_status) {
   if (std::exchange(pending.announced, true)) return;
   endNomination(context_, pending.pod, pending.request.node);
-  if (context_.features().nominated_node_name_for_expectation) reporter_.expects(pending.request);
+  if (in_status && context_.features().nominated_node_name_for_expectation)
+    reporter_.expects(pending.request);
 }
 
 void BindingCycle::bind(PendingBind& pending) {
@@ -217,6 +218,18 @@ void BindingCycle::pluginFailed(const PendingBind& pending, std::string_view poi
   fail(uid, pluginError(point, plugin, error));
 }
 
+bool BindingCycle::reject(const Symbol& pod, const BindingPlugin& plugin,
+                          const std::string& error) {
+  const auto found = pending_.find(pod);
+  if (found == pending_.end() || wasSent(found->second.state)) return false;
+  pluginFailed(found->second, "PreBind", plugin, error);
+  return true;
+}
+
+void BindingCycle::giveBack(const kubeapi::Pod& pod, bool unreserved_too) {
+  for (const Plugin& each : plugins_) each.plugin->giveBack(pod, unreserved_too);
+}
+
 void BindingCycle::requeue(const ClusterEvent& event) { requeuePods(context_, event); }
 
 void BindingCycle::abandon(const Symbol& uid) {
@@ -273,10 +286,17 @@ void BindingCycle::release(const Symbol& uid) {
 void BindingCycle::fail(const Symbol& pod, const std::string& message, Report report) {
   const PendingBind pending = take(pending_.find(pod));
   const Symbol& uid = pending.request.pod.uid;  // `pod` may be part of what was erased
+  QueuedPod* entry = context_.queue.find(uid);
+  // The binds of the other members cannot be undone, so this one keeps its room.
+  const bool keeps_room = entry != nullptr && pending.barrier != nullptr &&
+                          pending.barrier->state == GroupBarrier::State::kOpen &&
+                          report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
+  if (keeps_room && wasSent(pending.state)) {
+    for (const Plugin& each : plugins_) each.plugin->keepWritten(uid);
+  }
   unreserve(pending);
   release(uid);
   leaveGroup(pending, message);
-  QueuedPod* entry = context_.queue.find(uid);
   if (entry == nullptr) {
     attemptEnded(context_, pending.request.pod, pending.attempt, AttemptResult::kError, message);
     return;
@@ -285,10 +305,6 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
                                    {"node", pending.request.node.view()},
                                    {"error", message}});
   const bool deleted = entry->pod->meta.deletion_time.has_value();
-  // The binds of the other members cannot be undone, so this one keeps its room.
-  const bool keeps_room = pending.barrier != nullptr &&
-                          pending.barrier->state == GroupBarrier::State::kOpen &&
-                          report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
   Failure failure;
   failure.message = message;
   failure.silent = report == Report::kNone || deleted;

@@ -81,6 +81,8 @@ class BindingCycle final : private BindingHandle {
   // Takes back a decision whose bind has not been sent. True: the node is free again and the pod
   // backs off. For victims of a preemption and for deleted pods; `why` goes to the log.
   bool cancel(const Symbol& uid, const std::string& why);
+  // BindingPlugin::giveBack() of all plugins.
+  void giveBack(const kubeapi::Pod& pod, bool unreserved_too);
   // The configuration has other extenders now: finds again which of them binds a pod.
   void extendersChanged();
 
@@ -150,6 +152,7 @@ class BindingCycle final : private BindingHandle {
   };
 
   void finished(const Symbol& pod, const BindingPlugin& plugin, const std::string& error) override;
+  bool reject(const Symbol& pod, const BindingPlugin& plugin, const std::string& error) override;
   void requeue(const ClusterEvent& event) override;
 
   // Keeps counts_. `state` is nullopt for a pod that leaves the cycle.
@@ -166,7 +169,7 @@ class BindingCycle final : private BindingHandle {
   bool preBind(PendingBind& pending);
   void bind(PendingBind& pending);
   BindingPlugin* nextPlugin(PendingBind& pending);
-  void announce(PendingBind& pending);
+  void announce(PendingBind& pending, bool in_status = true);
   bool send(PendingBind& pending);
   void sendReady();
   bool repeatBind(PendingBind& pending);

@@ -32,7 +32,9 @@ bool asksLess(const ResolvedRequests& now, const ResolvedRequests& before) {
 
 }  // namespace
 
-ClusterCache::ClusterCache(const kubeapi::SchedulerFeatures& features) : features_(features) {}
+ClusterCache::ClusterCache(const kubeapi::SchedulerFeatures& features) : features_(features) {
+  devices_.setFeatures(features);
+}
 
 ClusterCache::~ClusterCache() {
   // Requests release their resources to the table, which must still be there.
@@ -43,6 +45,7 @@ ClusterCache::~ClusterCache() {
 void ClusterCache::setFeatures(const kubeapi::SchedulerFeatures& features) {
   if (features == features_) return;
   features_ = features;
+  devices_.setFeatures(features);
   ++changes_;
   for (const auto& [uid, pod] : pods_) setRequests(*pod, requestsOf(*pod->pod));
 }

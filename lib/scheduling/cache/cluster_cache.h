@@ -22,6 +22,7 @@
 #include "scheduling/cache/peers/workload_selectors.h"
 #include "scheduling/cache/resource_table.h"
 #include "scheduling/cache/taint_classes.h"
+#include "scheduling/devices/device_state.h"
 #include "scheduling/volumes/claim_users.h"
 #include "scheduling/volumes/storage_state.h"
 
@@ -94,6 +95,10 @@ class ClusterCache {
   [[nodiscard]] const StorageState& storage() const { return storage_; }
   [[nodiscard]] const ClaimUsers& claimUsers() const { return claim_users_; }
 
+  // ---- devices ----
+  [[nodiscard]] DeviceState& devices() { return devices_; }
+  [[nodiscard]] const DeviceState& devices() const { return devices_; }
+
   // ---- views ----
   [[nodiscard]] const placement::ClusterState& state() const { return state_; }
   // For scores that acquire resources. Only the cache may change amounts.
@@ -116,7 +121,8 @@ class ClusterCache {
   bool removeNamespace(const Symbol& name) { return counted(peers_.removeNamespace(name)); }
   // Rises with every change that a filter can see. A trial that was rolled back does not count.
   [[nodiscard]] std::uint64_t changes() const {
-    return changes_ + storage_.version() + workloads_.version() + groups_.version();
+    return changes_ + storage_.version() + workloads_.version() + groups_.version() +
+           devices_.version();
   }
   // Rises when a node comes or goes, or changes what filters read of it.
   [[nodiscard]] std::uint64_t nodeChanges() const { return node_changes_; }
@@ -163,6 +169,7 @@ class ClusterCache {
   GroupTable groups_;
   StorageState storage_;
   ClaimUsers claim_users_;
+  DeviceState devices_{[this](const Symbol& node) { touchNode(node); }};
   std::unordered_map<Symbol, std::unique_ptr<NodeInfo>> nodes_;  // by name
   std::vector<NodeInfo*> by_index_;
   std::unordered_map<Symbol, std::unique_ptr<CachedPod>> pods_;  // by uid

@@ -65,6 +65,10 @@ bool belongsToNode(const kubeapi::Pod& pod) {
 
 bool isCritical(const kubeapi::Pod& pod) { return pod.spec.priority >= kCriticalPriority; }
 
+bool hasResourceClaims(const kubeapi::Pod& pod) {
+  return pod.spec.has_resource_claims || !pod.status.extended_resource_claim.empty();
+}
+
 bool isGangMember(const kubeapi::Pod& pod) {
   static const Symbol kueue("kueue.x-k8s.io/pod-group-name");
   return groupKeyOf(pod) || !unknownGroupMark(pod).empty() ||
@@ -98,8 +102,7 @@ bool isPinned(const kubeapi::Pod& pod) {
   const auto owner = std::ranges::find_if(pod.meta.owners, &kubeapi::OwnerReference::controller);
   if (owner == pod.meta.owners.end()) return true;
   if (owner->kind.view() == "Job") return false;
-  if (isCritical(pod) || pod.spec.has_resource_claims || isGangMember(pod) ||
-      optOutOf(pod, std::nullopt))
+  if (isCritical(pod) || hasResourceClaims(pod) || isGangMember(pod) || optOutOf(pod, std::nullopt))
     return true;
   return (!keepsReplicas(*owner) || volumeWithData(pod) != nullptr) && !isMarkedMovable(pod);
 }

@@ -35,4 +35,7 @@ const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod);
 // end. Nor have those that belong to their node.
 bool isPinned(const kubeapi::Pod& pod);
 
+// Also one that the scheduler made for its extended resources.
+bool hasResourceClaims(const kubeapi::Pod& pod);
+
 }  // namespace stowage::scheduling

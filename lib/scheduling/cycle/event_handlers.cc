@@ -10,6 +10,7 @@
 #include "scheduling/state/nominations.h"
 #include "scheduling/state/requeue.h"
 #include "scheduling/state/unsupported.h"
+#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -159,6 +160,11 @@ void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t p
 void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod) {
   const kubeapi::PodPtr old = entry.pod;
   if (old == pod) return;
+  if (old->status.resource_claims != pod->status.resource_claims)
+    requeueForOwnClaim(context_, entry,
+                       context_.features().calls_waiting_pods_unscheduled
+                           ? "TargetPodUpdatePodGeneratedResourceClaim"
+                           : "UnschedulablePodUpdatePodGeneratedResourceClaim");
   const bool same_labels = old->meta.labels == pod->meta.labels;
   if (specUnchanged(*old, *pod) && isPinned(*old) == isPinned(*pod)) {
     context_.queue.replacePod(entry, pod);
@@ -280,6 +286,20 @@ void EventHandlers::onBudgetAccess(bool readable) {
   context_.queue.requeueWhere("PodDisruptionBudgetAdd", [](const QueuedPod& entry) {
     return (entry.unschedulable_plugins & kQuarantineRejector) == 0;
   });
+}
+
+// ---- devices ----
+
+void EventHandlers::onChange(const ObjectChange<kubeapi::ResourceClaim>& change) {
+  const dra::AffectedNodes freed = context_.cache.devices().apply(change);
+  requeueForDevices(context_, EventResource::kResourceClaim, freed, changeLabel(change));
+  requeueForClaim(context_, change);
+  binding_.onChange(change);
+}
+
+void EventHandlers::onChange(const ObjectChange<kubeapi::DeviceClass>& change) {
+  context_.cache.devices().apply(change);
+  requeueForClasses(context_, changeLabel(change));
 }
 
 // ---- storage ----

@@ -29,6 +29,7 @@
 #include "kubeapi/pod.h"
 #include "scheduling/algorithm/preemption/preemption_state.h"
 #include "scheduling/binding/binding_cycle.h"
+#include "scheduling/cycle/device_events.h"
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/group_cycle.h"
 #include "scheduling/state/context.h"
@@ -49,6 +50,13 @@ class EventHandlers {
   void onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& change);
   void onChange(const StorageChange& change);   // claims, volumes, classes and CSI objects
   void onChange(const WorkloadChange& change);  // Services and controllers
+  void onChange(const ObjectChange<kubeapi::ResourceClaim>& change);
+  void onChange(const ObjectChange<kubeapi::DeviceClass>& change);
+  template <DeviceResource T>  // slices and taint rules
+  void onChange(const ObjectChange<T>& change) {
+    requeueForDevices(context_, EventResource::kResourceSlice,
+                      context_.cache.devices().apply(change), changeLabel(change));
+  }
   template <std::derived_from<kubeapi::PodGroup> T>
   void onChange(const ObjectChange<T>& change) {
     const kubeapi::ObjectMeta& meta = change.latest()->meta;
@@ -62,6 +70,9 @@ class EventHandlers {
       onBudgetAccess(access.refusal.empty());
     } else if constexpr (std::derived_from<T, kubeapi::PodGroup>) {
       groups_.onAccess(groupApiOf<T>(), access.refusal);
+    } else if constexpr (DeviceResource<T>) {
+      if (context_.cache.devices().setOutage(watchedResource<T>().plural, access.refusal))
+        requeueForClasses(context_, "DevicesReadable");
     } else if constexpr (std::is_constructible_v<StorageChange, ObjectChange<T>>) {
       onStorageAccess({storageKindOf<T>(), access.refusal});
     }

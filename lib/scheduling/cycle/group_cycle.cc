@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "scheduling/algorithm/groups/group_checks.h"
 #include "scheduling/cache/trial.h"
@@ -10,6 +11,7 @@
 #include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/state/nominations.h"
 #include "scheduling/state/unsupported.h"
+#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -65,6 +67,10 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
     context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
     return true;
   }
+  if (const auto until = waitForClaims(members)) {
+    context_.queue.delay(popped, *until);
+    return true;
+  }
   for (QueuedPod* member : members) {
     uncountUnschedulable(context_, *member);
     if (member != &popped) context_.queue.take(*member);
@@ -82,6 +88,15 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
     throw;
   }
   return true;
+}
+
+// The member whose claim comes last brings the others.
+std::optional<base::SteadyTime> GroupCycle::waitForClaims(const Members& members) {
+  for (QueuedPod* member : members | std::views::reverse) {
+    if (const auto until = waitForMissingClaim(context_, *member)) return until;
+  }
+  for (QueuedPod* member : members) refreshDeviceNeeds(context_, *member);
+  return std::nullopt;
 }
 
 // In the order of the queue.
@@ -110,6 +125,12 @@ std::optional<GroupCycle::Rejection> GroupCycle::cannotBeTried(const Group& grou
     if (const auto outage = storageOutageOf(context_.cache.storage(), pod))
       return Rejection{AttemptResult::kError, about(*outage),
                        kIncompleteGroupRejector | kStorageRejector};
+    ProfileRunner& profile = *context_.profiles[member->profile];
+    if (const auto why = whyClaimsRefused(context_.cache.devices(), profile, pod,
+                                          profile.shapes().at(member->shape));
+        !why.empty())
+      return Rejection{AttemptResult::kError, about(why),
+                       kIncompleteGroupRejector | kRefusedRejector | dynamicResourcesBit()};
   }
   return std::nullopt;
 }
@@ -155,6 +176,8 @@ void GroupCycle::attempt(const Group& group, const Members& members) {
       states_[group.key].backoff_until = members.front()->backoff_until;
       return;
     case GroupOutcome::kUnschedulable:
+      for (const kubeapi::PodPtr& pod : decision.trial.with_idle_claims)
+        binding_.giveBack(*pod, true);
       return reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
     case GroupOutcome::kError:
       return reject(group, members, {AttemptResult::kError, decision.message, plugins});
@@ -281,10 +304,11 @@ void GroupCycle::reject(const Group& group, const Members& members, const Reject
   }
 }
 
-// Ends the member's nomination, and reports why it waits unless its condition says that already.
+// Frees what the member holds, and reports why it waits unless its condition says that already.
 void GroupCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& message) {
   const kubeapi::PodPtr pod = entry.pod;
   const std::string& scheduler = context_.profiles[entry.profile]->schedulerName();
+  binding_.giveBack(*pod, false);
   const char* reason = result == AttemptResult::kError ? "SchedulerError" : "Unschedulable";
   const base::SteadyTime now = context_.clock.now();
   if (!context_.nominator.nodeOf(pod->meta.uid).empty() || !pod->status.nominated_node.empty()) {

@@ -70,6 +70,7 @@ class GroupCycle {
   [[nodiscard]] bool evictionsHelp(const GroupKey& key,
                                    const std::vector<kubeapi::PodPtr>& victims) const;
   bool spendBudgets(const std::vector<kubeapi::PodPtr>& victims);
+  std::optional<base::SteadyTime> waitForClaims(const Members& members);
   void attempt(const Group& group, const Members& members);
   void place(const Group& group, const Members& members, const GroupDecision& decision);
   void preempt(const Group& group, const Members& members, const GroupDecision& decision);

@@ -27,6 +27,8 @@ constexpr base::Duration kEventPeriod = std::chrono::minutes(30);
 // that distinguishes replicas.
 bool KnownFailures::isPlain(const QueuedPod& entry) const {
   const kubeapi::Pod& pod = *entry.pod;
+  const auto& devices = context_.profiles[entry.profile]->shapes().at(entry.shape).spec.devices;
+  if (devices && !devices->anonymous()) return false;
   const auto& extenders = context_.options.extenders;
   const bool replicas_differ =
       context_.cache.peers().terms().nameReplicas() || context_.nominator.nameReplicas();

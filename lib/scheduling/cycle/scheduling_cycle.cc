@@ -8,6 +8,7 @@
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/state/nominations.h"
 #include "scheduling/state/unsupported.h"
+#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -69,6 +70,11 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     return;
   }
   if (skipPod(entry)) return;
+  if (const auto until = waitForMissingClaim(context_, entry)) {
+    context_.queue.delay(entry, *until);
+    return;
+  }
+  refreshDeviceNeeds(context_, entry);
   const Group* group = context_.cache.groups().of(entry.pod->meta.uid);
   if (group != nullptr && groups_.schedule(entry, *group)) return;
   if (const auto failure = cannotBeTried(entry)) {
@@ -93,6 +99,7 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
         rejected->ends_nomination ? Failure::Nomination::kEnd : Failure::Nomination::kKeep;
     handleFailure(attempt,
                   {AttemptResult::kUnschedulable, rejected->text(), rejected->plugins, nomination});
+    if (!rejected->frees_claims.empty()) binding_.giveBack(*entry.pod, true);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     handleFailure(attempt, {AttemptResult::kError, failed->error});
   } else if (const auto* wait = std::get_if<WaitForEvictions>(&outcome)) {
@@ -121,6 +128,11 @@ std::optional<Failure> SchedulingCycle::cannotBeTried(const QueuedPod& entry) co
   if (auto outage = storageOutageOf(context_.cache.storage(), *entry.pod)) {
     return Failure{AttemptResult::kError, *std::move(outage), kStorageRejector};
   }
+  ProfileRunner& profile = profileOf(entry);
+  if (auto why = whyClaimsRefused(context_.cache.devices(), profile, *entry.pod,
+                                  profile.shapes().at(entry.shape));
+      !why.empty())
+    return Failure{AttemptResult::kError, std::move(why), dynamicResourcesBit() | kRefusedRejector};
   return std::nullopt;
 }
 

@@ -53,11 +53,18 @@ class BindingPlugin {
   // written yet. Also called for pods of which the plugin does not know.
   virtual void unreserve(const Symbol& /*pod*/) {}
 
+  // Before unreserve(): the pod keeps its room for the next attempt, so what was written stays.
+  virtual void keepWritten(const Symbol& /*pod*/) {}
+  // PostFilter: gives back what earlier attempts have written for a waiting pod. `unreserved_too`:
+  // also what its claims hold for no pod at all.
+  virtual void giveBack(const kubeapi::Pod& /*pod*/, bool /*unreserved_too*/) {}
   // Whether the pod may be bound now. An error ends the binding.
   virtual base::Result<Permission> permit(const Symbol& /*pod*/) { return Permission::kAllow; }
 
   // False: PreBind has nothing to do for the pod.
   [[nodiscard]] virtual bool preBindPreFlight(const Symbol& /*pod*/) const { return false; }
+  // PreBind is a few writes: naming the node in the pod's status would only add one.
+  [[nodiscard]] virtual bool preBindIsBrief(const Symbol& /*pod*/) const { return false; }
   // Starts what has to be done before the pod is bound. It ends with BindingHandle::finished(),
   // possibly within this call.
   virtual void preBind(const Symbol& /*pod*/) {}
@@ -82,6 +89,8 @@ class BindingHandle {
   // tried again after its backoff, on another node if there is one.
   virtual void finished(const Symbol& pod, const BindingPlugin& plugin,
                         const std::string& error) = 0;
+  // Ends the binding with an error in any phase. False: too late, the bind has been sent.
+  virtual bool reject(const Symbol& pod, const BindingPlugin& plugin, const std::string& error) = 0;
   // Requeues pods that something may help which no watch shows: a reservation that has ended.
   virtual void requeue(const ClusterEvent& event) = 0;
 };
@@ -95,6 +104,7 @@ struct BindingPluginEnvironment {
   // plugin can write.
   ObjectWriter* writer = nullptr;
   base::MetricSink& metrics;
+  EventSink* events = nullptr;
 };
 
 // The plugins of the registry have one each (registry.h).

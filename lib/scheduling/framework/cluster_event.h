@@ -30,8 +30,10 @@ enum class EventResource : std::uint8_t {
   kCsiDriver,
   kCsiStorageCapacity,
   kVolumeAttachment,
+  kResourceClaim,  // kUpdate: its devices are free
+  kResourceSlice,  // kUpdate: any change of devices, also by a taint rule
 };
-inline constexpr std::size_t kEventResources = 10;
+inline constexpr std::size_t kEventResources = 12;
 
 // Actions are bits: one update can be several actions at once. Updates that no filter reads are no
 // events.

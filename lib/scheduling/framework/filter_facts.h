@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/symbols.h"
+#include "dra/allocator.h"
 #include "kubeapi/selectors.h"
 
 namespace stowage::scheduling {
@@ -33,6 +34,8 @@ enum class ReasonCode : std::uint8_t {
   kPodAffinity,
   kPodAntiAffinity,
   kExistingAntiAffinity,  // of pods that have a node
+  kDevices,
+  kClaimElsewhere,  // a ResourceClaim is allocated for other nodes
 };
 
 // Amounts count as in kubeapi::ResourceAmounts: cpu in milli-cores, others in whole units.
@@ -66,6 +69,14 @@ struct SpreadViolation {
   bool counts_other_revisions = false;
 };
 
+// A request for devices, or one entry of its firstAvailable.
+struct DeviceFact {
+  std::string request;  // "request", "request/alternative", or an extended resource
+  base::Symbol device_class;
+  std::optional<std::int64_t> asked;  // nullopt: all that match
+  dra::DeviceCounts counts;
+};
+
 // What all filters say of one node, also those behind the first one that rejects it.
 struct FilterFacts {
   bool cordoned = false;
@@ -76,6 +87,10 @@ struct FilterFacts {
   std::vector<ResourceFact> resources;           // all that the pod requests, by name; then "pods"
   std::vector<base::Symbol> unreachable_claims;  // bound to volumes that the node cannot use
   std::vector<SpreadViolation> spread;
+  std::vector<DeviceFact> devices;  // of claims that have no allocation yet
+  bool lacks_devices = false;
+  bool lacks_devices_if_unused = false;
+  bool claim_elsewhere = false;
 };
 
 }  // namespace stowage::scheduling

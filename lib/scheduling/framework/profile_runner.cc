@@ -27,7 +27,24 @@ void ProfileRunner::resourceAppeared() {
 ShapeId ProfileRunner::acquireShape(const kubeapi::Pod& pod) {
   // Such a pod is refused: its lists are never asked, and need no second copy while it waits.
   if (ruleEntries(pod).total() > kMaxRuleEntries) return shapes().acquire({});
-  return shapes().acquire(shapeSpecOf(pod, plugins_.reads_images, cache_.features()));
+  ShapeSpec spec = shapeSpecOf(pod, plugins_.reads_images, cache_.features());
+  if (needsDevices(cache_.devices(), pod, spec.amounts) && allocatesDevices()) {
+    static const PluginSet packing = bitOf(pluginId("Packing"));
+    DeviceNeeds& needs = spec.devices.emplace(deviceNeedsOf(cache_.devices(), pod, spec.amounts));
+    needs.fullest_first = (plugins_.enabled & packing) != 0;
+  }
+  return shapes().acquire(std::move(spec));
+}
+
+bool ProfileRunner::allocatesDevices() const {
+  return std::ranges::count(plugins_.filter_names, "DynamicResources") > 0;
+}
+
+ShapeId ProfileRunner::shapeIn(Trial& trial, const kubeapi::Pod& pod, ShapeId id) {
+  if (pod.spec.resource_claims.empty()) return id;
+  const ShapeId now = acquireShape(pod);
+  trial.onRollBack([this, now] { shapes().release(now); });
+  return now;
 }
 
 void ProfileRunner::putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id,

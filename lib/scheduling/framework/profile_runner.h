@@ -40,10 +40,14 @@ class ProfileRunner final {
   ShapeTable& shapes() { return search_.shapes(); }
   // The shape of a new pod. Counts the pod as a user of the shape.
   ShapeId acquireShape(const kubeapi::Pod& pod);
+  [[nodiscard]] bool allocatesDevices() const;
   // A node has a resource name that no node had before: prepares the shapes that request it again.
   void resourceAppeared();
 
-  // Puts a pod on a node that takes it, with its volumes, until the trial ends.
+  // The shape of a pod until the trial ends. It is `id`, unless the trial has allocated a claim
+  // that the pod shares.
+  ShapeId shapeIn(Trial& trial, const kubeapi::Pod& pod, ShapeId id);
+  // Puts a pod on a node that takes it, with its volumes and devices, until the trial ends.
   void putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id, placement::NodeIndex node);
 
   // A pod of this shape is tried for the first time.

@@ -105,6 +105,7 @@ PodSignature::PodSignature(std::uint32_t profile, const ShapeSpec& spec, kubeapi
       ports_(spec.ports),
       features_(spec.features),
       volumes_(spec.volumes),
+      devices_(spec.devices),
       labels_(labelsThatMatter(*pod_, all_labels)),
       hash_(hashOf(profile, spec, *pod_, labels_)) {}
 
@@ -120,7 +121,7 @@ bool operator==(const PodSignature& a, const PodSignature& b) {
          one.spec.node_selector == other.spec.node_selector &&
          rules.node_required == others.node_required &&
          one.spec.tolerations == other.spec.tolerations && a.ports_ == b.ports_ &&
-         a.features_ == b.features_ && a.volumes_ == b.volumes_ &&
+         a.features_ == b.features_ && a.volumes_ == b.volumes_ && a.devices_ == b.devices_ &&
          same(rules.pod_affinity.required, others.pod_affinity.required) &&
          same(rules.pod_anti_affinity.required, others.pod_anti_affinity.required) &&
          same(one.spec.spread, other.spec.spread);

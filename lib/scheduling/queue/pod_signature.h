@@ -54,6 +54,7 @@ class PodSignature {
   const std::vector<kubeapi::HostPort> ports_;
   const kubeapi::FeatureSet features_;
   const std::optional<VolumeNeeds> volumes_;
+  const std::optional<DeviceNeeds> devices_;
   const kubeapi::Labels labels_;  // that matter
   const std::size_t hash_;
   std::uint64_t version_ = 0;

@@ -70,6 +70,7 @@ struct QueuedPod {
   std::uint64_t sequence = 0;     // how many had entered by then
   base::SteadyTime backoff_until{};
   bool completes_group = false;  // its group is bound in part: it goes first within its priority
+  bool waits_for_claim = false;  // in kErrorBackoff, until a missing ResourceClaim appears
 
   // ---- its attempts ----
   std::optional<base::SteadyTime> first_attempt;

@@ -169,6 +169,7 @@ QueuedPod* SchedulingQueue::pop(bool with_extenders) {
 void SchedulingQueue::take(QueuedPod& entry) {
   leave(entry);
   ++popped_;
+  entry.waits_for_claim = false;
   entry.place = Place::kInFlight;
   entry.owed = Owed::kNothing;
   ++entry.attempts;
@@ -180,6 +181,13 @@ void SchedulingQueue::delay(QueuedPod& entry, SteadyTime until) {
   if (entry.attempts > 0) --entry.attempts;
   entry.backoff_until = until;
   enter(entry, Place::kErrorBackoff, kAttemptFailure);
+}
+
+void SchedulingQueue::endDelay(QueuedPod& entry, std::string_view event) {
+  if (entry.place != Place::kErrorBackoff) return;
+  leave(entry);
+  entry.backoff_until = {};
+  enter(entry, Place::kActive, event);
 }
 
 void SchedulingQueue::setCompletesGroup(QueuedPod& entry, bool completes) {

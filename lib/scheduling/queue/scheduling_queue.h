@@ -57,6 +57,7 @@ class SchedulingQueue {
   void take(QueuedPod& entry);
   // Undoes pop(). The pod keeps its rank, and is not tried before that time.
   void delay(QueuedPod& entry, base::SteadyTime until);
+  void endDelay(QueuedPod& entry, std::string_view event);
   void setCompletesGroup(QueuedPod& entry, bool completes);
   // Takes an unschedulable pod for an attempt although no event has moved it. The pod keeps its
   // rank, and the attempt does not lengthen its backoff.

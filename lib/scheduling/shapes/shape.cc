@@ -132,6 +132,7 @@ std::size_t hashOfRules(const ShapeSpec& spec) {
   }
   hash.add(spec.features);
   if (spec.volumes) hash.add(static_cast<std::uint64_t>(hashOf(*spec.volumes)));
+  if (spec.devices) hash.add(static_cast<std::uint64_t>(hashOf(*spec.devices)));
   return hash.value();
 }
 

@@ -16,8 +16,10 @@
 #include "kubeapi/resources.h"
 #include "kubeapi/scheduler_features.h"
 #include "placement/shape_cache.h"
+#include "scheduling/cache/node_info.h"
 #include "scheduling/cache/resource_table.h"
 #include "scheduling/cache/used_ports.h"
+#include "scheduling/devices/device_needs.h"
 #include "scheduling/shapes/pod_images.h"
 #include "scheduling/shapes/required_nodes.h"
 #include "scheduling/volumes/volume_needs.h"
@@ -44,6 +46,7 @@ struct ShapeSpec {
   // Only in profiles that score by images: elsewhere they would only split shapes.
   std::optional<PodImages> images;
   std::optional<VolumeNeeds> volumes;  // only of pods with volumes that filters read
+  std::optional<DeviceNeeds> devices;  // set by ProfileRunner::acquireShape()
   friend bool operator==(const ShapeSpec&, const ShapeSpec&) = default;
 };
 
@@ -87,6 +90,12 @@ struct Shape {
       if (auto* found = std::any_cast<Memo>(&each)) return *found;
     }
     return memos_.emplace_front().emplace<Memo>();
+  }
+
+  // A DeviceClass serves the resource, and no device plugin of the node does.
+  [[nodiscard]] bool isServedByClaim(placement::ResourceId resource, const NodeView& node) const {
+    return spec.devices && node.state.allocatable(resource, node.info.index) == 0 &&
+           spec.devices->isExtended(node.state.resourceName(resource));
   }
 
   [[nodiscard]] const TaintResult& taintResult(std::uint32_t taint_class,

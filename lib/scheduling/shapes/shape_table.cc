@@ -19,6 +19,9 @@ std::size_t lengthOf(const ShapeSpec& spec) {
   if (spec.images) length += spec.images->images.size();
   if (spec.container_level) length += spec.container_level->amounts.size();
   if (spec.volumes) length += 2 * spec.volumes->volumes.size();
+  if (spec.devices) {
+    for (const auto& claim : spec.devices->unallocated) length += 8 * claim.requests.size();
+  }
   if (spec.node_required) {
     for (const auto& term : spec.node_required->terms) length += lengthOf(term);
   }

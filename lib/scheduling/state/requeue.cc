@@ -51,13 +51,15 @@ class PreemptionHint {
   bool fitsWithoutLowerPriorities(const QueuedPod& entry, std::int32_t priority) const {
     const NodeInfo& node = event_.node->info;
     ProfileRunner& profile = *context_.profiles[entry.profile];
-    const ResolvedRequests& requests = *profile.shapes().at(entry.shape).fit_requests;
+    const Shape& shape = profile.shapes().at(entry.shape);
+    const ResolvedRequests& requests = *shape.fit_requests;
     if (!preemptionOf(profile.profile()).enabled || !node.priorities.anyBelow(priority) ||
         !requests.absent().empty())
       return false;
     const auto& wanted = requests.amounts().amounts;
     return std::all_of(wanted.begin(), wanted.end(), [&](const placement::Amount& amount) {
-      return amount.value <= freeWithoutLowerPriorities(node, amount.resource, priority);
+      return shape.isServedByClaim(amount.resource, *event_.node) ||
+             amount.value <= freeWithoutLowerPriorities(node, amount.resource, priority);
     });
   }
 

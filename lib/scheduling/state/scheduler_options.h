@@ -26,6 +26,8 @@ struct SchedulerOptions {
   // The members of an incomplete group get their condition when it has not changed for so long.
   // Most groups are complete before, and cost no writes.
   base::Duration incomplete_group_delay = std::chrono::seconds(2);
+  // A pod waits so long for a missing ResourceClaim before its condition says so.
+  base::Duration missing_claim_delay = std::chrono::seconds(30);
   // Recompute and compare at every decision (debug, tests); a difference ends the process.
   bool verify_caches = false;
   // Reject a pod without an attempt if one of the same signature has just failed. False: tests.

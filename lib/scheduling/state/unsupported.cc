@@ -5,6 +5,7 @@
 
 #include "scheduling/cache/groups/membership.h"
 #include "scheduling/cache/peers/rule_entries.h"
+#include "scheduling/devices/pod_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -14,8 +15,6 @@ constexpr std::size_t kMaxAffinityRequirements = 1000;
 // Beyond what any node attaches.
 constexpr std::size_t kMaxVolumes = 256;
 constexpr std::size_t kMaxPeerTerms = 128;
-// Resources of this prefix are served by dynamic allocation (KEP-5004), and no node has them.
-constexpr std::string_view kDeviceClass = "deviceclass.resource.kubernetes.io/";
 
 Refusal refusal(std::string_view plugin, std::string_view field) {
   return {pluginId(plugin),
@@ -82,16 +81,11 @@ std::optional<Refusal> ofLists(const kubeapi::Pod& pod) {
 std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod) {
   if (auto found = ofPeers(pod)) return found;
   if (auto found = ofVolumes(pod)) return found;
-  if (pod.spec.has_resource_claims) return refusal("DynamicResources", "spec.resourceClaims");
-  for (const auto& container : pod.spec.containers) {
-    if (container.has_resource_claims) {
-      return refusal("DynamicResources", "spec.containers[].resources.claims");
-    }
-    for (const auto& [name, amount] : container.requests) {
-      if (name.view().starts_with(kDeviceClass))
-        return refusal("DynamicResources", "a request for deviceclass.resource.kubernetes.io/...");
-    }
-  }
+  // Snapshots of older schedulers hide the names.
+  if (pod.spec.has_resource_claims && pod.spec.resource_claims.empty())
+    return refusal("DynamicResources", "spec.resourceClaims without names");
+  if (pod.spec.resource_claims.size() > kMaxPodClaims)
+    return refusal("DynamicResources", "spec.resourceClaims with more than 256 claims");
   if (const std::string_view mark = unknownGroupMark(pod); !mark.empty()) {
     Refusal gang = refusal("GangScheduling", "a gang that is named by " + std::string(mark));
     gang.message +=

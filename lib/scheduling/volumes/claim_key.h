@@ -1,4 +1,4 @@
-// ClaimKey: names one PersistentVolumeClaim. Value type.
+// ClaimKey: names one PersistentVolumeClaim or ResourceClaim. Value type.
 #pragma once
 
 #include <cstddef>

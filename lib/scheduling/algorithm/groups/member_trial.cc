@@ -26,7 +26,9 @@ void noteRejection(const GroupMember& member, const DecisionOutcome& outcome, Me
   if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     result.plugins |= rejected->plugins;
     message = rejected->message;
+    if (!rejected->frees_claims.empty()) result.with_idle_claims.push_back(member.pod);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
+    result.plugins |= bitOf(pluginId("DynamicResources"));  // no other plugin fails
     message = failed->error;
   }
   if (result.rejected) return;
@@ -50,10 +52,11 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
   for (GroupMember member : members) {
     if (result.placed.size() + result.untried < needed) break;
     --result.untried;
-    if (member.shape == fits_nowhere) continue;
+    const ShapeId shape = profile.shapeIn(trial, *member.pod, member.shape);
+    if (shape == fits_nowhere) continue;
     if (result.placed.size() >= needed) view.preemption = nullptr;
     const PodToPlace pod{.pod = *member.pod,
-                         .shape = member.shape,
+                         .shape = shape,
                          .failed_nodes = member.failed_nodes,
                          .reserved_node = &member.nominated_node,
                          .group = &group};
@@ -73,8 +76,7 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
     if (member.node == placement::kNoNode) {
       noteRejection(member, outcome, result);
       // Rules between pods read more than the shape.
-      if ((result.plugins & profile.plugins().inter_pod.filters()) == 0)
-        fits_nowhere = member.shape;
+      if ((result.plugins & profile.plugins().inter_pod.filters()) == 0) fits_nowhere = shape;
       continue;
     }
     profile.putOn(trial, member.pod, member.shape, member.node);

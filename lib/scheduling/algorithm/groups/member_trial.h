@@ -29,6 +29,7 @@ struct MemberTrial {
   std::string message;
   PluginSet plugins = 0;        // that rejected any member
   bool kept_by_budget = false;  // a member would have fitted against a PodDisruptionBudget
+  std::vector<kubeapi::PodPtr> with_idle_claims;  // Unschedulable::frees_claims
 };
 
 // If the view allows preemption, members evict pods until `needed` of them are placed.

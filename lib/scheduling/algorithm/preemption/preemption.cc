@@ -24,9 +24,11 @@ constexpr std::string_view kNoCandidate = "no candidate node for preemption";
 constexpr std::string_view kNoBudgets = "not possible while poddisruptionbudgets cannot be listed";
 
 // What DynamicResources says where it is enabled. Its words come before those of preemption.
-std::string_view claimsText(const ClusterView& view, const PreemptionSettings& settings) {
+std::string_view claimsText(const ClusterView& view, const PreemptionSettings& settings,
+                            const Shape& shape) {
   const bool tells = view.cache.features().explains_claims_that_preemption_keeps;
-  return tells && settings.after_claims ? kNoClaims : "";
+  if (!tells || !settings.after_claims) return "";
+  return shape.spec.devices ? "still not schedulable" : kNoClaims;
 }
 
 std::string worded(std::string_view claims, std::string_view why) {
@@ -83,7 +85,9 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
                         Unschedulable rejected) {
   if (view.preemption == nullptr) return rejected;
   const PreemptionSettings settings = preemptionOf(profile.profile());
-  const std::string_view claims = claimsText(view, settings);
+  const std::string_view claims =
+      rejected.frees_claims.empty() ? claimsText(view, settings, profile.shapes().at(attempt.shape))
+                                    : rejected.frees_claims;
   if (!settings.enabled) {
     rejected.preemption = claims;
     rejected.ends_nomination = !settings.after_claims;
@@ -103,6 +107,11 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
     return rejected;
   }
 
+  if (!rejected.frees_claims.empty()) {
+    // With other devices, the pod may need no victims.
+    rejected.preemption = claims;
+    return rejected;
+  }
   Step<std::vector<Candidate>> allowed = callExtenders(view, pod, std::move(found.candidates));
   if (!allowed) {
     const Failed* failed = std::get_if<Failed>(&allowed.error());

@@ -1,41 +1,212 @@
-// DynamicResources: not built. Pods that need it are refused (state/unsupported.h). Its arguments
-// are validated as kube-scheduler does, so that a profile moves over.
-#include "scheduling/framework/registry.h"
+#include "scheduling/plugins/dynamic_resources/dynamic_resources.h"
+
+#include <algorithm>
+#include <array>
+
+#include "scheduling/cache/trial.h"
+#include "scheduling/devices/pod_claims.h"
+#include "scheduling/plugins/dynamic_resources/claim_binder.h"
+#include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 
 namespace stowage::scheduling {
 namespace {
 
-struct DynamicResourcesArgs {
-  base::Duration filter_timeout = std::chrono::seconds(10);
-  base::Duration binding_timeout = std::chrono::seconds(600);
+// A search that is hard on one node is hard on all that are like it. Once such searches have used
+// up the steps of an attempt, each further node gets few.
+constexpr std::int64_t kStepsOfAttempt = 10 * dra::kStepsOnNode;
+constexpr std::int64_t kFewSteps = dra::kStepsOnNode / 100;
+struct SpentSteps {
+  std::int64_t count = 0;
+};
 
-  void read(config::ObjectReader& reader) {
-    reader.duration("filterTimeout", filter_timeout);
-    if (filter_timeout.count() < 0) {
-      reader.problem("filterTimeout", "is negative", "give 0 (no limit) or more");
-    }
-    reader.duration("bindingTimeout", binding_timeout);
-    if (binding_timeout < std::chrono::seconds(1)) {
-      reader.problem("bindingTimeout", "is shorter than a second", "give 1s or more");
-    }
+const DeviceNeeds& needsIn(const Shape& shape) {
+  static const DeviceNeeds none;
+  return shape.spec.devices ? *shape.spec.devices : none;
+}
+
+bool isAllocatedElsewhere(const DeviceNeeds& needs, const kubeapi::Node& node) {
+  return !std::ranges::all_of(needs.allocated, [&](const kubeapi::NodeSelector& selector) {
+    return kubeapi::matches(selector, node.meta.labels, node.meta.name);
+  });
+}
+
+// Prefers the nodes that have an earlier entry of firstAvailable.
+class PrioritizedListScore final : public ScorePlugin {
+ public:
+  explicit PrioritizedListScore(const ClusterCache& cache) : devices_(cache.devices()) {}
+
+  [[nodiscard]] placement::Normalise normalise() const override {
+    return placement::Normalise::kMax;
   }
-  void write(config::YamlWriter& out) const {
-    out.duration(0, "filterTimeout", filter_timeout);
-    out.duration(0, "bindingTimeout", binding_timeout);
+  [[nodiscard]] bool applies(const Shape& shape) const override {
+    return shape.spec.devices &&
+           std::ranges::any_of(shape.spec.devices->unallocated, [](const auto& claim) {
+             return std::ranges::any_of(claim.requests, &kubeapi::DeviceRequest::first_available);
+           });
   }
+  [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
+    const DeviceNeeds& needs = needsIn(shape);
+    const auto allocations = allocateOn(devices_, needs, node.node).allocations;
+    std::int64_t sum = needs.allocated_preference;
+    for (std::size_t i = 0; i < std::min(needs.unallocated.size(), allocations.size()); ++i)
+      sum += preferenceOf(needs.unallocated[i], allocations[i]);
+    return sum;
+  }
+
+ private:
+  const DeviceState& devices_;
 };
 
 }  // namespace
 
 PluginDefinition defineDynamicResources() {
   using enum ExtensionPoint;
-  return {{.name = "DynamicResources",
-           .points = {kPreEnqueue, kPreFilter, kFilter, kPostFilter, kScore, kReserve, kPreBind,
-                      kPodGroupPostFilter},
-           .upstream_default = true,
-           .default_weight = 2,
-           .support = config::Support::kRefusesPods,
-           .args = config::argsOf<DynamicResourcesArgs>()}};
+  PluginDefinition plugin{{.name = "DynamicResources",
+                           .points = {kPreEnqueue, kPreFilter, kFilter, kPostFilter, kScore,
+                                      kReserve, kPreBind, kPodGroupPostFilter},
+                           .upstream_default = true,
+                           .default_weight = 2,
+                           .args = config::argsOf<DynamicResourcesArgs>()}};
+  plugin.score_role = config::ScoreRole::kPreference;
+  plugin.filter = makePlugin<FilterPlugin, DynamicResources>;
+  plugin.score = makePlugin<ScorePlugin, PrioritizedListScore>;
+  plugin.binding =
+      [](const BindingPluginEnvironment& environment) -> std::unique_ptr<BindingPlugin> {
+    return std::make_unique<ClaimBinder>(environment);
+  };
+  return plugin;
+}
+
+std::optional<PreFilterRejection> DynamicResources::preFilter(const kubeapi::Pod& pod,
+                                                              const Shape& shape) const {
+  shape.memo<SpentSteps>() = {};
+  if (!needsIn(shape).unusable) return std::nullopt;
+  return PreFilterRejection{true, whyClaimsUnusable(devices_, pod, claimsOf(devices_, pod))};
+}
+
+DeviceRejection DynamicResources::search(const Shape& shape, const kubeapi::Node& node,
+                                         bool as_if_unused) const {
+  using enum dra::AllocateResult::Outcome;
+  std::int64_t& spent = shape.memo<SpentSteps>().count;
+  const dra::AllocateResult result =
+      allocateOn(devices_, needsIn(shape), node,
+                 {.steps = spent < kStepsOfAttempt ? dra::kStepsOnNode : kFewSteps,
+                  .verdict_only = true,
+                  .as_if_unused = as_if_unused});
+  if (result.steps > dra::kStepsOnNode / 10) spent += result.steps;
+  switch (result.outcome) {
+    case kAllocated:
+      return DeviceRejection::kNone;
+    case kNoDevices:
+      return DeviceRejection::kNoDevices;
+    case kInvalidPools:
+      return DeviceRejection::kInvalidPools;
+    case kOutOfSteps:
+      return DeviceRejection::kOutOfSteps;
+    case kError:
+      break;
+  }
+  return DeviceRejection::kError;
+}
+
+DeviceRejection DynamicResources::judge(const Shape& shape, const kubeapi::Node& node) const {
+  using enum DeviceRejection;
+  const DeviceNeeds& needs = needsIn(shape);
+  if (needs.unusable) return kNoDevices;
+  if (needs.leftover) return kLeftover;
+  const auto unknown = [&](const auto& amount) {
+    return !needs.isExtended(amount.first) &&
+           kubeapi::findResource(node.allocatable, amount.first) == nullptr &&
+           kubeapi::isExtendedResource(amount.first.view());
+  };
+  if (!needs.extended.empty() && std::ranges::any_of(shape.spec.amounts, unknown))
+    return kUnknownResource;
+  if (const DeviceRejection why = search(shape, node, false); why != kNone) return why;
+  return isAllocatedElsewhere(needs, node) ? kClaimElsewhere : kNone;
+}
+
+// No pod is preempted for its devices, as in kube-scheduler.
+placement::FilterResult DynamicResources::check(const Shape& shape, const NodeView& node,
+                                                std::uint8_t rule) const {
+  const DeviceRejection why = judge(shape, node.node);
+  if (why == DeviceRejection::kNone) return {};
+  return {.reasons = static_cast<std::uint64_t>(why),
+          .rule = rule,
+          .fit = placement::Fit::kUnresolvable};
+}
+
+void DynamicResources::reasons(const Shape& /*shape*/, const NodeView& /*node*/,
+                               const placement::FilterResult& result,
+                               std::vector<std::string>& out) const {
+  constexpr std::array kTexts = {"",
+                                 "cannot allocate all claims",
+                                 "invalid resource pools were encountered",
+                                 "failed to evaluate the claims",
+                                 "timed out trying to allocate devices",
+                                 "resourceclaim not available on the node",
+                                 "cannot schedule extended resource claim",
+                                 "cannot fit resource"};
+  out.emplace_back(kTexts.at(result.reasons));
+}
+
+ReasonCode DynamicResources::reasonCode(const placement::FilterResult& result) const {
+  const auto why = static_cast<DeviceRejection>(result.reasons);
+  if (why == DeviceRejection::kClaimElsewhere) return ReasonCode::kClaimElsewhere;
+  return why <= DeviceRejection::kOutOfSteps ? ReasonCode::kDevices : ReasonCode::kOther;
+}
+
+void DynamicResources::describe(const Shape& shape, const NodeView& node,
+                                FilterFacts& facts) const {
+  const DeviceNeeds& needs = needsIn(shape);
+  const auto add = [&](std::string name, const kubeapi::DeviceSubRequest& request) {
+    facts.devices.push_back(
+        {std::move(name), request.device_class,
+         request.allocation_mode.view() == "All" ? std::nullopt : std::optional(request.count),
+         dra::countDevices(devices_.inventory(), node.node, request)});
+  };
+  for (const kubeapi::DeviceClaim& claim : needs.unallocated) {
+    for (const kubeapi::DeviceRequest& request : claim.requests) {
+      for (const kubeapi::DeviceSubRequest& each : request.alternatives)
+        add(request.name.str() + (request.first_available ? "/" + each.name.str() : ""), each);
+    }
+  }
+  for (const ExtendedRequests& each : needs.extended) {
+    if (each.requests.empty() || !isServedByClaim(each.resource, node.node)) continue;
+    kubeapi::DeviceSubRequest all = each.requests.front().alternatives.front();
+    all.count = 0;
+    for (const auto& request : each.requests)
+      all.count = kubeapi::saturatingAdd(all.count, request.alternatives.front().count);
+    add(each.resource.str(), all);
+  }
+  facts.lacks_devices = search(shape, node.node, false) != DeviceRejection::kNone;
+  facts.lacks_devices_if_unused =
+      facts.lacks_devices && search(shape, node.node, true) != DeviceRejection::kNone;
+  facts.claim_elsewhere = isAllocatedElsewhere(needs, node.node);
+}
+
+void DynamicResources::assume(const kubeapi::Pod& pod, const Shape& shape, const NodeView& node,
+                              Trial& trial) const {
+  DeviceState& devices = trial.cache().devices();
+  PodAllocation made = allocateForPod(devices, pod, needsIn(shape), node.node);
+  for (std::size_t i = 0; i < made.result.allocations.size(); ++i) {
+    const ClaimKey& key = made.claims[i];
+    trial.onRollBack(
+        [&devices, key, before = devices.claim(key).assumed] { devices.assume(key, before); });
+    devices.assume(
+        key, std::make_shared<const kubeapi::Allocation>(std::move(made.result.allocations[i])));
+  }
+}
+
+EventSet DynamicResources::events() const {
+  using enum ActionType;
+  return {{EventResource::kNode, kAdd | kUpdateNodeAllocatable | kUpdateNodeLabel},
+          {EventResource::kResourceClaim, kUpdate},
+          {EventResource::kResourceSlice, kUpdate}};
+}
+
+bool DynamicResources::queueingHint(const Shape& shape, const ClusterEvent& event) const {
+  if (!shape.spec.devices || shape.spec.devices->unusable) return false;
+  return event.node == nullptr || judge(shape, event.node->node) != DeviceRejection::kNoDevices;
 }
 
 }  // namespace stowage::scheduling

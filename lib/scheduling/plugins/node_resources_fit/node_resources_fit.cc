@@ -39,13 +39,26 @@ std::int64_t valueOf(std::span<const Amount> amounts, ResourceId resource) {
   return 0;
 }
 
+bool hasExtendedClaim(const Shape& shape) {
+  return shape.spec.devices && !shape.spec.devices->extended.empty();
+}
+
+// The requests without those that are left to DynamicResources on this node.
+placement::Requests requestsOn(const Shape& shape, const NodeView& node) {
+  placement::Requests requests = shape.fit_requests->amounts();
+  std::erase_if(requests.amounts,
+                [&](const Amount& amount) { return shape.isServedByClaim(amount.resource, node); });
+  return requests;
+}
+
 bool fitsEmpty(const Shape& shape, const NodeView& node) {
   if (!shape.fit_requests->absent().empty()) return false;
   const auto& state = node.state;
   if (state.allocatable(placement::kPods, node.info.index) < 1) return false;
   const auto& amounts = shape.fit_requests->amounts().amounts;
   return std::all_of(amounts.begin(), amounts.end(), [&](const Amount& amount) {
-    return amount.value <= state.allocatable(amount.resource, node.info.index);
+    return amount.value <= state.allocatable(amount.resource, node.info.index) ||
+           shape.isServedByClaim(amount.resource, node);
   });
 }
 
@@ -55,8 +68,10 @@ bool requestedGrew(const Shape& shape, const ClusterEvent& event) {
            valueOf(event.old_allocatable, resource);
   };
   const auto& amounts = shape.fit_requests->amounts().amounts;
-  return grew(placement::kPods) || std::any_of(amounts.begin(), amounts.end(),
-                                               [&](const Amount& a) { return grew(a.resource); });
+  // A node also gains a resource if its device plugin gives way to a DRA driver.
+  return hasExtendedClaim(shape) || grew(placement::kPods) ||
+         std::any_of(amounts.begin(), amounts.end(),
+                     [&](const Amount& a) { return grew(a.resource); });
 }
 
 void addReason(const NodeView& node, ResourceId resource, std::vector<std::string>& out) {
@@ -72,8 +87,11 @@ void addReason(const NodeView& node, ResourceId resource, std::vector<std::strin
 void NodeResourcesFit::prepare(Shape& shape) const {
   const ShapeSpec& spec = shape.spec;
   kubeapi::ResourceAmounts counted = spec.amounts;
-  const auto ignored =
-      std::erase_if(counted, [&](const auto& amount) { return args_.ignores(amount.first); });
+  const auto ignored = std::erase_if(counted, [&](const auto& amount) {
+    const bool only_by_claims = spec.devices && spec.devices->isExtended(amount.first) &&
+                                std::ranges::count(shape.requests->absent(), amount) > 0;
+    return only_by_claims || args_.ignores(amount.first);
+  });
   if (ignored == 0) return;
   shape.fit_requests = std::make_shared<const ResolvedRequests>(
       resources_, counted, spec.non_zero_cpu, spec.non_zero_memory);
@@ -82,7 +100,10 @@ void NodeResourcesFit::prepare(Shape& shape) const {
 placement::FilterResult NodeResourcesFit::check(const Shape& shape, const NodeView& node,
                                                 std::uint8_t rule) const {
   placement::FilterResult result =
-      placement::resourceFit(node.state, node.info.index, shape.fit_requests->amounts(), rule);
+      hasExtendedClaim(shape)
+          ? placement::resourceFit(node.state, node.info.index, requestsOn(shape, node), rule)
+          : placement::resourceFit(node.state, node.info.index, shape.fit_requests->amounts(),
+                                   rule);
   if (!shape.fit_requests->absent().empty()) {
     // A resource that no node has: more than the whole allocatable, which is zero.
     result.reasons |= kMoreReasons;
@@ -95,6 +116,7 @@ placement::FilterResult NodeResourcesFit::check(const Shape& shape, const NodeVi
 std::optional<placement::FilterResult> NodeResourcesFit::checkIfFreed(
     const Shape& shape, const NodeView& node, std::uint8_t rule,
     std::span<const Amount> freed) const {
+  if (hasExtendedClaim(shape)) return std::nullopt;
   const placement::FilterResult then = placement::resourceFitIfFreed(
       node.state, node.info.index, shape.fit_requests->amounts(), rule, freed);
   if (then.fit == placement::Fit::kFits || (then.reasons & kMoreReasons) != 0) return std::nullopt;
@@ -108,7 +130,7 @@ void NodeResourcesFit::reasons(const Shape& shape, const NodeView& node,
     if ((result.reasons >> resource & 1) != 0) addReason(node, resource, out);
   }
   if ((result.reasons & kMoreReasons) == 0) return;
-  for (const Amount& amount : shape.fit_requests->amounts().amounts) {
+  for (const Amount& amount : requestsOn(shape, node).amounts) {
     if (amount.resource >= 63 && amount.value > node.state.free(amount.resource, node.info.index)) {
       addReason(node, amount.resource, out);
     }
@@ -126,8 +148,7 @@ void NodeResourcesFit::describe(const Shape& shape, const NodeView& node,
          std::max<std::int64_t>(node.state.free(resource, node.info.index), 0),
          node.state.allocatable(resource, node.info.index)});
   };
-  for (const Amount& amount : shape.fit_requests->amounts().amounts)
-    add(amount.resource, amount.value);
+  for (const Amount& amount : requestsOn(shape, node).amounts) add(amount.resource, amount.value);
   for (const auto& [name, value] : shape.fit_requests->absent())
     facts.resources.push_back({name, value, 0, 0});
   std::sort(facts.resources.begin(), facts.resources.end(),

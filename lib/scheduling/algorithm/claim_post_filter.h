@@ -1,0 +1,21 @@
+// PostFilter of DynamicResources, for a pod that no node takes. It changes nothing.
+#pragma once
+
+#include <string>
+
+#include "scheduling/algorithm/cluster_view.h"
+#include "scheduling/framework/profile_runner.h"
+
+namespace stowage::scheduling {
+
+struct ClaimPostFilter {
+  // Of the first node on which the allocator failed. kube-scheduler reports that although other
+  // nodes fit.
+  std::string error;
+  // Not empty: a claim that no other pod uses is in the way, and is given back.
+  std::string_view message;
+};
+ClaimPostFilter runClaimPostFilter(const ClusterView& view, ProfileRunner& profile,
+                                   const Attempt& attempt);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,49 @@
+#include "scheduling/cycle/device_events.h"
+
+#include "scheduling/state/requeue.h"
+#include "scheduling/state/waiting_claims.h"
+
+namespace stowage::scheduling {
+
+void requeueForDevices(Context& context, EventResource resource, const dra::AffectedNodes& nodes,
+                       std::string_view event) {
+  if ((context.queue.waitingFor() & dynamicResourcesBit()) == 0) return;
+  ClusterEvent change;
+  change.resource = resource;
+  change.actions = ActionType::kUpdate;
+  change.label = event;
+  if (nodes.all || nodes.names.size() > 1) return requeuePods(context, change);
+  if (nodes.names.empty()) return;
+  const placement::NodeIndex node = context.cache.state().findNode(nodes.names.front());
+  if (node == placement::kNoNode) return;
+  const NodeView view = context.cache.view(context.cache.nodeAt(node));
+  change.node = &view;
+  requeuePods(context, change);
+}
+
+void requeueForClaim(Context& context, const ObjectChange<kubeapi::ResourceClaim>& change) {
+  const auto& [before, after] = change;
+  // Drivers update the status of devices, which no filter reads.
+  if (before != nullptr && after != nullptr && before->meta.uid == after->meta.uid &&
+      before->meta.owners == after->meta.owners &&
+      (before->allocation == nullptr) == (after->allocation == nullptr) &&
+      before->reserved_for == after->reserved_for)
+    return;
+  auto pods = context.cache.devices().takeWaiters(keyOf(*change.latest()));
+  // No pod names the claim for its extended resources.
+  pods.insert(controllerUidOf(*change.latest()));
+  for (const Symbol& uid : pods) {
+    if (QueuedPod* entry = context.queue.find(uid))
+      requeueForOwnClaim(context, *entry, changeLabel(change));
+  }
+}
+
+void requeueForClasses(Context& context, std::string_view event) {
+  context.queue.requeueWhere(event, [&](const QueuedPod& entry) {
+    const ShapeSpec& spec = context.profiles[entry.profile]->shapes().at(entry.shape).spec;
+    return (entry.unschedulable_plugins & dynamicResourcesBit()) != 0 ||
+           needsDevices(context.cache.devices(), *entry.pod, spec.amounts);
+  });
+}
+
+}  // namespace stowage::scheduling

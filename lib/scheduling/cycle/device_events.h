@@ -1,0 +1,20 @@
+// Which waiting pods a change of devices or ResourceClaims may help. The caller applies the change
+// to the cache first. Single-threaded.
+#pragma once
+
+#include <string_view>
+
+#include "scheduling/state/context.h"
+#include "scheduling/watched_resources.h"
+
+namespace stowage::scheduling {
+
+// More devices may be available on these nodes.
+void requeueForDevices(Context& context, EventResource resource, const dra::AffectedNodes& nodes,
+                       std::string_view event);
+// The pods that use the claim.
+void requeueForClaim(Context& context, const ObjectChange<kubeapi::ResourceClaim>& change);
+// The classes have changed, or what can be read: pods may need other devices than before.
+void requeueForClasses(Context& context, std::string_view event);
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,113 @@
+// ClaimBinder: allocates and reserves the ResourceClaims of a pod, between the choice of its node
+// and its Binding. Single-threaded.
+//
+//   reserve() ─► create the claim, or add the finalizer ─► allocation and reservedFor ─► guard
+//                ─► binding conditions ─► the pod's extendedResourceClaimStatus ─► finished()
+//
+// Each write names the version that it saw, and the next step waits until the watch shows another.
+// The watch is ordered, so by then it has shown all earlier allocations. The guard yields if one of
+// them holds the same device: the API server does not check that. Pods that share a claim share its
+// writes. If no pod is bound after all, the allocation is cleared.
+// Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
+#pragma once
+
+#include <deque>
+#include <optional>
+#include <unordered_map>
+
+#include "scheduling/cache/cluster_cache.h"
+#include "scheduling/framework/binding_plugin.h"
+
+namespace stowage::scheduling {
+
+class ClaimBinder final : public BindingPlugin {
+ public:
+  explicit ClaimBinder(const BindingPluginEnvironment& environment);
+
+  [[nodiscard]] std::string_view name() const override { return "DynamicResources"; }
+  base::Status reserve(const PodOnNode& pod) override;
+  void unreserve(const Symbol& pod) override;
+  void keepWritten(const Symbol& pod) override { leave(pod, false); }
+  void giveBack(const kubeapi::Pod& pod, bool unreserved_too) override;
+  [[nodiscard]] bool preBindPreFlight(const Symbol& pod) const override {
+    return !pods_.empty() && pods_.contains(pod);
+  }
+  [[nodiscard]] bool preBindIsBrief(const Symbol& pod) const override {
+    return !pods_.at(pod).has_binding_conditions;
+  }
+  void preBind(const Symbol& pod) override;
+  void postBind(const Symbol& pod) override;
+  void written(const ObjectWriteAnswer& answer) override;
+  void onChange(const ResourceChange& change) override;
+  void runTimers() override;
+  [[nodiscard]] base::SteadyTime nextTimer() const override;
+
+ private:
+  enum class State : std::uint8_t { kReserved, kWaiting, kWritingStatus, kFinished };
+  struct PendingPod {
+    PodRef ref;
+    Symbol node;
+    std::string scheduler;
+    State state = State::kReserved;
+    std::vector<ClaimKey> claims;  // that for extended resources is the last
+    std::vector<ClaimKey> unready;
+    std::vector<kubeapi::ExtendedResourceMapping> mappings;
+    std::uint64_t number = 0;  // of the write of its status
+    bool has_binding_conditions = false;
+    base::Duration binding_timeout{};
+    base::SteadyTime due = base::SteadyTime::max();  // that timeout; once bound, the last check
+  };
+  struct PendingClaim {
+    Symbol uid;                                    // empty: it has yet to be created
+    kubeapi::AllocationPtr allocation;             // that the pods were decided with
+    std::optional<kubeapi::DeviceClaim> extended;  // the scheduler creates and deletes the claim
+    PodRef last_pod;
+    std::vector<Symbol> users;    // uids of pending pods
+    std::vector<Symbol> leaving;  // uids to remove from reservedFor
+    bool clear_without_finalizer = false;
+    bool queued = false;
+    // The last write, until the watch shows another version or `due` has passed.
+    std::optional<std::string> sent_for;
+    std::uint64_t number = 0;
+    bool awaits_watch = false;
+    std::uint32_t failures = 0;
+    base::SteadyTime due = base::SteadyTime::max();
+  };
+
+  // Pods: claim_binder.cc.
+  void join(PendingPod& pod, const ClaimKey& key);
+  void leave(const Symbol& uid, bool undo);
+  void claimReady(const Symbol& uid, const ClaimKey& key);
+  void finish(PendingPod& pod);
+  bool rejectAll(std::vector<Symbol> pods, const std::string& error);
+  void checkBound(const PendingPod& pod);
+  void record(const PendingPod& pod, bool warning, const char* reason, std::string note) const;
+  base::SteadyTime dueIn(base::Duration delay);
+
+  // Claims: claim_binder_writes.cc.
+  void enqueue(const ClaimKey& key, bool first);
+  void run();
+  void sync(const ClaimKey& key, PendingClaim& claim);
+  void syncUsed(const ClaimKey& key, PendingClaim& claim, const kubeapi::ResourceClaim& object);
+  void syncUnused(const ClaimKey& key, PendingClaim& claim, const kubeapi::ResourceClaim* object);
+  bool yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim);
+  void write(const ClaimKey& key, PendingClaim& claim, ClaimWrite change);
+  bool send(const ClaimKey& key, const PodRef& pod, ClaimWrite change);
+  void claimWritten(const ObjectWriteAnswer& answer);
+
+  const BindingPluginEnvironment environment_;
+  DeviceState& devices_;
+  base::Counter& yielded_;
+  base::Counter& bound_in_conflict_;
+  std::unordered_map<Symbol, PendingPod> pods_;  // by uid
+  std::unordered_map<ClaimKey, PendingClaim, ClaimKeyHash> claims_;
+  std::deque<ClaimKey> queue_;    // claims to sync
+  std::deque<PendingPod> bound_;  // until their last check
+  bool running_ = false;          // the binding cycle calls back from within run()
+  std::size_t unanswered_ = 0;
+  std::uint64_t last_number_ = 0;
+  std::optional<base::SteadyTime> paused_until_;  // the writer is full
+  base::SteadyTime next_due_ = base::SteadyTime::max();
+};
+
+}  // namespace stowage::scheduling

@@ -1,0 +1,252 @@
+// The part of ClaimBinder that takes each claim from what the watch shows to what its pods need.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/log.h"
+#include "scheduling/devices/pod_claims.h"
+#include "scheduling/plugins/dynamic_resources/claim_binder.h"
+
+namespace stowage::scheduling {
+namespace {
+
+using kubeapi::ResourceClaim;
+
+// Binds share the writer's queue, and must not wait behind the claims of a thousand pods.
+constexpr std::size_t kMostUnanswered = 128;
+constexpr base::Duration kFullWriterPause = std::chrono::milliseconds(20);
+constexpr base::Duration kWatchTimeout = std::chrono::seconds(30);
+constexpr base::Duration kPauseAfterError = std::chrono::seconds(5);
+constexpr std::uint32_t kMostUndoFailures = 10;
+
+std::string claimName(const ClaimKey& key) { return key.ns.str() + "/" + key.name.str(); }
+
+std::string versionOf(const CachedClaim& claim) {
+  return claim.object == nullptr ? "absent" : claim.object->meta.resource_version;
+}
+
+bool hasClaimFinalizer(const ResourceClaim& claim) {
+  return std::ranges::count(claim.meta.finalizers, kubeapi::kClaimFinalizer, &Symbol::view) > 0;
+}
+
+bool sameDevices(const kubeapi::AllocationPtr& a, const kubeapi::AllocationPtr& b) {
+  return a != nullptr && b != nullptr &&
+         std::ranges::equal(a->devices, b->devices, [](const auto& one, const auto& other) {
+           return one.id == other.id && one.share_id == other.share_id;
+         });
+}
+
+std::vector<kubeapi::ClaimConsumer> consumersWithout(const ResourceClaim& claim,
+                                                     const std::vector<Symbol>& leaving) {
+  std::vector<kubeapi::ClaimConsumer> consumers = claim.reserved_for;
+  std::erase_if(consumers,
+                [&](const auto& each) { return std::ranges::count(leaving, each.uid) > 0; });
+  return consumers;
+}
+
+// Null: the driver has not set it to True.
+const kubeapi::Condition* trueCondition(const ResourceClaim& claim,
+                                        const kubeapi::AllocatedDevice& device,
+                                        const Symbol& type) {
+  for (const kubeapi::AllocatedDeviceStatus& status : claim.device_statuses) {
+    if (status.id != device.id || (status.share_id && status.share_id != device.share_id)) continue;
+    const kubeapi::Condition* condition = kubeapi::findCondition(status.conditions, type);
+    if (condition != nullptr && condition->status.view() == "True") return condition;
+  }
+  return nullptr;
+}
+
+base::Result<bool> meetsBindingConditions(const ResourceClaim& claim) {
+  bool met = true;
+  for (const kubeapi::AllocatedDevice& device : claim.allocation->devices) {
+    for (const Symbol& type : device.binding_failure_conditions) {
+      if (const kubeapi::Condition* failure = trueCondition(claim, device, type))
+        return base::fail(
+            base::invalid(fmt::format("device binding failed: claim={}, reason={}, message={:?}",
+                                      claim.meta.name.view(), failure->reason, failure->message)));
+    }
+    for (const Symbol& type : device.binding_conditions)
+      met &= trueCondition(claim, device, type) != nullptr;
+  }
+  return met;
+}
+
+std::string_view purposeOf(const ClaimWrite& change) {
+  if (std::holds_alternative<CreateClaim>(change)) return "create claim for extended resources";
+  const auto* status = std::get_if<SetClaimStatus>(&change);
+  if (status == nullptr) return "add finalizer to claim";
+  return status->allocate != nullptr ? "add allocation and reservation to claim"
+                                     : "add reservation to claim";
+}
+
+}  // namespace
+
+// Claims that have begun go `first`.
+void ClaimBinder::enqueue(const ClaimKey& key, bool first) {
+  if (!std::exchange(claims_.at(key).queued, true))
+    queue_.insert(first ? queue_.begin() : queue_.end(), key);
+}
+
+void ClaimBinder::run() {
+  if (queue_.empty() || std::exchange(running_, true)) return;
+  try {
+    while (!queue_.empty() && !paused_until_ && unanswered_ < kMostUnanswered) {
+      const ClaimKey key = std::move(queue_.front());
+      queue_.pop_front();
+      PendingClaim& claim = claims_.at(key);
+      claim.queued = false;
+      sync(key, claim);
+    }
+  } catch (...) {
+    running_ = false;
+    throw;
+  }
+  running_ = false;
+}
+
+void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
+  const CachedClaim cached = devices_.claim(key);
+  const ResourceClaim* object = cached.object.get();
+  if (claim.sent_for == versionOf(cached)) return;
+  claim.sent_for.reset();
+  claim.due = base::SteadyTime::max();
+  if (claim.uid.empty() && object != nullptr && controllerUidOf(*object) == claim.last_pod.uid)
+    claim.uid = object->meta.uid;
+  if (claim.users.empty()) return syncUnused(key, claim, object);
+
+  const auto changed = [&](std::string_view how) {
+    rejectAll(claim.users, fmt::format("claim {} got {} in the meantime", claimName(key), how));
+  };
+  if (claim.extended && claim.uid.empty() && object == nullptr) {
+    if (pods_.at(claim.users.front()).state != State::kReserved)
+      write(key, claim, CreateClaim{*claim.extended});
+  } else if (object == nullptr || object->meta.uid != claim.uid || object->meta.deletion_time) {
+    changed("deleted");
+  } else if (cached.allocation() == nullptr) {
+    changed("deallocated elsewhere");
+  } else if (!sameDevices(cached.allocation(), claim.allocation)) {
+    changed("allocated elsewhere");
+  } else if (!yieldsToOtherClaim(key, claim)) {
+    syncUsed(key, claim, *object);
+  }
+}
+
+// Whoever sees a conflict yields, so no tie-break is needed: at worst both lose an attempt.
+bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim) {
+  const CachedClaim& cached = devices_.claim(key);
+  const kubeapi::DeviceId* device = devices_.inventory().findConflict(*cached.allocation());
+  const auto runs = [&](const kubeapi::ClaimConsumer& consumer) {
+    return !pods_.contains(consumer.uid) && environment_.cache.find(consumer.uid) != nullptr;
+  };
+  if (device == nullptr || std::ranges::any_of(cached.object->reserved_for, runs)) return false;
+  if (rejectAll(claim.users,
+                fmt::format("claim {}: device {} got allocated to another claim in the meantime",
+                            claimName(key), device->text())))
+    yielded_.increment();
+  return true;
+}
+
+void ClaimBinder::syncUsed(const ClaimKey& key, PendingClaim& claim, const ResourceClaim& object) {
+  std::vector<kubeapi::ClaimConsumer> consumers = consumersWithout(object, claim.leaving);
+  for (const Symbol& uid : claim.users) {
+    const PendingPod& pod = pods_.at(uid);
+    if (pod.state != State::kWaiting || isReservedFor(object, uid)) continue;
+    if (consumers.size() >= kMaxClaimConsumers) {
+      rejectAll({uid}, "resourceclaim in use");
+      return;
+    }
+    consumers.push_back({{}, "pods", pod.ref.name, uid});
+  }
+  if (object.allocation == nullptr) {
+    if (consumers.empty()) return;
+    if (hasClaimFinalizer(object))
+      return write(key, claim, SetClaimStatus{std::move(consumers), claim.allocation});
+    SetClaimFinalizers change{object.meta.finalizers};
+    change.finalizers.emplace_back(kubeapi::kClaimFinalizer);
+    return write(key, claim, std::move(change));
+  }
+  // Without any consumer, nobody would clear the allocation after a crash.
+  if (consumers.empty()) return;
+  if (consumers != object.reserved_for)
+    return write(key, claim, SetClaimStatus{std::move(consumers), nullptr});
+  claim.leaving.clear();
+  const base::Result<bool> met = meetsBindingConditions(object);
+  if (!met) {
+    rejectAll(claim.users, met.error().message());
+  } else if (*met) {
+    for (const Symbol& uid : std::vector(claim.users)) claimReady(uid, key);
+  }
+}
+
+// Undoes the writes for the pods that have left. Like the controller manager, it clears only an
+// allocation with the scheduler's finalizer.
+void ClaimBinder::syncUnused(const ClaimKey& key, PendingClaim& claim,
+                             const ResourceClaim* object) {
+  if (devices_.forget(key)) {
+    ClusterEvent event;
+    event.resource = EventResource::kResourceClaim;
+    event.actions = ActionType::kUpdate;
+    event.label = "resource.k8s.io/ResourceClaimUpdate";
+    environment_.handle.requeue(event);
+  }
+  const bool undo =
+      !claim.leaving.empty() && claim.failures < kMostUndoFailures && object != nullptr &&
+      object->meta.uid == claim.uid &&
+      (object->allocation == nullptr || sameDevices(object->allocation, claim.allocation));
+  if (undo) {
+    std::vector<kubeapi::ClaimConsumer> consumers = consumersWithout(*object, claim.leaving);
+    const bool deletes = claim.extended && consumers.empty();
+    if (deletes && hasClaimFinalizer(*object)) {
+      SetClaimFinalizers change{object->meta.finalizers};
+      std::erase(change.finalizers, Symbol(kubeapi::kClaimFinalizer));
+      return write(key, claim, std::move(change));
+    }
+    if (deletes && !object->meta.deletion_time) return write(key, claim, DeleteClaim{});
+    const bool clears = object->allocation != nullptr && consumers.empty() &&
+                        (deletes || claim.clear_without_finalizer || hasClaimFinalizer(*object));
+    if (clears || consumers != object->reserved_for)
+      return write(key, claim, SetClaimStatus{std::move(consumers), nullptr, clears});
+  }
+  claims_.erase(key);
+}
+
+void ClaimBinder::write(const ClaimKey& key, PendingClaim& claim, ClaimWrite change) {
+  if (!send(key, claim.last_pod, std::move(change))) return;
+  claim.sent_for = versionOf(devices_.claim(key));
+  claim.number = last_number_;
+}
+
+// False: the writer is full, and the claim is synced again after a pause.
+bool ClaimBinder::send(const ClaimKey& key, const PodRef& pod, ClaimWrite change) {
+  if (environment_.writer->write({name(), pod, ++last_number_, key.ns, key.name,
+                                  versionOf(devices_.claim(key)), std::move(change)})) {
+    ++unanswered_;
+    return true;
+  }
+  paused_until_ = environment_.clock.now() + kFullWriterPause;
+  enqueue(key, true);
+  return false;
+}
+
+void ClaimBinder::claimWritten(const ObjectWriteAnswer& answer) {
+  const ClaimKey key{answer.write.ns, answer.write.name};
+  const auto found = claims_.find(key);
+  if (found == claims_.end() || found->second.number != answer.write.number ||
+      !found->second.sent_for)
+    return;
+  PendingClaim& claim = found->second;
+  claim.awaits_watch = answer.error.empty() || answer.conflict;
+  claim.due = dueIn(claim.awaits_watch ? kWatchTimeout : kPauseAfterError);
+  if (claim.awaits_watch) return;
+  const auto& change = std::get<ClaimWrite>(answer.write.change);
+  if (!rejectAll(claim.users,
+                 fmt::format("{} {}: {}", purposeOf(change), claimName(key), answer.error))) {
+    base::log().warn("could not give back a resource claim",
+                     {{"claim", claimName(key)}, {"error", answer.error}});
+  } else if (!answer.unknown) {
+    // After a write without an answer, the devices stay assumed for the pause.
+    claim.sent_for.reset();
+  }
+}
+
+}  // namespace stowage::scheduling

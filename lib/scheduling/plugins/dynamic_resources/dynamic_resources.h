@@ -1,0 +1,54 @@
+// DynamicResources (the filter and the score): allocated claims must be available on the node, and
+// the allocator must find devices there for all others. ClaimBinder does what follows from the
+// choice of a node. Source of the semantics: kube-scheduler plugins/dynamicresources, v1.37.3.
+#pragma once
+
+#include "scheduling/cache/cluster_cache.h"
+#include "scheduling/framework/plugin.h"
+
+namespace stowage::scheduling {
+
+// FilterResult::reasons of this filter.
+enum class DeviceRejection : std::uint8_t {
+  kNone,
+  kNoDevices,
+  kInvalidPools,
+  kError,
+  kOutOfSteps,
+  kClaimElsewhere,
+  kLeftover,
+  kUnknownResource,
+};
+
+class DynamicResources final : public FilterPlugin {
+ public:
+  explicit DynamicResources(const ClusterCache& cache) : devices_(cache.devices()) {}
+
+  [[nodiscard]] bool applies(const Shape& shape) const override {
+    return shape.spec.devices.has_value();
+  }
+  [[nodiscard]] std::uint64_t epoch(const Shape& /*shape*/) const override {
+    return devices_.epoch();
+  }
+  [[nodiscard]] std::optional<PreFilterRejection> preFilter(const kubeapi::Pod& pod,
+                                                            const Shape& shape) const override;
+  [[nodiscard]] placement::FilterResult check(const Shape& shape, const NodeView& node,
+                                              std::uint8_t rule) const override;
+  void reasons(const Shape& shape, const NodeView& node, const placement::FilterResult& result,
+               std::vector<std::string>& out) const override;
+  [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& result) const override;
+  void describe(const Shape& shape, const NodeView& node, FilterFacts& facts) const override;
+  void assume(const kubeapi::Pod& pod, const Shape& shape, const NodeView& node,
+              Trial& trial) const override;
+  [[nodiscard]] EventSet events() const override;
+  [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
+
+ private:
+  [[nodiscard]] DeviceRejection judge(const Shape& shape, const kubeapi::Node& node) const;
+  [[nodiscard]] DeviceRejection search(const Shape& shape, const kubeapi::Node& node,
+                                       bool as_if_unused) const;
+
+  const DeviceState& devices_;
+};
+
+}  // namespace stowage::scheduling
