@@ -50,6 +50,14 @@ bool addsRefusedPod(const scheduling::ResourceChange& change) {
          !scheduling::groupKeyOf(*pod->after);
 }
 
+// Most questions turn preemption off, which says nothing about the user's scheduler.
+std::string withoutDisabledPreemption(std::string message) {
+  constexpr std::string_view kPhrase = ", pod group preemption: not enabled";
+  if (const std::size_t at = message.find(kPhrase); at != std::string::npos)
+    message.erase(at, kPhrase.size());
+  return message;
+}
+
 }  // namespace
 
 class VirtualCluster::Impl {
@@ -277,7 +285,7 @@ class VirtualCluster::Impl {
   std::vector<PodResult> takeResults() {
     std::vector<PodResult> results = std::exchange(placed_, {});
     for (const auto& [number, pod] : waiting_) {
-      std::string message = api_.messageOf(pod->meta.uid);
+      std::string message = withoutDisabledPreemption(api_.messageOf(pod->meta.uid));
       if (message.empty()) {
         static const Symbol scheduled("PodScheduled");
         const auto* condition = kubeapi::findCondition(pod->status.conditions, scheduled);

@@ -72,7 +72,8 @@ class SimulatedGangTest : public ::testing::TestWithParam<GangSource> {
 TEST_P(SimulatedGangTest, AManifestIsPlacedAllOrNothing) {
   const Fit found = fitJob(3, 2);
   EXPECT_EQ(found.unplaced, 3U);
-  for (const PodResult& pod : found.pods) EXPECT_THAT(pod.message, HasSubstr("minCount (3)"));
+  for (const PodResult& pod : found.pods)
+    EXPECT_THAT(pod.message, HasSubstr("2 scheduled, 0 remaining; pod g-2: 0/2 nodes"));
 }
 
 TEST_P(SimulatedGangTest, AMemberBeyondTheMinimumWaitsAsAnOrdinaryPod) {
