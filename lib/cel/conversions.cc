@@ -40,11 +40,27 @@ Value toUint(const Call& c) {
   return from.isNumber() ? ofError("unsigned integer overflow") : wrongArguments(c);
 }
 
+// Go allows an underscore between two digits.
+std::string withoutSeparators(const std::string& text) {
+  const std::string_view digits =
+      text.find('x') == std::string::npos ? "0123456789" : "0123456789abcdef";
+  const auto digit = [&](std::size_t at) {
+    return digits.find(text[at]) != std::string_view::npos;
+  };
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool separates =
+        text[i] == '_' && i > 0 && (digit(i - 1) || text[i - 1] == 'x') && digit(i + 1);
+    if (!separates) out += text[i];
+  }
+  return out;
+}
+
 Value toDouble(const Call& c) {
   if (c[0].isNumber()) return ofDouble(c[0].real());
   if (!c[0].is(Kind::kString)) return wrongArguments(c);
   c.budget.spend(3 + c[0].text.size() / 4);
-  const std::string text = base::lowerCase(c[0].text);
+  const std::string text = withoutSeparators(base::lowerCase(c[0].text));
   const auto has = [&](char letter) { return text.find(letter) != std::string::npos; };
   char* end = nullptr;
   const double number = std::strtod(text.c_str(), &end);
@@ -78,7 +94,7 @@ Value unlessZero(const Call& c) {
   if (value.isNumber()) zero = value.real() == 0;
   if (value.is(Kind::kString)) zero = value.text.empty();
   if (value.is(Kind::kList) || value.is(Kind::kMap))
-    zero = value.items().empty() && !value.has_default;
+    zero = value.items().empty() && value.origin != Origin::kDomains;
   return zero ? emptyOptional() : ofOptional(value);
 }
 

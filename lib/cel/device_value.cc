@@ -91,7 +91,7 @@ Value DeviceValue::toMap(const Value& part, Budget& budget) const {
     add_all(device->capacity);
   }
   Value map = ofItems(Kind::kMap, std::move(items));
-  map.has_default = of_domains;
+  map.origin = of_domains ? Origin::kDomains : Origin::kDevice;
   return map;
 }
 

@@ -1,5 +1,6 @@
 // Walks the tree. Of several errors it reports the one that cel-go's interpreter (v0.29.2) reports.
 #include <cmath>
+#include <utility>
 
 #include "cel/regex.h"
 #include "cel/tree.h"
@@ -7,6 +8,10 @@
 namespace stowage::cel {
 
 namespace {
+
+// Upstream's Go code panics on a version as a key, and && and || cannot undo that error.
+constexpr std::string_view kPanic =
+    "internal error: runtime error: hash of unhashable type cel.Semver";
 
 Value boolOrError(const Value& value) {
   return value.is(Kind::kBool) || value.failed() ? value : noOverload();
@@ -37,7 +42,7 @@ class Evaluator {
   Value run(const Node& root) {
     const Value result = value(root);
     if (budget_.steps < 0) return outOfSteps();
-    return panic_.failed() ? panic_ : result;
+    return panicked_ ? borrowed(Kind::kError, kPanic) : result;
   }
 
  private:
@@ -57,7 +62,7 @@ class Evaluator {
       case Op::kDevice:
         return DeviceValue::root();
       case Op::kVariable:
-        return variables_[variables_.size() - 1 - node.value.natural()];
+        return variable(node);
       case Op::kField:
       case Op::kIndex:
       case Op::kHas:
@@ -99,7 +104,19 @@ class Evaluator {
     return result;
   }
 
-  Value bind(const Node& node) { return with(valueOrPart(node.children[0]), node.children[1]); }
+  // An error in the bound value counts only if the body reads it.
+  Value bind(const Node& node) {
+    const bool before = panicked_;
+    Value bound = valueOrPart(node.children[0]);
+    if (std::exchange(panicked_, before)) bound = borrowed(Kind::kError, kPanic);
+    return with(bound, node.children[1]);
+  }
+
+  Value variable(const Node& node) {
+    const Value& found = variables_[variables_.size() - 1 - node.value.natural()];
+    if (found.failed() && found.text == kPanic) panicked_ = true;
+    return found;
+  }
 
   Value costlyError(std::string text) {
     budget_.spend(2 + text.size() / 64);
@@ -112,7 +129,7 @@ class Evaluator {
     if (!from.is(Kind::kMap)) return std::nullopt;
     const std::size_t at = findKey(from.items(), key, budget_);
     if (at < from.items().size()) return from.items()[at + 1];
-    return from.has_default ? std::optional(ofItems(Kind::kMap, {})) : std::nullopt;
+    return from.origin == Origin::kDomains ? std::optional(ofItems(Kind::kMap, {})) : std::nullopt;
   }
 
   Value select(const Node& node) {
@@ -136,6 +153,10 @@ class Evaluator {
                        printed(key));
   }
 
+  void useAsKey(const Value& key) {
+    if (key.is(Kind::kSemver)) panicked_ = true;
+  }
+
   Value call(const Node& node) {
     std::array<Value, kMaxArguments> arguments;
     const std::size_t count = node.children.size();
@@ -146,10 +167,10 @@ class Evaluator {
     for (const Value& argument : arguments) {
       if (argument.failed()) return argument;
     }
-    if (node.op == Op::kInConstants && arguments[0].is(Kind::kSemver)) {
-      panic_ = borrowed(Kind::kError,
-                        "internal error: runtime error: hash of unhashable type cel.Semver");
-    }
+    const Value& right = arguments[1];
+    const bool in_literal_map = right.is(Kind::kMap) && node.name == "_in_" &&
+                                right.origin == Origin::kExpression && !right.items().empty();
+    if (node.op == Op::kInConstants || in_literal_map) useAsKey(arguments[0]);
     return dispatch(node.overloads, {node.name, std::span(arguments).first(count), budget_});
   }
 
@@ -182,6 +203,7 @@ class Evaluator {
                            " from non-optional value " + printed(item));
       }
       if (map) {
+        useAsKey(key);
         const auto earlier = items.begin() + findKey(items, key, budget_);
         if (earlier != items.end() && earlier->kind == key.kind) {
           budget_.spend(items.size() / 8);
@@ -241,7 +263,7 @@ class Evaluator {
   const DeviceValue& device_;
   Budget& budget_;
   std::vector<Value> variables_;
-  Value panic_;  // where upstream's Go code panics, && and || cannot undo the error
+  bool panicked_ = false;
 };
 
 }  // namespace

@@ -79,6 +79,7 @@ Value isMember(const Call& c) {
     return ofBool(findKey(c[1].items(), c[0], c.budget) < c[1].items().size());
   if (!c[1].is(Kind::kList)) return noOverload();
   for (const Value& item : c[1].items()) {
+    if (!c.budget.spend(0)) break;
     if (equals(c[0], item, c.budget).isBool(true)) return ofBool(true);
   }
   return ofBool(false);

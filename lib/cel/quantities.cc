@@ -48,12 +48,15 @@ Storage storageOfText(std::string_view text, const Quantity& quantity) {
   const std::int64_t whole = std::max<std::int64_t>(skip("0123456789"), 1);
   skip(".");
   const std::int64_t fraction = skip("0123456789");
-  constexpr Storage kBig{-9, true};
+  // Big decimals other than zero are rounded to nanos.
+  const auto big = [&](std::int64_t scale) {
+    return Storage{quantity.isZero() ? scale : -9, true};
+  };
   if (text.ends_with('i')) {
     constexpr std::int64_t kCap = std::numeric_limits<std::int64_t>::max();
     if (quantity.value() == kCap || quantity.value() == -kCap) return {0, true};
     const std::int64_t power = std::string_view(" KMGTPE").find(text[0]);
-    return fraction == 0 && whole + 3 * power <= 14 ? Storage() : kBig;
+    return fraction == 0 && whole + 3 * power <= 14 ? Storage() : big(-fraction);
   }
   std::int64_t scale = -fraction;
   if (text.size() == 1) {
@@ -62,7 +65,7 @@ Storage storageOfText(std::string_view text, const Quantity& quantity) {
     scale += static_cast<std::int32_t>(base::parseGoInt(text.substr(1)).value_or(0));
   }
   if (whole + fraction <= 18 && scale >= -9) return {scale, false};
-  return quantity.isZero() ? Storage{scale, true} : kBig;
+  return big(scale);
 }
 
 Storage storageOf(const Amount& amount) {
@@ -122,13 +125,9 @@ Value asFloat(const Call& c) {
                   (scale < 0 ? coarse / fine : coarse * fine));
 }
 
-Value sumOfAmounts(const Call& c) {
-  c.budget.spend(4 * kStepsForDigits);
-  const Amount& a = amountOf(c[0]);
-  const Amount b =
-      c[1].is(Kind::kInt) ? Amount{Quantity::fromInteger(c[1].number), Storage()} : amountOf(c[1]);
+Amount combined(const Amount& a, const Amount& b, bool add) {
   Quantity sum = a.quantity;
-  if (c.name == "add") {
+  if (add) {
     sum += b.quantity;
   } else {
     sum -= b.quantity;
@@ -136,12 +135,25 @@ Value sumOfAmounts(const Call& c) {
   const Storage left = storageOf(a);
   const Storage right = storageOf(b);
   const bool big = left.big || right.big;
-  if (!big && b.quantity.isZero()) return ofAmount({sum, left, true});
-  if (!big && a.quantity.isZero()) return ofAmount({sum, right, true});
+  // In 64 bits the least number is its own negative, so upstream adds it where the sum fits.
+  if (!add && !big &&
+      b.quantity == Quantity::fromInteger(std::numeric_limits<std::int64_t>::min())) {
+    Amount added = combined(a, b, true);
+    return added.storage->big ? Amount{sum, added.storage, true} : added;
+  }
+  if (!big && b.quantity.isZero()) return {sum, left, true};
+  if (!big && a.quantity.isZero()) return {sum, right, true};
   const std::int64_t scale = std::min(left.scale, right.scale);
   const bool fits = !big && fits64Bits(a.quantity, scale) && fits64Bits(b.quantity, scale) &&
                     fits64Bits(sum, scale);
-  return ofAmount({sum, Storage{scale, !fits}, true});
+  return {sum, Storage{scale, !fits}, true};
+}
+
+Value sumOfAmounts(const Call& c) {
+  c.budget.spend(4 * kStepsForDigits);
+  const Amount other =
+      c[1].is(Kind::kInt) ? Amount{Quantity::fromInteger(c[1].number), Storage()} : amountOf(c[1]);
+  return ofAmount(combined(amountOf(c[0]), other, c.name == "add"));
 }
 
 // Compares with the second argument, or with zero.

@@ -147,6 +147,7 @@ class Resolver {
     const Value last = node.children.back().value;
     if (node.name == "matches" && last.is(Kind::kString)) {
       node.op = Op::kMatches;
+      budget_.spend(kCompileSteps / 100);  // limits their number: each keeps memory
       node.value = compileRegex(last.text, budget_);
       if (budget_.steps < 0) {
         return {base::Code::kResourceExhausted,

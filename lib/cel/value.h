@@ -31,9 +31,12 @@ enum class Kind : char {
   kDevicePart = 'p',  // a map that is not built yet (device_value.h)
 };
 
+// Where a map comes from. In kDomains, a missing key gives an empty map.
+enum class Origin : std::uint8_t { kExpression, kDevice, kDomains };
+
 struct Value {
   Kind kind = Kind::kNull;
-  bool has_default = false;  // kMap: a missing key gives an empty map
+  Origin origin = Origin::kExpression;
   int depth = 0;
   std::int64_t number = 0;  // also the bits of a uint or double
   std::string_view text;    // in `data`, in the device or in a literal of C++
@@ -53,7 +56,7 @@ struct Value {
   }
 };
 
-inline Value scalar(Kind kind, std::int64_t number) { return {kind, false, 0, number, {}, {}}; }
+inline Value scalar(Kind kind, std::int64_t number) { return {kind, {}, 0, number, {}, {}}; }
 inline Value ofBool(bool value) { return scalar(Kind::kBool, value ? 1 : 0); }
 inline Value ofInt(std::int64_t value) { return scalar(Kind::kInt, value); }
 inline Value ofUint(std::uint64_t value) {
@@ -63,7 +66,7 @@ inline Value ofDouble(double value) {
   return scalar(Kind::kDouble, std::bit_cast<std::int64_t>(value));
 }
 // `text` must outlive the evaluation.
-inline Value borrowed(Kind kind, std::string_view text) { return {kind, false, 0, 0, text, {}}; }
+inline Value borrowed(Kind kind, std::string_view text) { return {kind, {}, 0, 0, text, {}}; }
 inline Value noOverload() { return borrowed(Kind::kError, "no such overload"); }
 inline Value outOfSteps() {
   return borrowed(Kind::kError, "operation cancelled: actual cost limit exceeded");

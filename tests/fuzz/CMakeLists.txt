@@ -46,6 +46,8 @@ stowage_fuzz_target(group_pass
 stowage_fuzz_target(etcd_answers peer_words etcd_config agent_requests token_review
   SOURCES etcd_agent_fuzz.cc DEPS stowage_etcd_agent nlohmann_json::nlohmann_json)
 
+stowage_fuzz_target(device_selector SOURCES cel_fuzz.cc DEPS stowage_cel)
+
 stowage_fuzz_target(http_request signed_token
   SOURCES serving_fuzz.cc DEPS stowage_hookserver)
 

@@ -1,0 +1,1 @@
+stowage_test(stowage_cel_test DEPS stowage_cel)
