@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <map>
 #include <string>
 #include <unordered_map>
 #include <vector>
@@ -26,10 +27,10 @@ struct Group {
   GroupKey key;
   kubeapi::PodGroupPtr object;  // null: it is missing, or the group needs none
   GroupSpec spec;
-  std::unordered_map<Symbol, kubeapi::PodPtr> members;  // by uid
-  std::size_t bound = 0;                                // members with a node
-  std::size_t gated = 0;                                // members with scheduling gates
-  Symbol annotated;  // uid of the member whose annotations are in `spec`
+  std::map<Symbol, kubeapi::PodPtr> members;  // by uid; sorted, so that simulations repeat
+  std::size_t bound = 0;                      // members with a node
+  std::size_t gated = 0;                      // members with scheduling gates
+  Symbol annotated;                           // uid of the member whose annotations are in `spec`
 
   [[nodiscard]] bool known() const { return object != nullptr || key.api == GroupApi::kNone; }
   [[nodiscard]] bool started() const { return known() && bound >= spec.min_count; }

@@ -275,6 +275,10 @@ class Story : GangWorld {
   // Takes what the scheduler has handed to its ports.
   void collect() {
     SchedulerHarness& h = *leader_;
+    // Their order can depend on addresses, and a seed must repeat its story.
+    const auto uid = [](const auto& call) { return call.pod.uid; };
+    std::ranges::stable_sort(h.binder.requests, std::less(), uid);
+    std::ranges::stable_sort(h.status.patches, std::less(), uid);
     for (const auto& request : h.binder.requests) {
       Gang& gang = gangOf(request.pod);
       checkSent(gang, static_cast<int>(std::ranges::count(
