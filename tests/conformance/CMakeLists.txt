@@ -1,6 +1,7 @@
 # Our rules against the code that they come from, in Go, as an oracle. Needs go and the modules of
 # tests/controlplane.
 add_subdirectory(cel)
+stowage_test(stowage_allocator_oracle_test LABEL integration TIMEOUT 1200 SOURCES apimachinery_oracle.cc scheduler/oracle_process.cc allocator_oracle_test.cc DEPS stowage_dra stowage_testing_process stowage_testing_controlplane nlohmann_json::nlohmann_json)
 stowage_test(stowage_quantity_oracle_test LABEL integration TIMEOUT 900
   SOURCES apimachinery_oracle.cc quantity_oracle_test.cc selector_oracle_test.cc time_oracle_test.cc
   DEPS stowage_kubeapi stowage_testing_builders stowage_testing_process stowage_testing_controlplane)

@@ -30,7 +30,7 @@ endfunction()
 
 stowage_fuzz_target(decode_pod decode_node decode_namespace decode_lease decode_event
   decode_persistent_volume decode_claim decode_storage_class decode_csi_node decode_csi_driver
-  decode_csi_capacity decode_volume_attachment decode_disruption_budget decode_pod_group decode_workload
+  decode_csi_capacity decode_volume_attachment decode_disruption_budget decode_pod_group decode_workload decode_devices
   decode_stateful_group decode_member_pod decode_controller_revision decode_owned_service decode_status extender_answers hook_answers quantity time_text json_string
   SOURCES kubeapi_fuzz.cc DEPS stowage_kubeapi)
 

@@ -5,6 +5,7 @@
 #include "fuzz/fuzz_target.h"
 #include "kubeapi/controller_revision.h"
 #include "kubeapi/decode.h"
+#include "kubeapi/encode.h"
 #include "kubeapi/event.h"
 #include "kubeapi/extender.h"
 #include "kubeapi/lease.h"
@@ -82,6 +83,16 @@ void examine(const kubeapi::OwnedService& service, std::string_view input) {
   examineRaw(service.spec.text, input);
 }
 
+// The scheduler writes allocations, with the parameters of tenants in them.
+void examine(const kubeapi::ResourceClaim& claim, std::string_view input) {
+  if (claim.allocation == nullptr) return;
+  std::string json;
+  kubeapi::JsonOut out(json);
+  out.element(
+      [&] { encodeAllocation(*claim.allocation, kubeapi::OpaqueParameters::kWritten, out); });
+  examineRaw(json, input);
+}
+
 template <typename T>
 void examine(const T& object, std::string_view input) {
   if (object.meta.name.empty()) fuzz::broken("an object without a name", input);
@@ -136,6 +147,13 @@ STOWAGE_FUZZ_TARGET(decode_pod_group) {
   decodeAll<kubeapi::PodGroup>(input);
   decodeAll<kubeapi::CoschedulingPodGroup>(input);
   decodeAll<kubeapi::VolcanoPodGroup>(input);
+}
+STOWAGE_FUZZ_TARGET(decode_devices) {
+  decodeAll<kubeapi::ResourceSlice>(input);
+  decodeAll<kubeapi::DeviceClass>(input);
+  decodeAll<kubeapi::DeviceTaintRule>(input);
+  decodeAll<kubeapi::ResourceClaim>(input);
+  decodeAll<kubeapi::ResourceClaimTemplate>(input);
 }
 
 STOWAGE_FUZZ_TARGET(decode_status) {

@@ -1,0 +1,1 @@
+stowage_test(stowage_dra_test DEPS stowage_dra stowage_testing_builders nlohmann_json::nlohmann_json)
