@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance gangs kueue snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance gangs kueue snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -22,6 +22,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   tidy     clang-tidy on all sources of the programs     release   the optimised programs, whose warnings are errors
   conformance  300,000 generated cases beside kube-scheduler's own code, of each version: ${versions[*]}
   cel          100,000 generated device selectors beside the CEL package of Kubernetes
+  allocator    100,000 generated pods with resource claims beside the allocator of each version
   scenarios    the scenarios beside kube-scheduler of each of these versions
   model    every interleaving of passes, writes, deaths and pods' lives, two steps deeper than in make test
   lives    fifty times as many random lives of groups as in make test
@@ -91,6 +92,7 @@ part() {
     scenarios) for version in "${versions[@]}"; do step "$1-$version" scenarios_on "$version"; done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;
     cel) step "$1" env STOWAGE_CEL_CASES=100000 "$BUILD/tests/conformance/cel/stowage_cel_oracle_test" ;;
+    allocator) for version in "${versions[@]}"; do step "$1-$version" env K8S="$version" STOWAGE_ALLOCATOR_CASES=100000 "$BUILD/tests/conformance/stowage_allocator_oracle_test"; done ;;
     prometheus3) step "$1" newer_prometheus ;;
     model) step "$1" deep_model ;;
     lives) step "$1" many_lives ;;

@@ -22,6 +22,10 @@ class Search {
     End end = serve(0);
     if (end == End::kNeedsLookahead) {
       looks_ahead_ = true;
+      // With admin access it matters which claim has a device.
+      may_swap_ = std::ranges::none_of(problem_.requests, [](const Request& request) {
+        return request.alternatives[0].spec->admin_access;
+      });
       end = serve(0);
     }
     if (end == End::kStopped) return base::fail(base::Code::kInvalidArgument, error_);
@@ -61,9 +65,9 @@ class Search {
   // If the request before is the same, the two can swap their devices. The search has then already
   // tried everything in which this one starts with the earlier device.
   [[nodiscard]] std::size_t firstWorthTrying(Alternative& alternative) {
-    if (!looks_ahead_ || problem_.picks.empty()) return 0;
+    if (!may_swap_ || problem_.picks.empty()) return 0;
     const Alternative& before = *problem_.picks.back().alternative;
-    if (before.unpredictable || before.spec->admin_access || before.request->first_available ||
+    if (before.unpredictable || before.request->first_available ||
         *before.spec != *alternative.spec || before.constraints != alternative.constraints)
       return 0;
     const std::size_t first = problem_.picks[problem_.picks.size() - before.count].candidate;
@@ -105,6 +109,7 @@ class Search {
 
   Problem& problem_;
   bool looks_ahead_ = false;
+  bool may_swap_ = false;
   std::string error_;
 };
 

@@ -46,6 +46,14 @@ TEST(Allocator, AShareHoldsADeviceThatIsNoLongerShared) {
   EXPECT_EQ(cluster.ask(request), "gpu-1");
 }
 
+TEST(Allocator, AdminAccessCanRepeatADeviceOfAnotherClaimOnly) {
+  const auto gpu = devicesOfClass(kExampleGpu);
+  auto admin = devicesOfClass(kExampleGpu, 1, "device.attributes[device.driver].index == 1");
+  admin.admin_access = true;
+  EXPECT_EQ(Cluster({exampleGpus("n1", 2)}).ask({deviceClaim({gpu}), deviceClaim({gpu, admin})}),
+            "gpu-1 gpu-0 gpu-1");
+}
+
 TEST(Allocator, PassesOverDevicesWithAlphaFields) {
   auto slice = nvidiaGpus("n1", 2);
   slice.devices[0].alpha_field = "compatibilityGroups";

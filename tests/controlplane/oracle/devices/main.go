@@ -12,6 +12,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"reflect"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -175,6 +176,7 @@ func (h *history) change() {
 }
 
 func main() {
+	debug.SetGCPercent(800)
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		var minor, patch int
 		var seed uint64
