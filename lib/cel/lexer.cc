@@ -44,6 +44,10 @@ class Lexer {
       if (sees("'\"") && (name == "b" || name == "br" || name == "rb")) {
         return base::fail(notSupported("the type bytes"));
       }
+    } else if (take("`")) {
+      while (sees(kNameLetters) || sees(".-/ ")) ++at_;
+      token.type = Token::Type::kQuotedName;
+      if (at_ == token.offset + 1 || !take("`")) token.value = ofError("invalid name in backticks");
     } else if (take("==") || take("!=") || take("<=") || take(">=") || take("&&") || take("||") ||
                takeOneOf("()[]{}.,?:+-*/%!<>")) {
       token.type = Token::Type::kSign;

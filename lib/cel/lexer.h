@@ -7,7 +7,7 @@
 namespace stowage::cel {
 
 struct Token {
-  enum class Type : std::uint8_t { kEnd, kName, kSign, kLiteral };
+  enum class Type : std::uint8_t { kEnd, kName, kQuotedName, kSign, kLiteral };
   Type type = Type::kEnd;
   std::string_view text;  // in the expression
   std::size_t offset = 0;

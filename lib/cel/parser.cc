@@ -131,7 +131,7 @@ class Parser {
       } else if (take(".")) {
         wrap(node, Op::kField);
         node.optional = take("?");
-        node.name = name();
+        node.name = fieldName();
         node.method = !node.optional && take("(");
         if (node.method) {
           arguments(node);
@@ -143,6 +143,12 @@ class Parser {
         return node;
       }
     }
+  }
+
+  std::string fieldName() {
+    if (peek().type != Token::Type::kQuotedName) return name();
+    const std::string_view text = tokens_[at_++].text;
+    return std::string(text.substr(1, text.size() - 2));
   }
 
   std::string name() {

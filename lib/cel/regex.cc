@@ -16,18 +16,19 @@ constexpr std::int64_t kRegexMemory = 256 << 10;
 // Unicode classes, and wide ranges whose case it folds.
 std::size_t stepsToParse(std::string_view pattern) {
   const bool has_flags = pattern.find("(?") != std::string_view::npos;
-  std::size_t steps = 100 + 10 * pattern.size();
+  std::size_t steps = 100;
+  std::size_t length = pattern.size();
   std::size_t count = 0;
   for (; !pattern.empty(); pattern.remove_prefix(1)) {
     const char next = pattern[0];
-    if (next == '}' || pattern.starts_with(",}")) steps += 10 * count;
+    if (next == '}' || pattern.starts_with(",}")) length += count;
     count = next >= '0' && next <= '9' ? std::min<std::size_t>(count * 10 + (next - '0'), 1000) : 0;
     const bool wide = pattern.starts_with("-\\x") ||
                       (next == '-' && pattern.size() > 1 && (pattern[1] & 0x80) != 0);
     if (pattern.starts_with("\\p") || pattern.starts_with("\\P") || (has_flags && wide))
       steps += 8000;
   }
-  return steps;
+  return steps + 10 * length + length * length / 128;  // "a?a?a?" takes quadratic time
 }
 
 std::string reasonInGo(const RE2& regex) {

@@ -189,7 +189,9 @@ Value equals(const Value& a, const Value& b, Budget& budget) {
 
 std::size_t findKey(const std::vector<Value>& items, const Value& key, Budget& budget) {
   for (std::size_t i = 0; i < items.size() && budget.spend(0); i += 2) {
-    if (equals(items[i], key, budget).isBool(true)) return i;
+    // A double finds a whole number, but not the other way round.
+    const bool findable = !items[i].is(Kind::kDouble) || key.is(Kind::kDouble);
+    if (equals(items[i], key, budget).isBool(true) && findable) return i;
   }
   return items.size();
 }

@@ -29,13 +29,13 @@ const std::map<char, std::string_view> kGrammar = {
     {'+', "+;-;*;/;%"},
     {'@',
      "device.attributes['gpu.io'];device.attributes[device.driver];"
-     "device.attributes[\"gpu.io\"];device.attributes[$h]"},
+     "device.attributes[\"gpu.io\"];device.attributes.`gpu.io`;device.attributes[$h]"},
     {'h', "'gpu.io';'gpu.io';'pci';'none'"},
     {'n', "model;index;healthy;version;mixed;absent"},
     {'a', "$@.$n;$@['$n'];device.attributes.pci.$n"},
     {'A',
      "$a;$a;$a;dyn($I);dyn($S);dyn($B);dyn($U);dyn($D);$O.orValue($A);$O.value();$a.$n;"
-     "$@[$A];[$A, $A][$A];($B ? $a : $a);{1: $a, 2: $a}[$A]"},
+     "$@[$A];[$A, $A][$A];($B ? $a : $a);{1: $a, 2: $a}[$A];{1.0: $a}[$A]"},
     {'x', "$A;$A;dyn($L);dyn($M);dyn($Q);dyn($V);dyn(null);dyn($O);dyn(type($A));dyn($@)"},
     {'b', "true;false;$@.healthy;has($@.$n);device.allowMultipleAllocations;$a"},
     {'B',

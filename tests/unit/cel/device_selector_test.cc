@@ -48,6 +48,7 @@ TEST(DeviceSelector, ReadsTheDevice) {
   expectTrue({
       "device.driver == 'gpu.io' && !device.allowMultipleAllocations",
       "@.healthy",
+      "device.attributes.`gpu.io`.healthy",
       "@['index'] in [1, 3]",
       "size(@) == 4",
       "@.model.lowerAscii().matches('^tesla [a-z][0-9]+$')",
@@ -121,7 +122,7 @@ TEST(DeviceSelector, NamesWhatItLacks) {
 TEST(DeviceSelector, RefusesMistakes) {
   for (const char* text :
        {"", "1 +", "(true", "true true", "'a", "'\\q'", "'\\ud800'", "'\xff'", "a = 1",
-        "9223372036854775808", "0x", "1e999", "[1,,]", "{1}", "f(1,)"}) {
+        "9223372036854775808", "0x", "1e999", "[1,,]", "{1}", "f(1,)", "a.`", "a.``"}) {
     EXPECT_THAT(outcome(text), StartsWith("refused: syntax error at byte ")) << text;
   }
   EXPECT_EQ(outcome("[1].all(x, true) && x"), "refused: undeclared reference to 'x'");
