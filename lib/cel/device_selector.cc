@@ -21,10 +21,11 @@ struct DeviceSelector::Program {
   Node root;
 };
 
-base::Result<DeviceSelector> DeviceSelector::compile(std::string_view expression) {
+base::Result<DeviceSelector> DeviceSelector::compile(std::string_view expression,
+                                                     std::int64_t* steps) {
   auto root = parse(expression);
   if (!root) return base::fail(root.error());
-  if (auto status = resolve(*root); !status.ok()) return base::fail(std::move(status));
+  if (auto status = resolve(*root, steps); !status.ok()) return base::fail(std::move(status));
   DeviceSelector selector;
   selector.program_ = std::make_shared<const Program>(Program{std::move(*root)});
   return selector;

@@ -13,8 +13,10 @@ namespace stowage::cel {
 
 class DeviceSelector {
  public:
-  // The error names what is wrong, or the function that this evaluator lacks.
-  static base::Result<DeviceSelector> compile(std::string_view expression);
+  // The error names what is wrong, or the function that this evaluator lacks. Constants and
+  // patterns have a limit of their own, and lower `steps` by what they took.
+  static base::Result<DeviceSelector> compile(std::string_view expression,
+                                              std::int64_t* steps = nullptr);
 
   // An error has the text that kube-scheduler puts behind "CEL runtime error: ". The evaluation
   // lowers `steps`; if they run out, they are negative and the result is an error.

@@ -58,6 +58,8 @@ class Resolver {
     return {};
   }
 
+  [[nodiscard]] std::int64_t spent() const { return kCompileSteps - budget_.steps; }
+
  private:
   base::Status visitAll(std::span<Node> nodes) {
     for (Node& node : nodes) {
@@ -176,6 +178,11 @@ class Resolver {
 
 }  // namespace
 
-base::Status resolve(Node& root) { return Resolver().visit(root); }
+base::Status resolve(Node& root, std::int64_t* steps) {
+  Resolver resolver;
+  base::Status status = resolver.visit(root);
+  if (steps != nullptr) *steps -= resolver.spent();
+  return status;
+}
 
 }  // namespace stowage::cel

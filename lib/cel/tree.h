@@ -51,7 +51,7 @@ struct Node {
 
 base::Result<Node> parse(std::string_view expression);
 // Finds variables, macros and functions by their names, and computes constants. Checks no types.
-base::Status resolve(Node& root);
+base::Status resolve(Node& root, std::int64_t* steps);
 Value evaluate(const Node& root, const DeviceValue& device, Budget& budget);
 
 }  // namespace stowage::cel

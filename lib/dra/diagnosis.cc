@@ -5,7 +5,7 @@
 namespace stowage::dra {
 namespace {
 
-// Characters that are compiled for one claim. allocate() reports the selectors beyond them.
+// For one claim. allocate() reports the selectors beyond them.
 constexpr std::int64_t kStepsOfCompiling = kStepsOnNode;
 
 std::string whyNotCompiled(const Inventory& inventory,

@@ -18,7 +18,7 @@ const base::Result<cel::DeviceSelector>& SelectorCache::compiled(const base::Sym
   if (const auto found = compiled_.find(expression); found != compiled_.end()) return found->second;
   if (compiled_.size() == kCompiledSelectors) compiled_.clear();
   steps -= std::ssize(expression.view());
-  return compiled_.emplace(expression, cel::DeviceSelector::compile(expression.view()))
+  return compiled_.emplace(expression, cel::DeviceSelector::compile(expression.view(), &steps))
       .first->second;
 }
 

@@ -87,6 +87,16 @@ TEST(Allocator, FollowsTheVersionOfTheServer) {
   EXPECT_EQ(cluster.last.allocations.at(0).config.size(), 2);
 }
 
+TEST(Allocator, CompilingAPatternCostsSteps) {
+  Cluster cluster({nvidiaGpus("n1")});
+  auto claim = deviceClaim({devicesOfClass(kNvidiaGpu)});
+  claim.requests[0].alternatives[0].selectors = {{"device.driver.matches('(x?){500}')"}};
+  EXPECT_EQ(cluster.ask({claim}), "gpu-0");
+  const std::int64_t first = cluster.last.steps;
+  EXPECT_EQ(cluster.ask({claim}), "gpu-0");
+  EXPECT_GT(first - cluster.last.steps, 20'000);
+}
+
 TEST(Allocator, NamesWhatItDoesNotSupport) {
   Cluster cluster({nvidiaGpus("n1")});
   auto claim = deviceClaim({devicesOfClass(kNvidiaGpu)});
