@@ -13,6 +13,7 @@
 #include "config/scheduler_config.h"
 #include "k8sclient/config/client_config.h"
 #include "kubeapi/json_scan.h"
+#include "scheduling/cache/groups/membership.h"
 #include "scheduling/framework/registry.h"
 #include "simulation/missing_input.h"
 #include "simulation/read/object_kinds.h"
@@ -26,7 +27,8 @@ constexpr std::size_t kPage = 500;
 
 // One resource, page by page. `ns` is empty for all namespaces.
 base::Status listAll(k8sclient::ApiClient& api, const simulation::KnownKind& kind,
-                     const std::string& ns, simulation::ClusterReader& reader) {
+                     const std::string& ns, simulation::ClusterReader& reader,
+                     const char* pods = "status.phase!=Succeeded,status.phase!=Failed") {
   const std::string plural(kind.plural);
   const std::string what = "listing " + plural;
   const std::string path =
@@ -37,8 +39,7 @@ base::Status listAll(k8sclient::ApiClient& api, const simulation::KnownKind& kin
     options.timeout = std::chrono::seconds(60);
     options.query = {{"limit", std::to_string(kPage)}};
     if (!next.empty()) options.query.emplace_back("continue", std::exchange(next, {}));
-    if (kind.kind == "Pod")
-      options.query.emplace_back("fieldSelector", "status.phase!=Succeeded,status.phase!=Failed");
+    if (kind.kind == "Pod") options.query.emplace_back("fieldSelector", pods);
     const auto answer = api.get(path, options, {});
     if (!answer) return failed(what, answer.error());
     kubeapi::JsonScan page(*answer);
@@ -51,6 +52,26 @@ base::Status listAll(k8sclient::ApiClient& api, const simulation::KnownKind& kin
     }
     if (!page.ok() || !page.isObject()) return base::invalid(what + ": malformed JSON");
   } while (!next.empty());
+  return {};
+}
+
+// Members that have succeeded count for a gang that waits.
+base::Status listSucceededMembers(k8sclient::ApiClient& api, const simulation::KnownKind& kind,
+                                  simulation::ClusterObjects& objects) {
+  std::set<std::string> namespaces;
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name.empty() && scheduling::groupRunOf(*pod))
+      namespaces.insert(pod->meta.ns.str());
+  }
+  for (const std::string& ns : namespaces) {
+    simulation::ClusterObjects succeeded;
+    simulation::ClusterReader reader(succeeded, {}, {});
+    if (auto listed = listAll(api, kind, ns, reader, "status.phase=Succeeded"); !listed.ok())
+      return listed;
+    for (const kubeapi::PodPtr& pod : succeeded.all<kubeapi::Pod>()) {
+      if (scheduling::groupRunOf(*pod)) objects.put(pod);
+    }
+  }
   return {};
 }
 
@@ -112,7 +133,9 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
   simulation::Refusals refusals{.own_namespace = own_namespace};
   for (const simulation::KnownKind& kind : simulation::knownKinds()) {
     if (kind.need == simulation::KnownKind::Need::kNone) continue;
-    const base::Status listed = listAll(api, kind, "", reader);
+    base::Status listed = listAll(api, kind, "", reader);
+    if (listed.ok() && kind.kind == "Pod")
+      listed = listSucceededMembers(api, kind, snapshot.objects);
     const bool if_used = kind.need == simulation::KnownKind::Need::kIfUsed;
     if (listed.ok() || (if_used && listed.code() == base::Code::kNotFound)) continue;
     if (listed.code() == base::Code::kForbidden &&

@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "cmd/scheduler/watch/failed_pods.h"
+#include "cmd/scheduler/watch/succeeded_members.h"
 #include "k8sclient/informer/informer.h"
 
 namespace stowage::scheduler_cmd {
@@ -46,6 +47,16 @@ std::vector<std::size_t> orderByName(const std::vector<const kubeapi::ObjectMeta
     return std::tie(all[a]->ns, all[a]->name) < std::tie(all[b]->ns, all[b]->name);
   });
   return order;
+}
+
+template <typename T>
+auto listerOf(const k8sclient::ObjectCache<T>& cache) {
+  return [&cache](simulation::ClusterObjects& objects) {
+    const auto listed = cache.list();
+    std::vector<const kubeapi::ObjectMeta*> metas;
+    for (const auto& object : listed) metas.push_back(&object->meta);
+    for (const std::size_t position : orderByName(metas)) objects.put(listed[position]);
+  };
 }
 
 constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
@@ -98,7 +109,10 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
       settle(resource);
     };
   }
-  options.on_change = [this](const ObjectChange<T>& change, bool) { push(ResourceChange(change)); };
+  options.on_change = [this](const ObjectChange<T>& change, bool) {
+    push(ResourceChange(change));
+    if constexpr (kIsPod<T>) watchSucceededFor(*change.latest());
+  };
   options.on_synced = [this, &resource] {
     push(AccessChange(ResourceAccess<T>()));
     settle(resource);
@@ -109,12 +123,7 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
   auto informer = std::make_unique<k8sclient::Informer<T>>(std::move(options), api_, clock_,
                                                            next_seed_++, metrics_);
   const base::MutexLock lock(mutex_);
-  listers_.emplace_back([&cache = informer->cache()](simulation::ClusterObjects& objects) {
-    const auto listed = cache.list();
-    std::vector<const kubeapi::ObjectMeta*> metas;
-    for (const auto& object : listed) metas.push_back(&object->meta);
-    for (const std::size_t position : orderByName(metas)) objects.put(listed[position]);
-  });
+  listers_.emplace_back(listerOf(informer->cache()));
   resource.informer = std::move(informer);
   return owned;
 }
@@ -128,6 +137,7 @@ Watches::Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, ba
       refused_(std::move(refused)),
       next_seed_(seed),
       watches_workloads_(workloads) {
+  openSucceeded();
   openAll(false, resources_);
   if (workloads) openAll(true, resources_);
   waiting_for_ = resources_.size();
@@ -138,6 +148,30 @@ void Watches::openAll(bool for_default_spreading, Resources& to) {
     if ((watched.needed_for == NeededFor::kDefaultSpreading) == for_default_spreading)
       to.push_back(open(watched));
   });
+}
+
+void Watches::openSucceeded() {
+  k8sclient::InformerOptions<kubeapi::Pod> options;
+  options.reflector.type = {"", "v1", "pods"};
+  options.reflector.field_selector = "status.phase=Succeeded";
+  options.filter = [](auto& cache) { return std::make_unique<SucceededMembers>(cache); };
+  options.on_change = [this](const scheduling::PodChange& change, bool) {
+    push(ResourceChange(change));
+  };
+  // The metrics of the resource "pods" are those of the first informer.
+  auto informer = std::make_unique<k8sclient::Informer<kubeapi::Pod>>(
+      std::move(options), api_, clock_, next_seed_++, base::nullMetricSink());
+  const base::MutexLock lock(mutex_);
+  listers_.emplace_back(listerOf(informer->cache()));
+  succeeded_ = std::make_unique<Resource>();
+  succeeded_->informer = std::move(informer);
+}
+
+// Finished pods can outnumber the others, and a cluster without gangs need not list them.
+void Watches::watchSucceededFor(const kubeapi::Pod& pod) {
+  if (watches_succeeded_ || !pod.spec.node_name.empty() || !scheduling::groupRunOf(pod)) return;
+  watches_succeeded_ = true;
+  succeeded_->informer->start();
 }
 
 void Watches::watchWorkloads() {
@@ -186,6 +220,7 @@ void Watches::stop() {
   for (const Resources* each : all) {
     for (const auto& resource : *each) resource->informer->stop();
   }
+  succeeded_->informer->stop();  // after the thread that may start it
 }
 
 // Each informer pushes its whole first list before it settles. So when the last one settles, all

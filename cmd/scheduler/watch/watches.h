@@ -4,7 +4,8 @@
 // Without pods, nodes and namespaces there is no scheduling. If the API server refuses another
 // resource (no permission, not served), the refusal is reported and scheduling goes on. The
 // informer of an optional resource starts once the resource can be listed, such as after its CRD
-// was installed.
+// was installed. A second informer of pods, for the members of gangs that have succeeded, starts
+// with the first member that waits.
 //
 // Thread safety: start(), stop() and watchWorkloads() from one owner; the rest from any thread.
 // Ownership: api, loop, clock and metrics outlive it.
@@ -62,6 +63,8 @@ class Watches {
   template <typename T>
   std::unique_ptr<Resource> open(const scheduling::WatchedResource<T>& watched);
   void openAll(bool for_default_spreading, Resources& to);
+  void openSucceeded();
+  void watchSucceededFor(const kubeapi::Pod& pod);
   void discover();
   void settle(Resource& resource);
   void push(scheduling::SchedulerInput input);
@@ -82,6 +85,8 @@ class Watches {
   using Lister = std::function<void(simulation::ClusterObjects&)>;
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
+  std::unique_ptr<Resource> succeeded_;
+  bool watches_succeeded_ = false;  // only for the thread of the first informer of pods
   std::jthread discovery_;
 };
 

@@ -97,8 +97,10 @@ void EventHandlers::onProfilesChange() {
 // ---- pods ----
 
 void EventHandlers::onChange(const PodChange& change) {
+  groups_.trackSucceeded(change.before, false);
   if (change.after == nullptr) return onPodDelete(change.before);
   onPodUpdate(change.after);
+  groups_.trackSucceeded(change.after, true);
 }
 
 void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {

@@ -38,6 +38,8 @@ class GroupCycle {
   // Call these when the cache and the queue show the event.
   void onPodUpdate(const kubeapi::PodPtr& pod);
   void onPodDelete(const Symbol& uid);
+  // For both states of every changed pod. It ignores those that are null or have not succeeded.
+  void trackSucceeded(const kubeapi::PodPtr& pod, bool exists);
   void onObject(const GroupKey& key, kubeapi::PodGroupPtr object);
   void onAccess(GroupApi api, const std::string& refusal);
   void onProfilesChange();

@@ -32,6 +32,14 @@ void GroupCycle::onPodDelete(const Symbol& uid) {
   for (const GroupKey& key : context_.cache.groups().removePod(uid)) changed(key);
 }
 
+void GroupCycle::trackSucceeded(const kubeapi::PodPtr& pod, bool exists) {
+  if (pod == nullptr || pod->status.phase.view() != "Succeeded") return;
+  const auto run = groupRunOf(*pod);
+  if (!run) return;
+  context_.cache.groups().setSucceeded(pod->meta.uid, *run, exists);
+  changed(run->group);
+}
+
 void GroupCycle::onObject(const GroupKey& key, kubeapi::PodGroupPtr object) {
   if (!context_.cache.groups().setObject(key, std::move(object))) return status_.changed(key);
   if (const auto state = states_.find(key); state != states_.end())
@@ -61,6 +69,9 @@ void GroupCycle::changed(const GroupKey& key) {
     return;
   }
   State& state = states_[key];
+  // The size of a wave is not known, so its controller gets time to create the other pods.
+  if (isLastWave(*group))
+    state.backoff_until = context_.clock.now() + context_.options.incomplete_group_delay;
   if (state.barrier != nullptr &&
       (!group->known() || missingOf(*group) > std::max<std::int64_t>(state.missing, 1)))
     binding_.cancelGroup(*state.barrier, "it needs more pods than were placed, or was deleted");

@@ -21,7 +21,7 @@ class MemberInspector {
       : view_(view), profile_(profile), group_(group), pod_(pod), options_(options) {
     finding_.name = group.key.name;
     finding_.members = group.members.size();
-    finding_.min_count = group.known() ? group.spec.min_count : 0;
+    finding_.min_count = group.known() ? minimumOf(group) : 0;
     for (const auto& [uid, member] : group.members) {
       if (view.cache.find(uid) != nullptr) {
         ++finding_.placed;

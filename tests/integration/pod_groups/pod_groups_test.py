@@ -106,6 +106,21 @@ class PodGroups(unittest.TestCase):
             team.patch(pod(name), {"status": {"phase": "Succeeded"}}, "/status")
         team.await_bound(6)
 
+    def test_the_short_last_wave_of_a_job_starts_together_even_with_a_new_scheduler(self):
+        team, job = Team(self.cluster, "waves", 3), example("gangs.md", "Job")
+        job["spec"]["completions"] = 5
+        team.create(job)
+        team.await_bound(3)
+        self.cluster.end("scheduler")
+        self.cluster.k("cordon", *team.nodes[1:])
+        for name in team.bound():
+            team.patch(pod(name), {"status": {"phase": "Succeeded"}}, "/status")
+        team.wait("the last wave exists", lambda: len(team.items()) == 5)
+        self.cluster.start_scheduler()
+        team.await_waiting(2, r"minCount \(2\) cannot be satisfied: 1 scheduled", bound=3)
+        team.add_node()
+        team.await_bound(5)
+
     def test_a_job_waits_for_a_rack_that_takes_all_its_pods(self):
         team, job = Team(self.cluster, "racks"), example("gangs.md", "Job")
         job["spec"]["template"]["metadata"]["annotations"]["stowage.dev/topology-key"] = "rack"

@@ -39,6 +39,7 @@ class GroupSearch {
       : view_(view),
         profile_(profile),
         group_(group),
+        minimum_(minimumOf(group)),
         members_(std::move(members)),
         others_(view.nominator) {
     for (GroupMember& member : members_) {
@@ -48,8 +49,7 @@ class GroupSearch {
     }
     for (const auto& [uid, pod] : group.members)
       decision_.running += view.cache.find(uid) != nullptr ? 1 : 0;
-    const std::size_t missing =
-        group.spec.min_count - std::min(group.spec.min_count - 1, decision_.running);
+    const std::size_t missing = minimum_ - std::min(minimum_ - 1, decision_.running);
     const bool strict = group.bound == 0 || group.key.api == GroupApi::kKubernetes;
     decision_.needed = strict ? missing : std::min(missing, members_.size());
     sortMembers();
@@ -212,10 +212,10 @@ class GroupSearch {
                                      const std::string& preemption) const {
     const std::size_t scheduled = decision_.running + trial.placed.size();
     std::string text =
-        scheduled >= group_.spec.min_count
+        scheduled >= minimum_
             ? "no further member fits"
-            : fmt::format("minCount ({}) cannot be satisfied: {} scheduled, {} remaining",
-                          group_.spec.min_count, scheduled, trial.untried);
+            : fmt::format("minCount ({}) cannot be satisfied: {} scheduled, {} remaining", minimum_,
+                          scheduled, trial.untried);
     if (const Symbol& key = group_.spec.topology_key; !key.empty())
       text = fmt::format("0/{} placements are available, best placement {}={}: {}", domains_.size(),
                          key.view(), domain.view(), text);
@@ -228,6 +228,7 @@ class GroupSearch {
   const ClusterView& view_;
   ProfileRunner& profile_;
   const Group& group_;
+  const std::size_t minimum_;
   std::vector<GroupMember> members_;
   Nominator others_;                                                  // without the members
   std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <vector>
 
 #include "base/one_line.h"
 #include "scheduling/extenders/extender_interest.h"
@@ -59,15 +60,57 @@ std::int64_t freeInCluster(const ClusterCache& cache, const Symbol& name, std::i
   return sum;
 }
 
+// What the members request at least, whichever of them make up the minimum.
+std::unordered_map<Symbol, std::int64_t> requestedByMinimum(const ClusterCache& cache,
+                                                            const Group& group) {
+  std::unordered_map<Symbol, std::vector<std::int64_t>> amounts;
+  for (const auto& [uid, member] : group.members) {
+    const auto requests =
+        kubeapi::podRequests(*member, kubeapi::RequestSource::kSpec, cache.features());
+    for (const auto& [name, amount] : requests.amounts) amounts[name].push_back(amount);
+  }
+  std::unordered_map<Symbol, std::int64_t> sums;
+  for (auto& [name, each] : amounts) {
+    each.resize(group.members.size());  // the others request none
+    std::ranges::sort(each);
+    each.resize(std::min(each.size(), group.spec.min_count));
+    for (const std::int64_t amount : each) sums[name] = kubeapi::saturatingAdd(sums[name], amount);
+  }
+  return sums;
+}
+
 }  // namespace
+
+bool isLastWave(const Group& group) {
+  std::size_t count = group.members.size();
+  if (group.bound > 0 || count >= group.spec.min_count ||
+      count + group.succeeded.size() < group.spec.min_count)
+    return false;
+  std::vector<GroupRun> runs;
+  const auto waits = [&](const GroupRun& run) {
+    return std::ranges::find(runs, run) != runs.end();
+  };
+  for (const auto& [uid, member] : group.members) {
+    if (const auto run = groupRunOf(*member); run && !waits(*run)) runs.push_back(*run);
+  }
+  for (const auto& [uid, run] : group.succeeded) {
+    if (waits(run)) ++count;
+    if (count == group.spec.min_count) return true;
+  }
+  return false;
+}
+
+std::size_t minimumOf(const Group& group) {
+  return isLastWave(group) ? group.members.size() : group.spec.min_count;
+}
 
 bool isIncomplete(const Group& group) {
   if (!group.known()) return true;
   if (!group.spec.refusal.empty() || group.started()) return false;
   if (group.key.api == GroupApi::kKubernetes)
     return group.gated > 0 || group.members.size() < group.spec.min_count;
-  // The watch does not show members that have succeeded, so a running group waits for none.
-  return group.bound == 0 && group.members.size() - group.gated < group.spec.min_count;
+  // Members may have succeeded and been deleted, so a running group waits for none.
+  return group.bound == 0 && group.members.size() - group.gated < minimumOf(group);
 }
 
 std::string whyIncomplete(const GroupTable& table, const Group& group) {
@@ -83,7 +126,7 @@ std::string whyIncomplete(const GroupTable& table, const Group& group) {
         "scheduler.podGroups.installCRDs",
         head, resource, outage);
   }
-  if (group.members.size() < group.spec.min_count)
+  if (group.members.size() < minimumOf(group))
     return fmt::format("{}: {} of its {} pods exist", head, group.members.size(),
                        group.spec.min_count);
   return fmt::format("{}: {} of its pods have scheduling gates", head, group.gated);
@@ -118,14 +161,8 @@ bool isDecidedAlone(const Group& group, const kubeapi::Pod& pod) {
 
 std::string whyBelowMinResources(const ClusterCache& cache, const Group& group,
                                  std::int32_t priority) {
-  if (group.spec.min_resources.empty()) return {};
-  std::unordered_map<Symbol, std::int64_t> requested;
-  for (const auto& [uid, member] : group.members) {
-    const auto requests =
-        kubeapi::podRequests(*member, kubeapi::RequestSource::kSpec, cache.features());
-    for (const auto& [name, amount] : requests.amounts)
-      requested[name] = kubeapi::saturatingAdd(requested[name], amount);
-  }
+  if (group.spec.min_resources.empty() || isLastWave(group)) return {};
+  auto requested = requestedByMinimum(cache, group);
   for (const auto& [name, quantity] : group.spec.min_resources) {
     // Volcano's controllers add the names of resource quotas.
     const std::string_view text = name.view();

@@ -9,6 +9,11 @@
 
 namespace stowage::scheduling {
 
+// No member runs, and the waiting ones reach the minimum only with those that have succeeded.
+bool isLastWave(const Group& group);
+// How many members must have a node: the minimum, or all of a last wave.
+std::size_t minimumOf(const Group& group);
+
 // The group waits for its PodGroup, for pods, or for their scheduling gates.
 bool isIncomplete(const Group& group);
 std::string whyIncomplete(const GroupTable& table, const Group& group);
@@ -21,7 +26,7 @@ std::string whyRefused(const ClusterView& view, const Group& group, const kubeap
 bool isDecidedAlone(const Group& group, const kubeapi::Pod& pod);
 
 // The free resources of all nodes do not add up to minResources. Pods below `priority` count as
-// gone. Resources that the members request in full are left to their trial.
+// gone. Resources that any minimum of members requests in full are left to the trial.
 std::string whyBelowMinResources(const ClusterCache& cache, const Group& group,
                                  std::int32_t priority);
 

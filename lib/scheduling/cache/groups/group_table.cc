@@ -91,7 +91,8 @@ Group& GroupTable::open(const GroupKey& key) {
 }
 
 void GroupTable::dropIfEmpty(const Group& group) {
-  if (group.members.empty() && group.object == nullptr) groups_.erase(GroupKey(group.key));
+  if (group.members.empty() && group.succeeded.empty() && group.object == nullptr)
+    groups_.erase(GroupKey(group.key));
 }
 
 const Group* GroupTable::find(const GroupKey& key) const {
@@ -137,6 +138,17 @@ std::vector<GroupKey> GroupTable::removePod(const Symbol& uid) {
   std::vector<GroupKey> changed = {group.key};
   dropIfEmpty(group);
   return changed;
+}
+
+void GroupTable::setSucceeded(const Symbol& uid, const GroupRun& run, bool exists) {
+  Group& group = open(run.group);
+  if (exists) {
+    group.succeeded[uid] = run;
+  } else {
+    group.succeeded.erase(uid);
+  }
+  ++version_;
+  dropIfEmpty(group);
 }
 
 bool GroupTable::setObject(const GroupKey& key, kubeapi::PodGroupPtr object) {

@@ -31,6 +31,7 @@ struct Group {
   std::size_t bound = 0;                      // members with a node
   std::size_t gated = 0;                      // members with scheduling gates
   Symbol annotated;                           // uid of the member whose annotations are in `spec`
+  std::map<Symbol, GroupRun> succeeded;       // former members, by uid
 
   [[nodiscard]] bool known() const { return object != nullptr || key.api == GroupApi::kNone; }
   [[nodiscard]] bool started() const { return known() && bound >= spec.min_count; }
@@ -42,6 +43,8 @@ class GroupTable {
   // These two return the groups for which something has changed that decisions read.
   std::vector<GroupKey> setPod(const kubeapi::PodPtr& pod);
   std::vector<GroupKey> removePod(const Symbol& uid);
+  // Adds or removes a pod that has succeeded.
+  void setSucceeded(const Symbol& uid, const GroupRun& run, bool exists);
   // Null removes the object. False: only its status has changed.
   bool setObject(const GroupKey& key, kubeapi::PodGroupPtr object);
 

@@ -13,6 +13,8 @@ struct GroupMarks {
   Symbol topology_key{kGroupTopologyKey};
   Symbol disruption_mode{kGroupDisruptionMode};
   Symbol job_set{"jobset.sigs.k8s.io/jobset-name"};
+  Symbol job_set_uid{"jobset.sigs.k8s.io/jobset-uid"};
+  Symbol job_set_attempt{"jobset.sigs.k8s.io/restart-attempt"};
   std::array<std::pair<Symbol, GroupApi>, 4> names = {{
       {Symbol(kCoschedulingLabel), GroupApi::kCoscheduling},
       {Symbol(kubeapi::kVolcanoGroup), GroupApi::kVolcano},
@@ -63,6 +65,18 @@ std::optional<GroupKey> groupKeyOf(const kubeapi::Pod& pod) {
     return GroupKey{GroupApi::kNone, meta.ns, *name};
   const auto owner = std::ranges::find_if(meta.owners, &kubeapi::OwnerReference::controller);
   return GroupKey{GroupApi::kNone, meta.ns, owner == meta.owners.end() ? meta.name : owner->name};
+}
+
+std::optional<GroupRun> groupRunOf(const kubeapi::Pod& pod) {
+  const kubeapi::ObjectMeta& meta = pod.meta;
+  const auto key = groupKeyOf(pod);
+  if (!key || key->api == GroupApi::kKubernetes || meta.deletion_time) return std::nullopt;
+  const auto owner = std::ranges::find_if(meta.owners, &kubeapi::OwnerReference::controller);
+  if (owner == meta.owners.end()) return std::nullopt;
+  const Symbol* attempt = meta.labels.find(groupMarks().job_set_attempt);
+  if (attempt == nullptr) return GroupRun{*key, owner->uid, Symbol()};
+  const Symbol* job_set = meta.labels.find(groupMarks().job_set_uid);
+  return GroupRun{*key, job_set == nullptr ? Symbol() : *job_set, *attempt};
 }
 
 std::string_view unknownGroupMark(const kubeapi::Pod& pod) {

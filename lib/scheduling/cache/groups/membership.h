@@ -46,6 +46,17 @@ struct GroupKeyHash {
 
 std::optional<GroupKey> groupKeyOf(const kubeapi::Pod& pod);
 
+// One run of a job. Its pods that have succeeded count for its other pods, but not for a later run
+// that uses the same group.
+struct GroupRun {
+  GroupKey group;
+  Symbol owner;    // uid of the pod's JobSet, else of its controller
+  Symbol attempt;  // of the JobSet
+  friend bool operator==(const GroupRun&, const GroupRun&) = default;
+};
+// nullopt: the pod is no member, has no controller, or is in a PodGroup of Kubernetes.
+std::optional<GroupRun> groupRunOf(const kubeapi::Pod& pod);
+
 // The label or annotation of a gang that Stowage cannot read. Empty: the pod has none.
 std::string_view unknownGroupMark(const kubeapi::Pod& pod);
 

@@ -57,6 +57,18 @@ TEST_F(Gangs, ADriverWaitsUntilMinResourcesIsFree) {
   EXPECT_EQ(sent(), "g-0");
 }
 
+TEST_F(Gangs, MinResourcesHoldsBackAGangWithMorePodsThanItsMinimum) {
+  addRack("a", 2);
+  addGang("g", 3, 1, ofVolcano);
+  auto group = object<kubeapi::VolcanoPodGroup>(0);
+  group.min_resources = resources({{"cpu", "12"}});
+  show(group);
+  EXPECT_EQ(sent(), "");
+  addRack("b", 1);
+  wait();
+  EXPECT_EQ(sent(), "g-0 g-1 g-2");
+}
+
 TEST_F(Gangs, WrongAnnotationsAreRefusedUntilTheyAreCorrected) {
   addRack("a", 2);
   addGang("zero", 1, 0);
