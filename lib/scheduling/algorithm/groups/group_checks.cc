@@ -42,14 +42,30 @@ std::int64_t amountIn(const placement::Requests& requests, placement::ResourceId
   return found == requests.amounts.end() ? 0 : found->value;
 }
 
-std::int64_t freeInCluster(const ClusterCache& cache, const Symbol& name, std::int32_t priority) {
+// Later pods may tolerate the taint of a node pool, but hardly that of a broken node or of the
+// control plane.
+bool isClosedTo(const kubeapi::Node& node, const Group& group) {
+  return node.unschedulable || std::ranges::any_of(node.taints, [&](const kubeapi::Taint& taint) {
+           const std::string_view key = taint.key.view();
+           return taint.effect == kubeapi::TaintEffect::kNoSchedule &&
+                  (key == "node-role.kubernetes.io/control-plane" ||
+                   key == "node.kubernetes.io/not-ready" ||
+                   key == "node.kubernetes.io/unreachable") &&
+                  std::ranges::none_of(group.members, [&](const auto& member) {
+                    return kubeapi::tolerates(member.second->spec.tolerations, taint);
+                  });
+         });
+}
+
+std::int64_t freeInCluster(const ClusterCache& cache, const Group& group, const Symbol& name,
+                           std::int32_t priority) {
   const placement::ClusterState& state = cache.state();
   placement::ResourceId resource = 0;
   while (resource < state.resources() && state.resourceName(resource) != name) ++resource;
   if (resource == state.resources()) return 0;
   std::int64_t sum = 0;
   for (placement::NodeIndex node = 0; node < state.slots(); ++node) {
-    if (!state.present(node) || cache.nodeAt(node).node->unschedulable) continue;
+    if (!state.present(node) || isClosedTo(*cache.nodeAt(node).node, group)) continue;
     sum = kubeapi::saturatingAdd(sum, std::max<std::int64_t>(state.free(resource, node), 0));
     if (!cache.nodeAt(node).priorities.anyBelow(priority)) continue;
     for (const CachedPod* pod : cache.nodeAt(node).pods) {
@@ -77,6 +93,18 @@ std::unordered_map<Symbol, std::int64_t> requestedByMinimum(const ClusterCache& 
     for (const std::int64_t amount : each) sums[name] = kubeapi::saturatingAdd(sums[name], amount);
   }
   return sums;
+}
+
+// By default, these controllers create further pods only when the first ones are ready.
+std::string_view adviceOnMissingPods(const Group& group) {
+  if (group.members.empty()) return {};
+  for (const kubeapi::OwnerReference& owner : group.members.begin()->second->meta.owners) {
+    if (owner.kind.view() == "StatefulSet" && group.members.size() == 1)
+      return "; a StatefulSet needs podManagementPolicy: Parallel";
+    if (owner.kind.view() == "ReplicaSet" && owner.name == group.key.name)
+      return "; to update a Deployment, use maxSurge: 100% or the strategy Recreate";
+  }
+  return {};
 }
 
 }  // namespace
@@ -127,8 +155,8 @@ std::string whyIncomplete(const GroupTable& table, const Group& group) {
         head, resource, outage);
   }
   if (group.members.size() < minimumOf(group))
-    return fmt::format("{}: {} of its {} pods exist", head, group.members.size(),
-                       group.spec.min_count);
+    return fmt::format("{}: {} of its {} pods exist{}", head, group.members.size(),
+                       group.spec.min_count, adviceOnMissingPods(group));
   return fmt::format("{}: {} of its pods have scheduling gates", head, group.gated);
 }
 
@@ -170,7 +198,7 @@ std::string whyBelowMinResources(const ClusterCache& cache, const Group& group,
         text.starts_with("limits."))
       continue;
     const std::int64_t wanted = kubeapi::amountOf(name, quantity);
-    if (wanted > requested[name] && wanted > freeInCluster(cache, name, priority))
+    if (wanted > requested[name] && wanted > freeInCluster(cache, group, name, priority))
       return fmt::format(
           "minResources cannot be satisfied: less than {} {} is free on all nodes together",
           quantity.toString(), base::oneLine(text, 253));

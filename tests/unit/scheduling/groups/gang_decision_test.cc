@@ -69,6 +69,33 @@ TEST_F(Gangs, MinResourcesHoldsBackAGangWithMorePodsThanItsMinimum) {
   EXPECT_EQ(sent(), "g-0 g-1 g-2");
 }
 
+TEST_F(Gangs, MinResourcesCountsTaintedPoolsButNoBrokenNodesAndNoControlPlane) {
+  const auto tainted = [&](const char* name, const char* key) {
+    return node(name).taint(key, "", kubeapi::TaintEffect::kNoSchedule).build();
+  };
+  addRack("a", 1);
+  h.add(tainted("spot", "spot"));
+  h.add(tainted("control", "node-role.kubernetes.io/control-plane"));
+  const auto broken = tainted("broken", "node.kubernetes.io/unreachable");
+  h.add(broken);
+  auto group = object<kubeapi::VolcanoPodGroup>(1);
+  group.min_resources = resources({{"cpu", "12"}});
+  show(group);
+  addGang("g", 1, 1, ofVolcano);
+  EXPECT_EQ(sent(), "");
+  h.scheduler->handle(scheduling::NodeChange{broken, node("broken")});
+  wait();
+  EXPECT_EQ(sent(), "g-0");
+}
+
+TEST_F(Gangs, AGangWhoseControllerWaitsForItsFirstPodSaysWhatToChange) {
+  addGang("set", 1, 2, [](PodBuilder& pod) { pod.edit().meta.owners[0].kind = "StatefulSet"; });
+  addGang("web", 1, 2, [](PodBuilder& pod) { pod.edit().meta.owners[0].kind = "ReplicaSet"; });
+  wait();
+  EXPECT_THAT(told("set-0"), HasSubstr("podManagementPolicy: Parallel"));
+  EXPECT_THAT(told("web-0"), HasSubstr("maxSurge: 100%"));
+}
+
 TEST_F(Gangs, WrongAnnotationsAreRefusedUntilTheyAreCorrected) {
   addRack("a", 2);
   addGang("zero", 1, 0);
