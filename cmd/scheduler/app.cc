@@ -354,7 +354,7 @@ base::Status App::Impl::start(std::function<void()> on_lost) {
     const std::size_t open = loop_->run(stop);
     if (open > 0) base::log().warn("stopped with unanswered bindings", {{"binds", open}});
   });
-  watches_->start();
+  watches_->start(settings_.options.resource_claims);
   reload_->start();
   version_->start();
   if (foundation_.elects()) {

@@ -22,6 +22,7 @@ struct Options : program::CommonOptions {
   std::optional<int> emulated_minor;
   base::Duration emulated_version_delay = std::chrono::minutes(5);
   bool verify_caches = false;
+  bool resource_claims = true;
   std::string tracing_endpoint;  // empty: attempts are not traced
   std::uint32_t tracing_per_million = 1'000'000;
 };

@@ -184,17 +184,21 @@ void Watches::watchWorkloads() {
 
 Watches::~Watches() { stop(); }
 
-void Watches::start() {
+void Watches::start(bool devices) {
   for (const auto& resource : resources_) {
     if (!isOptional(resource->needed_for)) resource->informer->start();
   }
-  discovery_ = std::jthread([this] { discover(); });
+  discovery_ = std::jthread([this, devices] { discover(devices); });
 }
 
-void Watches::discover() {
+void Watches::discover(bool devices) {
   std::vector<Resource*> unwatched;
   for (const auto& resource : resources_) {
-    if (isOptional(resource->needed_for)) unwatched.push_back(resource.get());
+    if (resource->needed_for == NeededFor::kDevices && !devices) {
+      resource->refuse("the scheduler runs with --resource-claims=false");
+    } else if (isOptional(resource->needed_for)) {
+      unwatched.push_back(resource.get());
+    }
   }
   const auto startIfListable = [this](Resource* resource) {
     const std::string why = whyNotListable(api_, resource->type, stopping_);

@@ -43,7 +43,8 @@ class Watches {
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
 
-  void start();
+  // Without `devices` it never asks for their resources, so the audit log gets no refusals.
+  void start(bool devices);
   void stop();
   // Watches Services and controllers from now on, if they are not watched yet. After start().
   void watchWorkloads();
@@ -65,7 +66,7 @@ class Watches {
   void openAll(bool for_default_spreading, Resources& to);
   void openSucceeded();
   void watchSucceededFor(const kubeapi::Pod& pod);
-  void discover();
+  void discover(bool devices);
   void settle(Resource& resource);
   void push(scheduling::SchedulerInput input);
 
