@@ -79,10 +79,7 @@ class Trial(Case):
         self.create("resourceclaims", "gpu", {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "any"}}]}})
         self.pods("g-0 g-1", cores=1, resourceClaims=[{"name": "gpu", "resourceClaimName": "gpu"}])
         self.group("g", 2)
-        if self.deviates("Stowage has no device claims"):
-            self.pending("g-0 g-1", ".*spec.resourceClaims.*", "SchedulerError")
-        else:
-            self.assertEqual(self.bound("g-0 g-1"), ["b1", "b1"])
+        self.assertEqual(self.bound("g-0 g-1"), ["b1", "b1"])
 
     def test_22_only_one_order_is_tried(self):
         self.pods("g-0", among="a1 a2", prefers="a1")

@@ -98,12 +98,15 @@ TEST_F(SchedulerOnRealApi, AnUnschedulablePodIsReportedAndBoundOnANewNode) {
       << scheduler.process().log();
 }
 
-TEST_F(SchedulerOnRealApi, ConstraintNotBuiltYetIsRefusedByName) {
+TEST_F(SchedulerOnRealApi, TooManyResourceClaimsAreRefusedByName) {
   createAll(cluster_, {nodeManifest("n1", "4", "8Gi")});
   SchedulerProcess scheduler(cluster_, {});
   ASSERT_TRUE(scheduler.waitReady()) << scheduler.process().log();
   Json pod = podManifest(ns_, "claims", "stowage-scheduler", "100m", "64Mi");
-  pod["spec"]["resourceClaims"] = Json::array({{{"name", "gpu"}, {"resourceClaimName", "none"}}});
+  for (int i = 0; i < 257; ++i) {
+    pod["spec"]["resourceClaims"].push_back(
+        Json{{"name", "gpu-" + std::to_string(i)}, {"resourceClaimName", "none"}});
+  }
   createAll(cluster_, {pod});
   Json condition;
   ASSERT_TRUE(waitFor(
