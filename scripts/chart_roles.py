@@ -67,7 +67,8 @@ def rendered():
     subprocess.run([TOOLS, "build", "helm"], check=True)
     helm = subprocess.run([TOOLS, "path", "helm"], check=True, capture_output=True, text=True).stdout.strip()
     shown = subprocess.run([helm, "template", "stowage", ROOT / "charts/stowage", "--namespace", HOME, "--kube-version", "1.36.3",
-                            "--set", "scheduler.rbac.defaultSpreading=on"], check=True, capture_output=True, text=True).stdout
+                            "--set", "scheduler.rbac.defaultSpreading=on,scheduler.resourceClaims.enabled=true"],
+                           check=True, capture_output=True, text=True).stdout
     found = {}
     for text in shown.split("\n---\n"):
         document = yaml.safe_load(text) or {}

@@ -123,6 +123,7 @@ VALUES = [
     ("scheduler.podGroups.enabled", True, "Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, and routing of their pods; gangs without a PodGroup always work (docs/gangs.md)"),
     ("scheduler.podGroups.installCRDs.volcano", False, "Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it"),
     ("scheduler.podGroups.installCRDs.schedulerPlugins", False, "Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it"),
+    ("scheduler.resourceClaims.enabled", False, "Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; only one scheduler should allocate the devices of a node (docs/devices.md)"),
     ("scheduler.config", {}, "Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName", FREE),
     ("scheduler.existingConfigMap", "", "Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName"),
     ("scheduler.emulatedVersion", "", "Version of kube-scheduler to emulate, such as \"1.36\"; empty: that of the API server, also after upgrades", {"pattern": r"^(1\.[0-9]+)?$"}),

@@ -133,6 +133,9 @@ scheduler:
       volcano: false
       # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it.
       schedulerPlugins: false
+  resourceClaims:
+    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; only one scheduler should allocate the devices of a node (docs/devices.md).
+    enabled: false
   # config: Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName.
   config: {}
   # existingConfigMap: Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName.

@@ -117,14 +117,16 @@ class Cluster:
         account = f"{release}-scheduler"
         config = self.folder / f"{name}.yaml"
         config.write_text(self.k("get", "configmap", account, "-n", namespace, "-o", r"jsonpath={.data.scheduler\.yaml}"))
-        self.run_program(build, "scheduler", "--config", config, namespace=namespace, account=account, name=name)
+        self.run_program(build, "scheduler", "--config", config, *self.arguments_of(account, namespace), namespace=namespace, account=account, name=name)
 
     def run_operator(self, build, release="stowage", namespace="stowage-system", name="operator"):
         account = f"{release}-operator"
-        arguments = json.loads(self.k("get", "deployment", account, "-n", namespace, "-o",
-                                      "jsonpath={.spec.template.spec.containers[0].args}"))
-        self.run_program(build, "operator", *[a for a in arguments if not a.startswith("--secure-port")],
-                         namespace=namespace, account=account, name=name)
+        self.run_program(build, "operator", *self.arguments_of(account, namespace), namespace=namespace, account=account, name=name)
+
+    def arguments_of(self, deployment, namespace):
+        """Without its port and its configuration file, which differ outside of a pod."""
+        shown = self.k("get", "deployment", deployment, "-n", namespace, "-o", "jsonpath={.spec.template.spec.containers[0].args}")
+        return [a for a in json.loads(shown) if not a.startswith(("--secure-port", "--config="))]
 
     def requests(self, prefix):
         """What the audit log has of users whose names start so. A token that is not valid any more has no name."""

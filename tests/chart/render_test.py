@@ -11,6 +11,7 @@ import chart
 HELMS = chart.helms()
 HELM = HELMS["helm"]
 MANIFESTS = chart.ROOT / "tests/controlplane/manifests"
+CLAIMS = "--set=scheduler.resourceClaims.enabled=true"
 ROUTING = ("--set", "scheduler.routing.enabled=true")
 
 
@@ -274,7 +275,7 @@ class Rights(unittest.TestCase):
         chart.command(chart.ROOT / "scripts/chart_roles.py", "--check")
         for program in ("scheduler", "operator"):
             proven = chart.grants(list(yaml.safe_load_all((MANIFESTS / f"{program}-rbac.yaml").read_text())), "stowage-")
-            self.assertEqual(self.granted(program, "--set", "scheduler.rbac.defaultSpreading=on"), proven)
+            self.assertEqual(self.granted(program, "--set", "scheduler.rbac.defaultSpreading=on", CLAIMS), proven)
 
     def test_rights_shrink_with_features(self):
         full = self.granted("scheduler", "--set", "scheduler.rbac.defaultSpreading=on")
@@ -307,6 +308,13 @@ class Rights(unittest.TestCase):
     def test_pod_groups_can_be_turned_off(self):
         full = self.granted("scheduler")
         self.assertEqual(full ^ self.granted("scheduler", "--set=scheduler.podGroups.enabled=false"), {g for g in full if "podgroups" in g[1]})
+
+    def test_resource_claims_are_off_by_default(self):
+        full = self.granted("scheduler", CLAIMS)
+        self.assertEqual(full ^ self.granted("scheduler"), {g for g in full if g[0] == "resource.k8s.io"})
+        off, on = (json.dumps(chart.render(HELM, *ROUTING, *flags)) for flags in ((), (CLAIMS,)))
+        for text in ("--resource-claims=false", "no-device-claims"):
+            self.assertEqual((text in off, text in on), (True, False), text)
 
     def test_members_of_kubernetes_pod_groups_are_routed_from_1_37(self):
         for version, left_alone in (("1.36.3", True), ("1.37.0-gke.1", False)):

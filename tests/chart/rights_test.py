@@ -22,7 +22,9 @@ UNSEEN = {
     # Lists come as the beginning of a watch, but on servers that cannot do that. install_test.py has such a one, and no pods there
     # for which these are looked up.
     "scheduler": {("", "services", "", "list"), ("", "replicationcontrollers", "", "list"),
-                  ("apps", "replicasets", "", "list"), ("apps", "statefulsets", "", "list")},
+                  ("apps", "replicasets", "", "list"), ("apps", "statefulsets", "", "list"),
+                  # The API server asks for it itself, of who changes an allocation: tests/integration/devices takes it away.
+                  ("resource.k8s.io", "resourceclaims/binding", "", "patch")},
     "operator": {
         # The API server asks for it itself, of who writes an owner reference that blocks, with its admission plugin
         # OwnerReferencesPermissionEnforcement: install_test.py runs with that.
@@ -31,14 +33,15 @@ UNSEEN = {
         ("apps", "controllerrevisions", "", "get"),
     },
 }
-# Older versions do not serve Kubernetes' PodGroup as v1beta1.
+# Older versions do not serve Kubernetes' PodGroup as v1beta1, nor DeviceTaintRule as v1.
 if chart.minor_version() < 37:
     UNSEEN["scheduler"] |= {("scheduling.k8s.io", resource, "", verb)
                             for resource, verb in (("podgroups", "list"), ("podgroups", "watch"), ("podgroups/status", "patch"))}
+    UNSEEN["scheduler"] |= {("resource.k8s.io", "devicetaintrules", "", verb) for verb in ("list", "watch")}
 
 # Every user may read them: Kubernetes' own roles system:public-info-viewer and system:discovery.
 PUBLIC = {("", path, "", "get") for path in ("/version", "/apis/scheduling.k8s.io/v1beta1", "/apis/scheduling.x-k8s.io/v1alpha1",
-                                             "/apis/scheduling.volcano.sh/v1beta1")}
+                                             "/apis/scheduling.volcano.sh/v1beta1", "/apis/resource.k8s.io/v1")}
 
 
 def program_of(event):

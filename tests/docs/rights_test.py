@@ -11,7 +11,7 @@ import chart  # noqa: E402
 
 PAGE = ROOT / "docs/security.md"
 SWITCHES = [f"scheduler.rbac.{name}" for name in ("defaultSpreading", "rebalancing", "hotNodes")]
-ALL_ON = [f"{value}=on" for value in SWITCHES]
+ALL_ON = [f"{value}=on" for value in SWITCHES] + ["scheduler.resourceClaims.enabled=true"]
 
 
 def told():

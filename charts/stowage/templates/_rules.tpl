@@ -60,6 +60,18 @@
   resources: [podgroups]
   verbs: [patch]
 {{- end }}
+{{- if .root.Values.scheduler.resourceClaims.enabled }}
+# Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
+- apiGroups: [resource.k8s.io]
+  resources: [deviceclasses, resourceslices, devicetaintrules]
+  verbs: [list, watch]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims]
+  verbs: [list, watch, patch, create, delete]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims/status, resourceclaims/binding]
+  verbs: [patch]
+{{- end }}
 {{- if include "stowage.spreadsByDefault" .root }}
 # Default spreading of pods without constraints of their own.
 - apiGroups: [""]

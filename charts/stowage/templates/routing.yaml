@@ -39,11 +39,17 @@ spec:
     expression: object.spec.?nodeName.orValue('') == ''
   - name: no-daemon
     expression: "!object.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')"
+  {{- if .Values.scheduler.resourceClaims.enabled }}
+  - name: few-device-claims
+    expression: size(object.spec.?resourceClaims.orValue([])) <= 256
+  {{- else }}
+  # A request such as nvidia.com/gpu does not show whether a DeviceClass serves it, so such pods are routed (docs/devices.md).
   - name: no-device-claims
     expression: >-
       size(object.spec.?resourceClaims.orValue([])) == 0 &&
       ![object.spec.containers, object.spec.?initContainers.orValue([])].exists(containers, containers.exists(c,
       c.?resources.?requests.orValue({}).exists(name, name.startsWith('deviceclass.resource.kubernetes.io/'))))
+  {{- end }}
   {{- $podGroups := .Values.scheduler.podGroups.enabled }}
   {{- $ofPodGroups := list "scheduling.x-k8s.io/pod-group" "scheduling.k8s.io/group-name" "scheduling.volcano.sh/group-name" }}
   {{- $unknown := list "gang.scheduling.koordinator.sh/name" "yunikorn.apache.org/task-group-name" "pod-group-name"

@@ -56,6 +56,16 @@ rules:
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
+# Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
+- apiGroups: [resource.k8s.io]
+  resources: [deviceclasses, resourceslices, devicetaintrules]
+  verbs: [list, watch]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims]
+  verbs: [list, watch, patch, create, delete]
+- apiGroups: [resource.k8s.io]
+  resources: [resourceclaims/status, resourceclaims/binding]
+  verbs: [patch]
 # Default spreading of pods without constraints of their own.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]

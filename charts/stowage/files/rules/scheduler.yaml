@@ -170,3 +170,10 @@ groups:
           summary: A gang holds nodes with fewer pods than its minimum.
           description: Its bound members may be idle until the others get nodes. The events PodGroupBelowMinimum name the group.
           runbook_url: docs/runbooks/StowagePodGroupPartlyBound.md
+      - alert: StowageDeviceConflict
+        expr: sum by (cluster, namespace, job) (increase(stowage_scheduler_device_conflicts_total{job="stowage-scheduler", outcome="bound"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A device was allocated twice.
+          description: Another scheduler has allocated a device of a pod that Stowage has bound. The events DeviceConflict name the pod and the device.
+          runbook_url: docs/runbooks/StowageDeviceConflict.md

@@ -1,0 +1,3 @@
+# For devices of DRA drivers. Let only one scheduler allocate the devices of a node (docs/devices.md).
+scheduler:
+  resourceClaims: {enabled: true}
