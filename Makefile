@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-gangs bench-operator bench-simulate bench-plans bench-rebalancing controlplane demo full clean
+.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-rebalancing controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -245,6 +245,12 @@ bench-gangs: check-deps check-go ## compare Stowage with kube-scheduler on a gan
 	$(NINJA) -C build/release stowage-scheduler
 	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
 	bench/cluster/gangs.py
+
+bench-devices: check-deps check-go ## compare Stowage with kube-scheduler on pods with resource claims: NODES PODS SIDES REPEAT
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	bench/cluster/devices.py
 
 bench-operator: check-deps check-go ## measure how soon a lost member returns while another namespace changes 1,000 groups: GROUPS
 	@cmake --preset release >/dev/null
