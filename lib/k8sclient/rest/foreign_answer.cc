@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/text.h"
+#include "k8sclient/rest/protobuf.h"
 
 namespace stowage::k8sclient {
 
@@ -14,7 +15,7 @@ constexpr std::size_t kShownText = 200;
 
 bool isOfApiServer(std::string_view type, bool success) {
   if (type.empty() || type == "application/json" || type.ends_with("+json")) return true;
-  return type == "text/plain" && !success;
+  return type == kProtobuf || (type == "text/plain" && !success);
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include "base/stop_tree.h"
 #include "base/version.h"
 #include "k8sclient/rest/foreign_answer.h"
+#include "k8sclient/rest/protobuf.h"
 #include "kubeapi/decode.h"
 
 namespace stowage::k8sclient {
@@ -183,7 +184,9 @@ void RestApiClient::addHeaders(const Session& session, HttpRequest& request) con
   request.headers = session.headers;
   // The API server has its public keys only in their own media type, and answers 406 to another.
   const bool keys = request.target == "/openid/v1/jwks";
-  request.headers.emplace_back("Accept", keys ? "application/jwk-set+json" : "application/json");
+  const std::string_view json = keys ? "application/jwk-set+json" : "application/json";
+  const bool binary = request.method == Method::kGet && request.content_type == kProtobuf;
+  request.headers.emplace_back("Accept", binary ? kProtobuf : json);
   request.headers.emplace_back("User-Agent", user_agent_);
   if (fresh_connections_) request.headers.emplace_back("Connection", "close");
 }
@@ -319,7 +322,7 @@ ApiResult<std::string> RestApiClient::call(Method method, const std::string& pat
   if (!query.empty() && path.find('?') != std::string::npos) query.front() = '&';
   call.request.target += query;
   call.request.body = body;
-  if (!body.empty()) call.request.content_type = content_type;
+  if (!body.empty() || content_type == kProtobuf) call.request.content_type = content_type;
 
   std::size_t repeated = 0;
   for (int retries = 0;; ++retries) {

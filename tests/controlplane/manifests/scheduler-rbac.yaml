@@ -62,7 +62,7 @@ rules:
   verbs: [list, watch]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
-  verbs: [list, watch, patch, create, delete]
+  verbs: [get, list, watch, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch]

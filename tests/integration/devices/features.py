@@ -1,6 +1,24 @@
 """Cases that Stowage and kube-scheduler both run. Each gets a Team with the nodes that its decorator describes."""
-from device_cluster import GUIDE, MINOR, RESOURCE
-from drivers import (CHANNEL, DOMAIN, EXAMPLE, EXTENDED, GPU, NIC, PCIE_ROOT, compute_domain, dynamic_mig, gpus, nics, opaque, partition, shared_gpus, want)
+import re
+
+from device_cluster import DEFAULT, GUIDE, MINOR, RESOURCE
+from drivers import (
+    CHANNEL,
+    DOMAIN,
+    EXAMPLE,
+    EXTENDED,
+    GPU,
+    NIC,
+    PCIE_ROOT,
+    compute_domain,
+    dynamic_mig,
+    gpus,
+    nics,
+    opaque,
+    partition,
+    shared_gpus,
+    want,
+)
 
 CASES = []
 XID = {"key": "gpu.nvidia.com/xid", "value": "79", "effect": "NoSchedule"}
@@ -65,9 +83,17 @@ def distinct_attribute(team):
 
 @case(gpus(1) + compute_domain())
 def opaque_config(team):
+    """Python's JSON has white space, with which the API server refuses every patch of the claim's finalizers."""
     config = [{"requests": ["r0"], **opaque(GPU, sharing={"strategy": "TimeSlicing", "limits": [1, 2.5, None], "interval": None})},
-              opaque(DOMAIN, domainID='a "quoted" ü')]
+              opaque(DOMAIN, domainID='a "quoted" <ü>')]
     team.gets(team.pod("worker", want(), want(CHANNEL), config=config), "gpu-0 channel-0")
+    team.gets(team.pod("guest", claims=team.items("resourceclaims")), "gpu-0 channel-0")
+    if team.scheduler == DEFAULT:
+        # docs/devices.md: Stowage's allocation lacks the keys whose value is null.
+        parts = (text.partition('"allocation":') for text in team.seen)
+        team.seen = [spec + key + re.sub(r' *"interval": null,\n', "", status) for spec, key, status in parts]
+    team.delete("pods")
+    team.wait("the claim is gone", lambda: not team.items("resourceclaims"))
 
 
 @case([], gpus(1))
@@ -153,11 +179,19 @@ def binding_conditions(team):
     team.gets("pod", "gpu-0")
 
 
-@case([])
-def class_and_slice_come_later(team):
+@case(gpus(1))
+def class_comes_later(team):
     team.waits(team.pod("pod", want(team.name)), "does not exist")
+    if team.scheduler == DEFAULT:
+        # docs/deviations.md: after a rejection in PreFilter, Stowage's message does not mention preemption.
+        team.seen = [re.sub(r'(does not exist\.)[^"]*', r"\1", text) for text in team.seen]
     team.create(f"{RESOURCE}/deviceclasses", team.name, {})
-    team.waits("pod")
+    team.gets("pod", "gpu-0")
+
+
+@case([])
+def slice_comes_later(team):
+    team.waits(team.pod("pod", want()))
     team.publish(team.nodes[0], gpus(1))
     team.gets("pod", "gpu-0")
 

@@ -1,0 +1,25 @@
+// Adds the finalizer to a claim that cannot be patched. The API server stores opaque parameters as
+// their author sent them, and compares them byte by byte. JSON drops their white space and escapes
+// some characters, so every patch then seems to change the immutable spec. Only protobuf keeps the
+// bytes. Blocks its caller.
+#pragma once
+
+#include <stop_token>
+#include <string>
+#include <string_view>
+
+#include "k8sclient/rest/api_client.h"
+#include "scheduling/ports.h"
+
+namespace stowage::scheduler_cmd {
+
+bool finalizerNeedsUpdate(const scheduling::ObjectWrite& write, const k8sclient::ApiError& error);
+
+// A GET and a PUT. It ends in a conflict unless the claim still has `resource_version`.
+k8sclient::ApiResult<std::string> addFinalizerByUpdate(k8sclient::ApiClient& api,
+                                                       const std::string& path,
+                                                       std::string_view resource_version,
+                                                       const k8sclient::CallOptions& options,
+                                                       const std::stop_token& stop);
+
+}  // namespace stowage::scheduler_cmd
