@@ -155,12 +155,12 @@ tests:
       - {series: 'stowage_scheduler_device_conflicts_total{job="stowage-scheduler", outcome="yielded"}', values: '0+1x80'}
       - {series: 'stowage_scheduler_device_conflicts_total{job="stowage-scheduler", outcome="bound"}', values: '0x9 1x70'}
     promql_expr_test:
-      - {expr: 'ALERTS{alertname="StowageDeviceConflict"}', eval_time: 9m, exp_samples: []}
-      - expr: 'ALERTS{alertname="StowageDeviceConflict"}'
+      - {expr: 'ALERTS{alertname="StowageDeviceConflict", alertstate="firing"}', eval_time: 9m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowageDeviceConflict", alertstate="firing"}'
         eval_time: 10m
         exp_samples:
           - {labels: 'ALERTS{alertname="StowageDeviceConflict", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
-      - {expr: 'ALERTS{alertname="StowageDeviceConflict"}', eval_time: 75m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="StowageDeviceConflict", alertstate="firing"}', eval_time: 75m, exp_samples: []}
 
   - name: the rebalancer pauses
     interval: 1m

@@ -1,5 +1,5 @@
 suite: CustomResourceDefinition, extra objects, helm test and notes
-templates: [definitions.yaml, extra_objects.yaml, tests/schedule.yaml, NOTES.txt]
+templates: [definitions.yaml, pod_group_definitions.yaml, extra_objects.yaml, tests/schedule.yaml, NOTES.txt]
 release: {name: stowage, namespace: stowage-system}
 tests:
 - it: keeps the CustomResourceDefinition when the release is uninstalled
@@ -19,6 +19,13 @@ tests:
   set: {crds.install: false}
   asserts:
   - hasDocuments: {count: 0}
+- it: installs only the PodGroup that is asked for, and keeps it
+  template: pod_group_definitions.yaml
+  set: {scheduler.podGroups.installCRDs.volcano: true}
+  asserts:
+  - hasDocuments: {count: 1}
+  - equal: {path: metadata.name, value: podgroups.scheduling.volcano.sh}
+  - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
 - it: renders extraObjects given as maps or strings
   template: extra_objects.yaml
   set:

@@ -89,7 +89,7 @@ def opaque_config(team):
     team.gets(team.pod("worker", want(), want(CHANNEL), config=config), "gpu-0 channel-0")
     team.gets(team.pod("guest", claims=team.items("resourceclaims")), "gpu-0 channel-0")
     if team.scheduler == DEFAULT:
-        # docs/devices.md: Stowage's allocation lacks the keys whose value is null.
+        # docs/deviations.md: Stowage's allocation lacks the keys whose value is null.
         parts = (text.partition('"allocation":') for text in team.seen)
         team.seen = [spec + key + re.sub(r' *"interval": null,\n', "", status) for spec, key, status in parts]
     team.delete("pods")
