@@ -174,7 +174,8 @@ struct SetClaimStatus {
   bool deallocate = false;
 };
 struct DeleteClaim {};
-// Sets status.extendedResourceClaimStatus of the pod. The condition is the pod's uid.
+// Sets status.extendedResourceClaimStatus of the pod, or removes it if there are no mappings. The
+// condition is the pod's uid.
 struct SetExtendedClaimStatus {
   std::vector<kubeapi::ExtendedResourceMapping> mappings;
 };

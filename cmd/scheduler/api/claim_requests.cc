@@ -83,6 +83,10 @@ WriteRequest requestFor(const ObjectWrite& write,
   const auto members = [&](JsonOut& out) {
     out.present("metadata", [&] { out.text("uid", write.pod.uid.view()); });
     out.present("status", [&] {
+      if (change.mappings.empty()) {
+        out.raw("extendedResourceClaimStatus", "null");
+        return;
+      }
       out.present("extendedResourceClaimStatus", [&] {
         out.text("resourceClaimName", write.name.view());
         out.objects("requestMappings", change.mappings, [&](const auto& mapping) {

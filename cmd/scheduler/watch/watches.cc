@@ -106,6 +106,8 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
       if (resource.settled) return;
       base::log().warn("a resource cannot be listed; the feature that needs it is off",
                        {{"resource", watched.plural}, {"error", error}});
+      // Without the claims or the taint rules, devices would look free.
+      if (resource.needed_for == NeededFor::kDevices) push(AccessChange(ResourceAccess<T>{error}));
       settle(resource);
     };
   }

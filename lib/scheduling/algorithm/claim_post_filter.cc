@@ -28,13 +28,18 @@ ClaimPostFilter runClaimPostFilter(const ClusterView& view, ProfileRunner& profi
   const auto& shape_needs = profile.shapes().at(attempt.shape).spec.devices;
   if (!shape_needs) return {};
   const DeviceNeeds& needs = *shape_needs;
-  if (needs.leftover) return {{}, "deletion of ResourceClaim completed"};
   const DeviceState& devices = view.cache.devices();
+  if (devices.extendedClaimOf(attempt.pod) != nullptr)
+    return {{}, "deletion of ResourceClaim completed"};
   const auto& filters = profile.plugins().filters;
   bool elsewhere = false;
+  bool has_victims = false;
   std::string error;
   profile.search().forEachResult(
       attempt, {}, [&](placement::NodeIndex index, const placement::FilterResult& result) {
+        has_victims |= result.fit != placement::Fit::kFits &&
+                       result.fit != placement::Fit::kUnresolvable &&
+                       view.cache.nodeAt(index).priorities.anyBelow(attempt.pod.spec.priority);
         if (result.fit == placement::Fit::kFits || result.rule >= filters.size() ||
             filters[result.rule].id != plugin)
           return;
@@ -50,7 +55,9 @@ ClaimPostFilter runClaimPostFilter(const ClusterView& view, ProfileRunner& profi
       });
   if (hasIdleClaim(devices, attempt.pod, elsewhere))
     return {{}, "deallocation of ResourceClaim completed"};
-  return {error.empty() ? "" : R"(running "DynamicResources" filter plugin: )" + error, {}};
+  return {error.empty() ? "" : R"(running "DynamicResources" filter plugin: )" + error,
+          {},
+          has_victims};
 }
 
 }  // namespace stowage::scheduling

@@ -14,6 +14,8 @@ struct ClaimPostFilter {
   std::string error;
   // Not empty: a claim that no other pod uses is in the way, and is given back.
   std::string_view message;
+  // An earlier filter has rejected a node on which the pod may preempt once a device is free.
+  bool device_may_allow_preemption = false;
 };
 ClaimPostFilter runClaimPostFilter(const ClusterView& view, ProfileRunner& profile,
                                    const Attempt& attempt);

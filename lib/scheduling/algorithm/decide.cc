@@ -108,6 +108,7 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   const base::SteadyTime began = view.clock.now();
   ClaimPostFilter claims = runClaimPostFilter(view, profile, attempt);
   rejected.frees_claims = claims.message;
+  if (claims.device_may_allow_preemption) rejected.plugins |= bitOf(pluginId("DynamicResources"));
   DecisionOutcome outcome = preempt(view, profile, attempt, blocked, pod, std::move(rejected));
   if (std::holds_alternative<AskExtenders>(outcome)) return outcome;
   stats.post_filter = std::holds_alternative<Preempt>(outcome) ? PointStatus::kSuccess

@@ -99,7 +99,8 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
         rejected->ends_nomination ? Failure::Nomination::kEnd : Failure::Nomination::kKeep;
     handleFailure(attempt,
                   {AttemptResult::kUnschedulable, rejected->text(), rejected->plugins, nomination});
-    if (!rejected->frees_claims.empty()) binding_.giveBack(*entry.pod, true);
+    const bool frees = !rejected->frees_claims.empty();
+    if (frees || entry.pod->spec.has_resource_claims) binding_.giveBack(*entry.pod, frees);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     handleFailure(attempt, {AttemptResult::kError, failed->error});
   } else if (const auto* wait = std::get_if<WaitForEvictions>(&outcome)) {

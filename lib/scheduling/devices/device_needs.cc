@@ -43,6 +43,18 @@ dra::AllocateResult allocateAny(const DeviceState& devices, const kubeapi::Node&
   return nothing;
 }
 
+// An allocated one is used again: a member of a gang that has started must not lose its devices.
+void addEarlierClaim(DeviceNeeds& needs, const kubeapi::ResourceClaim& claim) {
+  const kubeapi::AllocationPtr& allocation = claim.allocation;
+  if (allocation == nullptr || !allocation->node_selector || claim.meta.deletion_time ||
+      claim.meta.finalizers.empty()) {
+    needs.leftover = true;
+    return;
+  }
+  needs.allocated.push_back(*allocation->node_selector);
+  for (ExtendedRequests& each : needs.extended) each.requests.clear();
+}
+
 }  // namespace
 
 bool DeviceNeeds::isExtended(const Symbol& resource) const {
@@ -63,7 +75,8 @@ DeviceNeeds deviceNeedsOf(const DeviceState& devices, const kubeapi::Pod& pod,
     if (const kubeapi::DeviceClass* serving = servingClass(devices, resource))
       needs.extended.push_back(extendedRequestsOf(pod, resource, *serving));
   }
-  needs.leftover = !needs.extended.empty() && devices.extendedClaimOf(pod) != nullptr;
+  if (const auto earlier = devices.extendedClaimOf(pod); earlier && !needs.extended.empty())
+    addEarlierClaim(needs, *earlier);
   const PodClaims claims = claimsOf(devices, pod);
   needs.unusable = !whyClaimsUnusable(devices, pod, claims).empty();
   if (needs.unusable) return needs;

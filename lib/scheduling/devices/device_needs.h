@@ -18,7 +18,7 @@ struct DeviceNeeds {
   std::int64_t allocated_preference = 0;          // preferenceOf() these
   std::vector<ExtendedRequests> extended;
   bool unusable = false;       // whyClaimsUnusable()
-  bool leftover = false;       // an earlier attempt has left a claim for the extended resources
+  bool leftover = false;       // an earlier attempt has left an unusable extended resource claim
   bool fullest_first = false;  // Packing assumes that a share takes the fullest device
 
   // A rejection says the same of other pods with these needs.

@@ -14,7 +14,7 @@ namespace stowage::scheduling {
 // What the containers of a pod request of one such resource.
 struct ExtendedRequests {
   Symbol resource;
-  std::vector<kubeapi::DeviceRequest> requests;
+  std::vector<kubeapi::DeviceRequest> requests;  // none if an earlier attempt has allocated them
   std::vector<kubeapi::ExtendedResourceMapping> mappings;
   friend bool operator==(const ExtendedRequests&, const ExtendedRequests&) = default;
 };

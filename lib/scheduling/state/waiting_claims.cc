@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "scheduling/devices/pod_claims.h"
+#include "scheduling/devices/search_budget.h"
 
 namespace stowage::scheduling {
 
@@ -28,6 +29,8 @@ void refreshDeviceNeeds(Context& context, QueuedPod& entry) {
   const kubeapi::PodPtr pod = entry.pod;
   replacePodAndShape(context, entry, pod);
   entry.signature = nullptr;
+  const Shape& shape = context.profiles[entry.profile]->shapes().at(entry.shape);
+  shape.memo<SearchBudget>().beginAttempt(pod->meta.uid);
 }
 
 std::string whyClaimsRefused(const DeviceState& devices, const ProfileRunner& profile,

@@ -13,7 +13,7 @@ namespace stowage::scheduling {
 // (upstream: PreEnqueue).
 std::optional<base::SteadyTime> waitForMissingClaim(Context& context, QueuedPod& entry);
 
-// Gives the pod the shape that its claims and the classes have now.
+// Begins an attempt: gives the pod the shape that its claims and the classes have now.
 void refreshDeviceNeeds(Context& context, QueuedPod& entry);
 
 // Why no devices can be allocated for the pod: a missing permission, or what Stowage cannot honour.

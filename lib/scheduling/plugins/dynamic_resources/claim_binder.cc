@@ -41,6 +41,26 @@ kubeapi::AllocationPtr stamped(kubeapi::Allocation allocation, const ClaimKey& k
   return std::make_shared<const kubeapi::Allocation>(std::move(allocation));
 }
 
+using ExtendedMappings = std::vector<kubeapi::ExtendedResourceMapping>;
+
+ExtendedMappings mappingsOn(const DeviceNeeds& needs, const kubeapi::Node& node) {
+  ExtendedMappings mappings;
+  for (const ExtendedRequests& each : needs.extended) {
+    if (isServedByClaim(each.resource, node))
+      mappings.insert(mappings.end(), each.mappings.begin(), each.mappings.end());
+  }
+  return mappings;
+}
+
+// False if a device plugin has come or gone since the claim was created.
+bool servesExactly(const kubeapi::DeviceClaim& claim, const ExtendedMappings& mappings) {
+  std::unordered_set<Symbol> names;
+  for (const auto& mapping : mappings) names.insert(mapping.request);
+  return names.size() == claim.requests.size() &&
+         std::ranges::all_of(claim.requests,
+                             [&](const auto& each) { return names.contains(each.name); });
+}
+
 }  // namespace
 
 ClaimBinder::ClaimBinder(const BindingPluginEnvironment& environment)
@@ -57,14 +77,24 @@ base::Status ClaimBinder::reserve(const PodOnNode& pod) {
   if (made.result.outcome != dra::AllocateResult::Outcome::kAllocated)
     return {base::Code::kUnavailable, "the claims no longer fit the node"};
   std::vector<ClaimKey> keys = claimsOf(devices_, object).keys;
-  const bool creates = !made.extended.requests.empty();
-  if (creates) {
+  ExtendedMappings mappings = mappingsOn(needs, pod.node.node);
+  if (const auto earlier = devices_.extendedClaimOf(object); earlier && !needs.extended.empty()) {
+    keys.push_back(keyOf(*earlier));
+    made.extended = earlier->spec;
+    if (needs.leftover || claims_.contains(keys.back()) ||
+        !servesExactly(earlier->spec, mappings)) {
+      giveBack(object, false);
+      return {base::Code::kUnavailable,
+              "claim " + keys.back().name.str() + " of an earlier attempt is being deleted"};
+    }
+  } else if (!made.extended.requests.empty()) {
     keys.push_back(made.claims.back());
     if (claims_.contains(keys.back()) || devices_.claim(keys.back()).object != nullptr)
       return {base::Code::kUnavailable,
               "claim " + keys.back().name.str() + " of an earlier attempt may still exist"};
   }
-  if (keys.empty()) return {};
+  const bool writes_status = !mappings.empty() || !object.status.extended_resource_claim.empty();
+  if (keys.empty() && !writes_status) return {};
   if (environment_.writer == nullptr)
     return {base::Code::kUnavailable, "nothing here writes claims"};
 
@@ -77,11 +107,9 @@ base::Status ClaimBinder::reserve(const PodOnNode& pod) {
   pending.scheduler = pod.profile.scheduler_name;
   pending.binding_timeout = pod.profile.args.get<DynamicResourcesArgs>().binding_timeout;
   for (const ClaimKey& key : keys) join(pending, key);
-  if (creates) claims_[keys.back()].extended = std::move(made.extended);
-  for (const ExtendedRequests& each : needs.extended) {
-    if (isServedByClaim(each.resource, pod.node.node))
-      pending.mappings.insert(pending.mappings.end(), each.mappings.begin(), each.mappings.end());
-  }
+  if (!mappings.empty()) claims_[keys.back()].extended = std::move(made.extended);
+  pending.mappings = std::move(mappings);
+  pending.writes_status = writes_status;
   return {};
 }
 
@@ -111,7 +139,8 @@ void ClaimBinder::preBind(const Symbol& pod) {
     record(pending, false, "BindingConditionsPending",
            "waiting for binding conditions for device on node " + pending.node.str());
   }
-  for (const ClaimKey& key : pending.claims) enqueue(key, false);
+  for (const ClaimKey& key : pending.claims) begin(key);
+  if (pending.claims.empty()) writeStatus(pending);
   run();
 }
 
@@ -121,10 +150,18 @@ void ClaimBinder::claimReady(const Symbol& uid, const ClaimKey& key) {
   PendingPod& pod = found->second;
   std::erase(pod.unready, key);
   if (!pod.unready.empty()) return;
-  if (pod.mappings.empty()) return finish(pod);
-  if (!send(pod.claims.back(), pod.ref, SetExtendedClaimStatus{pod.mappings})) return;
-  pod.state = State::kWritingStatus;
-  pod.number = last_number_;
+  if (!pod.writes_status) return finish(pod);
+  writeStatus(pod);
+}
+
+void ClaimBinder::writeStatus(PendingPod& pod) {
+  const ClaimKey key = pod.claims.empty() ? ClaimKey{pod.ref.ns, {}} : pod.claims.back();
+  if (send(key, pod.ref, SetExtendedClaimStatus{pod.mappings})) {
+    pod.state = State::kWritingStatus;
+    pod.number = last_number_;
+  } else if (pod.claims.empty()) {
+    rejectAll({pod.ref.uid}, "too many writes wait");
+  }
 }
 
 void ClaimBinder::finish(PendingPod& pod) {
@@ -169,6 +206,7 @@ void ClaimBinder::unreserve(const Symbol& pod) {
 void ClaimBinder::postBind(const Symbol& pod) {
   if (!preBindPreFlight(pod)) return;
   bound_.push_back(pods_.at(pod));
+  for (const ClaimKey& key : bound_.back().claims) yields_.erase(key);
   bound_.back().due =
       std::chrono::ceil<std::chrono::seconds>(environment_.clock.now() + kCheckAfterBind);
   leave(pod, false);

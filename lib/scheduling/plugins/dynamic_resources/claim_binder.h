@@ -7,7 +7,8 @@
 // Each write names the version that it saw, and the next step waits until the watch shows another.
 // The watch is ordered, so by then it has shown all earlier allocations. The guard yields if one of
 // them holds the same device: the API server does not check that. Pods that share a claim share its
-// writes. If no pod is bound after all, the allocation is cleared.
+// writes. If no pod is bound after all, the allocation is cleared. A late watch may still show it
+// then, so every attempt needs a successful write of the status, even one that changes nothing.
 // Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
 #pragma once
 
@@ -52,7 +53,8 @@ class ClaimBinder final : public BindingPlugin {
     std::vector<ClaimKey> claims;  // that for extended resources is the last
     std::vector<ClaimKey> unready;
     std::vector<kubeapi::ExtendedResourceMapping> mappings;
-    std::uint64_t number = 0;  // of the write of its status
+    bool writes_status = false;  // without mappings, to remove those of an earlier attempt
+    std::uint64_t number = 0;    // of that write
     bool has_binding_conditions = false;
     base::Duration binding_timeout{};
     base::SteadyTime due = base::SteadyTime::max();  // that timeout; once bound, the last check
@@ -66,6 +68,9 @@ class ClaimBinder final : public BindingPlugin {
     std::vector<Symbol> leaving;  // uids to remove from reservedFor
     bool clear_without_finalizer = false;
     bool queued = false;
+    std::optional<std::uint64_t>
+        confirm_after;     // a write of the status after this one must succeed
+    bool answered = true;  // the last write
     // The last write, until the watch shows another version or `due` has passed.
     std::optional<std::string> sent_for;
     std::uint64_t number = 0;
@@ -78,6 +83,7 @@ class ClaimBinder final : public BindingPlugin {
   void join(PendingPod& pod, const ClaimKey& key);
   void leave(const Symbol& uid, bool undo);
   void claimReady(const Symbol& uid, const ClaimKey& key);
+  void writeStatus(PendingPod& pod);
   void finish(PendingPod& pod);
   bool rejectAll(std::vector<Symbol> pods, const std::string& error);
   void checkBound(const PendingPod& pod);
@@ -86,6 +92,7 @@ class ClaimBinder final : public BindingPlugin {
 
   // Claims: claim_binder_writes.cc.
   void enqueue(const ClaimKey& key, bool first);
+  void begin(const ClaimKey& key);
   void run();
   void sync(const ClaimKey& key, PendingClaim& claim);
   void syncUsed(const ClaimKey& key, PendingClaim& claim, const kubeapi::ResourceClaim& object);
@@ -101,9 +108,10 @@ class ClaimBinder final : public BindingPlugin {
   base::Counter& bound_in_conflict_;
   std::unordered_map<Symbol, PendingPod> pods_;  // by uid
   std::unordered_map<ClaimKey, PendingClaim, ClaimKeyHash> claims_;
-  std::deque<ClaimKey> queue_;    // claims to sync
-  std::deque<PendingPod> bound_;  // until their last check
-  bool running_ = false;          // the binding cycle calls back from within run()
+  std::unordered_map<ClaimKey, std::uint32_t, ClaimKeyHash> yields_;  // since the last bind
+  std::deque<ClaimKey> queue_;                                        // claims to sync
+  std::deque<PendingPod> bound_;                                      // until their last check
+  bool running_ = false;  // the binding cycle calls back from within run()
   std::size_t unanswered_ = 0;
   std::uint64_t last_number_ = 0;
   std::optional<base::SteadyTime> paused_until_;  // the writer is full

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/log.h"
+#include "placement/selection/text_hash.h"
 #include "scheduling/devices/pod_claims.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
 
@@ -18,6 +19,8 @@ constexpr base::Duration kFullWriterPause = std::chrono::milliseconds(20);
 constexpr base::Duration kWatchTimeout = std::chrono::seconds(30);
 constexpr base::Duration kPauseAfterError = std::chrono::seconds(5);
 constexpr std::uint32_t kMostUndoFailures = 10;
+constexpr std::uint64_t kMostJitterMs = 2000;
+constexpr std::size_t kMostYieldedClaims = 10'000;
 
 std::string claimName(const ClaimKey& key) { return key.ns.str() + "/" + key.name.str(); }
 
@@ -71,6 +74,12 @@ base::Result<bool> meetsBindingConditions(const ResourceClaim& claim) {
   return met;
 }
 
+// The watch shows no such write.
+bool changesNothing(const SetClaimStatus& status, const CachedClaim& claim) {
+  return status.allocate == nullptr && !status.deallocate && claim.object != nullptr &&
+         status.reserved_for == claim.object->reserved_for;
+}
+
 std::string_view purposeOf(const ClaimWrite& change) {
   if (std::holds_alternative<CreateClaim>(change)) return "create claim for extended resources";
   const auto* status = std::get_if<SetClaimStatus>(&change);
@@ -85,6 +94,19 @@ std::string_view purposeOf(const ClaimWrite& change) {
 void ClaimBinder::enqueue(const ClaimKey& key, bool first) {
   if (!std::exchange(claims_.at(key).queued, true))
     queue_.insert(first ? queue_.begin() : queue_.end(), key);
+}
+
+void ClaimBinder::begin(const ClaimKey& key) {
+  PendingClaim& claim = claims_.at(key);
+  claim.confirm_after = last_number_;
+  enqueue(key, false);
+  const auto yields = yields_.find(key);
+  if (yields == yields_.end() || yields->second < 2 || claim.sent_for) return;
+  // Two schedulers with the same backoff would yield to each other for ever.
+  const auto random = placement::hashOfText(fmt::format("{}/{}", yields->second, claimName(key)));
+  claim.sent_for = versionOf(devices_.claim(key));
+  claim.awaits_watch = false;
+  claim.due = dueIn(std::chrono::milliseconds(random % kMostJitterMs));
 }
 
 void ClaimBinder::run() {
@@ -131,7 +153,7 @@ void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
   }
 }
 
-// Whoever sees a conflict yields, so no tie-break is needed: at worst both lose an attempt.
+// Whoever sees a conflict yields, even if it was first: kube-scheduler never does.
 bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim) {
   const CachedClaim& cached = devices_.claim(key);
   const kubeapi::DeviceId* device = devices_.inventory().findConflict(*cached.allocation());
@@ -139,6 +161,8 @@ bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& cl
     return !pods_.contains(consumer.uid) && environment_.cache.find(consumer.uid) != nullptr;
   };
   if (device == nullptr || std::ranges::any_of(cached.object->reserved_for, runs)) return false;
+  if (yields_.size() == kMostYieldedClaims) yields_.clear();
+  ++yields_[key];
   if (rejectAll(claim.users,
                 fmt::format("claim {}: device {} got allocated to another claim in the meantime",
                             claimName(key), device->text())))
@@ -167,8 +191,9 @@ void ClaimBinder::syncUsed(const ClaimKey& key, PendingClaim& claim, const Resou
   }
   // Without any consumer, nobody would clear the allocation after a crash.
   if (consumers.empty()) return;
-  if (consumers != object.reserved_for)
+  if (consumers != object.reserved_for || (claim.confirm_after && claim.answered))
     return write(key, claim, SetClaimStatus{std::move(consumers), nullptr});
+  if (claim.confirm_after) return;
   claim.leaving.clear();
   const base::Result<bool> met = meetsBindingConditions(object);
   if (!met) {
@@ -214,6 +239,7 @@ void ClaimBinder::write(const ClaimKey& key, PendingClaim& claim, ClaimWrite cha
   if (!send(key, claim.last_pod, std::move(change))) return;
   claim.sent_for = versionOf(devices_.claim(key));
   claim.number = last_number_;
+  claim.answered = false;
 }
 
 // False: the writer is full, and the claim is synced again after a pause.
@@ -224,21 +250,26 @@ bool ClaimBinder::send(const ClaimKey& key, const PodRef& pod, ClaimWrite change
     return true;
   }
   paused_until_ = environment_.clock.now() + kFullWriterPause;
-  enqueue(key, true);
+  if (claims_.contains(key)) enqueue(key, true);
   return false;
 }
 
 void ClaimBinder::claimWritten(const ObjectWriteAnswer& answer) {
   const ClaimKey key{answer.write.ns, answer.write.name};
   const auto found = claims_.find(key);
-  if (found == claims_.end() || found->second.number != answer.write.number ||
-      !found->second.sent_for)
-    return;
+  if (found == claims_.end() || found->second.number != answer.write.number) return;
   PendingClaim& claim = found->second;
+  claim.answered = true;
+  const auto& change = std::get<ClaimWrite>(answer.write.change);
+  const auto* status = std::get_if<SetClaimStatus>(&change);
+  if (status != nullptr && answer.error.empty()) {
+    if (claim.confirm_after < claim.number) claim.confirm_after.reset();
+    if (changesNothing(*status, devices_.claim(key))) claim.sent_for.reset();
+  }
+  if (!claim.sent_for) return enqueue(key, true);
   claim.awaits_watch = answer.error.empty() || answer.conflict;
   claim.due = dueIn(claim.awaits_watch ? kWatchTimeout : kPauseAfterError);
   if (claim.awaits_watch) return;
-  const auto& change = std::get<ClaimWrite>(answer.write.change);
   if (!rejectAll(claim.users,
                  fmt::format("{} {}: {}", purposeOf(change), claimName(key), answer.error))) {
     base::log().warn("could not give back a resource claim",

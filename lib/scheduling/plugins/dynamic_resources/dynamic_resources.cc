@@ -5,19 +5,12 @@
 
 #include "scheduling/cache/trial.h"
 #include "scheduling/devices/pod_claims.h"
+#include "scheduling/devices/search_budget.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 
 namespace stowage::scheduling {
 namespace {
-
-// A search that is hard on one node is hard on all that are like it. Once such searches have used
-// up the steps of an attempt, each further node gets few.
-constexpr std::int64_t kStepsOfAttempt = 10 * dra::kStepsOnNode;
-constexpr std::int64_t kFewSteps = dra::kStepsOnNode / 100;
-struct SpentSteps {
-  std::int64_t count = 0;
-};
 
 const DeviceNeeds& needsIn(const Shape& shape) {
   static const DeviceNeeds none;
@@ -79,22 +72,17 @@ PluginDefinition defineDynamicResources() {
 
 std::optional<PreFilterRejection> DynamicResources::preFilter(const kubeapi::Pod& pod,
                                                               const Shape& shape) const {
-  shape.memo<SpentSteps>() = {};
   if (!needsIn(shape).unusable) return std::nullopt;
   return PreFilterRejection{true, whyClaimsUnusable(devices_, pod, claimsOf(devices_, pod))};
 }
 
-DeviceRejection DynamicResources::search(const Shape& shape, const kubeapi::Node& node,
-                                         bool as_if_unused) const {
+std::uint64_t DynamicResources::epoch(const Shape& shape) const {
+  return devices_.epoch() + shape.memo<SearchBudget>().round();
+}
+
+DeviceRejection DynamicResources::search(const Shape& shape, const NodeView& node) const {
   using enum dra::AllocateResult::Outcome;
-  std::int64_t& spent = shape.memo<SpentSteps>().count;
-  const dra::AllocateResult result =
-      allocateOn(devices_, needsIn(shape), node,
-                 {.steps = spent < kStepsOfAttempt ? dra::kStepsOnNode : kFewSteps,
-                  .verdict_only = true,
-                  .as_if_unused = as_if_unused});
-  if (result.steps > dra::kStepsOnNode / 10) spent += result.steps;
-  switch (result.outcome) {
+  switch (shape.memo<SearchBudget>().search(devices_, needsIn(shape), node)) {
     case kAllocated:
       return DeviceRejection::kNone;
     case kNoDevices:
@@ -109,26 +97,26 @@ DeviceRejection DynamicResources::search(const Shape& shape, const kubeapi::Node
   return DeviceRejection::kError;
 }
 
-DeviceRejection DynamicResources::judge(const Shape& shape, const kubeapi::Node& node) const {
+DeviceRejection DynamicResources::judge(const Shape& shape, const NodeView& node) const {
   using enum DeviceRejection;
   const DeviceNeeds& needs = needsIn(shape);
   if (needs.unusable) return kNoDevices;
   if (needs.leftover) return kLeftover;
   const auto unknown = [&](const auto& amount) {
     return !needs.isExtended(amount.first) &&
-           kubeapi::findResource(node.allocatable, amount.first) == nullptr &&
+           kubeapi::findResource(node.node.allocatable, amount.first) == nullptr &&
            kubeapi::isExtendedResource(amount.first.view());
   };
   if (!needs.extended.empty() && std::ranges::any_of(shape.spec.amounts, unknown))
     return kUnknownResource;
-  if (const DeviceRejection why = search(shape, node, false); why != kNone) return why;
-  return isAllocatedElsewhere(needs, node) ? kClaimElsewhere : kNone;
+  if (const DeviceRejection why = search(shape, node); why != kNone) return why;
+  return isAllocatedElsewhere(needs, node.node) ? kClaimElsewhere : kNone;
 }
 
 // No pod is preempted for its devices, as in kube-scheduler.
 placement::FilterResult DynamicResources::check(const Shape& shape, const NodeView& node,
                                                 std::uint8_t rule) const {
-  const DeviceRejection why = judge(shape, node.node);
+  const DeviceRejection why = judge(shape, node);
   if (why == DeviceRejection::kNone) return {};
   return {.reasons = static_cast<std::uint64_t>(why),
           .rule = rule,
@@ -178,9 +166,10 @@ void DynamicResources::describe(const Shape& shape, const NodeView& node,
       all.count = kubeapi::saturatingAdd(all.count, request.alternatives.front().count);
     add(each.resource.str(), all);
   }
-  facts.lacks_devices = search(shape, node.node, false) != DeviceRejection::kNone;
+  facts.lacks_devices = search(shape, node) != DeviceRejection::kNone;
   facts.lacks_devices_if_unused =
-      facts.lacks_devices && search(shape, node.node, true) != DeviceRejection::kNone;
+      facts.lacks_devices && shape.memo<SearchBudget>().searchAsIfUnused(
+                                 devices_, needs, node.node) != SearchBudget::Outcome::kAllocated;
   facts.claim_elsewhere = isAllocatedElsewhere(needs, node.node);
 }
 
@@ -206,7 +195,7 @@ EventSet DynamicResources::events() const {
 
 bool DynamicResources::queueingHint(const Shape& shape, const ClusterEvent& event) const {
   if (!shape.spec.devices || shape.spec.devices->unusable) return false;
-  return event.node == nullptr || judge(shape, event.node->node) != DeviceRejection::kNoDevices;
+  return event.node == nullptr || judge(shape, *event.node) != DeviceRejection::kNoDevices;
 }
 
 }  // namespace stowage::scheduling

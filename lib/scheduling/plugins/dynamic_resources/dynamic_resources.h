@@ -27,9 +27,7 @@ class DynamicResources final : public FilterPlugin {
   [[nodiscard]] bool applies(const Shape& shape) const override {
     return shape.spec.devices.has_value();
   }
-  [[nodiscard]] std::uint64_t epoch(const Shape& /*shape*/) const override {
-    return devices_.epoch();
-  }
+  [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override;
   [[nodiscard]] std::optional<PreFilterRejection> preFilter(const kubeapi::Pod& pod,
                                                             const Shape& shape) const override;
   [[nodiscard]] placement::FilterResult check(const Shape& shape, const NodeView& node,
@@ -44,9 +42,8 @@ class DynamicResources final : public FilterPlugin {
   [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
 
  private:
-  [[nodiscard]] DeviceRejection judge(const Shape& shape, const kubeapi::Node& node) const;
-  [[nodiscard]] DeviceRejection search(const Shape& shape, const kubeapi::Node& node,
-                                       bool as_if_unused) const;
+  [[nodiscard]] DeviceRejection judge(const Shape& shape, const NodeView& node) const;
+  [[nodiscard]] DeviceRejection search(const Shape& shape, const NodeView& node) const;
 
   const DeviceState& devices_;
 };
