@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance gangs kueue snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes soak nodes warm rebalance gangs claims kueue snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -35,6 +35,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
   rebalance  20,000 random stories; 100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   gangs    20,000 random stories of competing gangs, with crashes and refused binds
+  claims   10,000 random stories of two schedulers on the same devices
   kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
@@ -112,6 +113,7 @@ part() {
       step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*' ;;
+    claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*' ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;

@@ -154,8 +154,9 @@ TEST(FeatureGates, AGateThatNoVersionTakesWithoutAnotherIsAnError) {
 
 TEST(FeatureGates, OfWhatIsNotBuiltHaveNoEffect) {
   EXPECT_THAT(
-      gates("GenericWorkload=true,DRAAdminAccess=true").ignored(37),
-      ElementsAre("DRAAdminAccess=true has no effect: pods with resource claims are refused"));
+      gates("GenericWorkload=true,DRAAdminAccess=true,DRADerivedAttributes=true").ignored(37),
+      ElementsAre(
+          "DRADerivedAttributes=true has no effect: a claim with derived attributes is refused"));
   EXPECT_THAT(gates("GenericWorkload=false,SchedulerAsyncPreemption=false").ignored(37), IsEmpty());
   EXPECT_THAT(gates("VolumeAttributesClass=false").ignored(35), ::testing::SizeIs(1));
 }

@@ -167,11 +167,11 @@ TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
 }
 
 TEST(PluginMerge, PluginsThatAreNotBuiltAreNamedAtStart) {
-  const auto config = loadPlugins("{}");
+  const auto config = loadPlugins("{multiPoint: {enabled: [{name: GangScheduling}]}}");
   std::string all;
   for (const Notice& notice : config->notices) all += notice.text + "\n";
-  EXPECT_THAT(all, HasSubstr("does not have them: DynamicResources\n"));
-  EXPECT_THAT(all, HasSubstr("DynamicResources (score)"));
+  EXPECT_THAT(all, HasSubstr("no effect in this version: GangScheduling"));
+  EXPECT_THAT(all, Not(HasSubstr("DynamicResources")));
 }
 
 TEST(PluginMerge, OnePluginSelectsTheNodeAndReplacesTheScoresThatRateNodes) {

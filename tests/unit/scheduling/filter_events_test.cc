@@ -28,8 +28,9 @@ using scheduling::ActionType;
 using scheduling::EventResource;
 
 constexpr std::array<std::string_view, scheduling::kEventResources> kResources = {
-    "Node",         "AssignedPod", "Namespace", "PersistentVolumeClaim", "PersistentVolume",
-    "StorageClass", "CSINode",     "CSIDriver", "CSIStorageCapacity",    "VolumeAttachment"};
+    "Node",          "AssignedPod",  "Namespace", "PersistentVolumeClaim", "PersistentVolume",
+    "StorageClass",  "CSINode",      "CSIDriver", "CSIStorageCapacity",    "VolumeAttachment",
+    "ResourceClaim", "ResourceSlice"};
 
 const std::vector<std::pair<ActionType, std::string>>& actionNames() {
   using enum ActionType;

@@ -56,8 +56,9 @@ TEST(Inspection, NamesWhatIsRefused) {
   h.add(roomy("a"));
   auto pod = std::make_shared<kubeapi::Pod>(*kubeapi::PodPtr(makePod("p")));
   pod->spec.has_resource_claims = true;
-  EXPECT_EQ(h.scheduler->inspect(pod).refusal,
-            "spec.resourceClaims is not supported by this version of stowage-scheduler");
+  EXPECT_EQ(
+      h.scheduler->inspect(pod).refusal,
+      "spec.resourceClaims without names is not supported by this version of stowage-scheduler");
 }
 
 }  // namespace

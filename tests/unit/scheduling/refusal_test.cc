@@ -42,11 +42,10 @@ std::vector<Case> cases() {
        "spec.affinity.podAntiAffinity with more than 128 terms"},
       {with([](kubeapi::Pod& pod) { pod.spec.spread.resize(129); }),
        "spec.topologySpreadConstraints with more than 128 constraints"},
-      {with([](kubeapi::Pod& pod) { pod.spec.has_resource_claims = true; }), "spec.resourceClaims"},
-      {with([](kubeapi::Pod& pod) { pod.spec.containers[0].has_resource_claims = true; }),
-       "spec.containers[].resources.claims"},
-      {makePod("p").request("deviceclass.resource.kubernetes.io/gpu.example.com", "1").build(),
-       "a request for deviceclass.resource.kubernetes.io/..."},
+      {with([](kubeapi::Pod& pod) { pod.spec.has_resource_claims = true; }),
+       "spec.resourceClaims without names"},
+      {with([](kubeapi::Pod& pod) { pod.spec.resource_claims.resize(257); }),
+       "spec.resourceClaims with more than 256 claims"},
       {with([](kubeapi::Pod& pod) {
          auto& terms = pod.spec.affinity.node_required.emplace().terms;
          for (int i = 0; i < 1001; ++i) {
@@ -99,7 +98,7 @@ TEST(RefusedPods, TheLogHasTheErrorWithOneOfThemAMinute) {
     return ::testing::internal::GetCapturedStderr();
   };
   EXPECT_THAT(saidOf("p"), AllOf(HasSubstr("scheduling a pod failed"), HasSubstr("default/p"),
-                                 HasSubstr("spec.resourceClaims is not supported")));
+                                 HasSubstr("spec.resourceClaims without names is not supported")));
   EXPECT_EQ(saidOf("q"), "");
   h.advance(std::chrono::minutes(1));
   EXPECT_THAT(saidOf("r"), HasSubstr("default/r"));
