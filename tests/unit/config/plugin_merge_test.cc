@@ -167,10 +167,10 @@ TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
 }
 
 TEST(PluginMerge, PluginsThatAreNotBuiltAreNamedAtStart) {
-  const auto config = loadPlugins("{multiPoint: {enabled: [{name: GangScheduling}]}}");
+  const auto config = loadPlugins("{multiPoint: {enabled: [{name: DeferredPodScheduling}]}}");
   std::string all;
   for (const Notice& notice : config->notices) all += notice.text + "\n";
-  EXPECT_THAT(all, HasSubstr("no effect in this version: GangScheduling"));
+  EXPECT_THAT(all, HasSubstr("no effect in this version: DeferredPodScheduling"));
   EXPECT_THAT(all, Not(HasSubstr("DynamicResources")));
 }
 
