@@ -15,6 +15,7 @@
 #include "kubeapi/json_scan.h"
 #include "scheduling/cache/groups/membership.h"
 #include "scheduling/framework/registry.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/missing_input.h"
 #include "simulation/read/object_kinds.h"
 #include "simulation/read_cluster.h"
@@ -161,6 +162,8 @@ base::Result<simulation::Snapshot> readCluster(k8sclient::ApiClient& api, base::
   report.refusals = std::move(refusals);
   snapshot.input.missing =
       simulation::missingInput(snapshot.objects, report, simulation::Origin::kApiServer);
+  snapshot.input.unread =
+      simulation::unreadDeviceResources(snapshot.objects, report, simulation::Origin::kApiServer);
   return snapshot;
 }
 

@@ -1,6 +1,7 @@
 // ClusterObjects: the objects of a cluster that scheduling reads, at one moment: one list for each
-// resource of scheduling::kWatchedResources, in the order in which the objects came. Names are
-// unique within a list. Objects are shared and never change, so a copy is cheap. Not thread safe.
+// resource of scheduling::kWatchedResources and for ResourceClaimTemplates, in the order in which
+// the objects came. Names are unique within a list. Objects are shared and never change, so a copy
+// is cheap. Not thread safe.
 #pragma once
 
 #include <algorithm>
@@ -18,6 +19,15 @@
 namespace stowage::simulation {
 
 using base::Symbol;
+
+// Only the controller manager watches these.
+inline constexpr scheduling::WatchedResource<kubeapi::ResourceClaimTemplate> kClaimTemplates{
+    "resource.k8s.io",
+    "resourceclaimtemplates",
+    "ResourceClaimTemplate",
+    scheduling::Scope::kNamespaced,
+    scheduling::NeededFor::kDevices,
+    ""};
 
 // Those of one type.
 template <typename T>
@@ -97,7 +107,7 @@ class ClusterObjects {
   struct ListsOf;
   template <typename... T>
   struct ListsOf<const std::tuple<scheduling::WatchedResource<T>...>> {
-    using Type = std::tuple<ObjectList<T>...>;
+    using Type = std::tuple<ObjectList<T>..., ObjectList<kubeapi::ResourceClaimTemplate>>;
   };
 
   template <typename T>

@@ -80,6 +80,7 @@ class Rehearsal {
       if (!node.stays || !losesPods(*node.stays)) continue;
       std::ranges::move(evacuation_.drain(node.name), std::back_inserter(waiting_));
     }
+    evacuation_.keepToDevicePlugins();  // checkMoves() refuses a target that needs a claim
     for (const auto& [pod, known] : pods) {
       if (!pod->spec.node_name.empty()) ++replicas_[known.controller][pod->spec.node_name];
     }

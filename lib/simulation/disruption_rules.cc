@@ -79,6 +79,8 @@ CauseText causeText(Cause cause) {
       return {"Critical", "critical priority"};
     case Cause::kGang:
       return {"Gang", "member of a gang"};
+    case Cause::kResourceClaims:
+      return {"ResourceClaims", "has devices by a ResourceClaim"};
     case Cause::kNotSimulated:
       return {"NotSimulated", "cannot be simulated"};
     case Cause::kSharedVolume:
@@ -173,6 +175,8 @@ std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod) co
   if (scheduling::isCritical(pod))
     return Reason{Cause::kCritical, "its priority class is critical"};
   if (scheduling::isGangMember(pod)) return Reason{Cause::kGang, "it is a member of a gang"};
+  if (scheduling::hasResourceClaims(pod))
+    return Reason{Cause::kResourceClaims, "it has devices by a ResourceClaim"};
   if (std::string why = whyNotSimulated(pod, snapshot_.objects); !why.empty())
     return Reason{Cause::kNotSimulated, std::move(why)};
   if (const Symbol claim = sharedClaimOf(pod); !claim.empty())

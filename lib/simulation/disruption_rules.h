@@ -39,6 +39,7 @@ enum class Cause : std::uint8_t {
   kNoController,
   kCritical,
   kGang,
+  kResourceClaims,
   kNotSimulated,
   kSharedVolume,
   kTooYoung,

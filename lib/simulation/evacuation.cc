@@ -1,8 +1,10 @@
 #include "simulation/evacuation.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
+#include "scheduling/devices/extended_resources.h"
 #include "simulation/pod_creation.h"
 #include "simulation/pod_moves.h"
 #include "simulation/saving.h"
@@ -26,6 +28,7 @@ Evacuation::Evacuation(const ClusterObjects& objects, const VirtualClusterOption
       gangs_(objects),
       cluster_(gangs_.adapted(withoutWaiting(objects)), options) {
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name.empty()) cluster_.releaseClaimsOf(*pod);
     if (isActive(*pod) && mobilityOf(*pod) != Mobility::kStays)
       pods_[pod->spec.node_name].push_back({pod, pod});
   }
@@ -43,6 +46,18 @@ void Evacuation::setUnschedulable(const Symbol& node, bool unschedulable) {
     cordoned_.erase(node);
   }
   cluster_.apply(kubeapi::ObjectChange<kubeapi::Node>{before, after});
+}
+
+void Evacuation::keepToDevicePlugins() {
+  for (const auto& serving : objects_.all<kubeapi::DeviceClass>()) {
+    const auto by_claim = [&](const kubeapi::NodePtr& node) {
+      return scheduling::isServedByClaim(serving->extended_resource_name, *node);
+    };
+    if (std::ranges::all_of(objects_.all<kubeapi::Node>(), by_claim)) continue;
+    auto plain = std::make_shared<kubeapi::DeviceClass>(*serving);
+    plain->extended_resource_name = {};
+    cluster_.apply(kubeapi::ObjectChange<kubeapi::DeviceClass>{serving, std::move(plain)});
+  }
 }
 
 void Evacuation::evictAll(const Symbol& node) {

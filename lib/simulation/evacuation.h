@@ -28,6 +28,9 @@ class Evacuation {
   // Once. Those that get no node take no further part.
   std::vector<Move> placeWaitingPods();
 
+  // From now on, no claim serves an extended resource that device plugins offer.
+  void keepToDevicePlugins();
+
   void cordon(const Symbol& node) { setUnschedulable(node, true); }
   void uncordon(const Symbol& node) { setUnschedulable(node, false); }
 

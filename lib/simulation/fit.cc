@@ -10,7 +10,10 @@
 #include <unordered_set>
 #include <utility>
 
+#include "dra/allocator.h"
 #include "kubeapi/resources.h"
+#include "simulation/devices/claim_sources.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/gangs.h"
 #include "simulation/pod_creation.h"
 
@@ -82,6 +85,7 @@ ClusterObjects objectsWith(const Snapshot& snapshot, const std::vector<Workload>
   for (const Workload& workload : workloads) {
     for (const scheduling::ResourceChange& change : workload.objects)
       std::visit([&](const auto& each) { objects.put(each.after); }, change);
+    for (const auto& each : workload.claim_templates) objects.put(each);
     for (const auto& pod : workload.replaced) {
       if (pod->spec.node_name.empty()) waiting.insert(pod.get());
     }
@@ -266,6 +270,26 @@ void noteSharedClaims(const ClusterObjects& objects, const std::vector<Workload>
                   shared->second.size(), shared->first));
 }
 
+void noteResourceClaims(const ClusterObjects& objects, const std::vector<Workload>& workloads,
+                        Fit& fit) {
+  std::set<std::string> absent;
+  std::set<std::string> shared;
+  for (const Workload& workload : workloads) {
+    if (workload.pods.empty()) continue;
+    for (const ClaimSource& source : claimSourcesOf(*workload.pods.front(), objects)) {
+      if (source.claim != nullptr) shared.insert(source.name.str());
+      if (source.name.empty() && source.spec == nullptr)
+        absent.insert(source.entry->template_name.str());
+    }
+  }
+  if (!absent.empty())
+    fit.notes.push_back("neither the manifest nor the cluster has the ResourceClaimTemplate " +
+                        firstFewNames({absent.begin(), absent.end()}));
+  if (!shared.empty() && fit.unplaced == 0)
+    fit.notes.push_back("further pods share the devices of the ResourceClaim " +
+                        firstFewNames({shared.begin(), shared.end()}));
+}
+
 void noteUnknownSchedulers(const Snapshot& snapshot, Fit& fit) {
   std::set<std::string_view> names;
   for (const PodResult& result : fit.pods) names.insert(result.pod->spec.scheduler_name.view());
@@ -277,6 +301,34 @@ void noteUnknownSchedulers(const Snapshot& snapshot, Fit& fit) {
 }
 
 }  // namespace
+
+std::optional<MissingInput> whyDevicesNotSimulated(const Snapshot& snapshot,
+                                                   const std::vector<Workload>& workloads) {
+  const ClusterObjects objects = objectsWith(snapshot, workloads);
+  const std::string taken = whyDevicesMayBeTaken(snapshot);
+  dra::Inventory classes;
+  for (const auto& each : objects.all<kubeapi::DeviceClass>()) classes.set(each->meta.name, each);
+  for (const Workload& workload : workloads) {
+    if (workload.pods.empty() || !asksForDevices(*workload.pods.front(), objects)) continue;
+    const kubeapi::Pod& pod = *workload.pods.front();
+    const auto because = [&](const std::string& why, const char* command) {
+      return MissingInput{workload.name + " cannot be simulated: " + why,
+                          MissingInput::Effect::kNoAnswer,
+                          {},
+                          command};
+    };
+    if (const auto unread = unreadForDevices(pod, objects, snapshot.input); !unread.empty())
+      return because("the input lacks " + unread.front().text, kSaveDevices);
+    if (!taken.empty()) return because(taken, kSaveDevices);
+    if (pod.spec.scheduler_name.view() != "default-scheduler") continue;
+    for (const ClaimSource& source : claimSourcesOf(pod, objects)) {
+      if (source.spec == nullptr) continue;
+      const std::string why = dra::whyUnsupported(classes, {source.spec, source.entry->name.str()});
+      if (!why.empty()) return because(why, "");
+    }
+  }
+  return std::nullopt;
+}
 
 Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const Policy* policy,
         const Progress& progress) {
@@ -292,6 +344,7 @@ Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const 
     fit.pods = trial.place(workloads);
     fit.unplaced = unplacedIn(fit.pods);
     noteSharedClaims(objects, workloads, fit);
+    noteResourceClaims(objects, workloads, fit);
     if (policy == nullptr) noteUnknownSchedulers(snapshot, fit);
     if (fit.unplaced > 0 && trial.earlier() > 0)
       fit.notes.push_back(

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,5 +34,10 @@ struct Fit {
 // `policy`: as for optionsFor(). Pods that wait already are tried before the workloads.
 Fit fit(const Snapshot& snapshot, const std::vector<Workload>& workloads, const Policy* policy,
         const Progress& progress = {});
+
+// Why fit() cannot tell whether the pods get their devices: the input lacks objects, or a pod of
+// kube-scheduler has a claim that Stowage refuses.
+std::optional<MissingInput> whyDevicesNotSimulated(const Snapshot& snapshot,
+                                                   const std::vector<Workload>& workloads);
 
 }  // namespace stowage::simulation

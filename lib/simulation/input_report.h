@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,8 @@ struct MissingInput {
 struct InputReport {
   std::string source;  // "context prod", "cluster.json"
   std::vector<MissingInput> missing;
+  // Resources of resource.k8s.io, as plurals, of which the cluster may have more than was read.
+  std::set<std::string> unread = {};
 };
 
 }  // namespace stowage::simulation

@@ -15,6 +15,7 @@
 #include "kubeapi/decode.h"
 #include "kubeapi/resources.h"
 #include "simulation/apply/controller_pods.h"
+#include "simulation/apply/device_objects.h"
 #include "simulation/apply/manifest_objects.h"
 #include "simulation/apply/pod_groups.h"
 #include "simulation/apply/running_pods.h"
@@ -58,6 +59,7 @@ class ManifestApplier {
     Workload& first = workloads_.front();
     first.objects.insert(first.objects.end(), shared_.objects.begin(), shared_.objects.end());
     first.shared_claims = std::move(shared_.shared_claims);
+    first.claim_templates = std::move(shared_.claim_templates);
     noteClaims();
     std::vector<std::string> all_notes = allNotes();
     return Manifest{std::move(workloads_), std::move(all_notes)};
@@ -166,6 +168,7 @@ class ManifestApplier {
 
   base::Status readShared(const ManifestObject& object) {
     if (object.kind == "PodGroup") return addPodGroup(object, options_.admission, shared_);
+    if (object.group() == kClaimTemplates.group) return addDeviceObject(object, cluster_, shared_);
     if (object.kind != "PersistentVolumeClaim") return {};
     Workload user;
     auto claim = admittedClaim(object.fields(), object.ns, options_, user);

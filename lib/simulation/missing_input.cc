@@ -12,6 +12,7 @@
 
 #include "base/one_line.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/gangs.h"
 #include "simulation/read/object_kinds.h"
 
@@ -51,6 +52,8 @@ class GapFinder {
       absentNodes();
       absentOptionalResources();
     }
+    for (MissingInput& gap : missingDevices(objects_, report_, origin_))
+      found_.push_back(std::move(gap));
     oddKinds();
     std::ranges::stable_sort(found_, std::greater(), &MissingInput::effect);
     return std::move(found_);

@@ -7,7 +7,7 @@
 namespace stowage::simulation {
 
 NodeLoads::NodeLoads(const ClusterObjects& objects, const kubeapi::SchedulerFeatures& features)
-    : features_(features) {
+    : features_(features), gpus_(objects) {
   for (const auto& node : objects.all<kubeapi::Node>()) {
     places_.emplace(node->meta.name, nodes_.size());
     Node& added = nodes_.emplace_back();
@@ -22,6 +22,7 @@ void NodeLoads::count(const kubeapi::Pod& pod, const Symbol& node, int sign) {
   if (found == places_.end()) return;
   Node& counted = nodes_[found->second];
   if (mobilityOf(pod) != Mobility::kStays) counted.pods += static_cast<std::size_t>(sign);
+  counted.gpu_share += sign * gpus_.shareOf(pod, node);
   const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpecOrStatus, features_);
   // Both are sorted by name.
   auto at = counted.allocatable.begin();
@@ -44,6 +45,7 @@ std::vector<NodeLoad> NodeLoads::all() const {
     load.node = node.name;
     load.pods = node.pods;
     load.in_use = node.pods > 0;
+    load.fullest = std::clamp(node.gpu_share, 0.0, 1.0);
     for (std::size_t i = 0; i < node.allocatable.size(); ++i) {
       const auto& [resource, amount] = node.allocatable[i];
       if (amount <= 0) continue;

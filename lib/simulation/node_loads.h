@@ -8,6 +8,7 @@
 
 #include "kubeapi/resources.h"
 #include "simulation/cluster_objects.h"
+#include "simulation/devices/gpu_use.h"
 
 namespace stowage::simulation {
 
@@ -16,7 +17,7 @@ struct NodeLoad {
   std::size_t pods = 0;  // of those that can move: the others do not keep a node in use
   double cpu = 0;        // requested share of what is allocatable
   double memory = 0;
-  double fullest = 0;   // of cpu, memory and extended resources
+  double fullest = 0;   // of cpu, memory, extended resources and the GPUs of DRA drivers
   bool in_use = false;  // it has such pods, or stays for another reason
 };
 
@@ -37,10 +38,12 @@ class NodeLoads {
     std::size_t pods = 0;
     kubeapi::ResourceAmounts allocatable;
     std::vector<std::int64_t> requested;  // as `allocatable`
+    double gpu_share = 0;
   };
   void count(const kubeapi::Pod& pod, const Symbol& node, int sign);
 
   kubeapi::SchedulerFeatures features_;
+  GpuUse gpus_;
   std::vector<Node> nodes_;
   std::unordered_map<Symbol, std::size_t> places_;
 };

@@ -1,9 +1,14 @@
 #include "simulation/pod_creation.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <memory>
 
+#include "placement/selection/text_hash.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/devices/claim_sources.h"
+#include "simulation/devices/virtual_claims.h"
 
 namespace stowage::simulation {
 namespace {
@@ -20,6 +25,28 @@ kubeapi::PersistentVolumeClaimPtr ephemeralClaim(const kubeapi::Pod& pod, const 
   claim->volume_name = {};
   claim->phase = "Pending";
   return claim;
+}
+
+// Returns the pod with the names of these claims in its status.
+kubeapi::PodPtr createResourceClaims(VirtualCluster& cluster, const ClusterObjects& objects,
+                                     const kubeapi::PodPtr& pod) {
+  if (pod->spec.resource_claims.empty()) return pod;
+  auto named = std::make_shared<kubeapi::Pod>(*pod);
+  const kubeapi::ObjectMeta& meta = pod->meta;
+  for (const ClaimSource& source : claimSourcesOf(*pod, objects)) {
+    if (source.spec == nullptr || source.entry == nullptr || !source.entry->claim_name.empty())
+      continue;
+    Symbol name = source.name;
+    if (name.empty()) {
+      name = fmt::format("{}-{}-{:05x}", meta.name.view(), source.entry->name.view(),
+                         placement::hashOfText(meta.uid.view()) & 0xfffffU);
+      named->status.resource_claims.push_back({source.entry->name, name, {}});
+    }
+    cluster.apply(VirtualClaims::Change{
+        source.claim, std::make_shared<const kubeapi::ResourceClaim>(
+                          claimOwnedBy({meta.ns, meta.name, meta.uid}, name, *source.spec))});
+  }
+  return named;
 }
 
 }  // namespace
@@ -48,7 +75,8 @@ void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kub
     const auto& like = given != templates.end() ? *given : old;
     if (like != nullptr) createClaim(cluster, *volumes, ephemeralClaim(*pod, name, *like));
   }
-  cluster.apply(kubeapi::ObjectChange<kubeapi::Pod>{nullptr, pod});
+  cluster.apply(
+      kubeapi::ObjectChange<kubeapi::Pod>{nullptr, createResourceClaims(cluster, objects, pod)});
 }
 
 }  // namespace stowage::simulation

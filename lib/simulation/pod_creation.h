@@ -16,6 +16,8 @@ void createClaim(VirtualCluster& cluster, VolumeController& volumes,
 // With a new claim for each ephemeral volume: like the one of `templates` that has the volume's
 // name, or else like the claim of the pod's predecessor, which is deleted. Without `volumes`, no
 // claim gets a free volume before its pod is scheduled.
+// With a new ResourceClaim for each template: like the claim that the pod's status names, or else
+// from the ResourceClaimTemplate among `objects`.
 void createPod(VirtualCluster& cluster, const ClusterObjects& objects, const kubeapi::PodPtr& pod,
                const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates = {},
                VolumeController* volumes = nullptr);

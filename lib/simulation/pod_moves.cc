@@ -6,6 +6,7 @@
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/devices/missing_devices.h"
 
 namespace stowage::simulation {
 
@@ -56,6 +57,11 @@ bool dependsOnOtherPods(const kubeapi::Pod& pod) {
   return !pod.spec.affinity.pod_affinity.required.empty() || !pod.spec.spread.empty();
 }
 
+std::string unreadDevicesOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  const std::vector<AbsentObject> absent = absentForClaims(pod, objects);
+  return absent.empty() ? "" : "the input lacks " + absent.front().text;
+}
+
 std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects) {
   for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
     const Symbol name = scheduling::claimNameOf(pod, volume);
@@ -70,6 +76,7 @@ std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objec
 }
 
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  if (std::string why = unreadDevicesOf(pod, objects); !why.empty()) return why;
   if (const auto refusal = scheduling::unsupportedFeature(pod)) return refusal->message;
   if (objects.find<kubeapi::Node>({}, pod.spec.node_name) == nullptr)
     return "its node " + pod.spec.node_name.str() + " was not read";
@@ -91,6 +98,7 @@ kubeapi::PodPtr recreated(const kubeapi::Pod& pod, std::uint64_t number) {
   copy->spec = pod.spec;
   copy->spec.node_name = {};
   copy->status.phase = "Pending";
+  copy->status.resource_claims = pod.status.resource_claims;  // createPod() copies these claims
   return copy;
 }
 

@@ -33,9 +33,12 @@ bool dependsOnOtherPods(const kubeapi::Pod& pod);
 
 // Names the first claim or volume of the pod that is not among the objects; empty: there is none.
 std::string unreadStorageOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
+// The same for what its ResourceClaims need.
+std::string unreadDevicesOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // Why no simulation can place this running pod again: it uses what Stowage does not support, it is
-// made for its node, or the objects lack its node or storage. Empty: the pod can be placed.
+// made for its node, or the objects lack its node, storage or devices. Empty: the pod can be
+// placed.
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 // The pod as its controller creates it again: without node, status and age. `number` tells it from

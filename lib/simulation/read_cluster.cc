@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "kubeapi/decode.h"
 #include "scheduling/watched_resources.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/missing_input.h"
 #include "simulation/read/input_files.h"
 #include "simulation/read/object_kinds.h"
@@ -27,7 +28,7 @@ template <typename Table>
 struct DecodersOf;
 template <typename... T>
 struct DecodersOf<const std::tuple<scheduling::WatchedResource<T>...>> {
-  using Type = std::tuple<kubeapi::Decoder<T>...>;
+  using Type = std::tuple<kubeapi::Decoder<T>..., kubeapi::Decoder<kubeapi::ResourceClaimTemplate>>;
 };
 
 // What the API server would have filled in: manifests written by hand do not have it.
@@ -148,6 +149,7 @@ bool ClusterReader::decode(const ObjectText& object, const std::string& name) {
       progress_("objects read", report_.objects, 0);
   };
   scheduling::forEachWatchedResource(try_one);
+  try_one(kClaimTemplates);
   return watched;
 }
 
@@ -232,7 +234,8 @@ base::Status readSnapshot(const std::vector<std::string>& paths, Snapshot& snaps
   if (snapshot.objects.all<kubeapi::Node>().empty()) return noNodes(reader.report());
   std::vector<std::string> names(paths.size());
   std::ranges::transform(paths, names.begin(), nameOfFile);
-  snapshot.input = {firstFewNames(names), missingInput(snapshot.objects, reader.report(), origin)};
+  snapshot.input = {firstFewNames(names), missingInput(snapshot.objects, reader.report(), origin),
+                    unreadDeviceResources(snapshot.objects, reader.report(), origin)};
   return {};
 }
 

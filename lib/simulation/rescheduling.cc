@@ -27,6 +27,10 @@ Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
     return !isActive(pod) || pod.spec.node_name.empty() || !scope.stays(pod, staying);
   });
   VirtualCluster cluster(before, scope.routedTo(profile));
+  for (const auto& pod : scope.objects().all<kubeapi::Pod>()) {
+    if (before.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
+      cluster.releaseClaimsOf(*pod);
+  }
   NodeLoads loads(snapshot.objects, snapshot.features);
   for (const auto& pod : before.all<kubeapi::Pod>()) loads.add(*pod, pod->spec.node_name);
   for (const kubeapi::PodPtr& pod : arrivals) {

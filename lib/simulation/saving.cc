@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "scheduling/plugins/packing/packing_args.h"
+#include "simulation/devices/claim_sources.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/node_labels.h"
 #include "simulation/pod_moves.h"
 
@@ -27,10 +29,14 @@ kubeapi::NodePtr withShareOfRoom(const kubeapi::Node& node, double share) {
   return smaller;
 }
 
-// The volumes may well exist. Without them the pod fits on more nodes, and so gets its room.
-kubeapi::PodPtr withoutClaims(const kubeapi::Pod& pod) {
-  auto copy = std::make_shared<kubeapi::Pod>(pod);
-  copy->spec.volumes.clear();
+// Its claims may well exist. Without them the pod fits on more nodes, and so gets its room.
+kubeapi::PodPtr withoutUnreadClaims(const kubeapi::PodPtr& pod, const Snapshot& snapshot) {
+  const bool volumes = !unreadStorageOf(*pod, snapshot.objects).empty();
+  const bool devices = !unreadForDevices(*pod, snapshot.objects, snapshot.input).empty();
+  if (!volumes && !devices) return pod;
+  auto copy = std::make_shared<kubeapi::Pod>(*pod);
+  if (volumes) copy->spec.volumes.clear();
+  if (devices) dropResourceClaims(*copy);
   return copy;
 }
 
@@ -80,8 +86,7 @@ SavingScope::SavingScope(const Snapshot& snapshot, const SavingOptions& options)
     }
   }
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
-    if (pod->spec.node_name.empty() && !unreadStorageOf(*pod, snapshot.objects).empty())
-      objects_.put(withoutClaims(*pod));
+    if (pod->spec.node_name.empty()) objects_.put(withoutUnreadClaims(pod, snapshot));
   }
   today_.before = today_.after =
       settled(loadsToday(snapshot.objects, snapshot.features).all(), Staying::kByRules);

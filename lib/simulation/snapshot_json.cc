@@ -7,6 +7,7 @@
 #include "kubeapi/encode.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/watched_resources.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/scheduler_snapshot.h"
 
 namespace stowage::simulation {
@@ -97,6 +98,7 @@ Snapshot snapshotOf(scheduling::SchedulerState state, ClusterObjects watched) {
   for (const kubeapi::PodPtr& pod : others) {
     if (objects.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr) objects.put(pod);
   }
+  snapshot.input.unread = unreadDeviceResources(objects, {}, Origin::kScheduler);
   snapshot.features = state.features;
   snapshot.profiles = std::move(state.profiles);
   snapshot.memory = std::move(state.memory);

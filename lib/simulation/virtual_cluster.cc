@@ -14,6 +14,7 @@
 #include "scheduling/scheduler.h"
 #include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/devices/virtual_claims.h"
 #include "simulation/pod_moves.h"
 #include "simulation/virtual_api.h"
 #include "simulation/virtual_volumes.h"
@@ -78,8 +79,11 @@ class VirtualCluster::Impl {
   void apply(const scheduling::ResourceChange& change) {
     std::visit([this](const auto& each) { remember(each); }, change);
     if (!addsRefusedPod(change)) scheduler_.handle(change);
+    if (const auto* pod = std::get_if<PodChange>(&change)) updateClaims(*pod);
+    if (const auto* node = std::get_if<scheduling::NodeChange>(&change)) dropSlices(*node);
     answer();
   }
+  void releaseClaims(const Symbol& pod) { show(claims_.release(pod)); }
 
   scheduling::PodInspection inspect(const kubeapi::PodPtr& pod, const Symbol& only_node) {
     return scheduler_.inspect(pod, {.avoid_nodes = true, .only_node = only_node});
@@ -89,6 +93,7 @@ class VirtualCluster::Impl {
 
   std::vector<PodResult> schedule(const std::function<void(std::size_t)>& progress) {
     last_progress_ = clock_.now();
+    show(claims_.meetConditions());
     std::size_t shown = 0;
     do {
       while (scheduler_.scheduleOne()) {
@@ -119,6 +124,7 @@ class VirtualCluster::Impl {
     all.profiles = options.profiles;
     all.features = options.features;
     all.seed = options.seed;
+    all.missing_claim_delay = {};
     return all;
   }
   scheduling::SchedulerPorts portsFor(const VirtualClusterOptions& options) {
@@ -139,6 +145,7 @@ class VirtualCluster::Impl {
       objects_.remove<T>(change.before->meta.ns, change.before->meta.name);
     }
   }
+  void remember(const VirtualClaims::Change& change) { claims_.remember(change); }
   void remember(const PodChange& change) {
     const kubeapi::PodPtr& pod = change.after;
     if (change.before != nullptr && (pod == nullptr || pod->meta.uid != change.before->meta.uid))
@@ -168,6 +175,27 @@ class VirtualCluster::Impl {
     if (found == numbers_.end()) return;
     waiting_.erase(found->second);
     numbers_.erase(found);
+  }
+
+  void updateClaims(const PodChange& change) {
+    const auto& [before, after] = change;
+    if (before != nullptr && !pods_.contains(before->meta.uid)) releaseClaims(before->meta.uid);
+    if (before == nullptr && after != nullptr && !after->spec.node_name.empty())
+      show(claims_.restore(after->meta.uid));
+  }
+  void dropSlices(const scheduling::NodeChange& change) {
+    if (change.after != nullptr || change.before == nullptr) return;
+    const auto is_local = [&](const auto& slice) {
+      return slice.nodes.name == change.before->meta.name;
+    };
+    for (const auto& slice : objects_.all<kubeapi::ResourceSlice>()) {
+      if (is_local(*slice))
+        scheduler_.handle(kubeapi::ObjectChange<kubeapi::ResourceSlice>{slice, nullptr});
+    }
+    objects_.removeWhere<kubeapi::ResourceSlice>(is_local);
+  }
+  void show(const std::vector<VirtualClaims::Change>& changes) {
+    for (const VirtualClaims::Change& change : changes) scheduler_.handle(change);
   }
 
   // Until the scheduler asks for nothing more.
@@ -202,8 +230,15 @@ class VirtualCluster::Impl {
     last_progress_ = clock_.now();
     forget(victim->meta.uid);
     scheduler_.handle(PodChange{victim, nullptr});
+    releaseClaims(victim->meta.uid);
   }
   void answer(const ObjectWrite& write) {
+    if (std::holds_alternative<scheduling::ClaimWrite>(write.change)) {
+      scheduling::ObjectWriteAnswer written{write, {}, {}};
+      const auto changes = claims_.write(write, written);
+      scheduler_.handle(written);
+      return show(changes);
+    }
     const std::string version = std::to_string(++last_version_);
     const BoundClaim bound = bindClaim(objects_, write, version);
     scheduler_.handle(scheduling::ObjectWriteAnswer{write, bound.error, version});
@@ -301,9 +336,10 @@ class VirtualCluster::Impl {
   bool any_pod_needs_others_;  // as victims, or by default constraints
   base::ManualClock clock_;
   VirtualApi api_;
+  VirtualClaims claims_;
   scheduling::Scheduler scheduler_;
   std::vector<Symbol> ours_;                          // scheduler names
-  ClusterObjects objects_;                            // without pods
+  ClusterObjects objects_;                            // without pods and ResourceClaims
   std::unordered_map<Symbol, KnownPod> pods_;         // by uid, those that occupy or need a node
   std::map<std::uint64_t, kubeapi::PodPtr> waiting_;  // in the order in which they came
   std::unordered_map<Symbol, std::uint64_t> numbers_;
@@ -327,6 +363,9 @@ VirtualCluster::VirtualCluster(const ClusterObjects& objects, const VirtualClust
 VirtualCluster::~VirtualCluster() = default;
 
 void VirtualCluster::applyChange(const scheduling::ResourceChange& change) { impl_->apply(change); }
+void VirtualCluster::releaseClaimsOf(const kubeapi::Pod& pod) {
+  impl_->releaseClaims(pod.meta.uid);
+}
 scheduling::PodInspection VirtualCluster::inspect(const kubeapi::PodPtr& pod,
                                                   const Symbol& only_node) {
   return impl_->inspect(pod, only_node);

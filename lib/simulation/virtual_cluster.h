@@ -54,10 +54,15 @@ class VirtualCluster {
   VirtualCluster& operator=(const VirtualCluster&) = delete;
 
   // An object comes, changes or goes, as a watch would show it. T: a type of kWatchedResources.
+  // A node takes its ResourceSlices with it. A pod gives up its devices until it returns to its
+  // node.
   template <typename T>
   void apply(const kubeapi::ObjectChange<T>& change) {
     applyChange(scheduling::ResourceChange(change));
   }
+
+  // Frees the devices of a pod that was left out of the objects.
+  void releaseClaimsOf(const kubeapi::Pod& pod);
 
   // What the scheduler would do with the pod now. Changes nothing. With `only_node`, the result
   // lists this node alone, and no scores.

@@ -91,6 +91,11 @@ base::Result<kubeapi::Pod> admittedPod(const JsonField& pod, const std::string& 
                       "whole objects instead of patches"));
   made->status.phase = "Pending";
   const JsonField spec = pod["spec"];
+  for (const kubeapi::PodResourceClaim& entry : made->spec.resource_claims) {
+    if (entry.claim_name.empty() == entry.template_name.empty())
+      return base::fail(base::invalid(
+          "spec.resourceClaims: give either resourceClaimName or resourceClaimTemplateName"));
+  }
   Admission::Verdict verdict = options.admission.admit(*made, spec);
   if (workload.refusal.empty()) workload.refusal = std::move(verdict.refusal);
   if (const auto unknown = unknownPodFields(spec); !unknown.empty()) {

@@ -36,6 +36,7 @@ struct Workload {
   std::vector<kubeapi::PersistentVolumeClaimPtr> shared_claims = {};
   std::string refusal = {};  // why the API server creates none of the pods; empty: it does
   std::vector<std::string> notes = {};
+  std::vector<std::shared_ptr<const kubeapi::ResourceClaimTemplate>> claim_templates = {};
 };
 
 struct ManifestOptions {

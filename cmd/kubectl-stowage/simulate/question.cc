@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "scheduling/state/unsupported.h"
+#include "simulation/devices/claim_sources.h"
+#include "simulation/devices/missing_devices.h"
 #include "simulation/pod_moves.h"
 
 namespace stowage::kubectl {
@@ -26,13 +28,19 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
     if (missing.effect == MissingInput::Effect::kKeepsNodes &&
         std::ranges::any_of(missing.nodes, is_named))
       return missing;
-    if (command.empty()) command = missing.command;
+    if (command.empty() && missing.command != simulation::kSaveDevices) command = missing.command;
   }
+  const std::string taken = simulation::whyDevicesMayBeTaken(snapshot);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (!simulation::isActive(*pod) || !is_named(pod->spec.node_name) ||
         simulation::mobilityOf(*pod) != simulation::Mobility::kMoves)
       continue;
-    const std::string unread = simulation::unreadStorageOf(*pod, snapshot.objects);
+    std::string unread = simulation::unreadStorageOf(*pod, snapshot.objects);
+    if (unread.empty() && simulation::asksForDevices(*pod, snapshot.objects)) {
+      unread = simulation::unreadDevicesOf(*pod, snapshot.objects);
+      if (unread.empty()) unread = taken;
+      if (!unread.empty()) command = simulation::kSaveDevices;
+    }
     if (unread.empty()) continue;
     return MissingInput{fmt::format("pod {}: {}", kubeapi::objectKey(pod->meta), unread),
                         MissingInput::Effect::kNoAnswer,
@@ -43,7 +51,8 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
 }
 
 // What Stowage refuses, kube-scheduler may well place.
-std::optional<MissingInput> whyNotSimulated(const FitQuestion& question) {
+std::optional<MissingInput> whyNotSimulated(const FitQuestion& question,
+                                            const simulation::Snapshot& snapshot) {
   for (const simulation::Workload& workload : question.workloads) {
     if (workload.pods.empty()) continue;
     const kubeapi::Pod& pod = *workload.pods.front();
@@ -53,12 +62,12 @@ std::optional<MissingInput> whyNotSimulated(const FitQuestion& question) {
           fmt::format("{} cannot be simulated: {}", workload.name, refusal->message),
           MissingInput::Effect::kNoAnswer};
   }
-  return std::nullopt;
+  return simulation::whyDevicesNotSimulated(snapshot, question.workloads);
 }
 
 std::optional<MissingInput> whyWithheld(const Question& question,
                                         const simulation::Snapshot& snapshot) {
-  if (const auto* fit = std::get_if<FitQuestion>(&question)) return whyNotSimulated(*fit);
+  if (const auto* fit = std::get_if<FitQuestion>(&question)) return whyNotSimulated(*fit, snapshot);
   const std::vector<MissingInput>& missing = snapshot.input.missing;
   const auto grave =
       std::ranges::find(missing, MissingInput::Effect::kNoAnswer, &MissingInput::effect);

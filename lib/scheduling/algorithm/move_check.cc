@@ -41,6 +41,12 @@ std::optional<MoveRefusal> judgeMove(const ClusterView& view, const MoveOnTrial&
   const Symbol& target = view.cache.nodeAt(move.to).name;
   if (std::string why = whyAvoided(view, attempt.pod, target); !why.empty())
     return MoveRefusal{move.position, std::move(why)};
+  // The reservation on the target holds no devices.
+  const auto& devices = profile.shapes().at(attempt.shape).spec.devices;
+  if (attempt.pod.spec.has_resource_claims ||
+      (devices &&
+       !extendedClaimOn(devices->extended, *view.cache.nodeAt(move.to).node).requests.empty()))
+    return MoveRefusal{move.position, "it would need a ResourceClaim on " + target.str()};
   auto rejection = profile.search().preFilter(attempt);
   profile.search().endDecision();
   if (rejection) return MoveRefusal{move.position, std::move(rejection->message)};

@@ -7,6 +7,7 @@
 #include "kubeapi/json_scan.h"
 #include "scheduling/watched_resources.h"
 #include "simulation/admission_objects.h"
+#include "simulation/cluster_objects.h"
 
 namespace stowage::simulation {
 namespace {
@@ -76,13 +77,15 @@ const std::vector<KnownKind>& knownKinds() {
   static const std::vector<KnownKind> kKinds = [] {
     std::vector<KnownKind> kinds;
     using enum KnownKind::Need;
-    scheduling::forEachWatchedResource([&](const auto& resource) {
+    const auto add = [&](const auto& resource) {
       const auto need =
           resource.needed_for == scheduling::NeededFor::kScheduling ? kRequired : kOptional;
       kinds.push_back({resource.group, resource.plural, resource.kind, resource.apiVersion(),
                        resource.scope == scheduling::Scope::kNamespaced,
                        scheduling::isOptional(resource.needed_for) ? kIfUsed : need});
-    });
+    };
+    scheduling::forEachWatchedResource(add);
+    add(kClaimTemplates);
     for (const AdmissionResource& resource : kAdmissionResources) {
       const std::string group = resource.group;
       kinds.push_back({resource.group, resource.plural, resource.kind,
@@ -96,10 +99,16 @@ const std::vector<KnownKind>& knownKinds() {
   return kKinds;
 }
 
+bool hasOldDeviceFields(const ObjectText& object) {
+  return object.kind.starts_with("Resource") &&
+         (object.api_version == "resource.k8s.io/v1beta1" ||
+          object.api_version.starts_with("resource.k8s.io/v1alpha"));
+}
+
 const KnownKind* knownKindOf(const ObjectText& object, const std::string& file) {
   const KnownKind* known = kindNamed(object.kind);
   if (known == nullptr) known = inferKind(object, file);
-  if (known == nullptr) return nullptr;
+  if (known == nullptr || hasOldDeviceFields(object)) return nullptr;
   // Several API groups have a kind PodGroup.
   for (const KnownKind& each : knownKinds()) {
     if (each.kind == known->kind && mayBeOfGroup(object.api_version, each)) return &each;

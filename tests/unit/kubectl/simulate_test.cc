@@ -8,6 +8,7 @@
 #include "cmd/kubectl-stowage/simulate/group_workload.h"
 #include "cmd/kubectl-stowage/simulate/question.h"
 #include "unit/kubectl/kubectl_harness.h"
+#include "unit/simulation/device_cluster.h"
 #include "unit/simulation/small_cluster.h"
 
 namespace stowage::kubectl {
@@ -74,12 +75,19 @@ TEST(SimulateFit, WhatOnlyStowageRefusesIsNoAnswerForOtherPods) {
   for (const std::string scheduler : {"default-scheduler", "stowage-scheduler"}) {
     testing::PodBuilder pod = testing::makePod("new");
     pod.edit().spec.scheduler_name = scheduler;
-    pod.edit().spec.has_resource_claims = true;
+    pod.edit().spec.resource_claims.resize(257);
     FitQuestion question = podOf("1");
     question.workloads.front().pods = {pod.build()};
     EXPECT_EQ(exitCodeOf(answered(question, someCluster().snapshot)),
               scheduler == "default-scheduler" ? 2 : 1);
   }
+}
+
+TEST(SimulateDrain, GivesNoAnswerWithoutTheDevicesOfItsPods) {
+  simulation::DeviceCluster cluster;
+  cluster.node("n1", 1).node("n2", 1).running("a", "n1", 0);
+  EXPECT_EQ(exitCodeOf(answered(RemoveQuestion{{"n1"}}, cluster.read())), 0);
+  EXPECT_EQ(exitCodeOf(answered(RemoveQuestion{{"n1"}}, cluster.read("ResourceSlice"))), 2);
 }
 
 std::vector<Question> allQuestions() {

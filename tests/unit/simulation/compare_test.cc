@@ -48,7 +48,7 @@ TEST(Compare, PlacesAllButDaemonPodsAnew) {
   EXPECT_NEAR(comparison.occupations.front().loads.front().cpu, 1.1 / 4, 1e-9);
 }
 
-// Stowage refuses resource claims, and a file may lack claims. These pods run all the same.
+// A file may lack both kinds of claims. These pods run all the same.
 TEST(Compare, PodsThatCannotBeSimulatedKeepTheirNodesInUse) {
   SmallCluster cluster;
   cluster.node("n1").node("n2").node("n3");
@@ -59,7 +59,7 @@ TEST(Compare, PodsThatCannotBeSimulatedKeepTheirNodesInUse) {
       testing::makePod("db").owner("StatefulSet", "db").claim("data").node("n2").build());
   const Comparison comparison = compare(cluster.snapshot);
   EXPECT_EQ(comparison.not_simulated, 2U);
-  EXPECT_THAT(comparison.example, HasSubstr("default/devices: spec.resourceClaims"));
+  EXPECT_THAT(comparison.example, HasSubstr("default/devices: the input lacks its ResourceClaims"));
   for (const Occupation& each : comparison.occupations) {
     EXPECT_EQ(each.in_use.nodes, 2U) << each.name;
     EXPECT_EQ(each.waiting, 0U) << each.name;

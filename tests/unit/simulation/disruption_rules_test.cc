@@ -52,7 +52,8 @@ TEST(DisruptionRules, EachRowKeepsAPodAndOnlySomeYieldToAMark) {
   const std::vector<Row> rows = {
       {"NoController", false, [](auto& pod) { pod.meta.owners.clear(); }},
       {"Critical", false, [](auto& pod) { pod.spec.priority = 2'000'000'000; }},
-      {"NotSimulated", false, [](auto& pod) { pod.spec.has_resource_claims = true; }},
+      {"ResourceClaims", false, [](auto& pod) { pod.status.extended_resource_claim = "c"; }},
+      {"ResourceClaims", false, [](auto& pod) { pod.spec.has_resource_claims = true; }},
       {"NotSimulated", false, [](auto& pod) { pod.meta.owners[0].kind = "InstanceManager"; }},
       {"Gang", false, [](auto& pod) { pod.spec.scheduling_group = "g"; }},
       {"Gang", false, [](auto& pod) { pod.meta.labels.set("scheduling.x-k8s.io/pod-group", "g"); }},

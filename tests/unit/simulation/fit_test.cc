@@ -213,12 +213,14 @@ TEST(Fit, PodsWithANodeNameFitOnThatNodeAlone) {
 TEST(Fit, SaysWhatStowageRefusesAndLogsNothing) {
   SmallCluster cluster;
   cluster.node("n1");
-  const std::string yaml = std::string(kDeployment) + "      resourceClaims: [{name: gpu}]\n";
+  std::string yaml = std::string(kDeployment) + "      resourceClaims:\n";
+  for (int i = 0; i < 257; ++i)
+    yaml += "      - {resourceClaimName: a, name: c" + std::to_string(i) + "}\n";
   ::testing::internal::CaptureStderr();
   const Fit found = fit(cluster.snapshot, workloads(yaml), nullptr);
   EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
   EXPECT_EQ(found.unplaced, 3U);
-  EXPECT_THAT(found.pods.front().message, HasSubstr("spec.resourceClaims is not supported"));
+  EXPECT_THAT(found.pods.front().message, HasSubstr("more than 256 claims is not supported"));
 }
 
 TEST(Manifest, UsesItsOwnPriorityClassesAndNamesUnknownOnes) {

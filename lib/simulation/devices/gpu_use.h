@@ -1,0 +1,24 @@
+// GpuUse: how many GPUs of DRA drivers the nodes have, and how many a running pod holds. A share or
+// a partition counts by the largest fraction that it takes. Never changes.
+#pragma once
+
+#include <string>
+#include <unordered_map>
+
+#include "simulation/cluster_objects.h"
+
+namespace stowage::simulation {
+
+class GpuUse {
+ public:
+  explicit GpuUse(const ClusterObjects& objects);
+
+  // The part of the node's GPUs that the pod needs, or its successor of the same name.
+  [[nodiscard]] double shareOf(const kubeapi::Pod& pod, const Symbol& node) const;
+
+ private:
+  std::unordered_map<Symbol, double> of_nodes_;
+  std::unordered_map<std::string, double> of_pods_;  // by "namespace/name"
+};
+
+}  // namespace stowage::simulation

@@ -1,0 +1,132 @@
+#include "simulation/devices/missing_devices.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "scheduling/cache/pod_marks.h"
+#include "simulation/devices/claim_sources.h"
+
+namespace stowage::simulation {
+namespace {
+
+constexpr const char* kClaimsPlural = scheduling::watchedResource<kubeapi::ResourceClaim>().plural;
+constexpr const char* kClassesPlural = scheduling::watchedResource<kubeapi::DeviceClass>().plural;
+constexpr const char* kSlicesPlural = scheduling::watchedResource<kubeapi::ResourceSlice>().plural;
+
+// As in the snapshots of older schedulers.
+bool hidesClaims(const kubeapi::Pod& pod) {
+  return pod.spec.has_resource_claims && pod.spec.resource_claims.empty();
+}
+
+bool lacksClaimsInUse(const ClusterObjects& objects) {
+  return std::ranges::any_of(objects.all<kubeapi::Pod>(), [&](const kubeapi::PodPtr& pod) {
+    const auto absent = [](const ClaimSource& source) { return source.claim == nullptr; };
+    return !pod->spec.node_name.empty() && !kubeapi::isTerminal(*pod) &&
+           (hidesClaims(*pod) || std::ranges::any_of(claimSourcesOf(*pod, objects), absent));
+  });
+}
+
+void addAbsentClasses(const kubeapi::DeviceClaim& claim, const ClusterObjects& objects,
+                      std::vector<AbsentObject>& absent) {
+  for (const kubeapi::DeviceRequest& request : claim.requests) {
+    for (const kubeapi::DeviceSubRequest& each : request.alternatives) {
+      if (objects.find<kubeapi::DeviceClass>({}, each.device_class) == nullptr)
+        absent.push_back({kClassesPlural, "DeviceClass " + each.device_class.str()});
+    }
+  }
+}
+
+}  // namespace
+
+std::vector<AbsentObject> absentForClaims(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  std::vector<AbsentObject> absent;
+  if (hidesClaims(pod)) absent.push_back({kClaimsPlural, "its ResourceClaims"});
+  const std::vector<ClaimSource> sources = claimSourcesOf(pod, objects);
+  for (const ClaimSource& source : sources) {
+    if (source.spec != nullptr) {
+      addAbsentClasses(*source.spec, objects, absent);
+    } else if (source.name.empty()) {
+      absent.push_back(
+          {kClaimTemplates.plural, "ResourceClaimTemplate " + source.entry->template_name.str()});
+    } else {
+      absent.push_back({kClaimsPlural, "ResourceClaim " + source.name.str()});
+    }
+  }
+  if (!sources.empty() && objects.all<kubeapi::ResourceSlice>().empty())
+    absent.push_back({kSlicesPlural, "ResourceSlices"});
+  return absent;
+}
+
+std::vector<AbsentObject> unreadForDevices(const kubeapi::Pod& pod, const ClusterObjects& objects,
+                                           const InputReport& input) {
+  std::vector<AbsentObject> absent = absentForClaims(pod, objects);
+  if (absent.empty() && objects.all<kubeapi::ResourceSlice>().empty() &&
+      asksForDevices(pod, objects))
+    absent.push_back({kSlicesPlural, "ResourceSlices"});
+  std::erase_if(absent, [&](const auto& each) { return !input.unread.contains(each.resource); });
+  return absent;
+}
+
+std::set<std::string> unreadDeviceResources(const ClusterObjects& objects, const ReadReport& report,
+                                            Origin origin) {
+  std::set<std::string> unread;
+  const auto judge = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
+    bool read =
+        !objects.all<T>().empty() ||
+        std::ranges::count(report.lists, std::string(resource.kind) + "List", &ListRead::kind) > 0;
+    if (origin == Origin::kApiServer) {
+      read =
+          !report.refusals.if_used.contains(fmt::format("{}.{}", resource.plural, resource.group));
+    } else if (origin == Origin::kScheduler && !std::is_same_v<T, kubeapi::ResourceClaimTemplate>) {
+      // The chart gives a scheduler all of these permissions, or none.
+      read = read || !objects.all<kubeapi::DeviceClass>().empty();
+    }
+    if (!read) unread.insert(resource.plural);
+  };
+  judge(scheduling::watchedResource<kubeapi::DeviceClass>());
+  judge(scheduling::watchedResource<kubeapi::ResourceSlice>());
+  judge(scheduling::watchedResource<kubeapi::ResourceClaim>());
+  judge(kClaimTemplates);
+  if (origin != Origin::kApiServer && lacksClaimsInUse(objects)) unread.insert(kClaimsPlural);
+  return unread;
+}
+
+std::vector<MissingInput> missingDevices(const ClusterObjects& objects, const ReadReport& report,
+                                         Origin origin) {
+  const InputReport input{{}, {}, unreadDeviceResources(objects, report, origin)};
+  std::set<std::string> resources;
+  std::size_t pods = 0;
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    if (kubeapi::isTerminal(*pod) || !scheduling::hasResourceClaims(*pod)) continue;
+    const std::vector<AbsentObject> unread = unreadForDevices(*pod, objects, input);
+    for (const AbsentObject& each : unread) resources.insert(each.resource);
+    if (!unread.empty()) ++pods;
+  }
+  std::vector<MissingInput> gaps;
+  const bool live = origin == Origin::kApiServer;
+  if (pods > 0) {
+    gaps.push_back(
+        {.message = fmt::format("{} the {} of {} pod{} (running ones keep their nodes)",
+                                live ? "the API server refuses to list" : "the files lack",
+                                fmt::join(resources, ", "), pods, pods == 1 ? "" : "s"),
+         .command = live ? "" : kSaveDevices,
+         .only_for_placing = true});
+  }
+  if (!objects.all<kubeapi::ResourceSlice>().empty() &&
+      report.refusals.if_used.contains("devicetaintrules.resource.k8s.io")) {
+    gaps.push_back({.message = "the API server refuses to list devicetaintrules; the answer "
+                               "assumes that there are none",
+                    .only_for_placing = true});
+  }
+  return gaps;
+}
+
+std::string whyDevicesMayBeTaken(const Snapshot& snapshot) {
+  if (!snapshot.input.unread.contains(kClaimsPlural) || !lacksClaimsInUse(snapshot.objects))
+    return {};
+  return "the input lacks the ResourceClaims of running pods, so their devices look free";
+}
+
+}  // namespace stowage::simulation

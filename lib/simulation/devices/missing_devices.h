@@ -1,0 +1,38 @@
+// Which objects of resource.k8s.io pods need and the input lacks, and whether the cluster may have
+// them all the same. Pure functions.
+#pragma once
+
+#include <set>
+#include <string>
+#include <vector>
+
+#include "simulation/missing_input.h"
+#include "simulation/snapshot.h"
+
+namespace stowage::simulation {
+
+// Without devicetaintrules: kubectl prints nothing if the cluster lacks one of the resources.
+inline constexpr const char* kSaveDevices =
+    "kubectl get deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates -A -o json > "
+    "devices.json";
+
+struct AbsentObject {
+  std::string resource;  // "resourceclaims"
+  std::string text;      // "ResourceClaim gpu"
+};
+// What the claims of the pod need.
+std::vector<AbsentObject> absentForClaims(const kubeapi::Pod& pod, const ClusterObjects& objects);
+// The same, also for its extended resources, but only what the cluster may have.
+std::vector<AbsentObject> unreadForDevices(const kubeapi::Pod& pod, const ClusterObjects& objects,
+                                           const InputReport& input);
+
+// For InputReport::unread.
+std::set<std::string> unreadDeviceResources(const ClusterObjects& objects, const ReadReport& report,
+                                            Origin origin);
+std::vector<MissingInput> missingDevices(const ClusterObjects& objects, const ReadReport& report,
+                                         Origin origin);
+
+// Why devices that look free may be in use; empty: nothing says so.
+std::string whyDevicesMayBeTaken(const Snapshot& snapshot);
+
+}  // namespace stowage::simulation

@@ -1,0 +1,203 @@
+// ResourceClaims in the input, in manifests, in drains, in comparisons and in plans.
+#include "simulation/compare.h"
+#include "simulation/consolidation.h"
+#include "simulation/fit.h"
+#include "simulation/manifest.h"
+#include "simulation/policies.h"
+#include "simulation/removal.h"
+#include "simulation/scheduler_snapshot.h"
+#include "unit/simulation/device_cluster.h"
+
+namespace stowage::simulation {
+namespace {
+
+using ::testing::Contains;
+using ::testing::HasSubstr;
+using ::testing::SizeIs;
+
+class SimulatedDevicesTest : public ::testing::Test, protected DeviceCluster {
+ protected:
+  static std::string claimTemplate(const std::string& fields = "") {
+    return object("ResourceClaimTemplate", "t", "spec: {spec: " + claimSpec(fields) + "}");
+  }
+  static base::Result<Manifest> job(const Snapshot& snapshot, int pods, const std::string& spec,
+                                    const std::string& more) {
+    TextWindow text(
+        fmt::format("apiVersion: batch/v1\nkind: Job\nmetadata: {{name: j}}\nspec: {{parallelism: "
+                    "{}, template: {{spec: {{{}}}}}}}\n{}",
+                    pods, spec, more));
+    return readManifest(text, "job", manifestOptions(snapshot));
+  }
+  [[nodiscard]] Fit fitJob(int pods, const std::string& spec, const std::string& more = "") const {
+    const Snapshot snapshot = read();
+    return fit(snapshot, job(snapshot, pods, spec, more).value().workloads, nullptr);
+  }
+  static std::string whyNoAnswer(const Snapshot& snapshot, const std::string& more) {
+    return whyDevicesNotSimulated(snapshot, job(snapshot, 1, kFromTemplate, more).value().workloads)
+        .value_or(MissingInput())
+        .message;
+  }
+  static VirtualClusterOptions preempting() {
+    return {.profiles = {scheduling::defaultProfile("stowage-scheduler")}};
+  }
+};
+
+TEST_F(SimulatedDevicesTest, EachPodGetsAClaimFromTheTemplateOfTheManifestOrTheCluster) {
+  node("n1", 4).node("n2", 4).running("a", "n1", 0);
+  add("ResourceClaimTemplate", "t", "spec: {spec: " + claimSpec() + "}");
+  EXPECT_EQ(fitJob(2, kFromTemplate).more, 5U);
+  const Fit pairs = fitJob(2, kFromTemplate, claimTemplate("count: 2"));
+  EXPECT_EQ(pairs.more, 1U);
+  EXPECT_THAT(pairs.limit, HasSubstr("2 cannot allocate all claims"));
+}
+
+TEST_F(SimulatedDevicesTest, AMissingTemplateIsNamed) {
+  node("n1", 1);
+  const Fit found = fitJob(1, kFromTemplate);
+  EXPECT_THAT(found.pods.at(0).message, HasSubstr("ResourceClaim not created yet"));
+  EXPECT_THAT(found.notes, Contains(HasSubstr("ResourceClaimTemplate t")));
+}
+
+TEST_F(SimulatedDevicesTest, PodsShareANamedClaimWhichKeepsItsDevices) {
+  node("n1", 1).node("n2", 1);
+  const std::string claim = object("ResourceClaim", "shared", "spec: " + claimSpec());
+  EXPECT_EQ(fitJob(3, kShared, claim).more, 5U);
+  pod("a", "n2", kShared).allocated("shared", "n2", 0, {"a"});
+  EXPECT_EQ(fitJob(3, kShared, claim).more, 4U);
+}
+
+TEST_F(SimulatedDevicesTest, ClassesAndDevicePluginsServeAnExtendedResource) {
+  node("n1", 3).pluginNode("n2", 2);
+  EXPECT_EQ(fitJob(1, kExtended).more, 4U);
+  EXPECT_EQ(fitJob(1, kExtended, object("DeviceClass", "gpu", "spec: {}")).more, 1U);
+}
+
+TEST_F(SimulatedDevicesTest, BindingConditionsCountAsMet) {
+  const std::string conditions = "bindingConditions: [up], bindingFailureConditions: [down]";
+  node("n1", 3, conditions).allocated("shared", "n1", 0, {"a"}, conditions).pod("a", "", kShared);
+  EXPECT_EQ(fitJob(1, kFromTemplate, claimTemplate()).more, 1U);
+  EXPECT_EQ(VirtualCluster(read().objects, preempting()).schedule().at(0).node, "n1");
+}
+
+TEST_F(SimulatedDevicesTest, AManifestWithOldOrIncompleteClaimsIsRefused) {
+  EXPECT_FALSE(job(read(), 1, "resourceClaims: [{name: g}], containers: [{name: c}]", ""));
+  std::string old = claimTemplate();
+  old.insert(old.find("\nkind"), "beta1");
+  EXPECT_FALSE(job(read(), 1, kFromTemplate, old));
+}
+
+TEST_F(SimulatedDevicesTest, APreemptedPodFreesItsDevices) {
+  node("n1", 1).running("a", "n1", 0);
+  priority = 9;
+  pod("big", "", "containers: [{name: c, resources: {requests: {cpu: 8}}}]");
+  pod("next", "", "containers: [{name: c, resources: {requests: {a.io/gpu: 1}}}]");
+  VirtualCluster cluster(read().objects, preempting());
+  for (const PodResult& result : cluster.schedule()) EXPECT_EQ(result.node, "n1") << result.message;
+  EXPECT_THAT(cluster.preempted(), SizeIs(1));
+}
+
+TEST_F(SimulatedDevicesTest, DevicesFollowTheirPodsAndNodes) {
+  node("n1", 1).pod("a", "n1", kShared).pod("b", "n1", kShared).waiting("next");
+  const ClusterObjects objects = allocated("shared", "n1", 0, {"a", "b"}).read().objects;
+  const auto& pods = objects.all<kubeapi::Pod>();
+  VirtualCluster cluster(objects, preempting());
+  const auto fits_after = [&](const auto& change) {
+    cluster.apply(change);
+    return !cluster.inspect(pods[2]).chosen.empty();
+  };
+  EXPECT_FALSE(fits_after(scheduling::PodChange{pods[0], nullptr}));
+  EXPECT_TRUE(fits_after(scheduling::PodChange{pods[1], nullptr}));
+  EXPECT_FALSE(fits_after(scheduling::PodChange{nullptr, pods[1]}));
+  EXPECT_TRUE(fits_after(scheduling::PodChange{pods[1], nullptr}));
+  cluster.apply(scheduling::NodeChange{objects.all<kubeapi::Node>()[0], nullptr});
+  EXPECT_FALSE(fits_after(scheduling::NodeChange{nullptr, objects.all<kubeapi::Node>()[0]}));
+}
+
+TEST_F(SimulatedDevicesTest, ADrainNeedsFreeDevicesButNoTemplate) {
+  node("n1", 3).running("a", "n1", 0).runningExtended("b", "n1", 1);
+  pod("c", "n1", kShared).pod("d", "n1", kShared).allocated("shared", "n1", 2, {"c", "d"});
+  EXPECT_EQ(removeNodes(node("n2", 0).read(), {"n1"}, nullptr)->unplaced, 4U);
+  EXPECT_EQ(removeNodes(node("n2", 3).read(), {"n1"}, nullptr)->unplaced, 0U);
+}
+
+TEST_F(SimulatedDevicesTest, PoliciesPlaceThePodsAgainButPlansNeverMoveThem) {
+  node("n1", 1)
+      .node("n2", 1)
+      .node("n3", 1)
+      .running("a", "n1", 0)
+      .runningExtended("b", "n2", 0)
+      .running("c", "n3", 0);
+  const Comparison full = compare(read());
+  EXPECT_EQ(full.rescheduled, 3U);
+  for (const Occupation& each : full.occupations) EXPECT_EQ(each.waiting, 0U) << each.why;
+  const Snapshot roomy = node("n1", 4).node("n2", 4).node("n3", 4).read();
+  EXPECT_EQ(compare(roomy).saving.freed.nodes, 0U);
+  const RemovalPlan plan = planRemovals(roomy, nullptr);
+  ASSERT_THAT(plan.kept, SizeIs(3));
+  for (const Blocker& blocker : plan.kept) EXPECT_EQ(blocker.cause, Cause::kResourceClaims);
+}
+
+TEST_F(SimulatedDevicesTest, APodOfADevicePluginMovesOnlyToADevicePlugin) {
+  pluginNode("n1", 1)
+      .pod("a", "n1", kExtended)
+      .node("n2", 4)
+      .running("b", "n2", 0)
+      .running("c", "n2", 1);
+  const std::vector<scheduling::PlannedMove> move = {{"a", "n2", "stowage-scheduler"}};
+  EXPECT_EQ(VirtualCluster(read().objects, preempting())
+                .checkMoves("n1", move)
+                .value_or(scheduling::MoveRefusal())
+                .why,
+            "it would need a ResourceClaim on n2");
+  EXPECT_EQ(planRemovals(read(), nullptr).moves, 0U);
+  pluginNode("n3", 4).pod("d", "n3", kExtended);
+  EXPECT_EQ(planRemovals(read(), nullptr).steps.at(0).moves.at(0).to, "n3");
+}
+
+TEST_F(SimulatedDevicesTest, GpusAndTheirSharesFillANode) {
+  node("n1", 2)
+      .running("a", "n1", 0)
+      .node("n2", 1, "allowMultipleAllocations: true, capacity: {memory: {value: 4Gi}}");
+  pod("b", "n2", kShared).pod("c", "n2", kShared);
+  allocated("shared", "n2", 0, {"b", "c"}, "shareID: s, consumedCapacity: {memory: 3Gi}");
+  const std::vector<NodeLoad> loads = loadsToday(read().objects, {}).all();
+  EXPECT_DOUBLE_EQ(loads.at(0).fullest, 0.5);
+  EXPECT_DOUBLE_EQ(loads.at(1).fullest, 0.75);
+}
+
+TEST_F(SimulatedDevicesTest, UnreadObjectsAreNamedAndKeepRunningPodsInPlace) {
+  node("n1", 4).running("a", "n1", 0).runningExtended("b", "n1", 1);
+  EXPECT_THAT(read().input.missing, SizeIs(0));
+  EXPECT_EQ(whyNoAnswer(read(), claimTemplate()), "");
+  EXPECT_THAT(whyNoAnswer(read(), ""), HasSubstr("lacks ResourceClaimTemplate t"));
+  EXPECT_THAT(whyNoAnswer(read(), claimTemplate(selecting("isURL('a')"))), HasSubstr("isURL"));
+  for (const std::string kind : {"ResourceClaim", "ResourceSlice", "DeviceClass"}) {
+    const Snapshot snapshot = read(kind);
+    EXPECT_THAT(snapshot.input.missing.at(0).message, HasSubstr("of 2 pods"));
+    EXPECT_EQ(compare(snapshot).not_simulated, 2U);
+    EXPECT_THAT(whyNoAnswer(snapshot, claimTemplate()), HasSubstr(kind));
+  }
+}
+
+TEST_F(SimulatedDevicesTest, AnApiServerLacksOnlyWhatItRefuses) {
+  const Snapshot snapshot = node("n1", 1).waiting("a").read("ResourceClaim");
+  ReadReport report;
+  EXPECT_THAT(missingInput(snapshot.objects, report, Origin::kApiServer), SizeIs(0));
+  report.refusals.if_used["resourceclaims.resource.k8s.io"] = false;
+  EXPECT_THAT(missingInput(snapshot.objects, report, Origin::kApiServer).at(0).message,
+              HasSubstr("refuses to list the resourceclaims of 1 pod"));
+}
+
+TEST_F(SimulatedDevicesTest, ASnapshotHasAllFourKindsWithoutParameters) {
+  node("n1", 4).running("a", "n1", 0);
+  add("DeviceTaintRule", "r",
+      "spec: {deviceSelector: {device: d1}, taint: {key: k, effect: NoSchedule}}");
+  const std::string json = snapshotJson(read());
+  EXPECT_THAT(json, ::testing::Not(HasSubstr("secret")));
+  Snapshot again;
+  ASSERT_TRUE(ClusterReader(again.objects).readText(json, "snapshot").ok());
+  EXPECT_EQ(fit(again, job(again, 1, kExtended, "").value().workloads, nullptr).more, 1U);
+}
+
+}  // namespace
+}  // namespace stowage::simulation
