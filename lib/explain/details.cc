@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "explain/claims.h"
+#include "explain/devices.h"
 #include "explain/node_distance.h"
 #include "explain/object_text.h"
 #include "explain/peer_details.h"
@@ -94,7 +95,7 @@ std::string ofSpreading(const FilterFacts& found) {
 bool isClosedToPod(ReasonCode code) {
   using enum ReasonCode;
   return code == kNotNamed || code == kCordoned || code == kTaints || code == kNodeAffinity ||
-         code == kProfileAffinity || code == kHostPorts;
+         code == kProfileAffinity || code == kHostPorts || code == kClaimElsewhere;
 }
 
 // The first pod of the node that uses a claim or a disk of the pod.
@@ -146,6 +147,10 @@ std::string detailOf(const ClusterFacts& facts, const Pod& pod, const NodeFacts&
     case ReasonCode::kPodAntiAffinity:
     case ReasonCode::kExistingAntiAffinity:
       return peerDetail(facts, pod, *node.node, finding.code);
+    case ReasonCode::kDevices:
+      return deviceDetail(finding.facts);
+    case ReasonCode::kClaimElsewhere:
+      return claimsElsewhere(facts.objects(), pod, *node.node);
     default:
       return {};
   }
@@ -179,7 +184,8 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
     });
     for (auto member = list.begin(); member != end; ++member)
       group.nearest.push_back({member->finding->node, shortagesOf(member->finding->facts),
-                               detailOf(facts, pod, *member->node, *member->finding)});
+                               detailOf(facts, pod, *member->node, *member->finding),
+                               member->finding->facts.devices});
   }
   std::stable_sort(groups.begin(), groups.end(),
                    [](const ReasonGroup& a, const ReasonGroup& b) { return a.nodes > b.nodes; });
@@ -189,12 +195,12 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
 std::vector<ResourceRoom> roomFor(const std::vector<NodeFinding>& nodes) {
   std::vector<ResourceRoom> rooms;
   for (const NodeFinding& finding : nodes) {
-    // Each node has the same resources in its facts, and "pods" last.
+    // "pods" is last. A node leaves out the resources that a claim serves there.
     const auto& resources = finding.facts.resources;
     for (std::size_t i = 0; i + 1 < resources.size(); ++i) {
       const scheduling::ResourceFact& there = resources[i];
-      if (i == rooms.size()) rooms.emplace_back();
-      ResourceRoom& room = rooms[i];
+      const auto known = std::ranges::find(rooms, there.resource, &ResourceRoom::resource);
+      ResourceRoom& room = known == rooms.end() ? rooms.emplace_back() : *known;
       room.resource = there.resource;
       room.asked = there.asked;
       if (isClosedToPod(finding.code)) continue;

@@ -7,6 +7,7 @@
 
 #include "explain/bound_pods.h"
 #include "explain/details.h"
+#include "explain/devices.h"
 #include "explain/missing_input.h"
 #include "explain/object_text.h"
 #include "explain/proposals.h"
@@ -14,6 +15,7 @@
 #include "explain/scheduler_traces.h"
 #include "explain/sentences.h"
 #include "scheduling/cache/groups/membership.h"
+#include "simulation/devices/claim_sources.h"
 #include "simulation/missing_input.h"
 #include "simulation/policies.h"
 
@@ -47,6 +49,11 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
         return std::any_of(node.pods.begin(), node.pods.end(), isLower);
       });
   if (!any_lower) return {false, fmt::format("no pod has a priority below {}", pod.spec.priority)};
+  const auto devices_in_use = [](const scheduling::NodeFinding& node) {
+    return node.facts.lacks_devices && !node.facts.lacks_devices_if_unused;
+  };
+  if (std::ranges::any_of(found.nodes, devices_in_use))
+    return {false, "no pod is preempted for the devices of its claims"};
   return {false, why_not};
 }
 
@@ -84,9 +91,9 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
 }
 
-void noteLastMessage(const Pod& pod, Explanation& out) {
+void noteLastMessage(const Pod& pod, Explanation& out, const char* reason = "Unschedulable") {
   const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
-  if (last != nullptr && last->reason == "Unschedulable" && last->message != out.message)
+  if (last != nullptr && last->reason == reason && last->message != out.message)
     out.notes.push_back(fmt::format("Its scheduler last said: {}", last->message));
 }
 
@@ -292,7 +299,7 @@ simulation::VirtualCluster& SnapshotExplainer::clusterOf(const std::string& sche
   // The other members of a gang are part of the answer about one.
   for (const PodPtr& pod : snapshot_.objects.all<Pod>()) {
     if (!pod->spec.node_name.empty() || !scheduling::groupKeyOf(*pod)) continue;
-    const PodPtr judged = withoutUnreadVolumes(snapshot_, pod, options_.from_files).pod;
+    const PodPtr judged = withoutUnreadClaims(snapshot_, pod, options_.from_files).pod;
     if (judged != pod) cluster_->apply(kubeapi::ObjectChange<Pod>{pod, judged});
   }
   scheduler_ = scheduler;
@@ -306,12 +313,17 @@ Explanation SnapshotExplainer::explainPod(const PodPtr& pod, Depth depth) {
   // Only a scheduler that runs has arrivals, for each of its profiles.
   for (const auto& arrivals : snapshot_.memory.arrivals)
     known.schedulers.push_back(arrivals.scheduler_name);
-  const JudgedPod judged = withoutUnreadVolumes(snapshot_, pod, options_.from_files);
+  const JudgedPod judged = withoutUnreadClaims(snapshot_, pod, options_.from_files);
   Explanation out = explain(clusterOf(scheduler), facts_, judged.pod, known);
   if (out.gang && pod->spec.scheduling_group.empty() &&
       (options_.as_kube || scheduler == "default-scheduler"))
     out.notes.emplace_back(
         "kube-scheduler ignores this kind of gang, and places its pods one by one.");
+  if (pod->spec.node_name.empty() && simulation::asksForDevices(*pod, snapshot_.objects)) {
+    addDeviceNotes(snapshot_, *pod, out);
+    // A snapshot does not tell whether the scheduler may read and write claims.
+    noteLastMessage(*pod, out, "SchedulerError");
+  }
   addCaveats(snapshot_, judged, out);
   return out;
 }

@@ -36,6 +36,7 @@ struct NearMiss {
   Symbol node;
   std::vector<Shortage> lacks;
   std::string detail;  // "dedicated=gpu:NoSchedule", "3500m of 4 cpu free"
+  std::vector<scheduling::DeviceFact> devices = {};
 };
 
 // The nodes that a plugin rejects for the same reasons.

@@ -37,6 +37,23 @@ Proposal proposalFrom(const Ordered& object) {
   return proposal;
 }
 
+std::vector<scheduling::DeviceFact> devicesFrom(const Ordered& node) {
+  std::vector<scheduling::DeviceFact> requests;
+  for (const Ordered& each : node.value("devices", Ordered::array())) {
+    scheduling::DeviceFact& fact = requests.emplace_back();
+    fact.request = stringAt(each, "request");
+    fact.device_class = stringAt(each, "deviceClass");
+    if (!each.at("count").is_null()) fact.asked = each.at("count").get<std::int64_t>();
+    each.at("matching").get_to(fact.counts.matching);
+    each.at("tainted").get_to(fact.counts.tainted);
+    each.at("inUse").get_to(fact.counts.in_use);
+    each.at("free").get_to(fact.counts.free);
+    each.at("inUnusablePools").get_to(fact.counts.in_unusable_pools);
+    each.at("selectorErrors").get_to(fact.counts.selector_errors);
+  }
+  return requests;
+}
+
 ReasonGroup groupFrom(const Ordered& object) {
   ReasonGroup group;
   group.plugin = stringAt(object, "plugin");
@@ -46,6 +63,7 @@ ReasonGroup groupFrom(const Ordered& object) {
     NearMiss& miss = group.nearest.emplace_back();
     miss.node = stringAt(each, "node");
     miss.detail = stringAt(each, "detail");
+    miss.devices = devicesFrom(each);
     for (const Ordered& lack : each.at("lacks")) {
       miss.lacks.push_back({stringAt(lack, "resource"), amountAt(lack, "requested"),
                             amountAt(lack, "free"), amountAt(lack, "allocatable")});
@@ -71,6 +89,7 @@ scheduling::NodeFinding findingFrom(const Ordered& object) {
   finding.fit = placement::Fit::kUnschedulable;
   finding.plugin = stringAt(object, "plugin");
   object.at("reasons").get_to(finding.reasons);
+  finding.facts.devices = devicesFrom(object);
   return finding;
 }
 

@@ -25,6 +25,20 @@ Json proposalJson(const Proposal& proposal) {
   return {{"node", proposal.node.view()}, {"changes", std::move(changes)}};
 }
 
+void addDevices(const std::vector<scheduling::DeviceFact>& requests, Json& node) {
+  for (const scheduling::DeviceFact& each : requests) {
+    node["devices"].push_back({{"request", each.request},
+                               {"deviceClass", each.device_class.view()},
+                               {"count", each.asked ? Json(*each.asked) : Json()},
+                               {"matching", each.counts.matching},
+                               {"tainted", each.counts.tainted},
+                               {"inUse", each.counts.in_use},
+                               {"free", each.counts.free},
+                               {"inUnusablePools", each.counts.in_unusable_pools},
+                               {"selectorErrors", each.counts.selector_errors}});
+  }
+}
+
 Json groupJson(const ReasonGroup& group) {
   Json nearest = Json::array();
   for (const NearMiss& miss : group.nearest) {
@@ -36,6 +50,7 @@ Json groupJson(const ReasonGroup& group) {
                        {"allocatable", exact(lack.resource, lack.allocatable)}});
     nearest.push_back(
         {{"node", miss.node.view()}, {"detail", miss.detail}, {"lacks", std::move(lacks)}});
+    addDevices(miss.devices, nearest.back());
   }
   return {{"plugin", group.plugin},
           {"reasons", group.reasons},
@@ -57,6 +72,7 @@ Json nodeJson(const scheduling::NodeFinding& finding) {
   if (fits) return node;
   node["plugin"] = finding.plugin;
   node["reasons"] = finding.reasons;
+  addDevices(finding.facts.devices, node);
   return node;
 }
 

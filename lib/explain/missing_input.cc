@@ -9,6 +9,8 @@
 #include "scheduling/cache/groups/membership.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "simulation/devices/claim_sources.h"
+#include "simulation/devices/missing_devices.h"
 
 namespace stowage::explain {
 namespace {
@@ -42,25 +44,30 @@ std::string unreadOfClaim(const simulation::Snapshot& snapshot, const Symbol& ns
 }
 
 // Why pods that were not read may be on the node; empty: nothing says so.
-std::string whyNodeMayBeFuller(const simulation::Snapshot& snapshot, const Symbol& node) {
+std::string whyNodeMayBeFuller(const simulation::Snapshot& snapshot, const kubeapi::Pod& pod,
+                               const Symbol& node) {
   std::vector<std::string_view> reasons;
   for (const simulation::MissingInput& each : snapshot.input.missing) {
     const bool named =
         each.effect == Effect::kKeepsNodes && std::ranges::count(each.nodes, node) > 0;
     if (named || each.effect == Effect::kNoAnswer) reasons.push_back(each.message);
   }
+  const std::string taken = simulation::asksForDevices(pod, snapshot.objects)
+                                ? simulation::whyDevicesMayBeTaken(snapshot)
+                                : "";
+  if (!taken.empty()) reasons.push_back(taken);
   return fmt::format("{}", fmt::join(reasons, "; "));
 }
 
-void addUnreadVolumes(const JudgedPod& judged, Explanation& out) {
-  const std::string objects = listed(judged.unread);
+void addUnread(const JudgedPod& judged, const std::vector<std::string>& unread, const char* what,
+               const char* command, Explanation& out) {
+  const std::string objects = listed(unread);
   out.input->missing.push_back(
       {fmt::format("the input lacks {} of pod {}", objects, podName(*judged.pod)),
        Effect::kNote,
        {},
-       "kubectl get pvc,pv,storageclasses -A -o json > volumes.json"});
-  const std::string advice =
-      fmt::format("Save claims and volumes with: {}", out.input->missing.back().command);
+       command});
+  const std::string advice = fmt::format("Save {} with: {}", what, command);
   if (out.outcome != Outcome::kFits) {
     out.notes.push_back(
         fmt::format("This answer leaves out {}, which the input lacks. {}", objects, advice));
@@ -96,8 +103,8 @@ InputSummary summaryOf(const simulation::Snapshot& snapshot) {
           snapshot.objects.all<kubeapi::Pod>().size(), snapshot.input.missing};
 }
 
-JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
-                               bool from_files) {
+JudgedPod withoutUnreadClaims(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
+                              bool from_files) {
   // Only the file of a running scheduler has arrivals, and it holds all that the scheduler knows.
   const bool any_part = from_files && snapshot.memory.arrivals.empty();
   JudgedPod judged{pod, {}};
@@ -110,21 +117,36 @@ JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubea
     if (std::ranges::count(judged.unread, unread) == 0) judged.unread.push_back(std::move(unread));
     return true;
   });
-  if (!judged.unread.empty()) judged.pod = std::move(copy);
+  for (const auto& [resource, text] :
+       simulation::unreadForDevices(*pod, snapshot.objects, snapshot.input)) {
+    // The scheduler waits for the claim, whether or not its template exists.
+    if (resource == simulation::kClaimTemplates.plural) break;
+    if (std::ranges::count(judged.unread_devices, text) == 0) judged.unread_devices.push_back(text);
+    simulation::dropResourceClaims(*copy);
+  }
+  if (!judged.unread.empty() || !judged.unread_devices.empty()) judged.pod = std::move(copy);
   return judged;
 }
 
 void addCaveats(const simulation::Snapshot& snapshot, const JudgedPod& judged, Explanation& out) {
   out.input = summaryOf(snapshot);
   addUnreadPodGroup(snapshot, *judged.pod, out);
-  if (!judged.unread.empty()) addUnreadVolumes(judged, out);
+  if (!judged.unread.empty())
+    addUnread(judged, judged.unread, "claims and volumes",
+              "kubectl get pvc,pv,storageclasses -A -o json > volumes.json", out);
+  if (!judged.unread_devices.empty()) {
+    addUnread(judged, judged.unread_devices, "claims and devices", simulation::kSaveDevices, out);
+    // They were tried on nodes that may have no devices at all.
+    out.proposals.clear();
+    out.autoscaler.reset();
+  }
   if (out.outcome == Outcome::kFits || out.outcome == Outcome::kPreempts) {
-    if (const std::string why = whyNodeMayBeFuller(snapshot, out.node); !why.empty())
+    if (const std::string why = whyNodeMayBeFuller(snapshot, *judged.pod, out.node); !why.empty())
       out.sentence += ", but this answer may be wrong: " + why;
     return;
   }
   for (const Proposal& proposal : out.proposals) {
-    const std::string why = whyNodeMayBeFuller(snapshot, proposal.node);
+    const std::string why = whyNodeMayBeFuller(snapshot, *judged.pod, proposal.node);
     if (why.empty()) continue;
     out.notes.push_back(fmt::format("The proposed changes may not suffice: {}.", why));
     return;

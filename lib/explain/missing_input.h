@@ -15,10 +15,12 @@ InputSummary summaryOf(const simulation::Snapshot& snapshot);
 struct JudgedPod {
   kubeapi::PodPtr pod;              // without the volumes that need `unread`
   std::vector<std::string> unread;  // "PersistentVolumeClaim data": it may exist all the same
+  // The same for its devices. If there are any, `pod` has no ResourceClaims.
+  std::vector<std::string> unread_devices = {};
 };
 // `from_files`: the snapshot was read from files, which may hold any part of a cluster.
-JudgedPod withoutUnreadVolumes(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
-                               bool from_files);
+JudgedPod withoutUnreadClaims(const simulation::Snapshot& snapshot, const kubeapi::PodPtr& pod,
+                              bool from_files);
 
 // Sets out.input, and says where the answer about `judged` may be wrong.
 void addCaveats(const simulation::Snapshot& snapshot, const JudgedPod& judged, Explanation& out);

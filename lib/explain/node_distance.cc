@@ -1,5 +1,6 @@
 #include "explain/node_distance.h"
 
+#include "explain/devices.h"
 #include "explain/node_conventions.h"
 
 namespace stowage::explain {
@@ -30,11 +31,19 @@ NodeDistance distanceOf(const scheduling::FilterFacts& facts) {
     add(lack.free < 1 ? kHopeless / 2 : 1 + 8 * part);
   }
   add(kHopeless * static_cast<double>(facts.unreachable_claims.size()));
+  if (facts.claim_elsewhere) add(kHopeless);
+  if (facts.lacks_devices_if_unused) add(kHopeless);
+  if (facts.lacks_devices) {
+    add(kHopeless);
+    for (const scheduling::DeviceFact& each : facts.devices)
+      add(static_cast<double>(shortfallOf(each)) + (each.counts.matching == 0 ? 1 : 0));
+  }
   return distance;
 }
 
 double distanceOfNewNode(scheduling::FilterFacts facts) {
   facts.cordoned = false;
+  facts.lacks_devices = facts.lacks_devices_if_unused;
   std::erase_if(facts.taints, isTemporary);
   for (scheduling::ResourceFact& each : facts.resources) each.free = each.allocatable;
   return distanceOf(facts).size;

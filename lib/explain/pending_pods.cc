@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "explain/devices.h"
 #include "explain/missing_input.h"
 #include "explain/object_text.h"
 #include "explain/pod_selection.h"
@@ -29,7 +30,8 @@ bool waitsLike(const Pod& a, const Pod& b, const simulation::Snapshot& snapshot)
   };
   // Rules between pods select by labels, and a label may be the index of a replica.
   return a.status.nominated_node.empty() && b.status.nominated_node.empty() &&
-         a.meta.labels == b.meta.labels && state(a) == state(b);
+         a.meta.labels == b.meta.labels && state(a) == state(b) &&
+         haveLikeClaims(snapshot.objects, a, b);
 }
 
 // What keeps a gang from starting keeps each of its members.

@@ -75,6 +75,7 @@ kubeapi::PodPtr asPending(const Pod& pod) {
   copy->spec.node_name = {};
   copy->status = {};
   copy->status.phase = "Pending";
+  copy->status.resource_claims = pod.status.resource_claims;
   copy->meta.deletion_time.reset();
   return copy;
 }
@@ -122,6 +123,9 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   if (facts.find(out.node) == nullptr) {
     out.sentence = fmt::format("{} is bound to {}, which is not among the nodes", podName(*pod),
                                out.node.view());
+  } else if (!found.refusal.empty()) {
+    out.sentence = fmt::format("{} runs on {}, and cannot be simulated: {}", podName(*pod),
+                               out.node.view(), found.refusal);
   } else if (own == found.nodes.end()) {
     out.sentence =
         fmt::format("{} runs on {}; today it would be rejected: {}", podName(*pod), out.node.view(),

@@ -42,6 +42,8 @@ constexpr Phrase kPhrases[] = {
     {ReasonCode::kClaimInUse, "are out, since another pod uses its claim",
      "is out, since another pod uses its claim"},
     {ReasonCode::kDiskInUse, "run pods that use its disk", "runs a pod that uses its disk"},
+    {ReasonCode::kClaimElsewhere, "cannot reach the devices of its claim",
+     "cannot reach the devices of its claim"},
     {ReasonCode::kProfileAffinity, "lack the labels that its scheduler's profile asks for",
      "lacks the labels that its scheduler's profile asks for"}};
 
@@ -65,6 +67,9 @@ std::string phraseOfShortage(const ReasonGroup& group) {
 
 std::string phraseOf(const ReasonGroup& group) {
   if (group.code == ReasonCode::kResources) return phraseOfShortage(group);
+  if (group.code == ReasonCode::kDevices)
+    return fmt::format("cannot give it its devices (on {}, {})", group.nearest.front().node.view(),
+                       group.nearest.front().detail);
   for (const Phrase& phrase : kPhrases) {
     if (phrase.code == group.code) return std::string(group.nodes == 1 ? phrase.one : phrase.many);
   }

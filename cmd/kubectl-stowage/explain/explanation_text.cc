@@ -87,6 +87,23 @@ std::string reasons(const Explanation& explanation, bool colours) {
   return "\n" + table.text("", colours);
 }
 
+std::string deviceTable(const Explanation& explanation, bool colours) {
+  Table table({"DEVICES OF", "REQUEST", "CLASS", "COUNT", "MATCHING", "TAINTED", "IN USE", "FREE"});
+  bool any = false;
+  for (const explain::ReasonGroup& group : explanation.groups) {
+    for (const explain::NearMiss& miss : group.nearest) {
+      for (const auto& [request, device_class, asked, counts] : miss.devices) {
+        any = true;
+        table.add({miss.node.str(), request, device_class.str(),
+                   asked ? std::to_string(*asked) : "all", std::to_string(counts.matching),
+                   std::to_string(counts.tainted), std::to_string(counts.in_use),
+                   std::to_string(counts.free)});
+      }
+    }
+  }
+  return any ? "\n" + table.text("", colours) : std::string();
+}
+
 std::string room(const Explanation& explanation, bool colours) {
   if (explanation.room.empty()) return {};
   Table table({"RESOURCE", "REQUESTED", "LARGEST FREE BLOCK", "FREE IN SUM"});
@@ -146,8 +163,8 @@ std::string explanationText(const Explanation& explanation, bool colours) {
   if (!explanation.judged_by.empty())
     text += fmt::format("These answers follow {}.\n", base::oneLine(explanation.judged_by));
   text += proposals(explanation, colours) + gangTable(explanation, colours) +
-          reasons(explanation, colours) + room(explanation, colours) + help(explanation, colours) +
-          scores(explanation, colours);
+          reasons(explanation, colours) + deviceTable(explanation, colours) +
+          room(explanation, colours) + help(explanation, colours) + scores(explanation, colours);
   if (!explanation.notes.empty()) text += "\n";
   for (const std::string& note : explanation.notes) text += base::oneLine(note) + "\n";
   return explanation.input ? text + basisOf(*explanation.input) : text;

@@ -7,6 +7,7 @@
 #include "explain/node_conventions.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "simulation/devices/copied_devices.h"
 
 namespace stowage::explain {
 namespace {
@@ -109,6 +110,7 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
   // Of nodes that offer such a resource, one would have been the example.
   for (const scheduling::ResourceFact& each : found.resources) {
     if (!kubeapi::isScalarResource(each.resource.view()) || each.allocatable > 0) continue;
+    if (each.resource.view().starts_with(kubeapi::kDeviceClassPrefix)) continue;
     node->allocatable.emplace_back(each.resource, quantityOf(each.resource, each.asked));
     differences.push_back(
         fmt::format("{} {}", amountText(each.resource, each.asked), each.resource.view()));
@@ -153,6 +155,9 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
   }
   for (const kubeapi::PodPtr& each : pods)
     made.remedy.objects.emplace_back(ObjectChange<kubeapi::Pod>{nullptr, each});
+  for (auto& change :
+       simulation::copiedDevices(facts.objects(), example.node->meta.name, name, pods))
+    made.remedy.objects.push_back(std::move(change));
   made.facts = factsOf(node, std::move(pods), facts.features());
   return made;
 }

@@ -9,7 +9,6 @@
 #include "scheduling/algorithm/groups/decide_group.h"
 #include "scheduling/algorithm/groups/group_checks.h"
 #include "scheduling/cache/trial.h"
-#include "scheduling/state/unsupported.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -49,9 +48,8 @@ class MemberInspector {
  private:
   [[nodiscard]] std::string refusal() const {
     for (const GroupMember& member : waiting_) {
-      if (const auto refused = unsupportedFeature(*member.pod))
-        return fmt::format("pod {} of the pod group: {}", member.pod->meta.name.view(),
-                           refused->message);
+      if (const std::string why = whyPodRefused(view_, profile_, *member.pod); !why.empty())
+        return fmt::format("pod {} of the pod group: {}", member.pod->meta.name.view(), why);
     }
     return whyRefused(view_, group_, *group_.members.at(pod_.meta.uid));
   }

@@ -9,6 +9,7 @@
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/report/inspect_member.h"
 #include "scheduling/state/unsupported.h"
+#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -28,6 +29,16 @@ PreemptionFinding describe(const Preempt& preemption, const ClusterCache& cache)
 }
 
 }  // namespace
+
+std::string whyPodRefused(const ClusterView& view, ProfileRunner& profile,
+                          const kubeapi::Pod& pod) {
+  if (const auto refusal = unsupportedFeature(pod)) return refusal->message;
+  const ShapeId shape = profile.acquireShape(pod);
+  std::string why =
+      whyClaimsRefused(view.cache.devices(), profile, pod, profile.shapes().at(shape));
+  profile.shapes().release(shape);
+  return why;
+}
 
 PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
                               const InspectOptions& options, const GroupAttempt* group) {
@@ -59,6 +70,8 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
   } else if (const auto* victims = std::get_if<Preempt>(&outcome)) {
     found.message = victims->message;
     found.preemption = describe(*victims, view.cache);
+  } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
+    found.message = failed->error;
   } else if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     found.message = rejected->message;
     if (preempts && !found.pre_filter && !rejected->preemption.empty()) {
@@ -71,9 +84,9 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
 
 PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
                          const kubeapi::Pod& pod, const InspectOptions& options) {
-  if (const auto refusal = unsupportedFeature(pod)) {
+  if (std::string why = whyPodRefused(cluster, profile, pod); !why.empty()) {
     PodInspection found;
-    found.refusal = refusal->message;
+    found.refusal = std::move(why);
     return found;
   }
   const std::vector<ExtenderSpec> no_extenders;

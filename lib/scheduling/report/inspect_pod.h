@@ -16,4 +16,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
 PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
                               const InspectOptions& options, const GroupAttempt* group);
 
+// Why the scheduler tries the pod on no node; empty: it does.
+std::string whyPodRefused(const ClusterView& view, ProfileRunner& profile, const kubeapi::Pod& pod);
+
 }  // namespace stowage::scheduling

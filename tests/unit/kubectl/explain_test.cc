@@ -22,6 +22,17 @@ std::string refusalOf(const std::vector<const char*>& words) {
   return early == nullptr ? "" : early->text;
 }
 
+TEST(ExplainDeviceTextTest, HasARowForEachRequest) {
+  Explanation found;
+  found.groups.emplace_back().nearest.push_back(
+      {"n1",
+       {},
+       "",
+       {{"r", "gpu", std::nullopt, {.matching = 8, .tainted = 1, .in_use = 5, .free = 2}}}});
+  EXPECT_THAT(explanationText(found, false),
+              ::testing::ContainsRegex("n1 +r +gpu +all +8 +1 +5 +2"));
+}
+
 TEST(ExplainCommandTest, TakesAPodAsKubectlDoes) {
   EXPECT_EQ(refusalOf({"explain", "pod/web", "-n", "ns", "-o", "json"}), "");
   EXPECT_EQ(refusalOf({"explain", "web", "--from", "dump.json", "--scheduler", "kube"}), "");

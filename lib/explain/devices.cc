@@ -1,0 +1,98 @@
+#include "explain/devices.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "explain/object_text.h"
+#include "simulation/devices/claim_sources.h"
+
+namespace stowage::explain {
+namespace {
+
+std::string requestText(const scheduling::DeviceFact& request) {
+  const auto& counts = request.counts;
+  std::string text =
+      fmt::format("{} asks for {}: {} matching", request.request,
+                  request.asked ? std::to_string(*request.asked) : "all", counts.matching);
+  for (const auto& [count, what] : {std::pair(counts.tainted, "tainted"),
+                                    {counts.in_use, "in use"},
+                                    {counts.in_unusable_pools, "in incomplete or invalid pools"},
+                                    {counts.selector_errors, "with a selector error"}}) {
+    if (count > 0) text += fmt::format(", {} {}", count, what);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::int64_t shortfallOf(const scheduling::DeviceFact& request) {
+  const auto all = static_cast<std::int64_t>(std::max<std::size_t>(request.counts.matching, 1));
+  const auto free = static_cast<std::int64_t>(request.counts.free);
+  return std::max(request.asked.value_or(all), free) - free;
+}
+
+std::string deviceDetail(const scheduling::FilterFacts& found) {
+  std::vector<std::string> parts;
+  for (const scheduling::DeviceFact& each : found.devices) {
+    if (shortfallOf(each) > 0 || each.counts.selector_errors + each.counts.in_unusable_pools > 0)
+      parts.push_back(requestText(each));
+  }
+  if (parts.empty())
+    return "enough devices are free, but no set was found that meets all requests and constraints";
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::string claimsElsewhere(const simulation::ClusterObjects& objects, const kubeapi::Pod& pod,
+                            const kubeapi::Node& node) {
+  std::vector<std::string> names;
+  for (const simulation::ClaimSource& source : simulation::claimSourcesOf(pod, objects)) {
+    if (source.claim == nullptr || source.claim->allocation == nullptr) continue;
+    const auto& selector = source.claim->allocation->node_selector;
+    if (selector && !kubeapi::matches(*selector, node.meta.labels, node.meta.name))
+      names.push_back(source.name.str());
+  }
+  return names.empty() ? "" : fmt::format("the devices of claim {} are elsewhere", listed(names));
+}
+
+bool haveLikeClaims(const simulation::ClusterObjects& objects, const kubeapi::Pod& a,
+                    const kubeapi::Pod& b) {
+  const auto is_open = [](const kubeapi::ResourceClaimPtr& claim) {
+    return claim != nullptr && claim->allocation == nullptr && !claim->meta.deletion_time;
+  };
+  return std::ranges::equal(
+      simulation::claimSourcesOf(a, objects), simulation::claimSourcesOf(b, objects),
+      [&](const auto& one, const auto& other) {
+        return (!one.name.empty() && one.name == other.name) ||
+               (is_open(one.claim) && is_open(other.claim) && *one.spec == *other.spec);
+      });
+}
+
+void addDeviceNotes(const simulation::Snapshot& snapshot, const kubeapi::Pod& pod,
+                    Explanation& out) {
+  constexpr std::string_view kError = R"(running "DynamicResources" filter plugin: )";
+  const auto has_error = [](const scheduling::NodeFinding& node) {
+    return node.code == ReasonCode::kDevices &&
+           std::ranges::any_of(node.facts.devices,
+                               [](const auto& each) { return each.counts.selector_errors > 0; });
+  };
+  if (const std::size_t at = out.message.find(kError); at != std::string::npos) {
+    out.notes.push_back("The search for devices fails: " + out.message.substr(at + kError.size()));
+  } else if (std::ranges::any_of(out.nodes, has_error)) {
+    out.notes.emplace_back(
+        "A selector fails on some devices. Stowage skips their nodes; kube-scheduler may place the "
+        "pod nowhere.");
+  }
+  if (out.message.find("of ResourceClaim completed") != std::string::npos)
+    out.notes.emplace_back(
+        "One of its claims holds devices that no pod uses. The scheduler frees them and tries "
+        "again, so the pod may fit without a change.");
+  if (snapshot.input.unread.contains(simulation::kClaimTemplates.plural)) return;
+  for (const simulation::ClaimSource& source : simulation::claimSourcesOf(pod, snapshot.objects)) {
+    if (source.name.empty() && source.spec == nullptr)
+      out.notes.push_back(fmt::format("Its ResourceClaimTemplate {} does not exist.",
+                                      source.entry->template_name.view()));
+  }
+}
+
+}  // namespace stowage::explain
