@@ -34,6 +34,8 @@ constexpr const char* kVolumes = "scheduler.rbac.volumes=true";
 constexpr const char* kForVolumes = "pods with persistent volumes";
 constexpr const char* kPodGroups = "scheduler.podGroups.enabled=true";
 constexpr const char* kForGangs = "gangs with such a PodGroup";
+constexpr const char* kResourceClaims = "scheduler.resourceClaims.enabled=true";
+constexpr const char* kForDevices = "pods with resource claims";
 constexpr Need kNeeds[] = {
     {"list", "", "pods", "", ""},
     {"watch", "", "pods", "", ""},
@@ -56,6 +58,17 @@ constexpr Need kNeeds[] = {
     {"list", "storage.k8s.io", "csidrivers", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "csistoragecapacities", kForVolumes, kVolumes},
     {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes},
+    {"list", "resource.k8s.io", "deviceclasses", kForDevices, kResourceClaims},
+    {"list", "resource.k8s.io", "resourceslices", kForDevices, kResourceClaims},
+    {"list", "resource.k8s.io", "devicetaintrules", kForDevices, kResourceClaims},
+    {"list", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"patch", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"get", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"update", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"create", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"delete", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
+    {"patch", "resource.k8s.io", "resourceclaims/status", kForDevices, kResourceClaims},
+    {"patch", "resource.k8s.io", "resourceclaims/binding", kForDevices, kResourceClaims},
     {"list", "scheduling.k8s.io", "podgroups", kForGangs, kPodGroups, false,
      "podgroups.scheduling.k8s.io"},
     {"patch", "scheduling.k8s.io", "podgroups/status", kForGangs, kPodGroups, false,
@@ -211,7 +224,10 @@ void CheckReader::readLease(InstalledProgram& program) {
 void CheckReader::readPermissions(const InstalledProgram& program, const Json& deployment) {
   ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
   const auto config = mountedConfig(api_, deployment);
+  bool without_devices = false;
   for (const Need& need : needsOf(config)) {
+    // The chart grants none of these by default, and one note says that.
+    if (without_devices && std::string_view(need.value) == kResourceClaims) continue;
     const auto answer =
         api_.create(resourcePath({"authorization.k8s.io", "v1", "subjectaccessreviews"}, ""),
                     reviewOf(program, need), withQuery(), {});
@@ -226,6 +242,8 @@ void CheckReader::readPermissions(const InstalledProgram& program, const Json& d
         {fmt::format("{} {}", need.verb, need.shown_as), need.purpose, need.value,
          review.is_object() && review.contains(allowed) && review[allowed] == true,
          need.configured});
+    if (std::string_view(need.resource) == "deviceclasses")
+      without_devices = !found.permissions.back().allowed;
   }
   if (!config)
     input_.unread.push_back(

@@ -52,7 +52,7 @@ testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
 
 TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   testing::ScriptedApiClient api;
-  constexpr int kCalls = 40;
+  constexpr int kCalls = 51;
   for (int i = 0; i < kCalls; ++i)
     api.handle(
         [](const testing::AskedCall& call, const std::stop_token&) { return answerTo(call); });
@@ -199,6 +199,22 @@ TEST(CheckReaderTest, PermissionsForPodGroupsAreOptional) {
   });
   EXPECT_THAT(checkText(checkCluster(CheckReader(api).read({}), {})),
               ::testing::ContainsRegex("note +[^ ]+ may not list podgroups.scheduling.volcano.sh"));
+}
+
+TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
+  const auto report = [](const char* refused) {
+    testing::ScriptedApiClient api;
+    api.otherwise([&](const testing::AskedCall& call,
+                      const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.body.find(refused) != std::string::npos) return R"({"status": {}})";
+      return answerTo(call);
+    });
+    return checkText(checkCluster(CheckReader(api).read({}), {}));
+  };
+  EXPECT_THAT(report("resourceclaims"),
+              ::testing::ContainsRegex("note +[^ ]+ may not list resourceclaims"));
+  EXPECT_THAT(report("resource.k8s.io"), ::testing::Not(HasSubstr("may not list resourceclaims")))
+      << "one note is enough";
 }
 
 TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
