@@ -28,6 +28,7 @@ using scheduling::PodInspection;
 
 // cluster-autoscaler leaves pods below this priority pending (--expendable-pods-priority-cutoff).
 constexpr std::int32_t kExpendable = -10;
+constexpr const char* kNotForDevices = "no pod is preempted for the devices of its claims";
 
 Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspection& found,
                     const char* why_not) {
@@ -48,12 +49,14 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
       std::any_of(facts.nodes().begin(), facts.nodes().end(), [&](const NodeFacts& node) {
         return std::any_of(node.pods.begin(), node.pods.end(), isLower);
       });
+  const auto has_devices = [](const auto& node) { return !node.facts.lacks_devices; };
+  if (!found.nodes.empty() && std::ranges::none_of(found.nodes, has_devices))
+    return {false, kNotForDevices};
   if (!any_lower) return {false, fmt::format("no pod has a priority below {}", pod.spec.priority)};
   const auto devices_in_use = [](const scheduling::NodeFinding& node) {
     return node.facts.lacks_devices && !node.facts.lacks_devices_if_unused;
   };
-  if (std::ranges::any_of(found.nodes, devices_in_use))
-    return {false, "no pod is preempted for the devices of its claims"};
+  if (std::ranges::any_of(found.nodes, devices_in_use)) return {false, kNotForDevices};
   return {false, why_not};
 }
 
