@@ -41,8 +41,7 @@ kubeapi::PodPtr onNode(const kubeapi::Pod& pod, const Symbol& node) {
   return std::make_shared<const kubeapi::Pod>(std::move(copy));
 }
 
-// The scheduler would only write its refusal into the log, between the lines of the answer. But
-// it must know all members of a gang.
+// The scheduler would only refuse it. But it must know all members of a gang.
 bool addsRefusedPod(const scheduling::ResourceChange& change) {
   const auto* pod = std::get_if<PodChange>(&change);
   return pod != nullptr && pod->before == nullptr && pod->after != nullptr &&
@@ -124,6 +123,7 @@ class VirtualCluster::Impl {
     all.profiles = options.profiles;
     all.features = options.features;
     all.seed = options.seed;
+    all.log_failed_attempts = false;
     all.missing_claim_delay = {};
     return all;
   }

@@ -232,6 +232,7 @@ void SchedulingCycle::handleFailure(const CurrentAttempt& attempt, const Failure
 
 // Many pods may fail alike. The log names one of them a minute, events name all.
 void SchedulingCycle::logError(const kubeapi::Pod& pod, const std::string& message) {
+  if (!context_.options.log_failed_attempts) return;
   if (!logged_.allow(message, context_.clock.now())) return;
   base::log().warn("scheduling a pod failed",
                    {{"pod", kubeapi::objectKey(pod.meta)}, {"error", message}});

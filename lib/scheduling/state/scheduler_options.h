@@ -32,6 +32,7 @@ struct SchedulerOptions {
   bool verify_caches = false;
   // Reject a pod without an attempt if one of the same signature has just failed. False: tests.
   bool reject_known_failures = true;
+  bool log_failed_attempts = true;  // false: simulations, whose answers have the errors
   std::size_t max_shapes = 4096;
   std::uint64_t seed = 1;  // where a search for victims begins among the nodes
 };

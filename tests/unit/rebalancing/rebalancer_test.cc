@@ -232,6 +232,13 @@ TEST_F(RebalancerTest, LaterPlansShowTheMovesOfEarlierOnes) {
   EXPECT_EQ(planJson(plan), planJson(cluster.plan()));
 }
 
+TEST_F(RebalancerTest, APodWithResourceClaimsKeepsItsNode) {
+  PodBuilder pod = makePod("web");
+  pod.edit().spec.has_resource_claims = true;
+  web(pod);
+  EXPECT_EQ(whyStays(), "ResourceClaims");
+}
+
 TEST_F(RebalancerTest, NamesEachVolumeThatKeepsAPod) {
   PodBuilder pod = makePod("web").annotation(
       "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes", "tmp");

@@ -58,6 +58,14 @@ TEST_F(SimulatedDevicesTest, AMissingTemplateIsNamed) {
   EXPECT_THAT(found.notes, Contains(HasSubstr("ResourceClaimTemplate t")));
 }
 
+TEST_F(SimulatedDevicesTest, TheErrorOfASelectorIsInTheAnswerAndNotInTheLog) {
+  node("n1", 1);
+  ::testing::internal::CaptureStderr();
+  const Fit found = fitJob(1, kFromTemplate, claimTemplate(selecting("device.attributes['a'].b")));
+  EXPECT_EQ(::testing::internal::GetCapturedStderr(), "");
+  EXPECT_THAT(found.pods.at(0).message, HasSubstr("no such key: b"));
+}
+
 TEST_F(SimulatedDevicesTest, PodsShareANamedClaimWhichKeepsItsDevices) {
   node("n1", 1).node("n2", 1);
   const std::string claim = object("ResourceClaim", "shared", "spec: " + claimSpec());
