@@ -135,6 +135,13 @@ void ClusterState::setAllocatable(NodeIndex node, std::span<const Amount> amount
   logChange(node);
 }
 
+void ClusterState::setUsage(ResourceId resource, NodeIndex node, std::int64_t allocatable,
+                            std::int64_t used) {
+  setAmount(resource, node, allocatable);
+  addRequested(resource, node, used - requested(resource, node));
+  logChange(node);
+}
+
 void ClusterState::touch(NodeIndex node) {
   STOWAGE_CHECK(node < present_.size() && present_[node] != 0, "touch of an absent node");
   logChange(node);

@@ -67,6 +67,8 @@ class ClusterState {
   void removeNode(NodeIndex node);
   // Amounts absent from the list become zero; negative ones count as zero.
   void setAllocatable(NodeIndex node, std::span<const Amount> amounts);
+  // For an acquired resource that place() and remove() are never given.
+  void setUsage(ResourceId resource, NodeIndex node, std::int64_t allocatable, std::int64_t used);
   // Something that the columns do not hold changed (labels, taints, ports): cached filter results
   // are stale.
   void touch(NodeIndex node);

@@ -24,6 +24,11 @@ void Devices::setCount(NodeIndex node, std::size_t count) {
   free_[node].assign(std::min(count, kMostOnNode), shares_);
 }
 
+void Devices::setFree(NodeIndex node, std::span<const std::int32_t> free) {
+  setCount(node, free.size());
+  std::ranges::copy(free.first(free_[node].size()), free_[node].begin());
+}
+
 bool Devices::fits(NodeIndex node, std::int64_t amount) const {
   if (amount <= 0) return true;
   const std::span<const std::int32_t> devices = free(node);

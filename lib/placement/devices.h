@@ -30,6 +30,7 @@ class Devices {
 
   // All devices of the node are free then.
   void setCount(NodeIndex node, std::size_t count);
+  void setFree(NodeIndex node, std::span<const std::int32_t> free);
   // Free shares of each device of the node.
   [[nodiscard]] std::span<const std::int32_t> free(NodeIndex node) const {
     return node < free_.size() ? std::span<const std::int32_t>(free_[node])

@@ -8,12 +8,13 @@
 #include <map>
 #include <utility>
 
+#include "scheduling/cache/device_columns.h"
 #include "simulation/node_labels.h"
 
 namespace stowage::simulation {
 namespace {
 
-Capacity allocatableOf(const kubeapi::Node& node) {
+Capacity allocatableOf(const kubeapi::Node& node, const kubeapi::ResourceAmounts& devices) {
   constexpr double kGib = 1024.0 * 1024 * 1024;
   // The default weights know which resources are accelerators, and which are parts of one.
   static const scheduling::Prices weights;
@@ -28,6 +29,10 @@ Capacity allocatableOf(const kubeapi::Node& node) {
     } else {
       capacity.gpus += amount * weights.weightOf(name.view()) / gpu;
     }
+  }
+  for (const auto& [name, amount] : devices) {
+    if (weights.weightOf(name.view()) > 0)
+      capacity.gpus += static_cast<double>(amount) / dra::kWholeDevice;
   }
   return capacity;
 }
@@ -52,11 +57,17 @@ Capacity& Capacity::operator+=(const Capacity& other) {
 std::vector<PricedNode> pricedNodes(const ClusterObjects& objects,
                                     const scheduling::PriceArgs& prices) {
   const auto& nodes = objects.all<kubeapi::Node>();
-  const scheduling::Prices priced(prices, nodes);
+  dra::Inventory inventory;
+  for (const auto& slice : objects.all<kubeapi::ResourceSlice>())
+    inventory.set(slice->meta.name, slice);
+  const auto devices_of = [&](const kubeapi::Node& node) {
+    return scheduling::deviceTotalsOf(dra::usageOn(inventory, node.meta.name));
+  };
+  const scheduling::Prices priced(prices, nodes, devices_of);
   std::vector<PricedNode> all;
   all.reserve(nodes.size());
   for (const kubeapi::NodePtr& node : nodes) {
-    Capacity capacity = allocatableOf(*node);
+    Capacity capacity = allocatableOf(*node, devices_of(*node));
     capacity.cost = priced.of(*node);
     std::string type = instanceTypeOf(*node);
     all.push_back({node->meta.name, poolOf(*node),

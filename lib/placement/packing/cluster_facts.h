@@ -30,8 +30,8 @@ class ClusterFacts {
   // it. All others are workload pods.
   struct Occupancy {
     std::int64_t workload_pods = 0;
-    std::int64_t pinned_pods = 0;  // those of them that may never be moved
-    std::vector<const Requests*> terminating;
+    std::int64_t pinned_pods = 0;              // those of them that may never be moved
+    std::vector<const Requests*> terminating;  // valid until the next call
   };
   using VisitPod = std::function<void(const Requests&, const NodeSelection&)>;
   // A label that divides the nodes into pools: the number of each slot's value, below kMostPools.

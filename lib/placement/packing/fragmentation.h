@@ -5,6 +5,7 @@
 // A snapshot. Single-threaded. The cost of each function is bounded, whatever pods ask for.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -35,9 +36,17 @@ class Fragmentation {
   Fragmentation(const ResourceScale& scale, const Devices* devices)
       : scale_(scale), devices_(devices) {}
 
+  // renew() must follow.
+  void setDevices(const Devices* devices) { devices_ = devices; }
   // The first of `pods` count.
   void renew(std::span<const TypicalPod> pods);
   [[nodiscard]] bool hasDevices() const { return device_resource_ < ResourceScale::kMaxResources; }
+  // The sums of the node's resources say all: none of its devices is partly free.
+  [[nodiscard]] bool isWhole(NodeIndex node) const {
+    return !hasDevices() || std::ranges::all_of(devices_->free(node), [this](std::int32_t free) {
+      return free == 0 || free == devices_->shares();
+    });
+  }
 
   [[nodiscard]] Free freeOn(NodeIndex node, NodeClass node_class,
                             const ResourceScale::Amounts& amounts, std::uint64_t refusing) const;

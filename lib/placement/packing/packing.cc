@@ -17,6 +17,7 @@ static_assert(kWorstFit - kBestFit <= kNearMaxRange);
 // More than the other terms can add up to, in this order.
 constexpr double kOvercommitted = 100'000;
 constexpr double kStrandsScarceResource = 300'000;
+constexpr double kFallback = 10'000'000;
 // Demand counts from the first value to the second. Below it, the nodes will have room to spare
 // even if twice as many pods come for them.
 constexpr double kLeastDemand = 0.4;
@@ -45,6 +46,11 @@ bool PackingScore::renewIfStale() {
   const bool stale = snapshot_ == 0 || !usage_.update() || isStale();
   if (stale) renew();
   return stale;
+}
+
+void PackingScore::setDevices(const Devices* devices) {
+  fragmentation_.setDevices(devices);
+  renew();
 }
 
 bool PackingScore::isStale() const {
@@ -86,7 +92,8 @@ void PackingScore::setPod(const Requests& requests) {
   pod_.best_effort = requests.amounts.empty() || requests.amounts.front().resource > kMemory;
 }
 
-PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool pinned) {
+PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool pinned,
+                                 DeviceChoice choice) {
   if (snapshot_ == 0) renew();
   setPod(requests);
   const NodeUsage::Node& node = usage_.at(index);
@@ -94,7 +101,7 @@ PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool
   PackingTerms terms;
   // Only fragmentation depends on the labels that typical pods ask for.
   const std::uint64_t refusing = weights_.fragmentation > 0 ? scarce.refusing : 0;
-  if (node.empty_kind < by_kind_.size()) {
+  if (node.empty_kind < by_kind_.size() && fragmentation_.isWhole(index)) {
     // Kinds with the same labels get different places, and those with other labels mostly do.
     KindTerms& known = by_kind_[(node.empty_kind + refusing % 61) % by_kind_.size()];
     if (known.pod != pod_.number || known.refusing != refusing)
@@ -104,6 +111,8 @@ PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool
     terms = fitOf(index, node, refusing);
   }
   terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
+  terms.partitions = weights_.partitions * static_cast<double>(choice.blocked);
+  terms.fallback = kFallback * static_cast<double>(choice.skipped);
   if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);
   if (pinned || node.pinned_share > 0) {
     const double left = std::max(kWorstFit - terms.stranding - terms.fullness, 0.0);
@@ -198,12 +207,14 @@ double PackingScore::overcommitmentOf(NodeIndex node) const {
   return most <= 0 ? 0 : kOvercommitted * (1 + std::min(most / kMost, 1.0));
 }
 
-std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool pinned) {
+std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool pinned,
+                                 DeviceChoice choice) {
   constexpr double kMostCost = 1e15;
   // Many pods cost nothing on many nodes: 0 must not be the border between two steps.
   constexpr double kOffset = 0.25;
   const std::int64_t quantum = std::max<std::int64_t>(weights_.quantum, 1);
-  const double cost = std::clamp(terms(node, requests, pinned).sum(), -kMostCost, kMostCost);
+  const double cost =
+      std::clamp(terms(node, requests, pinned, choice).sum(), -kMostCost, kMostCost);
   return -quantum *
          static_cast<std::int64_t>(std::floor(cost / static_cast<double>(quantum) + kOffset));
 }

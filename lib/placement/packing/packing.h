@@ -24,6 +24,12 @@
 
 namespace stowage::placement {
 
+// What the amounts do not say about the devices that a pod would get on a node.
+struct DeviceChoice {
+  std::int64_t blocked = 0;  // free partitions that become impossible, in thousandths of a device
+  std::int64_t skipped = 0;  // kinds of devices that the pod would rather have
+};
+
 struct PackingTerms {
   double fragmentation = 0;   // what the pod adds to it (fragmentation.h)
   double stranding = 0;       // likewise (stranding.h)
@@ -32,9 +38,12 @@ struct PackingTerms {
   double scarcity = 0;        // other pods will need the node (scarcity.h)
   double overcommitment = 0;  // a pod without requests, on a node that has enough of them
   double pinning = 0;         // pods that may never be moved would share a node with others
+  double partitions = 0;      // DeviceChoice::blocked
+  double fallback = 0;        // DeviceChoice::skipped
 
   [[nodiscard]] double sum() const {
-    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + pinning;
+    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + pinning +
+           partitions + fallback;
   }
 };
 
@@ -51,12 +60,16 @@ class PackingScore {
   // void. That happens when the number of pods is fourfold, a window of them has arrived (more in a
   // large cluster), or the nodes or their use have changed by a 64th of the cluster.
   bool renewIfStale();
+  // Replaces those of the constructor, and takes a new snapshot.
+  void setDevices(const Devices* devices);
 
   // Of a node on which the pod fits. A `pinned` pod may never be moved.
-  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests, bool pinned = false);
+  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests, bool pinned = false,
+                                   DeviceChoice choice = {});
   // Their sum in whole quanta, negated: higher is better. Of equal nodes the first one is selected,
   // which keeps the others empty.
-  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, bool pinned = false);
+  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, bool pinned = false,
+                                   DeviceChoice choice = {});
 
   // Whether a pod may go to `other` instead of `best` without taking what other pods need. It
   // opens a node only if that is as good as a node in use, or if it `may_open` one.

@@ -24,6 +24,7 @@ struct PackingWeights {
   std::array<Stranding, 2> stranding{};  // on a plain node, and on one with accelerators
   double fragmentation = 0;              // a unit of capacity that typical pods can no longer use
   double device_shares = 0;              // a unit of capacity that a share spoils on its device
+  double partitions = 0;                 // a thousandth of a device in DeviceChoice::blocked
   double fullness = 0;                   // a full node, in its favour
   double opening = 0;  // the empty node that is cheapest for what pods will use of it
   double price = 0;    // each doubling of that price

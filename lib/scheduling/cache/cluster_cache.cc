@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "scheduling/cache/device_columns.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/self_check.h"
 
@@ -32,7 +33,8 @@ bool asksLess(const ResolvedRequests& now, const ResolvedRequests& before) {
 
 }  // namespace
 
-ClusterCache::ClusterCache(const kubeapi::SchedulerFeatures& features) : features_(features) {
+ClusterCache::ClusterCache(const kubeapi::SchedulerFeatures& features)
+    : features_(features), device_columns_(std::make_unique<DeviceColumns>(state_, devices_)) {
   devices_.setFeatures(features);
 }
 
@@ -68,6 +70,7 @@ bool ClusterCache::setAllocatable(NodeInfo& info) {
   std::vector<Amount> amounts;
   std::vector<placement::ResourceId> held;
   for (const auto& [name, value] : kubeapi::nodeAllocatable(*info.node)) {
+    if (isDeviceColumn(name.view())) continue;
     if (const auto fixed = fixedResource(name)) {
       amounts.push_back({*fixed, value});
     } else if (const auto resource = resources_.open(name, appeared)) {
@@ -76,6 +79,7 @@ bool ClusterCache::setAllocatable(NodeInfo& info) {
     }
   }
   state_.setAllocatable(info.index, amounts);
+  device_columns_->read(info.index);
   info.resources.swap(held);
   for (const placement::ResourceId resource : held) resources_.release(resource);
   return appeared;
@@ -124,6 +128,13 @@ ClusterCache::NodeChange ClusterCache::setNode(const kubeapi::NodePtr& node) {
   return change;
 }
 
+void ClusterCache::devicesChanged(const Symbol& node) {
+  const placement::NodeIndex index = state_.findNode(node);
+  if (index == kNoNode) return;
+  device_columns_->read(index);
+  state_.touch(index);
+}
+
 void ClusterCache::countImages() {
   if (std::exchange(counts_images_, true)) return;
   for (NodeInfo* info : by_index_) {
@@ -146,6 +157,7 @@ bool ClusterCache::removeNode(const Symbol& name) {
   for (const CachedPod* pod : info.pods) peers_.podLeft(*pod);
   peers_.removeNode(info.index);
   state_.removeNode(info.index);
+  device_columns_->read(info.index);
   by_index_[info.index] = nullptr;
   info.index = kNoNode;
   for (const placement::ResourceId resource : info.resources) resources_.release(resource);

@@ -28,6 +28,7 @@
 
 namespace stowage::scheduling {
 
+class DeviceColumns;
 class Trial;
 
 class ClusterCache {
@@ -98,6 +99,8 @@ class ClusterCache {
   // ---- devices ----
   [[nodiscard]] DeviceState& devices() { return devices_; }
   [[nodiscard]] const DeviceState& devices() const { return devices_; }
+  [[nodiscard]] DeviceColumns& deviceColumns() { return *device_columns_; }
+  [[nodiscard]] const DeviceColumns& deviceColumns() const { return *device_columns_; }
 
   // ---- views ----
   [[nodiscard]] const placement::ClusterState& state() const { return state_; }
@@ -154,6 +157,7 @@ class ClusterCache {
     return changed;
   }
   void touchNode(const Symbol& name);
+  void devicesChanged(const Symbol& node);
   void touchUsersOf(const ClaimKey& claim);
   void touchUsersOf(const kubeapi::PersistentVolume& volume);
   void refreshAbsent();
@@ -169,7 +173,8 @@ class ClusterCache {
   GroupTable groups_;
   StorageState storage_;
   ClaimUsers claim_users_;
-  DeviceState devices_{[this](const Symbol& node) { touchNode(node); }};
+  DeviceState devices_{[this](const Symbol& node) { devicesChanged(node); }};
+  std::unique_ptr<DeviceColumns> device_columns_;
   std::unordered_map<Symbol, std::unique_ptr<NodeInfo>> nodes_;  // by name
   std::vector<NodeInfo*> by_index_;
   std::unordered_map<Symbol, std::unique_ptr<CachedPod>> pods_;  // by uid

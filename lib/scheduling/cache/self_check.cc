@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "kubeapi/quantity.h"
+#include "scheduling/cache/device_columns.h"
 
 namespace stowage::scheduling {
 
@@ -35,8 +36,9 @@ bool nodeAgrees(const ClusterCache& cache, const NodeInfo& info) {
   if (info.index == placement::kNoNode) return true;
   const placement::ClusterState& state = cache.state();
   const std::vector<std::int64_t> sums = sumsOf(info, state.resources());
-  for (std::size_t d = 0; d < sums.size(); ++d) {
-    if (sums[d] != state.requested(static_cast<placement::ResourceId>(d), info.index)) return false;
+  for (placement::ResourceId d = 0; d < sums.size(); ++d) {
+    if (sums[d] != state.requested(d, info.index) && !isDeviceColumn(state.resourceName(d).view()))
+      return false;
   }
   return true;
 }

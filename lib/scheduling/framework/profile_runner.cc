@@ -5,6 +5,7 @@
 
 #include "scheduling/cache/peers/rule_entries.h"
 #include "scheduling/cache/trial.h"
+#include "scheduling/shapes/typical_amounts.h"
 
 namespace stowage::scheduling {
 
@@ -61,7 +62,7 @@ void ProfileRunner::putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id,
 void ProfileRunner::arrived(ShapeId id) {
   if (plugins_.selection != nullptr) plugins_.selection->arrived(shapes().at(id));
   for (const auto& score : plugins_.scores) score->arrived(shapes().at(id));
-  arrivals_.add(shapes().at(id));
+  arrivals_.add(shapes().at(id), typicalAmountsOf(cache_, shapes().at(id)));
 }
 
 void ProfileRunner::setArrivals(const std::vector<kubeapi::PodPtr>& pods) {

@@ -12,6 +12,7 @@ constexpr std::size_t kMostArrivalRules = 64;
 
 struct ArrivalMemo {
   kubeapi::PodPtr pod;
+  kubeapi::ResourceAmounts amounts;  // of a pod with devices, where they can change
 };
 
 std::size_t nodeRulesIn(const ShapeSpec& spec) {
@@ -26,12 +27,12 @@ std::size_t nodeRulesIn(const ShapeSpec& spec) {
   return rules;
 }
 
-kubeapi::ResourceList requestsOf(const ShapeSpec& spec) {
+kubeapi::ResourceList requestsOf(const kubeapi::ResourceAmounts& amounts) {
   using kubeapi::Quantity;
   static const Symbol cpu("cpu");
   static const Symbol memory("memory");
   kubeapi::ResourceList list;
-  for (const auto& [name, amount] : spec.amounts) {
+  for (const auto& [name, amount] : amounts) {
     if (name == cpu) {
       list.emplace_back(name, Quantity::fromMilli(amount));
     } else if (name == memory || list.size() < kMostArrivalResources) {
@@ -41,9 +42,9 @@ kubeapi::ResourceList requestsOf(const ShapeSpec& spec) {
   return list;
 }
 
-kubeapi::PodPtr arrivalOf(const ShapeSpec& spec) {
+kubeapi::PodPtr arrivalOf(const ShapeSpec& spec, const kubeapi::ResourceAmounts& amounts) {
   auto pod = std::make_shared<kubeapi::Pod>();
-  pod->spec.containers.emplace_back().requests = requestsOf(spec);
+  pod->spec.containers.emplace_back().requests = requestsOf(amounts);
   if (nodeRulesIn(spec) <= kMostArrivalRules) {
     pod->spec.node_selector = spec.node_selector;
     pod->spec.affinity.node_required = spec.node_required;
@@ -53,12 +54,13 @@ kubeapi::PodPtr arrivalOf(const ShapeSpec& spec) {
 
 }  // namespace
 
-void RecentArrivals::add(const Shape& shape) {
+void RecentArrivals::add(const Shape& shape, const kubeapi::ResourceAmounts& amounts) {
   if (window_ == 0) return;
-  kubeapi::PodPtr& pod = shape.memo<ArrivalMemo>().pod;
-  if (pod == nullptr) pod = arrivalOf(shape.spec);
+  auto& memo = shape.memo<ArrivalMemo>();
+  if (shape.spec.devices && memo.amounts != amounts) memo = {nullptr, amounts};
+  if (memo.pod == nullptr) memo.pod = arrivalOf(shape.spec, amounts);
   if (pods_.size() == window_) pods_.pop_front();
-  pods_.push_back(pod);
+  pods_.push_back(memo.pod);
 }
 
 void RecentArrivals::assign(const std::vector<kubeapi::PodPtr>& pods) {

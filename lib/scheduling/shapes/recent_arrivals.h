@@ -17,7 +17,8 @@ class RecentArrivals {
  public:
   // How many are kept from now on.
   void setWindow(std::size_t window) { window_ = window; }
-  void add(const Shape& shape);
+  // `amounts`: typicalAmountsOf() the shape.
+  void add(const Shape& shape, const kubeapi::ResourceAmounts& amounts);
   // Replaces all by the last ones of `pods`, which are oldest first.
   void assign(const std::vector<kubeapi::PodPtr>& pods);
   // Oldest first.

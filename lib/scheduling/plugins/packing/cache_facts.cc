@@ -68,7 +68,11 @@ Prices pricesIn(const ClusterCache& cache, const PriceArgs& args) {
   for (NodeIndex node = 0; node < cache.state().slots() && !args.instance_types.empty(); ++node) {
     if (cache.state().present(node)) nodes.push_back(cache.nodeAt(node).node);
   }
-  return Prices(args, nodes);
+  return Prices(args, nodes, [&cache](const kubeapi::Node& node) {
+    const DeviceColumns& columns = cache.deviceColumns();
+    if (columns.all().empty()) return kubeapi::ResourceAmounts();
+    return deviceTotalsOf(columns.usageOn(cache.state().findNode(node.meta.name)));
+  });
 }
 
 placement::NodeSelection CacheFacts::selectionOf(
@@ -82,7 +86,7 @@ placement::NodeSelection CacheFacts::selectionOf(
 }
 
 void CacheFacts::renew() {
-  if (std::exchange(node_changes_, cache_.nodeChanges()) == cache_.nodeChanges()) return;
+  if (std::exchange(node_changes_, nodeChanges()) == nodeChanges()) return;
   prices_ = pricesIn(cache_, args_);
   node_prices_.assign(cache_.state().slots(), 0);
   for (NodeIndex node = 0; node < node_prices_.size(); ++node) {
@@ -92,8 +96,8 @@ void CacheFacts::renew() {
 }
 
 double CacheFacts::priceOf(NodeIndex node) const {
-  return node_changes_ == cache_.nodeChanges() ? node_prices_[node]
-                                               : prices_.of(*cache_.nodeAt(node).node);
+  return node_changes_ == nodeChanges() ? node_prices_[node]
+                                        : prices_.of(*cache_.nodeAt(node).node);
 }
 
 // A label with many values, such as a rack or the hostname, makes no pools. Instance types count by
@@ -127,12 +131,16 @@ void CacheFacts::findPoolLabels() {
 }
 
 void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
+  terminating_.clear();
   for (const CachedPod* pod : cache_.nodeAt(node).pods) {
     if (pod->role == PodRole::kWorkload) {
       ++out.workload_pods;
       out.pinned_pods += pod->pinned ? 1 : 0;
     }
-    if (pod->role == PodRole::kTerminating) out.terminating.push_back(&pod->requests->amounts());
+    if (pod->role != PodRole::kTerminating) continue;
+    out.terminating.push_back(devices_.anyDriver()
+                                  ? &terminating_.emplace_back(devices_.ofRunning(*pod))
+                                  : &pod->requests->amounts());
   }
 }
 
@@ -142,7 +150,8 @@ void CacheFacts::visitWorkloadPods(const VisitPod& visit) const {
     for (const CachedPod* pod : cache_.nodeAt(node).pods) {
       if (pod->role != PodRole::kWorkload) continue;
       const kubeapi::PodSpec& spec = pod->pod->spec;
-      visit(pod->requests->amounts(), selectionOf(spec.node_selector, spec.affinity.node_required));
+      visit(devices_.anyDriver() ? devices_.ofRunning(*pod) : pod->requests->amounts(),
+            selectionOf(spec.node_selector, spec.affinity.node_required));
     }
   }
 }

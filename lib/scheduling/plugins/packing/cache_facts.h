@@ -2,19 +2,22 @@
 #pragma once
 
 #include <cstdint>
+#include <list>
 #include <optional>
 #include <vector>
 
 #include "placement/packing/cluster_facts.h"
 #include "scheduling/cache/cluster_cache.h"
+#include "scheduling/plugins/packing/device_requests.h"
 #include "scheduling/plugins/packing/prices.h"
 
 namespace stowage::scheduling {
 
 class CacheFacts final : public placement::ClusterFacts {
  public:
-  // `cache` outlives it.
-  CacheFacts(const ClusterCache& cache, PriceArgs args) : cache_(cache), args_(std::move(args)) {}
+  // `cache` and `devices` outlive it.
+  CacheFacts(const ClusterCache& cache, DeviceRequests& devices, PriceArgs args)
+      : cache_(cache), devices_(devices), args_(std::move(args)) {}
 
   // Valid as long as the arguments.
   [[nodiscard]] placement::NodeSelection selectionOf(
@@ -36,8 +39,13 @@ class CacheFacts final : public placement::ClusterFacts {
 
  private:
   void findPoolLabels();
+  [[nodiscard]] std::uint64_t nodeChanges() const {
+    return cache_.nodeChanges() + cache_.deviceColumns().offerChanges();
+  }
 
   const ClusterCache& cache_;
+  DeviceRequests& devices_;
+  mutable std::list<placement::Requests> terminating_;  // of the last occupancyOf()
   const PriceArgs args_;
   Prices prices_;
   // As of so many changes of nodes.
@@ -46,7 +54,7 @@ class CacheFacts final : public placement::ClusterFacts {
   std::vector<PoolLabel> pool_labels_;
 };
 
-// The prices of the nodes in the cache.
+// The prices of the nodes in the cache, which outlives them.
 Prices pricesIn(const ClusterCache& cache, const PriceArgs& args);
 
 }  // namespace stowage::scheduling

@@ -28,23 +28,54 @@ PackingPlugin::PackingPlugin(ClusterCache& cache, const PackingArgs& args)
     : cache_(cache),
       weights_(args.weights()),
       spread_replicas_(args.spread_replicas),
-      facts_(cache, args.prices),
+      devices_(cache, args.prices),
+      facts_(cache, devices_, args.prices),
       score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), facts_, weights_)) {}
 
 void PackingPlugin::setArrivals(std::span<const Shape* const> shapes) {
   score_ = std::make_unique<placement::PackingScore>(cache_.stateForScores(), facts_, weights_);
+  shared_ = nullptr;
   for (const Shape* shape : shapes) arrived(*shape);
-  score_->renewIfStale();
+  renewed();
+}
+
+bool PackingPlugin::renewed() {
+  devices_.update();
+  if (shared_ == devices_.shared()) return score_->renewIfStale();
+  shared_ = devices_.shared();
+  score_->setDevices(shared_.get());
+  return true;
+}
+
+std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
+  placement::DeviceChoice choice;
+  const placement::Requests& requests =
+      shape.spec.devices ? devices_.on(shape, node.info.index, choice) : shape.requests->amounts();
+  return score_->score(node.info.index, requests, shape.spec.pinned, choice);
+}
+
+// A node is opened only for a workload that has no second node yet.
+bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
+                                  NodeIndex other) {
+  placement::DeviceChoice here;
+  placement::DeviceChoice there;
+  devices_.on(shape, best, here);
+  const placement::Requests& requests = devices_.on(shape, other, there);
+  return there.skipped <= here.skipped &&
+         score_->isAlternative(requests, best, other, share == Share::kAll);
 }
 
 void PackingPlugin::arrived(const Shape& shape) {
-  score_->arrived(shape.requests->amounts(),
+  devices_.update();
+  score_->arrived(devices_.anyDriver() ? devices_.ofArrival(shape) : shape.requests->amounts(),
                   facts_.selectionOf(shape.spec.node_selector, shape.spec.node_required));
 }
 
 std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
+  placement::DeviceChoice choice;
+  const placement::Requests& requests = devices_.on(shape, node.info.index, choice);
   const placement::PackingTerms terms =
-      score_->terms(node.info.index, shape.requests->amounts(), shape.spec.pinned);
+      score_->terms(node.info.index, requests, shape.spec.pinned, choice);
   std::string text;
   for (const auto& [name, points] : {std::pair("fragmentation", terms.fragmentation),
                                      {"stranding", terms.stranding},
@@ -52,7 +83,9 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
                                      {"opening", terms.opening},
                                      {"scarcity", terms.scarcity},
                                      {"overcommitment", terms.overcommitment},
-                                     {"pinning", terms.pinning}}) {
+                                     {"pinning", terms.pinning},
+                                     {"partitions", terms.partitions},
+                                     {"fallback", terms.fallback}}) {
     if (const long long whole = std::llround(points); whole != 0)
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, whole);
   }

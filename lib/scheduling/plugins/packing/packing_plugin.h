@@ -26,14 +26,15 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   [[nodiscard]] placement::Normalise normaliseBesidePreferences() const override {
     return placement::Normalise::kNearMax;
   }
-  [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
-    return score_->score(node.info.index, shape.requests->amounts(), shape.spec.pinned);
+  [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override;
+  [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override {
+    return shape.spec.devices ? cache_.devices().epoch() : 0;
   }
   [[nodiscard]] bool rawBreaksTies() const override { return true; }
   void arrived(const Shape& shape) override;
   [[nodiscard]] std::size_t window() const override { return weights_.window; }
   void setArrivals(std::span<const Shape* const> shapes) override;
-  bool renewed() override { return score_->renewIfStale(); }
+  bool renewed() override;
   [[nodiscard]] std::string describe(const Shape& shape, const NodeView& node) override;
   [[nodiscard]] ReplicaSpreading* replicaSpreading() override {
     return spread_replicas_ ? this : nullptr;
@@ -41,16 +42,15 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
 
  private:
   [[nodiscard]] Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const override;
-  // A node is opened only for a workload that has no second node yet.
   [[nodiscard]] bool isAlternative(const Shape& shape, Share share, placement::NodeIndex best,
-                                   placement::NodeIndex other) override {
-    return score_->isAlternative(shape.requests->amounts(), best, other, share == Share::kAll);
-  }
+                                   placement::NodeIndex other) override;
   [[nodiscard]] bool sharesSingleNodeClaim(const kubeapi::Pod& pod) const;
 
   ClusterCache& cache_;
   const placement::PackingWeights weights_;
   const bool spread_replicas_;
+  DeviceRequests devices_;
+  std::shared_ptr<const placement::Devices> shared_;  // those that score_ reads
   CacheFacts facts_;
   std::unique_ptr<placement::PackingScore> score_;
 };

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "kubeapi/resources.h"
+#include "scheduling/cache/device_columns.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -18,6 +19,12 @@ constexpr double kHighestPrice = 1e9;
 constexpr double kMemoryWeight = 0.125;
 constexpr double kAcceleratorWeight = 32;
 
+// Drivers also publish NICs, CPUs and channels, for which no node is bought.
+bool isAcceleratorDriver(std::string_view driver) {
+  constexpr std::array<std::string_view, 5> kKinds = {"gpu.", "tpu.", "npu.", "neuron.", "gaudi."};
+  return std::ranges::any_of(kKinds, [&](auto kind) { return driver.starts_with(kind); });
+}
+
 double defaultWeight(std::string_view resource) {
   constexpr std::array<std::string_view, 7> kAccelerators = {
       "aws.amazon.com/neuron", "google.com/tpu",       "gpu.intel.com/i915",  "gpu.intel.com/xe",
@@ -27,6 +34,9 @@ double defaultWeight(std::string_view resource) {
   constexpr double kMigParts = 7;
   if (resource == "cpu") return 1;
   if (resource == "memory") return kMemoryWeight;
+  if (isDeviceColumn(resource))
+    return isAcceleratorDriver(resource.substr(kDeviceColumnPrefix.size())) ? kAcceleratorWeight
+                                                                            : 0;
   if (resource.ends_with("/gpu") || std::ranges::count(kAccelerators, resource) > 0)
     return kAcceleratorWeight;
   if (resource.starts_with(kMig) && resource.size() > kMig.size())
@@ -93,7 +103,8 @@ bool isInstanceTypeLabel(const base::Symbol& key) {
   return key == stable || key == beta;
 }
 
-Prices::Prices(PriceArgs args, std::span<const kubeapi::NodePtr> nodes) : args_(std::move(args)) {
+Prices::Prices(PriceArgs args, std::span<const kubeapi::NodePtr> nodes, DevicesOf devices_of)
+    : args_(std::move(args)), devices_of_(std::move(devices_of)) {
   double listed = 0;
   double weighted = 0;
   for (const kubeapi::NodePtr& node : nodes) {
@@ -110,6 +121,7 @@ double Prices::weightOf(std::string_view resource) const {
   const double weight =
       unit_ * (given != args_.resources.end() ? given->second : defaultWeight(resource));
   if (resource == "cpu") return weight / 1000;
+  if (isDeviceColumn(resource)) return weight / dra::kWholeDevice;
   const bool bytes =
       resource == "memory" || resource == "ephemeral-storage" || resource.starts_with("hugepages-");
   return bytes ? weight / kBytesInGib : weight;
@@ -122,6 +134,7 @@ double Prices::scarceUpTo(std::string_view resource) const {
       "vpc.amazonaws.com/PrivateIPv4Address"};
   const auto names_it = [&](std::string_view prefix) { return resource.starts_with(prefix); };
   if (args_.resources.contains(resource) || std::ranges::any_of(kLimits, names_it)) return 0;
+  if (isDeviceColumn(resource)) return 0;
   // Parts of GPUs, in units that tell no price: nvidia.com/gpu.shared, volcano.sh/vgpu-number.
   return resource.find("gpu") != std::string_view::npos ? 1 : 0.5;
 }
@@ -142,6 +155,9 @@ double Prices::weightedSum(const kubeapi::Node& node) const {
     const double weight = weightOf(name.view());
     if (weight > 0) sum += weight * static_cast<double>(kubeapi::amountOf(name, quantity));
   }
+  if (!devices_of_) return sum;
+  for (const auto& [name, amount] : devices_of_(node))
+    sum += weightOf(name.view()) * static_cast<double>(amount);
   return sum;
 }
 

@@ -1,8 +1,9 @@
 // Prices: what a node costs, for Packing, the metrics and simulate. It is the sum of the node's
-// allocatable resources by their weights, unless its instance type has a price. Only ratios matter.
-// Plain values.
+// allocatable resources and DRA devices by their weights, unless its instance type has a price.
+// Only ratios matter. Plain values.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <span>
 #include <string>
@@ -11,6 +12,7 @@
 #include "config/object_reader.h"
 #include "config/yaml_writer.h"
 #include "kubeapi/node.h"
+#include "kubeapi/resources.h"
 
 namespace stowage::scheduling {
 
@@ -27,11 +29,15 @@ struct PriceArgs {
 
 class Prices {
  public:
+  // deviceTotalsOf() a node.
+  using DevicesOf = std::function<kubeapi::ResourceAmounts(const kubeapi::Node&)>;
+
   // `nodes`: those of the cluster. The ones that have a price of their own tell in which unit it
   // is, and the weights are converted to that unit.
-  explicit Prices(PriceArgs args = {}, std::span<const kubeapi::NodePtr> nodes = {});
+  explicit Prices(PriceArgs args = {}, std::span<const kubeapi::NodePtr> nodes = {},
+                  DevicesOf devices_of = {});
 
-  // Of the unit in which the scheduler counts: a millicore, a byte.
+  // Of the unit in which the scheduler counts: a millicore, a byte, a thousandth of a DRA device.
   [[nodiscard]] double weightOf(std::string_view resource) const;
   // Of a resource without a weight: placement::ClusterFacts::scarceUpTo().
   [[nodiscard]] double scarceUpTo(std::string_view resource) const;
@@ -42,6 +48,7 @@ class Prices {
   [[nodiscard]] double weightedSum(const kubeapi::Node& node) const;
 
   PriceArgs args_;
+  DevicesOf devices_of_;
   double unit_ = 1;  // of weights, in that of the instance types
 };
 

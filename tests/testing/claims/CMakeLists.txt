@@ -1,0 +1,2 @@
+stowage_library(stowage_testing_claims DEPS stowage_simulation stowage_testing_builders)
+target_include_directories(stowage_testing_claims PUBLIC ${CMAKE_SOURCE_DIR}/tests)
