@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-cluster bench-waiting bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-rebalancing controlplane demo full clean
+.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations docs lint tidy fmt asan tsan fuzz bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-rebalancing controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -225,6 +225,17 @@ bench-packing-live: check-deps check-go ## run a trace on the real scheduler and
 	$(NINJA) -C build/release stowage-scheduler packing_live_workload
 	$(CONTROLPLANE) build
 	bench/packing_live/run.py
+
+bench-device-packing: check-deps ## compare policies on GPU shares and MIG partitions through resource claims: DATA SEEDS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release device_packing
+	build/release/bench/device_packing $(if $(DATA),--data $(DATA),--workloads mig) --seeds $(or $(SEEDS),3)
+
+bench-device-packing-live: check-deps check-go ## compare Stowage with kube-scheduler on GPU shares, on a real kube-apiserver: DATA TRACE PERCENT SEED SIDES
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler device_packing
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	bench/cluster/device_packing.py
 
 bench-cluster: check-deps check-go ## compare Stowage with kube-scheduler, or with an earlier build, on a real kube-apiserver: NODES PODS WORKLOADS REPEAT RATE BEFORE
 	@cmake --preset release >/dev/null

@@ -32,3 +32,10 @@ target_link_libraries(packing_live_workload PRIVATE stowage_options stowage_repl
 add_executable(rebalancing_quality rebalancing_quality.cc ${CMAKE_SOURCE_DIR}/tests/testing/rebalancing/model_cluster.cc)
 target_link_libraries(rebalancing_quality PRIVATE stowage_options stowage_replay stowage_rebalancing)
 target_include_directories(rebalancing_quality PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+
+# GPU shares and partitions through resource claims, on the scheduler and the builders of the tests.
+set(device_packing_testing claims/claiming_cluster.cc builders/devices.cc builders/node_builder.cc builders/pod_builder.cc)
+list(TRANSFORM device_packing_testing PREPEND ${CMAKE_SOURCE_DIR}/tests/testing/)
+add_executable(device_packing device_packing.cc ${device_packing_testing})
+target_link_libraries(device_packing PRIVATE stowage_options stowage_replay stowage_simulation)
+target_include_directories(device_packing PRIVATE ${CMAKE_SOURCE_DIR}/tests)
