@@ -225,6 +225,44 @@ class Tenants(World):
         self.assertEqual(self.get("/explain?pod=mine", tenant)[0], 400)
 
 
+class Devices(World):
+    def test_the_cluster_its_snapshot_and_the_scheduler_count_the_same_devices(self):
+        def create(path, name, spec):
+            self.api.must("POST", f"/apis/resource.k8s.io/v1/{path}", {"metadata": {"name": name}, "spec": spec})
+
+        def gpus(count):
+            return {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu", "count": count}}],
+                                "config": [{"opaque": {"driver": "gpu.example.com", "parameters": {"key": "hunter2"}}}]}}
+
+        def claiming(name, **source):
+            return pod(name, "1", resourceClaims=[{"name": "gpu", **source}])
+        self.api.must("POST", NODES, node("secret-node", 16, 16))
+        create("deviceclasses", "gpu", {"extendedResourceName": "example.com/gpu"})
+        create("resourceslices", "gpus", {"driver": "gpu.example.com", "nodeName": "secret-node", "devices": [{"name": name} for name in "abcd"],
+                                          "pool": {"name": "secret-node", "resourceSliceCount": 1}})
+        create("namespaces/default/resourceclaimtemplates", "one", {"spec": gpus(1)})
+        create("namespaces/default/resourceclaims", "four", gpus(4))
+        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": "bank"}})
+        holder = pod("secret-pod", "1")
+        holder["spec"]["containers"][0]["resources"]["limits"] = {"example.com/gpu": "1"}
+        self.api.must("POST", "/api/v1/namespaces/bank/pods", holder)
+        wait_for("a device is in use", lambda: self.api.must("GET", "/api/v1/namespaces/bank/pods/secret-pod")["spec"].get("nodeName"))
+        tenant = self.token("tenant", may_get("/explain"), in_namespace=[may("get", "pods")])
+        viewer = self.token("viewer", may_get("/debug/snapshot"), may("list", "*"))
+        self.create_and_await([claiming("mine", resourceClaimName="four")])
+
+        snapshot, manifest = self.folder / "snapshot.json", self.folder / "pod.json"
+        snapshot.write_text(self.get("/debug/snapshot", viewer)[1])
+        self.assertNotIn("hunter2", snapshot.read_text())
+        page = self.get("/explain?namespace=default&pod=mine", tenant)[1]
+        self.assertNotRegex(page, "secret|bank")
+        for answer in page, self.plugin("explain", "mine").stdout, self.plugin("explain", "mine", "--from", snapshot).stdout:
+            self.assertIn("gpu asks for 4: 4 matching, 1 in use", answer)
+        manifest.write_text(json.dumps(claiming("new", resourceClaimTemplateName="one")))
+        self.assertIn("2 more fit", self.plugin("simulate", "-f", manifest).stdout)
+        self.assertIn("the input lacks ResourceClaimTemplate one", self.plugin("simulate", "-f", manifest, token=viewer).stderr)
+
+
 class Plans(World):
     def play_kubelets(self):
         """Gives the pods that run."""

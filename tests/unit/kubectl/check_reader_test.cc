@@ -52,10 +52,8 @@ testing::ScriptedApiClient::Answer answerTo(const testing::AskedCall& call) {
 
 TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   testing::ScriptedApiClient api;
-  constexpr int kCalls = 51;
-  for (int i = 0; i < kCalls; ++i)
-    api.handle(
-        [](const testing::AskedCall& call, const std::stop_token&) { return answerTo(call); });
+  api.otherwise(
+      [](const testing::AskedCall& call, const std::stop_token&) { return answerTo(call); });
   const CheckInput input = CheckReader(api).read({});
   EXPECT_EQ(input.server_minor, 36);
   ASSERT_THAT(input.programs, SizeIs(1));
@@ -239,13 +237,11 @@ TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
 TEST(CheckReaderTest, RemembersWhatItMayNotRead) {
   for (const std::string_view forbidden : {"/leases/", "/deployments"}) {
     testing::ScriptedApiClient api;
-    for (int i = 0; i < 40; ++i) {
-      api.handle([forbidden](const testing::AskedCall& call,
-                             const std::stop_token&) -> testing::ScriptedApiClient::Answer {
-        if (call.path.find(forbidden) == std::string::npos) return answerTo(call);
-        return tl::unexpected(testing::apiError(403, "Forbidden", "not for you"));
-      });
-    }
+    api.otherwise([forbidden](const testing::AskedCall& call,
+                              const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.path.find(forbidden) == std::string::npos) return answerTo(call);
+      return tl::unexpected(testing::apiError(403, "Forbidden", "not for you"));
+    });
     const CheckInput input = CheckReader(api).read({});
     EXPECT_TRUE(forbidden == "/leases/" ? input.programs.at(0).lease_unread
                                         : input.programs_unread);
