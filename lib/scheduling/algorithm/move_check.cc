@@ -43,9 +43,11 @@ std::optional<MoveRefusal> judgeMove(const ClusterView& view, const MoveOnTrial&
     return MoveRefusal{move.position, std::move(why)};
   // The reservation on the target holds no devices.
   const auto& devices = profile.shapes().at(attempt.shape).spec.devices;
+  const auto by_claim = [&](const ExtendedRequests& each) {
+    return isServedByClaim(each.resource, *view.cache.nodeAt(move.to).node);
+  };
   if (attempt.pod.spec.has_resource_claims ||
-      (devices &&
-       !extendedClaimOn(devices->extended, *view.cache.nodeAt(move.to).node).requests.empty()))
+      (devices && std::ranges::any_of(devices->extended, by_claim)))
     return MoveRefusal{move.position, "it would need a ResourceClaim on " + target.str()};
   auto rejection = profile.search().preFilter(attempt);
   profile.search().endDecision();
