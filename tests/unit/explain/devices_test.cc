@@ -45,6 +45,17 @@ TEST_F(ExplainDevicesTest, CountsDevicesAndNamesNoClaimOfOthers) {
   EXPECT_EQ(explanationJson(explanationFromJson(json).value()), json);
 }
 
+TEST_F(ExplainDevicesTest, SaysWhichPartOfARequestNoDeviceMatches) {
+  cluster_.node("cpu", 0).waiting("two", "count: 2");
+  EXPECT_THAT(about("two").notes, Contains(HasSubstr("no node has a usable device of the class")));
+  cluster_.node("n1", 1, "capacity: {memory: {value: 4Gi}}");
+  EXPECT_THAT(about("two").notes, ::testing::Not(Contains(HasSubstr("No device matches"))));
+  cluster_.waiting("large", "capacity: {requests: {memory: 5Gi}}");
+  EXPECT_THAT(about("large").notes, Contains(HasSubstr("capacity that it asks for (memory)")));
+  cluster_.waiting("picky", Cluster::selecting("device.driver == 'other'"));
+  EXPECT_THAT(about("picky").notes, Contains(HasSubstr("n1 has devices of the class gpu, but")));
+}
+
 TEST_F(ExplainDevicesTest, ANewNodeHasOtherUuidsAndTheSameDaemons) {
   cluster_.node("n1", 2).running("a", "n1", 0).waiting("both", "count: 2");
   cluster_.waiting("pinned", Cluster::selecting("device.attributes['gpu.x'].uuid == 'n1d0'"));
