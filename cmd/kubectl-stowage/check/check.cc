@@ -13,6 +13,7 @@
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "explain/scheduler_traces.h"
+#include "scheduling/cache/pod_marks.h"
 
 namespace stowage::kubectl {
 
@@ -64,6 +65,25 @@ void checkShared(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
                    someOf(shared, [](const std::string& name) { return name; })),
        "if they give the last room of a node away at the same moment, the kubelet refuses "
        "one pod; taints or a nodeSelector keep their nodes apart"});
+}
+
+// DaemonSets are left out: theirs are mostly claims for monitoring, or for devices of their own.
+void checkSharedDevices(const explain::ClusterFacts& facts, std::vector<CheckFinding>& out) {
+  std::vector<std::string> shared;
+  for (const explain::NodeFacts& node : facts.nodes()) {
+    std::set<base::Symbol> here;
+    for (const kubeapi::PodPtr& pod : node.pods) {
+      if (!comesWithNode(*pod) && scheduling::hasResourceClaims(*pod))
+        here.insert(pod->spec.scheduler_name);
+    }
+    if (here.size() > 1) shared.push_back(node.node->meta.name.str());
+  }
+  if (shared.empty()) return;
+  out.push_back({Severity::kNote, "shared-devices",
+                 "pods of several schedulers have resource claims on " +
+                     someOf(shared, [](const std::string& name) { return name; }),
+                 "two schedulers can allocate a device twice; give all pods that claim a driver's "
+                 "devices on a node the same scheduler"});
 }
 
 // A node without the condition Ready, as in a hand-written file, counts as ready.
@@ -210,6 +230,7 @@ void checkNodes(const simulation::Snapshot& snapshot, std::vector<CheckFinding>&
   checkUnavailable(facts, out);
   checkOverfull(facts, out);
   checkShared(facts, out);
+  checkSharedDevices(facts, out);
   checkPlaces(facts, out);
 }
 

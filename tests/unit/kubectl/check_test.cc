@@ -181,6 +181,20 @@ TEST_F(CheckTest, TellsWhetherSeveralSchedulersOverfillNodes) {
   EXPECT_EQ(run().front().text, "the pods on n1 request 5 cpu, and it has 4");
 }
 
+TEST_F(CheckTest, TellsWhereSeveralSchedulersAllocateDevices) {
+  const auto claiming = [](testing::PodBuilder pod) {
+    pod.edit().spec.has_resource_claims = true;
+    return pod.scheduler(pod.edit().meta.name.str()).build();
+  };
+  for (const char* name : {"n1", "n2"}) objects_.put(makeNode(name).build());
+  objects_.put(claiming(makePod("a").node("n1")));
+  objects_.put(claiming(makePod("monitor").node("n1").owner("DaemonSet", "monitor")));
+  objects_.put(makePod("plain").node("n1").build());
+  for (const char* name : {"b", "c"}) objects_.put(claiming(makePod(name).node("n2")));
+  EXPECT_THAT(textsOf(run()),
+              ::testing::Contains("note: pods of several schedulers have resource claims on n2"));
+}
+
 // amazon-vpc-cni-k8s#18: will nodes run out of addresses before they run out of cpu?
 TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   objects_.put(makeNode("n1").cpu("4").pods("4").build());
