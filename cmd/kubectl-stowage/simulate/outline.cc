@@ -28,12 +28,25 @@ Section preemptionSection(const simulation::Fit& fit) {
   return section;
 }
 
+// Messages about claims name the pod or its own claim, so they differ among equal replicas.
+std::string reasonWithoutNames(const simulation::PodResult& result) {
+  std::string reason = result.message;
+  const auto drop = [&](const std::string& name) {
+    if (const std::size_t at = reason.find(name); at != std::string::npos)
+      reason.erase(at, name.size());
+  };
+  for (const kubeapi::PodResourceClaim& claim : result.pod->status.resource_claims)
+    drop(claim.claim_name.str());
+  drop(fmt::format("pod \"{}\"", kubeapi::objectKey(result.pod->meta)));
+  return reason;
+}
+
 Outline outlineOf(const simulation::Fit& fit, const Answer& /*answer*/) {
   std::map<base::Symbol, std::size_t> by_node;
-  std::map<std::string, std::vector<const kubeapi::Pod*>> by_reason;
+  std::map<std::string, std::vector<const simulation::PodResult*>> by_reason;
   for (const simulation::PodResult& result : fit.pods) {
     if (result.node.empty()) {
-      by_reason[result.message].push_back(result.pod.get());
+      by_reason[reasonWithoutNames(result)].push_back(&result);
     } else {
       ++by_node[result.node];
     }
@@ -44,9 +57,9 @@ Outline outlineOf(const simulation::Fit& fit, const Answer& /*answer*/) {
   if (fit.unplaced > 0) {
     Section waiting{"Pods that wait"};
     for (const auto& [reason, pods] : by_reason) {
-      waiting.lines.push_back(fmt::format("{} wait{} {}: {}", counted(pods.size(), "pod"),
-                                          pods.size() == 1 ? "s," : ", such as",
-                                          kubeapi::objectKey(pods.front()->meta), reason));
+      waiting.lines.push_back(fmt::format(
+          "{} wait{} {}: {}", counted(pods.size(), "pod"), pods.size() == 1 ? "s," : ", such as",
+          kubeapi::objectKey(pods.front()->pod->meta), pods.front()->message));
     }
     outline.sections = {waiting, preemptionSection(fit)};
   }

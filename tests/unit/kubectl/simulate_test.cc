@@ -83,6 +83,27 @@ TEST(SimulateFit, WhatOnlyStowageRefusesIsNoAnswerForOtherPods) {
   }
 }
 
+TEST(SimulateFit, ReplicasWhoseClaimsFailAlikeShareOneLine) {
+  using simulation::DeviceCluster;
+  DeviceCluster cluster;
+  cluster.node("n1", 1).add(
+      "ResourceClaimTemplate", "t",
+      "spec: {spec: " +
+          DeviceCluster::claimSpec(DeviceCluster::selecting("device.attributes['a'].b")) + "}");
+  const simulation::Snapshot snapshot = cluster.read();
+  for (const char* from : {"t", "absent"}) {
+    simulation::Workload workload;
+    for (const char* name : {"a", "b", "c"}) {
+      testing::PodBuilder pod = testing::makePod(name);
+      pod.edit().spec.has_resource_claims = true;
+      pod.edit().spec.resource_claims = {{"g", {}, from}};
+      workload.pods.push_back(pod.build());
+    }
+    EXPECT_THAT(answerText(answered(FitQuestion{{workload}}, snapshot), snapshot),
+                HasSubstr("3 pods wait, such as default/a"));
+  }
+}
+
 TEST(SimulateDrain, GivesNoAnswerWithoutTheDevicesOfItsPods) {
   simulation::DeviceCluster cluster;
   cluster.node("n1", 1).node("n2", 1).running("a", "n1", 0);
