@@ -159,7 +159,8 @@ class ManifestApplier {
       if (old != nullptr) return {};
       made->phase = "Available";
     } else if constexpr (std::is_same_v<T, kubeapi::Namespace>) {
-      if (old != nullptr) return {};
+      if (old != nullptr) *made = *old;
+      for (const auto& [key, value] : (*read)->meta.labels) meta.labels.set(key, value);
       meta.labels.set("kubernetes.io/metadata.name", meta.name);
     }
     shared_.objects.emplace_back(cluster_.put<T>(std::move(made)));
@@ -168,8 +169,10 @@ class ManifestApplier {
 
   base::Status readShared(const ManifestObject& object) {
     if (object.kind == "PodGroup") return addPodGroup(object, options_.admission, shared_);
-    if (object.group() == kClaimTemplates.group) return addDeviceObject(object, cluster_, shared_);
-    if (object.kind != "PersistentVolumeClaim") return {};
+    if (object.api_version.starts_with("resource.k8s.io/v1beta"))
+      note(fmt::format("an API server takes {} only if that version is switched on",
+                       object.api_version));
+    if (object.kind != "PersistentVolumeClaim") return addDeviceObject(object, cluster_, shared_);
     Workload user;
     auto claim = admittedClaim(object.fields(), object.ns, options_, user);
     if (!claim) return claim.error();

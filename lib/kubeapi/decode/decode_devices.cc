@@ -1,4 +1,4 @@
-// Decoders of the objects of resource.k8s.io/v1.
+// Decoders of the objects of resource.k8s.io/v1. Files may also have v1beta2 and v1beta1.
 #include <algorithm>
 #include <functional>
 #include <initializer_list>
@@ -157,17 +157,23 @@ class DeviceReader {
   void read(JsonElement from, Device& out) {
     Present node_allocatable;
     compatibility_groups_ = {};
-    read(from, {field("name", out.name), field("attributes", out.attributes),
-                field("capacity", out.capacity), field("consumesCounters", out.consumes_counters),
-                field("nodeName", out.nodes.name), field("nodeSelector", out.nodes.selector),
-                field("allNodes", out.nodes.all), field("taints", out.taints),
-                field("bindsToNode", out.binds_to_node),
-                field("bindingConditions", out.binding_conditions),
-                field("bindingFailureConditions", out.binding_failure_conditions),
-                field("allowMultipleAllocations", out.allow_multiple_allocations),
-                field("nodeAllocatableResources", node_allocatable),
-                field("nodeAllocatableResourceMappings", node_allocatable),
-                field("stowage.dev/alphaField", out.alpha_field)});
+    const Fields fields = {field("name", out.name),
+                           field("attributes", out.attributes),
+                           field("capacity", out.capacity),
+                           field("consumesCounters", out.consumes_counters),
+                           field("nodeName", out.nodes.name),
+                           field("nodeSelector", out.nodes.selector),
+                           field("allNodes", out.nodes.all),
+                           field("taints", out.taints),
+                           field("bindsToNode", out.binds_to_node),
+                           field("bindingConditions", out.binding_conditions),
+                           field("bindingFailureConditions", out.binding_failure_conditions),
+                           field("allowMultipleAllocations", out.allow_multiple_allocations),
+                           field("nodeAllocatableResources", node_allocatable),
+                           field("nodeAllocatableResourceMappings", node_allocatable),
+                           field("stowage.dev/alphaField", out.alpha_field)};
+    read(from, fields);
+    read(from, {field("basic", fields)});  // v1beta1
     if (node_allocatable.found) out.alpha_field = "nodeAllocatableResources";
     if (compatibility_groups_.found) out.alpha_field = "compatibilityGroups";
   }
@@ -209,6 +215,12 @@ class DeviceReader {
                 field("firstAvailable", out.alternatives)});
     out.first_available = !exactly && !out.alternatives.empty();
     if (exactly) out.alternatives = {*std::move(exactly)};
+    if (!out.alternatives.empty()) return;
+    // In v1beta1 the request itself has the fields of `exactly`.
+    DeviceSubRequest flat;
+    read(from, flat);
+    flat.name = {};
+    if (!flat.device_class.empty()) out.alternatives = {std::move(flat)};
   }
   void read(JsonElement from, DeviceConstraint& out) {
     read(from, {field("requests", out.requests), field("matchAttribute", out.match_attribute),

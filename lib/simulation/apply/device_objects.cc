@@ -1,5 +1,7 @@
 #include "simulation/apply/device_objects.h"
 
+#include <fmt/format.h>
+
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -35,12 +37,49 @@ base::Status addDeviceObjectAs(const ManifestObject& object, scheduling::Scope s
   return {};
 }
 
+// Two mistakes for which the API server refuses a claim that would fit.
+base::Status checkDeviceRequests(const ManifestObject& object, const ClusterObjects& cluster) {
+  const JsonField spec = object.fields()["spec"];
+  const JsonField claim = object.kind == kClaimTemplates.kind ? spec["spec"] : spec;
+  const bool flat = object.api_version.ends_with("/v1beta1");
+  const auto ns = cluster.find<kubeapi::Namespace>({}, object.ns);
+  for (const JsonField& request : claim["devices"]["requests"].items()) {
+    if (!flat && request["deviceClassName"].given())
+      return base::invalid(fmt::format("request {}: in {}, deviceClassName belongs under exactly",
+                                       request["name"].text(), object.api_version));
+    if (ns == nullptr || !(flat ? request : request["exactly"])["adminAccess"].isTrue()) continue;
+    constexpr const char* kLabel = "resource.kubernetes.io/admin-access";
+    if (const Symbol* allowed = ns->meta.labels.find(kLabel);
+        allowed == nullptr || allowed->view() != "true")
+      return base::invalid(fmt::format("adminAccess needs the label {}=true on the namespace {}",
+                                       kLabel, object.ns));
+  }
+  return {};
+}
+
+// NVIDIA's controller creates this template for the pods of a ComputeDomain.
+base::Status addChannelTemplate(ManifestObject domain, const ClusterObjects& cluster,
+                                Workload& into) {
+  const JsonField name = domain.fields()["spec"]["channel"]["resourceClaimTemplate"]["name"];
+  if (name.text().empty()) return {};
+  domain.json =
+      fmt::format(R"({{"metadata":{{"name":{}}},"spec":{{"spec":{}}}}})", name.json(),
+                  R"({"devices":{"requests":[{"name":"channel","exactly":)"
+                  R"({"deviceClassName":"compute-domain-default-channel.nvidia.com"}}]}})");
+  return addDeviceObjectAs<kubeapi::ResourceClaimTemplate>(domain, kClaimTemplates.scope, cluster,
+                                                           into);
+}
+
 }  // namespace
 
 base::Status addDeviceObject(const ManifestObject& object, const ClusterObjects& cluster,
                              Workload& into) {
+  if (object.kind == "ComputeDomain" && object.group() == "resource.nvidia.com")
+    return addChannelTemplate(object, cluster, into);
+  if (object.group() != kClaimTemplates.group) return {};
   if (hasOldDeviceFields(object.text()))
     return base::invalid("this version cannot be simulated; write it as resource.k8s.io/v1");
+  if (base::Status valid = checkDeviceRequests(object, cluster); !valid.ok()) return valid;
   if (object.kind == kClaimTemplates.kind)
     return addDeviceObjectAs<kubeapi::ResourceClaimTemplate>(object, kClaimTemplates.scope, cluster,
                                                              into);

@@ -1,4 +1,4 @@
-// The objects of resource.k8s.io in a manifest.
+// The objects of resource.k8s.io in a manifest, and NVIDIA's ComputeDomains.
 #pragma once
 
 #include "simulation/apply/manifest_objects.h"
@@ -6,7 +6,7 @@
 
 namespace stowage::simulation {
 
-// A ResourceClaim that `cluster` has already stays as it is, with its devices.
+// Ignores other kinds. A ResourceClaim that `cluster` has already stays as it is, with its devices.
 base::Status addDeviceObject(const ManifestObject& object, const ClusterObjects& cluster,
                              Workload& into);
 

@@ -1,64 +1,40 @@
 #include "simulation/devices/gpu_use.h"
 
-#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
 
-#include "dra/inventory.h"
-#include "kubeapi/resources.h"
+#include "dra/usage.h"
+#include "scheduling/cache/device_columns.h"
+#include "scheduling/plugins/packing/prices.h"
 
 namespace stowage::simulation {
-namespace {
-
-double fractionOf(const kubeapi::Quantity* part, const kubeapi::Quantity& whole) {
-  if (part == nullptr || whole.milliValue() <= 0) return 0;
-  return static_cast<double>(part->milliValue()) / static_cast<double>(whole.milliValue());
-}
-
-double gpusIn(const dra::Inventory& inventory, const dra::DeviceUse& use) {
-  double gpus = use.device.consumes_counters.empty() ? 1 : 0;
-  for (const kubeapi::CounterSet& taken : use.device.consumes_counters) {
-    const kubeapi::CounterSet* all = inventory.findCounterSet(use.slice, taken.name);
-    if (all == nullptr) continue;
-    for (const auto& [name, whole] : all->counters) {
-      // A counter of 1 marks a position.
-      if (whole.value() > 1)
-        gpus = std::max(gpus, fractionOf(kubeapi::findResource(taken.counters, name), whole));
-    }
-  }
-  return gpus;
-}
-
-double partHeld(const kubeapi::AllocatedDevice& held, const kubeapi::Device& device) {
-  if (held.admin_access) return 0;
-  double part = held.share_id ? 0 : 1;
-  for (const kubeapi::DeviceCapacity& each : device.capacity)
-    part = std::max(
-        part, fractionOf(kubeapi::findResource(held.consumed_capacity, each.name), each.value));
-  return part;
-}
-
-}  // namespace
 
 GpuUse::GpuUse(const ClusterObjects& objects) {
+  const scheduling::Prices weights;
   dra::Inventory inventory;
+  std::map<std::pair<Symbol, Symbol>, std::set<Symbol>> nodes_of_pools;
   for (const auto& slice : objects.all<kubeapi::ResourceSlice>()) {
-    if (!slice->driver.view().starts_with("gpu.")) continue;
+    if (weights.weightOf(scheduling::deviceColumnOf(slice->driver).view()) <= 0) continue;
     inventory.set(slice->meta.name, slice);
-    of_nodes_[slice->nodes.name] += static_cast<double>(slice->shared_counters.size());
+    nodes_of_pools[{slice->driver, slice->pool}].insert(slice->nodes.name);
+    of_nodes_.emplace(slice->nodes.name, 0);
   }
-  std::unordered_map<std::string, std::pair<const kubeapi::Device*, double>> devices;
-  for (auto& node : of_nodes_) {
-    inventory.visitLocalDevices(node.first, [&](const dra::DeviceUse& use) {
-      if (use.device.consumes_counters.empty()) ++node.second;
-      const kubeapi::DeviceId id{use.slice.driver, use.slice.pool, use.device.name};
-      devices[id.text()] = {&use.device, gpusIn(inventory, use)};
-    });
+  for (auto& [node, gpus] : of_nodes_) {
+    for (const dra::DriverUsage& each : dra::usageOn(inventory, node))
+      gpus += static_cast<double>(each.total);
   }
   for (const auto& claim : objects.all<kubeapi::ResourceClaim>()) {
     if (claim->allocation == nullptr) continue;
-    double gpus = 0;
+    std::set<Symbol> nodes;
     for (const kubeapi::AllocatedDevice& held : claim->allocation->devices) {
-      if (const auto found = devices.find(held.id.text()); found != devices.end())
-        gpus += found->second.second * partHeld(held, *found->second.first);
+      const std::set<Symbol>& of_pool = nodes_of_pools[{held.id.driver, held.id.pool}];
+      nodes.insert(of_pool.begin(), of_pool.end());
+    }
+    double gpus = 0;
+    for (const Symbol& node : nodes) {
+      for (const auto& taken : dra::takenBy(inventory, node, {claim->allocation.get(), 1}))
+        gpus += static_cast<double>(taken.amount);
     }
     for (const kubeapi::ClaimConsumer& pod : claim->reserved_for)
       of_pods_[claim->meta.ns.str() + "/" + pod.name.str()] +=

@@ -101,8 +101,7 @@ const std::vector<KnownKind>& knownKinds() {
 
 bool hasOldDeviceFields(const ObjectText& object) {
   return object.kind.starts_with("Resource") &&
-         (object.api_version == "resource.k8s.io/v1beta1" ||
-          object.api_version.starts_with("resource.k8s.io/v1alpha"));
+         object.api_version.starts_with("resource.k8s.io/v1alpha");
 }
 
 const KnownKind* knownKindOf(const ObjectText& object, const std::string& file) {

@@ -28,7 +28,7 @@ struct KnownKind {
 // What scheduling and admission read, and other controllers of pods.
 const std::vector<KnownKind>& knownKinds();
 
-// A slice, claim or template from before resource.k8s.io/v1beta2, which has other fields.
+// A slice, claim or template from before resource.k8s.io/v1beta1, which has other fields.
 bool hasOldDeviceFields(const ObjectText& object);
 
 // Null: another kind. Case and older versions do not matter. Without a kind, or with an unknown

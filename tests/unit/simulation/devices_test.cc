@@ -3,6 +3,7 @@
 #include "simulation/consolidation.h"
 #include "simulation/fit.h"
 #include "simulation/manifest.h"
+#include "simulation/node_costs.h"
 #include "simulation/policies.h"
 #include "simulation/removal.h"
 #include "simulation/scheduler_snapshot.h"
@@ -90,8 +91,76 @@ TEST_F(SimulatedDevicesTest, BindingConditionsCountAsMet) {
 TEST_F(SimulatedDevicesTest, AManifestWithOldOrIncompleteClaimsIsRefused) {
   EXPECT_FALSE(job(read(), 1, "resourceClaims: [{name: g}], containers: [{name: c}]", ""));
   std::string old = claimTemplate();
-  old.insert(old.find("\nkind"), "beta1");
+  old.insert(old.find("\nkind"), "alpha3");
   EXPECT_FALSE(job(read(), 1, kFromTemplate, old));
+}
+
+TEST_F(SimulatedDevicesTest, TheFieldsOfV1beta1CountInThatVersion) {
+  const auto beta = [](std::string text) { return text.insert(text.find("\nkind"), "beta1"); };
+  const std::string flat =
+      object("ResourceClaimTemplate", "t",
+             "spec: {spec: {devices: {requests: [{name: gpu, deviceClassName: gpu, count: 2, " +
+                 selecting("has(device.attributes['gpu.x'].fast)") + "}]}}}");
+  Snapshot snapshot = node("n1", 4).pluginNode("n2", 0).read();
+  const std::string slice = object("ResourceSlice", "old", R"(spec:
+  driver: gpu.x
+  nodeName: n2
+  pool: {name: n2, resourceSliceCount: 1}
+  devices:
+  - {name: a, basic: {attributes: {fast: {bool: true}}}}
+  - {name: b, basic: {attributes: {fast: {bool: true}}}})");
+  ASSERT_TRUE(ClusterReader(snapshot.objects).readText(beta(slice), "slice").ok());
+  const Manifest manifest = job(snapshot, 1, kFromTemplate, beta(flat)).value();
+  EXPECT_THAT(manifest.notes, Contains(HasSubstr("v1beta1 only if")));
+  const Fit found = fit(snapshot, manifest.workloads, nullptr);
+  EXPECT_EQ(found.pods.at(0).node, "n2");
+  EXPECT_EQ(found.more, 0U);
+  EXPECT_FALSE(job(snapshot, 1, kFromTemplate, flat));
+}
+
+TEST_F(SimulatedDevicesTest, AComputeDomainBringsItsTemplate) {
+  node("n1", 1).node("n2", 1).add("DeviceClass", "compute-domain-default-channel.nvidia.com",
+                                  "spec: {}");
+  const Fit found = fitJob(3, kFromTemplate, R"(---
+apiVersion: resource.nvidia.com/v1beta1
+kind: ComputeDomain
+metadata: {name: domain}
+spec: {channel: {resourceClaimTemplate: {name: t}}})");
+  EXPECT_EQ(found.unplaced, 1U);
+}
+
+TEST_F(SimulatedDevicesTest, AdminAccessNeedsTheLabelOfItsNamespace) {
+  const auto labelled = [](const std::string& labels) {
+    return "---\napiVersion: v1\nkind: Namespace\nmetadata: {name: default, labels: {" + labels +
+           "}}\n";
+  };
+  const std::string admin = claimTemplate("adminAccess: true");
+  const std::string allowing = labelled("resource.kubernetes.io/admin-access: 'true'");
+  Snapshot snapshot = node("n1", 1).read();
+  EXPECT_TRUE(job(snapshot, 1, kFromTemplate, admin));
+  ASSERT_TRUE(ClusterReader(snapshot.objects).readText(labelled(""), "ns").ok());
+  EXPECT_FALSE(job(snapshot, 1, kFromTemplate, admin));
+  EXPECT_TRUE(job(snapshot, 1, kFromTemplate, admin + allowing));
+  ASSERT_TRUE(ClusterReader(snapshot.objects).readText(allowing, "ns").ok());
+  EXPECT_TRUE(job(snapshot, 1, kFromTemplate, admin + labelled("")));
+}
+
+TEST_F(SimulatedDevicesTest, PricesAndFullnessKnowTheSameAccelerators) {
+  const std::string json = snapshotJson(node("n1", 2).running("a", "n1", 0).read());
+  for (const auto& [driver, gpus] : {std::pair{"hami-core-gpu.project-hami.io", 2},
+                                     {"tpu.google.com", 2},
+                                     {"gaudi.intel.com", 2},
+                                     {"dra.net", 0},
+                                     {"nic.gpu.example.com", 0}}) {
+    std::string renamed = json;
+    constexpr std::string_view kDriver = "gpu.x";
+    while (renamed.find(kDriver) != std::string::npos)
+      renamed.replace(renamed.find(kDriver), kDriver.size(), driver);
+    ClusterObjects objects;
+    ASSERT_TRUE(ClusterReader(objects).readText(renamed, "snapshot").ok());
+    EXPECT_DOUBLE_EQ(pricedNodes(objects, {}).at(0).capacity.gpus, gpus) << driver;
+    EXPECT_DOUBLE_EQ(loadsToday(objects, {}).all().at(0).fullest, gpus > 0 ? 0.5 : 0.125) << driver;
+  }
 }
 
 TEST_F(SimulatedDevicesTest, APreemptedPodFreesItsDevices) {

@@ -21,8 +21,10 @@ constexpr double kAcceleratorWeight = 32;
 
 // Drivers also publish NICs, CPUs and channels, for which no node is bought.
 bool isAcceleratorDriver(std::string_view driver) {
-  constexpr std::array<std::string_view, 5> kKinds = {"gpu.", "tpu.", "npu.", "neuron.", "gaudi."};
-  return std::ranges::any_of(kKinds, [&](auto kind) { return driver.starts_with(kind); });
+  constexpr std::array<std::string_view, 5> kKinds = {"gpu", "tpu", "npu", "neuron", "gaudi"};
+  // "gpu.nvidia.com", "hami-core-gpu.project-hami.io"
+  const std::string_view first = driver.substr(0, driver.find('.'));
+  return std::ranges::any_of(kKinds, [&](auto kind) { return first.ends_with(kind); });
 }
 
 double defaultWeight(std::string_view resource) {
