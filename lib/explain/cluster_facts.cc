@@ -23,6 +23,8 @@ std::int64_t amountIn(const kubeapi::ResourceAmounts& amounts, const Symbol& res
 void add(NodeFacts& facts, const kubeapi::Pod& pod) {
   const auto requests = kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, facts.features);
   for (auto& [name, amount] : facts.requested) {
+    // A node that has moved from a device plugin to DRA still lists the resource, with 0.
+    if (!pod.status.extended_resource_claim.empty() && facts.allocatableOf(name) == 0) continue;
     const std::int64_t more = name == podCount() ? 1 : amountIn(requests.amounts, name);
     amount = kubeapi::saturatingAdd(amount, more);
   }

@@ -195,6 +195,16 @@ TEST_F(CheckTest, TellsWhereSeveralSchedulersAllocateDevices) {
               ::testing::Contains("note: pods of several schedulers have resource claims on n2"));
 }
 
+TEST_F(CheckTest, GpusOfAClaimDoNotOverfillANodeWhoseDevicePluginHasGone) {
+  objects_.put(makeNode("n1").allocatable("nvidia.com/gpu", "0").build());
+  testing::PodBuilder pod = makePod("a").request("nvidia.com/gpu", "1").node("n1");
+  objects_.put(pod.build());
+  EXPECT_TRUE(anyWrong(run()));
+  pod.edit().status.extended_resource_claim = "a-gpu";
+  objects_.put(pod.build());
+  EXPECT_FALSE(anyWrong(run()));
+}
+
 // amazon-vpc-cni-k8s#18: will nodes run out of addresses before they run out of cpu?
 TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   objects_.put(makeNode("n1").cpu("4").pods("4").build());
