@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <map>
 
-#include "dra/allocator.h"
 #include "explain/object_text.h"
 #include "simulation/devices/claim_sources.h"
+#include "simulation/devices/missing_devices.h"
 
 namespace stowage::explain {
 namespace {
@@ -26,64 +26,13 @@ std::string requestText(const scheduling::DeviceFact& request) {
   return text;
 }
 
-bool mayMatch(const dra::DeviceCounts& counts) {
-  return counts.matching + counts.selector_errors > 0;
-}
-
 bool hasRequestWithoutMatch(const Explanation& found) {
   std::map<std::string, bool> matched;
   for (const scheduling::NodeFinding& node : found.nodes) {
     for (const scheduling::DeviceFact& each : node.facts.devices)
-      matched[each.request] |= mayMatch(each.counts);
+      matched[each.request] |= each.counts.matching + each.counts.selector_errors > 0;
   }
   return std::ranges::any_of(matched, [](const auto& each) { return !each.second; });
-}
-
-// Leaves out one part of the request after the other. Empty: some device matches all of it.
-std::string whyNothingMatches(const simulation::ClusterObjects& objects,
-                              const dra::Inventory& inventory, kubeapi::DeviceSubRequest request) {
-  const auto example = [&] {
-    for (const kubeapi::NodePtr& node : objects.all<kubeapi::Node>()) {
-      if (mayMatch(dra::countDevices(inventory, *node, request))) return node->meta.name.str();
-    }
-    return std::string();
-  };
-  if (!example().empty()) return {};
-  std::vector<std::string> capacities;
-  for (const auto& [name, amount] : request.capacity) capacities.push_back(name.str());
-  request.capacity.clear();
-  if (const std::string node = example(); !node.empty())
-    return fmt::format(
-        "{} has such devices, but even unused ones cannot give the capacity that it asks for ({})",
-        node, listed(capacities));
-  request.selectors.clear();
-  if (const std::string node = example(); !node.empty())
-    return fmt::format("{} has devices of the class {}, but the request's selectors accept none",
-                       node, request.device_class.view());
-  return fmt::format("no node has a usable device of the class {}, so check that its driver runs",
-                     request.device_class.view());
-}
-
-// "0 matching" does not tell a missing driver from a wrong selector.
-void noteRequestWithoutMatch(const simulation::ClusterObjects& objects, const kubeapi::Pod& pod,
-                             Explanation& out) {
-  dra::Inventory inventory;
-  for (const auto& each : objects.all<kubeapi::DeviceClass>()) inventory.set(each->meta.name, each);
-  for (const auto& each : objects.all<kubeapi::ResourceSlice>())
-    inventory.set(each->meta.name, each);
-  for (const simulation::ClaimSource& source : simulation::claimSourcesOf(pod, objects)) {
-    if (source.claim == nullptr || source.claim->allocation != nullptr) continue;
-    for (const kubeapi::DeviceRequest& request : source.spec->requests) {
-      for (const kubeapi::DeviceSubRequest& each : request.alternatives) {
-        const std::string why = whyNothingMatches(objects, inventory, each);
-        if (why.empty()) continue;
-        out.notes.push_back(fmt::format(
-            "No device matches the request {}{}: {}. See kubectl get resourceslices -o yaml.",
-            request.name.view(), request.first_available ? "/" + each.name.str() : "", why));
-        return;
-      }
-    }
-  }
 }
 
 }  // namespace
@@ -145,8 +94,10 @@ void addDeviceNotes(const simulation::Snapshot& snapshot, const kubeapi::Pod& po
         "A selector fails on some devices. Stowage skips their nodes; kube-scheduler may place the "
         "pod nowhere.");
   }
-  if (out.node.empty() && hasRequestWithoutMatch(out))
-    noteRequestWithoutMatch(snapshot.objects, pod, out);
+  if (out.node.empty() && hasRequestWithoutMatch(out)) {
+    const std::string why = simulation::whyNoDeviceMatches(pod, snapshot.objects);
+    if (!why.empty()) out.notes.push_back(why);
+  }
   if (out.message.find("of ResourceClaim completed") != std::string::npos)
     out.notes.emplace_back(
         "One of its claims holds devices that no pod uses. The scheduler frees them and tries "

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "dra/allocator.h"
 #include "scheduling/cache/pod_marks.h"
 #include "simulation/devices/claim_sources.h"
 
@@ -36,6 +37,32 @@ void addAbsentClasses(const kubeapi::DeviceClaim& claim, const ClusterObjects& o
         absent.push_back({kClassesPlural, "DeviceClass " + each.device_class.str()});
     }
   }
+}
+
+// Leaves out one part of the request after the other. Empty: some device matches all of it.
+std::string whyNothingMatches(const ClusterObjects& objects, const dra::Inventory& inventory,
+                              kubeapi::DeviceSubRequest request) {
+  const auto example = [&] {
+    for (const kubeapi::NodePtr& node : objects.all<kubeapi::Node>()) {
+      const dra::DeviceCounts counts = dra::countDevices(inventory, *node, request);
+      if (counts.matching + counts.selector_errors > 0) return node->meta.name.str();
+    }
+    return std::string();
+  };
+  if (!example().empty()) return {};
+  std::vector<std::string> capacities;
+  for (const auto& [name, amount] : request.capacity) capacities.push_back(name.str());
+  request.capacity.clear();
+  if (const std::string node = example(); !node.empty())
+    return fmt::format(
+        "{} has such devices, but even unused ones cannot give the capacity that it asks for ({})",
+        node, fmt::join(capacities, ", "));
+  request.selectors.clear();
+  if (const std::string node = example(); !node.empty())
+    return fmt::format("{} has devices of the class {}, but the request's selectors accept none",
+                       node, request.device_class.view());
+  return fmt::format("no node has a usable device of the class {}, so check that its driver runs",
+                     request.device_class.view());
 }
 
 }  // namespace
@@ -127,6 +154,26 @@ std::string whyDevicesMayBeTaken(const Snapshot& snapshot) {
   if (!snapshot.input.unread.contains(kClaimsPlural) || !lacksClaimsInUse(snapshot.objects))
     return {};
   return "the input lacks the ResourceClaims of running pods, so their devices look free";
+}
+
+std::string whyNoDeviceMatches(const kubeapi::Pod& pod, const ClusterObjects& objects) {
+  dra::Inventory inventory;
+  for (const auto& each : objects.all<kubeapi::DeviceClass>()) inventory.set(each->meta.name, each);
+  for (const auto& each : objects.all<kubeapi::ResourceSlice>())
+    inventory.set(each->meta.name, each);
+  for (const ClaimSource& source : claimSourcesOf(pod, objects)) {
+    if (source.claim == nullptr || source.claim->allocation != nullptr) continue;
+    for (const kubeapi::DeviceRequest& request : source.spec->requests) {
+      for (const kubeapi::DeviceSubRequest& each : request.alternatives) {
+        const std::string why = whyNothingMatches(objects, inventory, each);
+        if (why.empty()) continue;
+        return fmt::format(
+            "No device matches the request {}{}: {}. See kubectl get resourceslices -o yaml.",
+            request.name.view(), request.first_available ? "/" + each.name.str() : "", why);
+      }
+    }
+  }
+  return {};
 }
 
 }  // namespace stowage::simulation

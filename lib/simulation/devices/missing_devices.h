@@ -35,4 +35,8 @@ std::vector<MissingInput> missingDevices(const ClusterObjects& objects, const Re
 // Why devices that look free may be in use; empty: nothing says so.
 std::string whyDevicesMayBeTaken(const Snapshot& snapshot);
 
+// For the first request that no device matches: whether its class, selectors or capacity are the
+// cause. Empty: there is no such request.
+std::string whyNoDeviceMatches(const kubeapi::Pod& pod, const ClusterObjects& objects);
+
 }  // namespace stowage::simulation
