@@ -212,24 +212,6 @@ const kubeapi::DeviceClass* Inventory::classServing(const Symbol& extended_resou
   return found == state_->serving->end() ? nullptr : found->second;
 }
 
-void Inventory::visitLocalDevices(const Symbol& node,
-                                  const std::function<void(const DeviceUse&)>& visit) const {
-  const auto index = state_->pools_of_node.find(node);
-  if (node.empty() || index == state_->pools_of_node.end()) return;
-  std::int64_t steps = 0;
-  for (const auto& [pool, count] : index->second) {
-    const PoolView view = pool->viewFrom(node, nullptr, steps);  // a copy: `visit` may allocate
-    if (view.layout == nullptr) continue;
-    for (const Slice* slice : view.slices) {
-      for (const PoolDevice& device : view.layout->of_slice.at(slice)) {
-        if (nodesOf(*slice->object, *device.spec).name != node) continue;
-        visit({*slice->object, *device.spec, !device.taints.empty(), device.holders->whole > 0,
-               device.holders->shares, device.holders->consumed});
-      }
-    }
-  }
-}
-
 const kubeapi::CounterSet* Inventory::findCounterSet(const ResourceSlice& of_pool,
                                                      const Symbol& name) const {
   const auto pool = state_->pools.find({of_pool.driver, of_pool.pool});

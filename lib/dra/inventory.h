@@ -20,16 +20,6 @@ struct AffectedNodes {
   bool all = false;
 };
 
-// A device of a complete and valid pool. Valid during the visit.
-struct DeviceUse {
-  const kubeapi::ResourceSlice& slice;
-  const kubeapi::Device& device;
-  bool tainted = false;                   // NoSchedule or NoExecute, also by a rule
-  bool exclusive = false;                 // a claim holds it whole
-  std::size_t shares = 0;                 // allocated ones
-  const kubeapi::ResourceList& consumed;  // by the shares
-};
-
 class Inventory {
  public:
   Inventory();
@@ -52,10 +42,6 @@ class Inventory {
   // Null: there is none.
   [[nodiscard]] const kubeapi::DeviceClass* findClass(const Symbol& name) const;
   [[nodiscard]] const kubeapi::DeviceClass* classServing(const Symbol& extended_resource) const;
-
-  // The devices that name this node, and the counter sets of their pools.
-  void visitLocalDevices(const Symbol& node,
-                         const std::function<void(const DeviceUse&)>& visit) const;
   [[nodiscard]] const kubeapi::CounterSet* findCounterSet(const kubeapi::ResourceSlice& of_pool,
                                                           const Symbol& name) const;
 

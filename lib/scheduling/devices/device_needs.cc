@@ -137,18 +137,23 @@ PodAllocation allocateForPod(const DeviceState& devices, const kubeapi::Pod& pod
   return made;
 }
 
+std::int64_t entriesSkipped(const kubeapi::DeviceRequest& request,
+                            const kubeapi::Allocation& allocation) {
+  if (!request.first_available) return 0;
+  const auto taken = std::ranges::find_if(request.alternatives, [&](const auto& each) {
+    const Symbol name = request.name.str() + "/" + each.name.str();
+    return std::ranges::count(allocation.devices, name, &kubeapi::AllocatedDevice::request) > 0;
+  });
+  return taken - request.alternatives.begin();
+}
+
 std::int64_t preferenceOf(const kubeapi::DeviceClaim& claim,
                           const kubeapi::Allocation& allocation) {
   constexpr std::int64_t kMostAlternatives = 8;
   std::int64_t sum = 0;
   for (const kubeapi::DeviceRequest& request : claim.requests) {
-    if (!request.first_available) continue;
-    const auto taken = std::ranges::find_if(request.alternatives, [&](const auto& each) {
-      const Symbol name = request.name.str() + "/" + each.name.str();
-      return std::ranges::count(allocation.devices, name, &kubeapi::AllocatedDevice::request) > 0;
-    });
-    if (taken != request.alternatives.end())
-      sum += std::max<std::int64_t>(kMostAlternatives - (taken - request.alternatives.begin()), 0);
+    if (request.first_available)
+      sum += std::max<std::int64_t>(kMostAlternatives - entriesSkipped(request, allocation), 0);
   }
   return sum;
 }

@@ -47,6 +47,9 @@ struct PodAllocation {
 PodAllocation allocateForPod(const DeviceState& devices, const kubeapi::Pod& pod,
                              const DeviceNeeds& needs, const kubeapi::Node& node);
 
+// The entries of firstAvailable that come before the allocated one.
+std::int64_t entriesSkipped(const kubeapi::DeviceRequest& request,
+                            const kubeapi::Allocation& allocation);
 // Higher for earlier entries of firstAvailable: the raw score of DynamicResources.
 std::int64_t preferenceOf(const kubeapi::DeviceClaim& claim, const kubeapi::Allocation& allocation);
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "scheduling/devices/pod_claims.h"
-#include "scheduling/devices/search_budget.h"
+#include "scheduling/shapes/search_budget.h"
 
 namespace stowage::scheduling {
 

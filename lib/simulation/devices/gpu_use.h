@@ -1,5 +1,5 @@
-// GpuUse: how many GPUs of DRA drivers the nodes have, and how many a running pod holds. A share or
-// a partition counts by the largest fraction that it takes. Never changes.
+// GpuUse: how many GPUs of DRA drivers the nodes have, and how many a running pod holds. Shares and
+// partitions count as in dra/usage.h. Never changes.
 #pragma once
 
 #include <string>

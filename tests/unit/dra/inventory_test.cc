@@ -3,6 +3,7 @@
 
 #include "base/rng.h"
 #include "dra/state.h"
+#include "dra/usage.h"
 #include "unit/dra/cluster.h"
 
 namespace stowage::dra {
@@ -84,25 +85,22 @@ TEST(Inventory, TheNewestClassServesAnExtendedResource) {
 
 std::string localDevices(const Inventory& inventory, const char* node) {
   std::string all;
-  inventory.visitLocalDevices(node, [&](const DeviceUse& use) {
-    all += use.device.name.str() + (use.tainted ? " tainted" : "") + (use.exclusive ? " held" : "");
-    if (use.shares > 0)
-      all += " " + std::to_string(use.shares) + ":" + use.consumed.at(0).second.toString();
-    for (const auto& set : use.device.consumes_counters)
-      EXPECT_NE(inventory.findCounterSet(use.slice, set.name), nullptr);
+  for (const DriverUsage& usage : usageOn(inventory, node)) {
+    all += usage.driver.str();
+    for (const std::int32_t free : usage.free) all += " " + std::to_string(free);
     all += ";";
-  });
+  }
   return all;
 }
 
-TEST(Inventory, VisitsTheDevicesThatNameANode) {
+TEST(Inventory, CountsTheDevicesThatNameANode) {
   auto everywhere = draNetNics("rack");
   everywhere.nodes = {{}, {}, true};
   Cluster cluster({exampleGpus("n1", 1, true), nvidiaGpus("n1", 2), nvidiaGpus("n2"), everywhere});
   for (const auto& each : {exampleShare(10), exampleShare(20), devicesOfClass(kNvidiaGpu)})
     cluster.take(each);
   cluster.set(taintRule({{}, {}, "gpu-1"}));
-  EXPECT_EQ(localDevices(cluster.inventory, "n1"), "gpu-0 2:30;gpu-0 held;gpu-1 tainted;");
+  EXPECT_EQ(localDevices(cluster.inventory, "n1"), "gpu.example.com 700;gpu.nvidia.com 0 0;");
 }
 
 // Random changes, and what is left of them.

@@ -5,9 +5,9 @@
 
 #include "scheduling/cache/trial.h"
 #include "scheduling/devices/pod_claims.h"
-#include "scheduling/devices/search_budget.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
+#include "scheduling/shapes/search_budget.h"
 
 namespace stowage::scheduling {
 namespace {

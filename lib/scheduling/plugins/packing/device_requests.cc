@@ -11,17 +11,6 @@ namespace {
 
 constexpr std::size_t kMostKnownNeeds = 32;
 
-// The entries of firstAvailable that come before the allocated one.
-std::int64_t entriesSkipped(const kubeapi::DeviceRequest& request,
-                            const kubeapi::Allocation& allocation) {
-  if (!request.first_available) return 0;
-  const auto taken = std::ranges::find_if(request.alternatives, [&](const auto& each) {
-    const Symbol name = request.name.str() + "/" + each.name.str();
-    return std::ranges::count(allocation.devices, name, &kubeapi::AllocatedDevice::request) > 0;
-  });
-  return taken - request.alternatives.begin();
-}
-
 }  // namespace
 
 void DeviceRequests::update() {

@@ -1,6 +1,6 @@
 // Where a pod with claims goes, what it is told, and which events end its wait.
 #include "scheduling/cache/cluster_cache.h"
-#include "scheduling/devices/search_budget.h"
+#include "scheduling/shapes/search_budget.h"
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {

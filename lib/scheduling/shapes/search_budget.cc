@@ -1,4 +1,4 @@
-#include "scheduling/devices/search_budget.h"
+#include "scheduling/shapes/search_budget.h"
 
 #include <utility>
 
