@@ -34,7 +34,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
   rebalance  20,000 random stories; 100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
-  gangs    20,000 random stories of competing gangs, with crashes and refused binds
+  gangs    20,000 random stories of competing gangs, with crashes and refused binds; the corner cases beside kube-scheduler
   claims   10,000 random stories of two schedulers on the same devices
   kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
@@ -112,7 +112,8 @@ part() {
     rebalance) make --no-print-directory check-deps PACKAGES=iproute2
       step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
-    gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*' ;;
+    gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*'
+      step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;
     claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*' ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;

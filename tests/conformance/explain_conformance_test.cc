@@ -70,7 +70,7 @@ Snapshot snapshotWith(const json& question, const json& pod,
         add(std::move(each));
       }
       add(pod);
-    } else {
+    } else if (!scheduling::isOptional(resource.needed_for)) {
       for (const json& each : question.value(kLists.at(resource.kind), json())) add(each);
     }
   };

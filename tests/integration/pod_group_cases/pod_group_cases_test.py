@@ -28,10 +28,6 @@ def run_side(build, scheduler, *arguments):
 
 
 def run_both(build="build/dev"):
-    run(CONTROLPLANE, "build")
-    if int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1]) < 37:
-        print("No cases apply: Kubernetes serves these PodGroups since 1.37.")
-        return True
     sides = {name: subprocess.Popen([sys.executable, __file__, build, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
              for name in SCHEDULERS}
     for name, process in sides.items():
@@ -40,4 +36,8 @@ def run_both(build="build/dev"):
 
 
 if __name__ == "__main__":
+    run(CONTROLPLANE, "build")
+    if int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1]) < 37:
+        print("No cases apply: Kubernetes serves these PodGroups since 1.37.")
+        sys.exit()
     sys.exit(not (run_side if len(sys.argv) > 2 else run_both)(*sys.argv[1:]))

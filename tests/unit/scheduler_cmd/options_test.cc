@@ -55,12 +55,13 @@ TEST(Options, EveryFlagIsToldWithItsValue) {
   EXPECT_EQ(defaults.at("logging-format"), "text");
   EXPECT_EQ(defaults.at("v"), "0");
   EXPECT_EQ(defaults.at("verify-caches"), "false");
+  EXPECT_EQ(defaults.at("resource-claims"), "true");
   EXPECT_EQ(defaults.at("config"), "") << "not typed, and there is no default";
   EXPECT_EQ(defaults.count("help") + defaults.count("version"), 0);
   // All that --help shows.
   const std::string help = std::get<EarlyExit>(parse({"--help"})).text;
   for (const auto& [name, value] : defaults) EXPECT_THAT(help, HasSubstr("--" + name));
-  EXPECT_EQ(defaults.size(), 19);
+  EXPECT_EQ(defaults.size(), 20);
 }
 
 // Flags are copied from kube-scheduler, and the chart adds its own before them.
