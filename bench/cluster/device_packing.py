@@ -21,8 +21,9 @@ from collections import Counter
 from pathlib import Path
 from statistics import mean
 
-from gangs import is_bound, is_unschedulable
+from gangs import is_unschedulable
 from run import Cluster, config_text
+from sides import is_bound
 from waiting import CONTROLPLANE, LIMIT, ROOT, Api, Json, Scheduler, pod, tool
 
 DRA = "/apis/resource.k8s.io/v1"
