@@ -117,6 +117,7 @@ std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv)
   app.add_flag("--resource-claims", options.resource_claims,
                "allocate the devices of resource claims, if the permissions allow it; with =false "
                "pods with claims wait (default true; docs/devices.md)")
+      ->default_str("true")
       ->check(program::trueOrFalse());
   std::vector<std::string> gates;
   addVersionFlags(app, options, gates);
