@@ -1,4 +1,4 @@
-// Whoever may create a ResourceClaim chooses the selectors that the scheduler evaluates.
+// The scheduler evaluates the selectors of any user who can create a ResourceClaim.
 #include <algorithm>
 
 #include "cel/device_selector.h"

@@ -1,6 +1,6 @@
 // DeviceNeeds: what the claims of a pod ask of a node, as a part of its shape. It has their content
-// and not their names, so that replicas share the results of the allocator. It is derived anew for
-// each attempt. Pure.
+// and not their names, so that replicas share the results of the allocator. The scheduler computes
+// it again for each attempt. Pure.
 #pragma once
 
 #include <optional>

@@ -153,7 +153,7 @@ void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
   }
 }
 
-// Whoever sees a conflict yields, even if it was first: kube-scheduler never does.
+// The scheduler yields on any conflict, even if it allocated first: kube-scheduler never does.
 bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim) {
   const CachedClaim& cached = devices_.claim(key);
   const kubeapi::DeviceId* device = devices_.inventory().findConflict(*cached.allocation());

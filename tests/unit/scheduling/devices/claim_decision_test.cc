@@ -1,4 +1,4 @@
-// Where a pod with claims goes, what it is told, and which events end its wait.
+// The scheduler selects a node for a pod with claims, or sets its condition and requeues it later.
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/shapes/search_budget.h"
 #include "unit/scheduling/devices/device_fixture.h"

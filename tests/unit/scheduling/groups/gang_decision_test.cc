@@ -1,4 +1,4 @@
-// Where a pod group goes, whom it evicts, and why it waits.
+// The scheduler places a pod group, preempts pods for it, or reports why it is unschedulable.
 #include "unit/scheduling/groups/gang_fixture.h"
 
 namespace stowage::testing::gangs {
