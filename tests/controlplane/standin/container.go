@@ -39,6 +39,8 @@ type container struct {
 	state, last    core.ContainerState
 	ready, started bool
 	restarts       int32
+	pid            int    // of its first process; 0: none runs
+	frozen         bool   // its processes are stopped, and are not probed
 	image          string // of what runs, or ran last
 	resources      core.ResourceRequirements
 }
@@ -171,6 +173,7 @@ func (c *container) once() (code int32, why reason) {
 		c.terminated(&core.ContainerStateTerminated{ExitCode: 128, Reason: "StartError", Message: err.Error(), StartedAt: began, FinishedAt: began})
 		return 128, toEnd
 	}
+	c.setProcess(command.Process.Pid)
 	c.set(core.ContainerState{Running: &core.ContainerStateRunning{StartedAt: began}})
 	probing, stopProbing := context.WithCancel(c.worker.ctx)
 	var probes sync.WaitGroup
@@ -193,6 +196,7 @@ func (c *container) once() (code int32, why reason) {
 	}
 	syscall.Kill(group, syscall.SIGKILL) // and what it started
 	<-ended
+	c.setProcess(0)
 	stopProbing()
 	probes.Wait()
 	code = exitCode(command)

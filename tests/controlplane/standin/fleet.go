@@ -31,6 +31,7 @@ type fleet struct {
 	root    string
 	images  map[string][]mount
 	server  string // HOST:PORT of the API server
+	ipv6    string // the prefix of the pods' addresses; empty: they have IPv4
 	names   *names
 	factory informers.SharedInformerFactory
 	// From a watch: nearly every pod has one, and looks at it each second.
@@ -88,6 +89,12 @@ func (f *fleet) control() http.Handler {
 	})
 	mux.HandleFunc("POST /nodes/{name}/kill", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, f.lose(r.PathValue("name"), true))
+	})
+	mux.HandleFunc("POST /nodes/{name}/freeze", func(w http.ResponseWriter, r *http.Request) {
+		answer(w, f.freeze(r.PathValue("name")))
+	})
+	mux.HandleFunc("POST /containers/{namespace}/{pod}/{name}/{verb}", func(w http.ResponseWriter, r *http.Request) {
+		answer(w, f.signalContainer(r.PathValue("namespace"), r.PathValue("pod"), r.PathValue("name"), r.PathValue("verb")))
 	})
 	mux.HandleFunc("POST /nodes/{name}/restore", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, f.restore(r.PathValue("name")))
@@ -156,6 +163,9 @@ func (f *fleet) start(pod *core.Pod) {
 // process, so that two of them do not meet.
 func (f *fleet) address() string {
 	f.next++
+	if f.ipv6 != "" {
+		return fmt.Sprintf("%s%x", f.ipv6, 0x100+f.next)
+	}
 	return fmt.Sprintf("127.%d.%d.%d", 64+os.Getpid()%128, f.next/250%250, f.next%250+1)
 }
 

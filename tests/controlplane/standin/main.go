@@ -19,7 +19,8 @@
 //   - A container that fails comes back after 1 s, doubled up to 30 s (a kubelet: 10 s up to 5 min).
 //
 // POST /nodes/NAME/partition on -control: the node no longer talks to the API server. kill: its processes end as well.
-// restore brings it back. GET /readyz answers 200 when all nodes are registered.
+// freeze: they stop instead. restore brings it back. signals.go does the same to one container.
+// GET /readyz answers 200 when all nodes are registered.
 package main
 
 import (
@@ -39,8 +40,8 @@ import (
 )
 
 type options struct {
-	kubeconfig, root, control string
-	nodes, images             list
+	kubeconfig, root, control, ipv6 string
+	nodes, images                   list
 }
 
 // list is a flag that may be given many times.
@@ -57,6 +58,7 @@ func main() {
 	flag.StringVar(&o.kubeconfig, "kubeconfig", "", "an administrator of the API server")
 	flag.StringVar(&o.root, "root", "", "folder of logs, of what pods see of /etc, and of volumes")
 	flag.StringVar(&o.control, "control", "127.0.0.1:0", "address to be told on which nodes to lose")
+	flag.StringVar(&o.ipv6, "ipv6", "", "a prefix such as fd00:: whose addresses are local: pods get those")
 	flag.Var(&o.nodes, "node", "NAME[,LABEL=VALUE...]: a node to play (repeatable)")
 	flag.Var(&o.images, "image", "NAME=[PATH:]FILE[,...]: the programs of an image, and its other files and folders (repeatable)")
 	flag.Parse()
@@ -102,6 +104,7 @@ func run(o options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	fleet := newFleet(ctx, client, root, images, serverOf(config))
+	fleet.ipv6 = o.ipv6
 	for _, entry := range o.nodes {
 		if err := fleet.addNode(entry); err != nil {
 			return err

@@ -79,7 +79,10 @@ func (f *fleet) renew(name string) error {
 		return err
 	}
 	lease.Spec = spec
-	_, err = leases.Update(f.ctx, lease, meta.UpdateOptions{})
+	// A conflict: the node's beat and its return have both renewed it.
+	if _, err = leases.Update(f.ctx, lease, meta.UpdateOptions{}); errors.IsConflict(err) {
+		return nil
+	}
 	return err
 }
 
@@ -186,6 +189,7 @@ func (f *fleet) restore(name string) error {
 	if n == nil {
 		return fmt.Errorf("no node %q", name)
 	}
+	f.thaw(name)
 	// First, so that nothing is decided by what the watch has not brought yet.
 	pods, err := f.client.CoreV1().Pods("").List(f.ctx, meta.ListOptions{FieldSelector: "spec.nodeName=" + name})
 	if err != nil {

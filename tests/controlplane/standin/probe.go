@@ -84,6 +84,10 @@ func (c *container) ask(ctx context.Context, p *core.Probe, on func(good bool) b
 			return
 		case <-next.C:
 		}
+		if c.isFrozen() {
+			next.Reset(time.Second)
+			continue
+		}
 		if c.answers(ctx, p, seconds(p.TimeoutSeconds, 1)) {
 			good, bad = good+1, 0
 		} else {
