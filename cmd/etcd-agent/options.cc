@@ -51,6 +51,15 @@ std::string environment(const char* name) {
   return value == nullptr ? std::string() : std::string(value);
 }
 
+// http://$(POD_IP):2379 has no brackets around an IPv6 address.
+std::string withBrackets(std::string url) {
+  const std::size_t scheme = url.find("://");
+  const std::size_t host = scheme == std::string::npos ? 0 : scheme + 3;
+  const std::size_t port = url.rfind(':');
+  if (url.find('[') != std::string::npos || url.find(':', host) >= port) return url;
+  return url.insert(port, "]").insert(host, "[");
+}
+
 void addMemberFlags(CLI::App& app, Options& options) {
   app.add_option("--name", options.name,
                  "this member's name in etcd: its pod's (default: $POD_NAME)");
@@ -115,6 +124,7 @@ void addInit(CLI::App& app, Options& options) {
 
 void addEtcdFlags(CLI::App& app, Options& options) {
   app.add_option("--etcd", options.etcd_url, "client URL of this member's etcd")
+      ->transform(withBrackets)
       ->type_name("URL")
       ->capture_default_str();
   app.add_option("--etcd-scheme", options.scheme, "of the members' URLs: http or https")

@@ -22,5 +22,17 @@ TEST(EtcdAgentOptions, OnlyMembersAddUpWhenAFlagIsRepeated) {
   EXPECT_EQ(options->cluster_token, "t");
 }
 
+TEST(EtcdAgentOptions, TheUrlOfEtcdMayHaveAPodsIpv6Address) {
+  const auto url = [](const char* flag) {
+    const std::vector<const char*> arguments = {"agent", "--name=etcd-0", "--insecure-any-token",
+                                                flag};
+    return std::get<Options>(parseOptions(4, arguments.data())).etcd_url;
+  };
+  EXPECT_EQ(url("--etcd=http://fd00::7:2379"), "http://[fd00::7]:2379");
+  EXPECT_EQ(url("--etcd=http://[fd00::7]:2379"), "http://[fd00::7]:2379");
+  EXPECT_EQ(url("--etcd=https://10.0.0.7:2379"), "https://10.0.0.7:2379");
+  EXPECT_EQ(url("--etcd=http://etcd"), "http://etcd");
+}
+
 }  // namespace
 }  // namespace stowage::etcd_agent
