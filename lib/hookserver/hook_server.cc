@@ -1,5 +1,7 @@
 #include "hookserver/hook_server.h"
 
+#include <algorithm>
+
 #include "base/log.h"
 #include "base/parse_number.h"
 
@@ -12,6 +14,10 @@ namespace {
 
 // Longer than the operator waits between two calls of one switchover.
 constexpr base::Duration kSwitchoverRemembered = std::chrono::seconds(10);
+
+// The operator counts a call of more than a second as slow.
+constexpr base::Duration kLongestHold = std::chrono::milliseconds(400);
+constexpr base::Duration kBetweenRoles = std::chrono::milliseconds(10);
 
 // A sidecar is small, and only the operator has something to ask.
 serving::ServingOptions optionsOf(const ListenOptions& listen) {
@@ -76,8 +82,8 @@ HookServer::HookServer(const ListenOptions& options, Hooks hooks, serving::Acces
     : hooks_(std::move(hooks)),
       clock_(clock),
       server_(optionsOf(options), health_, reviewer, clock, base::nullMetricSink()) {
-  server_.handle(std::string(kubeapi::hooks::kRolePath), [this](const HttpCall&) {
-    const auto role = askRole();
+  server_.handle(std::string(kubeapi::hooks::kRolePath), [this](const HttpCall& call) {
+    const auto role = call.query.contains("wait") ? awaitOtherRole() : askRole();
     if (!role) return jsonReply(503, kubeapi::hooks::encodeMessage(role.error().message()));
     return jsonReply(200, kubeapi::hooks::encodeRole(*role));
   });
@@ -109,6 +115,23 @@ base::Result<hooks::Role> HookServer::askRole() {
   const base::MutexLock lock(mutex_);
   role_ = role ? role->role : std::string();
   return role;
+}
+
+// The pause is as long as the hook, which would otherwise take the CPU from the election.
+base::Result<hooks::Role> HookServer::awaitOtherRole() {
+  const base::SteadyTime deadline = clock_.now() + kLongestHold;
+  std::optional<std::string> before;
+  {
+    const base::MutexLock lock(mutex_);
+    before = role_;
+  }
+  for (;;) {
+    const base::SteadyTime begin = clock_.now();
+    auto role = askRole();
+    const base::Duration pause = std::max(clock_.now() - begin, kBetweenRoles);
+    if (!role || role->role != before || clock_.now() + 2 * pause >= deadline) return role;
+    clock_.sleepFor(pause, {});
+  }
 }
 
 void HookServer::noteSwitchover(int running_calls) {

@@ -66,6 +66,7 @@ class HookServer {
   };
 
   base::Result<kubeapi::hooks::Role> askRole();
+  base::Result<kubeapi::hooks::Role> awaitOtherRole();
   void noteSwitchover(int running_calls);
   Handover handover();
 

@@ -229,6 +229,20 @@ class Operations(AgentCase):
             status, answer = self.role()
             self.assertEqual((answer["role"], answer["term"]) if status == 200 else None, wanted, output)
 
+    def test_a_held_role_request_ends_with_another_role_or_after_a_moment(self):
+        self.hooks(role=sh("cat role; [ ! -e next ] || mv next role"))
+        (self.folder / "role").write_text("follower 1")
+        self.assertEqual(self.role()[1]["role"], "follower")
+        self.assertEqual(self.agent.call("/v1/role?wait=true", self.token), (200, {"role": "follower", "term": 1}))
+
+        def held_request_sees_the_change():
+            """On a busy machine the moment can be over after one run of the hook."""
+            (self.folder / "role").write_text("follower 1")
+            self.role()
+            (self.folder / "next").write_text("leader 2")
+            return self.agent.call("/v1/role?wait=true", self.token) == (200, {"role": "leader", "term": 2})
+        wait_for("one request sees both roles", held_request_sees_the_change)
+
     def test_roles_of_requests(self):
         self.db.pages["/"] = 429, {"meta": {"leader": "db-0-1", "term": 3}}
         request = {"url": self.url, "statusCodes": [200, 429]}
