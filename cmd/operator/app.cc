@@ -21,11 +21,21 @@
 #include "controlloop/control_loop.h"
 #include "program/cluster.h"
 #include "program/server_runtime.h"
+#include "statefulgroup/labels.h"
+#include "statefulgroup/plan/switchover_record.h"
 #include "statefulgroup/reconcile/reconciler.h"
 
 namespace stowage::operator_cmd {
 
 namespace {
+
+// A held probe keeps an agent busy, so it is for the first seconds of a switchover only.
+bool isHandingOver(const kubeapi::MemberPod& pod, base::WallTime now) {
+  const auto* text = pod.meta.annotations.find(statefulgroup::kSwitchoverAnnotation);
+  const auto record =
+      text == nullptr ? std::nullopt : statefulgroup::decodeSwitchover(text->view());
+  return record && !record->done && record->start > now - std::chrono::seconds(15);
+}
 
 // How long running calls may take after the signal to stop. The next operator sees what a write did
 // whose answer this one does not wait for.
@@ -162,8 +172,15 @@ void App::Impl::wire() {
       [this](const std::string& pod_key) {
         RoleProber::Subject subject;
         subject.pod = caches_->pod(pod_key);
-        if (subject.pod != nullptr) subject.group = caches_->groupOf(*subject.pod);
-        subject.awaits_leader = subject.pod != nullptr && caches_->awaitsLeader(*subject.pod);
+        if (subject.pod == nullptr) return subject;
+        subject.group = caches_->groupOf(*subject.pod);
+        subject.awaits_leader = caches_->awaitsLeader(*subject.pod);
+        for (const auto& pod : caches_->shardOf(*subject.pod)) {
+          subject.shard.push_back(pod->meta.uid);
+          if (subject.awaits_leader && pod != subject.pod &&
+              isHandingOver(*pod, foundation_.clock().wallNow()))
+            subject.may_take_over = true;
+        }
         return subject;
       },
       [this](const std::string& key) { loop_->add(key); }, clock, seed, metrics);

@@ -195,11 +195,15 @@ class GroupCaches::Informers {
     return groups_.cache().get(groupKey(pod.meta));
   }
 
+  [[nodiscard]] std::vector<kubeapi::MemberPodPtr> shardOf(const kubeapi::MemberPod& pod) const {
+    return pods_.cache().byIndex(kByShard, shardKey(pod.meta));
+  }
+
   [[nodiscard]] bool awaitsLeader(const kubeapi::MemberPod& pod) const {
     const kubeapi::StatefulGroupPtr group = groupOf(pod);
     if (group == nullptr) return false;
     const auto& roles = group->spec.roles;
-    const auto pods = pods_.cache().byIndex(kByShard, shardKey(pod.meta));
+    const auto pods = shardOf(pod);
     return std::any_of(roles.begin(), roles.end(),
                        [&](const auto& role) {
                          return statefulgroup::isSingleRole(group->spec, role.name);
@@ -416,6 +420,10 @@ kubeapi::MemberPodPtr GroupCaches::pod(const std::string& key) const {
 
 kubeapi::StatefulGroupPtr GroupCaches::groupOf(const kubeapi::MemberPod& pod) const {
   return informers_->groupOf(pod);
+}
+
+std::vector<kubeapi::MemberPodPtr> GroupCaches::shardOf(const kubeapi::MemberPod& pod) const {
+  return informers_->shardOf(pod);
 }
 
 bool GroupCaches::awaitsLeader(const kubeapi::MemberPod& pod) const {

@@ -58,6 +58,7 @@ class GroupCaches final : public statefulgroup::GroupView {
   // A pod by "ns/name", and the group whose name is on its label; null: not there.
   [[nodiscard]] kubeapi::MemberPodPtr pod(const std::string& key) const;
   [[nodiscard]] kubeapi::StatefulGroupPtr groupOf(const kubeapi::MemberPod& pod) const;
+  [[nodiscard]] std::vector<kubeapi::MemberPodPtr> shardOf(const kubeapi::MemberPod& pod) const;
   // The pod's shard has no ready leader, or its leader is asked to switch over.
   [[nodiscard]] bool awaitsLeader(const kubeapi::MemberPod& pod) const;
   // All groups, as keys and as they are.

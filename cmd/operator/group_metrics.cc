@@ -11,6 +11,7 @@
 #include "kubeapi/pod.h"
 #include "statefulgroup/plan/desired.h"
 #include "statefulgroup/quorum.h"
+#include "statefulgroup/status/group_status.h"
 
 namespace stowage::operator_cmd {
 
@@ -30,6 +31,7 @@ enum Family : std::size_t {
   kQuorate,
   kReplicas,
   kHeadroom,
+  kLeaderless,
   kCondition,
   kRolloutStuck,
   kBudgetsOff,
@@ -62,6 +64,11 @@ const std::vector<base::MetricFamily>& families() {
        "Available voters above the minimum, in the shard with the fewest. Below zero, a shard has "
        "lost its quorum. Absent while the group is hibernated, deleted or started for the first "
        "time.",
+       {"group", "namespace"},
+       {}},
+      {MetricType::kGauge,
+       "stowage_group_no_leader",
+       "1 if a shard of the group has enough available members, and no ready leader.",
        {"group", "namespace"},
        {}},
       {MetricType::kGauge,
@@ -150,11 +157,17 @@ bool rolloutStuck(const StatefulGroup& group) {
          std::find(kStuck.begin(), kStuck.end(), progressing->reason) != kStuck.end();
 }
 
+// For a group that has never had a leader, only Ready has that reason.
+bool hasNoLeader(const StatefulGroup& group) {
+  return std::any_of(group.status.conditions.begin(), group.status.conditions.end(),
+                     [](const auto& one) { return one.reason == statefulgroup::kNoLeader; });
+}
+
 // Whether one of the chart's alerts is about this group (charts/stowage/files/rules/operator.yaml).
 bool alerts(const StatefulGroup& group) {
-  return headroom(group).value_or(0) < 0 || conditionIs(group, "Degraded", "True") ||
-         conditionIs(group, "TemplateValid", "False") || rolloutStuck(group) ||
-         conditionIs(group, "BudgetsSynced", "False");
+  return headroom(group).value_or(0) < 0 || hasNoLeader(group) ||
+         conditionIs(group, "Degraded", "True") || conditionIs(group, "TemplateValid", "False") ||
+         rolloutStuck(group) || conditionIs(group, "BudgetsSynced", "False");
 }
 
 std::vector<kubeapi::StatefulGroupPtr> shownGroups(
@@ -217,6 +230,7 @@ std::vector<SeriesFamily> groupMetrics(const GroupFacts& facts) {
         out[kCondition].series.emplace_back(with(labels, "type", type),
                                             condition->status == "True" ? 1 : 0);
     }
+    out[kLeaderless].series.emplace_back(labels, hasNoLeader(*group) ? 1 : 0);
     out[kRolloutStuck].series.emplace_back(labels, rolloutStuck(*group) ? 1 : 0);
     out[kBudgetsOff].series.emplace_back(labels, conditionIs(*group, "BudgetsSynced", "False"));
     out[kUnhealthy].series.emplace_back(labels, static_cast<int>(status.unhealthy_replicas.size()) +

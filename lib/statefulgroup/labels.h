@@ -40,11 +40,15 @@ inline constexpr std::string_view kReplicasAnnotation = "stowage.dev/replicas"; 
 inline constexpr std::string_view kRequestAnnotation = "stowage.dev/request";
 inline constexpr std::string_view kAnswerAnnotation = "stowage.dev/answer";
 // The member is in its shard's membership; it has caught up after its start. The first is also on
-// one of its claims, which outlives the pod.
+// one of its claims, which outlives the pod. Its value is runOf() if the pod has joined again.
 inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
 // The run of the containers that has caught up (runOf() in plan/member.h). Absent: the present one.
+// kFellBehindMark and a time follow it if the member has fallen out of sync since.
 inline constexpr std::string_view kCaughtUpRunAnnotation = "stowage.dev/caught-up-run";
+inline constexpr std::string_view kFellBehindMark = " fell-behind ";
+// The value of kCaughtUpAnnotation if failurePolicy Proceed has ended the wait.
+inline constexpr std::string_view kCaughtUpUnconfirmed = "unconfirmed";
 // The port of stowage-agent in this pod. The spec may name another one by now.
 inline constexpr std::string_view kAgentPortAnnotation = "stowage.dev/agent-port";
 // The member was asked to give its role away (plan/switchover_record.h).

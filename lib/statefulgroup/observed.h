@@ -41,9 +41,11 @@ struct ObservedNode {
 // The role that a pod reported.
 struct ObservedRole {
   Symbol role;
-  std::int64_t term = 0;    // 0: it tells none
-  bool unanswered = false;  // every probe of this operator has failed, up to the threshold
-  std::string error = {};   // why probes fail, once they have reached the threshold
+  std::int64_t term = 0;     // 0: it tells none
+  bool unanswered = false;   // every probe of this operator has failed, up to the threshold
+  std::string error = {};    // why probes fail, once they have reached the threshold
+  bool unreachable = false;  // that error is no answer of the agent
+  bool cut_off = false;      // and no other agent of the shard has answered meanwhile
 };
 
 struct Observed {

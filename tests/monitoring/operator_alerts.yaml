@@ -43,6 +43,7 @@ tests:
       - {series: 'stowage_shard_headroom_min{job="stowage-operator", instance="b", namespace="shop", group="db"}', values: '-1x60'}
       - {series: 'stowage_group_condition{job="stowage-operator", instance="a", namespace="shop", group="db", type="Degraded"}', values: '1x60'}
       - {series: 'stowage_group_condition{job="stowage-operator", instance="a", namespace="shop", group="db", type="TemplateValid"}', values: '0x60'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_group_rollout_stuck{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_group_budgets_off{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '1x60'}
       - {series: 'stowage_role_probe_failures_total{job="stowage-operator", instance="a"}', values: '0+30x60'}
@@ -54,6 +55,7 @@ tests:
           - {labels: 'ALERTS{alertname="StowageReconcileErrors", alertstate="firing", controller="statefulgroup", job="stowage-operator", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageReconcileStuck", alertstate="firing", controller="statefulgroup", instance="a", job="stowage-operator", name="statefulgroup", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupQuorumLost", alertstate="firing", group="db", namespace="shop", severity="critical"}', value: 1}
+          - {labels: 'ALERTS{alertname="StowageGroupNoLeader", alertstate="firing", group="db", namespace="shop", severity="critical"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupDegraded", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupRolloutStuck", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageGroupTemplateRejected", alertstate="firing", group="db", namespace="shop", severity="warning"}', value: 1}
@@ -79,8 +81,16 @@ tests:
           - exp_labels: {severity: critical, job: stowage-operator, namespace: one}
             exp_annotations:
               summary: No stowage-operator answers in one.
-              description: StatefulGroups keep running, but no member is repaired, scaled or updated.
+              description: StatefulGroups keep running, but no member is repaired, scaled or updated, and Services do not follow a failover.
               runbook_url: docs/runbooks/StowageOperatorDown.md
+
+  - name: an election fires no alert
+    interval: 15s
+    input_series:
+      - {series: 'stowage_group_no_leader{job="stowage-operator", instance="a", namespace="shop", group="db"}', values: '0 0 0 1 1 1 0 0 0'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowageGroupNoLeader", alertstate="firing"}', eval_time: 1m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="StowageGroupNoLeader", alertstate="firing"}', eval_time: 2m, exp_samples: []}
 
   - name: the number of missing members is shown without its sign
     interval: 1m

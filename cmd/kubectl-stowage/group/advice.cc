@@ -45,7 +45,11 @@ std::string adviceFor(const GroupReport& report) {
     return fixTemplate(report, 1) +
            (report.has_agent ? "; spec.agent.resources sets the resources of stowage-agent" : "");
   }
-  if (says(report, "Ready", "RoleUnknown")) return "fix spec.agent.role, or its names";
+  if (says(report, "Ready", "RoleUnknown"))
+    return "fix spec.agent.role, or its names; if no agent answers, check your NetworkPolicies";
+  if (says(report, "Available", "NoLeader"))
+    return fmt::format(
+        "see why no member is elected: kubectl logs -l stowage.dev/group={} --prefix", group);
   if (says(report, "Available", "QuorumLost")) {
     const MemberReport* member = missing(report);
     return member == nullptr || !member->age

@@ -80,7 +80,7 @@ AgentClient::AgentClient(HookTokens& tokens, HookLimiter::Limits asking,
   metrics.announce(durationsFamily());
 }
 
-base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter& turns,
+base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter* turns,
                                                           const kubeapi::MemberPod& pod,
                                                           const kubeapi::group::Hook& hook,
                                                           const std::string& path,
@@ -92,8 +92,8 @@ base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter& turns,
   // Without a token no agent is called.
   const auto token = tokens_.tokenFor(pod.meta.ns.str());
   if (!token) return base::fail(base::Code::kUnauthorized, token.error().message());
-  const auto turn = turns.take(pod.meta.ns.str());
-  if (!turn)
+  const auto turn = turns != nullptr ? turns->take(pod.meta.ns.str()) : std::nullopt;
+  if (turns != nullptr && !turn)
     return base::fail(base::Code::kResourceExhausted,
                       "agents are slow here: others are waited for before this one is asked");
   request.headers.push_back({"Authorization", "Bearer " + *token});
@@ -107,11 +107,12 @@ base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter& turns,
   if (!transport) return base::fail(transport.error());
   const base::SteadyTime start = clock_.now();
   auto answer = (*transport)->send(request, std::chrono::seconds(hook.timeout_seconds), stop_);
-  const base::MetricLabels labels = {{"path", path},
+  const std::string label = path.substr(0, path.find('?'));
+  const base::MetricLabels labels = {{"path", label},
                                      {"code", answer ? codeOf(answer->status) : "<error>"}};
   metrics_.counter(requestsFamily().name, requestsFamily().help, labels).increment();
   metrics_
-      .histogram(durationsFamily().name, durationsFamily().help, {{"path", path}},
+      .histogram(durationsFamily().name, durationsFamily().help, {{"path", label}},
                  durationsFamily().buckets)
       .observe(base::inSeconds(clock_.now() - start));
   if (!answer) return base::fail(withoutAnswer(answer.error().code), answer.error().message);
@@ -134,7 +135,7 @@ HookAnswer AgentClient::askNow(const HookRequest& request) {
   fields.leaving = request.leaving;
   const std::string body = kubeapi::hooks::encodeRequest(fields);
   const std::string path = kubeapi::hooks::pathOf(statefulgroup::text(request.verb));
-  auto answer = exchange(asking_, request.agent, request.hook, path, body);
+  auto answer = exchange(&asking_, request.agent, request.hook, path, body);
   if (!answer)
     return {answer.error().code() == base::Code::kResourceExhausted ? HookAnswer::Kind::kNotAsked
                                                                     : HookAnswer::Kind::kFailed,
@@ -154,8 +155,12 @@ HookAnswer AgentClient::askNow(const HookRequest& request) {
 }
 
 base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& pod,
-                                                     const kubeapi::group::Hook& hook) {
-  auto answer = exchange(probing_, pod, hook, std::string(kubeapi::hooks::kRolePath), {});
+                                                     const kubeapi::group::Hook& hook,
+                                                     Probe probe) {
+  std::string path(kubeapi::hooks::kRolePath);
+  // Other agents may not expect a query.
+  if (probe == Probe::kHeld && hook.of_agent) path += "?wait=true";
+  auto answer = exchange(probe == Probe::kUnlimited ? nullptr : &probing_, pod, hook, path, {});
   if (!answer) return base::fail(answer.error());
   if (answer->status != 200)
     return base::fail(base::Code::kInternal,

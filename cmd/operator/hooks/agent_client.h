@@ -5,6 +5,7 @@
 // own. Ownership: tokens, clock and metrics outlive it.
 #pragma once
 
+#include <cstdint>
 #include <stop_token>
 #include <string>
 
@@ -24,11 +25,17 @@ class AgentClient final : public statefulgroup::HookCaller {
               base::MetricSink& metrics, base::Clock& clock, std::stop_token stop);
 
   statefulgroup::HookAnswer ask(const statefulgroup::HookRequest& request) override;
+  enum class Probe : std::uint8_t {
+    kPlain,
+    kHeld,       // stowage-agent answers when the role changes, or after a moment
+    kUnlimited,  // takes no turn of HookLimiter: the caller limits these calls
+  };
   // kResourceExhausted: not called, since too many calls are running. kUnauthorized: not called,
   // since there is no token. kTimeout, kUnavailable: no answer. Other codes: the answer is not a
   // role.
   base::Result<kubeapi::hooks::Role> role(const kubeapi::MemberPod& pod,
-                                          const kubeapi::group::Hook& hook);
+                                          const kubeapi::group::Hook& hook,
+                                          Probe probe = Probe::kPlain);
 
  private:
   statefulgroup::HookAnswer askNow(const statefulgroup::HookRequest& request);
@@ -36,8 +43,8 @@ class AgentClient final : public statefulgroup::HookCaller {
     int status = 0;
     std::string body;
   };
-  // `body` empty: a GET.
-  base::Result<Exchange> exchange(HookLimiter& turns, const kubeapi::MemberPod& pod,
+  // `body` empty: a GET. `turns` may be null.
+  base::Result<Exchange> exchange(HookLimiter* turns, const kubeapi::MemberPod& pod,
                                   const kubeapi::group::Hook& hook, const std::string& path,
                                   std::string body);
 

@@ -15,9 +15,14 @@ using statefulgroup::ObservedRole;
 
 namespace {
 
-// A pod that does not answer holds up one of them for the hook's timeout.
-constexpr int kWorkers = 8;
-static_assert(RoleProber::kTurns.slow == kWorkers / 2);
+// Each is held up for the hook's timeout.
+constexpr int kWorkersForHanging = 8;
+// The default timeout. An answer that takes longer holds up a worker just as well.
+constexpr base::Duration kHanging = std::chrono::seconds(2);
+// A pod on a lost node may stay for days. When it is ready again, it is asked at once.
+constexpr base::Duration kPauseForLost = std::chrono::seconds(10);
+// Texts that differ would write the status at every probe.
+constexpr int kFailuresPerText = 10;
 // When HookLimiter allows no call now, the pod is tried again after this: short for pods that share
 // a namespace with a slow one, and long for the processor.
 constexpr base::Duration kNextTurn = std::chrono::milliseconds(100);
@@ -33,10 +38,16 @@ std::size_t reasonOf(base::Code code) {
   return code == base::Code::kUnavailable ? 2 : 3;
 }
 
-controlloop::ControlLoopOptions loopOptions() {
+// The agent has said nothing, not even an error.
+bool isSilence(base::Code code) {
+  return code == base::Code::kUnauthorized || code == base::Code::kTimeout ||
+         code == base::Code::kUnavailable;
+}
+
+controlloop::ControlLoopOptions loopOptions(const char* name, int workers) {
   controlloop::ControlLoopOptions options;
-  options.name = "roleprobe";
-  options.workers = kWorkers;
+  options.name = name;
+  options.workers = workers;
   options.resync = base::Duration::zero();
   options.tenant_of = namespaceOfKey;
   return options;
@@ -54,9 +65,17 @@ RoleProber::RoleProber(AgentClient& agents, Lookup lookup, Changed changed, base
                                    "Duration of role probes, with and without an answer.", {},
                                    base::exponentialBuckets(0.001, 2, 15))),
       loop_(
-          loopOptions(),
-          [this](const std::string& key, const std::stop_token& /*stop*/) { return probe(key); },
-          {}, clock, seed, metrics) {
+          loopOptions("roleprobe", kTurns.all),
+          [this](const std::string& key, const std::stop_token& /*stop*/) {
+            return probe(key, false);
+          },
+          {}, clock, seed, metrics),
+      hanging_loop_(
+          loopOptions("roleprobe-hanging", kWorkersForHanging),
+          [this](const std::string& key, const std::stop_token& /*stop*/) {
+            return probe(key, true);
+          },
+          {}, clock, seed + 1, metrics) {
   for (std::size_t i = 0; i < kReasons.size(); ++i)
     failures_[i] =
         &metrics.counter("stowage_role_probe_failures_total",
@@ -65,12 +84,54 @@ RoleProber::RoleProber(AgentClient& agents, Lookup lookup, Changed changed, base
                          {{"reason", kReasons.at(i)}});
 }
 
+void RoleProber::start() {
+  loop_.start();
+  hanging_loop_.start();
+}
+
+void RoleProber::stop() {
+  loop_.stop();
+  hanging_loop_.stop();
+}
+
+bool RoleProber::busy() {
+  const auto works = [](controlloop::WorkQueue& queue) {
+    return queue.working() > 0 || queue.depth() > 0;
+  };
+  return works(loop_.queue()) || works(hanging_loop_.queue());
+}
+
+const RoleProber::Known* RoleProber::find(const base::Symbol& uid) const {
+  const auto key = by_uid_.find(uid);
+  return key == by_uid_.end() ? nullptr : &known_.at(key->second);
+}
+
 std::optional<ObservedRole> RoleProber::roleOf(const base::Symbol& uid) const {
   const base::MutexLock lock(mutex_);
-  const auto key = by_uid_.find(uid);
-  if (key == by_uid_.end()) return std::nullopt;
-  const Known& known = known_.at(key->second);
-  return known.answered || known.role.unanswered ? std::optional(known.role) : std::nullopt;
+  const Known* known = find(uid);
+  if (known == nullptr || !(known->answered || known->role.unanswered)) return std::nullopt;
+  return known->role;
+}
+
+bool RoleProber::hangs(const kubeapi::MemberPod& pod) const {
+  const base::MutexLock lock(mutex_);
+  const Known* known = find(pod.meta.uid);
+  return known != nullptr && known->hangs;
+}
+
+// When a network fails or returns, the probes of a shard notice that one after another. Only an
+// answer between two failures shows that the fault is this member's.
+RoleProber::Probe RoleProber::beginProbe(const Subject& subject) const {
+  const base::MutexLock lock(mutex_);
+  Probe probe{clock_.now()};
+  const Known* known = find(subject.pod->meta.uid);
+  if (known == nullptr || !known->unreachable_since) return probe;
+  for (const base::Symbol& uid : subject.shard) {
+    const Known* other = find(uid);
+    if (other != nullptr && other->reached_at >= known->unreachable_since)
+      probe.others_reached = true;
+  }
+  return probe;
 }
 
 void RoleProber::forget(const std::string& pod_key) {
@@ -99,6 +160,7 @@ void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
   known.answered = true;
   known.role.unanswered = false;
   known.role.error.clear();
+  known.role.unreachable = false;
   const bool lower = answer.term != 0 && answer.term < known.role.term;
   known.lower_terms = lower ? known.lower_terms + 1 : 0;
   const bool doubtful = lower && known.lower_terms < threshold;
@@ -115,8 +177,12 @@ void RoleProber::keepFailure(Known& known, const Subject& subject, const base::S
   known.last_failure = clock_.now();
   if (++known.failures < rules.failure_threshold) return;
   known.role.role = {};
-  // The first one stays: texts that differ would write the status at every probe.
-  if (known.role.error.empty()) known.role.error = error.message();
+  const bool silent = isSilence(error.code());
+  // An agent's words may change to what a person has to do.
+  if (known.role.error.empty() || silent != known.role.unreachable ||
+      (!silent && known.failures % kFailuresPerText == 0))
+    known.role.error = error.message();
+  known.role.unreachable = silent;
   // An operator that has never had a token knows nothing against the labels.
   if (!known.answered && error.code() != base::Code::kUnauthorized) known.role.unanswered = true;
   // Logged once each time that an agent stops answering.
@@ -125,7 +191,7 @@ void RoleProber::keepFailure(Known& known, const Subject& subject, const base::S
                      {{"pod", kubeapi::objectKey(subject.pod->meta)}, {"error", error.message()}});
 }
 
-bool RoleProber::keep(const std::string& pod_key, const Subject& subject,
+bool RoleProber::keep(const std::string& pod_key, const Subject& subject, const Probe& probe,
                       const base::Result<kubeapi::hooks::Role>& answer) {
   const base::MutexLock lock(mutex_);
   Known& known = known_[pod_key];
@@ -142,9 +208,20 @@ bool RoleProber::keep(const std::string& pod_key, const Subject& subject,
   } else {
     keepFailure(known, subject, answer.error());
   }
-  return answered != known.answered || !(before.role == known.role.role) ||
-         before.term != known.role.term || before.unanswered != known.role.unanswered ||
-         before.error != known.role.error;
+  known.hangs = clock_.now() - probe.begin >= kHanging ||
+                (!answer && answer.error().code() == base::Code::kTimeout);
+  if (answer || !isSilence(answer.error().code())) {
+    known.reached_at = probe.begin;
+    known.unreachable_since.reset();
+    known.fails_alone = false;
+  } else {
+    if (!known.unreachable_since) known.unreachable_since = clock_.now();
+    known.fails_alone = known.fails_alone || probe.others_reached;
+  }
+  known.role.cut_off = known.role.unreachable && known.unreachable_since && !known.fails_alone;
+  return answered != known.answered || before.cut_off != known.role.cut_off ||
+         !(before.role == known.role.role) || before.term != known.role.term ||
+         before.unanswered != known.role.unanswered || before.error != known.role.error;
 }
 
 // Clients wait for the next leader's label. The pause grows with the wait, since a shard may have
@@ -152,7 +229,10 @@ bool RoleProber::keep(const std::string& pod_key, const Subject& subject,
 base::Duration RoleProber::untilNextProbe(const std::string& pod_key, const Subject& subject) {
   const base::Duration period = std::chrono::seconds(subject.group->spec.role_probe.period_seconds);
   const base::MutexLock lock(mutex_);
-  std::optional<base::SteadyTime>& since = known_[pod_key].hurried_since;
+  Known& known = known_[pod_key];
+  if (known.hangs && !known.role.error.empty() && !kubeapi::isReady(*subject.pod))
+    return std::max(period, kPauseForLost);
+  std::optional<base::SteadyTime>& since = known.hurried_since;
   if (!subject.awaits_leader) {
     since.reset();
     return period;
@@ -162,7 +242,7 @@ base::Duration RoleProber::untilNextProbe(const std::string& pod_key, const Subj
       std::max<base::Duration>((clock_.now() - *since) / kPausesPerWait, kShortestPause), period);
 }
 
-ReconcileResult RoleProber::probe(const std::string& pod_key) {
+ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {
   const Subject subject = lookup_(pod_key);
   if (subject.pod == nullptr || subject.group == nullptr ||
       subject.group->spec.role_probe.source != RoleSource::kHttp ||
@@ -173,14 +253,26 @@ ReconcileResult RoleProber::probe(const std::string& pod_key) {
   const kubeapi::group::RoleProbe& rules = subject.group->spec.role_probe;
   if (subject.pod->ip.empty() || subject.pod->phase != "Running")
     return {ReconcileResult::Kind::kRequeueAfter, std::chrono::seconds(rules.period_seconds), {}};
-  const base::SteadyTime begin = clock_.now();
-  const auto answer = agents_.role(*subject.pod, *rules.http);
+  if (hangs(*subject.pod) != of_hanging) {
+    loopOf(!of_hanging).add(pod_key);
+    return {};
+  }
+  using Kind = AgentClient::Probe;
+  const Kind usual = subject.may_take_over ? Kind::kHeld : Kind::kPlain;
+  const Probe probe = beginProbe(subject);
+  const auto answer =
+      agents_.role(*subject.pod, *rules.http, of_hanging ? Kind::kUnlimited : usual);
   if (!answer && answer.error().code() == base::Code::kResourceExhausted)
     return {ReconcileResult::Kind::kRequeueAfter, kNextTurn, {}};  // the agent was not asked
-  durations_.observe(base::inSeconds(clock_.now() - begin));
+  const base::Duration took = clock_.now() - probe.begin;
+  durations_.observe(base::inSeconds(took));
   if (!answer) failures_.at(reasonOf(answer.error().code()))->increment();
-  if (keep(pod_key, subject, answer)) changed_(kubeapi::objectKey(subject.group->meta));
-  return {ReconcileResult::Kind::kRequeueAfter, untilNextProbe(pod_key, subject), {}};
+  if (keep(pod_key, subject, probe, answer)) changed_(kubeapi::objectKey(subject.group->meta));
+  base::Duration pause = untilNextProbe(pod_key, subject);
+  // One held probe follows the other.
+  if (subject.may_take_over && answer) pause -= std::min(took, pause);
+  loopOf(hangs(*subject.pod)).addAfter(pod_key, pause);
+  return {};
 }
 
 }  // namespace stowage::operator_cmd

@@ -1,7 +1,8 @@
 // RoleProber: asks the agents of all members whose group has a role probe by HTTP for their roles,
 // and keeps the answers by pod uid. While a shard waits for a leader it asks often, and then less
-// and less often. Thread safety: start() and stop() from one owner; the rest from any thread.
-// Ownership: agents, clock and metrics outlive it.
+// and less often. Agents that hang have a queue and workers of their own. Thread safety: start()
+// and stop() from one owner; the rest from any thread. Ownership: agents, clock and metrics outlive
+// it.
 #pragma once
 
 #include <array>
@@ -11,6 +12,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/metric_sink.h"
@@ -26,13 +28,15 @@ namespace stowage::operator_cmd {
 
 class RoleProber {
  public:
-  // Of its workers, for the agents that it asks: some are there for those that answer.
-  static constexpr HookLimiter::Limits kTurns{6, 4, 2};
+  // For the agents that answered their last probe. All members of a lost node hang at once.
+  static constexpr HookLimiter::Limits kTurns{40, 32, 16};
 
   struct Subject {
     kubeapi::MemberPodPtr pod;
     kubeapi::StatefulGroupPtr group;
-    bool awaits_leader = false;  // a role in the pod's shard is about to change
+    bool awaits_leader = false;            // a role in the pod's shard is about to change
+    bool may_take_over = false;            // another member of the shard is switching over
+    std::vector<base::Symbol> shard = {};  // the uids of the shard's pods
   };
   // The pod with that key ("ns/name") and its group; either may be null.
   using Lookup = std::function<Subject(const std::string& pod_key)>;
@@ -42,13 +46,13 @@ class RoleProber {
   RoleProber(AgentClient& agents, Lookup lookup, Changed changed, base::Clock& clock,
              std::uint64_t seed, base::MetricSink& metrics);
 
-  void start() { loop_.start(); }
-  void stop() { loop_.stop(); }
+  void start();
+  void stop();
   // The pod is new or has changed: its agent is asked soon, if the group has a role probe.
   void add(const std::string& pod_key);
 
   // Whether agents are being asked or wait for it.
-  [[nodiscard]] bool busy() { return loop_.queue().working() > 0 || loop_.queue().depth() > 0; }
+  [[nodiscard]] bool busy();
 
   // The last role that the pod with that uid reported; empty after failureThreshold failed probes.
   // nullopt: nothing is known yet.
@@ -63,10 +67,22 @@ class RoleProber {
     bool answered = false;
     std::optional<base::SteadyTime> last_failure;  // that was counted
     std::optional<base::SteadyTime> hurried_since;
+    bool hangs = false;                                 // its last probe did
+    std::optional<base::SteadyTime> reached_at;         // when the last answered probe began
+    std::optional<base::SteadyTime> unreachable_since;  // when the first other one had ended
+    bool fails_alone = false;  // another agent of its shard was reached between two failures
   };
-  controlloop::ReconcileResult probe(const std::string& pod_key);
+  struct Probe {
+    base::SteadyTime begin;
+    bool others_reached = false;  // before it, and since Known::unreachable_since
+  };
+  controlloop::ReconcileResult probe(const std::string& pod_key, bool of_hanging);
+  [[nodiscard]] bool hangs(const kubeapi::MemberPod& pod) const;
+  [[nodiscard]] Probe beginProbe(const Subject& subject) const;
+  [[nodiscard]] const Known* find(const base::Symbol& uid) const REQUIRES(mutex_);
+  controlloop::ControlLoop& loopOf(bool hanging) { return hanging ? hanging_loop_ : loop_; }
   // True: the role has changed.
-  bool keep(const std::string& pod_key, const Subject& subject,
+  bool keep(const std::string& pod_key, const Subject& subject, const Probe& probe,
             const base::Result<kubeapi::hooks::Role>& answer);
   static void keepAnswer(Known& known, const kubeapi::hooks::Role& answer, std::int32_t threshold);
   void keepFailure(Known& known, const Subject& subject, const base::Status& error);
@@ -83,6 +99,7 @@ class RoleProber {
   std::map<std::string, Known> known_ GUARDED_BY(mutex_);  // by pod key
   std::map<base::Symbol, std::string> by_uid_ GUARDED_BY(mutex_);
   controlloop::ControlLoop loop_;
+  controlloop::ControlLoop hanging_loop_;
 };
 
 }  // namespace stowage::operator_cmd

@@ -34,6 +34,11 @@ std::string runOf(const kubeapi::MemberPod& pod) {
   return fmt::format("{}/{}", revisionHash(ids, 0), restarts);
 }
 
+bool hasFallenBehind(const kubeapi::MemberPod& pod) {
+  const Symbol* run = pod.meta.annotations.find(kCaughtUpRunAnnotation);
+  return run != nullptr && run->view().starts_with(runOf(pod) + std::string(kFellBehindMark));
+}
+
 bool owesAnswer(const Member& member, const Spec& spec) {
   return (spec.membership.mode != HookMode::kNone && !member.agent.joined) ||
          (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up);

@@ -96,6 +96,8 @@ struct MemberAgent {
   bool role_reported = false;  // to this operator; else `role` is the pod's label, or unknown
   // It reports a role of cardinality One that another member has a better claim to (roles.h).
   bool deposed = false;
+  // No agent of the shard can be reached, so nothing is known against the label of this ready pod.
+  bool keeps_label = false;
   std::optional<SwitchoverRecord> switchover;
   bool joined = false;     // it has answered `join`
   bool caught_up = false;  // it has answered `post-restart` for this run of the containers
@@ -176,6 +178,8 @@ inline bool isReady(const Member& member) {
 
 // Names the present run of the pod's containers: it changes whenever one of them starts.
 std::string runOf(const kubeapi::MemberPod& pod);
+// The member had caught up in this run, and its agent has denied that since.
+bool hasFallenBehind(const kubeapi::MemberPod& pod);
 // The spec asks for `join` or `post-restart`, and the agent has not answered it with 200.
 bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 

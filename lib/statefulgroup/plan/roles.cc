@@ -46,7 +46,11 @@ Symbol labelledRole(const Member& member) {
 }
 
 void judgeRoles(ShardView& shard, const Spec& spec) {
+  const bool claimed = std::any_of(shard.members.begin(), shard.members.end(),
+                                   [&](const Member& any) { return claimsToLead(any, spec); });
   for (Member& member : shard.members) {
+    member.agent.keeps_label = member.agent.role.cut_off && isReady(member) &&
+                               !(claimed && isSingleRole(spec, labelledRole(member)));
     if (!claimsToLead(member, spec)) continue;
     member.agent.deposed =
         std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
@@ -64,6 +68,29 @@ const Member* leaderOf(const ShardView& shard, const Spec& spec) {
     if (leader == nullptr || member.agent.role.term > leader->agent.role.term) leader = &member;
   }
   return leader;
+}
+
+bool lacksLeader(const ShardView& shard, const Spec& spec) {
+  const bool elects = std::any_of(spec.roles.begin(), spec.roles.end(),
+                                  [&](const auto& role) { return isSingleRole(spec, role.name); });
+  if (!shard.wanted || !elects || spec.consensus.type == kubeapi::group::ConsensusType::kNone)
+    return false;
+  // Every group has the default roles, also one that never uses them.
+  bool has_roles = false;
+  for (const Member& member : shard.members) {
+    // A terminating leader serves until it has handed over.
+    if (!member.hasPod() || !kubeapi::isReady(*member.pod) ||
+        member.phase == MemberPhase::kNodeGone)
+      continue;
+    const MemberAgent& agent = member.agent;
+    const Symbol role = agent.keeps_label ? labelledRole(member) : agent.role.role;
+    if (isSingleRole(spec, role) && !agent.deposed) return false;
+    // Only spec.agent is bound to the names in spec.roles. Another word may mean the leader.
+    if (!role.empty() && !isKnownRole(spec, role) && !spec.agent) return false;
+    has_roles = has_roles || (member.available() &&
+                              (!role.empty() || agent.role_reported || !agent.role.error.empty()));
+  }
+  return has_roles;
 }
 
 const Member* successorOf(const ShardView& shard, const Member& member, const Spec& spec) {

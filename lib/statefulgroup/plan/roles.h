@@ -19,11 +19,14 @@ inline bool claimsToLead(const Member& member, const kubeapi::group::Spec& spec)
 Symbol labelledRole(const Member& member);
 
 // Sets MemberAgent::deposed. Of the members that report one role, the highest term wins, then a
-// ready pod, then the one that has the label.
+// ready pod, then the one that has the label. Sets MemberAgent::keeps_label, too.
 void judgeRoles(ShardView& shard, const kubeapi::group::Spec& spec);
 
 // The member with a role of cardinality One; of several roles, the one with the highest term.
 const Member* leaderOf(const ShardView& shard, const kubeapi::group::Spec& spec);
+
+// Members of the shard are available and have roles, and no ready one leads.
+bool lacksLeader(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // The member was asked to switch over, and no other member has reported its role since.
 inline bool isSwitchingOver(const Member& member) {

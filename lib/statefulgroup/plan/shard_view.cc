@@ -56,6 +56,14 @@ bool hasCaughtUp(const MemberPod& pod) {
          (run == nullptr || run->view() == runOf(pod));
 }
 
+// A voter whose node returns with an empty disk starts again as a learner, in the same pod.
+bool hasRestartedSinceJoin(const MemberPod& pod) {
+  const Symbol* joined = pod.meta.annotations.find(kJoinedAnnotation);
+  return joined != nullptr && joined->view() != runOf(pod) &&
+         std::any_of(pod.container_statuses.begin(), pod.container_statuses.end(),
+                     [](const auto& container) { return container.restarts > 0; });
+}
+
 // The agent in its pod has answered some call.
 bool hasAnswered(const Member& member) {
   return member.agent.role_reported || member.agent.joined ||
@@ -274,8 +282,9 @@ class ShardObserver {
     const ObservedRole& probed = found->second;
     // A pod from before the probe was added has no agent. Its label is the user's.
     if (probed.unanswered && member.outdated() && !hasAnswered(member)) return;
-    member.agent.role = {probed.role, probed.term != 0 ? probed.term : member.agent.role.term,
-                         probed.unanswered, probed.error};
+    const std::int64_t written_term = member.agent.role.term;
+    member.agent.role = probed;
+    if (probed.term == 0) member.agent.role.term = written_term;
     member.agent.role_reported = !probed.unanswered;
   }
 
@@ -293,7 +302,10 @@ class ShardObserver {
     member.agent.caught_up = hasCaughtUp(pod);
     fillRole(member, pod);
     member.replacement_asked = pod.meta.annotations.find(kReplaceAnnotation) != nullptr;
-    if (observes(spec_, member.agent.role.role)) member.voter = false;
+    if (observes(spec_, member.agent.role.role)) {
+      if (member.voter && hasRestartedSinceJoin(pod)) member.agent.joined = false;
+      member.voter = false;
+    }
     if (const Symbol* record = pod.meta.annotations.find(kOperationAnnotation))
       member.operation = decodeOperation(record->view());
     if (!member.operation) return;

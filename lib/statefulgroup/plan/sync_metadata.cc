@@ -155,6 +155,7 @@ Outcome setRoles(PlanDraft& draft) {
   using Effect = SetRole::Effect;
   const bool probes = draft.spec.role_probe.source == kubeapi::group::RoleSource::kHttp;
   for (const Member& member : draft.shard.members) {
+    if (member.agent.keeps_label) continue;
     if (!member.agent.role_reported && !member.agent.role.unanswered &&
         !(probes && member.agent.deposed))
       continue;

@@ -8,6 +8,7 @@
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/step_by_hand.h"
 
 namespace stowage::statefulgroup {
 
@@ -89,7 +90,8 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (!member.wanted && hangsTerminating(member) &&
       draft.any([](const Member& other) { return !other.wanted && hasUndeletedPod(other); }))
     return false;
-  draft.waitFor(fmt::format("{} is {}", draft.podOf(member), describe(member)));
+  draft.waitFor(fmt::format("{} is {}{}", draft.podOf(member), describe(member),
+                            stepByHand(member, draft.context.group)));
   if (member.phase == MemberPhase::kReady) draft.requeueAfter(untilAvailable(draft, member));
   return true;
 }

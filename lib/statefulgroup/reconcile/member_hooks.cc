@@ -24,6 +24,9 @@ using Json = nlohmann::json;
 // An agent that takes longer is asked after the others the next time.
 constexpr base::Duration kSlow = std::chrono::seconds(1);
 
+// A switchover that takes longer is no longer a pause between two leaders.
+constexpr base::Duration kHurry = std::chrono::seconds(10);
+
 // By then the agents that are asked first have answered or reached their timeout.
 constexpr base::Duration kUntilOthersAnswered = std::chrono::seconds(2);
 
@@ -192,7 +195,7 @@ ActionResult MemberHooks::judgeRefusal(HookVerb verb, const kubeapi::MemberPod& 
         fmt::format("{} {} within {} s ({}), and {}", name, event.what, timeout.seconds, words,
                     goes_on ? event.goes_on : event.waits));
   }
-  if (goes_on) return {};
+  if (goes_on) return {End::kDone, reason};
   return {End::kDenied, reason + (late ? " (timed out)" : "")};
 }
 
@@ -289,12 +292,22 @@ ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   // An outdated member that has not joined or caught up is not asked its health gate. If its agent
   // has never answered, it switches over only if it leads, and only until the timeout.
   const kubeapi::group::Spec& spec = context_.group.spec;
-  const bool skips_gate = isOutdatedAndUnanswered(*member, spec);
+  const bool skips_gate = isOutdatedAndUnanswered(*member, spec) && !hasFallenBehind(*member->pod);
   const bool silent = skips_gate && !member->agent.role_reported && !member->agent.joined;
-  ActionResult result = skips_gate ? ActionResult() : askHealthGate(disruption, *member);
-  if (result.done() && (!silent || claimsToLead(*member, spec) || isSwitchingOver(*member)))
-    result = switchOver(disruption, *member, *shard,
-                        silent ? HookFailure::kProceed : spec.switchover.failure_policy);
+  const auto switch_over = [&] {
+    if (silent && !claimsToLead(*member, spec) && !isSwitchingOver(*member)) return ActionResult();
+    return switchOver(disruption, *member, *shard,
+                      silent ? HookFailure::kProceed : spec.switchover.failure_policy);
+  };
+  const bool switches = isSwitchingOver(*member);
+  // The successor's label waits for this reconcile, so the gate is asked again only afterwards.
+  const bool hurries = switches && member->agent.switchover->start > context_.now - kHurry;
+  ActionResult result = hurries ? switch_over() : ActionResult();
+  if (result.done() && !skips_gate) result = askHealthGate(disruption, *member);
+  // During a switchover the others follow the new leader, so they are asked before and after it.
+  if (result.done() && !switches) result = confirmOthers(*member, *shard);
+  if (result.done() && !hurries) result = switch_over();
+  if (result.done() && switches) result = confirmOthers(*member, *shard);
   if (result.done()) result = leave(disruption, *member, *shard);
   return result;
 }
@@ -309,9 +322,11 @@ ActionResult MemberHooks::leaveInAbsence(const Disruption& disruption) {
 ActionResult MemberHooks::afterStart(const kubeapi::MemberPod& pod, HookVerb verb) {
   may_ask_ = !isOutOfTime();
   const bool join = verb == HookVerb::kJoin;
-  // A pod joins once. After a restart of its containers it has to catch up again.
+  // After a restart of its containers a pod has to catch up again, and a learner to join again.
   std::string id = fmt::format("{}/{}", pod.meta.uid.view(), text(verb));
-  if (!join) id += "/" + runOf(pod);
+  if (!join || annotation(pod, kJoinedAnnotation) != nullptr)
+    id +=
+        "/" + (hasFallenBehind(pod) ? annotation(pod, kCaughtUpRunAnnotation)->str() : runOf(pod));
   const HookAnswer answer =
       join ? ask({verb, context_.group.spec.membership.mode, context_.group.spec.membership.http,
                   pod, pod, id})

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/clock.h"
@@ -31,10 +32,16 @@ class MemberHooks {
  public:
   // Both outlive it. `shards`: as the planner saw them.
   MemberHooks(const GroupContext& context, const std::vector<ShardView>& shards)
-      : context_(context), shards_(shards) {}
+      : context_(context),
+        shards_(shards),
+        sync_(context.ports.sync_records.take(context.writes.group())) {}
+  ~MemberHooks() { context_.ports.sync_records.put(context_.writes.group(), std::move(sync_)); }
+  MemberHooks(const MemberHooks&) = delete;
+  MemberHooks& operator=(const MemberHooks&) = delete;
 
-  // Before a voluntary disruption: the health gate, then the switchover of its role, then, if it
-  // does not return, its leave from the shard's membership. Done: the member may be stopped.
+  // Before a voluntary disruption: the health gate, whether the other members are still in sync,
+  // then the switchover of its role, then, if it does not return, its leave from the shard's
+  // membership. Done: the member may be stopped.
   ActionResult beforeDisruption(const Disruption& disruption);
   // A peer is asked to remove a member that is down from the membership. Its next pod joins as a
   // new member.
@@ -45,8 +52,12 @@ class MemberHooks {
   ActionResult handOver(Replica replica, const std::string& reason);
   // Marks the record of the member's switchover as done (`keep`), or removes it.
   ActionResult endSwitchover(Replica replica, bool keep);
-  // After a member has started: has it joined, or has it caught up.
+  // After a member has started: has it joined, or has it caught up. Done with an error: it has not,
+  // and failurePolicy is Proceed.
   ActionResult afterStart(const kubeapi::MemberPod& pod, HookVerb verb);
+  // Asks members that have caught up whether they still are in sync, if that is due. Returns when
+  // the next one is.
+  std::optional<base::Duration> checkSync();
   // The pod has changed while its agents were asked: true the first time in that operation.
   bool isFirstChange(const Operation& operation);
   // The operation is complete: the questions that came before it are forgotten.
@@ -99,6 +110,12 @@ class MemberHooks {
                              const std::string& reason);
   void reportSuccessor(const std::string& key, const Member& member, const Member* successor);
 
+  // member_sync.cc
+  SyncRecord& syncRecordOf(const Member& member);
+  HookAnswer askWhetherInSync(const Member& member);
+  ActionResult markAsBehind(const Member& member, const HookAnswer& answer);
+  ActionResult confirmOthers(const Member& member, const ShardView& shard);
+
   struct Timeout {
     std::int32_t seconds = 0;
     kubeapi::group::HookFailure policy{};
@@ -109,6 +126,7 @@ class MemberHooks {
 
   const GroupContext& context_;
   const std::vector<ShardView>& shards_;
+  SyncRecords::ByPod sync_;
   base::Duration waited_{};  // for agents, in this reconcile
   // Whether agents of the present member may be asked. Once one is, so are all others for it.
   bool may_ask_ = true;

@@ -86,6 +86,8 @@ void PlanExecutor::run(const GroupPlan& plan) {
   } else {
     states.beginAnywhere(group_uid);
   }
+  if (plan.mode != GroupMode::kRunning || stop_.stop_requested()) return;
+  if (const auto next = hooks_.checkSync()) result_.requeueAfter(*next);
 }
 
 // Roles come first: clients wait for the label of a new leader. Agents that did not answer come

@@ -46,7 +46,8 @@ Reconciler::Reconciler(const GroupView& view, ObjectApi& api, HookCaller& hooks,
              confirmed_claims_,
              refused_updates_,
              pruned_statuses_,
-             admission_verdicts_} {}
+             admission_verdicts_,
+             sync_records_} {}
 
 Reconciler::~Reconciler() = default;
 
@@ -75,6 +76,7 @@ void Reconciler::forget(const std::string& request) {
   backoff_.forget(request);
   confirmed_claims_.forget(request);
   pruned_statuses_.forget(request);
+  sync_records_.take(request);
 }
 
 std::optional<ReconcileResult> Reconciler::waitForCaches(const std::string& request,

@@ -55,6 +55,7 @@ class Reconciler {
   RefusedUpdates refused_updates_;
   PrunedStatuses pruned_statuses_;
   AdmissionVerdicts admission_verdicts_;
+  SyncRecords sync_records_;
   const ReconcilerPorts ports_;
 };
 

@@ -11,6 +11,7 @@
 #include "statefulgroup/reconcile/operator_metrics.h"
 #include "statefulgroup/reconcile/pruned_statuses.h"
 #include "statefulgroup/reconcile/refused_updates.h"
+#include "statefulgroup/reconcile/sync_records.h"
 
 namespace stowage::statefulgroup {
 
@@ -25,6 +26,7 @@ struct ReconcilerPorts {
   RefusedUpdates& refused_updates;
   PrunedStatuses& pruned_statuses;
   AdmissionVerdicts& admission_verdicts;
+  SyncRecords& sync_records;
 };
 
 }  // namespace stowage::statefulgroup

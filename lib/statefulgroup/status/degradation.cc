@@ -6,6 +6,7 @@
 
 #include "statefulgroup/plan/disruption.h"
 #include "statefulgroup/plan/recreation.h"
+#include "statefulgroup/plan/step_by_hand.h"
 #include "statefulgroup/plan/unavailable.h"
 
 namespace stowage::statefulgroup {
@@ -78,6 +79,7 @@ class Judge {
     const bool lost_volume = std::any_of(member.claims.begin(), member.claims.end(), isLost);
     if (!on_lost_node && !lost_volume && !isOverdue(member)) return;
     overdue_.add(what);
+    if (step_.empty()) step_ = stepByHand(member, group_);
     node_lost_ = node_lost_ || on_lost_node;
     at_floor_ = at_floor_ || at_floor;
   }
@@ -100,7 +102,7 @@ class Judge {
 
   [[nodiscard]] std::string message() const {
     const bool both = overdue_.count > 0 && claims_.count > 0;
-    return overdue_.text() + (both ? "; " : "") + claims_.text();
+    return overdue_.text() + (both ? "; " : "") + claims_.text() + step_;
   }
 
   [[nodiscard]] std::string reason() const {
@@ -118,6 +120,7 @@ class Judge {
   Listed unavailable_;                      // all unavailable members
   Listed overdue_;                          // those that make the group degraded
   Listed claims_;                           // without a volume for the next pod of their member
+  std::string step_;                        // for the first overdue member that needs a person
   bool node_lost_ = false;
   bool volume_lost_ = false;
   bool at_floor_ = false;

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "statefulgroup/plan/claim_progress.h"
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
@@ -99,6 +100,34 @@ class Conditions {
     return shards;
   }
 
+  // Between two leaders of a switchover a shard has none, and that is no failure.
+  [[nodiscard]] bool isBetweenLeaders(const ShardView& shard) const {
+    const auto timeout = std::chrono::seconds(group_.spec.switchover.timeout_seconds);
+    return std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
+      return isSwitchingOver(member) && member.agent.switchover->start > view_.now - timeout;
+    });
+  }
+
+  [[nodiscard]] std::vector<int> leaderless(bool also_between_leaders) const {
+    std::vector<int> shards;
+    for (const ShardView& shard : view_.shards) {
+      if (lacksLeader(shard, group_.spec) && (also_between_leaders || !isBetweenLeaders(shard)))
+        shards.push_back(shard.index);
+    }
+    return shards;
+  }
+
+  // The agents may know why these shards do not serve, and what a person has to do.
+  [[nodiscard]] std::string explained(const char* what, const std::vector<int>& shards) const {
+    const std::string text = what + listed(shards);
+    for (const ShardView& shard : view_.shards) {
+      if (!std::binary_search(shards.begin(), shards.end(), shard.index)) continue;
+      if (const std::string problem = roleProblemOf(shard, group_.spec); !problem.empty())
+        return fmt::format("{}; {}", text, problem);
+    }
+    return text;
+  }
+
   // What the first shard waits for; errors come first. That a shard waits for another one explains
   // nothing about the group.
   [[nodiscard]] std::string waitsFor() const {
@@ -122,7 +151,7 @@ class Conditions {
     if (input_.template_check.state == TemplateCheck::State::kRejected)
       return {"False", "TemplateInvalid", input_.template_check.message};
     if (const auto below = belowFloor(); !below.empty() && wasFormed(group_))
-      return {"False", "QuorumLost", "shards with too few available members: " + listed(below)};
+      return {"False", "QuorumLost", explained("shards with too few available members: ", below)};
     // The members still follow the template before this one.
     if (mode == GroupMode::kRunning &&
         input_.template_check.state == TemplateCheck::State::kUnknown)
@@ -137,14 +166,23 @@ class Conditions {
     }
     if (std::string problem = problemOfRoleHook(); !problem.empty())
       return {"False", "RoleUnknown", std::move(problem)};
+    if (const auto shards = leaderless(true); !shards.empty())
+      return {"False", std::string(kNoLeader), explained("shards without a leader: ", shards)};
+    for (const ShardView& shard : view_.shards) {
+      if (std::string conflict = roleConflictOf(shard, group_.spec); !conflict.empty())
+        return {"False", "RoleConflict", std::move(conflict)};
+    }
     return {"True", "AllReady", ""};
   }
 
-  // Only for spec.agent: its command is a part of the spec that does not work.
+  // For spec.agent, whose command is a part of the spec, and for labels that cannot be confirmed.
   [[nodiscard]] std::string problemOfRoleHook() const {
     const auto& hook = group_.spec.role_probe.http;
-    if (!hook || !hook->of_agent) return {};
     for (const ShardView& shard : view_.shards) {
+      const bool unconfirmed =
+          std::any_of(shard.members.begin(), shard.members.end(),
+                      [](const Member& member) { return member.agent.keeps_label; });
+      if (!hook || !(hook->of_agent || unconfirmed)) continue;
       if (std::string problem = roleProblemOf(shard, group_.spec); !problem.empty()) return problem;
     }
     return {};
@@ -161,10 +199,13 @@ class Conditions {
     if (input_.plan.mode == GroupMode::kStopping) return {"False", "Terminating", ""};
     if (const auto below = belowFloor(); !below.empty())
       return {"False", wasFormed(group_) ? "QuorumLost" : "Forming",
-              "shards with too few available members: " + listed(below)};
+              explained("shards with too few available members: ", below)};
     if (const auto idle = notServing(); !idle.empty())
       return {"False", wasFormed(group_) ? std::string(kNotServing) : "Forming",
               "shards without an available member: " + listed(idle)};
+    if (const auto shards = leaderless(false); !shards.empty())
+      return {"False", wasFormed(group_) ? std::string(kNoLeader) : "Forming",
+              explained("shards without a leader: ", shards)};
     return {"True", "QuorumHeld", ""};
   }
 

@@ -172,7 +172,7 @@ std::string selectorOf(const kubeapi::StatefulGroup& group) {
 bool wasFormed(const kubeapi::StatefulGroup& group) {
   const kubeapi::Condition* before = kubeapi::findCondition(group.status.conditions, "Available");
   return before != nullptr && (before->status == "True" || before->reason == "QuorumLost" ||
-                               before->reason == kNotServing);
+                               before->reason == kNotServing || before->reason == kNoLeader);
 }
 
 bool rolledOut(const ObservedGroup& view) {

@@ -25,9 +25,10 @@ struct Turn {
   const char* event;
   const char* action;
 };
-constexpr std::array<Turn, 11> kTurns = {{
+constexpr std::array<Turn, 12> kTurns = {{
     {"Ready", kSpecInvalid, "SpecInvalid", "Reading"},
     {"Available", "QuorumLost", "QuorumLost", "Watching"},
+    {"Available", kNoLeader, "LeaderLost", "Watching"},
     {"TemplateValid", "Rejected", "TemplateRejected", "Validating"},
     {"BudgetsSynced", "Conflict", "BudgetConflict", "Protecting"},
     {"Progressing", kDeadline, "RolloutStuck", "Updating"},
@@ -67,7 +68,8 @@ std::vector<GroupEvent> statusEvents(const GroupStatus& before, const GroupStatu
                                   "fixed or rolled back",
                                   waiting, after.total_replicas),
                       {}});
-  if (has(before, "Available", "QuorumLost") && begins(before, after, "Available", "QuorumHeld"))
+  if (has(before, "Available", "QuorumLost") &&
+      (has(after, "Available", "QuorumHeld") || has(after, "Available", kNoLeader)))
     events.push_back(
         {false, "QuorumRegained", "Watching", "all shards have enough available members", {}});
   return events;

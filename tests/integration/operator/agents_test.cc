@@ -178,9 +178,9 @@ TEST_F(AgentsIt, AHealthGateBlocksADisruptionAndTheNextOneUntilTheMemberHasCaugh
   create(gates(2, "Block"));
   const Switch may_go = makeSwitch();
   const Switch caught_up = makeSwitch();
-  answer([may_go, caught_up](const std::string& verb, const std::string&) -> std::string {
+  answer([may_go, caught_up](const std::string& verb, const std::string& pod) -> std::string {
     if (verb == "pre-disruption") return *may_go ? "yes" : "replicas lag";
-    return *caught_up ? "yes" : "wait: 12 entries behind";
+    return *caught_up || pod != "db-0-2" ? "yes" : "wait: 12 entries behind";
   });
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));
@@ -201,8 +201,9 @@ TEST_F(AgentsIt, AHealthGateBlocksADisruptionAndTheNextOneUntilTheMemberHasCaugh
 // Found by this test: what does not catch up held the rollout whatever the policy was.
 TEST_F(AgentsIt, WithFailurePolicyProceedTheOperatorStopsWaitingForAMemberThatDoesNotCatchUp) {
   create(gates(2, "Proceed"));
-  answer([](const std::string& verb, const std::string&) {
-    return verb == "post-restart" ? "wait: 12 entries behind" : "yes";
+  answer([this](const std::string& verb, const std::string& pod) {
+    const bool restarted = count("pre-disruption " + pod) > 0;
+    return verb == "post-restart" && restarted ? "wait: 12 entries behind" : "yes";
   });
   const std::size_t mark = auditMark(cluster_);
   changeGroup("db", imagePatch("example.test/db:2"));

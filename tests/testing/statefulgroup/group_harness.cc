@@ -19,6 +19,9 @@ std::string imageOf(const Json& pod) {
 statefulgroup::HookAnswer ScriptedHooks::ask(const statefulgroup::HookRequest& request) {
   asked.push_back(std::string(statefulgroup::text(request.verb)) + " " +
                   request.subject.meta.name.str());
+  if (request.verb == statefulgroup::HookVerb::kPostRestart && is_out_of_sync &&
+      is_out_of_sync(request.subject.meta.name.str()))
+    return {statefulgroup::HookAnswer::Kind::kRefused, "the link is down"};
   const statefulgroup::HookAnswer said = answer ? answer(request) : statefulgroup::HookAnswer();
   if (request.verb == statefulgroup::HookVerb::kLeave &&
       said.kind == statefulgroup::HookAnswer::Kind::kDone && on_leave)
@@ -33,6 +36,10 @@ GroupHarness::GroupHarness() {
   restart();
   hooks.on_leave = [this](const std::string& pod) { cluster.leave(pod); };
   hooks.on_caught_up = [this](const std::string& pod) { cluster.mark(pod, kHasCrashed, false); };
+  hooks.is_out_of_sync = [this](const std::string& pod) {
+    const Json* found = cluster.find(Resource::kPods, pod);
+    return found != nullptr && found->contains(kOutOfSync);
+  };
   cluster.on_drain = [this](const std::string& pod, const SimulatedCluster& before) {
     checker.judgeDrain(pod, before);
   };

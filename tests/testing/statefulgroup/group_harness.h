@@ -30,6 +30,8 @@ class ScriptedHooks final : public statefulgroup::HookCaller {
   std::function<statefulgroup::HookAnswer(const statefulgroup::HookRequest&)> answer;
   // Called with each member that has left the consensus.
   std::function<void(const std::string& pod)> on_leave;
+  // Members of which it is true refuse post-restart, whatever `answer` says.
+  std::function<bool(const std::string& pod)> is_out_of_sync;
   // Called with each member that has caught up.
   std::function<void(const std::string& pod)> on_caught_up;
 };

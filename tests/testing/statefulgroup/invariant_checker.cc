@@ -109,7 +109,15 @@ bool hasHook(const Json& spec, const char* field) { return spec[field]["mode"] !
 bool isUnanswered(const Json& pod, const Json& spec) {
   return (hasHook(spec, "membership") && noteOn(pod, "stowage.dev/joined").empty()) ||
          (hasHook(spec, "healthGates") &&
-          (noteOn(pod, "stowage.dev/caught-up").empty() || pod.contains(kHasCrashed)));
+          (noteOn(pod, "stowage.dev/caught-up").empty() || pod.contains(kHasCrashed) ||
+           noteOn(pod, "stowage.dev/caught-up-run").find("fell-behind") != std::string::npos));
+}
+
+bool isTrue(const Json& group, const char* type) {
+  const Json conditions = group.value("/status/conditions"_json_pointer, Json::array());
+  return std::any_of(conditions.begin(), conditions.end(), [&](const Json& one) {
+    return one["type"] == type && one["status"] == "True";
+  });
 }
 
 int termOf(const Json& pod) {
@@ -234,16 +242,23 @@ bool InvariantChecker::isBehind(const std::string& pod, const SimulatedCluster& 
 }
 
 // The pods of a shard, of which those that are behind do not serve. If the pod `beside` them may be
-// behind itself, its loss costs no copy of the data: then they do.
+// behind itself, its loss costs no copy of the data: then they do. `asked`: the operator had to ask
+// the agents, so it also knows who has fallen out of sync since the start.
 std::vector<ShardPod> InvariantChecker::podsInSync(const std::string& beside,
                                                    const SimulatedCluster& cluster,
-                                                   const Json& spec) const {
+                                                   const Json& spec, bool asked) const {
   const std::string shard = placeOf(beside).first;
   std::vector<ShardPod> pods = shardPods(shard, cluster);
   if (isUnanswered(*cluster.find(Resource::kPods, beside), spec)) return pods;
   const std::vector<std::string> names = podsOf(shard, cluster);
-  for (std::size_t i = 0; i < pods.size(); ++i)
-    pods[i].serves = pods[i].serves && !isBehind(names[i], cluster, spec);
+  for (std::size_t i = 0; i < pods.size(); ++i) {
+    const Json& other = *cluster.find(Resource::kPods, names[i]);
+    const bool denies = asked && names[i] != beside && cluster.serves(beside) &&
+                        hasHook(spec, "healthGates") && other.contains(kOutOfSync) &&
+                        noteOn(other, "stowage.dev/caught-up") == "true" &&
+                        isWantedIn(spec, shard, pods[i].ordinal);
+    pods[i].serves = pods[i].serves && !denies && !isBehind(names[i], cluster, spec);
+  }
   return pods;
 }
 
@@ -270,9 +285,20 @@ bool InvariantChecker::lacksSuccessor(const std::string& pod, const SimulatedClu
   return true;
 }
 
-// I13. Caches that do not show the other label are older than any that a running operator has.
+// I16, and I13. Caches that do not show the other label are older than any that a running operator
+// has.
 void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
                                   const SimulatedCluster& before) {
+  const auto cached = caches_.objects().find({Resource::kPods, pod});
+  if (patch.contains("/metadata/labels/stowage.dev~1role"_json_pointer) && !beside_another_ &&
+      cached != caches_.objects().end() && cached->second.contains(kCutOff) &&
+      labelledAs(cached->second) == "leader" && readyCondition(cached->second) &&
+      !isTerminatingObject(cached->second) && !isOnLostNode(cached->second) &&
+      std::none_of(caches_.objects().begin(), caches_.objects().end(), [&](const auto& other) {
+        return other.first.first == Resource::kPods && !other.second.contains(kCutOff) &&
+               placeOf(other.first.second).first == placeOf(pod).first;
+      }))
+    violated("I16 " + pod + " loses its label while no agent can be reached");
   if (labelledAs(patch) != "leader" || labelledAs(*before.find(Resource::kPods, pod)) == "leader" ||
       beside_another_)
     return;
@@ -284,21 +310,42 @@ void InvariantChecker::judgeLabel(const std::string& pod, const Json& patch,
   }
 }
 
+// I15, as clients see it: by the labels of ready pods.
+void InvariantChecker::judgeLeaders(const SimulatedCluster& cluster, const Json& group) {
+  if (group["spec"]["consensus"]["type"] == "None") return;
+  for (const std::string& pod : cluster.names(Resource::kPods)) {
+    const std::string shard = placeOf(pod).first;
+    if (!cluster.serves(pod) || labelledAs(*cluster.find(Resource::kPods, pod)) != "follower" ||
+        wantedIn(group["spec"], shard).empty())
+      continue;
+    bool led = false;
+    bool switches = false;
+    for (const std::string& name : podsOf(shard, cluster)) {
+      const Json& other = *cluster.find(Resource::kPods, name);
+      // A terminating pod gets no new label.
+      const bool leads =
+          isTerminatingObject(other) ? saysItLeads(other) : labelledAs(other) == "leader";
+      led = led || (leads && readyCondition(other));
+      switches = switches || !noteOn(other, "stowage.dev/switchover").empty();
+    }
+    if (!led && (isTrue(group, "Ready") || (isTrue(group, "Available") && !switches)))
+      violated("I15 shard " + shard + " has no leader, and the status does not say so");
+  }
+}
+
 void InvariantChecker::judgeAtRest(const SimulatedCluster& cluster) {
   const Json* group = cluster.find(Resource::kGroups, group_);
   if (group == nullptr || isStopping(*group) || (*group)["spec"]["managementPolicy"] == "Paused")
     return;
   const Json& spec = (*group)["spec"];
-  const Json conditions = group->value("/status/conditions"_json_pointer, Json::array());
-  const bool ready = std::any_of(conditions.begin(), conditions.end(), [](const Json& one) {
-    return one["type"] == "Ready" && one["status"] == "True";
-  });
+  const bool ready = isTrue(*group, "Ready");
+  judgeLeaders(cluster, *group);
   for (const std::string& pod : cluster.names(Resource::kPods)) {
     const Json& object = *cluster.find(Resource::kPods, pod);
     if (ready && isBehind(pod, cluster, spec)) violated("I1 Ready while " + pod + " is behind");
     const bool has_gates = hasHook(spec, "healthGates") || hasHook(spec, "membership");
     if (has_gates && cluster.mayBeEvicted(pod))
-      judgeEviction(pod, cluster, podsInSync(pod, cluster, spec));
+      judgeEviction(pod, cluster, podsInSync(pod, cluster, spec, false));
     if (spec["roleProbe"]["source"] != "HTTP" || labelledAs(object) != "leader") continue;
     for (const std::string& name : podsOf(placeOf(pod).first, cluster)) {
       const Json& other = *cluster.find(Resource::kPods, name);
@@ -350,7 +397,7 @@ void InvariantChecker::findFaults(const std::string& pod, const SimulatedCluster
   if (!serves && !leaves) return;
   if (serves && lacksSuccessor(pod, before, spec))
     faults.push_back("I14 " + pod + " goes while no other member leads");
-  if (const std::string why = shortage(spec, shard, podsInSync(pod, before, spec), ordinal);
+  if (const std::string why = shortage(spec, shard, podsInSync(pod, before, spec, true), ordinal);
       !why.empty())
     faults.push_back((leaves ? "I8 " : "I1 ") + pod + ": " + why);
 }

@@ -44,11 +44,12 @@ class InvariantChecker {
   void judgeEviction(const std::string& pod, const SimulatedCluster& before,
                      const std::vector<ShardPod>& pods);
   void judgeLabel(const std::string& pod, const Json& patch, const SimulatedCluster& before);
+  void judgeLeaders(const SimulatedCluster& cluster, const Json& group);
   [[nodiscard]] bool isBehind(const std::string& pod, const SimulatedCluster& cluster,
                               const Json& spec) const;
   [[nodiscard]] std::vector<ShardPod> podsInSync(const std::string& beside,
-                                                 const SimulatedCluster& cluster,
-                                                 const Json& spec) const;
+                                                 const SimulatedCluster& cluster, const Json& spec,
+                                                 bool asked) const;
   [[nodiscard]] bool lacksSuccessor(const std::string& pod, const SimulatedCluster& before,
                                     const Json& spec) const;
   [[nodiscard]] bool isOnSilentNode(const std::string& pod, const SimulatedCluster& cluster) const;

@@ -408,6 +408,9 @@ std::optional<statefulgroup::Observed> SimulatedView::observe(const std::string&
       observed.roles[base::Symbol(textAt(pod, "/metadata/uid"))] = {
           pod[kReportedRole]["role"].get<std::string>(),
           pod[kReportedRole]["term"].get<std::int64_t>()};
+    if (pod.contains(kCutOff))
+      observed.roles[base::Symbol(textAt(pod, "/metadata/uid"))] = {{},        0,    false,
+                                                                    "timeout", true, true};
     if (key.first == Resource::kPods && isOnLostNode(pod))
       observed.nodes[base::Symbol(textAt(pod, "/spec/nodeName"))] = {
           statefulgroup::ObservedNode::State::kGone, {}, {}};

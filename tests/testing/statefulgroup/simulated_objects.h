@@ -25,6 +25,8 @@ inline constexpr const char* kHasLeft = "hasLeft";
 inline constexpr const char* kReportedRole = "reportedRole";  // its agent's answer to a probe
 inline constexpr const char* kHasCrashed = "hasCrashed";      // and has not caught up since
 inline constexpr const char* kSteppedDown = "steppedDown";    // and nobody was elected since
+inline constexpr const char* kOutOfSync = "outOfSync";        // its agent refuses post-restart
+inline constexpr const char* kCutOff = "cutOff";  // no agent of its shard can be reached
 inline bool isOnLostNode(const Json& pod) { return pod.contains(kNodeIsLost); }
 
 inline bool readyCondition(const Json& pod) {

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include <atomic>
 #include <string>
 #include <vector>
 
@@ -327,6 +328,108 @@ TEST_F(RoleProberTest, AMemberThatIsNotProbedKeepsItsRole) {
   EXPECT_THAT(metrics_.render(), HasSubstr("stowage_role_probe_duration_seconds_count 1\n"));
   client_clock_.advance(std::chrono::seconds(60));
   ASSERT_TRUE(server_.waitForRequests(2, std::chrono::seconds(10)));
+}
+
+// Member 0 of one shard has an agent of its own, and all other members share one.
+class ShardProbes : public AgentClientTest {
+ protected:
+  ShardProbes() {
+    hook_.of_agent = true;
+    group_.spec.role_probe = {};
+    group_.spec.role_probe.source = kubeapi::group::RoleSource::kHttp;
+    group_.spec.role_probe.http = hook_;
+    group_.spec.role_probe.period_seconds = 3600;
+    group_.spec.role_probe.failure_threshold = 1;
+    prober_.start();
+  }
+  ~ShardProbes() override {
+    stop_.request_stop();
+    prober_.stop();
+  }
+
+  RoleProber::Subject subjectOf(const std::string& key) {
+    kubeapi::MemberPod pod = pod_;
+    pod.meta.uid = key;
+    const bool first = key == "ns/0";
+    const bool refused = first ? first_refused_ : others_refused_;
+    pod.meta.annotations.set("stowage.dev/agent-port",
+                             refused ? "1" : (first ? server_ : others_).portText());
+    ++looks_;
+    return {std::make_shared<const kubeapi::MemberPod>(pod),
+            std::make_shared<const kubeapi::StatefulGroup>(group_),
+            false,
+            may_take_over_,
+            {"ns/0", "ns/1"}};
+  }
+  void probe(const std::string& key) {
+    const int before = looks_;
+    prober_.add(key);
+    while (looks_ == before || prober_.busy()) std::this_thread::yield();
+  }
+
+  ScriptedServer others_;
+  std::atomic<bool> first_refused_ = false;
+  std::atomic<bool> others_refused_ = false;
+  std::atomic<bool> may_take_over_ = false;
+  std::atomic<int> looks_ = 0;
+  kubeapi::StatefulGroup group_;
+  std::stop_source stop_;
+  AgentClient agents_{tokens_, {1, 1},           RoleProber::kTurns, base::nullMetricSink(),
+                      clock_,  stop_.get_token()};
+  RoleProber prober_{agents_,
+                     [this](const std::string& key) { return subjectOf(key); },
+                     [](const std::string&) {},
+                     clock_,
+                     1,
+                     base::nullMetricSink()};
+};
+
+TEST_F(ShardProbes, AMemberIsCutOffUntilAnotherAnswersBetweenTwoOfItsFailures) {
+  server_.onRequest(answerJson(200, R"({"role":"leader"})"));
+  others_.onRequest(answerJson(503, "{}"));
+  probe("ns/0");
+  probe("ns/1");
+  first_refused_ = others_refused_ = true;
+  for (const char* key : {"ns/0", "ns/0", "ns/1", "ns/0"}) {
+    probe(key);
+    EXPECT_TRUE(prober_.roleOf("ns/0")->cut_off);
+  }
+  others_refused_ = false;
+  probe("ns/1");
+  EXPECT_TRUE(prober_.roleOf("ns/0")->cut_off) << "the network may be back for both";
+  probe("ns/0");
+  EXPECT_FALSE(prober_.roleOf("ns/0")->cut_off);
+  EXPECT_EQ(prober_.roleOf("ns/0")->role, "");
+}
+
+TEST_F(ShardProbes, MembersThatHangTakeNoTurnFromOneThatAnswers) {
+  constexpr std::size_t kHanging = RoleProber::kTurns.slow_of_one + 4;
+  server_.onRequest(answerJson(200, R"({"role":"leader"})"));
+  others_.onRequest([](const ReceivedRequest&, Reply& reply) {
+    reply.waitForClientToClose(std::chrono::minutes(5));
+  });
+  group_.spec.role_probe.http->timeout_seconds = 1;
+  for (std::size_t i = 1; i <= kHanging; ++i) prober_.add("ns/" + std::to_string(i));
+  for (std::size_t i = 1; i <= kHanging; ++i) {
+    while (!prober_.roleOf("ns/" + std::to_string(i))) std::this_thread::yield();
+  }
+  while (prober_.busy()) std::this_thread::yield();
+  // From now on no hanging call ends by itself.
+  group_.spec.role_probe.http->timeout_seconds = 3600;
+  const std::size_t asked = others_.requests().size();
+  for (std::size_t i = 1; i <= kHanging; ++i) prober_.add("ns/" + std::to_string(i));
+  ASSERT_TRUE(others_.waitForRequests(asked + 2, std::chrono::seconds(60)));
+  prober_.add("ns/0");
+  EXPECT_TRUE(server_.waitForRequests(1, std::chrono::seconds(60)));
+}
+
+TEST_F(ShardProbes, StowageAgentHoldsTheProbesOfAMemberThatMayTakeOver) {
+  server_.onRequest(answerJson(200, R"({"role":"follower"})"));
+  probe("ns/0");
+  may_take_over_ = true;
+  probe("ns/0");
+  EXPECT_EQ(server_.requests().at(0).target, "/v1/role");
+  EXPECT_EQ(server_.requests().at(1).target, "/v1/role?wait=true");
 }
 
 }  // namespace

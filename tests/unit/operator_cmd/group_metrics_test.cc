@@ -63,6 +63,10 @@ TEST(GroupMetrics, FollowCreatedAndDeletedGroups) {
   group->status.shards[1].available_voters.reset();
   EXPECT_THAT(registry.render(),
               HasSubstr("stowage_shard_headroom_min{group=\"db\",namespace=\"shop\"} 3\n"));
+  EXPECT_THAT(text, HasSubstr("stowage_group_no_leader{group=\"db\",namespace=\"shop\"} 0\n"));
+  group->status.conditions[0].reason = "NoLeader";
+  EXPECT_THAT(registry.render(),
+              HasSubstr("stowage_group_no_leader{group=\"db\",namespace=\"shop\"} 1\n"));
   // A group that comes up has lost nothing.
   group->status.conditions[0].reason = "Forming";
   EXPECT_THAT(registry.render(), Not(HasSubstr("stowage_shard_headroom_min{")));

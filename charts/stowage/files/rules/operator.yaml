@@ -26,7 +26,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: No stowage-operator answers{{ with $labels.namespace }} in {{ . }}{{ end }}.
-          description: StatefulGroups keep running, but no member is repaired, scaled or updated.
+          description: StatefulGroups keep running, but no member is repaired, scaled or updated, and Services do not follow a failover.
           runbook_url: docs/runbooks/StowageOperatorDown.md
       - alert: StowageReconcileErrors
         expr: >-
@@ -54,6 +54,14 @@ groups:
           summary: A shard of {{ $labels.namespace }}/{{ $labels.group }} has lost its quorum.
           description: '{{ $value | printf "%.0f" | reReplaceAll "^-" "" }} more of its members must be available.'
           runbook_url: docs/runbooks/StowageGroupQuorumLost.md
+      - alert: StowageGroupNoLeader
+        expr: max by (cluster, namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A shard of {{ $labels.namespace }}/{{ $labels.group }} has no leader.
+          description: Its members run, but the leader's Service has no endpoint. The condition Available names the shard.
+          runbook_url: docs/runbooks/StowageGroupNoLeader.md
       - alert: StowageGroupDegraded
         expr: max by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="Degraded"}) == 1
         for: 5m

@@ -55,6 +55,8 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
   nlohmann::json annotations = {
       {std::string(join ? kJoinedAnnotation : kCaughtUpAnnotation), "true"}};
   if (join) {
+    if (action.pod->meta.annotations.find(kJoinedAnnotation) != nullptr)
+      annotations[std::string(kJoinedAnnotation)] = runOf(*action.pod);
     if (ActionResult marked = markClaimAsJoined(context, action.replica); !marked.done())
       return marked;
   } else {
@@ -63,6 +65,7 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
       return {End::kStale, fmt::format("pod {} has changed", name)};
     preconditions = preconditionsOf(now->meta);
     annotations[std::string(kCaughtUpRunAnnotation)] = runOf(*now);
+    if (!asked.error.empty()) annotations[std::string(kCaughtUpAnnotation)] = kCaughtUpUnconfirmed;
   }
   ActionResult result = resultOf(
       context.writes.patch(Resource::kPods, name, preconditions,

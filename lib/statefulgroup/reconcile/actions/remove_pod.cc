@@ -83,7 +83,8 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 //   2. For an update, checkRecreation() creates missing claims and tries the next pod in a dry run.
 //   3. The operator records the operation in the pod's annotation stowage.dev/operation.
 //   4. MemberHooks::beforeDisruption() (reconcile/member_hooks.cc) asks the agents: health gate,
-//      switchover, and for a scale-in leave. With failurePolicy Proceed, the first two only delay.
+//      whether the others are in sync, switchover, and for a scale-in leave. With failurePolicy
+//      Proceed, all but the last only delay.
 //      It makes exceptions for a shard that is being removed, and for an outdated member that has
 //      not joined or caught up.
 //   5. For a scale-in, markClaimsLeft() marks the member's claims.

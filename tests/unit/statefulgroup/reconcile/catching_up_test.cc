@@ -102,6 +102,98 @@ TEST_F(CatchingUp, ARecordWithoutARunHoldsForThePresentOne) {
   EXPECT_EQ(condition("Ready"), "False/Progressing");
 }
 
+TEST_F(CatchingUp, AnUpdateDoesNotRelyOnAMemberThatHasFallenOutOfSync) {
+  put(1, 3, gates());
+  cluster.mark("db-0-1", kOutOfSync, true);
+  hooks.asked.clear();
+  put(1, 3, gates(withImage("example.test/db:2")));
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1", "db-0-2", "db-0-0"));
+  EXPECT_THAT(hooks.asked, ::testing::Contains("pre-disruption db-0-1"));
+  EXPECT_THAT(
+      events.lines,
+      ::testing::Contains("Warning MemberFellBehind db-0-1 is not in sync: the link is down"));
+}
+
+TEST_F(CatchingUp, AnUpdateDoesNotRelyOnAMemberWhoseAgentDoesNotAnswer) {
+  put(1, 3, gates());
+  hooks.answer = [](const HookRequest& request) -> HookAnswer {
+    if (request.agent.meta.name != "db-0-1") return {};
+    return {HookAnswer::Kind::kFailed, "timeout"};
+  };
+  put(1, 3, gates(withImage("example.test/db:2")));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+}
+
+TEST_F(CatchingUp, AnUpdateGetsThroughWithAgentsThatNeverAnswerTogether) {
+  put(1, 3, gates());
+  std::map<std::string, int> calls;
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.verb != HookVerb::kPostRestart) return {};
+    const int needed = request.subject.meta.name == "db-0-0" ? 2 : 3;
+    return {++calls[request.operation_id] < needed ? HookAnswer::Kind::kWorking
+                                                   : HookAnswer::Kind::kDone,
+            "running"};
+  };
+  put(1, 3, gates(withImage("example.test/db:2")));
+  EXPECT_THAT(takeRemovals(), ::testing::Contains("db-0-2"));
+}
+
+TEST_F(CatchingUp, AMemberThatFallsOutOfSyncBlocksDrainsWithoutAnyEvent) {
+  put(1, 3, gates());
+  cluster.mark("db-0-1", kOutOfSync, true);
+  clock.advance(pass().requeue_after);
+  settle();
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-2"));
+  EXPECT_EQ(condition("Ready"), "False/Progressing");
+  restart();
+  settle();
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-2"));
+  cluster.mark("db-0-1", kOutOfSync, false);
+  settle();
+  EXPECT_TRUE(cluster.mayBeEvicted("db-0-2"));
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+}
+
+TEST_F(CatchingUp, AMemberThatKeepsAnsweringInProgressIsBehind) {
+  put(1, 3, gates());
+  lagging_ = {"db-0-1"};
+  clock.advance(pass().requeue_after);
+  pass();
+  EXPECT_TRUE(cluster.mayBeEvicted("db-0-2"));
+  settle();
+  EXPECT_FALSE(cluster.mayBeEvicted("db-0-2"));
+}
+
+TEST_F(CatchingUp, AgentsThatCannotBeReachedBlockNoDrain) {
+  put(1, 3, gates());
+  hooks.answer = [](const HookRequest&) {
+    return HookAnswer{HookAnswer::Kind::kFailed, "timeout"};
+  };
+  hooks.asked.clear();
+  clock.advance(pass().requeue_after);
+  settle();
+  EXPECT_THAT(hooks.asked, ::testing::SizeIs(3));
+  EXPECT_TRUE(cluster.mayBeEvicted("db-0-2"));
+}
+
+TEST_F(CatchingUp, AVoterThatRestartsAsALearnerJoinsOnceMore) {
+  std::vector<std::string> joins;
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.subject.meta.name == "db-0-2") joins.push_back(request.operation_id);
+    return {};
+  };
+  form(members());
+  cluster.crash("db-0-2");
+  settle();
+  ASSERT_THAT(joins, ::testing::SizeIs(1));
+  unready = {"db-0-2"};
+  cluster.crash("db-0-2");
+  cluster.setRole("db-0-2", "learner");
+  settle();
+  ASSERT_THAT(joins, ::testing::SizeIs(2));
+  EXPECT_NE(joins[0], joins[1]);
+}
+
 TEST_F(CatchingUp, PodsFromBeforeTheHookBlockNoDrain) {
   put(1, 3);
   lagging_ = {"db-0-0", "db-0-1", "db-0-2"};

@@ -215,5 +215,20 @@ TEST_F(GroupDegradation, TimesThatUsersWroteCannotDelayOrOverflow) {
   EXPECT_THAT(status()["shards"][0].dump(), Not(HasSubstr("inFlight")));
 }
 
+TEST_F(GroupDegradation, TheMessageHasTheStepThatOnlyAPersonCanDo) {
+  const auto message = [&] { return status()["conditions"][3].value("message", ""); };
+  longSince(withClaims());
+  cluster.setClaimStatus("data-db-0-1", {{"phase", "Lost"}});
+  settle();
+  EXPECT_THAT(message(), Not(HasSubstr("kubectl"))) << "the member still has its data";
+  fails("db-0-1");
+  settle();
+  EXPECT_THAT(message(), HasSubstr("kubectl delete pvc data-db-0-1 -n ns --wait=false && "
+                                   "kubectl stowage replace db-0-1 -n ns"));
+  view.nodes["node-of-db-0-1"].state = statefulgroup::ObservedNode::State::kSilent;
+  settle();
+  EXPECT_THAT(message(), HasSubstr("if the node is off: kubectl taint node node-of-db-0-1 "));
+}
+
 }  // namespace
 }  // namespace stowage::testing

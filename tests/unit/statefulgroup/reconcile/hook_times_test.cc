@@ -22,7 +22,7 @@ TEST_F(MemberHooksTest, ALateMemberBlocksTheRolloutUnlessThePolicyIsProceed) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
   takeRemovals();
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
-    if (request.verb != HookVerb::kPostRestart) return {};
+    if (!isAfterUpdate(request)) return {};
     return {HookAnswer::Kind::kWorking, "12 entries behind"};
   };
   Json next = hook(withImage("example.test/db:2"), "healthGates", "HTTP");
@@ -95,8 +95,10 @@ TEST_F(MemberHooksTest, AReconcileWaitsForOneHangingAgentAndTheNextForAnother) {
   EXPECT_THAT(hooks.asked, ElementsAre("pre-disruption db-1-2"));
   hooks.asked.clear();
   pass();
-  EXPECT_THAT(hooks.asked, ElementsAre("pre-disruption db-2-2", "pre-disruption db-3-2",
-                                       "pre-disruption db-0-2"));
+  EXPECT_THAT(hooks.asked,
+              ElementsAre("pre-disruption db-2-2", "post-restart db-2-0", "post-restart db-2-1",
+                          "pre-disruption db-3-2", "post-restart db-3-0", "post-restart db-3-1",
+                          "pre-disruption db-0-2"));
   EXPECT_THAT(takeRemovals(), ElementsAre("db-2-2", "db-3-2"));
   EXPECT_THAT(status()["shards"][1].value("reason", ""),
               HasSubstr("the operator waits for other agents of the group first"));
@@ -130,7 +132,7 @@ TEST_F(MemberHooksTest, AMemberThatHasJoinedAndCaughtUpIsNotAskedAgain) {
 // After the restart of its containers the member has to catch up again.
 TEST_F(MemberHooksTest, AMemberWhoseContainersWereRestartedIsAskedAgain) {
   put(1, 3, hook({}, "healthGates", "HTTP"));
-  hooks.asked.clear();
+  std::map<std::string, int> asked_after_start;
   bool restarted = false;
   // As its node reports it.
   const auto restart = [&](const std::string& pod) {
@@ -142,13 +144,15 @@ TEST_F(MemberHooksTest, AMemberWhoseContainersWereRestartedIsAskedAgain) {
     });
   };
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
-    if (request.verb == HookVerb::kPostRestart && !std::exchange(restarted, true))
-      restart(request.subject.meta.name.str());
+    if (!isAfterUpdate(request)) return {};
+    if (request.subject.meta.annotations.find("stowage.dev/caught-up") == nullptr)
+      ++asked_after_start[request.subject.meta.name.str()];
+    if (!std::exchange(restarted, true)) restart(request.subject.meta.name.str());
     return {};
   };
   put(1, 3, hook(withImage("example.test/db:2"), "healthGates", "HTTP"));
-  EXPECT_EQ(std::count(hooks.asked.begin(), hooks.asked.end(), "post-restart db-0-2"), 2);
-  EXPECT_EQ(std::count(hooks.asked.begin(), hooks.asked.end(), "post-restart db-0-1"), 1);
+  EXPECT_EQ(asked_after_start["db-0-2"], 2);
+  EXPECT_EQ(asked_after_start["db-0-1"], 1);
 }
 
 }  // namespace

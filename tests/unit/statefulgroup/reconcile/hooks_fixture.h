@@ -18,6 +18,12 @@ inline Json hook(Json more, const char* field, const char* mode) {
   return more;
 }
 
+// The question whether a member has caught up, after its update to the second image.
+inline bool isAfterUpdate(const statefulgroup::HookRequest& request) {
+  return request.verb == statefulgroup::HookVerb::kPostRestart &&
+         request.subject.containers.front().image == "example.test/db:2";
+}
+
 class MemberHooksTest : public GroupTest {
  protected:
   // With volumes, and a membership that agents are asked about.

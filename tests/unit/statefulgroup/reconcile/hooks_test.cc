@@ -195,7 +195,7 @@ TEST_F(MemberHooksTest, HealthGatesDelayTheRolloutWhileAMemberCatchesUp) {
   takeRemovals();
   bool caught_up = false;
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
-    if (request.verb == HookVerb::kPostRestart && !caught_up)
+    if (isAfterUpdate(request) && !caught_up)
       return {HookAnswer::Kind::kWorking, "12 entries behind"};
     return {};
   };

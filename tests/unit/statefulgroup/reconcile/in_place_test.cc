@@ -7,6 +7,7 @@
 #include <string>
 
 #include "testing/statefulgroup/group_harness.h"
+#include "unit/statefulgroup/reconcile/hooks_fixture.h"
 
 namespace stowage::testing {
 namespace {
@@ -159,7 +160,8 @@ TEST_F(GroupInPlace, AMemberThatFailsWhileAgentsAreAskedStopsTheRestart) {
     cluster.countHealthy();
     pass();
   }
-  EXPECT_THAT(hooks.asked, ElementsAre("pre-disruption db-0-2"));
+  EXPECT_THAT(hooks.asked,
+              ElementsAre("pre-disruption db-0-2", "post-restart db-0-0", "post-restart db-0-1"));
   EXPECT_THAT(takeChanges(), IsEmpty());
   hooks.answer = nullptr;
   cluster.setReady("db-0-0", true);
@@ -181,7 +183,7 @@ TEST_F(GroupInPlace, HooksAreCalledAroundARestart) {
   hooks.asked.clear();
   bool caught_up = false;
   hooks.answer = [&](const HookRequest& request) -> HookAnswer {
-    if (request.verb == HookVerb::kPostRestart && !caught_up)
+    if (isAfterUpdate(request) && !caught_up)
       return {HookAnswer::Kind::kWorking, "12 entries behind"};
     return {};
   };
@@ -221,7 +223,7 @@ TEST_F(GroupInPlace, EachRestartHasAnOperationIdOfItsOwn) {
     clock.advance(std::chrono::seconds(1));
     put(1, 3, hooked(image));
     ASSERT_THAT(takeChanges(), ElementsAre("db-0-2", "db-0-1", "db-0-0"));
-    EXPECT_EQ(asked.size(), 2U) << "pre-disruption and post-restart";
+    EXPECT_EQ(asked.size(), 3U) << "pre-disruption, and post-restart for itself and for the others";
     for (const std::string& request : asked)
       EXPECT_TRUE(known.insert(request).second) << request << " was made before";
   }

@@ -53,7 +53,8 @@ TEST_F(KeptQuorum, WithoutABudgetAMemberThatFailsWhileAgentsAreAskedStopsTheEvic
   hooks.asked.clear();
   cluster.putGroup("db", groupSpec(1, 3, more));
   for (int i = 0; i < 10 && hooks.asked.empty(); ++i) pass();
-  EXPECT_THAT(hooks.asked, ElementsAre("pre-disruption db-0-2"));
+  EXPECT_THAT(hooks.asked,
+              ElementsAre("pre-disruption db-0-2", "post-restart db-0-0", "post-restart db-0-1"));
   EXPECT_THAT(takeRemovals(), IsEmpty());
   hooks.answer = nullptr;
   settle();
@@ -147,7 +148,7 @@ TEST_F(KeptQuorum, TheNextShardWaitsUntilAMemberHasCaughtUp) {
   put(2, 3, hook({}, "healthGates", "HTTP"));
   takeRemovals();
   hooks.answer = [](const HookRequest& request) -> HookAnswer {
-    if (request.verb != HookVerb::kPostRestart) return {};
+    if (!isAfterUpdate(request)) return {};
     return {HookAnswer::Kind::kWorking, "behind"};
   };
   put(2, 3, hook(withImage("example.test/db:2"), "healthGates", "HTTP"));

@@ -97,6 +97,72 @@ TEST_F(ShardLeaders, ANewOperatorTakesTheLabelFromALeaderThatDoesNotAnswer) {
   EXPECT_EQ(status()["shards"][0].value("leader", ""), "");
 }
 
+TEST_F(ShardLeaders, AShardWithoutALeaderIsNotAvailable) {
+  ASSERT_EQ(condition("Available"), "True/QuorumHeld");
+  elect("nobody", 1);
+  checker.judgeAtRest(cluster);
+  EXPECT_THAT(checker.violations(), IsEmpty());
+  EXPECT_EQ(condition("Ready"), "False/NoLeader");
+  EXPECT_EQ(condition("Available"), "False/NoLeader");
+  EXPECT_THAT(events.lines, Contains("Warning LeaderLost shards without a leader: 0"));
+  elect("db-0-1", 2);
+  EXPECT_EQ(condition("Ready"), "True/AllReady");
+  cluster.setReady("db-0-1", false);
+  react();
+  EXPECT_EQ(condition("Available"), "False/NoLeader") << "its Service has no endpoint";
+}
+
+TEST_F(ShardLeaders, ASwitchoverKeepsTheGroupAvailableUntilItsTimeout) {
+  cordon("db-0-0");
+  react();
+  elect("nobody", 1);
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
+  clock.advance(pass().requeue_after);
+  react();
+  EXPECT_EQ(condition("Available"), "False/NoLeader");
+}
+
+TEST_F(ShardLeaders, TheConditionHasTheWordsOfAnAgentThatWaits) {
+  for (const std::string& pod : pods()) {
+    cluster.mark(pod, kReportedRole, false);
+    cluster.setReady(pod, false);
+  }
+  view.roles[uidOf("db-0-0")] = {{}, 0, false, "timeout", true};
+  view.roles[uidOf("db-0-1")] = {{}, 0, false, "start db-0-0"};
+  react();
+  EXPECT_EQ(status()["conditions"][0]["message"],
+            "shards with too few available members: 0; role of db-0-1: start db-0-0");
+}
+
+TEST_F(ShardLeaders, AGroupWithAFormerLeaderThatStillClaimsTheRoleIsNotReady) {
+  cluster.reportRole("db-0-1", "leader", 2);
+  react();
+  EXPECT_EQ(condition("Ready"), "False/RoleConflict");
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
+}
+
+TEST_F(ShardLeaders, AReadyLeaderKeepsItsLabelWhileNoAgentCanBeReached) {
+  for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, true);
+  put(1, 3, probed(withImage("example.test/db:2")));
+  EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
+  EXPECT_THAT(takeRemovals(), IsEmpty()) << "any member may lead by now";
+  EXPECT_EQ(condition("Available"), "True/QuorumHeld");
+  put(1, 3, probed());
+  EXPECT_EQ(condition("Ready"), "False/RoleUnknown");
+  cluster.setReady("db-0-0", false);
+  react();
+  EXPECT_THAT(labelled(), IsEmpty());
+}
+
+TEST_F(ShardLeaders, AKeptLabelMovesToTheFirstMemberThatReportsTheRole) {
+  for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, true);
+  react();
+  cluster.mark("db-0-1", kCutOff, false);
+  cluster.reportRole("db-0-1", "leader", 2);
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
+}
+
 TEST_F(ShardLeaders, ALeaderThatHasSteppedDownStaysUntilAnotherLeadsInALaterTerm) {
   hooks.answer = [this](const HookRequest&) -> HookAnswer {
     cluster.reportRole("db-0-0", "follower", 1);
@@ -114,6 +180,25 @@ TEST_F(ShardLeaders, ALeaderThatHasSteppedDownStaysUntilAnotherLeadsInALaterTerm
   cluster.reportRole("db-0-1", "leader", 2);
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
+}
+
+TEST_F(ShardLeaders, ARolloutMovesTheRoleOnceAndNoGateDelaysTheLabel) {
+  put(1, 3, hook(probed(), "healthGates", "HTTP"));
+  cluster.putGroup(
+      "db", groupSpec(1, 3, hook(probed(withImage("example.test/db:2")), "healthGates", "HTTP")));
+  for (int i = 0; i < 100 && ids_.empty(); ++i) {
+    kubelet();
+    pass();
+  }
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1"));
+  hooks.asked.clear();
+  react();
+  EXPECT_THAT(hooks.asked, ::testing::Each("switchover db-0-0"));
+  elect("db-0-1", 2);
+  settle();
+  EXPECT_THAT(hooks.asked, Contains("pre-disruption db-0-0"));
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-0"));
+  EXPECT_THAT(ids_, SizeIs(1));
 }
 
 TEST_F(ShardLeaders, ACordonMovesTheRoleToAMemberElsewhere) {

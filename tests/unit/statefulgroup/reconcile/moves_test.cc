@@ -82,8 +82,8 @@ TEST_F(MemberMoves, ALeaderSwitchesOverAndReturnsWithItsClaimAndRevision) {
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
   EXPECT_THAT(std::set(hooks.asked.begin(), hooks.asked.end()),
-              ElementsAre("join db-0-1", "post-restart db-0-1", "pre-disruption db-0-1",
-                          "switchover db-0-1"));
+              ElementsAre("join db-0-1", "post-restart db-0-0", "post-restart db-0-1",
+                          "post-restart db-0-2", "pre-disruption db-0-1", "switchover db-0-1"));
   EXPECT_EQ(revisionOf("db-0-1"), revision);
   EXPECT_EQ(uidOfClaim("data-db-0-1"), claim);
   EXPECT_EQ(condition("Ready"), "True/AllReady");
@@ -214,7 +214,8 @@ TEST_F(MemberMoves, AWithdrawalWhileTheAgentAnswersPreventsTheEviction) {
   form(withHooksOfRestart());
   request("db-0-0");
   int calls = 0;
-  hooks.answer = [&](const HookRequest&) {
+  hooks.answer = [&](const HookRequest& asked) {
+    if (asked.verb == statefulgroup::HookVerb::kPostRestart) return HookAnswer();
     writeMoveRequest(*this, "db-0-0", ++calls == 1 ? "True" : "False",
                      base::formatTime(clock.wallNow()));
     return HookAnswer();

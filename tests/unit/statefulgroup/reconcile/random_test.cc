@@ -1,7 +1,8 @@
 // Randomised tests: specs change, groups are deleted and created again, pods are drained, fail and
 // recover, containers crash, nodes are cordoned and lost, leaders change or step down, agents
-// refuse, and operators crash and start with old caches, or two run at once. No write breaks an
-// invariant. When nothing changes any more, every group reaches its spec and stays there.
+// refuse or cannot be reached, members fall out of sync, and operators crash and start with old
+// caches, or two run at once. No write breaks an invariant. When nothing changes any more, every
+// group reaches its spec and stays there.
 #include <gmock/gmock.h>
 #include <rapidcheck/gtest.h>
 
@@ -59,7 +60,7 @@ class Life : public GroupHarness {
 
   void happen() {
     const std::string pod = anyPod();
-    switch (*rc::gen::inRange(0, 25)) {
+    switch (*rc::gen::inRange(0, 28)) {
       case 0:
       case 1:
         cluster.putGroup("db", nextSpec());
@@ -113,6 +114,14 @@ class Life : public GroupHarness {
       case 17:
         lagging_ = pod;
         break;
+      case 18:
+        cluster.mark(pod, kOutOfSync, *rc::gen::arbitrary<bool>());
+        // An agent that was slow to confirm is believed for ten seconds.
+        clock.advance(std::chrono::seconds(10));
+        break;
+      case 19:
+        cutOff(probes_roles_ && *rc::gen::arbitrary<bool>());
+        break;
       default:
         kubelet();
     }
@@ -124,6 +133,8 @@ class Life : public GroupHarness {
     deferred.clear();
     view.nodes.clear();
     lagging_.clear();
+    cutOff(false);
+    for (const std::string& pod : pods()) cluster.mark(pod, kOutOfSync, false);
     steps_down_ = false;
     mood_ = HookAnswer::Kind::kDone;
     const Json* group = cluster.find(Resource::kGroups, "db");
@@ -162,6 +173,10 @@ class Life : public GroupHarness {
 
   void setRole(const std::string& pod, const std::string& role, int term) {
     probes_roles_ ? cluster.reportRole(pod, role, term) : cluster.setRole(pod, role, term);
+  }
+
+  void cutOff(bool is) {
+    for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, is);
   }
 
   std::string anyPod() {

@@ -1,0 +1,141 @@
+// MemberHooks: a member that has caught up can fall out of sync without a restart. So the operator
+// asks `post-restart` again: before it disrupts another member, and from time to time, because a
+// drain asks only the PodDisruptionBudget. A member that denies it is behind, as after its start.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "statefulgroup/labels.h"
+#include "statefulgroup/plan/roles.h"
+#include "statefulgroup/reconcile/live_objects.h"
+#include "statefulgroup/reconcile/member_hooks.h"
+
+namespace stowage::statefulgroup {
+
+namespace {
+
+constexpr base::Duration kSyncPeriod = std::chrono::seconds(20);
+// A 202 means that the check runs, or that the member catches up. No check takes this long.
+constexpr base::Duration kLongestSyncCheck = std::chrono::seconds(30);
+constexpr base::Duration kSyncRetry = std::chrono::seconds(1);
+// Slow agents do not all answer in one reconcile, so their answers must hold for a while.
+constexpr base::Duration kSlowAnswerHolds = std::chrono::seconds(10);
+// The label of a new leader waits for the reconcile that asks.
+constexpr base::Duration kSyncChecksAtOnce = std::chrono::milliseconds(200);
+
+std::int64_t inMillis(WallTime time) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(time.time_since_epoch()).count();
+}
+
+bool wasConfirmed(const Member& member, const kubeapi::group::Spec& spec) {
+  if (spec.health_gates.mode == kubeapi::group::GateMode::kNone ||
+      (spec.health_gates.http && spec.health_gates.http->of_agent &&
+       spec.agent->post_restart.empty()))
+    return false;
+  return member.wanted && member.inSync() && member.settled() && member.agent.caught_up &&
+         member.pod->meta.annotations.find(kCaughtUpAnnotation)->view() != kCaughtUpUnconfirmed;
+}
+
+}  // namespace
+
+SyncRecord& MemberHooks::syncRecordOf(const Member& member) {
+  const SyncRecord first{context_.now, member.agent.role.role, member.agent.role.term};
+  return sync_.try_emplace(member.pod->meta.uid, first).first->second;
+}
+
+HookAnswer MemberHooks::askWhetherInSync(const Member& member) {
+  SyncRecord& record = syncRecordOf(member);
+  const WallTime since = record.asked_since.value_or(context_.now);
+  const kubeapi::MemberPod& pod = *member.pod;
+  HookAnswer answer =
+      ask({HookVerb::kPostRestart, Mode::kHttp, context_.group.spec.health_gates.http, pod, pod,
+           fmt::format("{}/post-restart/{}/{}", pod.meta.uid.view(), runOf(pod), inMillis(since))});
+  if (answer.kind == HookAnswer::Kind::kNotAsked) return answer;
+  if (answer.kind == HookAnswer::Kind::kWorking) {
+    const auto timeout = std::chrono::seconds(context_.group.spec.health_gates.timeout_seconds);
+    if (context_.now - since < std::min<base::Duration>(kLongestSyncCheck, timeout)) {
+      record.asked_since = since;
+      return answer;
+    }
+    answer.kind = HookAnswer::Kind::kRefused;
+  }
+  const bool slowly = record.asked_since && answer.kind == HookAnswer::Kind::kDone;
+  record = {context_.now, member.agent.role.role, member.agent.role.term, {}, slowly};
+  return answer;
+}
+
+ActionResult MemberHooks::markAsBehind(const Member& member, const HookAnswer& answer) {
+  const std::string name = member.pod->meta.name.str();
+  const std::string mark =
+      fmt::format("{}{}{}", runOf(*member.pod), kFellBehindMark, inMillis(context_.now));
+  const Answer written = context_.writes.patch(Resource::kPods, name, {member.pod->meta.uid, {}},
+                                               annotationPatch(kCaughtUpRunAnnotation, mark));
+  const std::string words = fmt::format("{} is not in sync: {}", name, answer.message);
+  if (written.ok()) context_.warningEvent("MemberFellBehind", "AskingHealthGate", name, words);
+  return {ActionResult::End::kDenied, words};
+}
+
+// An agent that does not answer confirms nothing: its node may be frozen.
+ActionResult MemberHooks::confirmOthers(const Member& member, const ShardView& shard) {
+  ActionResult result;
+  // A member that is behind itself holds no copy that the shard relies on.
+  if (!member.inSync()) return result;
+  for (const Member& other : shard.members) {
+    if (other.replica == member.replica || !other.voter ||
+        !wasConfirmed(other, context_.group.spec))
+      continue;
+    const SyncRecord& record = syncRecordOf(other);
+    if (record.slowly_confirmed && context_.now - record.checked < kSlowAnswerHolds) continue;
+    const HookAnswer answer = askWhetherInSync(other);
+    if (answer.kind == HookAnswer::Kind::kRefused || answer.kind == HookAnswer::Kind::kFailed)
+      return markAsBehind(other, answer);
+    if (answer.kind != HookAnswer::Kind::kDone)
+      result = {ActionResult::End::kDenied,
+                fmt::format("post-restart of {}: {}", other.pod->meta.name.view(), answer.message),
+                {},
+                kSyncRetry};
+  }
+  return result;
+}
+
+// Only a refusal counts: an operator that cannot reach the agents must not block all drains.
+std::optional<base::Duration> MemberHooks::checkSync() {
+  const kubeapi::group::Spec& spec = context_.group.spec;
+  SyncRecords::ByPod present;
+  std::vector<std::pair<WallTime, const Member*>> due;
+  for (const ShardView& shard : shards_) {
+    // Between two leaders no member is in sync.
+    const bool elects = lacksLeader(shard, spec) ||
+                        std::any_of(shard.members.begin(), shard.members.end(), isSwitchingOver);
+    for (const Member& member : shard.members) {
+      if (!wasConfirmed(member, spec)) continue;
+      const SyncRecord& record = present[member.pod->meta.uid] = syncRecordOf(member);
+      const ObservedRole& role = member.agent.role;
+      if (elects || member.agent.deposed || role.unreachable) continue;
+      const bool at_once =
+          record.asked_since || record.role != role.role || record.term != role.term;
+      due.emplace_back(
+          at_once ? context_.now : std::min(record.checked, context_.now) + kSyncPeriod, &member);
+    }
+  }
+  sync_ = std::move(present);
+  std::stable_sort(due.begin(), due.end(),
+                   [](const auto& a, const auto& b) { return a.first < b.first; });
+  std::optional<base::Duration> next;
+  may_ask_ = !isOutOfTime();
+  const base::Duration limit = waited_ + kSyncChecksAtOnce;
+  for (const auto& [time, member] : due) {
+    base::Duration wait = std::max<base::Duration>(time - context_.now, kSyncRetry);
+    if (time <= context_.now && waited_ < limit) {
+      const HookAnswer answer = askWhetherInSync(*member);
+      if (answer.kind == HookAnswer::Kind::kRefused) markAsBehind(*member, answer);
+      if (answer.kind != HookAnswer::Kind::kWorking && answer.kind != HookAnswer::Kind::kNotAsked)
+        wait = kSyncPeriod;
+    }
+    next = std::min(next.value_or(wait), wait);
+  }
+  return next;
+}
+
+}  // namespace stowage::statefulgroup
