@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 scenarios older)
 
 usage() {
   cat <<HELP
@@ -28,6 +28,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   lives    fifty times as many random lives of groups as in make test
   groups   500 groups in one cluster          etcd   etcd itself, 3 shards of 3 members, while clients write
   recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets
+  faults   the same four in 45 unplanned faults, by a random seed; a lost node and a lost volume beside StatefulSets
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
@@ -108,6 +109,11 @@ part() {
         step "$1-$system" env STOWAGE_RECIPES=$system STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
           STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
       done ;;
+    faults) make --no-print-directory check-deps PACKAGES=zookeeper
+      step "$1" env STOWAGE_RECIPES='etcd valkey postgresql zookeeper' STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" \
+        tests/integration/recipes/faults_test.py "$BUILD"
+      step "$1-former" tests/integration/recipes/faults_test.py "$BUILD" FormerValkey
+      step "$1-statefulsets" tests/integration/recipes/faults_test.py "$BUILD" BesideStatefulSets ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;

@@ -34,6 +34,9 @@ spec:
       accessModes: [ReadWriteOnce]
       resources: {requests: {storage: 1Gi}}
   template:
+    metadata:
+      # This volume holds no data, so the rebalancer may move the member.
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: config}
     spec:
       serviceAccountName: etcd
       terminationGracePeriodSeconds: 30

@@ -47,7 +47,10 @@ data:
       data_dir: /data/pgdata
       pgpass: /tmp/pgpass
       use_unix_socket: true
-      parameters: {unix_socket_directories: /tmp}
+      parameters:
+        unix_socket_directories: /tmp
+        # The WAL that the primary keeps for a standby that is down. Without a limit it fills the volume.
+        max_slot_wal_keep_size: 4GB
       basebackup: {checkpoint: fast}
       authentication:
         superuser: {username: postgres}
@@ -80,7 +83,8 @@ spec:
       - sh
       - -ec
       - |
-        others=$(curl -fsS "http://$POD_IP:8008/cluster" | jq --arg me "$PATRONI_NAME" \
+        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
+        others=$(curl -fsS "$api/cluster" | jq --arg me "$PATRONI_NAME" \
           '[.members[] | select(.name != $me and (.role == "leader" or .role == "quorum_standby" and .state == "streaming"))] | length')
         [ "$others" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
     switchover:
@@ -90,21 +94,24 @@ spec:
       - sh
       - -ec
       - |
+        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
         # The new primary needs a standby at once. The old one takes seconds to become one.
-        standbys=$(curl -fsS "http://$POD_IP:8008/patroni" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
+        standbys=$(curl -fsS "$api/patroni" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
         [ "$standbys" -ge 2 ] || { echo "fewer than two standbys are in sync"; exit 1; }
-        curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$POD_IP:8008/switchover" \
+        curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "$api/switchover" \
           -d "{\"leader\": \"$PATRONI_NAME\", \"candidate\": \"$STOWAGE_CANDIDATE\"}"
         # Patroni can hang if it is stopped while it demotes the member. The preStop hook waits for this command.
-        until curl -fs "http://$POD_IP:8008/replica" > /dev/null; do sleep 0.5; done
+        until curl -fs "$api/replica" > /dev/null; do sleep 0.5; done
     # The member is the primary, or a synchronous standby that streams.
     postRestart:
       command:
       - sh
       - -ec
       - |
-        curl -fsS "http://$POD_IP:8008/read-only-quorum" | jq '.role == "primary" or .replication_state == "streaming"' |
-          grep -qx true || { echo "the standby is not in sync"; exit 1; }
+        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
+        by_hand="kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml reinit --force postgresql $PATRONI_NAME"
+        curl -fs "$api/read-only-quorum" | jq '.role == "primary" or .replication_state == "streaming"' |
+          grep -qx true || { echo "the standby is not in sync. If its log says that WAL was removed or has diverged: $by_hand"; exit 1; }
   services:
     ports:
     - {name: postgresql, port: 5432}
@@ -119,6 +126,8 @@ spec:
     metadata:
       # Patroni finds its members by these labels.
       labels: {application: patroni, cluster-name: postgresql}
+      # This volume holds no data, so the rebalancer may move the member.
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       serviceAccountName: postgresql
       terminationGracePeriodSeconds: 90
@@ -165,6 +174,9 @@ spec:
         - {name: data, mountPath: /data}
         - {name: recipe, mountPath: /recipe}
         - {name: tmp, mountPath: /tmp}
+        - {name: shm, mountPath: /dev/shm}
       volumes:
       - {name: recipe, configMap: {name: postgresql}}
       - {name: tmp, emptyDir: {}}
+      # Parallel queries need more than the 64 MiB that a container gets by default.
+      - {name: shm, emptyDir: {medium: Memory}}

@@ -30,6 +30,7 @@ data:
     # zkCli.sh reports no failure of a command from its input, so callers check the result.
     reconfig() {
       local at; at=$(leader)
+      [[ $at != *:* ]] || at=[$at]:2181
       printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | zkCli.sh -server "$at" 2>&1 | grep -vE 'INFO|Watch|WATCH|Exiting|^$' | tail -n 5
     }
   start.sh: |
@@ -40,14 +41,17 @@ data:
     echo $((STOWAGE_ORDINAL + 1)) > /data/myid
     # ZooKeeper keeps the members in a file that it names in zoo.cfg.
     if ! members=$(grep -s '^dynamicConfigFile=' /data/conf/zoo.cfg); then
+      # A member that has lost its volume must not vote before a leader is elected: it could elect one that lacks writes.
+      # The hook join writes /data/bootstrap if the ensemble has never served.
       until known=$(voters); do
-        if [ "$STOWAGE_ORDINAL" -lt 3 ]; then known=$(entry 0; entry 1; entry 2); break; fi
+        if [ "$STOWAGE_ORDINAL" -lt 3 ] && [ -e /data/bootstrap ]; then known=$(entry 0; entry 1; entry 2); break; fi
         sleep 1
       done
       { echo "$known" | grep -v "^server\.$((STOWAGE_ORDINAL + 1))="; entry "$STOWAGE_ORDINAL"; } > /data/conf/first.dynamic
       members=dynamicConfigFile=/data/conf/first.dynamic
     fi
     { cat /recipe/zoo.cfg; echo "$members"; } > /data/conf/next.cfg
+    sync /data/myid /data/conf/*
     mv /data/conf/next.cfg /data/conf/zoo.cfg
     digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
     # A new pod has a new address, so Java must not cache names for long.
@@ -73,6 +77,11 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
+        [ -e /data/conf/zoo.cfg ] || {
+          echo "this member has no data, and waits for a leader. Only if no majority has data any more:" \
+            "kubectl exec $POD_NAME -n $STOWAGE_NAMESPACE -c zookeeper -- touch /data/bootstrap"
+          exit 1
+        }
         mode=$(ask "$POD_IP" srvr | sed -n 's/^Mode: //p')
         echo "${mode:-none} $(cat /data/version-2/currentEpoch)"
     # The other voters must form a quorum without this member.
@@ -97,6 +106,7 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
+        [ "$STOWAGE_BOOTSTRAP" = false ] || touch /data/bootstrap
         joined() { voters | grep -q "^server\.$((STOWAGE_ORDINAL + 1))="; }
         in_sync "$POD_IP" || { echo "the member is not in sync"; exit 1; }
         joined || { reconfig -add "$(entry "$STOWAGE_ORDINAL")"; joined; }
@@ -120,6 +130,9 @@ spec:
       accessModes: [ReadWriteOnce]
       resources: {requests: {storage: 5Gi}}
   template:
+    metadata:
+      # This volume holds no data, so the rebalancer may move the member.
+      annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       securityContext:
         runAsNonRoot: true
@@ -129,7 +142,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: zookeeper
-        image: zookeeper:3.8.4
+        image: zookeeper:3.8.6
         command: [bash, -e, /recipe/start.sh]
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

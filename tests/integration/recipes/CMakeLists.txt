@@ -1,4 +1,6 @@
 # Needs what the stand-in needs, and micromamba (tests/tools/databases.py). The long form belongs to make full.
 stowage_script_test(stowage_recipes_it recipes_test.py LABEL integration TIMEOUT 1800 SECONDS 240
   PROGRAMS stowage-scheduler stowage-operator stowage-agent stowage-etcd-agent)
-set_tests_properties(stowage_recipes_it PROPERTIES RESOURCE_LOCK standin)
+stowage_script_test(stowage_recipes_faults_it faults_test.py LABEL integration TIMEOUT 1800 SECONDS 300
+  PROGRAMS stowage-scheduler stowage-operator stowage-agent stowage-etcd-agent kubectl-stowage)
+set_tests_properties(stowage_recipes_it stowage_recipes_faults_it PROPERTIES RESOURCE_LOCK standin)

@@ -17,7 +17,7 @@ logging.getLogger("kazoo").setLevel(logging.CRITICAL + 1)
 
 
 class Etcd:
-    def __init__(self, address: str, timeout: float) -> None:
+    def __init__(self, address: str, timeout: float, _password: str = "") -> None:
         self.line = http.client.HTTPConnection(address, 2379, timeout=timeout)
 
     def call(self, verb: str, **fields: str) -> dict:
@@ -42,8 +42,8 @@ class Etcd:
 
 
 class Valkey:
-    def __init__(self, address: str, timeout: float) -> None:
-        self.line = valkey.Connection(host=address, password=PASSWORD, socket_timeout=timeout, socket_connect_timeout=timeout)
+    def __init__(self, address: str, timeout: float, password: str = PASSWORD) -> None:
+        self.line = valkey.Connection(host=address, password=password, socket_timeout=timeout, socket_connect_timeout=timeout)
 
     def call(self, *words: object) -> object:
         self.line.send_command(*words)
@@ -67,8 +67,8 @@ class Valkey:
 
 
 class Postgresql:
-    def __init__(self, address: str, timeout: float) -> None:
-        self.line = pg8000.native.Connection("postgres", host=address, password=PASSWORD, timeout=timeout, ssl_context=False)
+    def __init__(self, address: str, timeout: float, password: str = PASSWORD) -> None:
+        self.line = pg8000.native.Connection("postgres", host=address, password=password, timeout=timeout, ssl_context=False)
 
     def prepare(self) -> None:
         self.line.run("CREATE TABLE IF NOT EXISTS numbers (number integer)")
@@ -86,9 +86,9 @@ class Postgresql:
 
 
 class Zookeeper:
-    def __init__(self, address: str, timeout: float) -> None:
+    def __init__(self, address: str, timeout: float, _password: str = "") -> None:
         self.timeout = timeout
-        self.line = kazoo.client.KazooClient(f"{address}:2181", connection_retry={"max_tries": 0})
+        self.line = kazoo.client.KazooClient(f"[{address}]:2181" if ":" in address else f"{address}:2181", connection_retry={"max_tries": 0})
         self.line.start(timeout)
 
     def prepare(self) -> None:

@@ -1,10 +1,13 @@
 """A control plane with Stowage's programs, and the stand-in's nodes, on which pods are real processes."""
 import contextlib
+import http.client
 import json
 import os
 import pathlib
+import re
 import subprocess
 import threading
+import time
 from typing import Any
 
 from api_server import Api, run, wait_for
@@ -14,26 +17,29 @@ CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 CONTROLLERS = ("disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
                "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
                "root-ca-certificate-publisher-controller")
+LOST_NODES = (",node-lifecycle-controller,taint-eviction-controller,pod-garbage-collector-controller", "--node-monitor-grace-period=25s")
 STORAGE = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "standin.stowage.dev",
            "metadata": {"name": "folders", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
-NODES = 5  # of each pool
 Object = dict[str, Any]
 
 
 class Cluster:
     """Each pool is a namespace with nodes of its own, so that its drains meet no other pods."""
 
-    def __init__(self, stack: contextlib.ExitStack, folder: pathlib.Path, build: pathlib.Path) -> None:
+    def __init__(self, stack: contextlib.ExitStack, folder: pathlib.Path, build: pathlib.Path, loses_nodes: bool = False) -> None:
         self.stack, self.folder, self.build = stack, folder, build
+        self.pool_size = 6 if loses_nodes else 5
         self.plane = folder / "cp"
         self.lock = threading.Lock()
         self.known: dict[str, dict[str, Object]] = {}  # pods by namespace and name
         self.exclusive: dict[str, dict[str, str]] = {}  # by namespace: a selector that must never match two pods
+        self.leaders: dict[str, list[str]] = {}  # by namespace: the uids of the pods that it has matched, in order
         self.violations: list[str] = []
         run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager")
         stack.callback(run, CONTROLPLANE, "stop", self.plane)
         run(CONTROLPLANE, "start", self.plane, "--no-node-taints", "--with-service-accounts", "--owner-pid", os.getpid())
-        run(CONTROLPLANE, "start-controller-manager", self.plane, CONTROLLERS)
+        controllers = [CONTROLLERS + LOST_NODES[0], LOST_NODES[1]] if loses_nodes else [CONTROLLERS]
+        run(CONTROLPLANE, "start-controller-manager", self.plane, *controllers)
         self.kubectl_words = [run(CONTROLPLANE, "path", "kubectl"), "--kubeconfig", self.plane / "admin.kubeconfig"]
         self.api, watching = Api(self.plane), Api(self.plane)
         stack.callback(self.api.line.close)
@@ -72,15 +78,27 @@ class Cluster:
     def start_nodes(self, pools: list[str], images: dict[str, list[str]]) -> None:
         run("bash", ROOT / "tests/controlplane/standin/build.sh", self.build / "standin")
         nodes = [f"-node={node},pool={pool}" for pool in pools for node in self.nodes(pool)]
+        network = [f"-ipv6={prefix}"] if (prefix := os.environ.get("STOWAGE_RECIPES_IPV6")) else []
         process = self.start("standin", self.build / "standin", "-kubeconfig", self.plane / "admin.kubeconfig", "-root", self.folder / "nodes",
-                             *nodes, *(f"-image={name}={','.join(files)}" for name, files in images.items()))
+                             *nodes, *network, *(f"-image={name}={','.join(files)}" for name, files in images.items()))
         wait_for("the nodes", lambda: process.poll() is not None or len(self.get("/api/v1/nodes")["items"]) == len(nodes))
         if process.poll() is not None:
             raise AssertionError((self.folder / "standin.log").read_text())
 
-    @staticmethod
-    def nodes(pool: str) -> list[str]:
-        return [f"{pool}-{number}" for number in range(NODES)]
+    def nodes(self, pool: str) -> list[str]:
+        return [f"{pool}-{number}" for number in range(self.pool_size)]
+
+    def tell_nodes(self, *path: str) -> None:
+        """tests/controlplane/standin/main.go has the paths."""
+        address = wait_for("the nodes listen", lambda: re.search(r"told what to do on (\S+)", (self.folder / "standin.log").read_text()))[1]
+        with contextlib.closing(http.client.HTTPConnection(address, timeout=120)) as line:
+            line.request("POST", "/" + "/".join(path))
+            if (answer := line.getresponse()).status != 200:
+                raise AssertionError(f"{path}: {answer.read()!r}")
+
+    def logs(self, namespace: str) -> str:
+        files = [*sorted(self.folder.glob(f"nodes/logs/{namespace}_*")), self.folder / "operator.log"]
+        return "\n".join(f"--- {file.name}\n{file.read_text(errors='replace')[-1500:]}" for file in files)
 
     def kubectl(self, *words: object) -> str:
         return run(*self.kubectl_words, *words)
@@ -94,7 +112,7 @@ class Cluster:
         with self.lock:
             try:
                 return self.api.must("GET", path)
-            except OSError:  # the API server closes idle connections
+            except (OSError, http.client.HTTPException):  # the API server closes idle connections
                 self.api.line.close()
                 return self.api.must("GET", path)
 
@@ -108,24 +126,39 @@ class Cluster:
         return [pod["status"]["podIP"] for pod in [pod for pod in ready if "deletionTimestamp" not in pod["metadata"]] or ready]
 
     def watch_pods(self, api: Api) -> None:
-        """Sees every state of the pods, so two leaders for a moment are noticed."""
+        """Sees every state of the pods, so two leaders for a moment are noticed. After an outage of the API server it lists them again."""
         api.line.timeout = None
-        with contextlib.closing(api.line):
-            api.line.request("GET", "/api/v1/pods?watch=true&timeoutSeconds=86400")
-            for line in api.line.getresponse():
-                event = json.loads(line)
-                if event["type"] == "ERROR":
-                    break
-                pod = event["object"]
-                namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
-                pods = self.known.setdefault(namespace, {})
-                if event["type"] == "DELETED":
-                    del pods[name]
-                else:
-                    pods[name] = pod
-                if namespace in self.exclusive and len(leaders := self.pods(namespace, self.exclusive[namespace])) > 1:
-                    self.violations.append(f"{namespace}: the leader's Service selects {[one['metadata']['name'] for one in leaders]}")
-        self.violations.append("the watch of pods has ended")
+        while True:
+            with contextlib.closing(api.line), contextlib.suppress(OSError, http.client.HTTPException, AssertionError):
+                listed = api.must("GET", "/api/v1/pods")
+                namespaces = {pod["metadata"]["namespace"] for pod in listed["items"]}
+                self.known = {namespace: {pod["metadata"]["name"]: pod for pod in listed["items"] if pod["metadata"]["namespace"] == namespace}
+                              for namespace in namespaces}
+                for namespace in namespaces:
+                    self.check_leaders(namespace)
+                api.line.request("GET", f"/api/v1/pods?watch=true&resourceVersion={listed['metadata']['resourceVersion']}")
+                for line in api.line.getresponse():
+                    if not line.endswith(b"\n") or (event := json.loads(line)).get("type", "ERROR") == "ERROR":
+                        break
+                    self.see(event["type"], event["object"])
+            time.sleep(0.2)  # between two attempts
+
+    def see(self, change: str, pod: Object) -> None:
+        namespace, name = pod["metadata"]["namespace"], pod["metadata"]["name"]
+        pods = self.known.setdefault(namespace, {})
+        if change == "DELETED":
+            pods.pop(name, None)
+        else:
+            pods[name] = pod
+        self.check_leaders(namespace)
+
+    def check_leaders(self, namespace: str) -> None:
+        leaders = self.pods(namespace, self.exclusive[namespace]) if namespace in self.exclusive else []
+        if len(leaders) > 1:
+            self.violations.append(f"{namespace}: the leader's Service selects {[one['metadata']['name'] for one in leaders]}")
+        so_far = self.leaders.setdefault(namespace, [])
+        if leaders and so_far[-1:] != [leaders[0]["metadata"]["uid"]]:
+            so_far.append(leaders[0]["metadata"]["uid"])
 
 
 def is_ready(pod: Object) -> bool:

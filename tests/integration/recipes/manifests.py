@@ -1,6 +1,7 @@
 """The objects of each example, what its images consist of here, and the StatefulSet that it is compared with."""
 import copy
 import glob
+import os
 import pathlib
 
 import databases
@@ -8,10 +9,13 @@ import yaml
 from api_server import run
 from cluster import CONTROLPLANE, ROOT, Object
 
+EXAMPLES = ROOT / "examples"
+FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(__file__).parent / "former")
 
-def example(system: str) -> list[Object]:
+
+def example(system: str, folder: pathlib.Path = EXAMPLES) -> list[Object]:
     """The group is the last object."""
-    objects = [one for file in sorted((ROOT / "examples" / system).glob("*.yaml")) if file.name != "kustomization.yaml"
+    objects = [one for file in sorted((folder / system).glob("*.yaml")) if file.name not in ("kustomization.yaml", "network-policy.yaml")
                for one in yaml.safe_load_all(file.read_text())]
     for one in objects:
         one["metadata"].pop("namespace", None)

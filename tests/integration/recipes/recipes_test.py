@@ -9,27 +9,37 @@ tests/integration/recipes/recipes_test.py BUILD [unittest's arguments]
   STOWAGE_RECIPES_DRAINS    rounds in which every node is drained (default 1; 5 in `make full`)
   STOWAGE_RECIPES_COMPARE   1: also restart and drain a StatefulSet of each system, except ZooKeeper. Its losses are only printed
   STOWAGE_RECIPES_SEED      of the times at which the operator is killed (default 1)
+  STOWAGE_RECIPES_FORMER    a folder like examples/: groups start with its recipes, and are updated (default: former/)
+  STOWAGE_RECIPES_IPV6      a prefix such as fd00:: whose addresses are local: pods get those
   STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
 
 On a slow disk the client writes less often. TMPDIR=/dev/shm puts the volumes into memory.
 """
-import concurrent.futures
 import contextlib
+import json
 import os
 import pathlib
 import random
 import statistics
 import sys
-import tempfile
 import threading
 import time
 import unittest
 from collections.abc import Callable
+from typing import Any
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
-from cluster import Cluster
-from workloads import Group, StatefulSet, Workload
+from clients import CLIENTS
+from workloads import (
+    Group,
+    StatefulSet,
+    Workload,
+    create_all,
+    open_cluster,
+    side_by_side,
+)
+from writer import Writer
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd valkey postgresql").split()
@@ -37,24 +47,56 @@ RESTARTS = int(os.environ.get("STOWAGE_RECIPES_RESTARTS") or 1)
 DRAINS = int(os.environ.get("STOWAGE_RECIPES_DRAINS") or 1)
 COMPARE = os.environ.get("STOWAGE_RECIPES_COMPARE") == "1"
 SEED = int(os.environ.get("STOWAGE_RECIPES_SEED") or 1)
-KEEP = os.environ.get("STOWAGE_RECIPES_KEEP")
 
 
-def measure(workload: Workload, situation: str, rounds: int, action: Callable[[Workload], None]) -> None:
-    writer, pauses, began = workload.writer, [], time.monotonic()
-    before = len(writer.acknowledged)
-    with writer.writing():
+def measure(workload: Workload, situation: str, rounds: int, action: Callable[[Any], None]) -> None:
+    writers = {"": workload.writer}
+    if COMPARE and workload.selector:
+        writers[" (all pods)"] = Writer(workload.client, lambda: workload.cluster.endpoints(workload.namespace))
+    pauses: dict[str, list[float]] = {route: [] for route in writers}
+    before = {route: len(writer.acknowledged) for route, writer in writers.items()}
+    leaders = workload.cluster.leaders.setdefault(workload.namespace, [])
+    began, leaders_before = time.monotonic(), len(leaders)
+    with contextlib.ExitStack() as stack:
+        for writer in writers.values():
+            stack.enter_context(writer.writing())
         for number in range(1, rounds + 1):
             action(workload)
-            pause = writer.longest_pause()
-            pauses.append(pause.seconds)
-            print(f"  {workload.namespace}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
-                  f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}", flush=True)
-    seconds, lost = (time.monotonic() - began) / rounds, writer.lost()
-    print(f"{workload.system} as {workload.kind}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of {len(writer.acknowledged) - before} "
-          f"acknowledged writes lost; longest pause {max(pauses):.2f} s, in the median round {statistics.median(pauses):.2f} s", flush=True)
-    if lost and isinstance(workload, Group):
-        raise AssertionError(f"{workload.system} lost {len(lost)} acknowledged writes: {lost[:20]}")
+            for route, writer in writers.items():
+                pause = writer.longest_pause()
+                pauses[route].append(pause.seconds)
+                print(f"  {workload.namespace}{route}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
+                      f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}", flush=True)
+    seconds = (time.monotonic() - began) / rounds
+    moves = f"; the leader moved {len(leaders) - leaders_before} times" if isinstance(workload, Group) else ""
+    for route, writer in writers.items():
+        lost = writer.lost()
+        print(f"{workload.system} as {workload.kind}{route}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
+              f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; longest pause {max(pauses[route]):.2f} s, "
+              f"in the median round {statistics.median(pauses[route]):.2f} s{moves}", flush=True)
+        if lost and isinstance(workload, Group):
+            raise AssertionError(f"{workload.system} lost {len(lost)} acknowledged writes: {lost[:20]}")
+
+
+def take_present_recipe(group: Group) -> None:
+    group.recipes = manifests.EXAMPLES
+    group.apply()
+
+
+def change_password(group: Group) -> None:
+    """The steps of the recipe's page."""
+    old, new = group.password, group.password[::-1]
+    if group.system == "valkey":
+        group.set_secret({"password": old, "other-password": new})
+        group.restart()
+        group.password = new
+        group.set_secret({"password": new, "other-password": old})
+        group.restart()
+    else:
+        group.writer.until_it_works(lambda to: to.line.run(f"ALTER ROLE postgres PASSWORD '{new}'; ALTER ROLE standby PASSWORD '{new}'"))
+        group.password = new
+    group.set_secret({"password": new})
+    group.restart()
 
 
 class Recipes(unittest.TestCase):
@@ -62,33 +104,43 @@ class Recipes(unittest.TestCase):
     def setUpClass(cls) -> None:
         stack = contextlib.ExitStack()
         cls.addClassCleanup(stack.close)
-        folder = pathlib.Path(KEEP or stack.enter_context(tempfile.TemporaryDirectory(prefix="stowage-recipes."))).resolve()
-        folder.mkdir(exist_ok=not KEEP)
-        images = manifests.images(SYSTEMS, BUILD, folder)
-        cls.cluster = Cluster(stack, folder, BUILD)
+        cls.cluster = open_cluster(stack, BUILD)
         cls.groups = [Group(cls.cluster, system) for system in SYSTEMS]
         cls.all = cls.groups + [StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE and system != "zookeeper"]
-        cls.cluster.start_nodes([workload.namespace for workload in cls.all], images)
-        cls.side_by_side(cls.all, lambda workload: workload.create())
-
-    @classmethod
-    def side_by_side(cls, workloads: list[Workload], action: Callable[[Workload], None]) -> None:
-        with concurrent.futures.ThreadPoolExecutor(len(workloads)) as pool:
-            results = {workload.namespace: pool.submit(action, workload) for workload in workloads}
-        failures = [f"{name}: {result.exception()}\n{cls.logs(name)}" for name, result in results.items() if result.exception()]
-        if failures or cls.cluster.violations:
-            raise AssertionError("\n".join(failures + cls.cluster.violations))
-
-    @classmethod
-    def logs(cls, namespace: str) -> str:
-        files = [*sorted(cls.cluster.folder.glob(f"nodes/logs/{namespace}_*")), cls.cluster.folder / "operator.log"]
-        return "\n".join(f"--- {file.name}\n{file.read_text(errors='replace')[-1500:]}" for file in files)
+        former = [group for group in cls.groups if (manifests.FORMER / group.system).is_dir()]
+        for group in former:
+            group.recipes = manifests.FORMER
+        create_all(cls.all)
+        if former:
+            side_by_side(former, lambda group: measure(group, "update from the former recipe", 1, take_present_recipe))
 
     def test_rolling_restarts(self) -> None:
-        self.side_by_side(self.all, lambda workload: measure(workload, "restart", RESTARTS, Workload.restart))
+        side_by_side(self.all, lambda workload: measure(workload, "restart", RESTARTS, Workload.restart))
 
     def test_drains(self) -> None:
-        self.side_by_side(self.all, lambda workload: measure(workload, "drain of all nodes", DRAINS, Workload.drain_all))
+        side_by_side(self.all, lambda workload: measure(workload, "drain of all nodes", DRAINS, Workload.drain_all))
+
+    def test_a_new_password_replaces_the_old_one(self) -> None:
+        def check(group: Group) -> None:
+            if group.system not in ("valkey", "postgresql"):
+                return
+            old = group.password
+            measure(group, "change of the password", 1, change_password)
+            for address in self.cluster.endpoints(group.namespace):
+                with self.assertRaisesRegex(Exception, "password"):
+                    CLIENTS[group.system](address, 60, old).read()
+
+        side_by_side(self.groups, check)
+
+    def test_network_policies_select_the_members_and_open_their_ports(self) -> None:
+        for group in self.groups:
+            policy = json.loads(self.cluster.kubectl("create", "--dry-run=server", "--output=json", "--namespace", group.namespace,
+                                                     "-f", manifests.EXAMPLES / group.system / "network-policy.yaml"))["spec"]
+            pods = self.cluster.pods(group.namespace, policy["podSelector"]["matchLabels"])
+            self.assertEqual(len(pods), group.replicas)
+            containers = pods[0]["spec"]["initContainers"] + pods[0]["spec"]["containers"]
+            self.assertEqual({port["port"] for rule in policy["ingress"] for port in rule["ports"]},
+                             {port["containerPort"] for container in containers for port in container.get("ports", [])})
 
     def test_scaling_while_the_operator_is_killed(self) -> None:
         done, times, kills = threading.Event(), random.Random(SEED), []
@@ -107,7 +159,7 @@ class Recipes(unittest.TestCase):
         killer = threading.Thread(target=kill)
         killer.start()
         try:
-            self.side_by_side(self.groups, lambda group: measure(group, "scale 3 to 5 to 3", 1, out_and_in))
+            side_by_side(self.groups, lambda group: measure(group, "scale 3 to 5 to 3", 1, out_and_in))
         finally:
             done.set()
             killer.join()

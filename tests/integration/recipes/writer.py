@@ -11,6 +11,7 @@ from api_server import wait_for
 PERIOD = 0.01
 TIMEOUT = 1  # seconds until a write counts as failed
 PATIENCE = 300
+NUMBERS = itertools.count()  # several clients may write to one system
 
 
 class Pause(NamedTuple):
@@ -22,9 +23,10 @@ class Pause(NamedTuple):
 class Writer:
     """Keeps its connection until a write fails. Then it connects to the next of the current addresses."""
 
-    def __init__(self, client: Callable[[str, float], Any], addresses: Callable[[], list[str]]) -> None:
-        self.client, self.addresses = client, addresses
-        self.numbers, self.turns = itertools.count(), itertools.count()
+    def __init__(self, client: Callable[[str, float], Any], addresses: Callable[[], list[str]], period: float = PERIOD,
+                 timeout: float = TIMEOUT) -> None:
+        self.client, self.addresses, self.period, self.timeout = client, addresses, period, timeout
+        self.numbers, self.turns = NUMBERS, itertools.count()
         self.acknowledged: list[int] = []
         self.pauses: list[Pause] = []  # before each acknowledged write
         self.error = ""
@@ -52,7 +54,7 @@ class Writer:
         while not stop.is_set():
             began, number = time.monotonic(), next(self.numbers)
             try:
-                connection = connection or self.connect(TIMEOUT)
+                connection = connection or self.connect(self.timeout)
                 connection.write(number)
                 self.acknowledged.append(number)
                 self.pauses.append(Pause(time.monotonic() - last, time.time(), errors))
@@ -63,7 +65,7 @@ class Writer:
                 self.error = repr(error)
                 close(connection)
                 connection = None
-            stop.wait(began + PERIOD - time.monotonic())
+            stop.wait(began + self.period - time.monotonic())
         close(connection)
 
     @contextlib.contextmanager

@@ -1,0 +1,26 @@
+# Optional. It cuts off every client without the label below, so label your clients first.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: zookeeper}
+spec:
+  podSelector:
+    matchLabels: {stowage.dev/group: zookeeper}
+  policyTypes: [Ingress]
+  ingress:
+  # Clients in this namespace.
+  - from:
+    - podSelector:
+        matchLabels: {zookeeper-client: "true"}
+    ports: [{port: 2181}]
+  # The other members.
+  - from:
+    - podSelector:
+        matchLabels: {stowage.dev/group: zookeeper}
+    ports: [{port: 2181}, {port: 2888}, {port: 3888}]
+  # The operator calls the agents. Change the namespace if you installed Stowage elsewhere.
+  - from:
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: stowage-system}
+      podSelector:
+        matchLabels: {app.kubernetes.io/component: operator}
+    ports: [{port: 7070}]

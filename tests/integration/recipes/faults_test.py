@@ -1,0 +1,122 @@
+#!/usr/bin/env python3
+"""The examples with their real programs in unplanned faults, by the method of Jepsen: clients write, a seeded schedule brings one fault
+after another, and everything is read back. No acknowledged write may be lost, the leader's Service never selects two pods, and the
+group becomes Ready, at most after the step that a condition names. All systems run at the same time.
+
+tests/integration/recipes/faults_test.py BUILD [Faults | FormerValkey | BesideStatefulSets]
+
+  STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
+  STOWAGE_FAULTS            the number of faults, or a schedule as a failed run prints it (default: SHORT below)
+  STOWAGE_RECIPES_SEED      of the schedule (default 1)
+  STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
+
+docs/benchmarks.md says what the simulated nodes cannot show.
+"""
+import contextlib
+import os
+import pathlib
+import sys
+import time
+import unittest
+from collections.abc import Iterator
+
+sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+import manifests
+import schedule
+from nemesis import Nemesis, Outage
+from workloads import (
+    Group,
+    StatefulSet,
+    Workload,
+    create_all,
+    open_cluster,
+    side_by_side,
+)
+from writer import Writer
+
+BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd valkey postgresql").split()
+POWER_LOSS = "power-loss/bfl/15/none/0"
+SHORT = f"{POWER_LOSS} freeze/leader/6/none/0 agents-unreachable/leader/30/none/0 volume-lost/leader/0/rollout/2"
+FAULTS = os.environ.get("STOWAGE_FAULTS") or SHORT
+SEED = int(os.environ.get("STOWAGE_RECIPES_SEED") or 1)
+PERIOD = 0.1
+
+
+@contextlib.contextmanager
+def clients_of(workload: Workload) -> Iterator[list[Writer]]:
+    """Beside the usual client, a patient one tries all members: its write is still there when a frozen leader wakes up."""
+    def addresses() -> list[str]:
+        return [pod["status"]["podIP"] for pod in workload.cluster.pods(workload.namespace) if "podIP" in pod["status"]]
+
+    workload.writer.period = PERIOD
+    patient = Writer(workload.client, addresses, PERIOD, timeout=40)
+    with workload.writer.writing(), patient.writing():
+        yield [workload.writer, patient]
+
+
+def suffer(nemesis: Nemesis, writers: list[Writer]) -> None:
+    began = time.monotonic()
+    nemesis.strike()
+    seconds, pause = time.monotonic() - began, writers[0].longest_pause()
+    acknowledged = {number for writer in writers for number in list(writer.acknowledged)}
+    lost = sorted(acknowledged - writers[0].until_it_works(lambda connection: connection.read()))
+    print(f"{time.strftime('%T')} {nemesis.namespace}, {nemesis.fault}: whole after {seconds:.0f} s, longest pause {pause.seconds:.1f} s, "
+          f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}", flush=True)
+    if lost:
+        raise AssertionError(f"{len(lost)} acknowledged writes are lost: {lost[:20]}")
+    if violations := [text for text in nemesis.cluster.violations if text.startswith(nemesis.namespace)]:
+        raise AssertionError(violations[0])
+
+
+class Trial(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD, loses_nodes=True)
+
+    def play(self, workloads: list[Workload], faults: list[schedule.Fault]) -> None:
+        outages = [Outage(self.cluster, fault.kind, len(workloads)) for fault in faults]
+
+        def one(workload: Workload) -> None:
+            done = 0
+            try:
+                with clients_of(workload) as writers:
+                    for done, fault in enumerate(faults, 1):
+                        suffer(Nemesis(workload, fault, outages[done - 1]), writers)
+            except Exception as error:
+                again = " ".join(str(fault) for fault in faults[:done])
+                text = f"{error}\nTo run it again: STOWAGE_RECIPES={workload.system} STOWAGE_FAULTS='{again}'"
+                print(f"{workload.namespace} has failed: {text}", flush=True)
+                raise AssertionError(text) from error
+            finally:
+                for outage in outages:
+                    outage.leave(workload)
+                for node in self.cluster.nodes(workload.namespace):  # the others need the CPU
+                    self.cluster.tell_nodes("nodes", node, "kill")
+
+        create_all(workloads)
+        side_by_side(workloads, one)
+
+
+class Faults(Trial):
+    def test_no_acknowledged_write_is_lost_and_the_groups_recover(self) -> None:
+        self.play([Group(self.cluster, system) for system in SYSTEMS],
+                  schedule.generate(SEED, int(FAULTS)) if FAULTS.isdigit() else schedule.parse(FAULTS))
+
+
+class FormerValkey(Trial):
+    def test_the_loss_of_a_power_loss_is_found(self) -> None:
+        """Sentinel chooses between the restarted replicas by their random ids, so half of the power losses lose nothing."""
+        group = Group(self.cluster, "valkey")
+        group.recipes = manifests.FORMER
+        with self.assertRaisesRegex(AssertionError, "acknowledged writes are lost"):
+            self.play([group], schedule.parse(POWER_LOSS) * 20)
+
+
+class BesideStatefulSets(Trial):
+    def test_both_recover_from_a_lost_node_and_a_lost_volume(self) -> None:
+        self.play([kind(self.cluster, system) for system in SYSTEMS if system in ("valkey", "postgresql") for kind in (Group, StatefulSet)],
+                  schedule.parse("node-lost/leader/0/none/0 volume-lost/leader/0/none/0") * 2)
+
+
+if __name__ == "__main__":
+    unittest.main(defaultTest="Faults")
