@@ -126,7 +126,7 @@ data:
     # A failover moves only the replicas that Sentinel knew by then.
     follow_sentinel() {
       named=$(sentinel "$POD_IP" get-primary-addr-by-name db 2>/dev/null | head -n 1)
-      [ -n "$named" ] && [ "$named" != "$following" ] && confirmed "$named" || return
+      [ -n "$named" ] && [ "$named" != "$following" ] && [ "$named" != "$me" ] && confirmed "$named" || return
       prioritize 0
       server "$POD_IP" replicaof "$named" 6379
     }
