@@ -98,8 +98,9 @@ spec:
         # The new primary needs a standby at once. The old one takes seconds to become one.
         standbys=$(curl -fsS "$api/patroni" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
         [ "$standbys" -ge 2 ] || { echo "fewer than two standbys are in sync"; exit 1; }
+        # No candidate: the standby that loses the race follows the winner at once, and otherwise a loop later.
         curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "$api/switchover" \
-          -d "{\"leader\": \"$PATRONI_NAME\", \"candidate\": \"$STOWAGE_CANDIDATE\"}"
+          -d "{\"leader\": \"$PATRONI_NAME\"}"
         # Patroni can hang if it is stopped while it demotes the member. The preStop hook waits for this command.
         until curl -fs "$api/replica" > /dev/null; do sleep 0.5; done
     # The member is the primary, or a synchronous standby that streams.
