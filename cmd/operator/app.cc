@@ -177,9 +177,8 @@ void App::Impl::wire() {
         subject.awaits_leader = caches_->awaitsLeader(*subject.pod);
         for (const auto& pod : caches_->shardOf(*subject.pod)) {
           subject.shard.push_back(pod->meta.uid);
-          if (subject.awaits_leader && pod != subject.pod &&
-              isHandingOver(*pod, foundation_.clock().wallNow()))
-            subject.may_take_over = true;
+          if (subject.awaits_leader && isHandingOver(*pod, foundation_.clock().wallNow()))
+            subject.switches_over = true;
         }
         return subject;
       },

@@ -258,7 +258,7 @@ ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {
     return {};
   }
   using Kind = AgentClient::Probe;
-  const Kind usual = subject.may_take_over ? Kind::kHeld : Kind::kPlain;
+  const Kind usual = subject.switches_over ? Kind::kHeld : Kind::kPlain;
   const Probe probe = beginProbe(subject);
   const auto answer =
       agents_.role(*subject.pod, *rules.http, of_hanging ? Kind::kUnlimited : usual);
@@ -270,7 +270,7 @@ ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {
   if (keep(pod_key, subject, probe, answer)) changed_(kubeapi::objectKey(subject.group->meta));
   base::Duration pause = untilNextProbe(pod_key, subject);
   // One held probe follows the other.
-  if (subject.may_take_over && answer) pause -= std::min(took, pause);
+  if (subject.switches_over && answer) pause -= std::min(took, pause);
   loopOf(hangs(*subject.pod)).addAfter(pod_key, pause);
   return {};
 }

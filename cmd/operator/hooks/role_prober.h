@@ -35,7 +35,7 @@ class RoleProber {
     kubeapi::MemberPodPtr pod;
     kubeapi::StatefulGroupPtr group;
     bool awaits_leader = false;            // a role in the pod's shard is about to change
-    bool may_take_over = false;            // another member of the shard is switching over
+    bool switches_over = false;            // a member of the shard is switching over
     std::vector<base::Symbol> shard = {};  // the uids of the shard's pods
   };
   // The pod with that key ("ns/name") and its group; either may be null.

@@ -282,6 +282,19 @@ ActionResult MemberHooks::stay(const Disruption& disruption, const Member& membe
   return written.ok() ? ActionResult{End::kStale, "the member stays"} : resultOf(written);
 }
 
+ActionResult MemberHooks::awaitSuccessor(const Disruption& disruption) {
+  const auto [shard, member] = find(disruption.replica);
+  if (member == nullptr || !shard->wanted || !member->operation ||
+      member->operation->id != disruption.operation.id || !isSwitchingOver(*member) ||
+      member->agent.switchover->start <= context_.now - kHurry ||
+      successorOf(*shard, *member, context_.group.spec) != nullptr)
+    return {};
+  const auto timeout = std::chrono::seconds(context_.group.spec.switchover.timeout_seconds);
+  if (timeout <= kHurry || !member->agent.role_reported) return {};
+  may_ask_ = !isOutOfTime();
+  return switchOver(disruption, *member, *shard, context_.group.spec.switchover.failure_policy);
+}
+
 ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   may_ask_ = !isOutOfTime();
   const auto [shard, member] = find(disruption.replica);

@@ -43,6 +43,9 @@ class MemberHooks {
   // then the switchover of its role, then, if it does not return, its leave from the shard's
   // membership. Done: the member may be stopped.
   ActionResult beforeDisruption(const Disruption& disruption);
+  // Denies the disruption while its switchover has just begun, without any other check: the
+  // successor's label waits for this reconcile.
+  ActionResult awaitSuccessor(const Disruption& disruption);
   // A peer is asked to remove a member that is down from the membership. Its next pod joins as a
   // new member.
   ActionResult leaveInAbsence(const Disruption& disruption);

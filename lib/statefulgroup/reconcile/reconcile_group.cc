@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/reconcile/agent_annotations.h"
 #include "statefulgroup/reconcile/claim_ownership.h"
 #include "statefulgroup/reconcile/finalizer.h"
@@ -61,6 +62,20 @@ ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& 
   return result.result();
 }
 
+// Between two leaders the status can wait: the successor's label would wait for its write.
+bool statusCanWait(const ObservedGroup& group, const ExecutionReport& report,
+                   const kubeapi::group::Spec& spec) {
+  constexpr base::Duration kLongest = std::chrono::seconds(3);
+  const auto has_stepped_down = [&](const Member& member) {
+    return isSwitchingOver(member) && member.agent.switchover->start > group.now - kLongest;
+  };
+  return std::ranges::none_of(report.begun, [](const auto& each) { return each.has_value(); }) &&
+         std::ranges::any_of(group.shards, [&](const ShardView& shard) {
+           return leaderOf(shard, spec) == nullptr &&
+                  std::ranges::any_of(shard.members, has_stepped_down);
+         });
+}
+
 }  // namespace
 
 // Reconciler::reconcile() (reconciler.cc) has read the caches, and requeues until they show the
@@ -101,6 +116,10 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   if (mode == GroupMode::kRunning && revisions.heldBecause().empty()) revisions.deleteOld(group);
 
   const ExecutionReport& report = executor.report();
+  if (mode == GroupMode::kRunning && statusCanWait(group, report, context.group.spec)) {
+    result.requeueAfter(std::chrono::seconds(1));
+    return result.result(report.errors);
+  }
   writeStatus(context,
               {group, plan, revisions.templateCheck(), revisions.collisions(), report.errors,
                result.error(), report.claim_refusal, report.begun, report.recreation_refused,

@@ -358,7 +358,7 @@ class ShardProbes : public AgentClientTest {
     return {std::make_shared<const kubeapi::MemberPod>(pod),
             std::make_shared<const kubeapi::StatefulGroup>(group_),
             false,
-            may_take_over_,
+            switches_over_,
             {"ns/0", "ns/1"}};
   }
   void probe(const std::string& key) {
@@ -370,7 +370,7 @@ class ShardProbes : public AgentClientTest {
   ScriptedServer others_;
   std::atomic<bool> first_refused_ = false;
   std::atomic<bool> others_refused_ = false;
-  std::atomic<bool> may_take_over_ = false;
+  std::atomic<bool> switches_over_ = false;
   std::atomic<int> looks_ = 0;
   kubeapi::StatefulGroup group_;
   std::stop_source stop_;
@@ -426,7 +426,7 @@ TEST_F(ShardProbes, MembersThatHangTakeNoTurnFromOneThatAnswers) {
 TEST_F(ShardProbes, StowageAgentHoldsTheProbesOfAMemberThatMayTakeOver) {
   server_.onRequest(answerJson(200, R"({"role":"follower"})"));
   probe("ns/0");
-  may_take_over_ = true;
+  switches_over_ = true;
   probe("ns/0");
   EXPECT_EQ(server_.requests().at(0).target, "/v1/role");
   EXPECT_EQ(server_.requests().at(1).target, "/v1/role?wait=true");

@@ -99,6 +99,11 @@ void recordRemoval(const ActionContext& context, const RemovePod& action, const 
 //   any other error, also another 429  kFailed  event FailedDelete; again with backoff
 ActionResult execute(const RemovePod& action, const std::string& reason,
                      const ActionContext& context) {
+  if (action.voluntary && action.operation) {
+    ActionResult wait =
+        context.hooks.awaitSuccessor({action.replica, *action.pod, *action.operation});
+    if (!wait.done()) return wait;
+  }
   if (ActionResult check = checkRemoval(context, action); !check.done()) return check;
   Preconditions preconditions = preconditionsOf(action.pod->meta);
   if (action.operation) {
