@@ -1,11 +1,12 @@
 #include "scheduling/algorithm/decide.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <utility>
 #include <vector>
 
-#include "scheduling/algorithm/claim_post_filter.h"
 #include "scheduling/algorithm/extender_steps.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/algorithm/preemption/preemption.h"
@@ -96,6 +97,32 @@ placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, At
   return profile.search().bestNode(attempt, blocked);
 }
 
+struct PostFiltered {
+  PostFilterResult result;
+  PluginId plugin = 0;
+};
+
+// The result of the first plugin that has something to say.
+PostFiltered runPostFilterPlugins(const ClusterView& view, ProfileRunner& profile,
+                                  const Attempt& attempt) {
+  const auto& filters = profile.plugins().filters;
+  for (const ProfilePlugins::OfPod& each : profile.plugins().of_pod) {
+    const auto nodes = [&](const std::function<void(const RejectedNode&)>& visit) {
+      profile.search().forEachResult(
+          attempt, {}, [&](NodeIndex node, const placement::FilterResult& result) {
+            if (result.fit == placement::Fit::kFits) return;
+            visit({view.cache.nodeAt(node), result,
+                   result.rule < filters.size() && filters[result.rule].id == each.id});
+          });
+    };
+    PostFilterResult result =
+        each.plugin->postFilter(attempt.pod, profile.shapes().at(attempt.shape), nodes);
+    if (!result.message.empty() || result.waits_for_events || !result.error.empty())
+      return {std::move(result), each.id};
+  }
+  return {};
+}
+
 // PostFilter, for a pod that no node takes.
 DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                               std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
@@ -106,18 +133,21 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   rejected.plugins = why.unschedulable_plugins;
   if (why.unresolvable) return rejected;
   const base::SteadyTime began = view.clock.now();
-  ClaimPostFilter claims = runClaimPostFilter(view, profile, attempt);
-  rejected.frees_claims = claims.message;
-  if (claims.device_may_allow_preemption) rejected.plugins |= bitOf(pluginId("DynamicResources"));
-  DecisionOutcome outcome = preempt(view, profile, attempt, blocked, pod, std::move(rejected));
+  const auto [others, plugin] = runPostFilterPlugins(view, profile, attempt);
+  rejected.frees = others.frees;
+  if (others.waits_for_events) rejected.plugins |= bitOf(plugin);
+  DecisionOutcome outcome =
+      preempt(view, profile, attempt, blocked, pod, std::move(rejected), others.message);
   if (std::holds_alternative<AskExtenders>(outcome)) return outcome;
   stats.post_filter = std::holds_alternative<Preempt>(outcome) ? PointStatus::kSuccess
                                                                : PointStatus::kUnschedulable;
   stats.post_filter_time = view.clock.now() - began;
   // A pod that waits for its victims keeps its nomination.
-  if (!claims.error.empty() && std::holds_alternative<Unschedulable>(outcome) &&
+  if (!others.error.empty() && std::holds_alternative<Unschedulable>(outcome) &&
       view.nominator.nodeOf(pod.pod.meta.uid).empty())
-    return Failed{R"(running "DynamicResources" filter plugin: )" + claims.error, claims.error};
+    return Failed{
+        fmt::format(R"(running "{}" filter plugin: {})", knownPlugins()[plugin].name, others.error),
+        bitOf(plugin), others.error};
   return outcome;
 }
 

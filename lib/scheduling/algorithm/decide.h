@@ -1,7 +1,6 @@
 // decide(): the scheduling algorithm. A view of the cluster and a pod go in, a Decision comes out.
 // It uses cached filter results and tries placements on the cache, but it sends, queues, writes and
 // reports nothing. Preemption starts at a random node, and plugin Random draws by the pod's UID.
-// The callers are SchedulingCycle::decidePod(), also after extenders, and Scheduler::inspect().
 //
 //   PreFilter ─► nominated node ─► Filter ─► Score ─► SelectedNode
 //       │ rejects the pod            │ no node fits

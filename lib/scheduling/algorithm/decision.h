@@ -30,8 +30,7 @@ struct Unschedulable {
   std::string preemption;        // why preemption does not help; may be empty
   PluginSet plugins = 0;         // the plugins that rejected the pod
   bool ends_nomination = false;  // its nominated node is of no use to the pod any more
-  // What PostFilter says of claims that it gives back; empty: there are none.
-  std::string_view frees_claims = {};
+  bool frees = false;            // PostFilterResult::frees
 
   // For the condition and the event.
   [[nodiscard]] std::string text() const {
@@ -56,7 +55,8 @@ struct AskExtenders {
 // The attempt failed by an error. The pod is tried again after its backoff.
 struct Failed {
   std::string error;
-  std::string device_error = {};  // its cause, if the search for devices has failed
+  PluginSet plugin = 0;    // whose filter has failed, if any
+  std::string cause = {};  // in that plugin's words
 };
 
 // The pod fits on this node once the pods that the rebalancer has evicted have terminated.

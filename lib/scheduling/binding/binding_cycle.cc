@@ -26,7 +26,7 @@ void rememberFailure(QueuedPod& entry, const Symbol& node) {
   nodes.push_back(node);
 }
 
-// Text: framework.go RunReservePluginsReserve, RunPermitPlugins, RunPreBindPlugins.
+// Text: framework.go RunReservePluginsReserve, RunPreBindPlugins.
 std::string pluginError(std::string_view point, const BindingPlugin& plugin,
                         const std::string& error) {
   std::string text = "running ";
@@ -80,7 +80,7 @@ BindingCycle::PendingBind& BindingCycle::assume(const QueuedPod& entry, placemen
   PendingBind& kept = pending_[entry.pod->meta.uid];
   setState(kept, std::nullopt);  // of an earlier attempt, if one is left
   kept = std::move(pending);
-  setState(kept, State::kWaitingOnPermit);
+  setState(kept, State::kReserving);
   return kept;
 }
 
@@ -102,9 +102,8 @@ bool BindingCycle::reserve(PendingBind& pending, const QueuedPod& entry,
 
 // The phases after Reserve. Returns when the pod has to wait, and is called again afterwards.
 void BindingCycle::run(PendingBind& pending) {
-  if (pending.state == State::kWaitingOnPermit && !permit(pending)) return;
-  if (pending.state == State::kPreBinding && !preBind(pending)) return;
-  bind(pending);
+  setState(pending, State::kPreBinding);
+  if (preBind(pending)) bind(pending);
 }
 
 BindingPlugin* BindingCycle::nextPlugin(PendingBind& pending) {
@@ -115,29 +114,13 @@ BindingPlugin* BindingCycle::nextPlugin(PendingBind& pending) {
   return nullptr;
 }
 
-// False: the pod waits, or has failed.
-bool BindingCycle::permit(PendingBind& pending) {
-  while (BindingPlugin* plugin = nextPlugin(pending)) {
-    const base::Result<Permission> permission = plugin->permit(pending.request.pod.uid);
-    if (!permission) {
-      pluginFailed(pending, "Permit", *plugin, permission.error().message());
-      return false;
-    }
-    if (*permission == Permission::kAllow) continue;
-    announce(pending);
-    return false;
-  }
-  setState(pending, State::kPreBinding);
-  pending.next_plugin = 0;
-  return true;
-}
-
 // False: a plugin works for the pod, and calls finished().
 bool BindingCycle::preBind(PendingBind& pending) {
   while (BindingPlugin* plugin = nextPlugin(pending)) {
-    if (!plugin->preBindPreFlight(pending.request.pod.uid)) continue;
+    const PreBindWork work = plugin->preBindPreFlight(pending.request.pod.uid);
+    if (work == PreBindWork::kNone) continue;
     const Symbol uid = pending.request.pod.uid;
-    announce(pending, !plugin->preBindIsBrief(uid));
+    announce(pending, work == PreBindWork::kWaits);
     plugin->preBind(uid);  // finished() may be called within: `pending` may be erased now
     return false;
   }
@@ -198,7 +181,7 @@ void BindingCycle::finished(const Symbol& pod, const BindingPlugin& plugin,
   const auto found = pending_.find(pod);
   if (found == pending_.end()) return;
   PendingBind& pending = found->second;
-  if (!waitsForPlugin(pending.state) || pending.next_plugin == 0 ||
+  if (pending.state != State::kPreBinding || pending.next_plugin == 0 ||
       plugins_[pending.next_plugin - 1].plugin.get() != &plugin) {
     return;
   }
@@ -206,8 +189,7 @@ void BindingCycle::finished(const Symbol& pod, const BindingPlugin& plugin,
     run(pending);
     return;
   }
-  pluginFailed(pending, pending.state == State::kWaitingOnPermit ? "Permit" : "PreBind", plugin,
-               error);
+  pluginFailed(pending, "PreBind", plugin, error);
 }
 
 // The cluster has not changed: without the memory of the node, the pod would go there again.
@@ -226,8 +208,8 @@ bool BindingCycle::reject(const Symbol& pod, const BindingPlugin& plugin,
   return true;
 }
 
-void BindingCycle::giveBack(const kubeapi::Pod& pod, bool unreserved_too) {
-  for (const Plugin& each : plugins_) each.plugin->giveBack(pod, unreserved_too);
+void BindingCycle::postFilter(const kubeapi::Pod& pod, bool frees) {
+  for (const Plugin& each : plugins_) each.plugin->postFilter(pod, frees);
 }
 
 void BindingCycle::requeue(const ClusterEvent& event) { requeuePods(context_, event); }
@@ -270,9 +252,9 @@ BindingCycle::PendingBind BindingCycle::take(Pending::iterator found) {
   return pending;
 }
 
-void BindingCycle::unreserve(const PendingBind& pending) {
+void BindingCycle::unreserve(const PendingBind& pending, Unreserve why) {
   for (auto each = plugins_.rbegin(); each != plugins_.rend(); ++each) {
-    if ((pending.enabled & each->bit) != 0) each->plugin->unreserve(pending.request.pod.uid);
+    if ((pending.enabled & each->bit) != 0) each->plugin->unreserve(pending.request.pod.uid, why);
   }
 }
 
@@ -291,10 +273,8 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
   const bool keeps_room = entry != nullptr && pending.barrier != nullptr &&
                           pending.barrier->state == GroupBarrier::State::kOpen &&
                           report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
-  if (keeps_room && wasSent(pending.state)) {
-    for (const Plugin& each : plugins_) each.plugin->keepWritten(uid);
-  }
-  unreserve(pending);
+  unreserve(pending,
+            keeps_room && wasSent(pending.state) ? Unreserve::kKeepsRoom : Unreserve::kFailed);
   release(uid);
   leaveGroup(pending, message);
   if (entry == nullptr) {
@@ -311,7 +291,7 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
   failure.nomination = Failure::Nomination::kKeep;
   if (!deleted && !keeps_room && pending.announced) {
     failure.nomination = Failure::Nomination::kRetract;
-  } else if (!deleted && pending.state == State::kWaitingOnPermit) {
+  } else if (!deleted && pending.state == State::kReserving) {
     failure.nomination = Failure::Nomination::kEnd;  // upstream: clearNominatedNode
   }
   failures_.handle(*entry, pending.attempt, failure);

@@ -3,12 +3,12 @@
 // answer, so that no pod is bound twice and none is lost. Single-threaded.
 // Source of the semantics: kube-scheduler schedule_one.go (bindingCycle), v1.36.3.
 //
-//   start()                                        binder is full
-//   Reserve ─► kWaitingOnPermit ─► kPreBinding ─┬─► kReadyToBind ─┐
-//              (Permit)            (PreBind)    └─────────────────┴─► kBinding ─► bound: PostBind
-//                                                                        │ the answer is not clear
-//                                   kReadPodLater ◄─► kReadingPod ◄──────┤
-//                                                  kWaitingForWatch ◄────┘ (without a PodReader)
+//   start()                    binder is full
+//   kReserving ─► kPreBinding ─┬─► kReadyToBind ─┐
+//   (Reserve)     (PreBind)    └─────────────────┴─► kBinding ─► bound: PostBind
+//                                                       │ the answer is not clear
+//                  kReadPodLater ◄─► kReadingPod ◄──────┤
+//                                 kWaitingForWatch ◄────┘ (without a PodReader)
 //
 // The members of a pod group wait after PreBind, in kWaitingForGroup (group_barrier.cc).
 //
@@ -81,8 +81,8 @@ class BindingCycle final : private BindingHandle {
   // Takes back a decision whose bind has not been sent. True: the node is free again and the pod
   // backs off. For victims of a preemption and for deleted pods; `why` goes to the log.
   bool cancel(const Symbol& uid, const std::string& why);
-  // BindingPlugin::giveBack() of all plugins.
-  void giveBack(const kubeapi::Pod& pod, bool unreserved_too);
+  // BindingPlugin::postFilter() of all plugins.
+  void postFilter(const kubeapi::Pod& pod, bool frees);
   // The configuration has other extenders now: finds again which of them binds a pod.
   void extendersChanged();
 
@@ -105,7 +105,7 @@ class BindingCycle final : private BindingHandle {
 
  private:
   enum class State : std::uint8_t {
-    kWaitingOnPermit,
+    kReserving,
     kPreBinding,
     kWaitingForGroup,
     kReadyToBind,  // the bind waits to be sent
@@ -116,7 +116,7 @@ class BindingCycle final : private BindingHandle {
   };
   static constexpr std::size_t kStates = static_cast<std::size_t>(State::kWaitingForWatch) + 1;
   static bool waitsForPlugin(State state) {
-    return state == State::kWaitingOnPermit || state == State::kPreBinding;
+    return state == State::kReserving || state == State::kPreBinding;
   }
   // The Binder has taken the bind, so the pod may be bound.
   static bool wasSent(State state) {
@@ -129,11 +129,11 @@ class BindingCycle final : private BindingHandle {
     kubeapi::PodPtr pod;  // as it was decided
     BindRequest request;
     AttemptRecord attempt;
-    State state = State::kWaitingOnPermit;
+    State state = State::kReserving;
     bool counted = false;         // in counts_
     std::size_t next_plugin = 0;  // to run in this state
     PluginSet enabled = 0;        // in the profile, when the pod was decided
-    bool announced = false;       // the pod has waited for Permit or PreBind; see announce()
+    bool announced = false;       // the pod has waited for PreBind; see announce()
     bool seen_placed = false;     // the watch showed the pod on a node before the answer came
     bool moved_by_flush = false;
     std::uint32_t reads = 0;
@@ -165,11 +165,10 @@ class BindingCycle final : private BindingHandle {
                       const AttemptRecord& attempt);
   bool reserve(PendingBind& pending, const QueuedPod& entry, placement::NodeIndex node);
   void run(PendingBind& pending);
-  bool permit(PendingBind& pending);
   bool preBind(PendingBind& pending);
   void bind(PendingBind& pending);
   BindingPlugin* nextPlugin(PendingBind& pending);
-  void announce(PendingBind& pending, bool in_status = true);
+  void announce(PendingBind& pending, bool in_status);
   bool send(PendingBind& pending);
   void sendReady();
   bool repeatBind(PendingBind& pending);
@@ -187,7 +186,7 @@ class BindingCycle final : private BindingHandle {
   void failBind(const Symbol& uid, const std::string& message, Report report);
   void complete(const Symbol& uid, bool bound);
   PendingBind take(Pending::iterator found);
-  void unreserve(const PendingBind& pending);
+  void unreserve(const PendingBind& pending, Unreserve why = Unreserve::kFailed);
   void release(const Symbol& uid);
 
   void readPod(PendingBind& pending);

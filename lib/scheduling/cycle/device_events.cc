@@ -1,13 +1,24 @@
 #include "scheduling/cycle/device_events.h"
 
+#include "scheduling/cycle/before_attempt.h"
 #include "scheduling/state/requeue.h"
-#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
+namespace {
+
+PluginSet filtersOfDevices(const Context& context) {
+  PluginSet set = 0;
+  for (const auto& profile : context.profiles)
+    set |= profile->plugins().reading(EventResource::kResourceSlice);
+  return set;
+}
+
+}  // namespace
 
 void requeueForDevices(Context& context, EventResource resource, const dra::AffectedNodes& nodes,
                        std::string_view event) {
-  if ((context.queue.waitingFor() & dynamicResourcesBit()) == 0) return;
+  const PluginSet waiting = context.queue.waitingFor();
+  if (waiting == 0 || (waiting & filtersOfDevices(context)) == 0) return;
   ClusterEvent change;
   change.resource = resource;
   change.actions = ActionType::kUpdate;
@@ -34,15 +45,15 @@ void requeueForClaim(Context& context, const ObjectChange<kubeapi::ResourceClaim
   pods.insert(controllerUidOf(*change.latest()));
   for (const Symbol& uid : pods) {
     if (QueuedPod* entry = context.queue.find(uid))
-      requeueForOwnClaim(context, *entry, changeLabel(change));
+      requeueForOwnObject(context, *entry, changeLabel(change));
   }
 }
 
 void requeueForClasses(Context& context, std::string_view event) {
+  const PluginSet filters = filtersOfDevices(context);
   context.queue.requeueWhere(event, [&](const QueuedPod& entry) {
-    const ShapeSpec& spec = context.profiles[entry.profile]->shapes().at(entry.shape).spec;
-    return (entry.unschedulable_plugins & dynamicResourcesBit()) != 0 ||
-           needsDevices(context.cache.devices(), *entry.pod, spec.amounts);
+    return (entry.unschedulable_plugins & filters) != 0 ||
+           context.profiles[entry.profile]->dependsOnOtherObjects(*entry.pod, entry.shape);
   });
 }
 

@@ -5,12 +5,12 @@
 
 #include "base/log.h"
 #include "scheduling/cache/pod_marks.h"
+#include "scheduling/cycle/before_attempt.h"
 #include "scheduling/cycle/storage_events.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/state/nominations.h"
 #include "scheduling/state/requeue.h"
 #include "scheduling/state/unsupported.h"
-#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -163,10 +163,10 @@ void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod
   const kubeapi::PodPtr old = entry.pod;
   if (old == pod) return;
   if (old->status.resource_claims != pod->status.resource_claims)
-    requeueForOwnClaim(context_, entry,
-                       context_.features().calls_waiting_pods_unscheduled
-                           ? "TargetPodUpdatePodGeneratedResourceClaim"
-                           : "UnschedulablePodUpdatePodGeneratedResourceClaim");
+    requeueForOwnObject(context_, entry,
+                        context_.features().calls_waiting_pods_unscheduled
+                            ? "TargetPodUpdatePodGeneratedResourceClaim"
+                            : "UnschedulablePodUpdatePodGeneratedResourceClaim");
   const bool same_labels = old->meta.labels == pod->meta.labels;
   if (specUnchanged(*old, *pod) && isPinned(*old) == isPinned(*pod)) {
     context_.queue.replacePod(entry, pod);

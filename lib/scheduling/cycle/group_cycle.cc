@@ -7,11 +7,9 @@
 
 #include "scheduling/algorithm/groups/group_checks.h"
 #include "scheduling/cache/trial.h"
-#include "scheduling/cycle/storage_events.h"
+#include "scheduling/cycle/before_attempt.h"
 #include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/state/nominations.h"
-#include "scheduling/state/unsupported.h"
-#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -67,7 +65,7 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
     context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
     return true;
   }
-  if (const auto until = waitForClaims(members)) {
+  if (const auto until = waitForObjects(members)) {
     context_.queue.delay(popped, *until);
     return true;
   }
@@ -90,12 +88,12 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
   return true;
 }
 
-// The member whose claim comes last brings the others.
-std::optional<base::SteadyTime> GroupCycle::waitForClaims(const Members& members) {
+// The member whose object comes last brings the others.
+std::optional<base::SteadyTime> GroupCycle::waitForObjects(const Members& members) {
   for (QueuedPod* member : members | std::views::reverse) {
-    if (const auto until = waitForMissingClaim(context_, *member)) return until;
+    if (const auto until = runPreEnqueue(context_, *member)) return until;
   }
-  for (QueuedPod* member : members) refreshDeviceNeeds(context_, *member);
+  for (QueuedPod* member : members) refreshShape(context_, *member);
   return std::nullopt;
 }
 
@@ -111,26 +109,16 @@ GroupCycle::Members GroupCycle::waitingMembers(const Group& group) const {
   return members;
 }
 
-std::optional<GroupCycle::Rejection> GroupCycle::cannotBeTried(const Group& group,
-                                                               const Members& members) const {
+std::optional<GroupCycle::Rejection> GroupCycle::refusalOf(const Group& group,
+                                                           const Members& members) const {
   if (std::string why = whyRefused(cluster_, group, *members.front()->pod); !why.empty())
     return Rejection{AttemptResult::kError, std::move(why), kIncompleteGroupRejector};
   for (const QueuedPod* member : members) {
-    const kubeapi::Pod& pod = *member->pod;
-    const auto about = [&](const std::string& why) {
-      return fmt::format("pod {} of the pod group: {}", pod.meta.name.view(), why);
-    };
-    if (const auto refusal = unsupportedFeature(pod))
-      return Rejection{AttemptResult::kError, about(refusal->message), kIncompleteGroupRejector};
-    if (const auto outage = storageOutageOf(context_.cache.storage(), pod))
-      return Rejection{AttemptResult::kError, about(*outage),
-                       kIncompleteGroupRejector | kStorageRejector};
-    ProfileRunner& profile = *context_.profiles[member->profile];
-    if (const auto why = whyClaimsRefused(context_.cache.devices(), profile, pod,
-                                          profile.shapes().at(member->shape));
-        !why.empty())
-      return Rejection{AttemptResult::kError, about(why),
-                       kIncompleteGroupRejector | kRefusedRejector | dynamicResourcesBit()};
+    if (const auto failure = cannotBeTried(context_, *member))
+      return Rejection{failure->result,
+                       fmt::format("pod {} of the pod group: {}", member->pod->meta.name.view(),
+                                   failure->message),
+                       kIncompleteGroupRejector | failure->unschedulable_plugins};
   }
   return std::nullopt;
 }
@@ -146,8 +134,7 @@ GroupDecision GroupCycle::decideMembers(const ClusterView& view, const Group& gr
 }
 
 void GroupCycle::attempt(const Group& group, const Members& members) {
-  if (const auto rejection = cannotBeTried(group, members))
-    return reject(group, members, *rejection);
+  if (const auto rejection = refusalOf(group, members)) return reject(group, members, *rejection);
   warnIfPartial(group, *members.front());
   const std::uint32_t profile = members.front()->profile;
   for (const QueuedPod* member : members) {
@@ -176,8 +163,7 @@ void GroupCycle::attempt(const Group& group, const Members& members) {
       states_[group.key].backoff_until = members.front()->backoff_until;
       return;
     case GroupOutcome::kUnschedulable:
-      for (const kubeapi::PodPtr& pod : decision.trial.with_idle_claims)
-        binding_.giveBack(*pod, true);
+      for (const kubeapi::PodPtr& pod : decision.trial.freeing) binding_.postFilter(*pod, true);
       return reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
     case GroupOutcome::kError:
       return reject(group, members, {AttemptResult::kError, decision.message, plugins});
@@ -246,7 +232,7 @@ bool GroupCycle::evictionsHelp(const GroupKey& key,
   const Group* group = context_.cache.groups().find(key);
   if (group == nullptr || isIncomplete(*group)) return false;
   const Members members = waitingMembers(*group);
-  if (members.empty() || cannotBeTried(*group, members)) return false;
+  if (members.empty() || refusalOf(*group, members)) return false;
   ClusterView view = cluster_;
   view.preemption = nullptr;
   // The rest of minResources may need victims that later pods evict.
@@ -308,7 +294,7 @@ void GroupCycle::reject(const Group& group, const Members& members, const Reject
 void GroupCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& message) {
   const kubeapi::PodPtr pod = entry.pod;
   const std::string& scheduler = context_.profiles[entry.profile]->schedulerName();
-  binding_.giveBack(*pod, false);
+  binding_.postFilter(*pod, false);
   const char* reason = result == AttemptResult::kError ? "SchedulerError" : "Unschedulable";
   const base::SteadyTime now = context_.clock.now();
   if (!context_.nominator.nodeOf(pod->meta.uid).empty() || !pod->status.nominated_node.empty()) {

@@ -64,15 +64,15 @@ class GroupCycle {
   }
 
   [[nodiscard]] Members waitingMembers(const Group& group) const;
-  [[nodiscard]] std::optional<Rejection> cannotBeTried(const Group& group,
-                                                       const Members& members) const;
+  [[nodiscard]] std::optional<Rejection> refusalOf(const Group& group,
+                                                   const Members& members) const;
   [[nodiscard]] GroupDecision decideMembers(const ClusterView& view, const Group& group,
                                             const Members& members) const;
   [[nodiscard]] AttemptRecord recordOf(const QueuedPod& entry) const;
   [[nodiscard]] bool evictionsHelp(const GroupKey& key,
                                    const std::vector<kubeapi::PodPtr>& victims) const;
   bool spendBudgets(const std::vector<kubeapi::PodPtr>& victims);
-  std::optional<base::SteadyTime> waitForClaims(const Members& members);
+  std::optional<base::SteadyTime> waitForObjects(const Members& members);
   void attempt(const Group& group, const Members& members);
   void place(const Group& group, const Members& members, const GroupDecision& decision);
   void preempt(const Group& group, const Members& members, const GroupDecision& decision);

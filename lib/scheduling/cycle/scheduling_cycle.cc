@@ -4,11 +4,9 @@
 #include <utility>
 
 #include "base/log.h"
-#include "scheduling/cycle/storage_events.h"
+#include "scheduling/cycle/before_attempt.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/state/nominations.h"
-#include "scheduling/state/unsupported.h"
-#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -70,14 +68,14 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     return;
   }
   if (skipPod(entry)) return;
-  if (const auto until = waitForMissingClaim(context_, entry)) {
+  if (const auto until = runPreEnqueue(context_, entry)) {
     context_.queue.delay(entry, *until);
     return;
   }
-  refreshDeviceNeeds(context_, entry);
+  refreshShape(context_, entry);
   const Group* group = context_.cache.groups().of(entry.pod->meta.uid);
   if (group != nullptr && groups_.schedule(entry, *group)) return;
-  if (const auto failure = cannotBeTried(entry)) {
+  if (const auto failure = cannotBeTried(context_, entry)) {
     handleFailure(attempt, *failure);
     return;
   }
@@ -90,7 +88,7 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
 
   const DecisionOutcome& outcome = decision.outcome;
   if (const auto* selected = std::get_if<SelectedNode>(&outcome)) {
-    // Reserve and Permit; then PreBind, Bind and PostBind, while other pods are decided.
+    // Reserve; then PreBind, Bind and PostBind, while other pods are decided.
     binding_.start(entry, selected->node, attempt.record);
   } else if (const auto* victims = std::get_if<Preempt>(&outcome)) {
     startPreemption(attempt, *victims);
@@ -99,8 +97,7 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
         rejected->ends_nomination ? Failure::Nomination::kEnd : Failure::Nomination::kKeep;
     handleFailure(attempt,
                   {AttemptResult::kUnschedulable, rejected->text(), rejected->plugins, nomination});
-    const bool frees = !rejected->frees_claims.empty();
-    if (frees || entry.pod->spec.has_resource_claims) binding_.giveBack(*entry.pod, frees);
+    binding_.postFilter(*entry.pod, rejected->frees);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     handleFailure(attempt, {AttemptResult::kError, failed->error});
   } else if (const auto* wait = std::get_if<WaitForEvictions>(&outcome)) {
@@ -119,22 +116,6 @@ bool SchedulingCycle::skipPod(QueuedPod& entry) {
   if (!profile.retired() && deleting) reporter_.skippedDeleting(pod, profile.schedulerName());
   dropFromQueue(context_, entry);
   return true;
-}
-
-std::optional<Failure> SchedulingCycle::cannotBeTried(const QueuedPod& entry) const {
-  if (auto refusal = unsupportedFeature(*entry.pod)) {
-    return Failure{AttemptResult::kError, std::move(refusal->message),
-                   bitOf(refusal->plugin) | kRefusedRejector};
-  }
-  if (auto outage = storageOutageOf(context_.cache.storage(), *entry.pod)) {
-    return Failure{AttemptResult::kError, *std::move(outage), kStorageRejector};
-  }
-  ProfileRunner& profile = profileOf(entry);
-  if (auto why = whyClaimsRefused(context_.cache.devices(), profile, *entry.pod,
-                                  profile.shapes().at(entry.shape));
-      !why.empty())
-    return Failure{AttemptResult::kError, std::move(why), dynamicResourcesBit() | kRefusedRejector};
-  return std::nullopt;
 }
 
 // Some scores depend on which pods arrived recently.

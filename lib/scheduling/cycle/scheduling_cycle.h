@@ -9,8 +9,8 @@
 //                                └─ Unschedulable, Failed ──► failure handler: back to the queue
 //
 // scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
-// PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, Permit, PreBind,
-// Bind and PostBind. The members of a pod group take another way: group_cycle.h.
+// PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, PreBind, Bind
+// and PostBind. The members of a pod group take another way: group_cycle.h.
 #pragma once
 
 #include <optional>
@@ -66,7 +66,6 @@ class SchedulingCycle {
   QueuedPod* nextPod();
   void scheduleOnePod(CurrentAttempt& attempt);
   bool skipPod(QueuedPod& entry);
-  [[nodiscard]] std::optional<Failure> cannotBeTried(const QueuedPod& entry) const;
   void countArrival(const QueuedPod& entry);
   Decision decidePod(const CurrentAttempt& attempt);
   void measure(CurrentAttempt& attempt, const DecisionStats& stats);

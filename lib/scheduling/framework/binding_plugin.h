@@ -1,11 +1,11 @@
 // BindingPlugin: the extension points between the decision about a pod and its binding. A plugin
 // overrides those that it needs. All calls come from the scheduling thread and must not block.
 //
-//   Reserve ─► Permit ─► PreBind ─► (the pod is bound) ─► PostBind
-//      └──────────┴─────────┴──────────────┴─ failure ─► Unreserve
+//   Reserve ─► PreBind ─► (the pod is bound) ─► PostBind
+//      └──────────┴──────────────┴─ failure ─► Unreserve
 //
-// Other pods are decided while one waits in Permit or PreBind. So PreBind only starts the work, and
-// the plugin reports the end through BindingHandle::finished().
+// Other pods are decided while one waits in PreBind. So PreBind only starts the work, and the
+// plugin reports the end through BindingHandle::finished().
 // Source of the semantics: k8s.io/kube-scheduler framework/interface.go, v1.36.3.
 #pragma once
 
@@ -36,9 +36,15 @@ struct PodOnNode {
   const Profile& profile;  // with the plugin's arguments
 };
 
-enum class Permission : std::uint8_t {
-  kAllow,
-  kWait,  // until BindingHandle::finished()
+enum class Unreserve : std::uint8_t {
+  kFailed,
+  kKeepsRoom,  // the pod keeps its node for the next attempt, so what was written stays
+};
+
+enum class PreBindWork : std::uint8_t {
+  kNone,
+  kBrief,  // a few writes: naming the node in the pod's status would only add one
+  kWaits,  // for another controller
 };
 
 class BindingPlugin {
@@ -51,20 +57,14 @@ class BindingPlugin {
   virtual base::Status reserve(const PodOnNode& /*pod*/) { return {}; }
   // The pod is not bound there after all. Gives back what reserve() took and what PreBind has not
   // written yet. Also called for pods of which the plugin does not know.
-  virtual void unreserve(const Symbol& /*pod*/) {}
+  virtual void unreserve(const Symbol& /*pod*/, Unreserve /*why*/) {}
+  // No node takes the pod: gives back what earlier attempts have written for it. `frees` is that of
+  // the PostFilterResult.
+  virtual void postFilter(const kubeapi::Pod& /*pod*/, bool /*frees*/) {}
 
-  // Before unreserve(): the pod keeps its room for the next attempt, so what was written stays.
-  virtual void keepWritten(const Symbol& /*pod*/) {}
-  // PostFilter: gives back what earlier attempts have written for a waiting pod. `unreserved_too`:
-  // also what its claims hold for no pod at all.
-  virtual void giveBack(const kubeapi::Pod& /*pod*/, bool /*unreserved_too*/) {}
-  // Whether the pod may be bound now. An error ends the binding.
-  virtual base::Result<Permission> permit(const Symbol& /*pod*/) { return Permission::kAllow; }
-
-  // False: PreBind has nothing to do for the pod.
-  [[nodiscard]] virtual bool preBindPreFlight(const Symbol& /*pod*/) const { return false; }
-  // PreBind is a few writes: naming the node in the pod's status would only add one.
-  [[nodiscard]] virtual bool preBindIsBrief(const Symbol& /*pod*/) const { return false; }
+  [[nodiscard]] virtual PreBindWork preBindPreFlight(const Symbol& /*pod*/) const {
+    return PreBindWork::kNone;
+  }
   // Starts what has to be done before the pod is bound. It ends with BindingHandle::finished(),
   // possibly within this call.
   virtual void preBind(const Symbol& /*pod*/) {}
@@ -85,8 +85,8 @@ class BindingPlugin {
 class BindingHandle {
  public:
   virtual ~BindingHandle() = default;
-  // Ends a permit() that returned kWait, or a preBind(). An error ends the binding: the pod is
-  // tried again after its backoff, on another node if there is one.
+  // Ends a preBind(). An error ends the binding: the pod is tried again after its backoff, on
+  // another node if there is one.
   virtual void finished(const Symbol& pod, const BindingPlugin& plugin,
                         const std::string& error) = 0;
   // Ends the binding with an error in any phase. False: too late, the bind has been sent.

@@ -81,8 +81,8 @@ struct PodInspection {
   base::Symbol chosen;                          // empty when no node is feasible
   std::optional<PreemptionFinding> preemption;  // when it is enabled and no node is feasible
   std::string message;                          // what users read when no node is feasible
-  std::string device_error;                     // Failed::device_error
-  bool frees_claims = false;                    // Unschedulable::frees_claims
+  std::string device_error;                     // Failed::cause
+  bool frees_claims = false;                    // Unschedulable::frees
   // Nodes that go after all others, since pods failed there (outcomes/node_outcomes.h).
   std::vector<base::Symbol> avoided;
   AvoidedByAll avoided_by_all;

@@ -89,12 +89,34 @@ void addScores(const Profile& profile, const Handle& handle, ProfilePlugins& mad
   if (made.selection != nullptr) made.score_names.push_back(selecting);
 }
 
+void addPodPlugins(const Handle& handle, ProfilePlugins& made) {
+  const std::span<const PluginDefinition> known = knownPlugins();
+  PodPluginUse use;
+  for (PluginId id = 0; id < known.size(); ++id)
+    use.packs_devices |= known[id].packs_devices && (made.enabled & bitOf(id)) != 0;
+  for (PluginId id = 0; id < known.size(); ++id) {
+    if (known[id].pod == nullptr) continue;
+    use.filters = std::ranges::count(made.filters, id, &ProfilePlugins::Filter::id) > 0;
+    made.of_pod.push_back({known[id].pod(handle, use), id});
+  }
+}
+
 }  // namespace
 
 ProfilePlugins::ProfilePlugins(const Profile& profile, ClusterCache& cache) {
   const Handle handle{profile.args, cache, cache.features(), profile.scheduler_name};
   addFilters(profile, handle, *this);
   addScores(profile, handle, *this);
+  addPodPlugins(handle, *this);
+}
+
+PluginSet ProfilePlugins::reading(EventResource resource) const {
+  PluginSet set = 0;
+  for (const Filter& filter : filters) {
+    if (filter.plugin != nullptr && filter.plugin->events().of(resource) != ActionType::kNone)
+      set |= bitOf(filter.id);
+  }
+  return set;
 }
 
 void ProfilePlugins::prepare(Shape& shape, ResourceTable& resources) const {

@@ -23,6 +23,10 @@ struct ProfilePlugins {
     std::unique_ptr<FilterPlugin> plugin;  // null: this rule is in `inter_pod`
     PluginId id = 0;
   };
+  struct OfPod {
+    std::unique_ptr<PodPlugin> plugin;
+    PluginId id = 0;
+  };
 
   ProfilePlugins(const Profile& profile, ClusterCache& cache);
 
@@ -34,8 +38,11 @@ struct ProfilePlugins {
   void prepare(Shape& shape, ResourceTable& resources) const;
   // The number of recent arrivals that scores depend on.
   [[nodiscard]] std::size_t window() const;
+  // The filters that name an event of this resource.
+  [[nodiscard]] PluginSet reading(EventResource resource) const;
 
   PluginSet enabled = 0;
+  std::vector<OfPod> of_pod;
   std::vector<Filter> filters;  // by rule, i.e. position in the profile
   std::vector<std::string> filter_names;
   // The number of leading filters that still accept a node after pods have left it.

@@ -1,5 +1,6 @@
 #include "scheduling/framework/profile_runner.h"
 
+#include <algorithm>
 #include <unordered_map>
 #include <utility>
 
@@ -29,16 +30,23 @@ ShapeId ProfileRunner::acquireShape(const kubeapi::Pod& pod) {
   // Such a pod is refused: its lists are never asked, and need no second copy while it waits.
   if (ruleEntries(pod).total() > kMaxRuleEntries) return shapes().acquire({});
   ShapeSpec spec = shapeSpecOf(pod, plugins_.reads_images, cache_.features());
-  if (needsDevices(cache_.devices(), pod, spec.amounts) && allocatesDevices()) {
-    static const PluginSet packing = bitOf(pluginId("Packing"));
-    DeviceNeeds& needs = spec.devices.emplace(deviceNeedsOf(cache_.devices(), pod, spec.amounts));
-    needs.fullest_first = (plugins_.enabled & packing) != 0;
-  }
+  for (const auto& each : plugins_.of_pod) each.plugin->completeShape(pod, spec);
   return shapes().acquire(std::move(spec));
 }
 
-bool ProfileRunner::allocatesDevices() const {
-  return std::ranges::count(plugins_.filter_names, "DynamicResources") > 0;
+bool ProfileRunner::dependsOnOtherObjects(const kubeapi::Pod& pod, ShapeId id) const {
+  return std::ranges::any_of(plugins_.of_pod, [&](const auto& each) {
+    return each.plugin->concerns(pod, search_.shapes().at(id));
+  });
+}
+
+std::optional<ProfileRunner::Refusal> ProfileRunner::refusal(const kubeapi::Pod& pod,
+                                                             ShapeId id) const {
+  for (const auto& [plugin, plugin_id] : plugins_.of_pod) {
+    if (std::string why = plugin->whyRefused(pod, search_.shapes().at(id)); !why.empty())
+      return Refusal{plugin_id, std::move(why)};
+  }
+  return std::nullopt;
 }
 
 ShapeId ProfileRunner::shapeIn(Trial& trial, const kubeapi::Pod& pod, ShapeId id) {

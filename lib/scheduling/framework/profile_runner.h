@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -40,7 +41,13 @@ class ProfileRunner final {
   ShapeTable& shapes() { return search_.shapes(); }
   // The shape of a new pod. Counts the pod as a user of the shape.
   ShapeId acquireShape(const kubeapi::Pod& pod);
-  [[nodiscard]] bool allocatesDevices() const;
+  // The shape may change although the pod does not: PodPlugin::concerns().
+  [[nodiscard]] bool dependsOnOtherObjects(const kubeapi::Pod& pod, ShapeId id) const;
+  struct Refusal {
+    PluginId plugin = 0;
+    std::string message;
+  };
+  [[nodiscard]] std::optional<Refusal> refusal(const kubeapi::Pod& pod, ShapeId id) const;
   // A node has a resource name that no node had before: prepares the shapes that request it again.
   void resourceAppeared();
 

@@ -17,6 +17,7 @@
 #include "scheduling/framework/inter_pod_plugin.h"
 #include "scheduling/framework/plugin.h"
 #include "scheduling/framework/plugin_id.h"
+#include "scheduling/framework/pod_plugin.h"
 #include "scheduling/framework/selection_plugin.h"
 
 namespace stowage::scheduling {
@@ -45,8 +46,11 @@ struct PluginDefinition : config::PluginInfo {
   Factory<ScorePlugin> score = nullptr;
   Factory<InterPodScore> inter_pod_score = nullptr;
   Factory<SelectionPlugin> selection = nullptr;
-  // Reserve, Permit, PreBind and PostBind: one for the pods of all profiles that enable the plugin.
+  std::unique_ptr<PodPlugin> (*pod)(const Handle& handle, PodPluginUse use) = nullptr;
+  // Reserve, PreBind and PostBind: one for the pods of all profiles that enable the plugin.
   std::unique_ptr<BindingPlugin> (*binding)(const BindingPluginEnvironment& environment) = nullptr;
+  // Its score assumes that a share takes the fullest device that has room.
+  bool packs_devices = false;
 };
 
 // A factory of `Plugin`, whose constructor takes the handle, the cache alone, or nothing.

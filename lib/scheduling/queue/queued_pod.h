@@ -69,8 +69,8 @@ struct QueuedPod {
   std::uint64_t turn = 0;         // how many pods had been tried by then
   std::uint64_t sequence = 0;     // how many had entered by then
   base::SteadyTime backoff_until{};
-  bool completes_group = false;  // its group is bound in part: it goes first within its priority
-  bool waits_for_claim = false;  // in kErrorBackoff, until a missing ResourceClaim appears
+  bool completes_group = false;   // its group is bound in part: it goes first within its priority
+  bool waits_for_object = false;  // in kErrorBackoff, since PodPlugin::preEnqueue() misses one
 
   // ---- its attempts ----
   std::optional<base::SteadyTime> first_attempt;

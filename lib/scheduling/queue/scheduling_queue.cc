@@ -169,7 +169,7 @@ QueuedPod* SchedulingQueue::pop(bool with_extenders) {
 void SchedulingQueue::take(QueuedPod& entry) {
   leave(entry);
   ++popped_;
-  entry.waits_for_claim = false;
+  entry.waits_for_object = false;
   entry.place = Place::kInFlight;
   entry.owed = Owed::kNothing;
   ++entry.attempts;

@@ -48,7 +48,7 @@ class MemberInspector {
  private:
   [[nodiscard]] std::string refusal() const {
     for (const GroupMember& member : waiting_) {
-      if (const std::string why = whyPodRefused(view_, profile_, *member.pod); !why.empty())
+      if (const std::string why = whyPodRefused(profile_, *member.pod); !why.empty())
         return fmt::format("pod {} of the pod group: {}", member.pod->meta.name.view(), why);
     }
     return whyRefused(view_, group_, *group_.members.at(pod_.meta.uid));

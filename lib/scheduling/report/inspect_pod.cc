@@ -9,7 +9,6 @@
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/report/inspect_member.h"
 #include "scheduling/state/unsupported.h"
-#include "scheduling/state/waiting_claims.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -30,14 +29,12 @@ PreemptionFinding describe(const Preempt& preemption, const ClusterCache& cache)
 
 }  // namespace
 
-std::string whyPodRefused(const ClusterView& view, ProfileRunner& profile,
-                          const kubeapi::Pod& pod) {
+std::string whyPodRefused(ProfileRunner& profile, const kubeapi::Pod& pod) {
   if (const auto refusal = unsupportedFeature(pod)) return refusal->message;
   const ShapeId shape = profile.acquireShape(pod);
-  std::string why =
-      whyClaimsRefused(view.cache.devices(), profile, pod, profile.shapes().at(shape));
+  const auto refusal = profile.refusal(pod, shape);
   profile.shapes().release(shape);
-  return why;
+  return refusal ? refusal->message : "";
 }
 
 PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
@@ -72,10 +69,10 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
     found.preemption = describe(*victims, view.cache);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     found.message = failed->error;
-    found.device_error = failed->device_error;
+    found.device_error = failed->cause;
   } else if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     found.message = rejected->message;
-    found.frees_claims = !rejected->frees_claims.empty();
+    found.frees_claims = rejected->frees;
     if (preempts && !found.pre_filter && !rejected->preemption.empty()) {
       found.message = rejected->text();
       found.preemption.emplace().message = rejected->preemption;
@@ -86,7 +83,7 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
 
 PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
                          const kubeapi::Pod& pod, const InspectOptions& options) {
-  if (std::string why = whyPodRefused(cluster, profile, pod); !why.empty()) {
+  if (std::string why = whyPodRefused(profile, pod); !why.empty()) {
     PodInspection found;
     found.refusal = std::move(why);
     return found;

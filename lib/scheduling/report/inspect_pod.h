@@ -17,6 +17,6 @@ PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const ku
                               const InspectOptions& options, const GroupAttempt* group);
 
 // Why the scheduler tries the pod on no node; empty: it does.
-std::string whyPodRefused(const ClusterView& view, ProfileRunner& profile, const kubeapi::Pod& pod);
+std::string whyPodRefused(ProfileRunner& profile, const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -1,7 +1,5 @@
 #include "scheduling/state/context.h"
 
-#include "scheduling/devices/pod_claims.h"
-
 namespace stowage::scheduling {
 
 void uncountUnschedulable(Context& context, QueuedPod& entry) {
@@ -26,11 +24,8 @@ bool replacePodAndShape(Context& context, QueuedPod& entry, const kubeapi::PodPt
 
 void dropFromQueue(Context& context, QueuedPod& entry) {
   uncountUnschedulable(context, entry);
-  if (entry.pod->spec.has_resource_claims) {
-    DeviceState& devices = context.cache.devices();
-    for (const ClaimKey& key : claimsOf(devices, *entry.pod).keys)
-      devices.removeWaiter(key, entry.pod->meta.uid);
-  }
+  for (const auto& each : context.profiles[entry.profile]->plugins().of_pod)
+    each.plugin->dequeued(*entry.pod);
   const std::uint32_t profile = entry.profile;
   const ShapeId shape = entry.shape;
   context.queue.erase(entry);

@@ -21,7 +21,7 @@ class StatusReporter {
   // Event Scheduled.
   void scheduled(const BindRequest& request, std::string_view resource_version,
                  const std::string& scheduler_name);
-  // Sets status.nominatedNodeName to the node for which the pod waits in Permit or PreBind.
+  // Sets status.nominatedNodeName to the node for which the pod waits in PreBind.
   void expects(const BindRequest& request);
   // Event FailedScheduling, and the condition when it would change something. `reason` is
   // "Unschedulable" or "SchedulerError". `clear_nomination`: clears status.nominatedNodeName.

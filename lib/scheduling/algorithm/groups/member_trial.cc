@@ -26,9 +26,9 @@ void noteRejection(const GroupMember& member, const DecisionOutcome& outcome, Me
   if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     result.plugins |= rejected->plugins;
     message = rejected->message;
-    if (!rejected->frees_claims.empty()) result.with_idle_claims.push_back(member.pod);
+    if (rejected->frees) result.freeing.push_back(member.pod);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
-    result.plugins |= bitOf(pluginId("DynamicResources"));  // no other plugin fails
+    result.plugins |= failed->plugin;
     message = failed->error;
   }
   if (result.rejected) return;

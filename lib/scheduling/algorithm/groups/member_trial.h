@@ -27,9 +27,9 @@ struct MemberTrial {
   std::optional<GroupMember> rejected;
   std::size_t placed_before = 0;
   std::string message;
-  PluginSet plugins = 0;        // that rejected any member
-  bool kept_by_budget = false;  // a member would have fitted against a PodDisruptionBudget
-  std::vector<kubeapi::PodPtr> with_idle_claims;  // Unschedulable::frees_claims
+  PluginSet plugins = 0;                 // that rejected any member
+  bool kept_by_budget = false;           // a member would have fitted against a PodDisruptionBudget
+  std::vector<kubeapi::PodPtr> freeing;  // Unschedulable::frees
 };
 
 // If the view allows preemption, members evict pods until `needed` of them are placed.

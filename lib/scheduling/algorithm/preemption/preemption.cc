@@ -15,7 +15,6 @@ namespace {
 using placement::NodeIndex;
 
 constexpr std::string_view kNotHelpful = "Preemption is not helpful for scheduling";
-constexpr std::string_view kNoClaims = "no new claims to deallocate";
 constexpr std::string_view kNever = "not eligible due to preemptionPolicy=Never.";
 constexpr std::string_view kTerminating =
     "not eligible due to a terminating pod on the nominated node.";
@@ -23,17 +22,9 @@ constexpr std::string_view kNoCandidate = "no candidate node for preemption";
 // Ours: without the list of budgets the one that protects a victim could be missing.
 constexpr std::string_view kNoBudgets = "not possible while poddisruptionbudgets cannot be listed";
 
-// What DynamicResources says where it is enabled. Its words come before those of preemption.
-std::string_view claimsText(const ClusterView& view, const PreemptionSettings& settings,
-                            const Shape& shape) {
-  const bool tells = view.cache.features().explains_claims_that_preemption_keeps;
-  if (!tells || !settings.after_claims) return "";
-  return shape.spec.devices ? "still not schedulable" : kNoClaims;
-}
-
-std::string worded(std::string_view claims, std::string_view why) {
-  std::string text(claims);
-  if (!claims.empty()) text += ", ";
+std::string worded(std::string_view earlier, std::string_view why) {
+  std::string text(earlier);
+  if (!earlier.empty()) text += ", ";
   return text.append("preemption: ").append(why);
 }
 
@@ -82,19 +73,17 @@ std::string noCandidates(const ClusterView& view, VictimSearch::Result& search) 
 
 DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                         std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
-                        Unschedulable rejected) {
+                        Unschedulable rejected, std::string_view earlier) {
   if (view.preemption == nullptr) return rejected;
   const PreemptionSettings settings = preemptionOf(profile.profile());
-  const std::string_view claims =
-      rejected.frees_claims.empty() ? claimsText(view, settings, profile.shapes().at(attempt.shape))
-                                    : rejected.frees_claims;
+  if (!rejected.frees && !settings.after_others) earlier = {};
   if (!settings.enabled) {
-    rejected.preemption = claims;
-    rejected.ends_nomination = !settings.after_claims;
+    rejected.preemption = earlier;
+    rejected.ends_nomination = !settings.after_others;
     return rejected;
   }
   if (const std::string_view why = ineligible(view, profile, attempt); !why.empty()) {
-    rejected.preemption = worded(claims, why);
+    rejected.preemption = worded(earlier, why);
     return rejected;
   }
 
@@ -102,14 +91,14 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   VictimSearch::Result found =
       pod.every_node ? search.onEveryNode(blocked) : search.onEnoughNodes(blocked);
   if (found.candidates.empty()) {
-    rejected.preemption = worded(claims, noCandidates(view, found));
+    rejected.preemption = worded(earlier, noCandidates(view, found));
     rejected.ends_nomination = true;
     return rejected;
   }
 
-  if (!rejected.frees_claims.empty()) {
-    // With other devices, the pod may need no victims.
-    rejected.preemption = claims;
+  if (rejected.frees) {
+    // Once that is freed, the pod may need no victims.
+    rejected.preemption = earlier;
     return rejected;
   }
   Step<std::vector<Candidate>> allowed = callExtenders(view, pod, std::move(found.candidates));
@@ -121,7 +110,7 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
     return rejected;
   }
   if (allowed->empty()) {
-    rejected.preemption = worded(claims, kNoCandidate);
+    rejected.preemption = worded(earlier, kNoCandidate);
     return rejected;
   }
   const std::size_t chosen = chooseCandidate(*allowed, attempt.avoided);

@@ -21,8 +21,9 @@ namespace stowage::scheduling {
 
 // `blocked`: the nodes that nominations and extenders keep from the pod. `rejected`: why no node
 // takes it. If preemption does not help, the result is `rejected` with the reason for that.
+// `earlier` is the message of the PostFilter plugins before it.
 DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                         std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
-                        Unschedulable rejected);
+                        Unschedulable rejected, std::string_view earlier);
 
 }  // namespace stowage::scheduling

@@ -44,8 +44,10 @@ void DefaultPreemptionArgs::write(config::YamlWriter& out) const {
 PreemptionSettings preemptionOf(const config::Profile& profile) {
   PreemptionSettings settings{profile.args.get<DefaultPreemptionArgs>()};
   for (const config::PluginUse& use : profile.at(ExtensionPoint::kPostFilter)) {
-    if (use.name == "DynamicResources") settings.after_claims = !settings.enabled;
-    if (use.name == "DefaultPreemption") settings.enabled = true;
+    settings.enabled = use.name == "DefaultPreemption";
+    if (settings.enabled) break;
+    const auto id = findPlugin(use.name);
+    settings.after_others |= id && knownPlugins()[*id].pod != nullptr;
   }
   return settings;
 }

@@ -24,8 +24,8 @@ struct DefaultPreemptionArgs {
 
 struct PreemptionSettings : DefaultPreemptionArgs {
   bool enabled = false;
-  // DynamicResources comes first at postFilter: its message stands before preemption's.
-  bool after_claims = false;
+  // Another plugin comes first at postFilter: its message stands before preemption's.
+  bool after_others = false;
 };
 
 PreemptionSettings preemptionOf(const config::Profile& profile);

@@ -83,7 +83,7 @@ base::Status ClaimBinder::reserve(const PodOnNode& pod) {
     made.extended = earlier->spec;
     if (needs.leftover || claims_.contains(keys.back()) ||
         !servesExactly(earlier->spec, mappings)) {
-      giveBack(object, false);
+      postFilter(object, false);
       return {base::Code::kUnavailable,
               "claim " + keys.back().name.str() + " of an earlier attempt is being deleted"};
     }
@@ -129,6 +129,12 @@ void ClaimBinder::join(PendingPod& pod, const ClaimKey& key) {
   pod.has_binding_conditions |=
       std::ranges::any_of(claim.allocation->devices,
                           [](const auto& device) { return !device.binding_conditions.empty(); });
+}
+
+PreBindWork ClaimBinder::preBindPreFlight(const Symbol& pod) const {
+  const auto found = pods_.empty() ? pods_.end() : pods_.find(pod);
+  if (found == pods_.end()) return PreBindWork::kNone;
+  return found->second.has_binding_conditions ? PreBindWork::kWaits : PreBindWork::kBrief;
 }
 
 void ClaimBinder::preBind(const Symbol& pod) {
@@ -196,15 +202,15 @@ bool ClaimBinder::rejectAll(std::vector<Symbol> pods, const std::string& error) 
   return any;
 }
 
-void ClaimBinder::unreserve(const Symbol& pod) {
+void ClaimBinder::unreserve(const Symbol& pod, Unreserve why) {
   if (pods_.empty()) return;
   // If another client has bound the pod, its kubelet may use the claims.
   const CachedPod* cached = environment_.cache.find(pod);
-  leave(pod, cached == nullptr || cached->assumed);
+  leave(pod, why == Unreserve::kFailed && (cached == nullptr || cached->assumed));
 }
 
 void ClaimBinder::postBind(const Symbol& pod) {
-  if (!preBindPreFlight(pod)) return;
+  if (preBindPreFlight(pod) == PreBindWork::kNone) return;
   bound_.push_back(pods_.at(pod));
   for (const ClaimKey& key : bound_.back().claims) yields_.erase(key);
   bound_.back().due =
@@ -224,7 +230,8 @@ void ClaimBinder::leave(const Symbol& uid, bool undo) {
   run();
 }
 
-void ClaimBinder::giveBack(const kubeapi::Pod& pod, bool unreserved_too) {
+// With `frees`, it also clears what the pod's claims hold for no pod at all.
+void ClaimBinder::postFilter(const kubeapi::Pod& pod, bool frees) {
   if (environment_.writer == nullptr || pods_.contains(pod.meta.uid)) return;
   const auto give = [&](const kubeapi::ResourceClaim& object) -> PendingClaim& {
     PendingClaim& claim = claims_[keyOf(object)];
@@ -232,7 +239,7 @@ void ClaimBinder::giveBack(const kubeapi::Pod& pod, bool unreserved_too) {
       claim.uid = object.meta.uid;
       claim.allocation = object.allocation;
       claim.last_pod = {pod.meta.ns, pod.meta.name, pod.meta.uid};
-      claim.clear_without_finalizer = unreserved_too;
+      claim.clear_without_finalizer = frees;
     }
     claim.leaving.push_back(pod.meta.uid);
     enqueue(keyOf(object), false);
@@ -242,7 +249,7 @@ void ClaimBinder::giveBack(const kubeapi::Pod& pod, bool unreserved_too) {
     const kubeapi::ResourceClaimPtr& object = devices_.claim(key).object;
     if (object == nullptr || object->allocation == nullptr) continue;
     const bool in_the_way = object->reserved_for.empty() && object->allocation->node_selector;
-    if (isReservedFor(*object, pod.meta.uid) || (unreserved_too && in_the_way)) give(*object);
+    if (isReservedFor(*object, pod.meta.uid) || (frees && in_the_way)) give(*object);
   }
   if (const auto leftover = devices_.extendedClaimOf(pod))
     give(*leftover).extended = leftover->spec;

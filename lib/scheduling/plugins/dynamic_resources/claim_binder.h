@@ -27,15 +27,9 @@ class ClaimBinder final : public BindingPlugin {
 
   [[nodiscard]] std::string_view name() const override { return "DynamicResources"; }
   base::Status reserve(const PodOnNode& pod) override;
-  void unreserve(const Symbol& pod) override;
-  void keepWritten(const Symbol& pod) override { leave(pod, false); }
-  void giveBack(const kubeapi::Pod& pod, bool unreserved_too) override;
-  [[nodiscard]] bool preBindPreFlight(const Symbol& pod) const override {
-    return !pods_.empty() && pods_.contains(pod);
-  }
-  [[nodiscard]] bool preBindIsBrief(const Symbol& pod) const override {
-    return !pods_.at(pod).has_binding_conditions;
-  }
+  void unreserve(const Symbol& pod, Unreserve why) override;
+  void postFilter(const kubeapi::Pod& pod, bool frees) override;
+  [[nodiscard]] PreBindWork preBindPreFlight(const Symbol& pod) const override;
   void preBind(const Symbol& pod) override;
   void postBind(const Symbol& pod) override;
   void written(const ObjectWriteAnswer& answer) override;

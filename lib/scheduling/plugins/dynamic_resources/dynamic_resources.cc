@@ -6,8 +6,9 @@
 #include "scheduling/cache/trial.h"
 #include "scheduling/devices/pod_claims.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
+#include "scheduling/plugins/dynamic_resources/claim_checks.h"
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
-#include "scheduling/shapes/search_budget.h"
+#include "scheduling/plugins/dynamic_resources/search_budget.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -63,6 +64,9 @@ PluginDefinition defineDynamicResources() {
   plugin.score_role = config::ScoreRole::kPreference;
   plugin.filter = makePlugin<FilterPlugin, DynamicResources>;
   plugin.score = makePlugin<ScorePlugin, PrioritizedListScore>;
+  plugin.pod = [](const Handle& handle, PodPluginUse use) -> std::unique_ptr<PodPlugin> {
+    return std::make_unique<ClaimChecks>(handle, use);
+  };
   plugin.binding =
       [](const BindingPluginEnvironment& environment) -> std::unique_ptr<BindingPlugin> {
     return std::make_unique<ClaimBinder>(environment);

@@ -18,6 +18,7 @@ PluginDefinition definePacking() {
                            .points = {kScore},
                            .default_weight = 1,
                            .args = config::argsOf<PackingArgs>(config::ArgsVersion::kStowage)}};
+  plugin.packs_devices = true;
   plugin.score = [](const Handle& handle) -> std::unique_ptr<ScorePlugin> {
     return std::make_unique<PackingPlugin>(handle.cache, handle.args.get<PackingArgs>());
   };

@@ -37,9 +37,9 @@ class VolumeBinder final : public BindingPlugin {
 
   [[nodiscard]] std::string_view name() const override { return "VolumeBinding"; }
   base::Status reserve(const PodOnNode& pod) override;
-  void unreserve(const Symbol& pod) override { forget(pod); }
-  [[nodiscard]] bool preBindPreFlight(const Symbol& pod) const override {
-    return pending_.contains(pod);
+  void unreserve(const Symbol& pod, Unreserve /*why*/) override { forget(pod); }
+  [[nodiscard]] PreBindWork preBindPreFlight(const Symbol& pod) const override {
+    return pending_.contains(pod) ? PreBindWork::kWaits : PreBindWork::kNone;
   }
   void preBind(const Symbol& pod) override;
 

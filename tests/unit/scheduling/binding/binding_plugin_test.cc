@@ -16,8 +16,8 @@ namespace {
 
 using base::Symbol;
 using scheduling::BindingPluginEnvironment;
-using scheduling::Permission;
 using scheduling::PodOnNode;
+using scheduling::PreBindWork;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
@@ -27,8 +27,6 @@ using namespace std::chrono_literals;
 // What the test sees of the plugin, and decides for it.
 struct Devices {
   int free = 1;
-  bool permit_waits = false;
-  std::string permit_error;
   bool unreserve_throws = false;
   std::vector<std::string> calls;
   std::vector<Symbol> nodes;  // of every call of Reserve
@@ -49,20 +47,14 @@ class DeviceClaims final : public scheduling::BindingPlugin {
     reserved_[pod.pod.uid] = pod.pod;
     return {};
   }
-  void unreserve(const Symbol& pod) override {
+  void unreserve(const Symbol& pod, scheduling::Unreserve /*why*/) override {
     if (devices_.unreserve_throws) throw std::runtime_error("the plugin broke");
     if (reserved_.erase(pod) == 0) return;
     devices_.calls.emplace_back("Unreserve");
     ++devices_.free;
   }
-  base::Result<Permission> permit(const Symbol& /*pod*/) override {
-    if (!devices_.permit_error.empty()) {
-      return base::fail(base::Code::kForbidden, devices_.permit_error);
-    }
-    return devices_.permit_waits ? Permission::kWait : Permission::kAllow;
-  }
-  [[nodiscard]] bool preBindPreFlight(const Symbol& pod) const override {
-    return reserved_.contains(pod);
+  [[nodiscard]] PreBindWork preBindPreFlight(const Symbol& pod) const override {
+    return reserved_.contains(pod) ? PreBindWork::kWaits : PreBindWork::kNone;
   }
   void preBind(const Symbol& pod) override {
     devices_.calls.emplace_back("PreBind");
@@ -92,11 +84,6 @@ class DeviceClaims final : public scheduling::BindingPlugin {
     }
   }
 
-  void allow() {
-    const auto pods = reserved_;
-    for (const auto& [uid, pod] : pods) environment_.handle.finished(uid, *this, {});
-  }
-
  private:
   const BindingPluginEnvironment environment_;
   Devices& devices_;
@@ -109,9 +96,7 @@ class BindingPluginTest : public ::testing::Test {
     if (harness_ == nullptr) {
       HarnessOptions options;
       options.plugins.emplace_back([this](const BindingPluginEnvironment& environment) {
-        auto plugin = std::make_unique<DeviceClaims>(environment, devices_);
-        plugin_ = plugin.get();
-        return plugin;
+        return std::make_unique<DeviceClaims>(environment, devices_);
       });
       harness_ = std::make_unique<SchedulerHarness>(options);
       harness_->add(makeNode("n").cpu("4").memory("8Gi"));
@@ -120,7 +105,6 @@ class BindingPluginTest : public ::testing::Test {
   }
 
   Devices devices_;
-  DeviceClaims* plugin_ = nullptr;
   std::unique_ptr<SchedulerHarness> harness_;
 };
 
@@ -194,25 +178,6 @@ TEST_F(BindingPluginTest, AFullBinderUnreservesAPodOnlyIfNothingWasWrittenForIt)
   h().binder.full = false;
   h().advance(20ms);
   EXPECT_EQ(h().boundTo("p"), "n");
-}
-
-TEST_F(BindingPluginTest, PermitHoldsAPodBackWhileOthersAreBound) {
-  devices_.permit_waits = true;
-  h().add(makePod("p"));
-  h().settle();
-  EXPECT_THAT(devices_.calls, ElementsAre("Reserve"));
-  EXPECT_EQ(h().scheduler->assumedPods(), 1U) << "its node is kept for it";
-  plugin_->allow();
-  EXPECT_THAT(devices_.calls, ElementsAre("Reserve", "PreBind"));
-}
-
-TEST_F(BindingPluginTest, ARejectionInPermitEndsTheBinding) {
-  devices_.permit_error = "the group is too small";
-  h().add(makePod("p"));
-  h().settle();
-  EXPECT_THAT(devices_.calls, ElementsAre("Reserve", "Unreserve"));
-  EXPECT_EQ(h().lastCondition(),
-            "running Permit plugin \"DynamicResources\": the group is too small");
 }
 
 TEST_F(BindingPluginTest, ADeletedPodGivesItsDeviceBack) {

@@ -11,7 +11,8 @@ namespace {
 
 using base::Symbol;
 using scheduling::BindOutcome;
-using scheduling::Permission;
+using scheduling::PreBindWork;
+using scheduling::Unreserve;
 using ::testing::_;
 using ::testing::InSequence;
 using ::testing::IsEmpty;
@@ -22,11 +23,12 @@ class MockPlugin : public scheduling::BindingPlugin {
  public:
   explicit MockPlugin(std::string_view name) : name_(name) {}
   [[nodiscard]] std::string_view name() const override { return name_; }
-  [[nodiscard]] bool preBindPreFlight(const Symbol& /*pod*/) const override { return true; }
+  [[nodiscard]] PreBindWork preBindPreFlight(const Symbol& /*pod*/) const override {
+    return PreBindWork::kWaits;
+  }
 
   MOCK_METHOD(base::Status, reserve, (const scheduling::PodOnNode&), (override));
-  MOCK_METHOD(void, unreserve, (const Symbol&), (override));
-  MOCK_METHOD(base::Result<Permission>, permit, (const Symbol&), (override));
+  MOCK_METHOD(void, unreserve, (const Symbol&, Unreserve), (override));
   MOCK_METHOD(void, preBind, (const Symbol&), (override));
   MOCK_METHOD(void, postBind, (const Symbol&), (override));
   MOCK_METHOD(void, written, (const scheduling::ObjectWriteAnswer&), (override));
@@ -52,10 +54,6 @@ class ExtensionPoints : public ::testing::Test {
     for (MockPlugin* plugin : plugins_)
       EXPECT_CALL(*plugin, reserve(_)).WillOnce(Return(base::Status()));
   }
-  void expectPermit() {
-    for (MockPlugin* plugin : plugins_)
-      EXPECT_CALL(*plugin, permit(uid())).WillOnce(Return(Permission::kAllow));
-  }
   void expectPreBind() {
     for (MockPlugin* plugin : plugins_)
       EXPECT_CALL(*plugin, preBind(uid())).WillOnce([this, plugin](const Symbol&) {
@@ -63,8 +61,8 @@ class ExtensionPoints : public ::testing::Test {
       });
   }
   void expectUnreserveInReverse() {
-    EXPECT_CALL(second(), unreserve(uid()));
-    EXPECT_CALL(first(), unreserve(uid()));
+    EXPECT_CALL(second(), unreserve(uid(), Unreserve::kFailed));
+    EXPECT_CALL(first(), unreserve(uid(), Unreserve::kFailed));
   }
   MockPlugin& first() { return *plugins_.at(0); }
   MockPlugin& second() { return *plugins_.at(1); }
@@ -94,7 +92,6 @@ class ExtensionPoints : public ::testing::Test {
 
 TEST_F(ExtensionPoints, EachPointRunsForAllPluginsAndPostBindWaitsForTheAnswer) {
   expectReserve();
-  expectPermit();
   expectPreBind();
   EXPECT_CALL(next_step_, Call());
   EXPECT_CALL(first(), postBind(uid()));
@@ -112,30 +109,22 @@ TEST_F(ExtensionPoints, AFailedReserveUnreservesAllPlugins) {
   EXPECT_THAT(h_.binder.requests, IsEmpty());
 }
 
-TEST_F(ExtensionPoints, AWaitingPermitHoldsUpTheNextPlugin) {
+TEST_F(ExtensionPoints, AWaitingPreBindHoldsUpTheNextPlugin) {
   expectReserve();
-  EXPECT_CALL(first(), permit(uid())).WillOnce(Return(Permission::kWait));
+  EXPECT_CALL(first(), preBind(uid()));
   EXPECT_CALL(next_step_, Call());
-  EXPECT_CALL(second(), permit(uid())).WillOnce(Return(Permission::kAllow));
-  expectPreBind();
+  EXPECT_CALL(second(), preBind(uid()));
   decide();
   finish(second());  // the pod does not wait for this one
   next_step_.Call();
   finish(first());
-  EXPECT_THAT(h_.binder.requests, SizeIs(1));
-}
-
-TEST_F(ExtensionPoints, ARejectedPermitSkipsPreBind) {
-  expectReserve();
-  EXPECT_CALL(first(), permit(uid())).WillOnce(Return(base::fail(base::invalid("no"))));
-  expectUnreserveInReverse();
-  decide();
   EXPECT_THAT(h_.binder.requests, IsEmpty());
+  finish(second());
+  EXPECT_THAT(h_.binder.requests, SizeIs(1));
 }
 
 TEST_F(ExtensionPoints, AFailedPreBindSkipsTheNextPluginAndTheBind) {
   expectReserve();
-  expectPermit();
   EXPECT_CALL(first(), preBind(uid()));
   EXPECT_CALL(next_step_, Call());
   expectUnreserveInReverse();
@@ -147,7 +136,6 @@ TEST_F(ExtensionPoints, AFailedPreBindSkipsTheNextPluginAndTheBind) {
 
 TEST_F(ExtensionPoints, ARefusedBindUnreservesInsteadOfPostBind) {
   expectReserve();
-  expectPermit();
   expectPreBind();
   expectUnreserveInReverse();
   decide();
@@ -158,7 +146,6 @@ TEST_F(ExtensionPoints, ARefusedBindUnreservesInsteadOfPostBind) {
 
 TEST_F(ExtensionPoints, AnUnclearBindKeepsTheReservationUntilThePodIsSeen) {
   expectReserve();
-  expectPermit();
   expectPreBind();
   EXPECT_CALL(next_step_, Call());
   EXPECT_CALL(first(), postBind(uid()));
@@ -171,7 +158,6 @@ TEST_F(ExtensionPoints, AnUnclearBindKeepsTheReservationUntilThePodIsSeen) {
 
 TEST_F(ExtensionPoints, APodThatIsDeletedDuringPreBindIsUnreservedOnce) {
   expectReserve();
-  expectPermit();
   EXPECT_CALL(first(), preBind(uid()));
   expectUnreserveInReverse();
   decide();

@@ -1,6 +1,6 @@
 // The scheduler selects a node for a pod with claims, or sets its condition and requeues it later.
 #include "scheduling/cache/cluster_cache.h"
-#include "scheduling/shapes/search_budget.h"
+#include "scheduling/plugins/dynamic_resources/search_budget.h"
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {

@@ -1,4 +1,4 @@
-#include "scheduling/shapes/search_budget.h"
+#include "scheduling/plugins/dynamic_resources/search_budget.h"
 
 #include <utility>
 
