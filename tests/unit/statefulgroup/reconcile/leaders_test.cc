@@ -116,10 +116,25 @@ TEST_F(ShardLeaders, ASwitchoverKeepsTheGroupAvailableUntilItsTimeout) {
   cordon("db-0-0");
   react();
   elect("nobody", 1);
+  clock.advance(std::chrono::seconds(3));
+  react();
   EXPECT_EQ(condition("Available"), "True/QuorumHeld");
   clock.advance(pass().requeue_after);
   react();
   EXPECT_EQ(condition("Available"), "False/NoLeader");
+}
+
+// The successor's label would wait for the write.
+TEST_F(ShardLeaders, TheStatusWaitsAMomentBetweenTwoLeaders) {
+  cordon("db-0-0");
+  react();
+  const Json before = status();
+  elect("nobody", 1);
+  EXPECT_EQ(status(), before);
+  EXPECT_EQ(pass().requeue_after, std::chrono::seconds(1));
+  clock.advance(std::chrono::seconds(3));
+  react();
+  EXPECT_NE(status(), before);
 }
 
 TEST_F(ShardLeaders, TheConditionHasTheWordsOfAnAgentThatWaits) {
