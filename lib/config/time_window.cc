@@ -63,7 +63,8 @@ void TimeWindow::read(ObjectReader& reader) {
   readTimeOfDay(reader, "end", end);
   if (reader.text("timeZone", time_zone) && !isKnownZone(time_zone)) {
     reader.problem("timeZone", config::quoted(time_zone) + " is not in /usr/share/zoneinfo",
-                   "give a name such as Europe/Berlin, in that letter case, or install tzdata");
+                   "give a name such as Europe/Berlin, in that letter case; or install tzdata, and "
+                   "for old names such as US/Eastern tzdata-legacy");
   }
 }
 
