@@ -7,7 +7,8 @@
 namespace stowage::cel {
 
 inline constexpr std::size_t kMaxExpressionBytes = 10240;  // as in the API server
-inline constexpr int kMaxDepth = 100;                      // of expressions and of values
+inline constexpr int kMaxDepth = 250;                      // of expressions, as in cel-go
+inline constexpr int kMaxValueDepth = 100;
 inline constexpr std::size_t kMaxStringBytes = 65536;
 inline constexpr std::size_t kMaxItems = 10000;
 inline constexpr std::int64_t kCompileSteps = 400000;  // for constants and regular expressions

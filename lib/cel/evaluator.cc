@@ -72,6 +72,8 @@ class Evaluator {
         return call(node);
       case Op::kMatches:
         return matchRegex(node.value, value(node.children[0]), budget_);
+      case Op::kFind:
+        return findRegex(node.value, value(node.children[0]), budget_);
       case Op::kAnd:
       case Op::kOr:
         return logical(node);
@@ -89,6 +91,7 @@ class Evaluator {
         return bind(node);
       case Op::kAll:
       case Op::kExists:
+      case Op::kExistsPair:
       case Op::kExistsOne:
       case Op::kFilter:
       case Op::kTransform:
@@ -231,12 +234,25 @@ class Evaluator {
     return node.op == Op::kOptMap ? ofOptional(result) : result;
   }
 
+  Value existsPair(const Value& range, const Node& body) {
+    Value result = ofBool(false);
+    for (std::size_t i = 0; i < range.items().size() && budget_.spend(2); ++i) {
+      variables_.push_back(range.is(Kind::kMap) ? range.items()[i++]
+                                                : ofInt(static_cast<std::int64_t>(i)));
+      const Value condition = with(range.items()[i], body);
+      variables_.pop_back();
+      if (decides(condition, true, result)) break;
+    }
+    return result;
+  }
+
   Value loop(const Node& node) {
     Value range = value(node.children[0]);
     if (range.failed()) return range;
     if (!range.is(Kind::kList) && !range.is(Kind::kMap)) {
       return costlyError("got '" + goType(range) + "', expected iterable type");
     }
+    if (node.op == Op::kExistsPair) return existsPair(range, node.children[1]);
     const bool quantifier = node.op == Op::kAll || node.op == Op::kExists;
     const bool has_condition = node.op != Op::kTransform || node.children.size() == 3;
     const std::size_t stride = range.is(Kind::kMap) ? 2 : 1;

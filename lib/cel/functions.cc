@@ -5,9 +5,10 @@
 namespace stowage::cel {
 
 Functions overloadsOf(std::string_view name, bool method, std::size_t arguments) {
-  static const std::vector<Functions> table = {operatorFunctions(), conversionFunctions(),
-                                               stringFunctions(),   regexFunctions(),
-                                               quantityFunctions(), semverFunctions()};
+  static const std::vector<Functions> table = {
+      operatorFunctions(), conversionFunctions(), stringFunctions(),
+      regexFunctions(),    quantityFunctions(),   semverFunctions(),
+      cidrFunctions(),     listFunctions(),       formatFunctions()};
   Functions found;
   for (const Functions& part : table) {
     for (Function function : part) {

@@ -33,6 +33,9 @@ Functions stringFunctions();
 Functions regexFunctions();
 Functions quantityFunctions();
 Functions semverFunctions();
+Functions cidrFunctions();
+Functions listFunctions();
+Functions formatFunctions();
 
 // Empty if there is no such function.
 Functions overloadsOf(std::string_view name, bool method, std::size_t arguments);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cel/functions.h"
+#include "cel/unicode_classes.h"
 
 namespace stowage::cel {
 
@@ -19,16 +20,21 @@ std::size_t stepsToParse(std::string_view pattern) {
   std::size_t steps = 100;
   std::size_t length = pattern.size();
   std::size_t count = 0;
+  std::size_t repeated = 0;  // "a?a?a?" takes quadratic time in this
   for (; !pattern.empty(); pattern.remove_prefix(1)) {
     const char next = pattern[0];
-    if (next == '}' || pattern.starts_with(",}")) length += count;
+    if (next == '}' || pattern.starts_with(",}")) {
+      length += count;
+      repeated += count;
+    }
+    if (std::string_view("?*+{(").find(next) != std::string_view::npos) repeated += 2;
     count = next >= '0' && next <= '9' ? std::min<std::size_t>(count * 10 + (next - '0'), 1000) : 0;
     const bool wide = pattern.starts_with("-\\x") ||
                       (next == '-' && pattern.size() > 1 && (pattern[1] & 0x80) != 0);
     if (pattern.starts_with("\\p") || pattern.starts_with("\\P") || (has_flags && wide))
       steps += 8000;
   }
-  return steps + 10 * length + length * length / 128;  // "a?a?a?" takes quadratic time
+  return steps + 10 * length + length * repeated / 128;
 }
 
 std::string reasonInGo(const RE2& regex) {
@@ -60,14 +66,22 @@ Value matchComputedPattern(const Call& c) {
   return regex.failed() ? regex : matchRegex(regex, c[0], c.budget);
 }
 
+Value findComputedPattern(const Call& c) {
+  const Value regex = compileRegex(c[1].text, c.budget);
+  if (regex.failed()) return ofError("Illegal regex: " + std::string(regex.text));
+  return findRegex(regex, c[0], c.budget);
+}
+
 }  // namespace
 
-Value compileRegex(std::string_view pattern, Budget& budget) {
+Value compileRegex(std::string_view given, Budget& budget) {
+  if (!budget.spend(given.size())) return outOfSteps();
+  const std::string pattern = withClassNamesOfRe2(given);
   if (!budget.spend(stepsToParse(pattern))) return outOfSteps();
   RE2::Options options;
   options.set_log_errors(false);
   options.set_max_mem(kRegexMemory);
-  auto regex = std::make_shared<const RE2>(std::string(pattern), options);
+  auto regex = std::make_shared<const RE2>(pattern, options);
   if (regex->error_code() == RE2::ErrorPatternTooLarge) {
     budget.spend(100000);
     return ofError("a regular expression needs more than 256 KiB");
@@ -89,8 +103,21 @@ Value matchRegex(const Value& regex, const Value& subject, Budget& budget) {
                                   *static_cast<const RE2*>(regex.data.get())));
 }
 
+Value findRegex(const Value& regex, const Value& subject, Budget& budget) {
+  if (!subject.is(Kind::kString)) return subject.failed() ? subject : noOverload();
+  // RE2 goes forward to the end of the match, and back to its start.
+  if (!budget.spend(6 + regex.natural() * (subject.text.size() + 1) / 4)) return outOfSteps();
+  re2::StringPiece found;
+  static_cast<const RE2*>(regex.data.get())
+      ->Match({subject.text.data(), subject.text.size()}, 0, subject.text.size(), RE2::UNANCHORED,
+              &found, 1);
+  return ofText(std::string(found.begin(), found.end()));
+}
+
 Functions regexFunctions() {
-  return {{"matches", "**", matchComputedPattern}, {"matches", ".**", matchComputedPattern}};
+  return {{"find", ".ss", findComputedPattern},
+          {"matches", "**", matchComputedPattern},
+          {"matches", ".**", matchComputedPattern}};
 }
 
 }  // namespace stowage::cel

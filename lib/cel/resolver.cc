@@ -20,6 +20,7 @@ struct Macro {
 constexpr auto kMacros = std::to_array<Macro>({
     {"all", 3, Op::kAll},
     {"exists", 3, Op::kExists},
+    {"exists", 4, Op::kExistsPair},
     {"exists_one", 3, Op::kExistsOne},
     {"filter", 3, Op::kFilter},
     {"map", 3, Op::kTransform},
@@ -130,16 +131,19 @@ class Resolver {
   }
 
   base::Status macro(Node& node, Op op, int place_of_variable) {
-    const auto variable = node.children.begin() + place_of_variable;
-    if (variable->op != Op::kName)
-      return base::invalid("the first argument of " + node.name + " must be a simple name");
-    std::string name = variable->name;
-    node.children.erase(variable);
+    std::vector<std::string> names(op == Op::kExistsPair ? 2 : 1);
+    for (std::string& name : names) {
+      const auto variable = node.children.begin() + place_of_variable;
+      if (variable->op != Op::kName)
+        return base::invalid("the first argument of " + node.name + " must be a simple name");
+      name = variable->name;
+      node.children.erase(variable);
+    }
     node.op = op;
     if (auto status = visit(node.children[0]); !status.ok()) return status;
-    variables_.push_back(std::move(name));
+    variables_.insert(variables_.end(), names.begin(), names.end());
     base::Status status = visitAll(std::span(node.children).subspan(1));
-    variables_.pop_back();
+    variables_.resize(variables_.size() - names.size());
     return status;
   }
 
@@ -147,8 +151,8 @@ class Resolver {
   base::Status useConstants(Node& node) {
     if (node.children.empty() || !isConstant(node.children.back())) return {};
     const Value last = node.children.back().value;
-    if (node.name == "matches" && last.is(Kind::kString)) {
-      node.op = Op::kMatches;
+    if (isOneOf(node.name, {"matches", "find"}) && last.is(Kind::kString)) {
+      node.op = node.name == "find" ? Op::kFind : Op::kMatches;
       budget_.spend(kCompileSteps / 100);  // limits their number: each keeps memory
       node.value = compileRegex(last.text, budget_);
       if (budget_.steps < 0) {
@@ -160,7 +164,7 @@ class Resolver {
       if (std::ranges::all_of(last.items(), isPrimitive)) node.op = Op::kInConstants;
       if (last.items().empty()) makeConstant(node, ofBool(false));
     } else if (isOneOf(node.name, {"bool", "int", "uint", "double", "string", "dyn", "type",
-                                   "quantity", "semver"})) {
+                                   "quantity", "semver", "cidr"})) {
       fold(node);
     }
     return {};

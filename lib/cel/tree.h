@@ -23,6 +23,7 @@ enum class Op : std::uint8_t {
   kVariable,  // `value`: how many variables lie between this use and its own
   kHas,
   kMatches,  // `value`: the compiled pattern
+  kFind,     // likewise
   kInConstants,
   kOrOptional,
   kOrValue,
@@ -32,6 +33,7 @@ enum class Op : std::uint8_t {
   kOptFlatMap,
   kAll,
   kExists,
+  kExistsPair,  // two variables: the index or key, and the value
   kExistsOne,
   kFilter,
   kTransform,

@@ -58,7 +58,7 @@ Value ofError(std::string text) { return owning(Kind::kError, std::move(text)); 
 
 Value tooLarge() {
   return ofError(fmt::format("a value exceeds the limits of {} bytes, {} items and {} levels",
-                             kMaxStringBytes, kMaxItems, kMaxDepth));
+                             kMaxStringBytes, kMaxItems, kMaxValueDepth));
 }
 
 Value ofText(std::string text, Kind kind) {
@@ -68,7 +68,7 @@ Value ofText(std::string text, Kind kind) {
 Value ofItems(Kind kind, std::vector<Value> items) {
   Value value = scalar(kind, 0);
   for (const Value& item : items) value.depth = std::max(value.depth, item.depth + 1);
-  if (value.depth > kMaxDepth || items.size() > kMaxItems) return tooLarge();
+  if (value.depth > kMaxValueDepth || items.size() > kMaxItems) return tooLarge();
   value.data = std::make_shared<const std::vector<Value>>(std::move(items));
   return value;
 }
@@ -106,6 +106,8 @@ std::string_view typeName(const Value& value) {
       return "kubernetes.Quantity";
     case Kind::kSemver:
       return "kubernetes.Semver";
+    case Kind::kCidr:
+      return "net.CIDR";
     case Kind::kError:
       break;
   }
@@ -115,6 +117,7 @@ std::string_view typeName(const Value& value) {
 std::string goType(const Value& value) {
   if (value.is(Kind::kSemver)) return "cel.Semver";
   if (value.is(Kind::kQuantity)) return "cel.Quantity";
+  if (value.is(Kind::kCidr)) return "cel.CIDR";
   const std::string_view name = typeName(value);
   return fmt::format("types.{:c}{}", name[0] - 'a' + 'A', name.substr(1, name.find('_') - 1));
 }
@@ -170,7 +173,7 @@ Value equals(const Value& a, const Value& b, Budget& budget) {
   if (a.failed() || b.failed()) return a.failed() ? a : b;
   if (a.isNumber() && b.isNumber()) return ofBool(std::is_eq(compareNumbers(a, b)));
   if (a.kind != b.kind) {
-    const bool strict = a.is(Kind::kQuantity) || a.is(Kind::kSemver);
+    const bool strict = a.is(Kind::kQuantity) || a.is(Kind::kSemver) || a.is(Kind::kCidr);
     return strict && !b.is(Kind::kNull) ? noOverload() : ofBool(false);
   }
   switch (a.kind) {

@@ -28,6 +28,7 @@ enum class Kind : char {
   kType = 't',
   kQuantity = 'q',
   kSemver = 'v',
+  kCidr = 'c',        // `text`: the bytes of the address; `number`: the length of the prefix
   kDevicePart = 'p',  // a map that is not built yet (device_value.h)
 };
 

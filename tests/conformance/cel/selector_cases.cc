@@ -53,7 +53,14 @@ const std::map<char, std::string_view> kGrammar = {
      "device.attributes.$f(d, '$n' in device.attributes[d]);"
      "cel.bind(g, $@, g.$n $< $A $& has(g.$n));cel.bind(x, $A, $B $& x $~ $A);"
      "(type($x) $~ $t);optional.ofNonZeroValue($x).hasValue();($I $+ $I $+ $I $< $I);"
+     "cidr('$(').containsIP('$)');cidr('$(').containsCIDR('$(');cidr('$(').containsCIDR(cidr('$('))"
+     ";"
+     "(cidr('$(') $~ cidr('$('));sets.contains($L, $L);sets.contains($W, $W);"
+     "$L.exists(i, x, i $< x);$W.exists(i, x, 2 / i $< size(x));$m.exists(k, v, k < 'b' $& v > 1);"
      "( // why\n\t$B)"},
+    {'(', "10.0.0.0/8;10.1.2.3/16;10.128.0.0/9;10.1.2.3/32;0.0.0.0/0;fd00::/8;fd00:1::5/33;::/0"},
+    {')',
+     "10.1.2.3;10.200.0.1;11.0.0.1;fd00:1::9;fd00:1:8000::;::1;::ffff:10.1.2.3;10.1.2;010.1.2.3"},
     {'f', "all;exists;exists_one"},
     {'g', "isLessThan;isGreaterThan"},
     {'t', "int;uint;double;bool;string;list;map;null_type;type;optional_type;type($x)"},
@@ -80,13 +87,18 @@ const std::map<char, std::string_view> kGrammar = {
     {'S',
      "($S + $S);$S.lowerAscii();$S.upperAscii();$S.trim();$S.charAt($I);$S.substring($I);"
      "$S.substring($I, $I);$S.replace($S, $S);$S.replace($S, $S, $I);$W.join();$W.join($S);"
-     "$W[$I];string($I);string($D);string($A);strings.quote($S);($B ? $S : $S);$A"},
-    {'r', R"(a;A;.;^;\x24;[a-z];[^0-9];\\d;\\s;\\w+;\\b;é;\\p{Han};[[:upper:]];100;.*)"},
+     "$W[$I];string($I);string($D);string($A);strings.quote($S);($B ? $S : $S);$A;"
+     "string($S).find('$R');string($S).find('$R' + '$e');'%s|%d%%'.format([$a, $a]);"
+     "'%s %s %s'.format([$L, $w, $m]);'%x %X %o %b'.format([$a, $I, $U, $a]);"
+     "'%f %.2f %s'.format([$7.5, 1234$7.25 - 99999.0, [$7.5]])"},
+    {'r', R"(a;A;.;^;\x24;[a-z];[^0-9];\\d;\\s;\\w+;\\b;é;\\p{Han};[[:upper:]];100;.*;)"
+          R"(\\p{Letter};\\P{ASCII};[^\\p{LC}];[1\\p{^lc}];\\p{latin};\\p{Decimal_Number})"},
     {'R', "$R$R;$R$R;$R|$R;($R)*;(?:$R)+?;($R){1,2};(?i)$R"},
     {'e', R"(;;;;(;);[a;a**;a{2,1};\\;\\y;[z-a];|*;(?=a))"},
     {'l', "[1, 2, 3];[0];[$1, $1,];[2, 0, 2];[]"},
     {'L',
-     "[int($I), int($I)];($L + $L);$L.map(x, x $+ $I);$L.filter(x, x $< $I);"
+     "[int($I), int($I)];($L + $L);lists.range(int($I) % 9);$L.map(x, x $+ $I);$L.filter(x, x $< "
+     "$I);"
      "$L.map(x, 4 / x > 1, x $+ $I);$W.map(x, size(x));[?$O, ?$O];[$A, $A].filter(x, x > 0)"},
     {'w', "['a', 'b'];['$2'];['$2', '$2', '$2']"},
     {'W', "$S.split($S);$S.split($S, $I);($W + $W);$W.map(x, x + $S);[string($S), '$2'];[$a, $a]"},

@@ -109,11 +109,41 @@ TEST(DeviceSelector, DoesNotCopyTwoFaultsOfUpstream) {
               "cel.bind(q, quantity('1'), q.isLessThan(quantity('1.5Gi')) && q.isInteger())"});
 }
 
+TEST(DeviceSelector, KnowsNetworksSetsAndFormats) {
+  expectTrue({"cidr('10.0.0.0/9').containsIP('10.127.0.1') && !cidr('::/0').containsIP('1.2.3.4')",
+              "cidr('fd00::/8').containsCIDR('fd00:1::/32') && "
+              "!cidr('10.0.0.0/9').containsCIDR('10.0.0.0/8')",
+              "sets.contains(lists.range(4), [3, 0]) && !sets.contains([1], [2])",
+              "'A100-40GB'.find('[0-9]+GB') == '40GB' && 'a'.find('b') == ''",
+              "'%s-%d %x %.1f%%'.format(['gpu', 3, 255, 1234.5]) == 'gpu-3 ff 1,234.5%'",
+              "{'a': 1}.exists(k, v, k == 'a' && v == 1) && ['x'].exists(i, v, i == 0)"});
+  EXPECT_THAT(outcome("cidr('10.0.0.0/33').containsIP('10.0.0.1')"), StartsWith("network address"));
+  EXPECT_EQ(outcome("'%e'.format([1.0]) == ''"),
+            "Stowage does not support the formatting clause %e");
+}
+
+TEST(DeviceSelector, KnowsGosNamesOfUnicodeClasses) {
+  expectTrue(
+      {R"('é'.matches(r'^\p{Letter}$') && 'é'.matches(r'\p{LC}') && 'é'.matches(r'\p{latin}'))",
+       R"('a'.matches(r'\p{ASCII}') && 'é'.matches(r'[0\P{ASCII}]') && '日'.matches(r'\p{^LC}'))",
+       R"(r'\p{Letter}'.matches(r'^\Q\p{Letter}\E$'))"});
+}
+
+TEST(DeviceSelector, TakesLongSelectorsThatTheApiServerAccepts) {
+  std::string uuids = "none";
+  for (int i = 1000; i < 1200; ++i)
+    uuids += "|GPU-" + std::to_string(i * 7919) + "f-6b1c-4d2e-9a3f-0123456" + std::to_string(i);
+  EXPECT_EQ(outcome("'none'.matches('^(" + uuids + ")$')"), "true");
+  EXPECT_EQ(outcome(times(200, "(") + "true" + times(200, ")")), "true");
+  EXPECT_EQ(outcome(times(120, "false ? false : ") + "true"), "true");
+  EXPECT_EQ(outcome(times(150, "1 + ") + "0 == 150"), "true");
+}
+
 TEST(DeviceSelector, NamesWhatItLacks) {
   const std::string lacks = "refused: Stowage does not support ";
   EXPECT_EQ(outcome("true || isURL('a')"), lacks + "the function isURL with 1 argument");
-  EXPECT_EQ(outcome("sets.contains([], [])"),
-            lacks + "the function sets.contains with 2 arguments");
+  EXPECT_EQ(outcome("sets.intersects([], [])"),
+            lacks + "the function sets.intersects with 2 arguments");
   EXPECT_EQ(outcome("@.all(k, v, v != k)"), lacks + "the method all with 3 arguments");
   EXPECT_EQ(outcome("b'a' == b'a'"), lacks + "the type bytes");
   EXPECT_EQ(outcome("a.B{c: 1}"), lacks + "message literals");
@@ -138,7 +168,7 @@ TEST(DeviceSelector, LimitsTheExpression) {
   EXPECT_EQ(outcome(times(100, "(") + "true" + times(100, ")")), "true");
   EXPECT_EQ(outcome(times(1000, "false || ") + "true"), "true");
   for (const char* part : {"(", "[", "{", "f(", "1+", "a.", "a[", "a?b:", "-("}) {
-    EXPECT_EQ(outcome(times(2000, part)), "refused: the expression has more than 100 levels");
+    EXPECT_EQ(outcome(times(2000, part)), "refused: the expression has more than 250 levels");
   }
   EXPECT_EQ(outcome("''.matches('" + times(100, "a{0,1000}") + "')"),
             "refused: the regular expressions and constants are too large");
