@@ -11,6 +11,7 @@
 #include "kubeapi/decoders.h"
 #include "kubeapi/json_scan.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/raw_fields.h"
 
 namespace stowage::kubeapi {
 
@@ -44,6 +45,14 @@ class Parser {
     if (error != simdjson::SUCCESS)
       return base::fail(base::invalid(simdjson::error_message(error)));
     return element;
+  }
+
+  // The same for an object of the API, whose raw fields may be beyond simdjson.
+  base::Result<JsonElement> parseObject(std::string_view text, std::size_t spare) {
+    auto element = parse(text, spare);
+    if (element || text.size() > kMaxObject) return element;
+    const auto plain = withoutRawFields(text);
+    return plain ? parse(*plain, 0) : element;
   }
 
  private:
@@ -116,6 +125,19 @@ base::Result<std::shared_ptr<const T>> decodeElement(JsonElement element) {
   return object;
 }
 
+// Each makes a salvaged object unusable for further pods. False: it holds nothing.
+bool keepHoldings(Pod& pod) { return !pod.spec.node_name.empty(); }
+bool keepHoldings(PersistentVolumeClaim& claim) { return !claim.volume_name.empty(); }
+bool keepHoldings(VolumeAttachment& /*attachment*/) { return true; }
+bool keepHoldings(PersistentVolume& volume) {
+  volume.node_affinity.emplace();  // without terms it matches no node
+  return true;
+}
+bool keepHoldings(ResourceClaim& claim) {
+  claim.spec = {{{"unreadable", {}}}, {}, {}};  // a request of unknown type
+  return true;
+}
+
 }  // namespace
 
 template <typename T>
@@ -123,9 +145,21 @@ struct Decoder<T>::State {
   Parser parser;
 
   base::Result<std::shared_ptr<const T>> decode(std::string_view text, std::size_t spare) {
-    const auto element = parser.parse(text, spare);
+    const auto element = parser.parseObject(text, spare);
     if (!element) return base::fail(element.error());
     return decodeElement<T>(*element);
+  }
+
+  std::shared_ptr<const T> salvage([[maybe_unused]] std::string_view text) {
+    if constexpr (requires(T& object) { keepHoldings(object); }) {
+      const auto element = parser.parseObject(text, 0);
+      if (!element) return nullptr;
+      auto object = std::make_shared<T>();
+      JsonReading reading(true);
+      decodeInto(reading, *element, *object);
+      if (!object->meta.name.empty() && keepHoldings(*object)) return object;
+    }
+    return nullptr;
   }
 
   void decodeItem(std::string_view page, std::string_view item, List& list) {
@@ -136,7 +170,7 @@ struct Decoder<T>::State {
     }
     std::string key = identify(item).key();
     if (key.empty()) key = fmt::format("#{}", list.items.size() + list.bad.size());
-    list.bad.push_back({std::move(key), object.error().message()});
+    list.bad.push_back({std::move(key), object.error().message(), salvage(item)});
   }
 
   // `scan` stands at the member "items".
@@ -172,6 +206,7 @@ struct Decoder<T>::State {
       return;
     }
     event.object_error = object.error();
+    event.salvaged = salvage(text);
     Identity identity = identify(text);
     event.bad_key = identity.key();
     event.resource_version = std::move(identity.resource_version);

@@ -30,6 +30,9 @@ class Decoder {
   struct BadItem {
     std::string key;      // "ns/name" when it could be read, else the index "#12"
     std::string message;  // what was wrong
+    // What can be read of it, if it holds something: the room of a bound pod, the devices of a
+    // claim, a volume. Else null.
+    std::shared_ptr<const T> salvaged = nullptr;
   };
   struct List {
     ListMeta meta;
@@ -52,6 +55,7 @@ class Decoder {
     base::Status object_error;
     std::string bad_key;
     std::string resource_version;
+    std::shared_ptr<const T> salvaged;  // as in BadItem
   };
   // One line of a watch stream. Fails only when the envelope itself cannot be read.
   base::Result<Event> event(std::string_view line);

@@ -34,7 +34,7 @@ void readOptional(JsonReading& reading, JsonElement element, std::optional<T>& o
 }  // namespace
 
 void JsonReading::fail(std::string_view problem) {
-  if (!ok()) return;
+  if (!ok() || salvages_) return;
   problem_ = problem;
   for (std::size_t i = 0; i < std::min(depth_, path_.size()); ++i) {
     if (path_[i].is_index) {
@@ -100,6 +100,7 @@ void readValue(JsonReading& reading, JsonElement element, std::optional<base::Wa
 
 void readValue(JsonReading& reading, JsonElement element, Quantity& out) {
   if (element.is_null()) return;
+  if (reading.salvages()) out = *Quantity::parse("1P");
   const std::string number = element.is_number() ? numberText(element) : std::string();
   const auto text = element.is_number() ? std::string_view(number) : readText(reading, element);
   if (!text) return;

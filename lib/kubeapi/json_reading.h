@@ -29,6 +29,11 @@ class JsonReading {
   // Strings that we keep; longer ones are errors.
   static constexpr std::size_t kMaxString = 1 << 20;
 
+  JsonReading() = default;
+  // With `salvages`, it passes over what is wrong, and takes an unreadable quantity for a huge one.
+  explicit JsonReading(bool salvages) : salvages_(salvages) {}
+
+  [[nodiscard]] bool salvages() const { return salvages_; }
   [[nodiscard]] bool ok() const { return problem_.empty(); }
   // Keeps the first problem together with the place.
   void fail(std::string_view problem);
@@ -67,6 +72,7 @@ class JsonReading {
   std::size_t depth_ = 0;
   std::string problem_;
   std::string place_;
+  bool salvages_ = false;
 };
 
 // Calls `field(key, value)` for every member of an object; of equal keys the last one wins because

@@ -8,6 +8,7 @@
 #include "kubeapi/encode.h"
 #include "kubeapi/event.h"
 #include "kubeapi/extender.h"
+#include "kubeapi/json_scan.h"
 #include "kubeapi/lease.h"
 #include "kubeapi/network_policy.h"
 #include "kubeapi/node.h"
@@ -92,7 +93,9 @@ void examine(const kubeapi::ResourceClaim& claim, std::string_view input) {
   kubeapi::JsonOut out(json);
   out.element(
       [&] { encodeAllocation(*claim.allocation, kubeapi::OpaqueParameters::kWritten, out); });
-  examineRaw(json, input);
+  // Parameters that only Go reads go back as they came, and must stay inside their field.
+  if (kubeapi::JsonScan::lengthOfValue(json) != json.size()) fuzz::broken("a field leaked", input);
+  if (nlohmann::json::accept(input)) examineRaw(json, input);
 }
 
 template <typename T>

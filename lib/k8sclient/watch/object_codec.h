@@ -52,7 +52,8 @@ class ObjectCodec {
 template <typename T>
 class TypedCodec final : public ObjectCodec {
  public:
-  explicit TypedCodec(ReflectorSink<T>& sink) : sink_(sink) {}
+  explicit TypedCodec(ReflectorSink<T>& sink, bool salvages = false)
+      : sink_(sink), salvages_(salvages) {}
 
   base::Result<kubeapi::ListMeta> stagePage(std::string_view body, const BadObject& bad) override {
     auto list = decoder_.list(body);
@@ -60,7 +61,11 @@ class TypedCodec final : public ObjectCodec {
     for (auto& item : list->items) stage(std::move(item));
     for (const auto& item : list->bad) {
       bad(item.key, item.message);
-      staged_bad_.emplace_back(item.key, item.message);
+      if (salvages_ && item.salvaged != nullptr) {
+        stage(item.salvaged);
+      } else {
+        staged_bad_.emplace_back(item.key, item.message);
+      }
     }
     return std::move(list->meta);
   }
@@ -68,7 +73,7 @@ class TypedCodec final : public ObjectCodec {
   base::Result<WatchEvent> decode(std::string_view line) override;
 
   void stageApply() override {
-    if (current_.bad) {
+    if (current_.bad && object_ == nullptr) {
       staged_bad_.emplace_back(current_.bad_key, current_.bad_message);
     } else if (object_ != nullptr) {
       stage(std::move(object_));
@@ -83,14 +88,14 @@ class TypedCodec final : public ObjectCodec {
     }
   }
   void apply() override {
-    if (current_.bad) {
+    if (current_.bad && object_ == nullptr) {
       sink_.badObject(current_.bad_key, current_.bad_message);
     } else if (object_ != nullptr) {
       sink_.applied(std::move(object_));
     }
   }
   void remove() override {
-    if (current_.bad) {
+    if (current_.bad && object_ == nullptr) {
       sink_.deletedUnread(current_.bad_key);
     } else if (object_ != nullptr) {
       sink_.deleted(std::move(object_));
@@ -127,6 +132,7 @@ class TypedCodec final : public ObjectCodec {
   }
 
   ReflectorSink<T>& sink_;
+  const bool salvages_;
   kubeapi::Decoder<T> decoder_;
   WatchEvent current_;
   Object object_;  // of the event that was decoded last
@@ -173,7 +179,7 @@ base::Result<WatchEvent> TypedCodec<T>::decode(std::string_view line) {
     current_.resource_version = object_->meta.resource_version;
   }
   if (!event->object_error.ok()) {
-    object_ = nullptr;
+    object_ = salvages_ ? std::move(event->salvaged) : nullptr;
     current_.bad = true;
     current_.bad_key = std::move(event->bad_key);
     current_.bad_message = event->object_error.message();

@@ -38,7 +38,8 @@ class Reflector {
   // `seed`: for the random watch timeouts and waits; different per process.
   Reflector(ReflectorOptions options, ApiClient& api, ReflectorSink<T>& sink, base::Clock& clock,
             std::uint64_t seed, base::MetricSink& metrics)
-      : codec_(sink), loop_(std::move(options), api, codec_, clock, seed, metrics) {}
+      : codec_(sink, options.salvages),
+        loop_(std::move(options), api, codec_, clock, seed, metrics) {}
   ~Reflector() { stop(); }
   Reflector(const Reflector&) = delete;
   Reflector& operator=(const Reflector&) = delete;

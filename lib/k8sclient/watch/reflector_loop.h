@@ -45,6 +45,9 @@ struct ReflectorOptions {
   // permission to it, 404: not served), with its message; and with "" once the resource can be read
   // again. The same refusal is reported once.
   std::function<void(const std::string& why)> on_refusal;
+  // The sink gets what can be read of an object that cannot be decoded, if that holds something
+  // (kubeapi::Decoder::BadItem). The object is still counted and logged.
+  bool salvages = false;
 };
 
 struct ReflectorHealth {

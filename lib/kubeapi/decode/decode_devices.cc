@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "kubeapi/decoders.h"
+#include "kubeapi/raw_fields.h"
 
 namespace stowage::kubeapi {
 namespace {
@@ -186,7 +187,11 @@ class DeviceReader {
   }
   void read(JsonElement from, DeviceConfig& out) {
     group::RawJson parameters;
-    const Fields opaque = {field("driver", out.driver), field("parameters", parameters)};
+    const auto read_parameters = [&](JsonElement value) {
+      if (!value.is_string()) return read(value, parameters);
+      parameters.text = rawParameters(readText(reading_, value).value_or(""));
+    };
+    const Fields opaque = {field("driver", out.driver), {"parameters", read_parameters}};
     read(from,
          {field("source", out.source), field("requests", out.requests), field("opaque", opaque)});
     out.parameters = std::move(parameters.text);

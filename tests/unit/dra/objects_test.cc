@@ -31,6 +31,23 @@ json inSnapshot(const json& object) {
   return json::parse(text);
 }
 
+TEST(DeviceObjects, AClaimWithAnyValidParametersIsDecodedWhole) {
+  const std::string deep = std::string(70, '[') + std::string(70, ']');
+  for (const std::string& value :
+       {std::string("18446744073709551616"), deep, std::string(R"("\ud800")")}) {
+    const std::string raw = R"({"a": )" + value + "}";
+    const std::string config =
+        R"("config": [{"opaque": {"driver": "d", "parameters": )" + raw + "}}]";
+    const auto event = Decoder<ResourceClaim>().event(
+        R"({"type": "ADDED", "object": {"metadata": {"name": "c", "managedFields": [)" + raw +
+        R"(]}, "spec": {"devices": {)" + config + R"(}}, "status": {"devices": [{"data": )" + raw +
+        R"(}], "allocation": {"devices": {"results": [{"device": "gpu-0"}], )" + config + "}}}}}");
+    ASSERT_NE(event.value().object, nullptr) << event->object_error.message();
+    EXPECT_EQ(event->object->spec.config.at(0).parameters, raw);
+    EXPECT_EQ(event->object->allocation->devices.at(0).id.device.view(), "gpu-0");
+  }
+}
+
 TEST(DeviceObjects, SlicesAndRulesKeepEveryField) {
   for (const char* name : {"slice", "counters"})
     EXPECT_EQ(inSnapshot<ResourceSlice>(seed(name)), seed(name));
