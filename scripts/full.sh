@@ -39,7 +39,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
              100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
   gangs    20,000 random stories of competing gangs, with crashes and refused binds; the corner cases beside kube-scheduler
-  claims   10,000 random stories of two schedulers on the same devices
+  claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
   kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
@@ -125,7 +125,8 @@ part() {
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*'
       step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;
-    claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*' ;;
+    claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*'
+      step "$1-freed" env STOWAGE_FREED_GPUS=300 tests/integration/devices/devices_test.py "$BUILD" -k freed_gpu ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;

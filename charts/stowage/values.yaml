@@ -134,7 +134,7 @@ scheduler:
       # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it.
       schedulerPlugins: false
   resourceClaims:
-    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; only one scheduler should allocate the devices of a node (docs/devices.md).
+    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/devices.md says what holds beside kube-scheduler.
     enabled: false
   # config: Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be missing because of moves.
   config: {}
@@ -154,6 +154,8 @@ scheduler:
     preemption: true
     # volumes: Permissions for pods with persistent volumes; without them such pods stay pending.
     volumes: true
+    # devices: Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices keep off GPU nodes.
+    devices: true
     # defaultSpreading: Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap.
     defaultSpreading: "auto"
     # rebalancing: Permissions of the rebalancer to read the controllers of pods, to evict pods and to write its history: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.

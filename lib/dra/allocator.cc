@@ -1,6 +1,8 @@
 #include "dra/allocator.h"
 
 #include <algorithm>
+#include <limits>
+#include <utility>
 
 #include "dra/allocation.h"
 #include "dra/lookahead.h"
@@ -12,7 +14,8 @@ namespace {
 constexpr std::size_t kMostPicks = 1024;
 
 // Finds the first allocation in the order of requests, alternatives and devices. The first run is
-// greedy. Only if that has to give a device back, a second run looks ahead before each pick.
+// greedy. Only if that has to give a device back, another run looks ahead before each pick. Among
+// many devices, where looking ahead alone would use up the steps, plain backtracking comes between.
 class Search {
  public:
   explicit Search(Problem& problem) : problem_(problem) {}
@@ -20,26 +23,71 @@ class Search {
   // True: the picks of the problem are complete.
   base::Result<bool> run() {
     End end = serve(0);
-    if (end == End::kNeedsLookahead) {
-      looks_ahead_ = true;
+    if (end == End::kGaveUp) {
       // With admin access it matters which claim has a device.
       may_swap_ = std::ranges::none_of(problem_.requests, [](const Request& request) {
         return request.alternatives[0].spec->admin_access;
       });
+      if (isLookaheadCostly()) end = backtrack();
+    }
+    if (end == End::kGaveUp) {
+      mode_ = Mode::kLookahead;
       end = serve(0);
     }
     if (end == End::kStopped) return base::fail(base::Code::kInvalidArgument, error_);
     return end == End::kFound;
   }
 
+  [[nodiscard]] std::int64_t extraSteps() const { return extra_steps_; }
+
  private:
+  enum class Mode : std::uint8_t { kGreedy, kBacktracking, kLookahead };
   enum class End : std::uint8_t {
     kFound,
     kNothing,
     kTooManyDevices,  // other devices do not help, only another alternative
-    kNeedsLookahead,
-    kStopped,  // by an error, or for lack of steps
+    kGaveUp,          // the next mode has to try
+    kStopped,         // by an error, or for lack of steps
   };
+
+  [[nodiscard]] bool isLookaheadCostly() const {
+    std::size_t picks = 0;
+    for (const Request& request : problem_.requests)
+      picks += std::min(request.alternatives[0].count, kDevicesOfClaim);
+    return picks * problem_.requests.size() * problem_.on_node.devices.size() > kStepsOnNode / 16;
+  }
+
+  // If it gives up, its steps do not count against those of the lookahead.
+  End backtrack() {
+    std::int64_t& steps = problem_.on_node.steps;
+    const std::int64_t before = steps;
+    mode_ = Mode::kBacktracking;
+    backtracks_until_ = before / 4;
+    const End end = serve(0);
+    if (end == End::kGaveUp && steps >= 0) extra_steps_ = before - std::exchange(steps, before);
+    return end;
+  }
+
+  // Too few candidates have the value that this first device of a request would fix.
+  bool lacksPartners(const Position& at, const Candidate& candidate) {
+    Alternative& alternative = at.alternative;
+    if (at.missing < 2 || alternative.constraints.empty() || alternative.unpredictable)
+      return false;
+    if (alternative.with_value.empty()) {
+      alternative.with_value.resize(alternative.constraints.size());
+      problem_.on_node.steps -= std::ssize(alternative.candidates);
+      for (const Candidate& each : alternative.candidates) {
+        for (std::size_t i = 0; i < each.values.size(); ++i)
+          ++alternative.with_value[i][each.values[i]];
+      }
+    }
+    for (std::size_t i = 0; i < candidate.values.size(); ++i) {
+      if (!problem_.constraints[alternative.constraints[i]].distinct &&
+          alternative.with_value[i][candidate.values[i]] < at.missing)
+        return true;
+    }
+    return false;
+  }
 
   End serve(std::size_t request) {
     if (request == problem_.requests.size()) return End::kFound;
@@ -79,9 +127,12 @@ class Search {
     std::int64_t& steps = problem_.on_node.steps;
     if (problem_.picks.size() == kMostPicks) steps = -1;
     const bool is_last = at.missing == 1 && at.request + 1 == problem_.requests.size();
-    if (looks_ahead_ && !is_last && isHopeless(problem_, at)) return End::kNothing;
+    if (mode_ == Mode::kLookahead && !is_last && isHopeless(problem_, at)) return End::kNothing;
 
     Alternative& alternative = at.alternative;
+    const bool backtracks = mode_ == Mode::kBacktracking;
+    // lacksPartners() needs all candidates.
+    if (backtracks) problem_.hasCandidate(alternative, std::numeric_limits<std::size_t>::max());
     for (std::size_t i = at.next; steps >= 0 && problem_.hasCandidate(alternative, i); ++i) {
       const NodeDevice& device = *alternative.candidates[i].device;
       const Obstacle obstacle = problem_.obstacle(alternative, alternative.candidates[i]);
@@ -89,13 +140,15 @@ class Search {
       if (obstacle == Obstacle::kConstraint && alternative.all)
         return stop(alternative.where() + ": cannot add device " + device.listed->id().text() +
                     " because a claim constraint would not be satisfied");
-      if (obstacle == Obstacle::kNone) {
+      if (obstacle == Obstacle::kNone &&
+          !(backtracks && lacksPartners(at, alternative.candidates[i]))) {
         problem_.pick(alternative, i);
         const End end = extend({at.request, alternative, at.missing - 1, i + 1});
         if (end == End::kFound) return end;
         problem_.unpick();
         if (end != End::kNothing) return end;
-        if (!looks_ahead_) return End::kNeedsLookahead;
+        if (mode_ == Mode::kGreedy || (backtracks && steps < backtracks_until_))
+          return End::kGaveUp;
       }
       if (alternative.all) break;
     }
@@ -108,18 +161,21 @@ class Search {
   }
 
   Problem& problem_;
-  bool looks_ahead_ = false;
+  Mode mode_ = Mode::kGreedy;
+  std::int64_t backtracks_until_ = 0;
+  std::int64_t extra_steps_ = 0;
   bool may_swap_ = false;
   std::string error_;
 };
 
-base::Result<bool> solve(Problem& problem, std::span<const ClaimToAllocate> claims) {
+base::Result<bool> solve(Problem& problem, Search& search,
+                         std::span<const ClaimToAllocate> claims) {
   for (const ClaimToAllocate& claim : claims) {
     if (problem.on_node.steps < 0) return false;
     if (std::string error = problem.addClaim(claim); !error.empty())
       return base::fail(base::Code::kInvalidArgument, std::move(error));
   }
-  return Search(problem).run();
+  return search.run();
 }
 
 }  // namespace
@@ -127,11 +183,14 @@ base::Result<bool> solve(Problem& problem, std::span<const ClaimToAllocate> clai
 AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
                         std::span<const ClaimToAllocate> claims, const AllocateOptions& options) {
   using enum AllocateResult::Outcome;
+  const std::uint64_t learned = inventory.state().selectors.learned;
   NodeDevices on_node(inventory, node, options);
   Problem problem(on_node);
-  const auto found = solve(problem, claims);
+  Search search(problem);
+  const auto found = solve(problem, search, claims);
   AllocateResult result;
-  result.steps = options.steps - std::max<std::int64_t>(on_node.steps, 0);
+  result.steps = options.steps - on_node.steps + search.extraSteps();
+  result.learned = inventory.state().selectors.learned != learned;
   if (on_node.steps < 0) {
     result.outcome = kOutOfSteps;
   } else if (found && *found) {
@@ -140,6 +199,7 @@ AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
     for (const auto& claim : claims) result.allocations.push_back(allocationOf(problem, claim));
   } else if (!found || !problem.alpha_error.empty()) {
     result.outcome = kError;
+    result.unusable_pool = problem.unusable_pool;
     result.error = found ? problem.alpha_error : found.error().message();
   } else {
     for (const NodePool& pool : on_node.pools)

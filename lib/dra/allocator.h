@@ -41,8 +41,10 @@ struct AllocateResult {
   Outcome outcome = Outcome::kNoDevices;
   // One for each claim, without a time. The ID of a share is present but empty.
   std::vector<kubeapi::Allocation> allocations;
-  std::string error;       // kError
-  std::int64_t steps = 0;  // that it took
+  std::string error;           // kError
+  std::int64_t steps = 0;      // that it took, which may be more than it was given
+  bool unusable_pool = false;  // kError: a request for all devices meets such a pool
+  bool learned = false;        // results of selectors were kept, so the next search gets further
 };
 
 AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
@@ -50,8 +52,15 @@ AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
                         const AllocateOptions& options = {});
 
 // What Stowage cannot honour in the claim or in its classes, such as a CEL function. Empty:
-// nothing.
-std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim);
+// nothing. It adds what it took to `spent`.
+std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim,
+                           std::int64_t* spent = nullptr);
+
+// Whether the request may select a device in one of the pools that the allocation uses on this
+// node, in use or not. It lowers `steps`, and says yes if they run out.
+bool competesWith(const Inventory& inventory, const kubeapi::Node& node,
+                  const kubeapi::DeviceSubRequest& request, const kubeapi::Allocation& allocation,
+                  std::int64_t& steps);
 
 // The devices of a node for one request, without the constraints of its claim. Each matching device
 // is in at most one of the last three counts.

@@ -1,4 +1,6 @@
 // The functions of allocator.h that explain a claim without allocating it.
+#include <algorithm>
+
 #include "dra/problem.h"
 #include "dra/shares.h"
 
@@ -36,10 +38,8 @@ void countMatching(const NodeDevice& device, const kubeapi::DeviceSubRequest& re
   }
 }
 
-}  // namespace
-
-std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim) {
-  std::int64_t steps = kStepsOfCompiling;
+std::string firstUnsupported(const Inventory& inventory, const ClaimToAllocate& claim,
+                             std::int64_t& steps) {
   for (const auto& request : claim.spec->requests) {
     if (request.alternatives.empty()) return whyMalformed(Alternative{&claim, &request});
     for (const auto& spec : request.alternatives) {
@@ -54,6 +54,34 @@ std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& cl
     }
   }
   return whyMalformed(claim);
+}
+
+}  // namespace
+
+std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim,
+                           std::int64_t* spent) {
+  std::int64_t steps = kStepsOfCompiling;
+  std::string why = firstUnsupported(inventory, claim, steps);
+  if (spent != nullptr) *spent += kStepsOfCompiling - steps;
+  return why;
+}
+
+// Not only the allocated devices count: partitions of one GPU exclude each other.
+bool competesWith(const Inventory& inventory, const kubeapi::Node& node,
+                  const kubeapi::DeviceSubRequest& request, const kubeapi::Allocation& allocation,
+                  std::int64_t& steps) {
+  const auto* device_class = inventory.findClass(request.device_class);
+  if (device_class == nullptr || request.admin_access) return false;
+  NodeDevices on_node(inventory, node, {.steps = steps});
+  const bool competes = std::ranges::any_of(on_node.devices, [&](const NodeDevice& device) {
+    const auto is_of_pool = [&](const kubeapi::AllocatedDevice& held) {
+      return device.pool->pool->key() == Pool::Key(held.id.driver, held.id.pool);
+    };
+    return std::ranges::any_of(allocation.devices, is_of_pool) &&
+           on_node.match(device, *device_class, request) != Match::kNo;
+  });
+  steps = on_node.steps;
+  return competes || steps < 0;
 }
 
 DeviceCounts countDevices(const Inventory& inventory, const kubeapi::Node& node,

@@ -212,6 +212,16 @@ const kubeapi::DeviceClass* Inventory::classServing(const Symbol& extended_resou
   return found == state_->serving->end() ? nullptr : found->second;
 }
 
+bool Inventory::isServedBy(const Symbol& extended_resource, const Symbol& driver) const {
+  const auto names_driver = [&](const kubeapi::DeviceSelector& selector) {
+    return selector.expression.view().find(driver.view()) != std::string_view::npos;
+  };
+  return std::ranges::any_of(state_->classes, [&](const auto& each) {
+    return each.second->extended_resource_name == extended_resource &&
+           (each.first == driver || std::ranges::any_of(each.second->selectors, names_driver));
+  });
+}
+
 const kubeapi::CounterSet* Inventory::findCounterSet(const ResourceSlice& of_pool,
                                                      const Symbol& name) const {
   const auto pool = state_->pools.find({of_pool.driver, of_pool.pool});

@@ -42,6 +42,8 @@ class Inventory {
   // Null: there is none.
   [[nodiscard]] const kubeapi::DeviceClass* findClass(const Symbol& name) const;
   [[nodiscard]] const kubeapi::DeviceClass* classServing(const Symbol& extended_resource) const;
+  // Whether a class with this extendedResourceName has the driver's name, or selects by it.
+  [[nodiscard]] bool isServedBy(const Symbol& extended_resource, const Symbol& driver) const;
   [[nodiscard]] const kubeapi::CounterSet* findCounterSet(const kubeapi::ResourceSlice& of_pool,
                                                           const Symbol& name) const;
 

@@ -110,6 +110,7 @@ std::string Problem::collectAll(Alternative& alternative) {
   }
   if (!alternative.constraints.empty()) alternative.unpredictable = true;
   if (unusable == on_node.pools.end()) return {};
+  unusable_pool = true;
   const auto& [driver, name] = unusable->pool->key();
   return alternative.where() + ": asks for all devices, but resource pool " + driver.str() + "/" +
          name.str() + " is currently " +

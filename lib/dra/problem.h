@@ -41,6 +41,8 @@ struct Alternative {
   std::size_t scanned = 0;
   // Trying it can give an error, or make room for other devices, so it must really be tried.
   bool unpredictable = false;
+  // For each of its constraints: how many candidates have each value. Counted when first needed.
+  std::vector<std::map<ValueId, std::size_t>> with_value = {};
 
   // "request" or "request/alternative".
   [[nodiscard]] Symbol fullName() const;
@@ -86,7 +88,8 @@ class Problem {
   std::vector<Request> requests;
   std::vector<Constraint> constraints;
   std::vector<Pick> picks;
-  std::string alpha_error;  // about the first device that was passed over for an alpha field
+  bool unusable_pool = false;  // is the error of addClaim()
+  std::string alpha_error;     // about the first device that was passed over for an alpha field
 
  private:
   [[nodiscard]] std::string prepare(Alternative& alternative);

@@ -17,6 +17,7 @@ const base::Result<cel::DeviceSelector>& SelectorCache::compiled(const base::Sym
                                                                  std::int64_t& steps) {
   if (const auto found = compiled_.find(expression); found != compiled_.end()) return found->second;
   if (compiled_.size() == kCompiledSelectors) compiled_.clear();
+  ++learned;
   steps -= std::ssize(expression.view());
   return compiled_.emplace(expression, cel::DeviceSelector::compile(expression.view(), &steps))
       .first->second;
@@ -49,6 +50,7 @@ Match SelectorMemo::match(SelectorCache& cache, const base::Symbol& expression,
     if (matches) result = *matches ? Match::kYes : Match::kNo;
   }
   if (steps < 0) return Match::kUnknown;
+  ++cache.learned;
   word |= static_cast<std::uint64_t>(result) << shift;
   return result;
 }

@@ -16,6 +16,8 @@ class SelectorCache {
   const base::Result<cel::DeviceSelector>& compiled(const base::Symbol& expression,
                                                     std::int64_t& steps);
 
+  std::uint64_t learned = 0;  // compiled expressions, and results that memos have kept
+
  private:
   std::unordered_map<base::Symbol, base::Result<cel::DeviceSelector>> compiled_;
 };

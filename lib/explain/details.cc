@@ -187,8 +187,16 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
                                detailOf(facts, pod, *member->node, *member->finding),
                                member->finding->facts.devices});
   }
-  std::stable_sort(groups.begin(), groups.end(),
-                   [](const ReasonGroup& a, const ReasonGroup& b) { return a.nodes > b.nodes; });
+  // Whatever else keeps the pod from nodes without its devices does not matter.
+  const auto lacks_devices = [](const ReasonGroup& group) {
+    const auto& requests = group.nearest.front().devices;
+    return !requests.empty() && std::ranges::all_of(requests, [](const auto& request) {
+      return request.counts.matching == 0;
+    });
+  };
+  std::stable_sort(groups.begin(), groups.end(), [&](const ReasonGroup& a, const ReasonGroup& b) {
+    return std::pair(lacks_devices(a), b.nodes) < std::pair(lacks_devices(b), a.nodes);
+  });
   return groups;
 }
 

@@ -60,8 +60,10 @@ std::vector<PricedNode> pricedNodes(const snapshot::ClusterObjects& objects,
   dra::Inventory inventory;
   for (const auto& slice : objects.all<kubeapi::ResourceSlice>())
     inventory.set(slice->meta.name, slice);
+  for (const auto& each : objects.all<kubeapi::DeviceClass>()) inventory.set(each->meta.name, each);
   const auto devices_of = [&](const kubeapi::Node& node) {
-    return scheduling::deviceTotalsOf(dra::usageOn(inventory, node.meta.name));
+    return scheduling::deviceTotalsOf(inventory, node, dra::usageOn(inventory, node.meta.name),
+                                      prices);
   };
   const scheduling::Prices priced(prices, nodes, devices_of);
   std::vector<PricedNode> all;

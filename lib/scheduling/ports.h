@@ -56,7 +56,8 @@ class Binder {
 };
 
 // Reads one pod from the API server, past every cache. Used after a bind without a clear answer
-// (kUnknown, kConflict), so that no decision rests on a guess.
+// (kUnknown, kConflict), and before a reservation of devices is
+// removed, so that no decision rests on a guess.
 class PodReader {
  public:
   virtual ~PodReader() = default;

@@ -85,7 +85,7 @@ class Scheduler::Impl {
         groups(context, cluster, reporter, binding, evictions, moves, sink),
         event_handlers(context, binding, evictions, preemption, groups),
         cycle(context, cluster, reporter, failures, binding, evictions, extender_queue, moves,
-              groups) {
+              groups, sink) {
     STOWAGE_CHECK(ports.binder != nullptr, "a scheduler without a binder");
     publish();
   }

@@ -114,7 +114,7 @@ class VirtualCluster::Impl {
     all.features = options.features;
     all.seed = options.seed;
     all.max_shapes = options.max_shapes;
-    all.log_failed_attempts = false;
+    all.simulated = true;
     all.missing_claim_delay = {};
     return all;
   }

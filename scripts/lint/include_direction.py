@@ -44,7 +44,7 @@ ALLOWED = {
 # level are "ports" if SCHEDULING_PORTS has them, else "scheduler".
 SCHEDULING_ORDER = ["ports", "volumes", "devices", "cache", "outcomes", "shapes", "extenders", "framework", "queue", "plugins", "algorithm",
                     "metrics", "state", "report", "binding", "cycle", "scheduler"]
-SCHEDULING_PORTS = {"ports.h", "watched_resources.h", "hashing.h"}
+SCHEDULING_PORTS = {"ports.h", "watched_resources.h", "hashing.h", "step_budget.h"}
 MOVED_HEADERS = pathlib.Path("packaging/moved_headers")
 # Headers of third-party libraries, and the folders that may include them.
 LIBRARIES = [

@@ -287,6 +287,7 @@ class Rights(unittest.TestCase):
         for switch, resources in [("preemption=false", {"poddisruptionbudgets"}),
                                   ("volumes=false", {"persistentvolumeclaims", "persistentvolumes", "csinodes", "csidrivers",
                                                      "storageclasses", "csistoragecapacities", "volumeattachments"}),
+                                  ("devices=false", {"deviceclasses", "resourceslices", "devicetaintrules", "resourceclaims"}),
                                   ("defaultSpreading=off", {"services", "replicationcontrollers", "replicasets", "statefulsets"})]:
             less = self.granted("scheduler", "--set", "scheduler.rbac.defaultSpreading=on", "--set", f"scheduler.rbac.{switch}")
             gone = full - less

@@ -24,7 +24,7 @@ UNSEEN = {
     "scheduler": {("", "services", "", "list"), ("", "replicationcontrollers", "", "list"),
                   ("apps", "replicasets", "", "list"), ("apps", "statefulsets", "", "list"),
                   # The API server asks for it itself, of who changes an allocation: tests/integration/devices takes it away.
-                  ("resource.k8s.io", "resourceclaims/binding", "", "patch")},
+                  ("resource.k8s.io", "resourceclaims/binding", "", "patch"), ("resource.k8s.io", "resourceclaims/binding", "", "update")},
     "operator": {
         # The API server asks for it itself, of who writes an owner reference that blocks, with its admission plugin
         # OwnerReferencesPermissionEnforcement: install_test.py runs with that.

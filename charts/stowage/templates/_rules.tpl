@@ -90,17 +90,20 @@
   resources: [podgroups]
   verbs: [patch]
 {{- end }}
+{{- if or $rbac.devices .root.Values.scheduler.resourceClaims.enabled }}
+# Which devices exist, and which are in use.
+- apiGroups: [resource.k8s.io]
+  resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims]
+  verbs: [list, watch]
+{{- end }}
 {{- if .root.Values.scheduler.resourceClaims.enabled }}
 # Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
 - apiGroups: [resource.k8s.io]
-  resources: [deviceclasses, resourceslices, devicetaintrules]
-  verbs: [list, watch]
-- apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
-  verbs: [get, list, watch, patch, update, create, delete]
+  verbs: [get, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
-  verbs: [patch]
+  verbs: [patch, update]
 {{- end }}
 {{- if include "stowage.spreadsByDefault" .root }}
 # Default spreading of pods without constraints of their own.

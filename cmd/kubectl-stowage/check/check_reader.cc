@@ -77,6 +77,8 @@ std::vector<Need> needsOfEveryScheduler() {
           {"delete", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
           {"patch", "resource.k8s.io", "resourceclaims/status", kForDevices, kResourceClaims},
           {"patch", "resource.k8s.io", "resourceclaims/binding", kForDevices, kResourceClaims},
+          {"update", "resource.k8s.io", "resourceclaims/status", kForDevices, kResourceClaims},
+          {"update", "resource.k8s.io", "resourceclaims/binding", kForDevices, kResourceClaims},
           {"list", "scheduling.k8s.io", "podgroups", kForGangs, kPodGroups, false,
            "podgroups.scheduling.k8s.io"},
           {"patch", "scheduling.k8s.io", "podgroups/status", kForGangs, kPodGroups, false,

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/text.h"
-#include "cmd/scheduler/api/claim_finalizer.h"
 #include "cmd/scheduler/api/claim_requests.h"
+#include "cmd/scheduler/api/claim_update.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/kept_annotations.h"
 #include "kubeapi/node.h"
@@ -130,9 +130,8 @@ class ConditionalWrite final : public k8sclient::ObjectCall {
     const WriteRequest request = requestOf(answer_.write);
     auto body =
         api_.call(request.method, request.path, request.body, request.content_type, options, stop);
-    if (!body && finalizerNeedsUpdate(answer_.write, body.error()))
-      body =
-          addFinalizerByUpdate(api_, request.path, answer_.write.resource_version, options, stop);
+    if (!body && needsUpdate(answer_.write, body.error()))
+      body = updateClaim(api_, request.path, answer_.write, options, stop);
     if (!body) {
       base::Status status = body.error().toStatus();
       const std::string& said = body.error().message;

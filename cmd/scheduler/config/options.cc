@@ -114,9 +114,10 @@ std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv)
   program::addOptional(app, "--scheduler-name", options.scheduler_name,
                        "schedulerName of the pods to schedule, if there is a single profile "
                        "(default stowage-scheduler)");
-  app.add_flag("--resource-claims", options.resource_claims,
-               "allocate the devices of resource claims, if the permissions allow it; with =false "
-               "pods with claims wait (default true; docs/devices.md)")
+  app.add_flag(
+         "--resource-claims", options.resource_claims,
+         "allocate the devices of resource claims, if the permissions allow it; with =false "
+         "pods with claims wait, and only scores read the devices (default true; docs/devices.md)")
       ->default_str("true")
       ->check(program::trueOrFalse());
   std::vector<std::string> gates;

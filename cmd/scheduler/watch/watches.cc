@@ -30,6 +30,7 @@ template <typename T>
 k8sclient::ReflectorOptions reflectorOptions(const WatchedResource<T>& watched) {
   k8sclient::ReflectorOptions options;
   options.type = {watched.group, watched.version, watched.plural};
+  options.salvages = true;
   if constexpr (kIsPod<T>) {
     // Every pod causes at least two events: its creation and its binding.
     options.lane = k8sclient::CallOptions::Lane::kFast;
@@ -60,6 +61,9 @@ auto listerOf(const k8sclient::ObjectCache<T>& cache) {
 }
 
 constexpr base::Duration kDiscoveryPeriod = std::chrono::seconds(10);
+// Devices that only scores read are asked for once in so many periods: each refusal is audited.
+constexpr int kPeriodsForScores = 30;
+constexpr const char* kAllocationOff = "the scheduler runs with --resource-claims=false";
 
 // Empty: it can be listed. Discovery comes first, since it needs no permission.
 std::string whyNotListable(k8sclient::ApiClient& api, const k8sclient::ResourceType& type,
@@ -89,6 +93,16 @@ struct Watches::Resource {
   std::function<void(const std::string& why)> refuse;
 };
 
+bool Watches::isOnlyForScores(const Resource& resource) const {
+  return resource.needed_for == NeededFor::kDevices && !allocates_;
+}
+
+template <typename T>
+void Watches::pushAccess(const Resource& resource, const std::string& refusal) {
+  push(AccessChange(isOnlyForScores(resource) ? ResourceAccess<T>{kAllocationOff}
+                                              : ResourceAccess<T>{refusal, resource.served}));
+}
+
 template <typename T>
 std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watched) {
   auto owned = std::make_unique<Resource>();
@@ -97,7 +111,7 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
   k8sclient::InformerOptions<T> options;
   options.reflector = reflectorOptions(watched);
   options.reflector.on_refusal = [this, &resource, &watched](const std::string& why) {
-    push(AccessChange(ResourceAccess<T>{why, resource.served}));
+    pushAccess<T>(resource, why);
     if (refused_) refused_(watched.plural, why);
     if (!why.empty() && resource.needed_for != NeededFor::kScheduling) settle(resource);
   };
@@ -109,7 +123,7 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
       base::log().warn("a resource cannot be listed; the feature that needs it is off",
                        {{"resource", watched.plural}, {"error", error}});
       // Without the claims or the taint rules, devices would look free.
-      if (resource.needed_for == NeededFor::kDevices) push(AccessChange(ResourceAccess<T>{error}));
+      if (resource.needed_for == NeededFor::kDevices) pushAccess<T>(resource, error);
       settle(resource);
     };
   }
@@ -118,7 +132,7 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
     if constexpr (kIsPod<T>) watchSucceededFor(*change.latest());
   };
   options.on_synced = [this, &resource] {
-    push(AccessChange(ResourceAccess<T>()));
+    pushAccess<T>(resource, {});
     settle(resource);
   };
   if constexpr (kIsPod<T>) {
@@ -193,23 +207,22 @@ void Watches::watchWorkloads() {
 
 Watches::~Watches() { stop(); }
 
-void Watches::start(bool devices) {
+void Watches::start(bool allocates) {
+  allocates_ = allocates;
   for (const auto& resource : resources_) {
     if (!isOptional(resource->needed_for)) resource->informer->start();
   }
-  discovery_ = std::jthread([this, devices] { discover(devices); });
+  discovery_ = std::jthread([this] { discover(); });
 }
 
-void Watches::discover(bool devices) {
+void Watches::discover() {
   std::vector<Resource*> unwatched;
   for (const auto& resource : resources_) {
-    if (resource->needed_for == NeededFor::kDevices && !devices) {
-      resource->refuse("the scheduler runs with --resource-claims=false");
-    } else if (isOptional(resource->needed_for)) {
-      unwatched.push_back(resource.get());
-    }
+    if (isOptional(resource->needed_for)) unwatched.push_back(resource.get());
   }
-  const auto startIfListable = [this](Resource* resource) {
+  int periods = 0;
+  const auto startIfListable = [&](Resource* resource) {
+    if (isOnlyForScores(*resource) && periods % kPeriodsForScores != 0) return false;
     const std::string why = whyNotListable(api_, resource->type, stopping_, resource->served);
     if (why.empty()) {
       resource->informer->start();
@@ -219,8 +232,10 @@ void Watches::discover(bool devices) {
     return why.empty();
   };
   std::erase_if(unwatched, startIfListable);
-  while (!unwatched.empty() && clock_.sleepFor(kDiscoveryPeriod, stopping_))
+  while (!unwatched.empty() && clock_.sleepFor(kDiscoveryPeriod, stopping_)) {
+    ++periods;
     std::erase_if(unwatched, startIfListable);
+  }
 }
 
 void Watches::stop() {

@@ -44,8 +44,8 @@ class Watches {
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
 
-  // Without `devices` it never asks for their resources, so the audit log gets no refusals.
-  void start(bool devices);
+  // Unless it `allocates` devices, only scores read them, and pods with claims are told so.
+  void start(bool allocates);
   void stop();
   // Watches Services and controllers from now on, if they are not watched yet. After start().
   void watchWorkloads();
@@ -68,7 +68,10 @@ class Watches {
   void openAll(bool for_default_spreading, Resources& to);
   void openSucceeded();
   void watchSucceededFor(const kubeapi::Pod& pod);
-  void discover(bool devices);
+  void discover();
+  [[nodiscard]] bool isOnlyForScores(const Resource& resource) const;
+  template <typename T>
+  void pushAccess(const Resource& resource, const std::string& refusal);
   void settle(Resource& resource);
   void push(scheduling::SchedulerInput input);
 
@@ -84,6 +87,7 @@ class Watches {
   Resources resources_;
   Resources late_workloads_;  // watched since a later configuration; readiness ignores them
   bool watches_workloads_;
+  bool allocates_ = true;  // set before any thread starts
   // One for each informer: adds its objects.
   using Lister = std::function<void(snapshot::ClusterObjects&)>;
   mutable base::Mutex mutex_;

@@ -134,11 +134,18 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   if (why.unresolvable) return rejected;
   const base::SteadyTime began = view.clock.now();
   const auto [others, plugin] = runPostFilterPlugins(view, profile, attempt);
+  const StepBudget& steps = view.cache.steps();
+  // No pod is evicted while a node may be free.
+  if (others.undecided && steps.limited()) return OutOfSteps{};
+  const std::uint64_t postponed = steps.postponed();
   rejected.frees = others.frees;
   if (others.waits_for_events) rejected.plugins |= bitOf(plugin);
   DecisionOutcome outcome =
       preempt(view, profile, attempt, blocked, pod, std::move(rejected), others.message);
   if (std::holds_alternative<AskExtenders>(outcome)) return outcome;
+  if (steps.limited() && steps.postponed() != postponed &&
+      std::holds_alternative<Unschedulable>(outcome))
+    return OutOfSteps{};
   stats.post_filter = std::holds_alternative<Preempt>(outcome) ? PointStatus::kSuccess
                                                                : PointStatus::kUnschedulable;
   stats.post_filter_time = view.clock.now() - began;

@@ -64,8 +64,11 @@ struct WaitForEvictions {
   base::Symbol node;
 };
 
-using DecisionOutcome =
-    std::variant<SelectedNode, Unschedulable, Preempt, AskExtenders, Failed, WaitForEvictions>;
+// The steps of the attempt ran out before a node was found. The next attempt gets further.
+struct OutOfSteps {};
+
+using DecisionOutcome = std::variant<SelectedNode, Unschedulable, Preempt, AskExtenders, Failed,
+                                     WaitForEvictions, OutOfSteps>;
 
 // Which extension points ran, for metrics and traces.
 struct DecisionStats {

@@ -102,6 +102,7 @@ void BindingCycle::readPodLater(PendingBind& pending) {
 }
 
 void BindingCycle::podRead(const PodRef& ref, const std::optional<kubeapi::PodPtr>& pod) {
+  for (const Plugin& each : plugins_) each.plugin->podRead(ref, pod);
   const Symbol uid = ref.uid;
   const auto found = pending_.find(uid);
   if (found == pending_.end() || found->second.state != State::kReadingPod) return;

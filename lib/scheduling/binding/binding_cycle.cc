@@ -41,7 +41,8 @@ BindingCycle::BindingCycle(Context& context, StatusReporter& reporter, FailureHa
                            base::MetricSink& metrics)
     : context_(context), reporter_(reporter), failures_(failures) {
   const BindingPluginEnvironment environment{
-      *this, context.cache, context.clock, context.ports.writer, metrics, context.ports.events};
+      *this,   context.cache,        context.clock,        context.ports.writer,
+      metrics, context.ports.events, context.ports.reader, context.options.simulated};
   for (const BindingPluginFactory& make : plugins) {
     auto plugin = make(environment);
     plugins_.push_back({bitOf(pluginId(plugin->name())), std::move(plugin)});
@@ -327,6 +328,10 @@ void BindingCycle::written(const ObjectWriteAnswer& answer) {
   for (const Plugin& each : plugins_) {
     if (each.plugin->name() == answer.write.plugin.view()) each.plugin->written(answer);
   }
+}
+
+void BindingCycle::onOtherPod(const kubeapi::PodPtr& pod, bool waits) {
+  for (const Plugin& each : plugins_) each.plugin->onOtherPod(pod, waits);
 }
 
 void BindingCycle::onChange(const ResourceChange& change) {

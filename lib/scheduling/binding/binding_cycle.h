@@ -95,6 +95,7 @@ class BindingCycle final : private BindingHandle {
   // For plugins; call these when the cache shows the event.
   void written(const ObjectWriteAnswer& answer);
   void onChange(const ResourceChange& change);
+  void onOtherPod(const kubeapi::PodPtr& pod, bool waits);
 
   void runTimers();
   [[nodiscard]] base::SteadyTime nextTimer() const;

@@ -98,6 +98,7 @@ ClusterCache::NodeChange ClusterCache::setNode(const kubeapi::NodePtr& node) {
   }
   ++changes_;
   ++node_changes_;
+  info.devices_version = ++last_devices_version_;
   const std::uint32_t taint_class = taint_classes_.acquire(node->taints);
   if (info.node != nullptr) taint_classes_.release(info.node->taints);
   info.taint_class = taint_class;
@@ -131,6 +132,7 @@ ClusterCache::NodeChange ClusterCache::setNode(const kubeapi::NodePtr& node) {
 void ClusterCache::devicesChanged(const Symbol& node) {
   const placement::NodeIndex index = state_.findNode(node);
   if (index == kNoNode) return;
+  by_index_[index]->devices_version = ++last_devices_version_;
   device_columns_->read(index);
   state_.touch(index);
 }

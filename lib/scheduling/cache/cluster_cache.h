@@ -96,6 +96,8 @@ class ClusterCache {
   [[nodiscard]] const StorageState& storage() const { return storage_; }
   [[nodiscard]] const ClaimUsers& claimUsers() const { return claim_users_; }
 
+  [[nodiscard]] StepBudget& steps() { return steps_; }
+
   // ---- devices ----
   [[nodiscard]] DeviceState& devices() { return devices_; }
   [[nodiscard]] const DeviceState& devices() const { return devices_; }
@@ -173,7 +175,8 @@ class ClusterCache {
   GroupTable groups_;
   StorageState storage_;
   ClaimUsers claim_users_;
-  DeviceState devices_{[this](const Symbol& node) { devicesChanged(node); }};
+  StepBudget steps_;
+  DeviceState devices_{[this](const Symbol& node) { devicesChanged(node); }, steps_};
   std::unique_ptr<DeviceColumns> device_columns_;
   std::unordered_map<Symbol, std::unique_ptr<NodeInfo>> nodes_;  // by name
   std::vector<NodeInfo*> by_index_;
@@ -182,6 +185,7 @@ class ClusterCache {
   std::size_t assumed_ = 0;
   std::uint64_t changes_ = 0;  // of nodes, their pods and namespaces
   std::uint64_t node_changes_ = 0;
+  std::uint64_t last_devices_version_ = 0;
 };
 
 }  // namespace stowage::scheduling

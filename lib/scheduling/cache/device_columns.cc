@@ -29,13 +29,6 @@ Symbol deviceColumnOf(const Symbol& driver) {
   return std::string(kDeviceColumnPrefix) + driver.str();
 }
 
-kubeapi::ResourceAmounts deviceTotalsOf(std::span<const dra::DriverUsage> usage) {
-  kubeapi::ResourceAmounts totals;
-  for (const dra::DriverUsage& each : usage)
-    totals.emplace_back(deviceColumnOf(each.driver), each.total);
-  return totals;
-}
-
 void DeviceColumns::read(placement::NodeIndex node) {
   std::vector<dra::DriverUsage> now;
   if (state_.present(node)) now = dra::usageOn(devices_.inventory(), state_.nodeName(node));

@@ -19,8 +19,6 @@ namespace stowage::scheduling {
 inline constexpr std::string_view kDeviceColumnPrefix = "devices.stowage.dev/";
 inline bool isDeviceColumn(std::string_view name) { return name.starts_with(kDeviceColumnPrefix); }
 Symbol deviceColumnOf(const Symbol& driver);
-// All devices of a node, by the names of their columns.
-kubeapi::ResourceAmounts deviceTotalsOf(std::span<const dra::DriverUsage> usage);
 
 class DeviceColumns {
  public:

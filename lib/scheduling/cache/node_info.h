@@ -47,6 +47,8 @@ struct NodeInfo {
   UsedPorts ports;
   NodeImages images;  // empty while no profile scores by images
   PriorityCounts priorities;
+  // Rises when the node, its devices or their use change, but not with its pods.
+  std::uint64_t devices_version = 0;
 };
 
 // What filters and scores see of one node.

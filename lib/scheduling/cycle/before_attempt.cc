@@ -27,8 +27,6 @@ void refreshShape(Context& context, QueuedPod& entry) {
   const kubeapi::PodPtr pod = entry.pod;
   replacePodAndShape(context, entry, pod);
   entry.signature = nullptr;
-  for (const auto& each : profile.plugins().of_pod)
-    each.plugin->beginAttempt(*pod, profile.shapes().at(entry.shape));
 }
 
 std::optional<Failure> cannotBeTried(const Context& context, const QueuedPod& entry) {

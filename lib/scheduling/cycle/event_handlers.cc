@@ -80,16 +80,19 @@ std::optional<std::uint32_t> EventHandlers::profileOf(const kubeapi::Pod& pod) c
 
 void EventHandlers::keepForLaterProfiles(const kubeapi::PodPtr& pod) {
   other_pods_.insert_or_assign(pod->meta.uid, pod);
+  binding_.onOtherPod(pod, true);
+}
+
+void EventHandlers::forgetOtherPod(const kubeapi::PodPtr& pod) {
+  if (!other_pods_.empty() && other_pods_.erase(pod->meta.uid) > 0) binding_.onOtherPod(pod, false);
 }
 
 void EventHandlers::onProfilesChange() {
   mapProfiles();
   std::vector<kubeapi::PodPtr> ours;
-  std::erase_if(other_pods_, [&](const auto& item) {
-    if (!profileOf(*item.second)) return false;
-    ours.push_back(item.second);
-    return true;
-  });
+  for (const auto& [uid, pod] : other_pods_) {
+    if (profileOf(*pod)) ours.push_back(pod);
+  }
   for (const kubeapi::PodPtr& pod : ours) onPodUpdate(pod);
   groups_.onProfilesChange();
 }
@@ -105,16 +108,18 @@ void EventHandlers::onChange(const PodChange& change) {
 
 void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
   if (pod->meta.uid.empty()) return;
-  if (!other_pods_.empty()) other_pods_.erase(pod->meta.uid);
   if (kubeapi::isTerminal(*pod)) return onPodDelete(pod);
   if (!pod->spec.node_name.empty()) {
+    forgetOtherPod(pod);
     onAssignedPod(pod);
   } else if (const auto profile = profileOf(*pod)) {
+    forgetOtherPod(pod);
     onUnscheduledPod(pod, *profile);
   } else if (!pod->meta.deletion_time) {
     keepForLaterProfiles(pod);
     nominationSeen(context_, pod);  // by its own scheduler
   } else {
+    forgetOtherPod(pod);
     endNomination(context_, pod, Symbol());
   }
   groups_.onPodUpdate(pod);
@@ -186,7 +191,7 @@ void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod
 
 void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   const Symbol uid = last_known->meta.uid;
-  if (!other_pods_.empty()) other_pods_.erase(uid);
+  forgetOtherPod(last_known);
   binding_.onPodDelete(uid);
   evictions_.onPodDelete(uid);
   endNomination(context_, last_known, Symbol());

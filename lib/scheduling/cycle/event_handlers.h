@@ -94,6 +94,7 @@ class EventHandlers {
   void onNodeDelete(const NodeChange& change);
   void onBudgetAccess(bool readable);
   void onStorageAccess(const StorageOutage& outage);
+  void forgetOtherPod(const kubeapi::PodPtr& pod);
   void mapProfiles();
   [[nodiscard]] std::optional<std::uint32_t> profileOf(const kubeapi::Pod& pod) const;
 

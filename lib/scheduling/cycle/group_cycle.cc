@@ -124,26 +124,43 @@ std::optional<GroupCycle::Rejection> GroupCycle::refusalOf(const Group& group,
 }
 
 GroupDecision GroupCycle::decideMembers(const ClusterView& view, const Group& group,
-                                        const Members& members) const {
+                                        const Members& members, GroupProgress& progress) const {
   std::vector<GroupMember> to_place;
   to_place.reserve(members.size());
   for (const QueuedPod* member : members)
     to_place.push_back({member->pod, member->shape, member->failed_nodes});
-  return decideGroup(view, *context_.profiles[members.front()->profile], group,
-                     std::move(to_place));
+  return decideGroup(view, *context_.profiles[members.front()->profile], group, std::move(to_place),
+                     progress);
+}
+
+std::uint64_t GroupCycle::versionOfCluster() const {
+  return context_.cache.changes() + context_.nominator.version() + context_.rule_changes +
+         context_.events;
 }
 
 void GroupCycle::attempt(const Group& group, const Members& members) {
   if (const auto rejection = refusalOf(group, members)) return reject(group, members, *rejection);
-  warnIfPartial(group, *members.front());
+  if (!states_[group.key].paused_at) warnIfPartial(group, *members.front());
   const std::uint32_t profile = members.front()->profile;
   for (const QueuedPod* member : members) {
     if (member->attempts == 1) context_.profiles[profile]->arrived(member->shape);
   }
-  GroupDecision decision = decideMembers(cluster_, group, members);
+  State& state = states_[group.key];
+  state.progress_is_stale |= state.paused_at && *state.paused_at != versionOfCluster();
+  GroupDecision decision = decideMembers(cluster_, group, members, state.progress);
+  if (decision.outcome == GroupOutcome::kOutOfSteps) {
+    state.paused_at = versionOfCluster();
+    for (QueuedPod* member : members) context_.queue.postpone(*member);
+    return;
+  }
+  state.progress = {};
+  state.paused_at.reset();
+  const bool stale = std::exchange(state.progress_is_stale, false);
   if (decision.outcome != GroupOutcome::kPlace && !moves_.idle()) {
     moves_.giveWayIf([&] {
-      decision = decideMembers(cluster_, group, members);
+      GroupProgress progress;
+      GroupDecision without = decideMembers(cluster_, group, members, progress);
+      if (without.outcome != GroupOutcome::kOutOfSteps) decision = std::move(without);
       return decision.outcome == GroupOutcome::kPlace || decision.outcome == GroupOutcome::kPreempt;
     });
   }
@@ -164,7 +181,11 @@ void GroupCycle::attempt(const Group& group, const Members& members) {
       return;
     case GroupOutcome::kUnschedulable:
       for (const kubeapi::PodPtr& pod : decision.trial.freeing) binding_.postFilter(*pod, true);
-      return reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
+      reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
+      // Room may have come in a domain that was tried before.
+      if (stale) context_.queue.requeue(*members.front(), "EventDuringDecision");
+      return;
+    case GroupOutcome::kOutOfSteps:
     case GroupOutcome::kError:
       return reject(group, members, {AttemptResult::kError, decision.message, plugins});
   }
@@ -221,13 +242,14 @@ void GroupCycle::preempt(const Group& group, const Members& members,
   states_[group.key].backoff_until = context_.clock.now() + context_.options.pod_initial_backoff;
   context_.metrics.preemptionTried();
   const auto& victims = decision.trial.victims;
-  evictions_.startGroup(nominations, victims, [this, key = group.key, victims] {
-    return evictionsHelp(key, victims) && spendBudgets(victims);
-  });
+  evictions_.startGroup(nominations, victims,
+                        [this, key = group.key, domain = decision.domain.value, victims] {
+                          return evictionsHelp(key, domain, victims) && spendBudgets(victims);
+                        });
 }
 
 // The cluster may have changed while the nominations were written.
-bool GroupCycle::evictionsHelp(const GroupKey& key,
+bool GroupCycle::evictionsHelp(const GroupKey& key, const Symbol& domain,
                                const std::vector<kubeapi::PodPtr>& victims) const {
   const Group* group = context_.cache.groups().find(key);
   if (group == nullptr || isIncomplete(*group)) return false;
@@ -238,10 +260,14 @@ bool GroupCycle::evictionsHelp(const GroupKey& key,
   // The rest of minResources may need victims that later pods evict.
   Group members_only = *group;
   members_only.spec.min_resources.clear();
-  const auto fits = [&] {
-    return decideMembers(view, members_only, members).outcome == GroupOutcome::kPlace;
+  const auto fits = [&](std::optional<Symbol> only_domain) {
+    // In one domain, the members' nominations spare the search.
+    const StepBudget::Attempt limit(context_.cache.steps(),
+                                    !only_domain && !context_.options.simulated);
+    GroupProgress progress{{}, {}, std::move(only_domain)};
+    return decideMembers(view, members_only, members, progress).outcome == GroupOutcome::kPlace;
   };
-  if (fits()) return false;
+  if (fits(std::nullopt)) return false;
   Trial trial(context_.cache);
   for (const kubeapi::PodPtr& victim : victims) {
     const CachedPod* known = context_.cache.find(victim->meta.uid);
@@ -249,7 +275,7 @@ bool GroupCycle::evictionsHelp(const GroupKey& key,
     if (group->members.contains(victim->meta.uid)) return false;
     trial.takeOff(*known);
   }
-  return fits();
+  return fits(domain);
 }
 
 // False: these victims and the recent ones of all groups would overdraw a budget.

@@ -52,6 +52,9 @@ class GroupCycle {
     std::int64_t missing = 0;               // the minimum less the bound members, at that start
     bool waits = false;                     // some member may be unschedulable
     bool partial = false;                   // its members have QueuedPod::completes_group
+    GroupProgress progress;
+    std::optional<std::uint64_t> paused_at;  // versionOfCluster() when the steps last ran out
+    bool progress_is_stale = false;          // the cluster has changed since the decision began
   };
   // Why members wait, and for which events.
   struct Rejection {
@@ -67,9 +70,10 @@ class GroupCycle {
   [[nodiscard]] std::optional<Rejection> refusalOf(const Group& group,
                                                    const Members& members) const;
   [[nodiscard]] GroupDecision decideMembers(const ClusterView& view, const Group& group,
-                                            const Members& members) const;
+                                            const Members& members, GroupProgress& progress) const;
+  [[nodiscard]] std::uint64_t versionOfCluster() const;
   [[nodiscard]] AttemptRecord recordOf(const QueuedPod& entry) const;
-  [[nodiscard]] bool evictionsHelp(const GroupKey& key,
+  [[nodiscard]] bool evictionsHelp(const GroupKey& key, const Symbol& domain,
                                    const std::vector<kubeapi::PodPtr>& victims) const;
   bool spendBudgets(const std::vector<kubeapi::PodPtr>& victims);
   std::optional<base::SteadyTime> waitForObjects(const Members& members);

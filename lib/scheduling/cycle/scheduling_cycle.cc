@@ -19,6 +19,8 @@ constexpr std::uint32_t kFaultsUntilQuarantine = 3;
 // the pods behind them.
 constexpr int kWorkOfDecision = 16;
 constexpr int kWorkBetweenReports = 64 * kWorkOfDecision;
+// A shorter wait for the namespace's share is not worth a write.
+constexpr base::Duration kSilentWait = std::chrono::seconds(1);
 constexpr std::string_view kEventWhileAsking = "EventWhileExtendersAnswered";
 constexpr const char* kNotAsked = "the extenders cannot be asked now";
 
@@ -36,6 +38,8 @@ bool SchedulingCycle::scheduleOne() {
   // The time that extenders took belongs to the attempt.
   attempt.record.started = extender_queue_.attemptStarted(uid).value_or(now);
   attempt.record.times.queued_at = entry->queued_at;
+  StepBudget& steps = context_.cache.steps();
+  const StepBudget::Attempt limit(steps, !context_.options.simulated);
   try {
     scheduleOnePod(attempt);
     extender_queue_.attempted(uid);
@@ -44,6 +48,7 @@ bool SchedulingCycle::scheduleOne() {
   } catch (...) {
     isolate(*pod, "unknown exception", attempt);
   }
+  if (attempt.is_charged) shares_.charge(pod->meta.ns, steps.spent(), now, context_.clock.now());
   return true;
 }
 
@@ -72,8 +77,12 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     context_.queue.delay(entry, *until);
     return;
   }
-  refreshShape(context_, entry);
   const Group* group = context_.cache.groups().of(entry.pod->meta.uid);
+  attempt.is_charged =
+      !context_.options.simulated &&
+      (group != nullptr || profileOf(entry).dependsOnOtherObjects(*entry.pod, entry.shape));
+  if (attempt.is_charged && waitsForShare(entry)) return;
+  refreshShape(context_, entry);
   if (group != nullptr && groups_.schedule(entry, *group)) return;
   if (const auto failure = cannotBeTried(context_, entry)) {
     handleFailure(attempt, *failure);
@@ -102,6 +111,8 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     handleFailure(attempt, {AttemptResult::kError, failed->error});
   } else if (const auto* wait = std::get_if<WaitForEvictions>(&outcome)) {
     waitForEvictions(entry, wait->node);
+  } else if (std::holds_alternative<OutOfSteps>(outcome)) {
+    context_.queue.postpone(entry);
   }
   // AskExtenders: decidePod() has parked the pod.
 }
@@ -115,6 +126,24 @@ bool SchedulingCycle::skipPod(QueuedPod& entry) {
   if (!profile.retired() && !deleting && !on_a_node) return false;
   if (!profile.retired() && deleting) reporter_.skippedDeleting(pod, profile.schedulerName());
   dropFromQueue(context_, entry);
+  return true;
+}
+
+// A condition Unschedulable stays, since autoscalers look for it.
+bool SchedulingCycle::waitsForShare(QueuedPod& entry) {
+  const SteadyTime now = context_.clock.now();
+  const kubeapi::Pod& pod = *entry.pod;
+  const auto until = shares_.waitsUntil(pod.meta.ns, now);
+  if (!until) return false;
+  context_.queue.delay(entry, *until);
+  if (entry.unschedulable_count > 0 || *until - *entry.first_attempt < kSilentWait ||
+      !reporter_.keepsUp() || std::exchange(entry.told_of_share, true))
+    return true;
+  reporter_.failed(pod, "SchedulerError",
+                   "namespace " + pod.meta.ns.str() +
+                       " has used up its share of the scheduler's time with searches for devices "
+                       "or for the nodes of gangs; the search goes on",
+                   profileOf(entry).schedulerName());
   return true;
 }
 
@@ -213,7 +242,7 @@ void SchedulingCycle::handleFailure(const CurrentAttempt& attempt, const Failure
 
 // Many pods may fail alike. The log names one of them a minute, events name all.
 void SchedulingCycle::logError(const kubeapi::Pod& pod, const std::string& message) {
-  if (!context_.options.log_failed_attempts) return;
+  if (context_.options.simulated) return;
   if (!logged_.allow(message, context_.clock.now())) return;
   base::log().warn("scheduling a pod failed",
                    {{"pod", kubeapi::objectKey(pod.meta)}, {"error", message}});

@@ -6,6 +6,7 @@
 //                                ├─ Preempt ────────────────► preemption (evictions.h)
 //                                ├─ AskExtenders ───────────► parked until extenders answer
 //                                ├─ WaitForEvictions ───────► nominated (move_reservations.h)
+//                                ├─ OutOfSteps ─────────────► due again (namespace_shares.h)
 //                                └─ Unschedulable, Failed ──► failure handler: back to the queue
 //
 // scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
@@ -25,6 +26,7 @@
 #include "scheduling/cycle/group_cycle.h"
 #include "scheduling/cycle/known_failures.h"
 #include "scheduling/cycle/move_reservations.h"
+#include "scheduling/cycle/namespace_shares.h"
 #include "scheduling/state/context.h"
 #include "scheduling/state/failure_handler.h"
 #include "scheduling/state/status_reporter.h"
@@ -35,7 +37,8 @@ class SchedulingCycle {
  public:
   SchedulingCycle(Context& context, ClusterView& cluster, StatusReporter& reporter,
                   FailureHandler& failures, BindingCycle& binding, Evictions& evictions,
-                  ExtenderQueue& extender_queue, MoveReservations& moves, GroupCycle& groups)
+                  ExtenderQueue& extender_queue, MoveReservations& moves, GroupCycle& groups,
+                  base::MetricSink& metrics)
       : context_(context),
         cluster_(cluster),
         reporter_(reporter),
@@ -45,7 +48,8 @@ class SchedulingCycle {
         extender_queue_(extender_queue),
         moves_(moves),
         groups_(groups),
-        known_failures_(context, cluster, reporter) {}
+        known_failures_(context, cluster, reporter),
+        shares_(metrics) {}
 
   // Tries the next pod that is due. False: no pod is due, or too many binds wait to be sent.
   bool scheduleOne();
@@ -61,11 +65,13 @@ class SchedulingCycle {
   struct CurrentAttempt {
     QueuedPod& entry;
     AttemptRecord record;
+    bool is_charged = false;  // its steps count against the share of its namespace
   };
 
   QueuedPod* nextPod();
   void scheduleOnePod(CurrentAttempt& attempt);
   bool skipPod(QueuedPod& entry);
+  bool waitsForShare(QueuedPod& entry);
   void countArrival(const QueuedPod& entry);
   Decision decidePod(const CurrentAttempt& attempt);
   void measure(CurrentAttempt& attempt, const DecisionStats& stats);
@@ -92,6 +98,7 @@ class SchedulingCycle {
   MoveReservations& moves_;
   GroupCycle& groups_;
   KnownFailures known_failures_;
+  NamespaceShares shares_;
   int work_since_report_ = 0;
   base::LogThrottle logged_{std::chrono::minutes(1)};
 };

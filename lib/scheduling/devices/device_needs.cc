@@ -37,10 +37,11 @@ void addTerms(HashBuilder& hash, const kubeapi::NodeSelector& selector) {
 dra::AllocateResult allocateAny(const DeviceState& devices, const kubeapi::Node& node,
                                 std::span<const dra::ClaimToAllocate> claims,
                                 const dra::AllocateOptions& options) {
-  if (!claims.empty()) return dra::allocate(devices.inventory(), node, claims, options);
-  dra::AllocateResult nothing;
-  nothing.outcome = dra::AllocateResult::Outcome::kAllocated;
-  return nothing;
+  dra::AllocateResult result;
+  result.outcome = dra::AllocateResult::Outcome::kAllocated;
+  if (!claims.empty()) result = dra::allocate(devices.inventory(), node, claims, options);
+  devices.steps().spend(result.steps);
+  return result;
 }
 
 // An allocated one is used again: a member of a gang that has started must not lose its devices.
@@ -110,6 +111,13 @@ dra::AllocateResult allocateOn(const DeviceState& devices, const DeviceNeeds& ne
   if (!extended.requests.empty()) claims.push_back({&extended});
   options.fullest_first = needs.fullest_first;
   return allocateAny(devices, node, claims, options);
+}
+
+std::vector<kubeapi::Allocation> allocationsForScore(const DeviceState& devices,
+                                                     const DeviceNeeds& needs,
+                                                     const kubeapi::Node& node) {
+  if (!devices.steps().allowsScores()) return {};
+  return allocateOn(devices, needs, node).allocations;
 }
 
 PodAllocation allocateForPod(const DeviceState& devices, const kubeapi::Pod& pod,

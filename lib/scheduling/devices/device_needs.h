@@ -38,6 +38,11 @@ std::size_t hashOf(const DeviceNeeds& needs);
 dra::AllocateResult allocateOn(const DeviceState& devices, const DeviceNeeds& needs,
                                const kubeapi::Node& node, dra::AllocateOptions options = {});
 
+// None if the attempt has no steps left for scores.
+std::vector<kubeapi::Allocation> allocationsForScore(const DeviceState& devices,
+                                                     const DeviceNeeds& needs,
+                                                     const kubeapi::Node& node);
+
 // The same for the very claims of a pod, with their names and configuration.
 struct PodAllocation {
   dra::AllocateResult result;

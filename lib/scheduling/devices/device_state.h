@@ -10,6 +10,7 @@
 
 #include "dra/inventory.h"
 #include "kubeapi/object_change.h"
+#include "scheduling/step_budget.h"
 #include "scheduling/volumes/claim_key.h"
 
 namespace stowage::scheduling {
@@ -27,8 +28,8 @@ struct CachedClaim {
 class DeviceState {
  public:
   // `changed` is called with each node whose own devices have changed, or their use.
-  explicit DeviceState(std::function<void(const Symbol& node)> changed)
-      : changed_(std::move(changed)) {}
+  DeviceState(std::function<void(const Symbol& node)> changed, StepBudget& steps)
+      : changed_(std::move(changed)), steps_(steps) {}
 
   void setFeatures(const kubeapi::SchedulerFeatures& features);
   // These return the nodes on which more devices may be available now.
@@ -53,6 +54,8 @@ class DeviceState {
   std::unordered_set<Symbol> takeWaiters(const ClaimKey& key);
 
   [[nodiscard]] const dra::Inventory& inventory() const { return inventory_; }
+  // Every search for devices is counted here.
+  [[nodiscard]] StepBudget& steps() const { return steps_; }
   // An empty one if there is none.
   [[nodiscard]] const CachedClaim& claim(const ClaimKey& key) const;
   // The claim that an attempt made for the pod's extended resources, or null.
@@ -68,6 +71,7 @@ class DeviceState {
   void findOutage();
 
   std::function<void(const Symbol&)> changed_;
+  StepBudget& steps_;
   dra::Inventory inventory_;
   std::unordered_map<ClaimKey, CachedClaim, ClaimKeyHash> claims_;
   // Names of claims, by the namespace and uid of their pod.

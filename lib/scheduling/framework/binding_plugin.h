@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -74,6 +75,10 @@ class BindingPlugin {
 
   // The answer to one of the plugin's writes.
   virtual void written(const ObjectWriteAnswer& /*answer*/) {}
+  // An answer of the PodReader, also to the requests of others.
+  virtual void podRead(const PodRef& /*ref*/, const std::optional<kubeapi::PodPtr>& /*pod*/) {}
+  // A pod of another scheduler waits for a node, or does so no longer.
+  virtual void onOtherPod(const kubeapi::PodPtr& /*pod*/, bool /*waits*/) {}
   // The cache has taken in a change of a node, or of an object that pods claim resources by.
   virtual void onChange(const ResourceChange& /*change*/) {}
   // runTimers() is called when nextTimer() has passed, and sometimes before.
@@ -105,6 +110,8 @@ struct BindingPluginEnvironment {
   ObjectWriter* writer = nullptr;
   base::MetricSink& metrics;
   EventSink* events = nullptr;
+  PodReader* reader = nullptr;  // null: the cache is never behind
+  bool alone = false;           // no other scheduler writes
 };
 
 // The plugins of the registry have one each (registry.h).

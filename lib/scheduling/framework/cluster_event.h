@@ -111,6 +111,8 @@ struct ClusterEvent {
   const kubeapi::PersistentVolumeClaim* claim = nullptr;
   const kubeapi::StorageClass* storage_class = nullptr;
   const kubeapi::VolumeAttachment* attachment = nullptr;
+  // For the hints of all waiting pods together. Without steps, a hint says that the event may help.
+  mutable std::int64_t steps = 50'000;
 
   [[nodiscard]] bool is(EventResource of, ActionType any_of) const {
     return resource == of && anyOf(actions, any_of);

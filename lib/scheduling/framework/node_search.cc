@@ -18,6 +18,10 @@ using placement::NodeIndex;
 // differ.
 constexpr std::size_t kFewNames = 64;
 
+// For one node.
+constexpr std::int64_t kStepsOfFilters = 4;
+constexpr std::int64_t kStepsOfScores = 8;
+
 }  // namespace
 
 NodeSearch::NodeSearch(ProfilePlugins& plugins, ClusterCache& cache, std::size_t max_shapes,
@@ -40,6 +44,7 @@ NodeSearch::NodeSearch(ProfilePlugins& plugins, ClusterCache& cache, std::size_t
 FilterResult NodeSearch::check(ShapeId id, NodeIndex node) {
   const Shape& shape = shapes_.at(id);
   const NodeInfo& info = cache_.nodeAt(node);
+  cache_.steps().spend(kStepsOfFilters);
   if (plugins_.namesNodes(shape) && !shape.required_nodes.nodeNames()->contains(info.name)) {
     return {.reasons = 0, .rule = kNotNamedRule, .fit = Fit::kUnresolvable};
   }
@@ -58,6 +63,7 @@ FilterResult NodeSearch::check(ShapeId id, NodeIndex node) {
 void NodeSearch::score(ShapeId id, NodeIndex node, std::span<std::int64_t> raw) {
   const Shape& shape = shapes_.at(id);
   const NodeView view = cache_.view(cache_.nodeAt(node));
+  cache_.steps().spend(kStepsOfScores);
   for (std::size_t i = 0; i < plugins_.scores.size(); ++i) {
     raw[i] = 0;
     if (!plugins_.scores[i]->applies(shape)) continue;
@@ -140,6 +146,7 @@ void NodeSearch::keepCandidates(const Attempt& attempt, std::span<const NodeFilt
     std::erase_if(candidates_, [&](NodeIndex node) { return !index.feasible(node); });
   }
   timer_.enter(CycleTimer::Phase::kFilter);
+  cache_.steps().spend(std::ssize(candidates_));
   std::erase_if(candidates_, [&](NodeIndex node) { return findNode(blocked, node) != nullptr; });
   plugins_.inter_pod.keepFeasible(candidates_, evaluations_.filters, timer_);
 }
@@ -190,6 +197,7 @@ Choice NodeSearch::choose(const Attempt& attempt, std::span<const NodeFilterResu
   forgetScoresIfStale(id);
   crowded_ = exposed_ = kNoNode;
   const bool inter_pod = plugins_.inter_pod.prepare(attempt, shape);
+  if (inter_pod) spendOnAllNodes();
   if (!attempt.domain().empty()) return decideAmongAll(attempt, blocked);
   if (plugins_.namesNodes(shape) && shape.required_nodes.nodeNames()->size() <= kFewNames) {
     const Choice choice = decideAmongNamed(id, blocked);
@@ -203,7 +211,7 @@ Choice NodeSearch::choose(const Attempt& attempt, std::span<const NodeFilterResu
 
 void NodeSearch::prepareFilters(const Attempt& attempt) {
   forgetIfStale(attempt.shape);
-  plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape));
+  if (plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape))) spendOnAllNodes();
 }
 
 FilterResult NodeSearch::checkPrepared(ShapeId shape, NodeIndex node) {
@@ -211,7 +219,7 @@ FilterResult NodeSearch::checkPrepared(ShapeId shape, NodeIndex node) {
 }
 
 FilterResult NodeSearch::checkNow(const Attempt& attempt, NodeIndex node) {
-  plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape));
+  if (plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape))) spendOnAllNodes();
   return checkPrepared(attempt.shape, node);
 }
 

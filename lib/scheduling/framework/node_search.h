@@ -82,6 +82,7 @@ class NodeSearch final : private placement::NodeRules {
         cached_results_.verdicts(attempt.shape);
     const auto domain = attempt.domain();
     const std::size_t count = domain.empty() ? results.size() : domain.size();
+    cache_.steps().spend(static_cast<std::int64_t>(count));
     for (placement::NodeIndex i = 0; i < count; ++i) {
       const placement::NodeIndex node = domain.empty() ? i : domain[i];
       if (!cache_.state().present(node)) continue;
@@ -112,6 +113,8 @@ class NodeSearch final : private placement::NodeRules {
  private:
   placement::FilterResult check(ShapeId shape, placement::NodeIndex node) override;
   void checked() override { timer_.enter(CycleTimer::Phase::kScore); }
+  // Rules between pods add up counters over the whole cluster.
+  void spendOnAllNodes() { cache_.steps().spend(static_cast<std::int64_t>(cache_.nodeCount())); }
   void forgetIfStale(ShapeId id);
   void forgetScoresIfStale(ShapeId id);
 

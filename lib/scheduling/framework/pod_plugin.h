@@ -36,6 +36,7 @@ struct PostFilterResult {
   // Something that the pod holds is in its way. BindingPlugin::postFilter() frees it.
   bool frees = false;
   bool waits_for_events = false;  // of this plugin, even if its filter has rejected no node
+  bool undecided = false;         // its filter had too few steps for some nodes
   std::string error = {};         // of its filter; it counts unless the pod preempts
 };
 
@@ -53,7 +54,6 @@ class PodPlugin {
   virtual void completeShape(const kubeapi::Pod& pod, ShapeSpec& spec) const = 0;
   // Whether completeShape() has added something to the shape, or would now.
   [[nodiscard]] virtual bool concerns(const kubeapi::Pod& pod, const Shape& shape) const = 0;
-  virtual void beginAttempt(const kubeapi::Pod& pod, const Shape& shape) = 0;
   // Why the pod cannot be tried: a missing permission, or what Stowage cannot honour. Empty: it
   // can.
   [[nodiscard]] virtual std::string whyRefused(const kubeapi::Pod& pod,

@@ -80,6 +80,7 @@ struct QueuedPod {
   std::uint32_t errors_before = 0;         // consecutive_errors when it was last unschedulable
   std::uint32_t faults = 0;                // exceptions while it was handled
   bool moved_by_flush = false;             // the present attempt has no reason but the timeout
+  bool told_of_share = false;              // it knows that it waits for its namespace's share
   std::vector<base::Symbol> failed_nodes;  // where a binding plugin failed: others go first
 
   // ---- while it is unschedulable ----

@@ -228,6 +228,12 @@ void SchedulingQueue::addAfterError(QueuedPod& entry) {
   enter(entry, Place::kErrorBackoff, kAttemptFailure);
 }
 
+void SchedulingQueue::postpone(QueuedPod& entry) {
+  leave(entry);
+  stamp(entry);
+  enter(entry, Place::kActive, kAttemptFailure);
+}
+
 void SchedulingQueue::putBack(QueuedPod& entry) {
   leave(entry);
   if (entry.attempts > 0) --entry.attempts;

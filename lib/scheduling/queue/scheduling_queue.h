@@ -66,6 +66,8 @@ class SchedulingQueue {
   void addUnschedulable(QueuedPod& entry, PluginSet unschedulable_plugins);
   // An attempt ended with an error, maybe after the pod was found unschedulable.
   void addAfterError(QueuedPod& entry);
+  // The attempt has run out of steps. The pod is due again, behind the others of its priority.
+  void postpone(QueuedPod& entry);
   // Undoes pop().
   void putBack(QueuedPod& entry);
   // Undoes pop(), and lets pods without extenders go first.

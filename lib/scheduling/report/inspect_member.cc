@@ -38,7 +38,8 @@ class MemberInspector {
     if (finding_.complete) found_.refusal = finding_.message = refusal();
     if (finding_.message.empty()) {
       for (GroupMember& member : waiting_) member.shape = profile_.acquireShape(*member.pod);
-      take(decideGroup(view_, profile_, group_, waiting_));
+      GroupProgress progress;
+      take(decideGroup(view_, profile_, group_, waiting_, progress));
       for (const GroupMember& member : waiting_) profile_.shapes().release(member.shape);
     }
     found_.group = std::move(finding_);
@@ -78,6 +79,7 @@ class MemberInspector {
       case GroupDecision::Outcome::kWaitForVictims:
         preempts(view_.nominator.nodeOf(pod_.meta.uid), {});
         break;
+      case GroupDecision::Outcome::kOutOfSteps:  // an inspection has no limit
       case GroupDecision::Outcome::kUnschedulable:
         if (trial.rejected) inspectAfter(trial.placed_before, *trial.rejected->pod, decision);
         break;

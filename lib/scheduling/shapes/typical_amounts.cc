@@ -15,7 +15,7 @@ struct TypicalAmountsMemo {
 
 void addTypicalDevices(ClusterCache& cache, const DeviceNeeds& needs,
                        kubeapi::ResourceAmounts& amounts) {
-  std::int64_t steps = dra::kStepsOnNode;
+  std::int64_t steps = dra::kStepsOnNode / 4;  // an estimate is not worth a hard search
   for (const placement::NodeIndex index : cache.deviceColumns().sampleNodes()) {
     if (steps <= 0) return;
     const kubeapi::Node& node = *cache.nodeAt(index).node;
@@ -40,6 +40,7 @@ const kubeapi::ResourceAmounts& typicalAmountsOf(ClusterCache& cache, const Shap
   if (!shape.spec.devices) return shape.spec.amounts;
   auto& memo = shape.memo<TypicalAmountsMemo>();
   const std::uint64_t version = cache.devices().epoch() + cache.deviceColumns().offerChanges();
+  if (memo.version != version && !cache.steps().allowsPreparation()) return shape.spec.amounts;
   if (std::exchange(memo.version, version) != version) {
     memo.amounts = shape.spec.amounts;
     addTypicalDevices(cache, *shape.spec.devices, memo.amounts);

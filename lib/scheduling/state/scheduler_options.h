@@ -32,7 +32,9 @@ struct SchedulerOptions {
   bool verify_caches = false;
   // Reject a pod without an attempt if one of the same signature has just failed. False: tests.
   bool reject_known_failures = true;
-  bool log_failed_attempts = true;  // false: simulations, whose answers have the errors
+  // A simulation shares nothing: it logs no failed attempt, limits none by steps, and gives other
+  // schedulers no time.
+  bool simulated = false;
   std::size_t max_shapes = 4096;
   std::uint64_t seed = 1;  // where a search for victims begins among the nodes
 };

@@ -65,7 +65,7 @@ rules:
   verbs: [get, list, watch, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
-  verbs: [patch]
+  verbs: [patch, update]
 # Default spreading of pods without constraints of their own.
 - apiGroups: [""]
   resources: [services, replicationcontrollers]

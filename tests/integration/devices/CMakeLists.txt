@@ -1,2 +1,2 @@
-stowage_script_test(stowage_devices_it devices_test.py LABEL integration TIMEOUT 600 SECONDS 70
+stowage_script_test(stowage_devices_it devices_test.py LABEL integration TIMEOUT 600 SECONDS 110
   PROGRAMS stowage-scheduler)

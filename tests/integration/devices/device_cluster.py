@@ -1,5 +1,6 @@
 """A control plane with the chart's release and the controller of claims, and namespaces with nodes of their own. No kubelet runs."""
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -37,9 +38,9 @@ class DeviceCluster(Cluster):
             self.api.line.close()
         super().close()
 
-    def install(self, enabled=True):
+    def install(self, enabled=True, readable=True):
         self.h("upgrade", "--install", *RELEASE, chart.CHART, "--create-namespace", f"--set=scheduler.resourceClaims.enabled={json.dumps(enabled)}",
-               "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true")
+               f"--set=scheduler.rbac.devices={json.dumps(readable)}", "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true")
         self.await_permission(enabled)
 
     def await_permission(self, allowed):
@@ -53,8 +54,12 @@ class DeviceCluster(Cluster):
                                     "leaderElection": {"leaderElect": False}, "profiles": [{"schedulerName": name}], **fields}))
         return f"--config={file}"
 
-    def start_stowage(self, *flags, name=OURS):
-        self.run_program(self.build, "scheduler", self._config(name), "--verify-caches", *GATES, *flags, name=name)
+    def start_stowage(self, *flags, name=OURS, verify=True):
+        self.run_program(self.build, "scheduler", self._config(name), *["--verify-caches"] * verify, *GATES, *flags, name=name)
+
+    def cpu_seconds(self, name=OURS):
+        fields = pathlib.Path(f"/proc/{self.processes[name].pid}/stat").read_text().rpartition(")")[2].split()
+        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def start_kube_scheduler(self):
         config = self._config(DEFAULT, clientConnection={"kubeconfig": run(chart.CONTROLPLANE, "identity", self._dir, "system:kube-scheduler")})

@@ -2,13 +2,17 @@
 """Resource claims on a real API server, with the real controller of claims, and the chart's policy and permissions.
 
 tests/integration/devices/devices_test.py BUILD [unittest's arguments]
+
+  STOWAGE_FREED_GPUS  how many GPUs are freed while pods of both schedulers wait (default 12; 300 in `make full`)
 """
+import itertools
+import os
 import pathlib
 import sys
 import unittest
 
-from device_cluster import DEFAULT, MINOR, OURS, DeviceCluster, Team
-from drivers import EXTENDED, GPU, gpus, want
+from device_cluster import DEFAULT, MINOR, OURS, DeviceCluster, Team, condition, devices_of
+from drivers import EXTENDED, GPU, claim_spec, gpus, opaque, want
 from features import CASES, allocate
 from held_writes import HeldWrites
 
@@ -125,6 +129,80 @@ class Devices(unittest.TestCase):
             team.add_node(gpus(8))
         self.await_full(team, pods=28, devices=28)
 
+    def test_a_freed_gpu_gets_one_user_although_pods_of_both_schedulers_wait(self):
+        count = int(os.environ.get("STOWAGE_FREED_GPUS") or 12)
+        team = Team(self.cluster, "freed", *[gpus(12)] * (count // 12))
+
+        def add(prefix, number, scheduler):
+            return [team.pod(f"{prefix}-{i}", claims=[team.claim(f"{prefix}-{i}", want())], schedulerName=scheduler) for i in range(number)]
+
+        def users():
+            """Of each device that bound pods have."""
+            bound, claims = team.bound(), team.items("resourceclaims")
+            devices = [(each["pool"], each["device"]) for name in bound for each in devices_of(claims[name])]
+            self.assertEqual(len(devices), len(set(devices)), "a GPU has two users")
+            return bound
+
+        old = add("old", count, OURS)
+        self.cluster.start_stowage(verify=False)
+        self.await_full(team, pods=count, devices=count)
+        self.cluster.start_kube_scheduler()
+        ours, theirs = add("ours", count, OURS), add("theirs", count * 3 // 4, DEFAULT)
+        for pod in (ours[-1], theirs[-1]):
+            team.waits(pod)
+        for pod in old:
+            team.delete(f"pods/{pod}")
+            team.wait("the GPU has a user again", lambda: len(users()) == count)
+        self.await_full(team, pods=count, devices=count)
+        self.assertLessEqual(set(theirs), set(team.bound()))
+        self.assertIn("DeviceYielded", {each["reason"] for each in team.items("events").values()})
+        team.delete("pods")
+
+    def test_a_claim_that_kube_scheduler_has_allocated_is_shared_and_keeps_its_device(self):
+        deep = {}
+        for _ in range(70):
+            deep = {"a": deep}
+        forms = [{"text": "<&>"}, {"large": 2 ** 64}, deep]
+        team = Team(self.cluster, "opaque", gpus(2 * len(forms)))
+        self.cluster.start_kube_scheduler()
+        self.cluster.start_stowage()
+        for i, (first, parameters) in enumerate(itertools.product((DEFAULT, OURS), forms)):
+            claims = [f"claim-{i}"]
+            team.create("resourceclaims", claims[0], claim_spec(want(), config=[opaque(GPU, **parameters)]))
+            for scheduler in (first, DEFAULT if first == OURS else OURS):
+                team.gets(team.pod(f"{scheduler}-{i}", claims=claims, schedulerName=scheduler), f"gpu-{i}")
+            (config,) = team.items("resourceclaims")[claims[0]]["status"]["allocation"]["devices"]["config"]
+            self.assertEqual(config["opaque"]["parameters"], parameters)
+        team.waits(team.pod("late", want()))
+        team.delete("pods")
+
+    def test_costly_claims_of_one_namespace_keep_no_other_pod_waiting(self):
+        tenant, other = Team(self.cluster, "costly", *[gpus(8)] * 12), Team(self.cluster, "quiet", gpus(1))
+        for i in range(30):
+            row = list(range(i, i + 40))
+            tenant.pod(f"pod-{i}", want(GPU, f"{row}.all(a, {row}.all(b, {row}.all(c, a + b + c >= 0)))"))
+        self.cluster.start_stowage(verify=False)
+        tenant.wait("a pod names the cause", lambda: any(
+            "has used up its share" in condition(pod, "PodScheduled").get("message", "") for pod in tenant.items("pods").values()))
+        before = self.cluster.cpu_seconds()
+        other.gets(other.pod("pod", want()), "gpu-0")
+        print(f"bound after {self.cluster.cpu_seconds() - before:.2f} s of CPU time")
+        self.assertTrue(any("timed out" not in condition(pod, "PodScheduled").get("message", "") for pod in tenant.items("pods").values()))
+        tenant.delete("pods")
+
+    def test_without_allocation_plain_pods_keep_off_gpu_nodes(self):
+        team = Team(self.cluster, "off", gpus(4), [], scheduler=DEFAULT)
+        self.cluster.start_kube_scheduler()
+        team.gets(team.pod("first", want()), "gpu-0")
+        self.cluster.install(enabled=False)
+        try:
+            self.cluster.start_stowage("--resource-claims=false")
+            for i in range(3):
+                team.gets(team.pod(f"plain-{i}", limits={"cpu": "1"}, schedulerName=OURS), "", node=1)
+        finally:
+            self.cluster.install()
+        team.delete("pods")
+
     def test_a_conflict_that_comes_too_late_is_reported(self):
         team = Team(self.cluster, "late", gpus(1))
         with HeldWrites(self.cluster, [team], "pods/binding", allowed=True) as held:
@@ -152,7 +230,7 @@ class Devices(unittest.TestCase):
         replicas = "/api/v1/namespaces/stowage-system/pods"
         team.create(replicas, "replica", team.pod_spec(schedulerName="none"), labels=labels)
         team.patch(f"{replicas}/replica/status", status={"conditions": [{"type": "Ready", "status": "True"}]})
-        cluster.install(enabled=False)
+        cluster.install(enabled=False, readable=False)
         try:
             self.await_routing(team, DEFAULT, DEFAULT, DEFAULT, OURS)
             cluster.start_stowage(*cluster.arguments_of(OURS, "stowage-system"))

@@ -87,6 +87,25 @@ TEST(Allocator, FollowsTheVersionOfTheServer) {
   EXPECT_EQ(cluster.last.allocations.at(0).config.size(), 2);
 }
 
+TEST(Allocator, FindsWholeCoresAmongManyThreadsOfWhichSomeAreInUse) {
+  for (const int half_used : {1, 100}) {
+    auto slice = exampleGpus("n1", 384);
+    for (std::size_t i = 0; i < slice.devices.size(); ++i)
+      slice.devices[i].attributes = {
+          {"core", kubeapi::DeviceAttribute::Type::kInt, static_cast<std::int64_t>(i / 2), {}}};
+    Cluster cluster({slice});
+    kubeapi::Allocation used;
+    for (int i = 0; i < half_used; ++i)
+      used.devices.emplace_back().id = {kExampleGpu, "n1", slice.devices[2 * i].name};
+    cluster.inventory.hold(used);
+    auto cores = deviceClaim(std::vector(16, devicesOfClass(kExampleGpu, 2)));
+    for (const auto& request : cores.requests)
+      cores.constraints.push_back({{request.name}, std::string(kExampleGpu) + "/core", {}});
+    EXPECT_THAT(cluster.ask({cores}),
+                ::testing::StartsWith(slice.devices[2 * half_used].name.str()));
+  }
+}
+
 TEST(Allocator, CompilingAPatternCostsSteps) {
   Cluster cluster({nvidiaGpus("n1")});
   auto claim = deviceClaim({devicesOfClass(kNvidiaGpu)});

@@ -48,6 +48,19 @@ class SimulatedDevicesTest : public ::testing::Test, protected DeviceCluster {
   }
 };
 
+TEST_F(SimulatedDevicesTest, AGpuThatADevicePluginAndADriverPublishCountsOnce) {
+  const auto capacityWith = [](int of_plugin, int of_driver) {
+    DeviceCluster cluster;
+    cluster.node("n", of_driver).pluginNode("n", of_plugin);
+    cluster.add("DeviceClass", "gpu.x", "spec: {extendedResourceName: a.io/gpu}");
+    return pricedNodes(cluster.read().objects, {}).at(0).capacity;
+  };
+  EXPECT_EQ(capacityWith(4, 4).gpus, 4);
+  EXPECT_EQ(capacityWith(1, 4).gpus, 4);
+  EXPECT_EQ(capacityWith(4, 1).gpus, 4);
+  EXPECT_DOUBLE_EQ(capacityWith(4, 4).cost, capacityWith(0, 4).cost);
+}
+
 TEST_F(SimulatedDevicesTest, EachPodGetsAClaimFromTheTemplateOfTheManifestOrTheCluster) {
   node("n1", 4).node("n2", 4).running("a", "n1", 0);
   add("ResourceClaimTemplate", "t", "spec: {spec: " + claimSpec() + "}");

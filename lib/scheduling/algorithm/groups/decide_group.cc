@@ -35,13 +35,14 @@ std::pair<std::int32_t, std::size_t> lossOf(const MemberTrial& trial) {
 class GroupSearch {
  public:
   GroupSearch(const ClusterView& view, ProfileRunner& profile, const Group& group,
-              std::vector<GroupMember> members)
+              std::vector<GroupMember> members, GroupProgress& progress)
       : view_(view),
         profile_(profile),
         group_(group),
         minimum_(minimumOf(group)),
         members_(std::move(members)),
-        others_(view.nominator) {
+        others_(view.nominator),
+        progress_(progress) {
     for (GroupMember& member : members_) {
       // In the trial, a nominated member would count twice.
       member.nominated_node = others_.forget(member.pod->meta.uid);
@@ -61,7 +62,8 @@ class GroupSearch {
           view_.cache, group_,
           whyIneligible().empty() ? priority_ : std::numeric_limits<std::int32_t>::min());
     }
-    if (decision_.message.empty() && findDomains() && !place()) {
+    if (decision_.message.empty() && findDomains() && !place() &&
+        decision_.outcome != Outcome::kOutOfSteps) {
       const MemberTrial failed = decision_.trial;
       const Symbol best_domain = decision_.domain.value;
       decision_.message = describe(failed, best_domain, preempt());
@@ -71,6 +73,7 @@ class GroupSearch {
 
  private:
   using Outcome = GroupDecision::Outcome;
+  using Sweep = GroupProgress::Sweep;
 
   // Kubernetes' groups keep kube-scheduler's order. Nominated members claim their nodes first.
   void sortMembers() {
@@ -103,6 +106,9 @@ class GroupSearch {
       return false;
     }
     domains_ = *std::move(found);
+    std::erase_if(domains_, [&](const TopologyDomain& domain) {
+      return progress_.only_domain.value_or(domain.value) != domain.value;
+    });
     if (domains_.empty())
       decision_.message =
           "no feasible placements found: no node has the label " + base::oneLine(key.view(), 317);
@@ -113,36 +119,83 @@ class GroupSearch {
     return trial.placed.size() >= decision_.needed;
   }
 
-  MemberTrial tryIn(const TopologyDomain& domain, const PreemptionState* preemption) {
+  MemberTrial tryIn(const TopologyDomain& domain, const PreemptionState* preemption, Sweep& sweep) {
     const ClusterView view{view_.cache, others_,   view_.outcomes, view_.extenders,
                            preemption,  view_.rng, view_.clock,    view_.avoided_by_all};
     const GroupAttempt attempt{domain.nodes, priority_};
-    MemberTrial trial = tryMembers(view, profile_, members_, decision_.needed, attempt);
-    const bool order_matters = (trial.plugins & profile_.plugins().inter_pod.filters()) != 0 ||
-                               std::ranges::any_of(members_, [&](const auto& each) {
-                                 return each.shape != members_.front().shape;
-                               });
-    if (suffices(trial) || !order_matters || group_.key.api == GroupApi::kKubernetes) return trial;
+    const bool resumes = sweep.open && sweep.open->domain == domain.value;
+    const MemberTrial* earlier = resumes ? &sweep.open->trial : nullptr;
+    if (earlier == nullptr || !earlier->reversed) {
+      MemberTrial trial = tryMembers(view, profile_, members_, decision_.needed, attempt,
+                                     std::exchange(earlier, nullptr));
+      const bool order_matters = (trial.plugins & profile_.plugins().inter_pod.filters()) != 0 ||
+                                 std::ranges::any_of(members_, [&](const auto& each) {
+                                   return each.shape != members_.front().shape;
+                                 });
+      if (trial.out_of_steps || suffices(trial) || !order_matters ||
+          group_.key.api == GroupApi::kKubernetes)
+        return trial;
+      sweep.forward = std::move(trial);
+    }
     // Small members may need certain nodes, or the large ones may need to be beside them.
     const std::vector<GroupMember> reversed(members_.rbegin(), members_.rend());
-    MemberTrial second = tryMembers(view, profile_, reversed, decision_.needed, attempt);
-    trial.plugins |= second.plugins;
-    return suffices(second) ? std::move(second) : std::move(trial);
+    MemberTrial second = tryMembers(view, profile_, reversed, decision_.needed, attempt, earlier);
+    second.reversed = true;
+    if (second.out_of_steps || suffices(second) || !sweep.forward) return second;
+    sweep.forward->plugins |= second.plugins;
+    return *std::exchange(sweep.forward, std::nullopt);
+  }
+
+  // Keeps the best trial in `sweep`, until one places all members without victims. False: the steps
+  // have run out.
+  template <typename IsBetter>
+  bool tryDomains(const PreemptionState* preemption, Sweep& sweep, const IsBetter& is_better) {
+    // Domains change their order as pods come and go, so the open one is moved to the front.
+    if (sweep.open) {
+      std::ranges::stable_partition(
+          domains_, [&](const auto& domain) { return domain.value == sweep.open->domain; });
+    }
+    bool found_now = false;
+    for (const TopologyDomain& domain : domains_) {
+      if (sweep.tried.contains(domain.value)) continue;
+      MemberTrial trial = tryIn(domain, preemption, sweep);
+      if (trial.out_of_steps) {
+        sweep.open = {domain.value, std::move(trial)};
+        decision_.outcome = Outcome::kOutOfSteps;
+        return false;
+      }
+      sweep.open.reset();
+      sweep.tried.insert(domain.value);
+      sweep.plugins |= trial.plugins;
+      sweep.kept_by_budget |= trial.kept_by_budget;
+      if (sweep.best && !is_better(trial, sweep.best->trial)) continue;
+      sweep.best = {domain.value, std::move(trial)};
+      found_now = true;
+      if (preemption == nullptr && sweep.best->trial.placed.size() == members_.size()) break;
+    }
+    if (found_now || !sweep.best || !suffices(sweep.best->trial)) return true;
+    // An earlier attempt has found it, and the cluster may have changed since.
+    sweep.open = std::exchange(sweep.best, std::nullopt);
+    sweep.forward.reset();
+    sweep.tried.erase(sweep.open->domain);
+    return tryDomains(preemption, sweep, is_better);
+  }
+
+  void take(const GroupProgress::InDomain& found) {
+    decision_.trial = found.trial;
+    const auto domain = std::ranges::find(domains_, found.domain, &TopologyDomain::value);
+    if (domain != domains_.end()) decision_.domain = *domain;
   }
 
   // The first domain that takes all members, else the one that takes most.
   bool place() {
-    PluginSet plugins = 0;
-    for (const TopologyDomain& domain : domains_) {
-      MemberTrial trial = tryIn(domain, nullptr);
-      plugins |= trial.plugins;
-      if (&domain != domains_.data() && trial.placed.size() <= decision_.trial.placed.size())
-        continue;
-      decision_.trial = std::move(trial);
-      decision_.domain = domain;
-      if (decision_.trial.placed.size() == members_.size()) break;
-    }
-    decision_.trial.plugins = plugins;
+    Sweep& sweep = progress_.placing;
+    const auto places_more = [](const MemberTrial& a, const MemberTrial& b) {
+      return a.placed.size() > b.placed.size();
+    };
+    if (!tryDomains(nullptr, sweep, places_more) || !sweep.best) return false;
+    take(*sweep.best);
+    decision_.trial.plugins = sweep.plugins;
     if (suffices(decision_.trial)) decision_.outcome = Outcome::kPlace;
     return decision_.outcome == Outcome::kPlace;
   }
@@ -189,23 +242,21 @@ class GroupSearch {
       return "ongoing preemption on nominated nodes";
     }
     if (!anyLowerPriority()) return "No preemption victims found for incoming preemptor";
-    bool kept_by_budget = false;
-    for (const TopologyDomain& domain : domains_) {
-      MemberTrial trial = tryIn(domain, view_.preemption);
-      kept_by_budget |= trial.kept_by_budget;
-      if (!suffices(trial) ||
-          (decision_.outcome == Outcome::kPreempt && lossOf(trial) >= lossOf(decision_.trial)))
-        continue;
+    Sweep& sweep = progress_.preempting;
+    const auto loses_less = [&](const MemberTrial& a, const MemberTrial& b) {
+      return suffices(a) && (!suffices(b) || lossOf(a) < lossOf(b));
+    };
+    if (!tryDomains(view_.preemption, sweep, loses_less)) return {};
+    if (sweep.best && suffices(sweep.best->trial)) {
+      take(*sweep.best);
       decision_.outcome = Outcome::kPreempt;
-      trial.plugins |= decision_.trial.plugins;
-      decision_.trial = std::move(trial);
-      decision_.domain = domain;
-    }
-    if (decision_.outcome == Outcome::kPreempt)
+      decision_.trial.plugins |= progress_.placing.plugins;
       return fmt::format("found a placement for podgroup, preempting {} victims",
                          decision_.trial.victims.size());
-    return kept_by_budget ? "it would violate a PodDisruptionBudget"
-                          : "the group does not fit without the pods of lower priority either";
+    }
+    return sweep.kept_by_budget
+               ? "it would violate a PodDisruptionBudget"
+               : "the group does not fit without the pods of lower priority either";
   }
 
   [[nodiscard]] std::string describe(const MemberTrial& trial, const Symbol& domain,
@@ -234,14 +285,15 @@ class GroupSearch {
   Nominator others_;                                                  // without the members
   std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member
   std::vector<TopologyDomain> domains_;
+  GroupProgress& progress_;
   GroupDecision decision_;
 };
 
 }  // namespace
 
 GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
-                          std::vector<GroupMember> members) {
-  return GroupSearch(view, profile, group, std::move(members)).run();
+                          std::vector<GroupMember> members, GroupProgress& progress) {
+  return GroupSearch(view, profile, group, std::move(members), progress).run();
 }
 
 }  // namespace stowage::scheduling

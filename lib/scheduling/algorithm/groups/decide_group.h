@@ -8,6 +8,8 @@
 // Texts: kube-scheduler plugins/gangscheduling and podgrouppreemption.go, v1.37.3.
 #pragma once
 
+#include <unordered_set>
+
 #include "scheduling/algorithm/groups/member_trial.h"
 #include "scheduling/algorithm/groups/topology_domains.h"
 
@@ -20,6 +22,7 @@ struct GroupDecision {
     kWaitForVictims,  // of an earlier preemption; the nominations stay
     kUnschedulable,
     kError,
+    kOutOfSteps,  // the next attempt goes on with the GroupProgress
   };
   Outcome outcome = Outcome::kUnschedulable;
   std::size_t running = 0;  // members that have a node already
@@ -29,8 +32,28 @@ struct GroupDecision {
   std::string message;      // why the group waits
 };
 
+// How far a decision has come that needs more steps than one attempt has.
+struct GroupProgress {
+  struct InDomain {
+    Symbol domain;
+    MemberTrial trial;
+  };
+  // One pass over the domains.
+  struct Sweep {
+    std::unordered_set<Symbol> tried;
+    std::optional<InDomain> open;        // the trial that has run out of steps
+    std::optional<MemberTrial> forward;  // the failed trial before it, if that one is reversed
+    std::optional<InDomain> best;
+    PluginSet plugins = 0;
+    bool kept_by_budget = false;
+  };
+  Sweep placing;
+  Sweep preempting;
+  std::optional<Symbol> only_domain;  // no other is tried
+};
+
 // `members` is not empty, and the group has passed the checks of group_checks.h.
 GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
-                          std::vector<GroupMember> members);
+                          std::vector<GroupMember> members, GroupProgress& progress);
 
 }  // namespace stowage::scheduling

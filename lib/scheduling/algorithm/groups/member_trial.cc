@@ -1,6 +1,7 @@
 #include "scheduling/algorithm/groups/member_trial.h"
 
 #include <algorithm>
+#include <unordered_map>
 
 #include "scheduling/cache/trial.h"
 
@@ -37,12 +38,47 @@ void noteRejection(const GroupMember& member, const DecisionOutcome& outcome, Me
   result.message = std::move(message);
 }
 
+// Beside its filters and scores.
+constexpr std::int64_t kStepsOfMember = 200;
+
+// By uid. kNoNode: the member has found none.
+std::unordered_map<Symbol, placement::NodeIndex> resume(const MemberTrial* earlier,
+                                                        MemberTrial& result) {
+  std::unordered_map<Symbol, placement::NodeIndex> nodes;
+  if (earlier == nullptr) return nodes;
+  for (const GroupMember& member : earlier->placed) nodes[member.pod->meta.uid] = member.node;
+  for (const Symbol& uid : earlier->without_node) nodes[uid] = placement::kNoNode;
+  result = *earlier;
+  result.placed.clear();
+  result.victims.clear();
+  result.without_node.clear();
+  result.out_of_steps = false;
+  return nodes;
+}
+
+// Nullopt: the node no longer takes the member.
+std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& view,
+                                        ProfileRunner& profile, PodToPlace pod) {
+  GroupAttempt there = *pod.group;
+  const Attempt attempt{.pod = pod.pod, .group = pod.group};
+  if (!view.cache.state().present(node) || !attempt.allows(node)) return std::nullopt;
+  there.domain = {&node, 1};
+  pod.group = &there;
+  pod.reserved_node = &view.cache.nodeAt(node).name;
+  DecisionOutcome outcome = decide(view, profile, pod).outcome;
+  if (!std::holds_alternative<SelectedNode>(outcome) && !std::holds_alternative<Preempt>(outcome))
+    return std::nullopt;
+  return outcome;
+}
+
 }  // namespace
 
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
-                       std::span<const GroupMember> members, std::size_t needed,
-                       GroupAttempt group) {
+                       std::span<const GroupMember> members, std::size_t needed, GroupAttempt group,
+                       const MemberTrial* earlier) {
   MemberTrial result;
+  const auto known_nodes = resume(earlier, result);
+  StepBudget& steps = view.cache.steps();
   result.untried = members.size();
   std::optional<BudgetLedger> budgets;
   if (view.preemption != nullptr)
@@ -52,15 +88,30 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
   for (GroupMember member : members) {
     if (result.placed.size() + result.untried < needed) break;
     --result.untried;
-    const ShapeId shape = profile.shapeIn(trial, *member.pod, member.shape);
-    if (shape == fits_nowhere) continue;
+    const auto known = known_nodes.find(member.pod->meta.uid);
+    const bool has_failed = known != known_nodes.end() && known->second == placement::kNoNode;
+    const ShapeId shape =
+        has_failed ? fits_nowhere : profile.shapeIn(trial, *member.pod, member.shape);
+    if (shape == fits_nowhere) {
+      result.without_node.push_back(member.pod->meta.uid);
+      continue;
+    }
     if (result.placed.size() >= needed) view.preemption = nullptr;
     const PodToPlace pod{.pod = *member.pod,
                          .shape = shape,
                          .failed_nodes = member.failed_nodes,
                          .reserved_node = &member.nominated_node,
                          .group = &group};
-    const DecisionOutcome outcome = decide(view, profile, pod).outcome;
+    std::optional<DecisionOutcome> again;
+    if (known != known_nodes.end())
+      steps.repeat([&] { again = decideOn(known->second, view, profile, pod); });
+    if (!again) steps.spend(kStepsOfMember);
+    const bool repeats = again.has_value();
+    const DecisionOutcome outcome = repeats            ? *std::move(again)
+                                    : steps.left() > 0 ? decide(view, profile, pod).outcome
+                                                       : OutOfSteps{};
+    result.out_of_steps = std::holds_alternative<OutOfSteps>(outcome);
+    if (result.out_of_steps) break;
     member.node = placement::kNoNode;
     if (const auto* selected = std::get_if<SelectedNode>(&outcome)) {
       member.node = selected->node;
@@ -75,11 +126,13 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
     }
     if (member.node == placement::kNoNode) {
       noteRejection(member, outcome, result);
+      result.without_node.push_back(member.pod->meta.uid);
       // Rules between pods read more than the shape.
       if ((result.plugins & profile.plugins().inter_pod.filters()) == 0) fits_nowhere = shape;
       continue;
     }
-    profile.putOn(trial, member.pod, member.shape, member.node);
+    const auto put = [&] { profile.putOn(trial, member.pod, member.shape, member.node); };
+    repeats ? steps.repeat(put) : put();
     result.placed.push_back(std::move(member));
   }
   return result;

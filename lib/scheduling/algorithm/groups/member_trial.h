@@ -30,11 +30,16 @@ struct MemberTrial {
   PluginSet plugins = 0;                 // that rejected any member
   bool kept_by_budget = false;           // a member would have fitted against a PodDisruptionBudget
   std::vector<kubeapi::PodPtr> freeing;  // Unschedulable::frees
+  std::vector<Symbol> without_node;      // uids
+  bool out_of_steps = false;             // it has stopped before its end
+  bool reversed = false;                 // the order of the members
 };
 
-// If the view allows preemption, members evict pods until `needed` of them are placed.
+// If the view allows preemption, members evict pods until `needed` of them are placed. What
+// `earlier` has found is not searched again: its members go to their nodes if these still take
+// them.
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
-                       std::span<const GroupMember> members, std::size_t needed,
-                       GroupAttempt group);
+                       std::span<const GroupMember> members, std::size_t needed, GroupAttempt group,
+                       const MemberTrial* earlier = nullptr);
 
 }  // namespace stowage::scheduling

@@ -208,6 +208,7 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const NodeFilterResult& now = nodes[(extent.offset + i) % nodes.size()];
     const NodeIndex node = now.node;
+    view_.cache.steps().spend(4 * std::ssize(view_.cache.nodeAt(node).pods));
     if (const auto unchanged = tooSmallAnyway(now)) {
       ++too_small.try_emplace(unchanged->reasons, NodeFilterResult{node, *unchanged}, 0)
             .first->second.second;

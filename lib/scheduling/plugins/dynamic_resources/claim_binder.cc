@@ -66,6 +66,7 @@ bool servesExactly(const kubeapi::DeviceClaim& claim, const ExtendedMappings& ma
 ClaimBinder::ClaimBinder(const BindingPluginEnvironment& environment)
     : environment_(environment),
       devices_(environment.cache.devices()),
+      competitors_(environment.cache, environment.clock),
       yielded_(conflictCounter(environment.metrics, "yielded")),
       bound_in_conflict_(conflictCounter(environment.metrics, "bound")) {}
 
@@ -105,7 +106,9 @@ base::Status ClaimBinder::reserve(const PodOnNode& pod) {
   pending.ref = pod.pod;
   pending.node = pod.node.info.name;
   pending.scheduler = pod.profile.scheduler_name;
-  pending.binding_timeout = pod.profile.args.get<DynamicResourcesArgs>().binding_timeout;
+  const auto& args = pod.profile.args.get<DynamicResourcesArgs>();
+  pending.binding_timeout = args.binding_timeout;
+  if (!environment_.alone) pending.yield_period = args.yield_period;
   for (const ClaimKey& key : keys) join(pending, key);
   if (!mappings.empty()) claims_[keys.back()].extended = std::move(made.extended);
   pending.mappings = std::move(mappings);
@@ -120,10 +123,13 @@ void ClaimBinder::join(PendingPod& pod, const ClaimKey& key) {
     claim.uid = cached.object == nullptr ? Symbol() : cached.object->meta.uid;
     claim.allocation = cached.allocation();
     claim.failures = 0;
+    claim.decided.reset();
+    if (cached.assumed != nullptr)
+      claim.decided = {pod.node, environment_.clock.now(), pod.yield_period, jitterOf(key)};
   }
   claim.last_pod = pod.ref;
   claim.users.push_back(pod.ref.uid);
-  std::erase(claim.leaving, pod.ref.uid);
+  std::erase_if(claim.leaving, [&](const auto& each) { return each.pod.uid == pod.ref.uid; });
   pod.claims.push_back(key);
   pod.unready.push_back(key);
   pod.has_binding_conditions |=
@@ -224,7 +230,7 @@ void ClaimBinder::leave(const Symbol& uid, bool undo) {
   for (const ClaimKey& key : pod.mapped().claims) {
     PendingClaim& claim = claims_.at(key);
     std::erase(claim.users, pod.key());
-    if (undo) claim.leaving.push_back(pod.key());
+    if (undo) claim.leaving.push_back({pod.mapped().ref});
     if (undo || claim.users.empty()) enqueue(key, true);
   }
   run();
@@ -232,6 +238,7 @@ void ClaimBinder::leave(const Symbol& uid, bool undo) {
 
 // With `frees`, it also clears what the pod's claims hold for no pod at all.
 void ClaimBinder::postFilter(const kubeapi::Pod& pod, bool frees) {
+  if (!frees && !pod.spec.has_resource_claims && devices_.extendedClaimOf(pod) == nullptr) return;
   if (environment_.writer == nullptr || pods_.contains(pod.meta.uid)) return;
   const auto give = [&](const kubeapi::ResourceClaim& object) -> PendingClaim& {
     PendingClaim& claim = claims_[keyOf(object)];
@@ -241,7 +248,8 @@ void ClaimBinder::postFilter(const kubeapi::Pod& pod, bool frees) {
       claim.last_pod = {pod.meta.ns, pod.meta.name, pod.meta.uid};
       claim.clear_without_finalizer = frees;
     }
-    claim.leaving.push_back(pod.meta.uid);
+    std::erase_if(claim.leaving, [&](const auto& each) { return each.pod.uid == pod.meta.uid; });
+    claim.leaving.push_back({{pod.meta.ns, pod.meta.name, pod.meta.uid}});
     enqueue(keyOf(object), false);
     return claim;
   };
@@ -275,21 +283,6 @@ void ClaimBinder::onChange(const ResourceChange& change) {
     if (claims_.contains(key)) enqueue(key, true);
   }
   run();
-}
-
-void ClaimBinder::checkBound(const PendingPod& pod) {
-  for (const ClaimKey& key : pod.claims) {
-    const kubeapi::ResourceClaimPtr& claim = devices_.claim(key).object;
-    if (claim == nullptr || claim->allocation == nullptr || !isReservedFor(*claim, pod.ref.uid))
-      continue;
-    const kubeapi::DeviceId* device = devices_.inventory().findConflict(*claim->allocation);
-    if (device == nullptr) continue;
-    bound_in_conflict_.increment();
-    record(pod, true, "DeviceConflict",
-           fmt::format("device {} of claim {} is also allocated to another claim; delete one of "
-                       "the pods, and let only one scheduler allocate the devices of node {}",
-                       device->text(), key.name.view(), pod.node.view()));
-  }
 }
 
 void ClaimBinder::record(const PendingPod& pod, bool warning, const char* reason,
@@ -330,9 +323,9 @@ void ClaimBinder::runTimers() {
   std::vector<Symbol> unconfirmed;
   for (auto& [key, claim] : claims_) {
     if (!isDue(claim.due)) continue;
-    claim.sent_for.reset();
-    ++claim.failures;
-    if (claim.awaits_watch)
+    const auto ended = std::exchange(claim.state, PendingClaim::State::kReady);
+    if (ended != PendingClaim::State::kHolding) ++claim.failures;
+    if (ended == PendingClaim::State::kAwaitingWatch)
       unconfirmed.insert(unconfirmed.end(), claim.users.begin(), claim.users.end());
     enqueue(key, true);
   }

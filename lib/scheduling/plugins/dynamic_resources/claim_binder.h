@@ -1,11 +1,12 @@
 // ClaimBinder: allocates and reserves the ResourceClaims of a pod, between the choice of its node
 // and its Binding. Single-threaded.
 //
-//   reserve() ─► create the claim, or add the finalizer ─► allocation and reservedFor ─► guard
+//   reserve() ─► create the claim, or add the finalizer ─► hold ─► allocation and reservedFor ─►
+//   hold
 //                ─► binding conditions ─► the pod's extendedResourceClaimStatus ─► finished()
 //
 // Each write names the version that it saw, and the next step waits until the watch shows another.
-// The watch is ordered, so by then it has shown all earlier allocations. The guard yields if one of
+// The watch is ordered, so by then it has shown all earlier allocations. The pod yields if one of
 // them holds the same device: the API server does not check that. Pods that share a claim share its
 // writes. If no pod is bound after all, the allocation is cleared. A late watch may still show it
 // then, so every attempt needs a successful write of the status, even one that changes nothing.
@@ -18,6 +19,8 @@
 
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/framework/binding_plugin.h"
+#include "scheduling/plugins/dynamic_resources/competitors.h"
+#include "scheduling/plugins/dynamic_resources/pending_claim.h"
 
 namespace stowage::scheduling {
 
@@ -33,6 +36,10 @@ class ClaimBinder final : public BindingPlugin {
   void preBind(const Symbol& pod) override;
   void postBind(const Symbol& pod) override;
   void written(const ObjectWriteAnswer& answer) override;
+  void podRead(const PodRef& ref, const std::optional<kubeapi::PodPtr>& pod) override;
+  void onOtherPod(const kubeapi::PodPtr& pod, bool waits) override {
+    competitors_.update(pod, waits);
+  }
   void onChange(const ResourceChange& change) override;
   void runTimers() override;
   [[nodiscard]] base::SteadyTime nextTimer() const override;
@@ -51,26 +58,8 @@ class ClaimBinder final : public BindingPlugin {
     std::uint64_t number = 0;    // of that write
     bool has_binding_conditions = false;
     base::Duration binding_timeout{};
+    base::Duration yield_period{};
     base::SteadyTime due = base::SteadyTime::max();  // that timeout; once bound, the last check
-  };
-  struct PendingClaim {
-    Symbol uid;                                    // empty: it has yet to be created
-    kubeapi::AllocationPtr allocation;             // that the pods were decided with
-    std::optional<kubeapi::DeviceClaim> extended;  // the scheduler creates and deletes the claim
-    PodRef last_pod;
-    std::vector<Symbol> users;    // uids of pending pods
-    std::vector<Symbol> leaving;  // uids to remove from reservedFor
-    bool clear_without_finalizer = false;
-    bool queued = false;
-    std::optional<std::uint64_t>
-        confirm_after;     // a write of the status after this one must succeed
-    bool answered = true;  // the last write
-    // The last write, until the watch shows another version or `due` has passed.
-    std::optional<std::string> sent_for;
-    std::uint64_t number = 0;
-    bool awaits_watch = false;
-    std::uint32_t failures = 0;
-    base::SteadyTime due = base::SteadyTime::max();
   };
 
   // Pods: claim_binder.cc.
@@ -80,7 +69,6 @@ class ClaimBinder final : public BindingPlugin {
   void writeStatus(PendingPod& pod);
   void finish(PendingPod& pod);
   bool rejectAll(std::vector<Symbol> pods, const std::string& error);
-  void checkBound(const PendingPod& pod);
   void record(const PendingPod& pod, bool warning, const char* reason, std::string note) const;
   base::SteadyTime dueIn(base::Duration delay);
 
@@ -91,20 +79,31 @@ class ClaimBinder final : public BindingPlugin {
   void sync(const ClaimKey& key, PendingClaim& claim);
   void syncUsed(const ClaimKey& key, PendingClaim& claim, const kubeapi::ResourceClaim& object);
   void syncUnused(const ClaimKey& key, PendingClaim& claim, const kubeapi::ResourceClaim* object);
-  bool yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim);
+  bool readsLeavingPod(const ClaimKey& key, PendingClaim& claim,
+                       const kubeapi::ResourceClaim& object);
   void write(const ClaimKey& key, PendingClaim& claim, ClaimWrite change);
   bool send(const ClaimKey& key, const PodRef& pod, ClaimWrite change);
   void claimWritten(const ObjectWriteAnswer& answer);
 
+  // Other schedulers: claim_binder_guard.cc.
+  [[nodiscard]] base::Duration jitterOf(const ClaimKey& key) const;
+  bool holdsBeforeWrite(PendingClaim& claim);
+  bool holdsBeforeBind(PendingClaim& claim);
+  bool holdUntil(PendingClaim& claim, base::SteadyTime end);
+  bool yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim);
+  void checkBound(const PendingPod& pod);
+
   const BindingPluginEnvironment environment_;
   DeviceState& devices_;
+  Competitors competitors_;
   base::Counter& yielded_;
   base::Counter& bound_in_conflict_;
   std::unordered_map<Symbol, PendingPod> pods_;  // by uid
   std::unordered_map<ClaimKey, PendingClaim, ClaimKeyHash> claims_;
   std::unordered_map<ClaimKey, std::uint32_t, ClaimKeyHash> yields_;  // since the last bind
-  std::deque<ClaimKey> queue_;                                        // claims to sync
-  std::deque<PendingPod> bound_;                                      // until their last check
+  std::unordered_map<Symbol, std::vector<ClaimKey>> reading_;  // by uid of the pod that is read
+  std::deque<ClaimKey> queue_;                                 // claims to sync
+  std::deque<PendingPod> bound_;                               // until their last check
   bool running_ = false;  // the binding cycle calls back from within run()
   std::size_t unanswered_ = 0;
   std::uint64_t last_number_ = 0;

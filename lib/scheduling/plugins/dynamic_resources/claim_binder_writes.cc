@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "base/log.h"
-#include "placement/selection/text_hash.h"
 #include "scheduling/devices/pod_claims.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
 
@@ -12,6 +11,7 @@ namespace stowage::scheduling {
 namespace {
 
 using kubeapi::ResourceClaim;
+using ClaimState = PendingClaim::State;
 
 // Binds share the writer's queue, and must not wait behind the claims of a thousand pods.
 constexpr std::size_t kMostUnanswered = 128;
@@ -19,8 +19,6 @@ constexpr base::Duration kFullWriterPause = std::chrono::milliseconds(20);
 constexpr base::Duration kWatchTimeout = std::chrono::seconds(30);
 constexpr base::Duration kPauseAfterError = std::chrono::seconds(5);
 constexpr std::uint32_t kMostUndoFailures = 10;
-constexpr std::uint64_t kMostJitterMs = 2000;
-constexpr std::size_t kMostYieldedClaims = 10'000;
 
 std::string claimName(const ClaimKey& key) { return key.ns.str() + "/" + key.name.str(); }
 
@@ -39,11 +37,12 @@ bool sameDevices(const kubeapi::AllocationPtr& a, const kubeapi::AllocationPtr& 
          });
 }
 
-std::vector<kubeapi::ClaimConsumer> consumersWithout(const ResourceClaim& claim,
-                                                     const std::vector<Symbol>& leaving) {
+std::vector<kubeapi::ClaimConsumer> consumersWithout(
+    const ResourceClaim& claim, const std::vector<PendingClaim::Leaving>& leaving) {
   std::vector<kubeapi::ClaimConsumer> consumers = claim.reserved_for;
-  std::erase_if(consumers,
-                [&](const auto& each) { return std::ranges::count(leaving, each.uid) > 0; });
+  std::erase_if(consumers, [&](const auto& each) {
+    return std::ranges::any_of(leaving, [&](const auto& one) { return one.pod.uid == each.uid; });
+  });
   return consumers;
 }
 
@@ -100,13 +99,6 @@ void ClaimBinder::begin(const ClaimKey& key) {
   PendingClaim& claim = claims_.at(key);
   claim.confirm_after = last_number_;
   enqueue(key, false);
-  const auto yields = yields_.find(key);
-  if (yields == yields_.end() || yields->second < 2 || claim.sent_for) return;
-  // Two schedulers with the same backoff would yield to each other for ever.
-  const auto random = placement::hashOfText(fmt::format("{}/{}", yields->second, claimName(key)));
-  claim.sent_for = versionOf(devices_.claim(key));
-  claim.awaits_watch = false;
-  claim.due = dueIn(std::chrono::milliseconds(random % kMostJitterMs));
 }
 
 void ClaimBinder::run() {
@@ -129,8 +121,11 @@ void ClaimBinder::run() {
 void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
   const CachedClaim cached = devices_.claim(key);
   const ResourceClaim* object = cached.object.get();
-  if (claim.sent_for == versionOf(cached)) return;
-  claim.sent_for.reset();
+  using enum PendingClaim::State;
+  const bool needs_version =
+      claim.state == kWriting || claim.state == kAwaitingWatch || claim.state == kBackingOff;
+  if (claim.state == kReadingPod || (needs_version && claim.version == versionOf(cached))) return;
+  claim.state = claim.state == kWriting || claim.state == kOvertaken ? kOvertaken : kReady;
   claim.due = base::SteadyTime::max();
   if (claim.uid.empty() && object != nullptr && controllerUidOf(*object) == claim.last_pod.uid)
     claim.uid = object->meta.uid;
@@ -149,25 +144,47 @@ void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
   } else if (!sameDevices(cached.allocation(), claim.allocation)) {
     changed("allocated elsewhere");
   } else if (!yieldsToOtherClaim(key, claim)) {
-    syncUsed(key, claim, *object);
+    if (!readsLeavingPod(key, claim, *object)) syncUsed(key, claim, *object);
   }
 }
 
-// The scheduler yields on any conflict, even if it allocated first: kube-scheduler never does.
-bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& claim) {
-  const CachedClaim& cached = devices_.claim(key);
-  const kubeapi::DeviceId* device = devices_.inventory().findConflict(*cached.allocation());
-  const auto runs = [&](const kubeapi::ClaimConsumer& consumer) {
-    return !pods_.contains(consumer.uid) && environment_.cache.find(consumer.uid) != nullptr;
-  };
-  if (device == nullptr || std::ranges::any_of(cached.object->reserved_for, runs)) return false;
-  if (yields_.size() == kMostYieldedClaims) yields_.clear();
-  ++yields_[key];
-  if (rejectAll(claim.users,
-                fmt::format("claim {}: device {} got allocated to another claim in the meantime",
-                            claimName(key), device->text())))
-    yielded_.increment();
+// The cache may not show yet that another leader has bound the pod.
+bool ClaimBinder::readsLeavingPod(const ClaimKey& key, PendingClaim& claim,
+                                  const ResourceClaim& object) {
+  const auto unsure = std::ranges::find_if(claim.leaving, [&](const PendingClaim::Leaving& each) {
+    return !each.unbound && isReservedFor(object, each.pod.uid);
+  });
+  if (unsure == claim.leaving.end() || environment_.reader == nullptr) return false;
+  if (reading_.contains(unsure->pod.uid) || environment_.reader->refetch(unsure->pod)) {
+    reading_[unsure->pod.uid].push_back(key);
+    claim.state = ClaimState::kReadingPod;
+  } else {
+    paused_until_ = environment_.clock.now() + kFullWriterPause;
+    enqueue(key, true);
+  }
   return true;
+}
+
+void ClaimBinder::podRead(const PodRef& ref, const std::optional<kubeapi::PodPtr>& pod) {
+  const auto waiting = reading_.extract(ref.uid);
+  if (waiting.empty()) return;
+  const bool bound =
+      pod && *pod != nullptr && (*pod)->meta.uid == ref.uid && !(*pod)->spec.node_name.empty();
+  for (const ClaimKey& key : waiting.mapped()) {
+    PendingClaim& claim = claims_.at(key);
+    if (!pod) {
+      claim.state = ClaimState::kBackingOff;
+      claim.version = versionOf(devices_.claim(key));
+      claim.due = dueIn(kPauseAfterError);
+      continue;
+    }
+    std::erase_if(claim.leaving,
+                  [&](const auto& each) { return bound && each.pod.uid == ref.uid; });
+    for (PendingClaim::Leaving& each : claim.leaving) each.unbound |= each.pod.uid == ref.uid;
+    claim.state = ClaimState::kReady;
+    enqueue(key, true);
+  }
+  run();
 }
 
 void ClaimBinder::syncUsed(const ClaimKey& key, PendingClaim& claim, const ResourceClaim& object) {
@@ -183,18 +200,22 @@ void ClaimBinder::syncUsed(const ClaimKey& key, PendingClaim& claim, const Resou
   }
   if (object.allocation == nullptr) {
     if (consumers.empty()) return;
-    if (hasClaimFinalizer(object))
+    if (hasClaimFinalizer(object)) {
+      if (holdsBeforeWrite(claim)) return;
       return write(key, claim, SetClaimStatus{std::move(consumers), claim.allocation});
+    }
     SetClaimFinalizers change{object.meta.finalizers};
     change.finalizers.emplace_back(kubeapi::kClaimFinalizer);
     return write(key, claim, std::move(change));
   }
   // Without any consumer, nobody would clear the allocation after a crash.
   if (consumers.empty()) return;
-  if (consumers != object.reserved_for || (claim.confirm_after && claim.answered))
+  if (consumers != object.reserved_for ||
+      (claim.confirm_after && claim.state != ClaimState::kOvertaken))
     return write(key, claim, SetClaimStatus{std::move(consumers), nullptr});
   if (claim.confirm_after) return;
   claim.leaving.clear();
+  if (holdsBeforeBind(claim)) return;
   const base::Result<bool> met = meetsBindingConditions(object);
   if (!met) {
     rejectAll(claim.users, met.error().message());
@@ -219,6 +240,7 @@ void ClaimBinder::syncUnused(const ClaimKey& key, PendingClaim& claim,
       object->meta.uid == claim.uid &&
       (object->allocation == nullptr || sameDevices(object->allocation, claim.allocation));
   if (undo) {
+    if (readsLeavingPod(key, claim, *object)) return;
     std::vector<kubeapi::ClaimConsumer> consumers = consumersWithout(*object, claim.leaving);
     const bool deletes = claim.extended && consumers.empty();
     if (deletes && hasClaimFinalizer(*object)) {
@@ -237,9 +259,9 @@ void ClaimBinder::syncUnused(const ClaimKey& key, PendingClaim& claim,
 
 void ClaimBinder::write(const ClaimKey& key, PendingClaim& claim, ClaimWrite change) {
   if (!send(key, claim.last_pod, std::move(change))) return;
-  claim.sent_for = versionOf(devices_.claim(key));
+  claim.state = ClaimState::kWriting;
+  claim.version = versionOf(devices_.claim(key));
   claim.number = last_number_;
-  claim.answered = false;
 }
 
 // False: the writer is full, and the claim is synced again after a pause.
@@ -259,24 +281,26 @@ void ClaimBinder::claimWritten(const ObjectWriteAnswer& answer) {
   const auto found = claims_.find(key);
   if (found == claims_.end() || found->second.number != answer.write.number) return;
   PendingClaim& claim = found->second;
-  claim.answered = true;
   const auto& change = std::get<ClaimWrite>(answer.write.change);
   const auto* status = std::get_if<SetClaimStatus>(&change);
-  if (status != nullptr && answer.error.empty()) {
-    if (claim.confirm_after < claim.number) claim.confirm_after.reset();
-    if (changesNothing(*status, devices_.claim(key))) claim.sent_for.reset();
-  }
-  if (!claim.sent_for) return enqueue(key, true);
-  claim.awaits_watch = answer.error.empty() || answer.conflict;
-  claim.due = dueIn(claim.awaits_watch ? kWatchTimeout : kPauseAfterError);
-  if (claim.awaits_watch) return;
+  const bool confirms = status != nullptr && answer.error.empty();
+  if (confirms && claim.confirm_after < claim.number) claim.confirm_after.reset();
+  if (claim.state == ClaimState::kOvertaken || (claim.state == ClaimState::kWriting && confirms &&
+                                                changesNothing(*status, devices_.claim(key))))
+    claim.state = ClaimState::kReady;
+  if (claim.state != ClaimState::kWriting) return enqueue(key, true);
+  const bool awaits_watch = answer.error.empty() || answer.conflict;
+  claim.state = awaits_watch ? ClaimState::kAwaitingWatch : ClaimState::kBackingOff;
+  claim.due = dueIn(awaits_watch ? kWatchTimeout : kPauseAfterError);
+  if (awaits_watch) return;
   if (!rejectAll(claim.users,
                  fmt::format("{} {}: {}", purposeOf(change), claimName(key), answer.error))) {
     base::log().warn("could not give back a resource claim",
                      {{"claim", claimName(key)}, {"error", answer.error}});
   } else if (!answer.unknown) {
     // After a write without an answer, the devices stay assumed for the pause.
-    claim.sent_for.reset();
+    claim.state = ClaimState::kReady;
+    claim.due = base::SteadyTime::max();
   }
 }
 

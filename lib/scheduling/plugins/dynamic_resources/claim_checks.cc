@@ -5,8 +5,7 @@
 #include <algorithm>
 
 #include "scheduling/devices/pod_claims.h"
-#include "scheduling/plugins/dynamic_resources/dynamic_resources.h"
-#include "scheduling/plugins/dynamic_resources/search_budget.h"
+#include "scheduling/plugins/dynamic_resources/device_searches.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -45,10 +44,6 @@ bool ClaimChecks::concerns(const kubeapi::Pod& pod, const Shape& shape) const {
   return shape.spec.devices || needsDevices(devices_, pod, shape.spec.amounts);
 }
 
-void ClaimChecks::beginAttempt(const kubeapi::Pod& pod, const Shape& shape) {
-  shape.memo<SearchBudget>().beginAttempt(pod.meta.uid);
-}
-
 std::string ClaimChecks::whyRefused(const kubeapi::Pod& pod, const Shape& shape) const {
   const auto names_class = [](const auto& amount) {
     return amount.first.view().starts_with(kubeapi::kDeviceClassPrefix);
@@ -62,8 +57,12 @@ std::string ClaimChecks::whyRefused(const kubeapi::Pod& pod, const Shape& shape)
   for (const ClaimKey& key : claimsOf(devices_, pod).keys) {
     const CachedClaim& claim = devices_.claim(key);
     if (claim.object == nullptr || claim.allocation() != nullptr) continue;
-    std::string why = dra::whyUnsupported(
-        devices_.inventory(), {&claim.object->spec, kubeapi::objectKey(claim.object->meta)});
+    if (!devices_.steps().allowsPreparation()) break;  // the search reports the rest
+    std::int64_t steps = 0;
+    std::string why =
+        dra::whyUnsupported(devices_.inventory(),
+                            {&claim.object->spec, kubeapi::objectKey(claim.object->meta)}, &steps);
+    devices_.steps().spend(steps);
     if (!why.empty()) return why;
   }
   return {};
@@ -84,11 +83,12 @@ PostFilterResult ClaimChecks::postFilter(const kubeapi::Pod& pod, const Shape& s
     if (!node.by_own_filter) return;
     const auto why = static_cast<DeviceRejection>(node.result.reasons);
     elsewhere |= why == DeviceRejection::kClaimElsewhere;
+    found.undecided |= why == DeviceRejection::kPostponed;
     if (!found.error.empty()) return;
     if (why == DeviceRejection::kError)
       found.error =
           allocateForPod(devices_, pod, *shape.spec.devices, *node.info.node).result.error;
-    if (why == DeviceRejection::kOutOfSteps)
+    if (why == DeviceRejection::kOutOfSteps || why == DeviceRejection::kPostponed)
       found.error =
           fmt::format("node {}: timed out trying to allocate devices", node.info.name.view());
   });

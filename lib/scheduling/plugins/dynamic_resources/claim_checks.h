@@ -18,7 +18,6 @@ class ClaimChecks final : public PodPlugin {
   void dequeued(const kubeapi::Pod& pod) override;
   void completeShape(const kubeapi::Pod& pod, ShapeSpec& spec) const override;
   [[nodiscard]] bool concerns(const kubeapi::Pod& pod, const Shape& shape) const override;
-  void beginAttempt(const kubeapi::Pod& pod, const Shape& shape) override;
   [[nodiscard]] std::string whyRefused(const kubeapi::Pod& pod, const Shape& shape) const override;
   [[nodiscard]] PostFilterResult postFilter(const kubeapi::Pod& pod, const Shape& shape,
                                             const ForEachRejectedNode& nodes) const override;

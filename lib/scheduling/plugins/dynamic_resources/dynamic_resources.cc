@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <unordered_map>
 
 #include "scheduling/cache/trial.h"
 #include "scheduling/devices/pod_claims.h"
 #include "scheduling/plugins/dynamic_resources/claim_binder.h"
 #include "scheduling/plugins/dynamic_resources/claim_checks.h"
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
-#include "scheduling/plugins/dynamic_resources/search_budget.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -22,6 +22,24 @@ bool isAllocatedElsewhere(const DeviceNeeds& needs, const kubeapi::Node& node) {
   return !std::ranges::all_of(needs.allocated, [&](const kubeapi::NodeSelector& selector) {
     return kubeapi::matches(selector, node.meta.labels, node.meta.name);
   });
+}
+
+template <typename Search>
+DeviceRejection judge(const Shape& shape, const NodeView& node, const Search& search) {
+  using enum DeviceRejection;
+  const DeviceNeeds& needs = needsIn(shape);
+  if (!shape.spec.devices) return kNone;
+  if (needs.unusable) return kNoDevices;
+  if (needs.leftover) return kLeftover;
+  const auto unknown = [&](const auto& amount) {
+    return !needs.isExtended(amount.first) &&
+           kubeapi::findResource(node.node.allocatable, amount.first) == nullptr &&
+           kubeapi::isExtendedResource(amount.first.view());
+  };
+  if (!needs.extended.empty() && std::ranges::any_of(shape.spec.amounts, unknown))
+    return kUnknownResource;
+  if (const DeviceRejection why = search(); why != kNone) return why;
+  return isAllocatedElsewhere(needs, node.node) ? kClaimElsewhere : kNone;
 }
 
 // Prefers the nodes that have an earlier entry of firstAvailable.
@@ -40,14 +58,22 @@ class PrioritizedListScore final : public ScorePlugin {
   }
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override {
     const DeviceNeeds& needs = needsIn(shape);
-    const auto allocations = allocateOn(devices_, needs, node.node).allocations;
-    std::int64_t sum = needs.allocated_preference;
+    auto& [version, sum] = shape.memo<Known>().nodes[node.info.index];
+    const std::uint64_t now = node.info.devices_version + devices_.epoch();
+    if (std::exchange(version, now) == now) return sum;
+    const auto allocations = allocationsForScore(devices_, needs, node.node);
+    sum = needs.allocated_preference;
     for (std::size_t i = 0; i < std::min(needs.unallocated.size(), allocations.size()); ++i)
       sum += preferenceOf(needs.unallocated[i], allocations[i]);
     return sum;
   }
 
  private:
+  // Scores with the version of the node's devices: a search is dearer than the other scores.
+  struct Known {
+    std::unordered_map<placement::NodeIndex, std::pair<std::uint64_t, std::int64_t>> nodes;
+  };
+
   const DeviceState& devices_;
 };
 
@@ -55,12 +81,13 @@ class PrioritizedListScore final : public ScorePlugin {
 
 PluginDefinition defineDynamicResources() {
   using enum ExtensionPoint;
-  PluginDefinition plugin{{.name = "DynamicResources",
-                           .points = {kPreEnqueue, kPreFilter, kFilter, kPostFilter, kScore,
-                                      kReserve, kPreBind, kPodGroupPostFilter},
-                           .upstream_default = true,
-                           .default_weight = 2,
-                           .args = config::argsOf<DynamicResourcesArgs>()}};
+  PluginDefinition plugin{
+      {.name = "DynamicResources",
+       .points = {kPreEnqueue, kPreFilter, kFilter, kPostFilter, kScore, kReserve, kPreBind,
+                  kPodGroupPostFilter},
+       .upstream_default = true,
+       .default_weight = 2,
+       .args = config::argsOf<DynamicResourcesArgs>(config::ArgsVersion::kBoth)}};
   plugin.score_role = config::ScoreRole::kPreference;
   plugin.filter = makePlugin<FilterPlugin, DynamicResources>;
   plugin.score = makePlugin<ScorePlugin, PrioritizedListScore>;
@@ -81,46 +108,13 @@ std::optional<PreFilterRejection> DynamicResources::preFilter(const kubeapi::Pod
 }
 
 std::uint64_t DynamicResources::epoch(const Shape& shape) const {
-  return devices_.epoch() + shape.memo<SearchBudget>().round();
-}
-
-DeviceRejection DynamicResources::search(const Shape& shape, const NodeView& node) const {
-  using enum dra::AllocateResult::Outcome;
-  switch (shape.memo<SearchBudget>().search(devices_, needsIn(shape), node)) {
-    case kAllocated:
-      return DeviceRejection::kNone;
-    case kNoDevices:
-      return DeviceRejection::kNoDevices;
-    case kInvalidPools:
-      return DeviceRejection::kInvalidPools;
-    case kOutOfSteps:
-      return DeviceRejection::kOutOfSteps;
-    case kError:
-      break;
-  }
-  return DeviceRejection::kError;
-}
-
-DeviceRejection DynamicResources::judge(const Shape& shape, const NodeView& node) const {
-  using enum DeviceRejection;
-  const DeviceNeeds& needs = needsIn(shape);
-  if (needs.unusable) return kNoDevices;
-  if (needs.leftover) return kLeftover;
-  const auto unknown = [&](const auto& amount) {
-    return !needs.isExtended(amount.first) &&
-           kubeapi::findResource(node.node.allocatable, amount.first) == nullptr &&
-           kubeapi::isExtendedResource(amount.first.view());
-  };
-  if (!needs.extended.empty() && std::ranges::any_of(shape.spec.amounts, unknown))
-    return kUnknownResource;
-  if (const DeviceRejection why = search(shape, node); why != kNone) return why;
-  return isAllocatedElsewhere(needs, node.node) ? kClaimElsewhere : kNone;
+  return devices_.epoch() + searches_.round(shape);
 }
 
 // No pod is preempted for its devices, as in kube-scheduler.
 placement::FilterResult DynamicResources::check(const Shape& shape, const NodeView& node,
                                                 std::uint8_t rule) const {
-  const DeviceRejection why = judge(shape, node);
+  const DeviceRejection why = judge(shape, node, [&] { return searches_.search(shape, node); });
   if (why == DeviceRejection::kNone) return {};
   return {.reasons = static_cast<std::uint64_t>(why),
           .rule = rule,
@@ -130,14 +124,17 @@ placement::FilterResult DynamicResources::check(const Shape& shape, const NodeVi
 void DynamicResources::reasons(const Shape& /*shape*/, const NodeView& /*node*/,
                                const placement::FilterResult& result,
                                std::vector<std::string>& out) const {
-  constexpr std::array kTexts = {"",
-                                 "cannot allocate all claims",
-                                 "invalid resource pools were encountered",
-                                 "failed to evaluate the claims",
-                                 "timed out trying to allocate devices",
-                                 "resourceclaim not available on the node",
-                                 "cannot schedule extended resource claim",
-                                 "cannot fit resource"};
+  constexpr std::array kTexts = {
+      "",
+      "cannot allocate all claims",
+      "invalid resource pools were encountered",
+      "claim asks for all devices, but a resource pool is incomplete or invalid",
+      "failed to evaluate the claims",
+      "timed out trying to allocate devices",
+      "timed out trying to allocate devices",
+      "resourceclaim not available on the node",
+      "cannot schedule extended resource claim",
+      "cannot fit resource"};
   out.emplace_back(kTexts.at(result.reasons));
 }
 
@@ -170,10 +167,9 @@ void DynamicResources::describe(const Shape& shape, const NodeView& node,
       all.count = kubeapi::saturatingAdd(all.count, request.alternatives.front().count);
     add(each.resource.str(), all);
   }
-  facts.lacks_devices = search(shape, node) != DeviceRejection::kNone;
-  facts.lacks_devices_if_unused =
-      facts.lacks_devices && shape.memo<SearchBudget>().searchAsIfUnused(
-                                 devices_, needs, node.node) != SearchBudget::Outcome::kAllocated;
+  facts.lacks_devices =
+      shape.spec.devices && searches_.search(shape, node) != DeviceRejection::kNone;
+  facts.lacks_devices_if_unused = facts.lacks_devices && !searches_.fitsIfUnused(shape, node.node);
   facts.claim_elsewhere = isAllocatedElsewhere(needs, node.node);
 }
 
@@ -199,7 +195,8 @@ EventSet DynamicResources::events() const {
 
 bool DynamicResources::queueingHint(const Shape& shape, const ClusterEvent& event) const {
   if (!shape.spec.devices || shape.spec.devices->unusable) return false;
-  return event.node == nullptr || judge(shape, *event.node) != DeviceRejection::kNoDevices;
+  const auto search = [&] { return searches_.searchForHint(shape, event); };
+  return event.node == nullptr || judge(shape, *event.node, search) != DeviceRejection::kNoDevices;
 }
 
 }  // namespace stowage::scheduling

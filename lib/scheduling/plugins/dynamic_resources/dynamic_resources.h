@@ -6,20 +6,9 @@
 
 #include "scheduling/cache/cluster_cache.h"
 #include "scheduling/framework/plugin.h"
+#include "scheduling/plugins/dynamic_resources/device_searches.h"
 
 namespace stowage::scheduling {
-
-// FilterResult::reasons of this filter.
-enum class DeviceRejection : std::uint8_t {
-  kNone,
-  kNoDevices,
-  kInvalidPools,
-  kError,
-  kOutOfSteps,
-  kClaimElsewhere,
-  kLeftover,
-  kUnknownResource,
-};
 
 class DynamicResources final : public FilterPlugin {
  public:
@@ -43,10 +32,8 @@ class DynamicResources final : public FilterPlugin {
   [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
 
  private:
-  [[nodiscard]] DeviceRejection judge(const Shape& shape, const NodeView& node) const;
-  [[nodiscard]] DeviceRejection search(const Shape& shape, const NodeView& node) const;
-
   const DeviceState& devices_;
+  mutable DeviceSearches searches_{devices_};
 };
 
 }  // namespace stowage::scheduling

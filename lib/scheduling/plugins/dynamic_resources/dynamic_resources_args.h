@@ -1,4 +1,4 @@
-// The arguments of DynamicResources, validated as kube-scheduler does.
+// The arguments of DynamicResources: kube-scheduler's, validated as it does, and one of our own.
 #pragma once
 
 #include <chrono>
@@ -8,9 +8,13 @@
 namespace stowage::scheduling {
 
 struct DynamicResourcesArgs {
+  static constexpr base::Duration kYieldPeriod = std::chrono::seconds(2);
+
   // No effect: steps bound the search, since one thread decides all pods.
   base::Duration filter_timeout = std::chrono::seconds(10);
   base::Duration binding_timeout = std::chrono::seconds(600);
+  // The time that another scheduler gets to write its allocations.
+  base::Duration yield_period = kYieldPeriod;
 
   void read(config::ObjectReader& reader) {
     reader.duration("filterTimeout", filter_timeout);
@@ -21,8 +25,22 @@ struct DynamicResourcesArgs {
     if (binding_timeout < std::chrono::seconds(1)) {
       reader.problem("bindingTimeout", "is shorter than a second", "give 1s or more");
     }
+    const config::YamlNode* version = reader.any("apiVersion");
+    if (version != nullptr && version->text == config::kStowageArgsVersion) {
+      reader.duration("yieldPeriod", yield_period);
+    } else if (reader.any("yieldPeriod") != nullptr) {
+      reader.problem(
+          "yieldPeriod", "is Stowage's own setting",
+          "give apiVersion: " + std::string(config::kStowageArgsVersion) + " in these args");
+    }
+    if (yield_period.count() < 0 || yield_period > std::chrono::minutes(1))
+      reader.problem("yieldPeriod", "is out of range", "give 0s (no wait) to 1m");
   }
   void write(config::YamlWriter& out) const {
+    if (yield_period != kYieldPeriod) {
+      out.text(0, "apiVersion", config::kStowageArgsVersion);
+      out.duration(0, "yieldPeriod", yield_period);
+    }
     out.duration(0, "filterTimeout", filter_timeout);
     out.duration(0, "bindingTimeout", binding_timeout);
   }

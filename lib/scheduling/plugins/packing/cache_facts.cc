@@ -69,10 +69,11 @@ Prices pricesIn(const ClusterCache& cache, const PriceArgs& args) {
   for (NodeIndex node = 0; node < cache.state().slots() && !args.instance_types.empty(); ++node) {
     if (cache.state().present(node)) nodes.push_back(cache.nodeAt(node).node);
   }
-  return Prices(args, nodes, [&cache](const kubeapi::Node& node) {
+  return Prices(args, nodes, [&cache, args](const kubeapi::Node& node) {
     const DeviceColumns& columns = cache.deviceColumns();
     if (columns.all().empty()) return kubeapi::ResourceAmounts();
-    return deviceTotalsOf(columns.usageOn(cache.state().findNode(node.meta.name)));
+    return deviceTotalsOf(cache.devices().inventory(), node,
+                          columns.usageOn(cache.state().findNode(node.meta.name)), args);
   });
 }
 

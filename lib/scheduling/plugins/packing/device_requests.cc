@@ -101,7 +101,7 @@ DeviceRequests::KnownNeeds& DeviceRequests::knownOf(const Shape& shape, const De
 DeviceRequests::OnNode DeviceRequests::allocate(const DeviceNeeds& needs,
                                                 const kubeapi::Node& node) const {
   const dra::Inventory& inventory = cache_.devices().inventory();
-  const auto allocations = allocateOn(cache_.devices(), needs, node).allocations;
+  const auto allocations = allocationsForScore(cache_.devices(), needs, node);
   OnNode found;
   found.taken = dra::takenBy(inventory, node.meta.name, allocations);
   found.choice.blocked = dra::partitionsBlockedBy(inventory, node.meta.name, allocations);
@@ -118,7 +118,7 @@ const placement::Requests& DeviceRequests::on(const Shape& shape, placement::Nod
   KnownNeeds& known = knownOf(shape, *shape.spec.devices);
   known.nodes.resize(cache_.state().slots());
   OnNode& found = known.nodes[node];
-  const std::uint64_t version = cache_.state().nodeVersion(node) + cache_.devices().epoch();
+  const std::uint64_t version = cache_.nodeAt(node).devices_version + cache_.devices().epoch();
   if (found.version != version) {
     found = allocate(known.needs, *cache_.nodeAt(node).node);
     found.version = version;

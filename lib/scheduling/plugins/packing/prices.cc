@@ -28,6 +28,13 @@ bool isAcceleratorDriver(std::string_view driver) {
   return std::ranges::any_of(kKinds, [&](auto kind) { return first.ends_with(kind); });
 }
 
+// "nvidia.com/gpu" and "gpu.nvidia.com"; "gpu.intel.com/i915" and "gpu.intel.com".
+bool isOfVendor(std::string_view resource, std::string_view driver) {
+  const std::string_view domain = resource.substr(0, resource.find('/'));
+  return isAcceleratorDriver(driver) &&
+         (domain == driver || domain == driver.substr(driver.find('.') + 1));
+}
+
 double defaultWeight(std::string_view resource) {
   constexpr std::array<std::string_view, 7> kAccelerators = {
       "aws.amazon.com/neuron", "google.com/tpu",       "gpu.intel.com/i915",  "gpu.intel.com/xe",
@@ -98,6 +105,28 @@ void PriceArgs::read(config::ObjectReader& reader) {
 void PriceArgs::write(config::YamlWriter& out) const {
   writePriceTable(out, "resourceWeights", resources);
   writePriceTable(out, "instanceTypePrices", instance_types);
+}
+
+kubeapi::ResourceAmounts deviceTotalsOf(const dra::Inventory& inventory, const kubeapi::Node& node,
+                                        std::span<const dra::DriverUsage> usage,
+                                        const PriceArgs& args) {
+  kubeapi::ResourceAmounts totals;
+  for (const dra::DriverUsage& each : usage) {
+    double of_plugins = 0;
+    for (const auto& [name, quantity] : node.allocatable) {
+      const auto given = args.resources.find(name.view());
+      if (!kubeapi::isExtendedResource(name.view()) ||
+          (given != args.resources.end() && given->second == 0))
+        continue;
+      const double devices = defaultWeight(name.view()) / kAcceleratorWeight;
+      if (isOfVendor(name.view(), each.driver.view()) || inventory.isServedBy(name, each.driver))
+        of_plugins += devices * static_cast<double>(quantity.value());
+    }
+    const double rest = static_cast<double>(each.total) - of_plugins * dra::kWholeDevice;
+    totals.emplace_back(deviceColumnOf(each.driver),
+                        static_cast<std::int64_t>(std::max(rest, 0.0)));
+  }
+  return totals;
 }
 
 Prices::Prices(PriceArgs args, std::span<const kubeapi::NodePtr> nodes, DevicesOf devices_of)

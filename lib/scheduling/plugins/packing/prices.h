@@ -11,6 +11,7 @@
 
 #include "config/object_reader.h"
 #include "config/yaml_writer.h"
+#include "dra/usage.h"
 #include "kubeapi/node.h"
 #include "kubeapi/resources.h"
 
@@ -26,6 +27,12 @@ struct PriceArgs {
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;
 };
+
+// The devices of a node by the names of their columns, without those that a device plugin offers
+// there as well.
+kubeapi::ResourceAmounts deviceTotalsOf(const dra::Inventory& inventory, const kubeapi::Node& node,
+                                        std::span<const dra::DriverUsage> usage,
+                                        const PriceArgs& args);
 
 class Prices {
  public:

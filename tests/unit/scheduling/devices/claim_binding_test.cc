@@ -164,6 +164,33 @@ TEST_F(ClaimBinding, TheNextLeaderFreesTheClaimsOfPodsThatNoLongerFit) {
   EXPECT_EQ(claims.all.size(), 1U);
 }
 
+TEST_F(ClaimBinding, TheNextLeaderLeavesTheDevicesOfAPodThatItsCacheShowsAsWaiting) {
+  add(makePod("p"), gpus());
+  add(makePod("q").request(kGpuResource, "1"));
+  runUntilBind();
+  const std::size_t before_binds = pods.log.size();
+  settle();
+  publish(node("a").unschedulable().edit());
+  start(options, 0, pods.log.size() - before_binds).pods_stall = true;
+  writes.clear();
+  run(60s);
+  EXPECT_THAT(told("p"), HasSubstr("unschedulable"));
+  EXPECT_THAT(writes, IsEmpty());
+}
+
+TEST_F(ClaimBinding, AClaimIsFreedOnlyOnceItsPodCanBeRead) {
+  add(makePod("p"), gpus());
+  refuseBind();
+  ASSERT_TRUE(answer(h()));
+  ASSERT_EQ(h().reader.asked.size(), 1U);
+  h().scheduler->handle(scheduling::PodReadAnswer{h().reader.asked.front(), std::nullopt});
+  h().reader.asked.clear();
+  publish(node("a").unschedulable().edit());
+  EXPECT_EQ(devicesOf("p"), "a/gpu-0");
+  run(6s);
+  EXPECT_EQ(devicesOf("p"), "");
+}
+
 TEST_F(ClaimBinding, AWaitingPodDoesNotKeepADeletedClaim) {
   add(makePod("p"), gpus());
   runUntilBind();

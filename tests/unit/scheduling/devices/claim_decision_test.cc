@@ -1,13 +1,10 @@
 // The scheduler selects a node for a pod with claims, or sets its condition and requeues it later.
-#include "scheduling/cache/cluster_cache.h"
-#include "scheduling/plugins/dynamic_resources/search_budget.h"
 #include "unit/scheduling/devices/device_fixture.h"
 
 namespace stowage::testing::devices {
 namespace {
 
 using scheduling::ResourceAccess;
-using scheduling::SearchBudget;
 using ::testing::StartsWith;
 
 TEST_F(Claims, APodWaitsSilentlyForItsGeneratedClaimAtFirst) {
@@ -187,66 +184,18 @@ TEST_F(Claims, EveryEventThatBringsADeviceEndsTheWait) {
   endsWait("plugin", [&] { publish(node("b").allocatable(kGpuResource, "8").edit()); });
 }
 
-// It needs 13 GPUs, and the allocator cannot see that 12 are too few.
-kubeapi::DeviceClaim hardClaim() {
-  std::vector<kubeapi::DeviceSubRequest> shares(26, exampleShare(1));
-  for (int i = 0; i < 13; ++i) shares[i] = exampleShare(51 + i);
-  return deviceClaim(shares);
-}
-
-TEST_F(Claims, ANodeBehindHardOnesGetsItsTurn) {
-  for (int i = 0; i <= 12; ++i) {
-    addNode(fmt::format("n{}", i), 0);
-    publish(exampleGpus(fmt::format("n{}", i), i < 12 ? 12 : 2000, true));
-  }
-  add(makePod("p"), hardClaim());
-  EXPECT_THAT(told("p"), HasSubstr("node n0: timed out trying to allocate devices"));
-  run(2s);
-  EXPECT_EQ(nodeOf("p"), "n12");
-}
-
-class DeviceSteps : public ::testing::Test {
- protected:
-  void addNode(const std::vector<kubeapi::ResourceSlice>& slices) {
-    cache.setNode(makeNode(slices[0].pool.view()));
-    const auto see = [&]<typename T>(const std::vector<T>& objects) {
-      for (const T& each : objects) cache.devices().apply(seen(std::make_shared<const T>(each)));
-    };
-    see(slices);
-    if (cache.nodeCount() == 1) see(driverClasses());
-  }
-  // The number of nodes that fit.
-  int attempt(const Symbol& pod) {
-    budget.beginAttempt(pod);
-    int fitting = 0;
-    for (placement::NodeIndex i = 0; i < cache.nodeCount(); ++i) {
-      const auto outcome = budget.search(cache.devices(), needs, cache.view(cache.nodeAt(i)));
-      if (outcome == SearchBudget::Outcome::kAllocated) ++fitting;
-    }
-    return fitting;
-  }
-  scheduling::ClusterCache cache;
-  scheduling::DeviceNeeds needs;
-  SearchBudget budget;
-};
-
-TEST_F(DeviceSteps, AHardClaimOnAThousandNodesCostsTwentySearchesForAllReplicas) {
-  for (int i = 0; i < 1000; ++i) addNode({exampleGpus(fmt::format("n{}", i), 12, true)});
-  needs.unallocated = {hardClaim()};
-  for (const int searches : {20, 30}) {
-    for (int i = 0; i < 50; ++i) ASSERT_EQ(attempt(fmt::format("p{}", i)), 0);
-    EXPECT_LE(budget.totalSteps(), searches * dra::kStepsOnNode);
-  }
-}
-
-TEST_F(DeviceSteps, AnOrdinaryClaimGetsAVerdictOnEveryNode) {
-  for (int i = 0; i < 100; ++i) addNode(nvidiaDynamicMig(fmt::format("n{}", i)));
-  needs.unallocated = {deviceClaim({devicesOfClass(
-      kNvidiaMig, 8,
-      "device.attributes['gpu.nvidia.com'].productName.lowerAscii().matches('^.*a100.*$') && "
-      "device.capacity['gpu.nvidia.com'].memory.compareTo(quantity('30Gi')) >= 0")})};
-  EXPECT_EQ(attempt("p"), 100);
-  EXPECT_GT(budget.totalSteps(), SearchBudget::kStepsOfRound);
+TEST_F(Claims, AnIncompletePoolIsNoErrorForARequestOfAllDevices) {
+  addNode("a", 0);
+  auto slice = nvidiaGpus("a", 2);
+  slice.slice_count = 2;
+  publish(slice);
+  auto all = gpus();
+  all.requests[0].alternatives[0].allocation_mode = "All";
+  add(makePod("p"), all);
+  EXPECT_THAT(told("p"), AllOf(StartsWith("Unschedulable"), HasSubstr("pool is incomplete")));
+  slice.slice_count = 1;
+  publish(slice);
+  EXPECT_EQ(nodeOf("p"), "a");
 }
 
 }  // namespace

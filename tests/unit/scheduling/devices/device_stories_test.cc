@@ -49,7 +49,7 @@ class DeviceStory : public World {
       checkBoundPods();
     }
     const bool reached = writes.size() >= fatal_write;
-    for (const auto& [name, each] : instances) each->claims_stall = false;
+    for (const auto& [name, each] : instances) each->claims_stall = each->pods_stall = false;
     run(200s);  // less than the flush, which would hide a forgotten event
     checkRest();
     for (const auto& [name, each] : instances)
@@ -68,7 +68,7 @@ class DeviceStory : public World {
     HarnessOptions options;
     options.profile.scheduler_name = name;
     if (prints) fmt::print("{} starts\n", name);
-    start(options, claims_behind);
+    start(options, claims_behind, rng_.below(5)).pods_stall = oneIn(2);
   }
 
   void step(const std::string& name) {
@@ -77,6 +77,7 @@ class DeviceStory : public World {
     if (oneIn(80) && !pods.all.empty())
       pods.erase(std::next(pods.all.begin(), static_cast<int>(rng_.below(pods.all.size())))->first);
     if (oneIn(each.claims_stall ? 20 : 80)) each.claims_stall = !each.claims_stall;
+    if (oneIn(each.pods_stall ? 20 : 160)) each.pods_stall = !each.pods_stall;
     if (oneIn(12)) advance(oneIn(10) ? 31s : 2s);
     if (oneIn(5)) runController();
     if (oneIn(2)) showPod(each);

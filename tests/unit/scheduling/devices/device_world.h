@@ -53,6 +53,7 @@ struct Instance : SchedulerHarness {
   using SchedulerHarness::SchedulerHarness;
   std::size_t pods_seen = 0;
   std::size_t claims_seen = 0;
+  bool pods_stall = false;
   bool claims_stall = false;
   std::deque<scheduling::Answer> answers;
 };
@@ -72,14 +73,14 @@ inline PodBuilder inGang(PodBuilder pod, const std::string& gang, int size) {
 
 class World {
  public:
-  // Replaces the scheduler of that name. The new one has yet to see the last changes of claims.
-  Instance& start(const HarnessOptions& options, std::size_t claims_behind = 0) {
+  // Replaces the scheduler of that name. The new one has yet to see the last changes.
+  Instance& start(const HarnessOptions& options, std::size_t claims_behind = 0,
+                  std::size_t pods_behind = 0) {
     auto& made = instances[options.profile.scheduler_name] = std::make_unique<Instance>(options);
     made->clock.advance(elapsed_);
     for (const auto& change : published_) made->scheduler->handle(change);
     while (made->claims_seen + claims_behind < claims.log.size()) showClaim(*made);
-    for (const auto& [name, pod] : pods.all) made->see(pod);
-    made->pods_seen = pods.log.size();
+    while (made->pods_seen + pods_behind < pods.log.size()) showPod(*made);
     return *made;
   }
   // All schedulers see nodes, slices, classes and rules at once.
@@ -104,7 +105,7 @@ class World {
 
   // Each of these takes one step. False: there was none to take.
   bool showPod(Instance& to) const {
-    if (to.pods_seen == pods.log.size()) return false;
+    if (to.pods_stall || to.pods_seen == pods.log.size()) return false;
     to.scheduler->handle(pods.log[to.pods_seen++]);
     return true;
   }

@@ -1,0 +1,24 @@
+// Changes a claim that cannot be patched. The API server stores opaque parameters as their author
+// sent them, and compares them byte by byte. JSON drops their white space and escapes some
+// characters, so every patch then seems to change the immutable spec or allocation. Only protobuf
+// keeps the bytes. Blocks its caller.
+#pragma once
+
+#include <stop_token>
+#include <string>
+
+#include "k8sclient/rest/api_client.h"
+#include "scheduling/ports.h"
+
+namespace stowage::scheduler_cmd {
+
+bool needsUpdate(const scheduling::ObjectWrite& write, const k8sclient::ApiError& error);
+
+// A GET and a PUT of `path`, which add the finalizer or set reservedFor. It ends in a conflict
+// unless the claim still has the version of the write.
+k8sclient::ApiResult<std::string> updateClaim(k8sclient::ApiClient& api, const std::string& path,
+                                              const scheduling::ObjectWrite& write,
+                                              const k8sclient::CallOptions& options,
+                                              const std::stop_token& stop);
+
+}  // namespace stowage::scheduler_cmd

@@ -1,0 +1,98 @@
+// Pods of another scheduler wait for the same devices. The test writes that scheduler's
+// allocations.
+#include "unit/scheduling/devices/device_fixture.h"
+
+namespace stowage::testing::devices {
+namespace {
+
+using ::testing::Contains;
+using ::testing::Not;
+
+class Competition : public Claims {
+ protected:
+  Competition() { addNode("a", 2); }
+  static PodBuilder theirs(const char* name = "theirs") {
+    return makePod(name).scheduler("default-scheduler");
+  }
+  // Of a new pod of ours, which leaves again.
+  base::Duration timeUntilBound() {
+    const std::string name = fmt::format("ours-{}", pods.log.size());
+    add(makePod(name), gpus());
+    base::Duration time{};
+    for (; nodeOf(name).empty() && time < 60s; time += 500ms) advance(500ms);
+    pods.erase(name);
+    settle();
+    return time;
+  }
+};
+
+TEST_F(Competition, ThePodYieldsWithoutHavingWrittenItsAllocation) {
+  add(theirs(), gpus(2));
+  add(makePod("p"), gpus(2));
+  run(1s);
+  allocate("theirs", "a");
+  run(20s);
+  EXPECT_THAT(writes, Not(Contains("allocate")));
+  EXPECT_THAT(h().notes("DeviceYielded"), ElementsAre(HasSubstr("gpu.nvidia.com/a/gpu-0")));
+  claims.erase("theirs");
+  pods.erase("theirs");
+  EXPECT_EQ(nodeOf("p"), "a");
+}
+
+TEST_F(Competition, OnlyAPodThatCouldGetTheDevicesCostsTime) {
+  const auto beside = [&](const PodBuilder& pod, const kubeapi::DeviceClaim& spec) {
+    add(pod, spec);
+    const base::Duration time = timeUntilBound();
+    pods.erase("theirs");
+    claims.erase("theirs");
+    return time;
+  };
+  publish(draNetNics("a"));
+  PodBuilder gated = theirs();
+  gated.edit().spec.scheduling_gates = {"queue"};
+  EXPECT_EQ(beside(theirs(), gpus()), 2s);
+  EXPECT_EQ(beside(gated, gpus()), 0s);
+  EXPECT_EQ(beside(theirs().requireNodeName("b"), gpus()), 0s);
+  EXPECT_EQ(beside(theirs(), gpus(1, "device.driver == 'other'")), 0s);
+  EXPECT_EQ(beside(theirs(), deviceClaim({devicesOfClass(kDraNet)})), 0s);
+  add(theirs("plain").cpu("1"));
+  EXPECT_EQ(timeUntilBound(), 0s);
+  add(theirs().request(kGpuResource, "1"));
+  EXPECT_EQ(timeUntilBound(), 2s);
+}
+
+TEST_F(Competition, AGangWaitsOnce) {
+  add(theirs(), gpus());
+  for (const char* name : {"g-0", "g-1"}) add(inGang(makePod(name), "g", 2), gpus());
+  run(1s);
+  EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "");
+  run(1s);
+  EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "aa");
+}
+
+TEST_F(Competition, APodThatComesDuringTheWriteGetsItsTimeBeforeTheBind) {
+  add(makePod("p"), gpus(2));
+  serveWrites(2);
+  add(theirs(), gpus());
+  run(1s);
+  allocate("theirs", "a");
+  run(5s);
+  EXPECT_EQ(nodeOf("p") + devicesOf("p"), "");
+}
+
+TEST_F(Competition, APodWhoseSchedulerIsWritingGetsMoreTime) {
+  add(theirs().nominated("a"), gpus());
+  EXPECT_EQ(timeUntilBound(), 10s);
+}
+
+TEST_F(Competition, ABoundPodWhoseAllocationIsNotShownYetCounts) {
+  add(theirs().node("a"), gpus());
+  add(makePod("p"), gpus(2));
+  run(1s);
+  allocate("theirs", "a");
+  run(5s);
+  EXPECT_THAT(writes, Not(Contains("allocate")));
+}
+
+}  // namespace
+}  // namespace stowage::testing::devices
