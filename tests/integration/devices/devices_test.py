@@ -193,7 +193,7 @@ class Devices(unittest.TestCase):
     def test_without_allocation_plain_pods_keep_off_gpu_nodes(self):
         team = Team(self.cluster, "off", gpus(4), [], scheduler=DEFAULT)
         self.cluster.start_kube_scheduler()
-        team.gets(team.pod("first", want()), "gpu-0")
+        team.gets(team.pod("first", want(), limits={"cpu": "2"}), "gpu-0")
         self.cluster.install(enabled=False)
         try:
             self.cluster.start_stowage("--resource-claims=false")
