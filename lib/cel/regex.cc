@@ -87,8 +87,8 @@ Value compileRegex(std::string_view given, Budget& budget) {
     return ofError("a regular expression needs more than 256 KiB");
   }
   if (!regex->ok()) {
-    return ofError("error parsing regexp: " + reasonInGo(*regex) + ": `" + regex->error_arg() +
-                   "`");
+    const std::string part(regex->error_arg() == pattern ? given : regex->error_arg());
+    return ofError("error parsing regexp: " + reasonInGo(*regex) + ": `" + part + "`");
   }
   Value value = scalar(Kind::kNull, regex->ProgramSize());
   value.data = std::move(regex);

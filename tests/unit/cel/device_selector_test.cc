@@ -159,6 +159,8 @@ TEST(DeviceSelector, RefusesMistakes) {
   EXPECT_EQ(outcome("device.name == ''"), "refused: undefined field 'name'");
   EXPECT_EQ(outcome("has(@)"), "refused: invalid argument to has() macro");
   EXPECT_EQ(outcome("''.matches('(')"), "refused: error parsing regexp: missing closing ): `(`");
+  EXPECT_EQ(outcome(R"cel(''.matches(r'\p{latin}('))cel"),
+            R"(refused: error parsing regexp: missing closing ): `\p{latin}(`)");
 }
 
 TEST(DeviceSelector, LimitsTheExpression) {
