@@ -16,6 +16,7 @@
 #include "explain/sentences.h"
 #include "input/missing_input.h"
 #include "scheduling/cache/groups/membership.h"
+#include "scheduling/devices/device_needs.h"
 #include "simulation/policies.h"
 #include "snapshot/claim_sources.h"
 
@@ -236,6 +237,34 @@ void explainUnanswered(const ClusterFacts& facts, const Pod& pod, const ExplainO
       near.empty() ? "" : fmt::format("; did you mean {}?", near));
 }
 
+// The inspection allocates devices, which the pod's scheduler may not do.
+void explainAllocationOff(const ClusterFacts& facts, const Pod& pod, Explanation& out) {
+  constexpr std::string_view kValue = "scheduler.resourceClaims.enabled";
+  const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
+  if (last == nullptr || out.outcome != Outcome::kFits) return;
+  if (last->message.find(kValue) != std::string::npos) {
+    out.notes.insert(out.notes.begin(), fmt::format("If it could: {}.", out.sentence));
+    out.outcome = Outcome::kNoScheduler;
+    out.sentence = fmt::format("{} needs devices that {} cannot allocate: {}", podName(pod),
+                               pod.spec.scheduler_name.view(), last->message);
+    return;
+  }
+  const auto node = facts.objects().find<kubeapi::Node>({}, out.node);
+  if (node == nullptr || pod.spec.scheduler_name.view() == "default-scheduler") return;
+  for (const auto& container : pod.spec.containers) {
+    for (const auto& [name, amount] : container.requests) {
+      if (name.view().find('/') == std::string_view::npos ||
+          !scheduling::isServedByClaim(name, *node) ||
+          last->message.find("Insufficient " + name.str()) == std::string::npos)
+        continue;
+      out.notes.push_back(fmt::format(
+          "{} has {} only from a DRA driver. Stowage allocates it only with the chart's value {}.",
+          out.node.view(), name.view(), kValue));
+      return;
+    }
+  }
+}
+
 // Whose rules the answers follow, if they may not be those of the pod's scheduler.
 std::string judgedBy(const snapshot::Snapshot& snapshot, std::string_view scheduler, bool as_kube) {
   constexpr std::string_view kUpstream = "default-scheduler";
@@ -284,6 +313,7 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     explainGated(*pod, out);
   } else {
     explainUnanswered(facts, *pod, options, out);
+    explainAllocationOff(facts, *pod, out);
   }
   return out;
 }

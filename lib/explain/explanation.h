@@ -23,7 +23,7 @@ enum class Outcome : std::uint8_t {
   kPreempts,     // a node takes it once pods of lower priority have been evicted
   kFitsNowhere,  // no node takes it
   kGated,        // its scheduling gates keep schedulers away
-  kNoScheduler,  // no scheduler seems to answer to its spec.schedulerName
+  kNoScheduler,  // no scheduler seems to answer to its spec.schedulerName, or it may not
   kEnded,        // it has finished, or is being deleted
 };
 std::string_view nameOf(Outcome outcome);  // "FitsNowhere"

@@ -45,6 +45,22 @@ TEST_F(ExplainDevicesTest, CountsDevicesAndNamesNoClaimOfOthers) {
   EXPECT_EQ(explanationJson(explanationFromJson(json).value()), json);
 }
 
+TEST_F(ExplainDevicesTest, SaysThatTheSchedulerAllocatesNoDevices) {
+  const auto told = [&](const char* name, const char* spec, const char* message) {
+    cluster_.add(
+        "Pod", name,
+        fmt::format("spec: {{schedulerName: stowage-scheduler, {}}}\nstatus: {{conditions: "
+                    "[{{type: PodScheduled, status: 'False', message: '{}'}}]}}",
+                    spec, message));
+    return about(name);
+  };
+  cluster_.node("n1", 1).add("ResourceClaim", "shared", "spec: " + Cluster::claimSpec());
+  EXPECT_EQ(told("claim", Cluster::kShared, "see scheduler.resourceClaims.enabled").outcome,
+            Outcome::kNoScheduler);
+  EXPECT_THAT(told("extended", Cluster::kExtended, "1 Insufficient a.io/gpu").notes,
+              Contains(HasSubstr("scheduler.resourceClaims.enabled")));
+}
+
 TEST_F(ExplainDevicesTest, NodesWithoutAMatchingDeviceComeLast) {
   for (const char* name : {"small-1", "small-2"})
     cluster_.add("Node", name, "status: {allocatable: {cpu: 100m, memory: 1Gi, pods: 9}}");
