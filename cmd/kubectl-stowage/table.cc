@@ -52,12 +52,13 @@ std::string harmless(std::string_view text, bool colours) {
 
 std::string Table::text(std::string_view indent, bool colours) const {
   constexpr std::size_t kWidest = 200;
+  constexpr std::size_t kWidestLast = 2000;  // a message may end with a command
   auto rows = rows_;
   std::vector<std::size_t> widths;
   for (auto& row : rows) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t i = 0; i < row.size(); ++i) {
-      row[i].text = base::oneLine(row[i].text, kWidest);
+      row[i].text = base::oneLine(row[i].text, i + 1 < row.size() ? kWidest : kWidestLast);
       if (row[i].text.empty() && i + 1 < row.size()) row[i].text = "-";
       widths[i] = std::max(widths[i], widthOf(row[i].text));
     }

@@ -39,8 +39,6 @@ constexpr const char* kVolumes = "scheduler.rbac.volumes=true";
 constexpr const char* kForVolumes = "pods with persistent volumes";
 constexpr const char* kPodGroups = "scheduler.podGroups.enabled=true";
 constexpr const char* kForGangs = "gangs with such a PodGroup";
-constexpr const char* kResourceClaims = "scheduler.resourceClaims.enabled=true";
-constexpr const char* kForDevices = "pods with resource claims";
 constexpr const char* kRebalancing = "scheduler.rbac.rebalancing=on";
 constexpr const char* kForMoves = "rebalancing in mode Enabled";
 
@@ -66,19 +64,6 @@ std::vector<Need> needsOfEveryScheduler() {
           {"list", "storage.k8s.io", "csidrivers", kForVolumes, kVolumes},
           {"list", "storage.k8s.io", "csistoragecapacities", kForVolumes, kVolumes},
           {"list", "storage.k8s.io", "volumeattachments", kForVolumes, kVolumes},
-          {"list", "resource.k8s.io", "deviceclasses", kForDevices, kResourceClaims},
-          {"list", "resource.k8s.io", "resourceslices", kForDevices, kResourceClaims},
-          {"list", "resource.k8s.io", "devicetaintrules", kForDevices, kResourceClaims},
-          {"list", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"patch", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"get", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"update", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"create", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"delete", "resource.k8s.io", "resourceclaims", kForDevices, kResourceClaims},
-          {"patch", "resource.k8s.io", "resourceclaims/status", kForDevices, kResourceClaims},
-          {"patch", "resource.k8s.io", "resourceclaims/binding", kForDevices, kResourceClaims},
-          {"update", "resource.k8s.io", "resourceclaims/status", kForDevices, kResourceClaims},
-          {"update", "resource.k8s.io", "resourceclaims/binding", kForDevices, kResourceClaims},
           {"list", "scheduling.k8s.io", "podgroups", kForGangs, kPodGroups, false,
            "podgroups.scheduling.k8s.io"},
           {"patch", "scheduling.k8s.io", "podgroups/status", kForGangs, kPodGroups, false,
@@ -89,6 +74,24 @@ std::vector<Need> needsOfEveryScheduler() {
            "podgroups.scheduling.volcano.sh"},
           {"patch", "scheduling.volcano.sh", "podgroups", kForGangs, kPodGroups, false,
            "podgroups.scheduling.volcano.sh"}};
+}
+
+void addDeviceNeeds(std::vector<Need>& needs) {
+  for (const char* resource :
+       {"resourceclaims", "resourceslices", "deviceclasses", "devicetaintrules"})
+    needs.push_back({"list", "resource.k8s.io", resource, "nodes with DRA devices",
+                     "scheduler.rbac.devices=true", false, resource,
+                     "plain pods can fill GPU nodes"});
+  const auto add = [&](const char* verb, const char* resource) {
+    needs.push_back({verb, "resource.k8s.io", resource, "pods with resource claims",
+                     "scheduler.resourceClaims.enabled=true", false, resource,
+                     "they can stay pending"});
+  };
+  for (const char* verb : {"patch", "get", "update", "create", "delete"})
+    add(verb, "resourceclaims");
+  for (const char* resource : {"resourceclaims/status", "resourceclaims/binding"}) {
+    for (const char* verb : {"patch", "update"}) add(verb, resource);
+  }
 }
 
 // A dry run without them harms nothing, so only mode Enabled counts as configured.
@@ -136,6 +139,7 @@ void addStartFirstNeeds(std::vector<Need>& needs) {
 std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config) {
   using config::RebalancingMode;
   std::vector<Need> needs = needsOfEveryScheduler();
+  addDeviceNeeds(needs);
   const RebalancingMode mode = config ? config->rebalancing.mode : RebalancingMode::kDisabled;
   if (mode == RebalancingMode::kEnabled) {
     needs.push_back({"create", "", "pods/eviction", kForMoves, kRebalancing, true, "pods/eviction",
@@ -307,10 +311,7 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
   };
   if (const auto answer = review({"patch", "", "pods", "", ""}))
     program.may_patch_pods = isAllowedBy(*answer);
-  bool without_devices = false;
   for (const Need& need : needsOf(config)) {
-    // The chart grants none of these by default, and one note says that.
-    if (without_devices && std::string_view(need.value) == kResourceClaims) continue;
     const auto answer = review(need);
     if (!answer) {
       input_.unread.push_back(fmt::format("the permissions of {} could not be checked: {}",
@@ -319,8 +320,6 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
     }
     found.permissions.push_back({fmt::format("{} {}", need.verb, need.shown_as), need.purpose,
                                  need.value, isAllowedBy(*answer), need.configured, need.cost});
-    if (std::string_view(need.resource) == "deviceclasses")
-      without_devices = !found.permissions.back().allowed;
   }
   if (!config)
     input_.unread.push_back(

@@ -45,6 +45,13 @@ std::string adviceFor(const GroupReport& report) {
     return fixTemplate(report, 1) +
            (report.has_agent ? "; spec.agent.resources sets the resources of stowage-agent" : "");
   }
+  // Only the agent or the operator knows the way out then.
+  for (const kubeapi::Condition& condition : report.conditions) {
+    const bool is_main = condition.type == "Ready" || condition.type == "Available";
+    if (is_main && condition.status == "False" &&
+        condition.message.find("kubectl ") != std::string::npos)
+      return fmt::format("see the command in the condition {}", condition.type.view());
+  }
   if (says(report, "Ready", "RoleUnknown"))
     return "fix spec.agent.role, or its names; if no agent answers, check your NetworkPolicies";
   if (says(report, "Available", "NoLeader"))

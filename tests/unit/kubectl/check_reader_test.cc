@@ -305,8 +305,9 @@ TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
   };
   EXPECT_THAT(report("resourceclaims"),
               ::testing::ContainsRegex("note +[^ ]+ may not list resourceclaims"));
-  EXPECT_THAT(report("resource.k8s.io"), ::testing::Not(HasSubstr("may not list resourceclaims")))
-      << "one note is enough";
+  EXPECT_THAT(report("deviceclasses"), HasSubstr("scheduler.rbac.devices=true"));
+  EXPECT_THAT(report("resource.k8s.io"), ::testing::Not(HasSubstr("may not get resourceclaims")))
+      << "one note for each value is enough";
 }
 
 TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {

@@ -254,6 +254,15 @@ TEST(AdviceTest, EveryTroubleHasItsNextStep) {
   EXPECT_EQ(adviceFor(paused), "kubectl stowage resume db -n ns");
 }
 
+TEST(AdviceTest, ACommandInAConditionIsShownWholeAndGoesFirst) {
+  GroupReport report = saying("Available", "QuorumLost");
+  report.conditions.back().message = std::string(300, 'x') + ": kubectl exec db-0-1 -- promote";
+  EXPECT_EQ(adviceFor(report), "see the command in the condition Available");
+  Table table = Table::withoutHead();
+  table.add({"Available", report.conditions.back().message});
+  EXPECT_THAT(table.text("", false), HasSubstr("-- promote"));
+}
+
 TEST(AdviceTest, ALostQuorumNamesAPodToLookAt) {
   GroupReport report = saying("Available", "QuorumLost");
   EXPECT_THAT(adviceFor(report), HasSubstr("restore the missing members;"));
