@@ -112,6 +112,7 @@ part() {
     faults) make --no-print-directory check-deps PACKAGES=zookeeper
       step "$1" env STOWAGE_RECIPES='etcd valkey postgresql zookeeper' STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" \
         tests/integration/recipes/faults_test.py "$BUILD"
+      step "$1-valkey" tests/integration/recipes/faults_test.py "$BUILD" ValkeyAlone
       step "$1-former" tests/integration/recipes/faults_test.py "$BUILD" FormerValkey
       step "$1-statefulsets" tests/integration/recipes/faults_test.py "$BUILD" BesideStatefulSets ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;

@@ -112,7 +112,7 @@ spec:
         api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
         by_hand="kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml reinit --force postgresql $PATRONI_NAME"
         curl -fs "$api/read-only-quorum" | jq '.role == "primary" or .replication_state == "streaming"' |
-          grep -qx true || { echo "the standby is not in sync. If its log says that WAL was removed or has diverged: $by_hand"; exit 1; }
+          grep -qx true || { echo "the standby is not in sync. After a change of the password, delete its pod. If its log says that WAL was removed or has diverged: $by_hand"; exit 1; }
   services:
     ports:
     - {name: postgresql, port: 5432}

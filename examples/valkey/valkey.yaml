@@ -64,6 +64,9 @@ data:
     . /recipe/functions.sh
     # The role hook reports this file, so the group's conditions show it.
     wait_for() { echo "waiting for $*" | tee waiting; return 1; }
+    promotable() { for address in $(addresses); do server "$address" info replication 2>/dev/null || true; done | grep -c '^slave_priority:[1-9]'; }
+    patience=$(($(date +%s) + 45)) configured=''
+    trap 'exit 0' TERM
     find_primary() {
       opinions > opinions
       answers=$(grep -c . opinions) informed=$(grep -vc 'none$' opinions)
@@ -78,13 +81,19 @@ data:
       else
         # A minority may have missed the last failover.
         [ $((2 * informed)) -gt $((others + 1)) ] || [ "$answers" -gt "$others" ] ||
-          wait_for "a majority of the Sentinels: start the other members" || return
+          wait_for "a majority of the Sentinels: start the other members, or check that they accept this pod's password" || return
       fi
       # With the quorum 99 a Sentinel votes, but starts no failover: it knows no replica yet.
-      sentinel "$POD_IP" primary db > /dev/null 2>&1 || sentinel "$POD_IP" monitor db "$primary" 6379 99 || return
-      sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 failover-timeout 15000 parallel-syncs 5 || return
+      sentinel "$POD_IP" primary db > /dev/null 2>&1 || { configured=''; sentinel "$POD_IP" monitor db "$primary" 6379 99; } || return
+      # Only once: auth-pass drops the Sentinel's connections, and it could then lead no failover.
+      [ "$configured" ] ||
+        sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 failover-timeout 15000 parallel-syncs 5 || return
+      configured=yes
+      [ "$primary" = "$me" ] || return 0
       # A primary without its data would empty the replicas.
-      [ "$primary" != "$me" ] || [ -d appendonlydir ] || wait_for "a failover, because this primary has lost its data. $by_hand"
+      [ -d appendonlydir ] || wait_for "a failover, because this primary has lost its data. $by_hand" || return
+      # Its volume may also have lost the last writes. While all replicas are in sync, one of them has these.
+      [ "${others:-0}" = 0 ] || [ "$(promotable)" -lt "$others" ] || [ "$(date +%s)" -gt $patience ] || wait_for "a failover after this primary's restart"
     }
     until find_primary; do sleep 0.5; done
     [ "$(sentinel "$POD_IP" primary db | field quorum)" != 99 ] || sentinel "$POD_IP" set db quorum 2
@@ -197,6 +206,7 @@ spec:
         others=$(server "$STOWAGE_LEADER_HOST" info replication | grep -vF "ip=$me," | grep -cE 'state=online.*lag=[0-3][^0-9]' || true)
         [ "$STOWAGE_LEADER_HOST" = "$me" ] || others=$((others + 1))
         set -- $STOWAGE_PEERS
+        [ $# -ge 2 ] || [ "$STOWAGE_LEAVING" != true ] || { echo "a primary without a replica refuses writes: keep at least two members"; exit 1; }
         [ "$others" -ge 2 ] || [ "$others" -ge $# ] || { echo "fewer than two other members are in sync"; exit 1; }
     # COORDINATED pauses writes until the replica has them all. Another pod's Sentinel leads the failover,
     # because this pod is about to stop.

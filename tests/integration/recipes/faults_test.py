@@ -3,7 +3,7 @@
 after another, and everything is read back. No acknowledged write may be lost, the leader's Service never selects two pods, and the
 group becomes Ready, at most after the step that a condition names. All systems run at the same time.
 
-tests/integration/recipes/faults_test.py BUILD [Faults | FormerValkey | BesideStatefulSets]
+tests/integration/recipes/faults_test.py BUILD [Faults | ValkeyAlone | FormerValkey | BesideStatefulSets]
 
   STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
   STOWAGE_FAULTS            the number of faults, or a schedule as a failed run prints it (default: SHORT below)
@@ -23,8 +23,10 @@ from collections.abc import Iterator
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
 import schedule
+from api_server import wait_for
 from nemesis import Nemesis, Outage
 from workloads import (
+    PATIENCE,
     Group,
     StatefulSet,
     Workload,
@@ -101,6 +103,18 @@ class Faults(Trial):
     def test_no_acknowledged_write_is_lost_and_the_groups_recover(self) -> None:
         self.play([Group(self.cluster, system) for system in SYSTEMS],
                   schedule.generate(SEED, int(FAULTS)) if FAULTS.isdigit() else schedule.parse(FAULTS))
+
+
+class ValkeyAlone(Trial):
+    def test_a_primary_with_a_shorter_file_overwrites_no_replica(self) -> None:
+        self.play([Group(self.cluster, "valkey")], schedule.parse("aof-cut/leader/3/none/0") * 2)
+
+    def test_scaling_in_keeps_a_replica(self) -> None:
+        group = Group(self.cluster, "valkey")
+        create_all([group])
+        group.kubectl("scale", "--replicas=1")
+        wait_for("the refusal", lambda: "keep at least two members" in str(group.read()["status"]["conditions"]), PATIENCE)
+        self.assertEqual(len(self.cluster.pods(group.namespace)), 2)
 
 
 class FormerValkey(Trial):

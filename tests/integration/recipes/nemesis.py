@@ -2,6 +2,7 @@
 import contextlib
 import functools
 import itertools
+import os
 import pathlib
 import re
 import shutil
@@ -125,6 +126,16 @@ class Nemesis:
             shutil.rmtree(folder)
             folder.mkdir()
             time.sleep(self.fault.seconds)
+
+    def aof_cut(self) -> None:
+        """Only for Valkey: its process returns at once, and its file lacks the writes of the last seconds."""
+        pod = self.member(self.fault.target)
+        file = max((self.volume_of(pod)[1] / "appendonlydir").glob("*.incr.aof"), key=lambda one: one.stat().st_mtime)
+        size = file.stat().st_size
+        time.sleep(self.fault.seconds)
+        self.signal(pod, "valkey", "freeze")
+        os.truncate(file, size)
+        self.kill()
 
     def volume_lost(self) -> None:
         pod = self.member(self.fault.target)
