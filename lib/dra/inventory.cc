@@ -189,6 +189,15 @@ const kubeapi::DeviceId* Inventory::findConflict(const kubeapi::Allocation& allo
   return nullptr;
 }
 
+std::size_t Inventory::countTaints(const kubeapi::Allocation& allocation) const {
+  std::size_t count = 0;
+  for (const auto& held : allocation.devices) {
+    const auto pool = state_->pools.find({held.id.driver, held.id.pool});
+    if (pool != state_->pools.end()) count += pool->second.countTaints(held.id.device);
+  }
+  return count;
+}
+
 const kubeapi::DeviceClass* Inventory::findClass(const Symbol& name) const {
   const auto found = state_->classes.find(name);
   return found == state_->classes.end() ? nullptr : found->second.get();

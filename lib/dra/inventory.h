@@ -38,6 +38,8 @@ class Inventory {
   // A device of this held allocation that is also held by another, or whose capacity or counters
   // are exceeded. Null: there is none.
   [[nodiscard]] const kubeapi::DeviceId* findConflict(const kubeapi::Allocation& allocation) const;
+  // Those that repel, whether they are tolerated or not.
+  [[nodiscard]] std::size_t countTaints(const kubeapi::Allocation& allocation) const;
 
   // Null: there is none.
   [[nodiscard]] const kubeapi::DeviceClass* findClass(const Symbol& name) const;

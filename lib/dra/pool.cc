@@ -165,6 +165,19 @@ const Layout& Pool::layoutOf(const std::vector<Slice*>& slices) {
   return layout;
 }
 
+std::size_t Pool::countTaints(const Symbol& device) const {
+  auto count = std::ranges::count_if(rules_, [&](const auto& each) {
+    const kubeapi::DeviceTaintRule& rule = *each.second;
+    return concerns(rule) && (rule.selector->device.empty() || rule.selector->device == device);
+  });
+  for (const auto& [name, slice] : slices_) {
+    for (const kubeapi::Device& each : slice.object->devices) {
+      if (each.name == device) count += std::ranges::count_if(each.taints, repels);
+    }
+  }
+  return static_cast<std::size_t>(count);
+}
+
 const PoolView& Pool::viewFrom(const Symbol& node, const kubeapi::Labels* labels,
                                std::int64_t& steps) {
   if (view_is_only_one_) return view_;

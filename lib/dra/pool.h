@@ -87,6 +87,7 @@ class Pool {
   [[nodiscard]] const Holders& holdersOf(const Symbol& device) const;
   // Whether the rule has an effect and does not exclude this pool.
   [[nodiscard]] bool concerns(const kubeapi::DeviceTaintRule& rule) const;
+  [[nodiscard]] std::size_t countTaints(const Symbol& device) const;
 
   void setSlice(const Symbol& name, const kubeapi::ResourceSlicePtr& slice);
   void forgetLayouts();

@@ -121,6 +121,7 @@ bool BindingCycle::preBind(PendingBind& pending) {
     const PreBindWork work = plugin->preBindPreFlight(pending.request.pod.uid);
     if (work == PreBindWork::kNone) continue;
     const Symbol uid = pending.request.pod.uid;
+    pending.waited_for_controller |= work == PreBindWork::kWaits;
     announce(pending, work == PreBindWork::kWaits);
     plugin->preBind(uid);  // finished() may be called within: `pending` may be erased now
     return false;
@@ -138,6 +139,7 @@ void BindingCycle::announce(PendingBind& pending, bool in_status) {
 }
 
 void BindingCycle::bind(PendingBind& pending) {
+  if (pending.announced && failsOnRecheck(pending)) return;
   if (pending.barrier != nullptr) {
     waitForGroup(pending);
   } else if (pending.announced) {

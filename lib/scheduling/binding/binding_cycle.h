@@ -131,11 +131,12 @@ class BindingCycle final : private BindingHandle {
     BindRequest request;
     AttemptRecord attempt;
     State state = State::kReserving;
-    bool counted = false;         // in counts_
-    std::size_t next_plugin = 0;  // to run in this state
-    PluginSet enabled = 0;        // in the profile, when the pod was decided
-    bool announced = false;       // the pod has waited for PreBind; see announce()
-    bool seen_placed = false;     // the watch showed the pod on a node before the answer came
+    bool counted = false;                // in counts_
+    std::size_t next_plugin = 0;         // to run in this state
+    PluginSet enabled = 0;               // in the profile, when the pod was decided
+    bool announced = false;              // the pod has waited for PreBind; see announce()
+    bool waited_for_controller = false;  // PreBindWork::kWaits
+    bool seen_placed = false;  // the watch showed the pod on a node before the answer came
     bool moved_by_flush = false;
     std::uint32_t reads = 0;
     std::uint32_t repeated = 0;  // binds after the first one
@@ -168,6 +169,8 @@ class BindingCycle final : private BindingHandle {
   void run(PendingBind& pending);
   bool preBind(PendingBind& pending);
   void bind(PendingBind& pending);
+  // True: the node no longer takes the pod, whose binding has ended (node_recheck.cc).
+  bool failsOnRecheck(const PendingBind& pending);
   BindingPlugin* nextPlugin(PendingBind& pending);
   void announce(PendingBind& pending, bool in_status);
   bool send(PendingBind& pending);

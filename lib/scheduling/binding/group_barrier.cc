@@ -39,11 +39,17 @@ void BindingCycle::waitForGroup(PendingBind& pending) {
     setState(member, State::kReadyToBind);
     unsent_members_.push_back(member.request.pod.uid);
   };
-  GroupBarrier& barrier = *pending.barrier;
+  const std::shared_ptr<GroupBarrier> kept = pending.barrier;  // `pending` may fail below
+  GroupBarrier& barrier = *kept;
   setState(pending, State::kWaitingForGroup);
   if (barrier.state == GroupBarrier::State::kOpen) {
     admit(pending);
   } else if (barrier.state == GroupBarrier::State::kClosed && ++barrier.ready >= barrier.needed) {
+    for (const Symbol& uid : barrier.members) {
+      const PendingBind* member = memberOf(barrier, uid);
+      if (member != nullptr && member->state == State::kWaitingForGroup) failsOnRecheck(*member);
+    }
+    if (barrier.state != GroupBarrier::State::kClosed || barrier.ready < barrier.needed) return;
     barrier.state = GroupBarrier::State::kOpen;
     for (const Symbol& uid : barrier.members) {
       PendingBind* member = memberOf(barrier, uid);

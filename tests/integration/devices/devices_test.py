@@ -11,7 +11,15 @@ import pathlib
 import sys
 import unittest
 
-from device_cluster import DEFAULT, MINOR, OURS, DeviceCluster, Team, condition, devices_of
+from device_cluster import (
+    DEFAULT,
+    MINOR,
+    OURS,
+    DeviceCluster,
+    Team,
+    condition,
+    devices_of,
+)
 from drivers import EXTENDED, GPU, claim_spec, gpus, opaque, want
 from features import CASES, allocate
 from held_writes import HeldWrites

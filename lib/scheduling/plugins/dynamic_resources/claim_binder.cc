@@ -125,7 +125,9 @@ void ClaimBinder::join(PendingPod& pod, const ClaimKey& key) {
     claim.failures = 0;
     claim.decided.reset();
     if (cached.assumed != nullptr)
-      claim.decided = {pod.node, environment_.clock.now(), pod.yield_period, jitterOf(key)};
+      claim.decided = {pod.node, environment_.clock.now(), pod.yield_period,
+                       jitterOf(pod.scheduler),
+                       devices_.inventory().countTaints(*claim.allocation)};
   }
   claim.last_pod = pod.ref;
   claim.users.push_back(pod.ref.uid);
@@ -218,7 +220,6 @@ void ClaimBinder::unreserve(const Symbol& pod, Unreserve why) {
 void ClaimBinder::postBind(const Symbol& pod) {
   if (preBindPreFlight(pod) == PreBindWork::kNone) return;
   bound_.push_back(pods_.at(pod));
-  for (const ClaimKey& key : bound_.back().claims) yields_.erase(key);
   bound_.back().due =
       std::chrono::ceil<std::chrono::seconds>(environment_.clock.now() + kCheckAfterBind);
   leave(pod, false);

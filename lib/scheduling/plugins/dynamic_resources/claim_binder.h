@@ -86,7 +86,7 @@ class ClaimBinder final : public BindingPlugin {
   void claimWritten(const ObjectWriteAnswer& answer);
 
   // Other schedulers: claim_binder_guard.cc.
-  [[nodiscard]] base::Duration jitterOf(const ClaimKey& key) const;
+  [[nodiscard]] base::Duration jitterOf(const std::string& scheduler) const;
   bool holdsBeforeWrite(PendingClaim& claim);
   bool holdsBeforeBind(PendingClaim& claim);
   bool holdUntil(PendingClaim& claim, base::SteadyTime end);
@@ -100,10 +100,11 @@ class ClaimBinder final : public BindingPlugin {
   base::Counter& bound_in_conflict_;
   std::unordered_map<Symbol, PendingPod> pods_;  // by uid
   std::unordered_map<ClaimKey, PendingClaim, ClaimKeyHash> claims_;
-  std::unordered_map<ClaimKey, std::uint32_t, ClaimKeyHash> yields_;  // since the last bind
   std::unordered_map<Symbol, std::vector<ClaimKey>> reading_;  // by uid of the pod that is read
   std::deque<ClaimKey> queue_;                                 // claims to sync
   std::deque<PendingPod> bound_;                               // until their last check
+  std::uint32_t yields_ = 0;                                   // in a row
+  base::SteadyTime last_yield_{};
   bool running_ = false;  // the binding cycle calls back from within run()
   std::size_t unanswered_ = 0;
   std::uint64_t last_number_ = 0;

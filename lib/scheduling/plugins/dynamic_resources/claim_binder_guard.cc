@@ -15,18 +15,17 @@ namespace stowage::scheduling {
 namespace {
 
 constexpr std::uint64_t kMostJitterMs = 2000;
-constexpr std::size_t kMostYieldedClaims = 10'000;
+constexpr base::Duration kYieldsInARow = std::chrono::minutes(1);
 // kube-scheduler names the node in a pod's status while it writes the pod's claims.
 constexpr int kPeriodsForNominated = 5;
 
 }  // namespace
 
-// Two instances of Stowage with the same backoff would yield to each other for ever.
-base::Duration ClaimBinder::jitterOf(const ClaimKey& key) const {
-  const auto yields = yields_.find(key);
-  if (yields == yields_.end() || yields->second < 2) return {};
-  const auto random = placement::hashOfText(
-      fmt::format("{}/{}/{}", yields->second, key.ns.view(), key.name.view()));
+// Two instances of Stowage with the same backoff would yield to each other for ever. All members of
+// a gang get the same jitter: otherwise each gang would write one of its claims first.
+base::Duration ClaimBinder::jitterOf(const std::string& scheduler) const {
+  if (yields_ < 2 || environment_.clock.now() - last_yield_ > kYieldsInARow) return {};
+  const auto random = placement::hashOfText(fmt::format("{}/{}", yields_, scheduler));
   return std::chrono::milliseconds(random % kMostJitterMs);
 }
 
@@ -55,7 +54,7 @@ bool ClaimBinder::holdsBeforeWrite(PendingClaim& claim) {
   if (now < begin + kPeriodsForNominated * period &&
       competitors_.anyWaits(*claim.allocation, decided.node, is_nominated))
     return holdUntil(claim, now + period);
-  return holdUntil(claim, begin);
+  return false;
 }
 
 // A competitor that has come since the decision has not had its time.
@@ -82,8 +81,8 @@ bool ClaimBinder::yieldsToOtherClaim(const ClaimKey& key, const PendingClaim& cl
     return !pods_.contains(consumer.uid) && environment_.cache.find(consumer.uid) != nullptr;
   };
   if (device == nullptr || std::ranges::any_of(cached.object->reserved_for, runs)) return false;
-  if (yields_.size() == kMostYieldedClaims) yields_.clear();
-  ++yields_[key];
+  const base::SteadyTime now = environment_.clock.now();
+  yields_ = now - std::exchange(last_yield_, now) > kYieldsInARow ? 1 : yields_ + 1;
   const std::string name = device->text();
   const PendingPod first = pods_.at(claim.users.front());
   if (!rejectAll(

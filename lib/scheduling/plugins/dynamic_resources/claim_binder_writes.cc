@@ -202,6 +202,12 @@ void ClaimBinder::syncUsed(const ClaimKey& key, PendingClaim& claim, const Resou
     if (consumers.empty()) return;
     if (hasClaimFinalizer(object)) {
       if (holdsBeforeWrite(claim)) return;
+      if (claim.decided &&
+          devices_.inventory().countTaints(*claim.allocation) > claim.decided->taints) {
+        rejectAll(claim.users,
+                  fmt::format("a device of claim {} got tainted in the meantime", claimName(key)));
+        return;
+      }
       return write(key, claim, SetClaimStatus{std::move(consumers), claim.allocation});
     }
     SetClaimFinalizers change{object.meta.finalizers};

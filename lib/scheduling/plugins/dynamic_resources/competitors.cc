@@ -34,7 +34,10 @@ bool namesOneNode(const kubeapi::Allocation& allocation) {
 
 void Competitors::update(const kubeapi::PodPtr& pod, bool waits) {
   if (!waits || !pod->spec.scheduling_gates.empty()) {
-    waiting_.erase(pod->meta.uid);
+    if (waiting_.erase(pod->meta.uid) == 0 || pod->spec.node_name.empty()) return;
+    forgetBound();
+    bound_.insert(pod->meta.uid);
+    bound_since_.emplace_back(clock_.now(), pod->meta.uid);
     return;
   }
   if (const auto known = waiting_.find(pod->meta.uid); known != waiting_.end()) {
@@ -93,13 +96,21 @@ bool Competitors::anyWaits(const kubeapi::Allocation& allocation, const Symbol& 
   });
 }
 
-bool Competitors::anyIsBound(const Symbol& node) const {
+void Competitors::forgetBound() {
+  for (; !bound_since_.empty() && clock_.now() - bound_since_.front().first >= kLateClaim;
+       bound_since_.pop_front())
+    bound_.erase(bound_since_.front().second);
+}
+
+bool Competitors::anyIsBound(const Symbol& node) {
+  forgetBound();
+  if (bound_.empty()) return false;
   const placement::NodeIndex index = cache_.state().findNode(node);
   if (index == placement::kNoNode) return false;
   const DeviceState& devices = cache_.devices();
   return std::ranges::any_of(cache_.nodeAt(index).pods, [&](const CachedPod* each) {
     const kubeapi::Pod& pod = *each->pod;
-    if (each->assumed || pod.meta.deletion_time) return false;
+    if (!bound_.contains(pod.meta.uid) || pod.meta.deletion_time) return false;
     const Symbol& extended = pod.status.extended_resource_claim;
     if (!extended.empty() && devices.claim({pod.meta.ns, extended}).allocation() == nullptr)
       return true;

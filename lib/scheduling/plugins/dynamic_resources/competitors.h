@@ -2,8 +2,10 @@
 // In doubt a pod counts, which costs only a short wait. Single-threaded.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 #include "base/clock.h"
@@ -25,16 +27,20 @@ class Competitors {
   // Among the pods for which `counts` is true.
   [[nodiscard]] bool anyWaits(const kubeapi::Allocation& allocation, const Symbol& node,
                               const std::function<bool(const Waiting&)>& counts) const;
-  // The watch of pods shows a pod on the node, and that of claims does not yet show its devices.
-  [[nodiscard]] bool anyIsBound(const Symbol& node) const;
+  // The watch of pods has just shown such a pod on the node, and that of claims does not yet show
+  // its devices.
+  [[nodiscard]] bool anyIsBound(const Symbol& node);
 
  private:
+  void forgetBound();
   [[nodiscard]] bool competes(const Waiting& other, const kubeapi::Allocation& allocation,
                               const kubeapi::Node& node, std::int64_t& steps) const;
 
   const ClusterCache& cache_;
   const base::Clock& clock_;
   std::unordered_map<Symbol, Waiting> waiting_;  // by uid
+  std::unordered_set<Symbol> bound_;             // uids of pods that have got a node lately
+  std::deque<std::pair<base::SteadyTime, Symbol>> bound_since_;
 };
 
 }  // namespace stowage::scheduling

@@ -40,6 +40,7 @@ struct PendingClaim {
     base::SteadyTime at;
     base::Duration yield_period{};
     base::Duration jitter{};
+    std::size_t taints = 0;                         // of its devices
     std::optional<base::SteadyTime> shown_at = {};  // by the watch
   };
 

@@ -86,12 +86,61 @@ TEST_F(Competition, APodWhoseSchedulerIsWritingGetsMoreTime) {
 }
 
 TEST_F(Competition, ABoundPodWhoseAllocationIsNotShownYetCounts) {
-  add(theirs().node("a"), gpus());
+  add(theirs(), gpus());
+  settle();
+  pods.edit("theirs", [](auto& pod) { pod.spec.node_name = "a"; });
   add(makePod("p"), gpus(2));
   run(1s);
   allocate("theirs", "a");
   run(5s);
   EXPECT_THAT(writes, Not(Contains("allocate")));
+}
+
+TEST_F(Competition, APodThatWasCreatedWithANodeCostsNoTime) {
+  add(theirs().node("a"), gpus());
+  EXPECT_EQ(timeUntilBound(), 0s);
+}
+
+// Pod p waits for a competitor that never gets a node.
+class WhileWaiting : public Competition {
+ protected:
+  WhileWaiting() {
+    add(theirs(), gpus(3));
+    add(makePod("p").cpu("1").hostPort(80).antiAffinity("app=foe", "kubernetes.io/hostname"),
+        gpus());
+    run(1s);
+  }
+  void TearDown() override {
+    run(5s);
+    EXPECT_EQ(nodeOf("p") + devicesOf("p"), "");
+  }
+};
+
+TEST_F(WhileWaiting, AnotherSchedulerTakesTheRoom) { add(theirs("large").cpu("1000").node("a")); }
+TEST_F(WhileWaiting, AnotherSchedulerTakesThePort) { add(theirs("web").hostPort(80).node("a")); }
+TEST_F(WhileWaiting, AnotherSchedulerBindsAFoe) {
+  add(theirs("foe").label("app", "foe").node("a"));
+}
+TEST_F(WhileWaiting, TheNodeIsCordoned) { publish(node("a").unschedulable().edit()); }
+
+TEST_F(WhileWaiting, TheDevicesAreTainted) {
+  kubeapi::ResourceSlice slice = nvidiaGpus("a", 2);
+  for (kubeapi::Device& device : slice.devices) device.taints = {{"hot", {}, "NoSchedule"}};
+  publish(slice);
+}
+
+TEST_F(Competition, AGangStaysWholeIfAMemberWithoutDevicesLosesItsRoom) {
+  addNode("b", 0);
+  add(theirs(), gpus(3));
+  add(inGang(makePod("g-0").cpu("1").requireNodeName("b"), "g", 2));
+  add(inGang(makePod("g-1"), "g", 2), gpus());
+  run(1s);
+  add(theirs("large").cpu("1000").node("b"));
+  run(5s);
+  EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1") + devicesOf("g-1"), "");
+  pods.erase("large");
+  run(20s);
+  EXPECT_EQ(nodeOf("g-0") + nodeOf("g-1"), "ba");
 }
 
 }  // namespace

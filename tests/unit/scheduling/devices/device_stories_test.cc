@@ -219,6 +219,12 @@ TEST(DeviceStories, KeepTheRules) {
   }
 }
 
+TEST(DeviceStories, TwoGangsDoNotYieldToEachOtherForEver) {
+  StoryCounts counts;
+  for (const std::uint64_t seed : {438, 3255, 9441})
+    EXPECT_NO_THROW(DeviceStory(seed, counts).play()) << "story " << seed;
+}
+
 TEST(DeviceStories, ASchedulerIsKilledAtEachWrite) {
   StoryCounts counts;
   for (std::uint64_t seed = 1; seed <= storySetting("STOWAGE_STORIES", 200) / 100; ++seed) {
