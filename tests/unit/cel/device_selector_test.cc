@@ -111,7 +111,7 @@ TEST(DeviceSelector, DoesNotCopyTwoFaultsOfUpstream) {
 
 TEST(DeviceSelector, KnowsNetworksSetsAndFormats) {
   expectTrue({"cidr('10.0.0.0/9').containsIP('10.127.0.1') && !cidr('::/0').containsIP('1.2.3.4')",
-              "cidr('fd00::/8').containsCIDR('fd00:1::/32') && "
+              "cidr('fd00::/8').containsCIDR('fd00:1::/32')",
               "!cidr('10.0.0.0/9').containsCIDR('10.0.0.0/8')",
               "sets.contains(lists.range(4), [3, 0]) && !sets.contains([1], [2])",
               "'A100-40GB'.find('[0-9]+GB') == '40GB' && 'a'.find('b') == ''",
