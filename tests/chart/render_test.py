@@ -344,7 +344,7 @@ class Rights(unittest.TestCase):
 
     def test_resource_claims_are_off_by_default(self):
         full = self.granted("scheduler", CLAIMS)
-        self.assertEqual(full ^ self.granted("scheduler"), {g for g in full if g[0] == "resource.k8s.io"})
+        self.assertEqual(full ^ self.granted("scheduler"), {g for g in full if g[0] == "resource.k8s.io" and g[3] not in ("list", "watch")})
         off, on = (json.dumps(chart.render(HELM, *ROUTING, *flags)) for flags in ((), (CLAIMS,)))
         for text in ("--resource-claims=false", "no-device-claims"):
             self.assertEqual((text in off, text in on), (True, False), text)

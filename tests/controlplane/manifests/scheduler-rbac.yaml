@@ -56,13 +56,14 @@ rules:
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
+# Which devices exist, and which are in use.
+- apiGroups: [resource.k8s.io]
+  resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims]
+  verbs: [list, watch]
 # Pods with resource claims. The scheduler creates and deletes only the claims of extended resources.
 - apiGroups: [resource.k8s.io]
-  resources: [deviceclasses, resourceslices, devicetaintrules]
-  verbs: [list, watch]
-- apiGroups: [resource.k8s.io]
   resources: [resourceclaims]
-  verbs: [get, list, watch, patch, update, create, delete]
+  verbs: [get, patch, update, create, delete]
 - apiGroups: [resource.k8s.io]
   resources: [resourceclaims/status, resourceclaims/binding]
   verbs: [patch, update]
