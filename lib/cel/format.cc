@@ -23,7 +23,13 @@ Value asText(const Value& value, Budget& budget);
 // An item of a list or a map, as CEL writes it.
 Value asLiteral(const Value& value, Budget& budget) {
   if (value.is(Kind::kString)) return ofText(inQuotes(value.text));
-  if (!value.is(Kind::kDouble)) return asText(value, budget);
+  if (value.is(Kind::kList) || value.is(Kind::kMap)) return asText(value, budget);
+  if (!value.is(Kind::kDouble)) {
+    Value text = asText(value, budget);
+    if (!text.failed()) return text;
+    return ofError(
+        fmt::format("error during formatting: no formatting function for {}", typeName(value)));
+  }
   return ofText(std::isfinite(value.real()) ? fmt::format("{:.6f}", value.real())
                                             : inQuotes(printed(value)));
 }

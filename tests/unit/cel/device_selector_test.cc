@@ -120,6 +120,8 @@ TEST(DeviceSelector, KnowsNetworksSetsAndFormats) {
   EXPECT_THAT(outcome("cidr('10.0.0.0/33').containsIP('10.0.0.1')"), StartsWith("network address"));
   EXPECT_EQ(outcome("'%e'.format([1.0]) == ''"),
             "Stowage does not support the formatting clause %e");
+  EXPECT_THAT(outcome("'%s'.format([[dyn(semver('1.0.0'))]]) == ''"),
+              ::testing::HasSubstr("no formatting function for kubernetes.Semver"));
 }
 
 TEST(DeviceSelector, KnowsGosNamesOfUnicodeClasses) {
