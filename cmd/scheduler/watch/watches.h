@@ -44,7 +44,7 @@ class Watches {
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
 
-  // Unless it `allocates` devices, only scores read them, and pods with claims are told so.
+  // Without `allocates`, the scheduler reads devices only for scores, and refuses pods with claims.
   void start(bool allocates);
   void stop();
   // Watches Services and controllers from now on, if they are not watched yet. After start().
