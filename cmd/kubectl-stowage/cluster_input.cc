@@ -19,7 +19,7 @@
 #include "input/unread_devices.h"
 #include "k8sclient/config/client_config.h"
 #include "kubeapi/json_scan.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/framework/registry.h"
 #include "snapshot/missing_devices.h"
 
@@ -64,7 +64,7 @@ base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownK
                                   snapshot::ClusterObjects& objects) {
   std::set<std::string> namespaces;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
-    if (pod->spec.node_name.empty() && scheduling::groupRunOf(*pod))
+    if (pod->spec.node_name.empty() && scheduling::gangRunOf(*pod))
       namespaces.insert(pod->meta.ns.str());
   }
   for (const std::string& ns : namespaces) {
@@ -73,7 +73,7 @@ base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownK
     if (auto listed = listAll(api, kind, ns, reader, "status.phase=Succeeded"); !listed.ok())
       return listed;
     for (const kubeapi::PodPtr& pod : succeeded.all<kubeapi::Pod>()) {
-      if (scheduling::groupRunOf(*pod)) objects.put(pod);
+      if (scheduling::gangRunOf(*pod)) objects.put(pod);
     }
   }
   return {};

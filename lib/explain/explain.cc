@@ -15,7 +15,7 @@
 #include "explain/scheduler_traces.h"
 #include "explain/sentences.h"
 #include "input/missing_input.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/devices/device_needs.h"
 #include "simulation/policies.h"
 #include "snapshot/claim_sources.h"
@@ -115,7 +115,7 @@ void explainGangPreempts(const Pod& pod, const scheduling::PreemptionFinding& fo
 }
 
 // No member was tried on a node.
-void explainUntriedGang(const Pod& pod, const scheduling::GroupFinding& gang, Explanation& out) {
+void explainUntriedGang(const Pod& pod, const scheduling::GangFinding& gang, Explanation& out) {
   out.sentence = gang.complete
                      ? fmt::format("{} waits with its gang: {}", podName(pod), gang.message)
                      : fmt::format("{} is {}", podName(pod), gang.message);
@@ -129,7 +129,7 @@ void explainUntriedGang(const Pod& pod, const scheduling::GroupFinding& gang, Ex
 void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                           const PodPtr& pod, const PodInspection& found, Depth depth,
                           Explanation& out) {
-  const auto gang = found.group.value_or(scheduling::GroupFinding());
+  const auto gang = found.gang.value_or(scheduling::GangFinding());
   if (found.preemption) return explainGangPreempts(*pod, *found.preemption, out);
   if (!found.refusal.empty()) {
     out.sentence = whyNowhere(out, *pod, found);
@@ -179,10 +179,10 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   out.message = found.message;
   out.device_error = found.device_error;
   out.frees_claims = found.frees_claims;
-  out.gang = found.group;
+  out.gang = found.gang;
   if (out.gang && !out.gang->inspected.empty())
     out.gang->inspected = out.ns.str() + "/" + out.gang->inspected.str();
-  if (found.group && found.chosen.empty())
+  if (found.gang && found.chosen.empty())
     return explainWaitingMember(cluster, facts, pod, found, depth, out);
   if (found.chosen.empty()) {
     explainNowhere(cluster, facts, pod, found, depth, out);
@@ -332,7 +332,7 @@ simulation::VirtualCluster& SnapshotExplainer::clusterOf(const std::string& sche
   cluster_ = std::make_unique<simulation::VirtualCluster>(snapshot_.objects, options);
   // The other members of a gang are part of the answer about one.
   for (const PodPtr& pod : snapshot_.objects.all<Pod>()) {
-    if (!pod->spec.node_name.empty() || !scheduling::groupKeyOf(*pod)) continue;
+    if (!pod->spec.node_name.empty() || !scheduling::gangKeyOf(*pod)) continue;
     const PodPtr judged = withoutUnreadClaims(snapshot_, pod, options_.from_files).pod;
     if (judged != pod) cluster_->apply(kubeapi::ObjectChange<Pod>{pod, judged});
   }

@@ -119,7 +119,7 @@ struct Explanation {
 
   // Of a pod that is decided with its gang. `inspected` is "namespace/name" here, and `min_count`
   // is 0 without the PodGroup.
-  std::optional<scheduling::GroupFinding> gang;
+  std::optional<scheduling::GangFinding> gang;
 
   std::vector<Proposal> proposals;  // least harmful first
   std::vector<scheduling::NodeFinding> nodes;

@@ -121,8 +121,8 @@ InputSummary inputFrom(const Ordered& object) {
   return input;
 }
 
-scheduling::GroupFinding gangFrom(const Ordered& object) {
-  scheduling::GroupFinding gang;
+scheduling::GangFinding gangFrom(const Ordered& object) {
+  scheduling::GangFinding gang;
   gang.name = stringAt(object, "name");
   gang.domain = stringAt(object, "domain");
   gang.inspected = stringAt(object, "inspectedPod");

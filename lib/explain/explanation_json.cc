@@ -103,7 +103,7 @@ Json inputJson(const InputSummary& input) {
            })}};
 }
 
-Json gangJson(const scheduling::GroupFinding& gang) {
+Json gangJson(const scheduling::GangFinding& gang) {
   return {{"name", gang.name.view()},
           {"members", gang.members},
           {"minCount", gang.min_count},

@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "explain/object_text.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
 #include "snapshot/claim_sources.h"
@@ -86,7 +86,7 @@ void addUnread(const JudgedPod& judged, const std::vector<std::string>& unread, 
 // Without this, the answer would be that the PodGroup does not exist.
 void addUnreadPodGroup(const snapshot::Snapshot& snapshot, const kubeapi::Pod& pod,
                        Explanation& out) {
-  const auto key = scheduling::groupKeyOf(pod);
+  const auto key = scheduling::gangKeyOf(pod);
   if (!key || !out.gang || out.gang->min_count > 0 || out.outcome != Outcome::kFitsNowhere) return;
   for (const snapshot::MissingInput& each : snapshot.input.missing) {
     if (each.resource != scheduling::resourceOf(key->api)) continue;

@@ -8,7 +8,7 @@
 #include "explain/object_text.h"
 #include "explain/pod_selection.h"
 #include "explain/scheduler_traces.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/shapes/shape.h"
 
 namespace stowage::explain {
@@ -25,7 +25,7 @@ bool waitsLike(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
   const auto state = [&](const Pod& pod) {
     return std::tuple(pod.meta.ns, pod.spec.node_name, pod.spec.scheduler_name, pod.spec.priority,
                       pod.spec.scheduling_gates, isOverdue(pod, snapshot.taken),
-                      scheduling::groupKeyOf(pod),
+                      scheduling::gangKeyOf(pod),
                       scheduling::shapeSpecOf(pod, false, snapshot.features));
   };
   // Rules between pods select by labels, and a label may be the index of a replica.
@@ -37,7 +37,7 @@ bool waitsLike(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
 // What keeps a gang from starting keeps each of its members.
 bool waitsWithGang(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
   const auto state = [&](const Pod& pod) {
-    return std::tuple(scheduling::groupKeyOf(pod), pod.spec.node_name, pod.spec.scheduler_name,
+    return std::tuple(scheduling::gangKeyOf(pod), pod.spec.node_name, pod.spec.scheduler_name,
                       pod.spec.scheduling_gates, isOverdue(pod, snapshot.taken));
   };
   return state(a) == state(b);

@@ -6,7 +6,7 @@
 #include "explain/details.h"
 #include "explain/object_text.h"
 #include "explain/ranking.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::explain {
 namespace {
@@ -111,7 +111,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
   out.groups = groupsOf(facts, *pod, found.nodes);
   rankNodes(found, out.node, out);
   if (!found.selection.empty()) out.notes.push_back(found.selection);
-  if (const auto gang = scheduling::groupKeyOf(*pod))
+  if (const auto gang = scheduling::gangKeyOf(*pod))
     out.notes.push_back(fmt::format(
         "It belongs to the gang {}. This answer judges the pod alone, without the gang's topology.",
         gang->name.view()));

@@ -324,8 +324,8 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
 Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                         const kubeapi::PodPtr& pod, const kubeapi::Pod& rejected,
                         const PodInspection& now) {
-  if (!now.group) return {};
-  const std::size_t waiting = now.group->members - now.group->placed;
+  if (!now.gang) return {};
+  const std::size_t waiting = now.gang->members - now.gang->placed;
   for (const Target& kind : kindsOfNodes(facts, rejected, now)) {
     const auto make = [&](std::size_t number) {
       return nodeLike(facts, *kind.node, rejected, kind.finding->facts,
@@ -349,7 +349,7 @@ Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts&
     if (node.empty()) continue;
     const std::string nodes =
         fmt::format("{} {}{}", counted(enough, "node"), first.kind,
-                    now.group->domain.empty() ? "" : " in " + now.group->domain);
+                    now.gang->domain.empty() ? "" : " in " + now.gang->domain);
     const Step step{Subject::kCluster, "add " + nodes, {}};
     Advice advice{{Proposal{{step}, node, box.changes()}}, first.autoscaler};
     if (advice.autoscaler.helps) advice.autoscaler.text = "if it adds " + nodes;

@@ -61,7 +61,7 @@ bool explainVictim(simulation::VirtualCluster& cluster, const ClusterFacts& fact
       "{} (priority {}) is evicted from {} to make room for {} (priority {})", podName(*pod),
       pod->spec.priority, out.node.view(), podName(*preemptor), preemptor->spec.priority);
   const auto found = decisionAbout(cluster, *node, preemptor);
-  if (found.group || !found.preemption || found.preemption->candidates.empty()) return true;
+  if (found.gang || !found.preemption || found.preemption->candidates.empty()) return true;
   constexpr std::size_t kShown = 5;
   std::vector<std::string> others;
   for (const auto& candidate : found.preemption->candidates) {

@@ -27,8 +27,8 @@ std::string numberOfThings(std::size_t count, std::string_view thing) {
 std::vector<std::string_view> unreadResourcesOf(const kubeapi::Pod& pod,
                                                 const snapshot::ClusterObjects& objects) {
   std::vector<std::string_view> resources;
-  const auto group = scheduling::groupKeyOf(pod);
-  if (group && group->api != scheduling::GroupApi::kNone &&
+  const auto group = scheduling::gangKeyOf(pod);
+  if (group && group->api != scheduling::GangApi::kNone &&
       simulation::podGroupOf(objects, *group) == nullptr)
     resources.push_back(scheduling::resourceOf(group->api));
   return resources;

@@ -35,7 +35,7 @@ std::vector<kubeapi::PodPtr> podsOf(const std::vector<input::Workload>& workload
 }
 
 bool isGang(const input::Workload& workload) {
-  return !workload.pods.empty() && scheduling::groupKeyOf(*workload.pods.front());
+  return !workload.pods.empty() && scheduling::gangKeyOf(*workload.pods.front());
 }
 
 // The next one of a single workload is like its last pod.

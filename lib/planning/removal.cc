@@ -74,7 +74,7 @@ class KubectlDrain {
 void noteGangs(Removal& removal) {
   std::set<std::string> names;
   for (const Move& move : removal.moves) {
-    if (const auto key = scheduling::groupKeyOf(*move.pod))
+    if (const auto key = scheduling::gangKeyOf(*move.pod))
       names.insert(key->ns.str() + "/" + key->name.str());
   }
   if (names.empty()) return;

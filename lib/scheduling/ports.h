@@ -154,11 +154,11 @@ struct SelectNode {
 };
 
 // Sets a condition of Kubernetes' PodGroup.
-struct SetGroupCondition {
+struct SetGangCondition {
   kubeapi::Condition condition;
 };
 // Sets status.phase of Volcano's PodGroup.
-struct SetGroupPhase {
+struct SetGangPhase {
   Symbol phase;
 };
 
@@ -194,7 +194,7 @@ struct ObjectWrite {
   Symbol ns;
   Symbol name;
   std::string resource_version;  // that the decision saw
-  std::variant<ClaimVolume, SelectNode, SetGroupCondition, SetGroupPhase, ClaimWrite> change;
+  std::variant<ClaimVolume, SelectNode, SetGangCondition, SetGangPhase, ClaimWrite> change;
 };
 
 struct ObjectWriteAnswer {

@@ -82,10 +82,10 @@ class Scheduler::Impl {
         evictions(context, cluster, preemption, reporter, binding),
         extender_queue(context),
         moves(context, cluster),
-        groups(context, cluster, reporter, binding, evictions, moves, sink),
-        event_handlers(context, binding, evictions, preemption, groups),
+        gangs(context, cluster, reporter, binding, evictions, moves, sink),
+        event_handlers(context, binding, evictions, preemption, gangs),
         cycle(context, cluster, reporter, failures, binding, evictions, extender_queue, moves,
-              groups, sink) {
+              gangs, sink) {
     STOWAGE_CHECK(ports.binder != nullptr, "a scheduler without a binder");
     publish();
   }
@@ -106,7 +106,7 @@ class Scheduler::Impl {
   void handle(const BindAnswer& answer) {
     apply("bind answer", answer.request.pod.name.view(), [&] {
       binding.bindFinished(answer.request, answer.outcome, answer.message);
-      binding.sendGroups();
+      binding.sendGangs();
     });
   }
   void handle(const PodReadAnswer& answer) {
@@ -122,8 +122,7 @@ class Scheduler::Impl {
   }
   void handle(const ObjectWriteAnswer& answer) {
     apply("answer to a write", answer.write.name.view(), [&] {
-      if (answer.write.plugin.view() == GroupStatus::kPlugin)
-        return groups.status().written(answer);
+      if (answer.write.plugin.view() == GangStatus::kPlugin) return gangs.status().written(answer);
       binding.written(answer);
     });
   }
@@ -158,7 +157,7 @@ class Scheduler::Impl {
   Evictions evictions;
   ExtenderQueue extender_queue;
   MoveReservations moves;
-  GroupCycle groups;
+  GangCycle gangs;
   EventHandlers event_handlers;
   SchedulingCycle cycle;
 };
@@ -242,7 +241,7 @@ void Scheduler::reportPacking(bool leading) {
     if (!runner->retired()) profiles.push_back(runner->profile());
   }
   impl_->packing.show(leading ? packingOf(impl_->cache, priceArgsOf(profiles)) : PackingReport());
-  impl_->groups.status().reportGauges(leading);
+  impl_->gangs.status().reportGauges(leading);
 }
 
 void Scheduler::reportBadNodes(bool leading) {

@@ -58,7 +58,7 @@ class Scheduler {
   bool scheduleOne();
   // Moves pods whose time has come. Cheap; call when nextTimer() has passed.
   void runTimers();
-  // Shows how well the cluster is filled, and its pod groups; zeros while another instance leads.
+  // Shows how well the cluster is filled, and its gangs; zeros while another instance leads.
   // Linear in the nodes.
   void reportPacking(bool leading);
   // Reports nodes on which pods fail that run elsewhere, by a gauge and, when this instance leads,

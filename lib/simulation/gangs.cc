@@ -6,61 +6,61 @@
 #include <utility>
 
 #include "kubeapi/kept_annotations.h"
-#include "scheduling/cache/groups/group_table.h"
+#include "scheduling/cache/gangs/gang_table.h"
 
 namespace stowage::simulation {
 namespace {
 
-using scheduling::GroupApi;
+using scheduling::GangApi;
 
 template <typename T>
 scheduling::ResourceChange addedAs(const kubeapi::PodGroup& group) {
   return kubeapi::ObjectChange<T>{nullptr, std::make_shared<const T>(T{group})};
 }
 
-scheduling::ResourceChange addedPodGroup(const scheduling::GroupKey& key, kubeapi::PodGroup group) {
+scheduling::ResourceChange addedPodGroup(const scheduling::GangKey& key, kubeapi::PodGroup group) {
   group.meta.ns = key.ns;
   group.meta.name = key.name;
   group.meta.uid = "new/" + kubeapi::objectKey(group.meta);
-  if (key.api == GroupApi::kCoscheduling) return addedAs<kubeapi::CoschedulingPodGroup>(group);
-  if (key.api == GroupApi::kVolcano) return addedAs<kubeapi::VolcanoPodGroup>(group);
+  if (key.api == GangApi::kCoscheduling) return addedAs<kubeapi::CoschedulingPodGroup>(group);
+  if (key.api == GangApi::kVolcano) return addedAs<kubeapi::VolcanoPodGroup>(group);
   return addedAs<kubeapi::PodGroup>(group);
 }
 
 }  // namespace
 
 kubeapi::PodGroupPtr podGroupOf(const snapshot::ClusterObjects& objects,
-                                const scheduling::GroupKey& key) {
+                                const scheduling::GangKey& key) {
   switch (key.api) {
-    case GroupApi::kKubernetes:
+    case GangApi::kKubernetes:
       return objects.find<kubeapi::PodGroup>(key.ns, key.name);
-    case GroupApi::kCoscheduling:
+    case GangApi::kCoscheduling:
       return objects.find<kubeapi::CoschedulingPodGroup>(key.ns, key.name);
-    case GroupApi::kVolcano:
+    case GangApi::kVolcano:
       return objects.find<kubeapi::VolcanoPodGroup>(key.ns, key.name);
-    case GroupApi::kNone:
+    case GangApi::kNone:
       break;
   }
   return nullptr;
 }
 
 void renameGang(kubeapi::Pod& pod, const std::string& suffix) {
-  const auto key = scheduling::groupKeyOf(pod);
+  const auto key = scheduling::gangKeyOf(pod);
   if (!key) return;
   const Symbol name = key->name.str() + suffix;
   // An annotation goes before the label of the same name.
   switch (key->api) {
-    case GroupApi::kKubernetes:
+    case GangApi::kKubernetes:
       pod.spec.scheduling_group = name;
       break;
-    case GroupApi::kCoscheduling:
+    case GangApi::kCoscheduling:
       pod.meta.annotations.set(scheduling::kCoschedulingLabel, name);
       break;
-    case GroupApi::kVolcano:
+    case GangApi::kVolcano:
       pod.meta.annotations.set(kubeapi::kVolcanoGroup, name);
       break;
-    case GroupApi::kNone:
-      pod.meta.annotations.set(scheduling::kGroupLabel, name);
+    case GangApi::kNone:
+      pod.meta.annotations.set(scheduling::kGangLabel, name);
       break;
   }
 }
@@ -69,9 +69,9 @@ std::vector<scheduling::ResourceChange> renamedPodGroups(const snapshot::Cluster
                                                          const std::vector<kubeapi::PodPtr>& pods,
                                                          const std::string& suffix) {
   std::vector<scheduling::ResourceChange> added;
-  std::unordered_set<scheduling::GroupKey, scheduling::GroupKeyHash> seen;
+  std::unordered_set<scheduling::GangKey, scheduling::GangKeyHash> seen;
   for (const kubeapi::PodPtr& pod : pods) {
-    const auto key = scheduling::groupKeyOf(*pod);
+    const auto key = scheduling::gangKeyOf(*pod);
     if (!key || !seen.insert(*key).second) continue;
     if (const auto group = podGroupOf(objects, *key))
       added.push_back(addedPodGroup({key->api, key->ns, key->name.str() + suffix}, *group));
@@ -80,14 +80,14 @@ std::vector<scheduling::ResourceChange> renamedPodGroups(const snapshot::Cluster
 }
 
 RunningGangs::RunningGangs(const snapshot::ClusterObjects& objects) {
-  scheduling::GroupTable running;
+  scheduling::GangTable running;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
     if (pod->spec.node_name.empty() || kubeapi::isTerminal(*pod)) continue;
     for (const auto& key : running.setPod(pod)) running.setObject(key, podGroupOf(objects, key));
   }
   for (const auto& [key, gang] : running.all()) {
     const std::size_t min_count = std::min(gang.spec.min_count, gang.bound);
-    if (key.api == GroupApi::kNone) {
+    if (key.api == GangApi::kNone) {
       min_counts_[key] = std::to_string(min_count);
       continue;
     }
@@ -108,10 +108,10 @@ snapshot::ClusterObjects RunningGangs::adapted(snapshot::ClusterObjects objects)
 
 kubeapi::PodPtr RunningGangs::adapted(kubeapi::PodPtr pod) const {
   if (min_counts_.empty()) return pod;
-  const auto key = scheduling::groupKeyOf(*pod);
+  const auto key = scheduling::gangKeyOf(*pod);
   if (!key || !min_counts_.contains(*key)) return pod;
   auto copy = std::make_shared<kubeapi::Pod>(*pod);
-  copy->meta.annotations.set(scheduling::kGroupMinCount, min_counts_.at(*key));
+  copy->meta.annotations.set(scheduling::kGangMinCount, min_counts_.at(*key));
   return copy;
 }
 

@@ -5,7 +5,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "snapshot/cluster_objects.h"
 
 namespace stowage::simulation {
@@ -14,7 +14,7 @@ using base::Symbol;
 
 // Null: it is not among the objects, or the gang has none.
 kubeapi::PodGroupPtr podGroupOf(const snapshot::ClusterObjects& objects,
-                                const scheduling::GroupKey& key);
+                                const scheduling::GangKey& key);
 
 // Makes a member one of the gang whose name has `suffix` appended. Its labels stay, for selectors.
 void renameGang(kubeapi::Pod& pod, const std::string& suffix);
@@ -37,7 +37,7 @@ class RunningGangs {
 
  private:
   std::vector<scheduling::ResourceChange> pod_groups_;
-  std::unordered_map<scheduling::GroupKey, Symbol, scheduling::GroupKeyHash> min_counts_;
+  std::unordered_map<scheduling::GangKey, Symbol, scheduling::GangKeyHash> min_counts_;
 };
 
 }  // namespace stowage::simulation

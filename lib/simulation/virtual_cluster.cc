@@ -8,7 +8,7 @@
 
 #include "base/metric_sink.h"
 #include "kubeapi/kept_annotations.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
 #include "scheduling/state/unsupported.h"
@@ -45,7 +45,7 @@ bool addsRefusedPod(const scheduling::ResourceChange& change) {
   return pod != nullptr && pod->before == nullptr && pod->after != nullptr &&
          pod->after->spec.node_name.empty() && pod->after->status.nominated_node.empty() &&
          scheduling::unsupportedFeature(*pod->after).has_value() &&
-         !scheduling::groupKeyOf(*pod->after);
+         !scheduling::gangKeyOf(*pod->after);
 }
 
 }  // namespace
@@ -202,7 +202,7 @@ class VirtualCluster::Impl {
     KnownPod& known = pods_[uid];
     known.node = request.node;
     placed_.push_back({known.pod, request.node, {}});
-    (scheduling::groupKeyOf(*known.pod) ? unseen_members_ : unseen_).push_back(uid);
+    (scheduling::gangKeyOf(*known.pod) ? unseen_members_ : unseen_).push_back(uid);
     api_.forget(uid);
     endWaiting(uid);
     last_progress_ = clock_.now();
@@ -290,9 +290,9 @@ class VirtualCluster::Impl {
 
   // The members of an incomplete gang hear why they wait only after a delay.
   [[nodiscard]] bool mayReportGangAt(base::SteadyTime time) const {
-    static const base::Duration delay = scheduling::SchedulerOptions().incomplete_group_delay;
+    static const base::Duration delay = scheduling::SchedulerOptions().incomplete_gang_delay;
     return time <= clock_.now() + delay && std::ranges::any_of(waiting_, [](const auto& waiting) {
-             return scheduling::groupKeyOf(*waiting.second).has_value();
+             return scheduling::gangKeyOf(*waiting.second).has_value();
            });
   }
 

@@ -54,7 +54,7 @@ spec:
   {{- $ofPodGroups := list "scheduling.x-k8s.io/pod-group" "scheduling.k8s.io/group-name" "scheduling.volcano.sh/group-name" }}
   {{- $unknown := list "gang.scheduling.koordinator.sh/name" "yunikorn.apache.org/task-group-name" "pod-group-name"
       "pod-group.scheduling.sigs.k8s.io" "pod-group.scheduling.sigs.k8s.io/name" }}
-  # The keys are those of lib/scheduling/cache/groups/membership.cc.
+  # The keys are those of lib/scheduling/cache/gangs/membership.cc.
   - name: no-unknown-gang
     expression: >-
       !{{ include "stowage.hasMark" $unknown }} || has(object.spec.schedulingGroup) ||

@@ -56,7 +56,7 @@ std::string proposals(const Explanation& explanation, bool colours) {
 
 std::string gangTable(const Explanation& explanation, bool colours) {
   if (!explanation.gang) return {};
-  const scheduling::GroupFinding& gang = *explanation.gang;
+  const scheduling::GangFinding& gang = *explanation.gang;
   const bool tried = !gang.inspected.empty() || gang.fitting > 0;
   Table table({"GANG", "PODS", "MINIMUM", "BOUND", "WOULD FIT", "DOMAIN"});
   table.add({gang.name.str(), std::to_string(gang.members),

@@ -28,19 +28,19 @@ k8sclient::ResourceType resourceOf(const scheduling::SelectNode& /*change*/) {
   return {"", "v1", "persistentvolumeclaims"};
 }
 
-k8sclient::ResourceType resourceOf(const scheduling::SetGroupCondition& /*change*/) {
+k8sclient::ResourceType resourceOf(const scheduling::SetGangCondition& /*change*/) {
   return {"scheduling.k8s.io", "v1beta1", "podgroups"};
 }
-k8sclient::ResourceType resourceOf(const scheduling::SetGroupPhase& /*change*/) {
+k8sclient::ResourceType resourceOf(const scheduling::SetGangPhase& /*change*/) {
   return {"scheduling.volcano.sh", "v1beta1", "podgroups"};
 }
 
 // Volcano's CRD has no status subresource.
 bool writesStatus(const ObjectWrite& write) {
-  return std::holds_alternative<scheduling::SetGroupCondition>(write.change);
+  return std::holds_alternative<scheduling::SetGangCondition>(write.change);
 }
 
-Json patchOf(const scheduling::SetGroupCondition& change) {
+Json patchOf(const scheduling::SetGangCondition& change) {
   const kubeapi::Condition& condition = change.condition;
   Json patch;
   patch["status"]["conditions"][0] = {
@@ -53,7 +53,7 @@ Json patchOf(const scheduling::SetGroupCondition& change) {
       {"observedGeneration", condition.observed_generation}};
   return patch;
 }
-Json patchOf(const scheduling::SetGroupPhase& change) {
+Json patchOf(const scheduling::SetGangPhase& change) {
   Json patch;
   patch["status"]["phase"] = change.phase.view();
   return patch;

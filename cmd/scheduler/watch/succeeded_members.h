@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "k8sclient/watch/reflector_sink.h"
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::scheduler_cmd {
 
@@ -18,11 +18,11 @@ class SucceededMembers final : public k8sclient::ReflectorSink<kubeapi::Pod> {
 
   void replaced(std::vector<Object> items, const std::vector<std::string>& unread,
                 const std::string& resource_version) override {
-    std::erase_if(items, [](const Object& pod) { return !scheduling::groupRunOf(*pod); });
+    std::erase_if(items, [](const Object& pod) { return !scheduling::gangRunOf(*pod); });
     next_.replaced(std::move(items), unread, resource_version);
   }
   void applied(Object pod) override {
-    if (!scheduling::groupRunOf(*pod)) return deleted(std::move(pod));
+    if (!scheduling::gangRunOf(*pod)) return deleted(std::move(pod));
     next_.applied(std::move(pod));
   }
   // By key, so that the cache reports its own copy, which still names the gang.

@@ -192,7 +192,7 @@ void Watches::openSucceeded() {
 
 // Finished pods can outnumber the others, and a cluster without gangs need not list them.
 void Watches::watchSucceededFor(const kubeapi::Pod& pod) {
-  if (watches_succeeded_ || !pod.spec.node_name.empty() || !scheduling::groupRunOf(pod)) return;
+  if (watches_succeeded_ || !pod.spec.node_name.empty() || !scheduling::gangRunOf(pod)) return;
   watches_succeeded_ = true;
   succeeded_->informer->start();
 }

@@ -165,7 +165,7 @@ DecisionOutcome runPhases(ClusterView& view, ProfileRunner& profile, const PodTo
     return Unschedulable{std::string(kNoNodesMessage), {}, kNoNodesRejector, true};
   }
   const AvoidedNodes avoided = nodesToAvoid(view, pod.pod);
-  Attempt attempt{.pod = pod.pod, .shape = pod.shape, .avoided = avoided, .group = pod.group};
+  Attempt attempt{.pod = pod.pod, .shape = pod.shape, .avoided = avoided, .gang = pod.gang};
 
   if (auto rejected = runPreFilter(profile, attempt, stats)) {
     stats.ended_at = view.clock.now();

@@ -31,7 +31,7 @@ struct PodToPlace {
   // preemption would do.
   bool every_node = false;
   const Symbol* reserved_node = nullptr;  // by a move; it counts as the nominated node
-  const GroupAttempt* group = nullptr;
+  const GangAttempt* gang = nullptr;
 };
 
 Decision decide(ClusterView& view, ProfileRunner& profile, const PodToPlace& pod);

@@ -141,7 +141,7 @@ void BindingCycle::announce(PendingBind& pending, bool in_status) {
 void BindingCycle::bind(PendingBind& pending) {
   if (pending.announced && failsOnRecheck(pending)) return;
   if (pending.barrier != nullptr) {
-    waitForGroup(pending);
+    waitForGang(pending);
   } else if (pending.announced) {
     // Before the call: if the binder throws, runTimers() tries again.
     setState(pending, State::kReadyToBind);
@@ -223,7 +223,7 @@ void BindingCycle::abandon(const Symbol& uid) {
     if (wasSent(found->second.state)) return;
     const PendingBind pending = take(found);
     unreserve(pending);
-    leaveGroup(pending, "internal error");
+    leaveGang(pending, "internal error");
   }
   const CachedPod* pod = context_.cache.find(uid);
   if (pod != nullptr && pod->assumed) release(uid);
@@ -274,12 +274,12 @@ void BindingCycle::fail(const Symbol& pod, const std::string& message, Report re
   QueuedPod* entry = context_.queue.find(uid);
   // The binds of the other members cannot be undone, so this one keeps its room.
   const bool keeps_room = entry != nullptr && pending.barrier != nullptr &&
-                          pending.barrier->state == GroupBarrier::State::kOpen &&
+                          pending.barrier->state == GangBarrier::State::kOpen &&
                           report == Report::kEvent && entry->consecutive_errors < kFailuresWithRoom;
   unreserve(pending,
             keeps_room && wasSent(pending.state) ? Unreserve::kKeepsRoom : Unreserve::kFailed);
   release(uid);
-  leaveGroup(pending, message);
+  leaveGang(pending, message);
   if (entry == nullptr) {
     attemptEnded(context_, pending.request.pod, pending.attempt, AttemptResult::kError, message);
     return;
@@ -323,7 +323,7 @@ void BindingCycle::complete(const Symbol& pod, bool bound) {
     }
   }
   if (bound) reportBound(pending);
-  leaveGroup(pending, "it was deleted, or bound by another client");
+  leaveGang(pending, "it was deleted, or bound by another client");
 }
 
 void BindingCycle::written(const ObjectWriteAnswer& answer) {

@@ -10,7 +10,7 @@
 //                  kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                 kWaitingForWatch ◄────┘ (without a PodReader)
 //
-// The members of a pod group wait after PreBind, in kWaitingForGroup (group_barrier.cc).
+// The members of a gang wait after PreBind, in kWaitingForGang (gang_barrier.cc).
 //
 // Only setState() moves a pod along these arrows. What a pod needs besides a node, such as its
 // volumes, is the matter of plugins.
@@ -47,8 +47,8 @@
 
 namespace stowage::scheduling {
 
-// Keeps the binds of a group back until enough of them are ready.
-struct GroupBarrier {
+// Keeps the binds of a gang back until enough of them are ready.
+struct GangBarrier {
   enum class State : std::uint8_t { kClosed, kOpen, kBroken };
   State state = State::kClosed;
   std::size_t needed = 0;
@@ -65,17 +65,17 @@ class BindingCycle final : private BindingHandle {
   // Takes a popped pod to the node. While the binder is full, the pod returns to its queue as if it
   // had not been popped.
   void start(QueuedPod& entry, placement::NodeIndex node, const AttemptRecord& attempt);
-  // The same for members of a group, of which `needed` are bound together, or none.
+  // The same for members of a gang, of which `needed` are bound together, or none.
   struct Placement {
     QueuedPod& entry;
     placement::NodeIndex node;
     AttemptRecord attempt;
   };
-  std::shared_ptr<GroupBarrier> startGroup(std::span<const Placement> members, std::size_t needed);
-  // If no bind of the group has been sent, all its members give back their nodes.
-  void cancelGroup(GroupBarrier& barrier, const std::string& why);
-  // Sends binds of groups that the Binder had no room for. An orderly stop does this, too.
-  void sendGroups();
+  std::shared_ptr<GangBarrier> startGang(std::span<const Placement> members, std::size_t needed);
+  // If no bind of the gang has been sent, all its members give back their nodes.
+  void cancelGang(GangBarrier& barrier, const std::string& why);
+  // Sends binds of gangs that the Binder had no room for. An orderly stop does this, too.
+  void sendGangs();
   // Ends the binding of a pod after an exception, if the binder has not taken it.
   void abandon(const Symbol& uid);
   // Takes back a decision whose bind has not been sent. True: the node is free again and the pod
@@ -108,7 +108,7 @@ class BindingCycle final : private BindingHandle {
   enum class State : std::uint8_t {
     kReserving,
     kPreBinding,
-    kWaitingForGroup,
+    kWaitingForGang,
     kReadyToBind,  // the bind waits to be sent
     kBinding,
     kReadingPod,
@@ -121,7 +121,7 @@ class BindingCycle final : private BindingHandle {
   }
   // The Binder has taken the bind, so the pod may be bound.
   static bool wasSent(State state) {
-    return !waitsForPlugin(state) && state != State::kWaitingForGroup &&
+    return !waitsForPlugin(state) && state != State::kWaitingForGang &&
            state != State::kReadyToBind;
   }
   // Whether the user sees a failure, as the event FailedScheduling and in the pod's condition.
@@ -144,8 +144,8 @@ class BindingCycle final : private BindingHandle {
     base::SteadyTime send_at{};  // kReadyToBind: not before
     base::SteadyTime first_attempt{};
     base::SteadyTime read_at{};
-    std::string error;                      // of the last bind, while the pod is read
-    std::shared_ptr<GroupBarrier> barrier;  // null: the pod is bound alone
+    std::string error;                     // of the last bind, while the pod is read
+    std::shared_ptr<GangBarrier> barrier;  // null: the pod is bound alone
   };
   using Pending = std::unordered_map<Symbol, PendingBind>;  // by uid of the pod
   struct Plugin {
@@ -178,9 +178,9 @@ class BindingCycle final : private BindingHandle {
   bool repeatBind(PendingBind& pending);
   void putBack(const PendingBind& pending);
 
-  PendingBind* memberOf(const GroupBarrier& barrier, const Symbol& uid);
-  void waitForGroup(PendingBind& pending);
-  void leaveGroup(const PendingBind& pending, std::string_view why);
+  PendingBind* memberOf(const GangBarrier& barrier, const Symbol& uid);
+  void waitForGang(PendingBind& pending);
+  void leaveGang(const PendingBind& pending, std::string_view why);
   void failMembersOn(const Symbol& deleted_node);
 
   // Each ends the binding of the pod.

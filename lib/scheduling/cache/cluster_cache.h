@@ -15,7 +15,7 @@
 #include "kubeapi/node.h"
 #include "kubeapi/scheduler_features.h"
 #include "placement/cluster_state.h"
-#include "scheduling/cache/groups/group_table.h"
+#include "scheduling/cache/gangs/gang_table.h"
 #include "scheduling/cache/image_states.h"
 #include "scheduling/cache/node_info.h"
 #include "scheduling/cache/peers/peer_index.h"
@@ -119,14 +119,14 @@ class ClusterCache {
   [[nodiscard]] const PeerIndex& peers() const { return peers_; }
   // Which pods are siblings, by Services and controllers.
   [[nodiscard]] WorkloadSelectors& workloads() { return workloads_; }
-  [[nodiscard]] GroupTable& groups() { return groups_; }
-  [[nodiscard]] const GroupTable& groups() const { return groups_; }
+  [[nodiscard]] GangTable& gangs() { return gangs_; }
+  [[nodiscard]] const GangTable& gangs() const { return gangs_; }
   // Labels of a namespace. True when they differ from before.
   bool setNamespace(const kubeapi::NamespacePtr& ns) { return counted(peers_.setNamespace(ns)); }
   bool removeNamespace(const Symbol& name) { return counted(peers_.removeNamespace(name)); }
   // Rises with every change that a filter can see. A trial that was rolled back does not count.
   [[nodiscard]] std::uint64_t changes() const {
-    return changes_ + storage_.version() + workloads_.version() + groups_.version() +
+    return changes_ + storage_.version() + workloads_.version() + gangs_.version() +
            devices_.version();
   }
   // Rises when a node comes or goes, or changes what filters read of it.
@@ -172,7 +172,7 @@ class ClusterCache {
   bool counts_images_ = false;
   PeerIndex peers_;
   WorkloadSelectors workloads_;
-  GroupTable groups_;
+  GangTable gangs_;
   StorageState storage_;
   ClaimUsers claim_users_;
   StepBudget steps_;

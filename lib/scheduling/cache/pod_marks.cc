@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -21,8 +21,7 @@ bool hasResourceClaims(const kubeapi::Pod& pod) {
 
 bool isGangMember(const kubeapi::Pod& pod) {
   static const Symbol kueue("kueue.x-k8s.io/pod-group-name");
-  return groupKeyOf(pod) || !unknownGroupMark(pod).empty() ||
-         pod.meta.labels.find(kueue) != nullptr;
+  return gangKeyOf(pod) || !unknownGangMark(pod).empty() || pod.meta.labels.find(kueue) != nullptr;
 }
 
 bool keepsReplicas(const kubeapi::OwnerReference& controller) {

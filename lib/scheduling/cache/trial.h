@@ -1,5 +1,5 @@
 // Trial: tentative changes of the real cache. Takes pods off nodes and puts pods on nodes; every
-// sum, port and counter follows. The destructor rolls everything back. Pod groups, preemption's dry
+// sum, port and counter follows. The destructor rolls everything back. Gangs, preemption's dry
 // run and the check of nominated pods use it: there is no second copy of the cluster that could
 // count differently. Single-threaded. While a trial is open, only the trial may change the cache. A
 // trial within a trial ends first.

@@ -49,12 +49,12 @@ bool specUnchanged(const kubeapi::Pod& a, const kubeapi::Pod& b) {
 }  // namespace
 
 EventHandlers::EventHandlers(Context& context, BindingCycle& binding, Evictions& evictions,
-                             PreemptionState& preemption, GroupCycle& groups)
+                             PreemptionState& preemption, GangCycle& gangs)
     : context_(context),
       binding_(binding),
       evictions_(evictions),
       preemption_(preemption),
-      groups_(groups) {
+      gangs_(gangs) {
   mapProfiles();
 }
 
@@ -94,16 +94,16 @@ void EventHandlers::onProfilesChange() {
     if (profileOf(*pod)) ours.push_back(pod);
   }
   for (const kubeapi::PodPtr& pod : ours) onPodUpdate(pod);
-  groups_.onProfilesChange();
+  gangs_.onProfilesChange();
 }
 
 // ---- pods ----
 
 void EventHandlers::onChange(const PodChange& change) {
-  groups_.trackSucceeded(change.before, false);
+  gangs_.trackSucceeded(change.before, false);
   if (change.after == nullptr) return onPodDelete(change.before);
   onPodUpdate(change.after);
-  groups_.trackSucceeded(change.after, true);
+  gangs_.trackSucceeded(change.after, true);
 }
 
 void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
@@ -122,7 +122,7 @@ void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
     forgetOtherPod(pod);
     endNomination(context_, pod, Symbol());
   }
-  groups_.onPodUpdate(pod);
+  gangs_.onPodUpdate(pod);
 }
 
 void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
@@ -196,7 +196,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   evictions_.onPodDelete(uid);
   endNomination(context_, last_known, Symbol());
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
-  groups_.onPodDelete(uid);
+  gangs_.onPodDelete(uid);
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
@@ -274,13 +274,13 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& c
   } else {
     preemption_.budgets().remove(change.before->meta.ns, change.before->meta.name);
   }
-  // Groups preempt within the budgets only.
+  // Gangs preempt within the budgets only.
   const bool allows_more = change.before != nullptr &&
                            (change.after == nullptr ||
                             change.after->disruptions_allowed > change.before->disruptions_allowed);
-  if (!allows_more || (context_.queue.waitingFor() & kGroupRejector) == 0) return;
+  if (!allows_more || (context_.queue.waitingFor() & kGangRejector) == 0) return;
   context_.queue.requeueWhere("PodDisruptionBudgetUpdate", [](const QueuedPod& entry) {
-    return (entry.unschedulable_plugins & kGroupRejector) != 0;
+    return (entry.unschedulable_plugins & kGangRejector) != 0;
   });
 }
 

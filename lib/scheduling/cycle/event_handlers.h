@@ -31,7 +31,7 @@
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cycle/device_events.h"
 #include "scheduling/cycle/evictions.h"
-#include "scheduling/cycle/group_cycle.h"
+#include "scheduling/cycle/gang_cycle.h"
 #include "scheduling/state/context.h"
 #include "scheduling/watched_resources.h"
 
@@ -40,7 +40,7 @@ namespace stowage::scheduling {
 class EventHandlers {
  public:
   EventHandlers(Context& context, BindingCycle& binding, Evictions& evictions,
-                PreemptionState& preemption, GroupCycle& groups);
+                PreemptionState& preemption, GangCycle& gangs);
 
   // One overload for every type in kWatchedResources. Either side of a change may be null, but not
   // both. Both sides of a PodChange are the same pod.
@@ -60,7 +60,7 @@ class EventHandlers {
   template <std::derived_from<kubeapi::PodGroup> T>
   void onChange(const ObjectChange<T>& change) {
     const kubeapi::ObjectMeta& meta = change.latest()->meta;
-    groups_.onObject({groupApiOf<T>(), meta.ns, meta.name}, change.after);
+    gangs_.onObject({gangApiOf<T>(), meta.ns, meta.name}, change.after);
   }
 
   // A resource can be read now, or cannot any more. Most resources need no reaction.
@@ -69,7 +69,7 @@ class EventHandlers {
     if constexpr (std::is_same_v<T, kubeapi::PodDisruptionBudget>) {
       onBudgetAccess(access.refusal.empty());
     } else if constexpr (std::derived_from<T, kubeapi::PodGroup>) {
-      groups_.onAccess(groupApiOf<T>(), access.refusal);
+      gangs_.onAccess(gangApiOf<T>(), access.refusal);
     } else if constexpr (DeviceResource<T>) {
       if (context_.cache.devices().setOutage(watchedResource<T>().plural, access.refusal,
                                              access.served))
@@ -102,7 +102,7 @@ class EventHandlers {
   BindingCycle& binding_;
   Evictions& evictions_;
   PreemptionState& preemption_;
-  GroupCycle& groups_;
+  GangCycle& gangs_;
   std::unordered_map<Symbol, std::uint32_t> profiles_;  // by scheduler name
   // Waiting pods of other schedulers, by uid. The objects are shared with the informer.
   std::unordered_map<Symbol, kubeapi::PodPtr> other_pods_;

@@ -41,9 +41,9 @@ bool Evictions::start(QueuedPod& entry, const Symbol& node,
   return true;
 }
 
-void Evictions::startGroup(std::span<const PodStatusPatch> nominations,
-                           const std::vector<kubeapi::PodPtr>& victims,
-                           std::function<bool()> still_helps) {
+void Evictions::startGang(std::span<const PodStatusPatch> nominations,
+                          const std::vector<kubeapi::PodPtr>& victims,
+                          std::function<bool()> still_helps) {
   const Symbol first = nominations.front().pod.uid;
   const auto nodeOf = [](const PodStatusPatch& patch) {
     return Symbol(patch.nominated_node.value_or(""));
@@ -222,7 +222,7 @@ void Evictions::finish(const Symbol& uid) {
   const auto found = pending_.find(uid);
   const PendingPreemption pending = std::move(found->second);
   pending_.erase(found);
-  if (!pending.members.empty()) return finishGroup(pending);
+  if (!pending.members.empty()) return finishGang(pending);
   QueuedPod* entry = context_.queue.find(uid);
   if (entry == nullptr || !entry->held) return;
   if (!pending.failure.empty()) {
@@ -241,8 +241,8 @@ void Evictions::finish(const Symbol& uid) {
   if (all_left || node_left || fitsAlready(pending)) context_.queue.requeue(*entry, kVictimDeleted);
 }
 
-// The next attempt of the group finds out whether victims are still leaving.
-void Evictions::finishGroup(const PendingPreemption& pending) {
+// The next attempt of the gang finds out whether victims are still leaving.
+void Evictions::finishGang(const PendingPreemption& pending) {
   if (!pending.failure.empty()) reportFailure(pending);
   for (const Symbol& uid : pending.members) {
     QueuedPod* entry = context_.queue.find(uid);

@@ -40,10 +40,10 @@ class Evictions {
   // the nomination. False: too many writes wait for the API server; nothing has been done.
   bool start(QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims,
              const PodStatusPatch& patch);
-  // The same for members of a group, each with the patch that nominates it. No victim is evicted
+  // The same for members of a gang, each with the patch that nominates it. No victim is evicted
   // before all patches are written, nor if `still_helps` returns false then.
-  void startGroup(std::span<const PodStatusPatch> nominations,
-                  const std::vector<kubeapi::PodPtr>& victims, std::function<bool()> still_helps);
+  void startGang(std::span<const PodStatusPatch> nominations,
+                 const std::vector<kubeapi::PodPtr>& victims, std::function<bool()> still_helps);
   void nominationFinished(const PodRef& pod, WriteOutcome outcome, const std::string& message);
   void evictionFinished(const Eviction& eviction, WriteOutcome outcome, const std::string& message);
   // The watch shows the pod on a node, or that it was deleted. It may be a preemptor or a victim.
@@ -61,14 +61,14 @@ class Evictions {
     std::vector<Victim> victims;
     std::size_t unanswered = 0;  // evictions
     std::size_t nominating = 1;  // nominations without an answer
-    // Of a group: the uids of all nominated members, `preemptor` first.
+    // Of a gang: the uids of all nominated members, `preemptor` first.
     std::vector<Symbol> members;
     std::function<bool()> still_helps;
     std::string failure;  // of one of the calls; empty: none so far
   };
   [[nodiscard]] PendingPreemption pendingFor(const QueuedPod& entry, const Symbol& node,
                                              const std::vector<kubeapi::PodPtr>& victims) const;
-  void finishGroup(const PendingPreemption& pending);
+  void finishGang(const PendingPreemption& pending);
   void cancelBeforeEviction(const Symbol& preemptor);
   void evictAll(PendingPreemption& pending);
   void evict(PendingPreemption& pending, const Victim& victim);

@@ -53,7 +53,7 @@ class MoveReservations {
   [[nodiscard]] bool isReplacement(const kubeapi::Pod& pod) { return moveOf(pod) != nullptr; }
   // decide(), while not idle().
   Decision decideBesideMoves(ProfileRunner& profile, PodToPlace pod);
-  // For a pod group: ends the reservations of moves that have not begun, if it fits without them.
+  // For a gang: ends the reservations of moves that have not begun, if it fits without them.
   void giveWayIf(const std::function<bool()>& fits);
 
  private:

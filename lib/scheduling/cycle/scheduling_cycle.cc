@@ -29,7 +29,7 @@ constexpr const char* kNotAsked = "the extenders cannot be asked now";
 bool SchedulingCycle::scheduleOne() {
   if (binding_.binderFull()) return false;
   const SteadyTime now = context_.clock.now();
-  if (groups_.nextTimer() <= now) groups_.report();
+  if (gangs_.nextTimer() <= now) gangs_.report();
   QueuedPod* entry = nextPod();
   if (entry == nullptr) return known_failures_.owesMore();
   const kubeapi::PodPtr pod = entry->pod;
@@ -77,13 +77,13 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     context_.queue.delay(entry, *until);
     return;
   }
-  const Group* group = context_.cache.groups().of(entry.pod->meta.uid);
+  const Gang* gang = context_.cache.gangs().of(entry.pod->meta.uid);
   attempt.is_charged =
       !context_.options.simulated &&
-      (group != nullptr || profileOf(entry).dependsOnOtherObjects(*entry.pod, entry.shape));
+      (gang != nullptr || profileOf(entry).dependsOnOtherObjects(*entry.pod, entry.shape));
   if (attempt.is_charged && waitsForShare(entry)) return;
   refreshShape(context_, entry);
-  if (group != nullptr && groups_.schedule(entry, *group)) return;
+  if (gang != nullptr && gangs_.schedule(entry, *gang)) return;
   if (const auto failure = cannotBeTried(context_, entry)) {
     handleFailure(attempt, *failure);
     return;

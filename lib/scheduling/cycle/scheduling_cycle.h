@@ -11,7 +11,7 @@
 //
 // scheduleOnePod() has the phases in this order. decide() runs PreFilter, Filter and Score, and
 // PostFilter if no node fits (algorithm/decide.h). The binding cycle runs Reserve, PreBind, Bind
-// and PostBind. The members of a pod group take another way: group_cycle.h.
+// and PostBind. The members of a gang take another way: gang_cycle.h.
 #pragma once
 
 #include <optional>
@@ -23,7 +23,7 @@
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/extender_queue.h"
-#include "scheduling/cycle/group_cycle.h"
+#include "scheduling/cycle/gang_cycle.h"
 #include "scheduling/cycle/known_failures.h"
 #include "scheduling/cycle/move_reservations.h"
 #include "scheduling/cycle/namespace_shares.h"
@@ -37,7 +37,7 @@ class SchedulingCycle {
  public:
   SchedulingCycle(Context& context, ClusterView& cluster, StatusReporter& reporter,
                   FailureHandler& failures, BindingCycle& binding, Evictions& evictions,
-                  ExtenderQueue& extender_queue, MoveReservations& moves, GroupCycle& groups,
+                  ExtenderQueue& extender_queue, MoveReservations& moves, GangCycle& gangs,
                   base::MetricSink& metrics)
       : context_(context),
         cluster_(cluster),
@@ -47,7 +47,7 @@ class SchedulingCycle {
         evictions_(evictions),
         extender_queue_(extender_queue),
         moves_(moves),
-        groups_(groups),
+        gangs_(gangs),
         known_failures_(context, cluster, reporter),
         shares_(metrics) {}
 
@@ -57,7 +57,7 @@ class SchedulingCycle {
   [[nodiscard]] base::SteadyTime nextTimer() const {
     // The answer to a bind ends the wait for the binder.
     return binding_.binderFull() ? base::SteadyTime::max()
-                                 : std::min(known_failures_.nextTimer(), groups_.nextTimer());
+                                 : std::min(known_failures_.nextTimer(), gangs_.nextTimer());
   }
 
  private:
@@ -96,7 +96,7 @@ class SchedulingCycle {
   Evictions& evictions_;
   ExtenderQueue& extender_queue_;
   MoveReservations& moves_;
-  GroupCycle& groups_;
+  GangCycle& gangs_;
   KnownFailures known_failures_;
   NamespaceShares shares_;
   int work_since_report_ = 0;

@@ -14,8 +14,8 @@ namespace stowage::scheduling {
 
 class BudgetLedger;
 
-// What a pod group imposes on the attempt of one member.
-struct GroupAttempt {
+// What a gang imposes on the attempt of one member.
+struct GangAttempt {
   std::span<const placement::NodeIndex> domain;  // the allowed nodes, ascending; empty: all
   std::int32_t priority = 0;                     // the lowest of its members: victims are below it
   const BudgetLedger* budgets = nullptr;         // with the victims of the earlier members
@@ -26,10 +26,10 @@ struct Attempt {
   ShapeId shape = kNoShape;                           // of pod, in the profile's own table
   const ExtenderResults* extender_results = nullptr;  // null: no extender is interested in the pod
   std::span<const AvoidedNode> avoided = {};          // other feasible nodes go first
-  const GroupAttempt* group = nullptr;
+  const GangAttempt* gang = nullptr;
 
   [[nodiscard]] std::span<const placement::NodeIndex> domain() const {
-    return group == nullptr ? std::span<const placement::NodeIndex>() : group->domain;
+    return gang == nullptr ? std::span<const placement::NodeIndex>() : gang->domain;
   }
   [[nodiscard]] bool allows(placement::NodeIndex node) const {
     return domain().empty() || std::ranges::binary_search(domain(), node);

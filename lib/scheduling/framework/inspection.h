@@ -48,18 +48,18 @@ struct PreemptionFinding {
   std::string message;                // for the end of the user's text
 };
 
-// The pod is decided with the other waiting members of its group.
-struct GroupFinding {
+// The pod is decided with the other waiting members of its gang.
+struct GangFinding {
   base::Symbol name;
   std::size_t members = 0;
   std::size_t min_count = 0;
   std::size_t placed = 0;   // members that have a node already
   std::size_t fitting = 0;  // waiting members that fit together
-  bool complete = true;     // false: the group waits for its PodGroup, or for pods
-  bool fits = false;        // the group reaches its minimum, maybe by preemption
-  std::string domain;       // "key=value"; empty: the group has no topology key
+  bool complete = true;     // false: the gang waits for its PodGroup, or for pods
+  bool fits = false;        // the gang reaches its minimum, maybe by preemption
+  std::string domain;       // "key=value"; empty: the gang has no topology key
   base::Symbol inspected;   // the member that the other findings are about
-  std::string message;      // why the group waits
+  std::string message;      // why the gang waits
 };
 
 struct PodInspection {
@@ -86,7 +86,7 @@ struct PodInspection {
   // Nodes that go after all others, since pods failed there (outcomes/node_outcomes.h).
   std::vector<base::Symbol> avoided;
   AvoidedByAll avoided_by_all;
-  std::optional<GroupFinding> group;
+  std::optional<GangFinding> gang;
 };
 
 struct InspectOptions {

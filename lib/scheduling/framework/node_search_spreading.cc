@@ -29,7 +29,7 @@ bool NodeSearch::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex nod
 // all nodes.
 Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   Choice choice = cached_results_.choose(attempt.shape);
-  if (plugins_.spreading == nullptr || attempt.group != nullptr || choice.feasible < 2)
+  if (plugins_.spreading == nullptr || attempt.gang != nullptr || choice.feasible < 2)
     return choice;
   const auto unless_exposed = [&] {
     if (!plugins_.spreading->isExposedOn(attempt.pod, choice.node)) return choice;
@@ -79,7 +79,7 @@ NodeIndex NodeSearch::passOver(const Attempt& attempt, Share share, Choice& choi
 }
 
 void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
-  if (plugins_.spreading == nullptr || attempt.group != nullptr || totals_.size() < 2) return;
+  if (plugins_.spreading == nullptr || attempt.gang != nullptr || totals_.size() < 2) return;
   ReplicaSpreading& spreading = *plugins_.spreading;
   if (const Share share = spreading.shareOf(attempt.pod, choice.node); share != Share::kFair) {
     crowded_ = passOver(attempt, share, choice, [first = choice.node](NodeIndex node) {

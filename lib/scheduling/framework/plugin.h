@@ -58,7 +58,7 @@ class FilterPlugin {
   [[nodiscard]] virtual bool queueingHint(const Shape& shape, const ClusterEvent& event) const = 0;
 
   // The trial is about to put the pod on a node that check() accepts. Takes what Reserve would, so
-  // that the next member of its group cannot have it.
+  // that the next member of its gang cannot have it.
   virtual void assume(const kubeapi::Pod& /*pod*/, const Shape& /*shape*/, const NodeView& /*node*/,
                       Trial& /*trial*/) const {}
 

@@ -19,12 +19,12 @@ inline constexpr PluginSet kExtenderRejector = PluginSet{1} << 60;
 // Pods that use what this version cannot honour, beside the plugin that would handle it: no event
 // requeues them, only their own update or the flush.
 inline constexpr PluginSet kRefusedRejector = PluginSet{1} << 59;
-// Members of a group that is incomplete or refused: only a change of the group requeues them.
-inline constexpr PluginSet kIncompleteGroupRejector = PluginSet{1} << 58;
-// Members of a group that does not fit. Room on any node may change where each member goes, so
+// Members of a gang that is incomplete or refused: only a change of the gang requeues them.
+inline constexpr PluginSet kIncompleteGangRejector = PluginSet{1} << 58;
+// Members of a gang that does not fit. Room on any node may change where each member goes, so
 // every event that makes room requeues them.
-inline constexpr PluginSet kGroupRejector = PluginSet{1} << 57;
-inline constexpr PluginSet kOwnRejectors = kIncompleteGroupRejector | kGroupRejector |
+inline constexpr PluginSet kGangRejector = PluginSet{1} << 57;
+inline constexpr PluginSet kOwnRejectors = kIncompleteGangRejector | kGangRejector |
                                            kNoNodesRejector | kQuarantineRejector |
                                            kStorageRejector | kExtenderRejector | kRefusedRejector;
 

@@ -63,7 +63,7 @@ class SchedulingMetrics {
     std::vector<base::Counter*> score_evaluations;
   };
   void openProfile(std::size_t profile, const ProfileRunner& runner);
-  // Both count each pod: what is queued here are pods, never groups.
+  // Both count each pod: what is queued here are pods, never gangs.
   struct Incoming {
     base::Counter* pods = nullptr;
     base::Counter* entities = nullptr;

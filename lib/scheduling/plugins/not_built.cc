@@ -1,5 +1,5 @@
 // Plugins of kube-scheduler v1.37 that are off there by default, and have no code here. Pod groups
-// are scheduled in every profile (cycle/group_cycle.h).
+// are scheduled in every profile (cycle/gang_cycle.h).
 #include "scheduling/framework/registry.h"
 
 namespace stowage::scheduling {

@@ -12,7 +12,7 @@ struct PrioritySort {
     if (a.pod->spec.priority != b.pod->spec.priority) {
       return a.pod->spec.priority > b.pod->spec.priority;
     }
-    if (a.completes_group != b.completes_group) return a.completes_group;
+    if (a.completes_gang != b.completes_gang) return a.completes_gang;
     if (a.turn != b.turn) return a.turn < b.turn;
     const kubeapi::ObjectMeta& one = a.pod->meta;
     const kubeapi::ObjectMeta& other = b.pod->meta;

@@ -69,7 +69,7 @@ struct QueuedPod {
   std::uint64_t turn = 0;         // how many pods had been tried by then
   std::uint64_t sequence = 0;     // how many had entered by then
   base::SteadyTime backoff_until{};
-  bool completes_group = false;   // its group is bound in part: it goes first within its priority
+  bool completes_gang = false;    // its gang is bound in part: it goes first within its priority
   bool waits_for_object = false;  // in kErrorBackoff, since PodPlugin::preEnqueue() misses one
 
   // ---- its attempts ----

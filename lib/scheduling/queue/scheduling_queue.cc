@@ -190,11 +190,11 @@ void SchedulingQueue::endDelay(QueuedPod& entry, std::string_view event) {
   enter(entry, Place::kActive, event);
 }
 
-void SchedulingQueue::setCompletesGroup(QueuedPod& entry, bool completes) {
-  if (entry.completes_group == completes) return;
+void SchedulingQueue::setCompletesGang(QueuedPod& entry, bool completes) {
+  if (entry.completes_gang == completes) return;
   const Place place = entry.place;
   leave(entry);
-  entry.completes_group = completes;
+  entry.completes_gang = completes;
   enter(entry, place, {});
 }
 

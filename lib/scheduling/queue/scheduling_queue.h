@@ -53,12 +53,12 @@ class SchedulingQueue {
   // nothing is active, a pod in backoff is taken early (never after an error, or when an extender
   // rejected it). `with_extenders`: pods that wait for extenders may be taken, too.
   QueuedPod* pop(bool with_extenders = true);
-  // As pop(), for a certain pod wherever it waits: another member of its group was popped.
+  // As pop(), for a certain pod wherever it waits: another member of its gang was popped.
   void take(QueuedPod& entry);
   // Undoes pop(). The pod keeps its rank, and is not tried before that time.
   void delay(QueuedPod& entry, base::SteadyTime until);
   void endDelay(QueuedPod& entry, std::string_view event);
-  void setCompletesGroup(QueuedPod& entry, bool completes);
+  void setCompletesGang(QueuedPod& entry, bool completes);
   // Takes an unschedulable pod for an attempt although no event has moved it. The pod keeps its
   // rank, and the attempt does not lengthen its backoff.
   void tryLate(QueuedPod& entry);

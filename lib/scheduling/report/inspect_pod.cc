@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "scheduling/algorithm/decide.h"
-#include "scheduling/algorithm/groups/group_checks.h"
+#include "scheduling/algorithm/gangs/gang_checks.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
@@ -38,14 +38,14 @@ std::string whyPodRefused(ProfileRunner& profile, const kubeapi::Pod& pod) {
 }
 
 PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
-                              const InspectOptions& options, const GroupAttempt* group) {
+                              const InspectOptions& options, const GangAttempt* gang) {
   PodInspection found;
   const ShapeId shape = profile.acquireShape(pod);
-  PodToPlace to_place{.pod = pod, .shape = shape, .group = group};
+  PodToPlace to_place{.pod = pod, .shape = shape, .gang = gang};
   to_place.every_node = true;
   const DecisionOutcome outcome = decide(view, profile, to_place).outcome;
   if (view.cache.nodeCount() > 0) {
-    const Attempt attempt{.pod = pod, .shape = shape, .group = group};
+    const Attempt attempt{.pod = pod, .shape = shape, .gang = gang};
     const std::vector<NodeFilterResult> blocked = blockedByNominations(view, profile, attempt);
     found = options.only_node.empty()
                 ? profile.diagnosis().inspect(attempt, blocked)
@@ -94,10 +94,10 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
                    cluster.preemption, cluster.rng,       cluster.clock};
   if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
-  const Group* group = view.cache.groups().of(pod.meta.uid);
-  if (group == nullptr || view.cache.find(pod.meta.uid) != nullptr || isDecidedAlone(*group, pod))
+  const Gang* gang = view.cache.gangs().of(pod.meta.uid);
+  if (gang == nullptr || view.cache.find(pod.meta.uid) != nullptr || isDecidedAlone(*gang, pod))
     return inspectDecision(view, profile, pod, options, nullptr);
-  return inspectMember(view, profile, *group, pod, options);
+  return inspectMember(view, profile, *gang, pod, options);
 }
 
 }  // namespace stowage::scheduling

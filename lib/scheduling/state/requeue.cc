@@ -141,7 +141,7 @@ void requeuePods(Context& context, const ClusterEvent& event) {
     if ((rejected_by & (kQuarantineRejector | kRefusedRejector)) != 0) return false;
     if (entry.pod->spec.priority > event.highest_priority) return false;
     if ((rejected_by & kExtenderRejector) != 0) return true;
-    if ((rejected_by & kGroupRejector) != 0 &&
+    if ((rejected_by & kGangRejector) != 0 &&
         (freesResources(event) || event.resource == EventResource::kNode))
       return true;
     if ((rejected_by & kNoNodesRejector) != 0 && event.is(EventResource::kNode, ActionType::kAdd))

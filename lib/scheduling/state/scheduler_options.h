@@ -23,9 +23,9 @@ struct SchedulerOptions {
   base::Duration pod_initial_backoff = std::chrono::seconds(1);
   base::Duration pod_max_backoff = std::chrono::seconds(10);
   base::Duration unschedulable_flush = std::chrono::minutes(5);  // longest stay without an event
-  // The members of an incomplete group get their condition when it has not changed for so long.
-  // Most groups are complete before, and cost no writes.
-  base::Duration incomplete_group_delay = std::chrono::seconds(2);
+  // The members of an incomplete gang get their condition when it has not changed for so long.
+  // Most gangs are complete before, and cost no writes.
+  base::Duration incomplete_gang_delay = std::chrono::seconds(2);
   // A pod waits so long for a missing ResourceClaim before its condition says so.
   base::Duration missing_claim_delay = std::chrono::seconds(30);
   // Recompute and compare at every decision (debug, tests); a difference ends the process.

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "scheduling/cache/groups/membership.h"
+#include "scheduling/cache/gangs/membership.h"
 #include "scheduling/cache/peers/rule_entries.h"
 #include "scheduling/devices/pod_claims.h"
 
@@ -86,7 +86,7 @@ std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod) {
     return refusal("DynamicResources", "spec.resourceClaims without names");
   if (pod.spec.resource_claims.size() > kMaxPodClaims)
     return refusal("DynamicResources", "spec.resourceClaims with more than 256 claims");
-  if (const std::string_view mark = unknownGroupMark(pod); !mark.empty()) {
+  if (const std::string_view mark = unknownGangMark(pod); !mark.empty()) {
     Refusal gang = refusal("GangScheduling", "a gang that is named by " + std::string(mark));
     gang.message +=
         "; add the label stowage.dev/pod-group and the annotation stowage.dev/min-count";

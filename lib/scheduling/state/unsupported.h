@@ -15,7 +15,7 @@ struct Refusal {
   std::string message;
 };
 
-// Asked whatever the profile: a pod placed without its volumes, claims or group would not start.
+// Asked whatever the profile: a pod placed without its volumes, claims or gang would not start.
 std::optional<Refusal> unsupportedFeature(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -47,8 +47,8 @@ class ExplainGangTest : public ::testing::Test {
   Explanation about(const Symbol& name) {
     return SnapshotExplainer(snapshot_, {.from_files = true}).explainPod(member(name));
   }
-  static scheduling::GroupFinding gangOf(const Explanation& found) {
-    return found.gang.value_or(scheduling::GroupFinding());
+  static scheduling::GangFinding gangOf(const Explanation& found) {
+    return found.gang.value_or(scheduling::GangFinding());
   }
 
   snapshot::Snapshot snapshot_;

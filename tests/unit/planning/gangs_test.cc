@@ -124,8 +124,8 @@ TEST_P(SimulatedGangTest, PlansLeaveMembersAlone) {
 TEST_P(SimulatedGangTest, ASnapshotCarriesThePodGroup) {
   const snapshot::Snapshot read =
       clusterOf(0, input::snapshotJson(clusterOf(1, running(1) + podGroup())));
-  const auto key = scheduling::groupKeyOf(*read.objects.all<kubeapi::Pod>().at(0));
-  const auto group = simulation::podGroupOf(read.objects, key.value_or(scheduling::GroupKey()));
+  const auto key = scheduling::gangKeyOf(*read.objects.all<kubeapi::Pod>().at(0));
+  const auto group = simulation::podGroupOf(read.objects, key.value_or(scheduling::GangKey()));
   EXPECT_EQ(group == nullptr ? 0 : group->min_count, podGroup().empty() ? 0 : 3);
 }
 

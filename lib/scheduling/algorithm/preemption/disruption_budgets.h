@@ -1,6 +1,6 @@
 // DisruptionBudgets: every PodDisruptionBudget of the cluster, found by the pods they protect, and
 // BudgetLedger: how much of them a choice of victims has used up. For a single pod, budgets only
-// order victims and nodes. A pod group must keep them. The scheduling thread owns both classes.
+// order victims and nodes. A gang must keep them. The scheduling thread owns both classes.
 // Source of the semantics: kube-scheduler plugins/defaultpreemption/default_preemption.go
 // (filterPodsWithPDBViolation), v1.36.8, and framework/preemption/util.go, v1.37.3.
 #pragma once
@@ -68,7 +68,7 @@ class BudgetLedger {
   // budgets, which come by name.
   explicit BudgetLedger(const DisruptionBudgets& budgets, bool stops_at_exhausted = false)
       : budgets_(budgets), stops_at_exhausted_(stops_at_exhausted) {}
-  // For pod groups; see visitProtecting().
+  // For gangs; see visitProtecting().
   static BudgetLedger strict(const DisruptionBudgets& budgets) {
     BudgetLedger ledger(budgets);
     ledger.strict_ = true;

@@ -27,13 +27,13 @@ std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
   sortByImportance(pods);
   std::vector<VictimUnit> units;
   units.reserve(pods.size());
-  bool any_group = false;
+  bool any_gang = false;
   for (PodPtr& pod : pods) {
     std::vector<PodPtr> siblings = node.siblingsOf(*pod);
-    any_group |= !siblings.empty();
+    any_gang |= !siblings.empty();
     units.push_back({std::move(pod), std::move(siblings)});
   }
-  if (!any_group) return units;
+  if (!any_gang) return units;
   std::ranges::stable_sort(units, std::greater(), [](const VictimUnit& unit) {
     return std::pair(unit.pod->spec.priority, unit.siblings.size());
   });

@@ -21,7 +21,7 @@ class WhatIf {
   virtual void putBack(const kubeapi::PodPtr& victim) = 0;
   // Whether the pod fits the node as it stands now.
   virtual bool fits() = 0;
-  // The other pods, on any node, that leave with the victim: its group is disrupted as a whole.
+  // The other pods, on any node, that leave with the victim: its gang is disrupted as a whole.
   virtual std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& /*victim*/) { return {}; }
   // What earlier victims of the same preemption have left of the budgets. Null: there are none.
   [[nodiscard]] virtual const BudgetLedger* spent() const { return nullptr; }
@@ -39,7 +39,7 @@ struct Victims {
   std::size_t violations = 0;         // of them, pods whose budget is overdrawn
 };
 
-// `evictable`: the pods of the node that may leave, one for each group of siblings. The node is
+// `evictable`: the pods of the node that may leave, one for each gang of siblings. The node is
 // left without the victims.
 Victims selectVictims(WhatIf& node, std::vector<kubeapi::PodPtr> evictable,
                       const DisruptionBudgets& budgets,

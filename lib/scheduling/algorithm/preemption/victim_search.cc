@@ -20,9 +20,9 @@ using placement::NodeIndex;
 constexpr std::string_view kNoVictims = "No preemption victims found for incoming pod";
 
 // Null: the pod leaves alone.
-const Group* wholeGroupOf(const ClusterCache& cache, const kubeapi::Pod& pod) {
-  const Group* group = cache.groups().of(pod.meta.uid);
-  return group != nullptr && group->spec.disrupted_as_a_whole ? group : nullptr;
+const Gang* wholeGangOf(const ClusterCache& cache, const kubeapi::Pod& pod) {
+  const Gang* gang = cache.gangs().of(pod.meta.uid);
+  return gang != nullptr && gang->spec.disrupted_as_a_whole ? gang : nullptr;
 }
 
 // One node of the real cache under a trial.
@@ -31,9 +31,9 @@ class NodeUnderTrial final : public WhatIf {
   NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                  NodeIndex node)
       : view_(view), profile_(profile), attempt_(attempt), node_(node), trial_(view.cache) {
-    if (view.cache.groups().all().empty()) return;
+    if (view.cache.gangs().all().empty()) return;
     for (const CachedPod* pod : view.cache.nodeAt(node).pods) {
-      if (const Group* group = wholeGroupOf(view.cache, *pod->pod)) members_[group].push_back(pod);
+      if (const Gang* gang = wholeGangOf(view.cache, *pod->pod)) members_[gang].push_back(pod);
     }
   }
 
@@ -45,15 +45,15 @@ class NodeUnderTrial final : public WhatIf {
   }
   std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& victim) override {
     std::vector<kubeapi::PodPtr> siblings;
-    const Group* group = wholeGroupOf(view_.cache, victim);
-    if (group == nullptr) return siblings;
-    for (const auto& [uid, member] : group->members) {
+    const Gang* gang = wholeGangOf(view_.cache, victim);
+    if (gang == nullptr) return siblings;
+    for (const auto& [uid, member] : gang->members) {
       if (uid != victim.meta.uid && view_.cache.find(uid) != nullptr) siblings.push_back(member);
     }
     return siblings;
   }
   [[nodiscard]] const BudgetLedger* spent() const override {
-    return attempt_.group == nullptr ? nullptr : attempt_.group->budgets;
+    return attempt_.gang == nullptr ? nullptr : attempt_.gang->budgets;
   }
   bool fits() override {
     last_ = checkWithNominated(view_, profile_, attempt_, node_);
@@ -64,9 +64,9 @@ class NodeUnderTrial final : public WhatIf {
  private:
   template <typename Visit>
   void visitUnit(const kubeapi::Pod& victim, const Visit& visit) {
-    const Group* group = wholeGroupOf(view_.cache, victim);
-    if (group == nullptr) return visit(*view_.cache.find(victim.meta.uid));
-    for (const CachedPod* member : members_.at(group)) visit(*member);
+    const Gang* gang = wholeGangOf(view_.cache, victim);
+    if (gang == nullptr) return visit(*view_.cache.find(victim.meta.uid));
+    for (const CachedPod* member : members_.at(gang)) visit(*member);
   }
 
   const ClusterView& view_;
@@ -74,7 +74,7 @@ class NodeUnderTrial final : public WhatIf {
   const Attempt& attempt_;
   const NodeIndex node_;
   FilterResult last_;
-  std::map<const Group*, std::vector<const CachedPod*>> members_;  // on this node
+  std::map<const Gang*, std::vector<const CachedPod*>> members_;  // on this node
   Trial trial_;
 };
 
@@ -100,7 +100,7 @@ void addFreed(const std::vector<placement::Amount>& held, std::vector<placement:
 bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
   const kubeapi::Pod& preemptor = attempt_.pod;
   if (victim.spec.priority >= preemptor.spec.priority) return false;
-  if (attempt_.group != nullptr && victim.spec.priority >= attempt_.group->priority) return false;
+  if (attempt_.gang != nullptr && victim.spec.priority >= attempt_.gang->priority) return false;
   const PreemptionState& state = *view_.preemption;
   // A pod that is being deleted needs no eviction.
   if (!victim.meta.deletion_time && state.refused().barred(victim.meta.uid, now_)) return false;
@@ -108,15 +108,15 @@ bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
   return !settings_.spare_other_schedulers && !state.loops().barred(preemptor, victim, now_);
 }
 
-// No pod evicts a member of its own group. A group that leaves whole must be evictable whole.
+// No pod evicts a member of its own gang. A gang that leaves whole must be evictable whole.
 bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
-  const GroupTable& groups = view_.cache.groups();
-  const Group* group = groups.of(victim.meta.uid);
-  if (group != nullptr && group == groups.of(attempt_.pod.meta.uid)) return false;
-  if (group == nullptr || !group->spec.disrupted_as_a_whole) return mayEvictAlone(victim);
-  const auto [known, is_new] = evictable_groups_.try_emplace(group, false);
+  const GangTable& gangs = view_.cache.gangs();
+  const Gang* gang = gangs.of(victim.meta.uid);
+  if (gang != nullptr && gang == gangs.of(attempt_.pod.meta.uid)) return false;
+  if (gang == nullptr || !gang->spec.disrupted_as_a_whole) return mayEvictAlone(victim);
+  const auto [known, is_new] = evictable_gangs_.try_emplace(gang, false);
   if (is_new) {
-    known->second = std::ranges::all_of(group->members, [&](const auto& member) {
+    known->second = std::ranges::all_of(gang->members, [&](const auto& member) {
       return view_.cache.find(member.first) == nullptr || mayEvictAlone(*member.second);
     });
   }
@@ -164,11 +164,11 @@ std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const
   const std::int32_t priority = attempt_.pod.spec.priority;
   // All pods of most clusters have one priority. Then none is read here.
   if (!node.priorities.anyBelow(priority)) return pods;
-  std::set<const Group*> listed;
+  std::set<const Gang*> listed;
   for (const CachedPod* pod : node.pods) {
     if (pod->priority >= priority || !mayEvict(*pod->pod)) continue;
-    const Group* group = wholeGroupOf(view_.cache, *pod->pod);
-    if (group == nullptr || listed.insert(group).second) pods.push_back(pod->pod);
+    const Gang* gang = wholeGangOf(view_.cache, *pod->pod);
+    if (gang == nullptr || listed.insert(gang).second) pods.push_back(pod->pod);
   }
   return pods;
 }

@@ -58,7 +58,7 @@ class VictimSearch {
   const DefaultPreemptionArgs& settings_;  // found once: every possible victim needs them
   const base::SteadyTime now_;
   std::vector<placement::Amount> freed_;  // scratch
-  mutable std::unordered_map<const Group*, bool> evictable_groups_;
+  mutable std::unordered_map<const Gang*, bool> evictable_gangs_;
 };
 
 }  // namespace stowage::scheduling

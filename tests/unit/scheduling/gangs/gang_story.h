@@ -9,7 +9,7 @@
 #include "base/rng.h"
 #include "testing/builders/storage_builder.h"
 #include "testing/scheduling/scheduler_harness.h"
-#include "unit/scheduling/groups/gang_world.h"
+#include "unit/scheduling/gangs/gang_world.h"
 
 namespace stowage::testing::gang_stories {
 

@@ -1,4 +1,4 @@
-// decideGroup(): the scheduling algorithm for the waiting members of a pod group. Like decide(), it
+// decideGang(): the scheduling algorithm for the waiting members of a gang. Like decide(), it
 // returns plain values and changes nothing.
 //
 //   minResources ─► a trial in each topology domain ─ the minimum fits ─► kPlace
@@ -10,30 +10,30 @@
 
 #include <unordered_set>
 
-#include "scheduling/algorithm/groups/member_trial.h"
-#include "scheduling/algorithm/groups/topology_domains.h"
+#include "scheduling/algorithm/gangs/member_trial.h"
+#include "scheduling/algorithm/gangs/topology_domains.h"
 
 namespace stowage::scheduling {
 
-struct GroupDecision {
+struct GangDecision {
   enum class Outcome : std::uint8_t {
     kPlace,
     kPreempt,
     kWaitForVictims,  // of an earlier preemption; the nominations stay
     kUnschedulable,
     kError,
-    kOutOfSteps,  // the next attempt goes on with the GroupProgress
+    kOutOfSteps,  // the next attempt goes on with the GangProgress
   };
   Outcome outcome = Outcome::kUnschedulable;
   std::size_t running = 0;  // members that have a node already
   std::size_t needed = 0;   // waiting members that must get one together
   MemberTrial trial;        // the best one; without preemption unless kPreempt
-  TopologyDomain domain;    // of that trial; without nodes if the group has no topology key
-  std::string message;      // why the group waits
+  TopologyDomain domain;    // of that trial; without nodes if the gang has no topology key
+  std::string message;      // why the gang waits
 };
 
 // How far a decision has come that needs more steps than one attempt has.
-struct GroupProgress {
+struct GangProgress {
   struct InDomain {
     Symbol domain;
     MemberTrial trial;
@@ -52,8 +52,8 @@ struct GroupProgress {
   std::optional<Symbol> only_domain;  // no other is tried
 };
 
-// `members` is not empty, and the group has passed the checks of group_checks.h.
-GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
-                          std::vector<GroupMember> members, GroupProgress& progress);
+// `members` is not empty, and the gang has passed the checks of gang_checks.h.
+GangDecision decideGang(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
+                        std::vector<GangMember> members, GangProgress& progress);
 
 }  // namespace stowage::scheduling

@@ -1,4 +1,4 @@
-// The topology domains in which a pod group may be placed: the nodes with one value of its topology
+// The topology domains in which a gang may be placed: the nodes with one value of its topology
 // key. Pure.
 #pragma once
 
@@ -18,7 +18,7 @@ struct TopologyDomain {
 // The domain with the least room for pods with these requests comes first, so that large domains
 // stay free. If members have nodes, there is only their domain; an error: they have no single one.
 base::Result<std::vector<TopologyDomain>> topologyDomains(const ClusterCache& cache,
-                                                          const Group& group,
+                                                          const Gang& gang,
                                                           const placement::Requests& requests);
 
 }  // namespace stowage::scheduling

@@ -1,4 +1,4 @@
-#include "scheduling/algorithm/groups/topology_domains.h"
+#include "scheduling/algorithm/gangs/topology_domains.h"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@ namespace {
 
 // Empty: no member has a node. Texts: kube-scheduler plugins/topologyaware, v1.37.3.
 base::Result<std::optional<Symbol>> domainOfPlacedMembers(const ClusterCache& cache,
-                                                          const Group& group) {
+                                                          const Gang& gang) {
   const auto failure = [](const std::string& why) {
     return base::fail(base::invalid("cannot determine domain for already scheduled pods: " + why));
   };
   std::optional<Symbol> domain;
-  for (const auto& [uid, member] : group.members) {
+  for (const auto& [uid, member] : gang.members) {
     const CachedPod* placed = cache.find(uid);
     if (placed == nullptr || placed->node->node == nullptr) continue;
-    const Symbol* value = placed->node->node->meta.labels.find(group.spec.topology_key);
+    const Symbol* value = placed->node->node->meta.labels.find(gang.spec.topology_key);
     if (value == nullptr)
       return failure("no topology domain found for pod " + kubeapi::objectKey(member->meta));
     if (domain && *domain != *value)
@@ -40,15 +40,15 @@ std::int64_t roomOn(const placement::ClusterState& state, placement::NodeIndex n
 }  // namespace
 
 base::Result<std::vector<TopologyDomain>> topologyDomains(const ClusterCache& cache,
-                                                          const Group& group,
+                                                          const Gang& gang,
                                                           const placement::Requests& requests) {
-  const auto fixed = domainOfPlacedMembers(cache, group);
+  const auto fixed = domainOfPlacedMembers(cache, gang);
   if (!fixed) return base::fail(fixed.error());
   const placement::ClusterState& state = cache.state();
   std::map<Symbol, TopologyDomain> by_value;
   for (placement::NodeIndex node = 0; node < state.slots(); ++node) {
     if (!state.present(node)) continue;
-    const Symbol* value = cache.nodeAt(node).node->meta.labels.find(group.spec.topology_key);
+    const Symbol* value = cache.nodeAt(node).node->meta.labels.find(gang.spec.topology_key);
     if (value == nullptr || fixed->value_or(*value) != *value) continue;
     TopologyDomain& domain = by_value[*value];
     domain.value = *value;

@@ -1,5 +1,5 @@
 // Pod groups from their decision to their binds: volumes, the barrier, refused binds and status.
-#include "unit/scheduling/groups/gang_fixture.h"
+#include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
 namespace {
@@ -55,7 +55,7 @@ class GangBinding : public Gangs {
     h.answerBind(1, outcome, "no");
   }
   [[nodiscard]] const kubeapi::Condition& lastGroupCondition() const {
-    return std::get<scheduling::SetGroupCondition>(
+    return std::get<scheduling::SetGangCondition>(
                h.volumes.writes.at(h.volumes.writes.size() - 1).change)
         .condition;
   }
@@ -279,7 +279,7 @@ TEST_F(GangBinding, OnlyAProfileCalledVolcanoWritesThePhase) {
   changed.profiles = {scheduling::defaultProfile("volcano")};
   h.scheduler->reconfigure(changed);
   h.settle();
-  group.phase = std::get<scheduling::SetGroupPhase>(h.volumes.writes.at(0).change).phase;
+  group.phase = std::get<scheduling::SetGangPhase>(h.volumes.writes.at(0).change).phase;
   EXPECT_EQ(group.phase.view(), "Inqueue");
   group.meta.resource_version = "2";
   show(group);
@@ -288,7 +288,7 @@ TEST_F(GangBinding, OnlyAProfileCalledVolcanoWritesThePhase) {
   });
   h.confirmAll();
   h.settle();
-  EXPECT_EQ(std::get<scheduling::SetGroupPhase>(h.volumes.writes.at(1).change).phase.view(),
+  EXPECT_EQ(std::get<scheduling::SetGangPhase>(h.volumes.writes.at(1).change).phase.view(),
             "Running");
 }
 

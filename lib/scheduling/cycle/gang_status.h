@@ -1,5 +1,5 @@
-// GroupStatus: writes the status that the controllers of PodGroups wait for, and the gauge of
-// groups. Each write names the version that it saw, so a late one cannot set a status back.
+// GangStatus: writes the status that the controllers of PodGroups wait for, and the gauge of
+// gangs. Each write names the version that it saw, so a late one cannot set a status back.
 // Single-threaded.
 #pragma once
 
@@ -11,16 +11,16 @@
 
 namespace stowage::scheduling {
 
-class GroupStatus {
+class GangStatus {
  public:
   static constexpr std::string_view kPlugin = "GangScheduling";  // in its ObjectWrites
 
-  GroupStatus(Context& context, base::MetricSink& metrics);
+  GangStatus(Context& context, base::MetricSink& metrics);
 
-  // The group has changed, or is gone.
-  void changed(const GroupKey& key);
+  // The gang has changed, or is gone.
+  void changed(const GangKey& key);
   // `reason` is Unschedulable or SchedulerError.
-  void failed(const Group& group, std::string_view reason, const std::string& message);
+  void failed(const Gang& gang, std::string_view reason, const std::string& message);
   void written(const ObjectWriteAnswer& answer);
   // Sends what is due. Only the leader calls this.
   void flush();
@@ -35,17 +35,17 @@ class GroupStatus {
     std::string message;
     std::optional<std::string> sent_for;  // the resourceVersion of the last write
   };
-  void writeAt(const GroupKey& key, base::SteadyTime due);
-  bool write(const Group& group);
+  void writeAt(const GangKey& key, base::SteadyTime due);
+  bool write(const Gang& gang);
   [[nodiscard]] bool hasProfile(std::string_view name) const;
-  [[nodiscard]] bool isOurs(const Group& group) const;
-  [[nodiscard]] std::optional<SetGroupCondition> conditionOf(const Group& group,
-                                                             const Known& known) const;
+  [[nodiscard]] bool isOurs(const Gang& gang) const;
+  [[nodiscard]] std::optional<SetGangCondition> conditionOf(const Gang& gang,
+                                                            const Known& known) const;
 
   Context& context_;
   std::array<base::Gauge*, 3> gauges_{};  // waiting, partial, scheduled
-  std::unordered_map<GroupKey, Known, GroupKeyHash> known_;
-  std::unordered_map<GroupKey, base::SteadyTime, GroupKeyHash> due_;
+  std::unordered_map<GangKey, Known, GangKeyHash> known_;
+  std::unordered_map<GangKey, base::SteadyTime, GangKeyHash> due_;
   base::SteadyTime next_due_ = base::SteadyTime::max();
 };
 

@@ -1,11 +1,11 @@
-#include "scheduling/cycle/group_cycle.h"
+#include "scheduling/cycle/gang_cycle.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <ranges>
 
-#include "scheduling/algorithm/groups/group_checks.h"
+#include "scheduling/algorithm/gangs/gang_checks.h"
 #include "scheduling/cache/trial.h"
 #include "scheduling/cycle/before_attempt.h"
 #include "scheduling/framework/unschedulable_plugins.h"
@@ -14,9 +14,9 @@
 namespace stowage::scheduling {
 namespace {
 
-using GroupOutcome = GroupDecision::Outcome;
+using GangOutcome = GangDecision::Outcome;
 
-constexpr const char* kGroupUnschedulable = "pod group is unschedulable, ";
+constexpr const char* kGangUnschedulable = "pod group is unschedulable, ";
 // Events are kept for an hour.
 constexpr base::Duration kRemindAfter = std::chrono::minutes(30);
 // The time that the disruption controller gets to count an eviction in the status of a budget.
@@ -26,9 +26,9 @@ constexpr std::size_t kMostWithoutBackoff = 16;
 
 }  // namespace
 
-GroupCycle::GroupCycle(Context& context, const ClusterView& cluster, StatusReporter& reporter,
-                       BindingCycle& binding, Evictions& evictions, MoveReservations& moves,
-                       base::MetricSink& metrics)
+GangCycle::GangCycle(Context& context, const ClusterView& cluster, StatusReporter& reporter,
+                     BindingCycle& binding, Evictions& evictions, MoveReservations& moves,
+                     base::MetricSink& metrics)
     : context_(context),
       cluster_(cluster),
       reporter_(reporter),
@@ -45,22 +45,22 @@ GroupCycle::GroupCycle(Context& context, const ClusterView& cluster, StatusRepor
   }
 }
 
-bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
-  if (isDecidedAlone(group, *popped.pod)) return false;
-  const State& state = states_[group.key];
+bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
+  if (isDecidedAlone(gang, *popped.pod)) return false;
+  const State& state = states_[gang.key];
   const base::SteadyTime now = attempt_started_ = context_.clock.now();
-  if (isIncomplete(group)) {
-    waitUntilComplete(popped, group);
+  if (isIncomplete(gang)) {
+    waitUntilComplete(popped, gang);
     return true;
   }
-  // Without the backoff of the group, each deleted pod would cost an attempt for every member.
+  // Without the backoff of the gang, each deleted pod would cost an attempt for every member.
   if (now < state.backoff_until) {
     context_.queue.delay(popped, state.backoff_until);
     return true;
   }
   const bool starting =
-      state.barrier != nullptr && state.barrier->state == GroupBarrier::State::kClosed;
-  const Members members = starting ? Members() : waitingMembers(group);
+      state.barrier != nullptr && state.barrier->state == GangBarrier::State::kClosed;
+  const Members members = starting ? Members() : waitingMembers(gang);
   if (starting || std::ranges::any_of(members, &QueuedPod::held)) {
     context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
     return true;
@@ -74,7 +74,7 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
     if (member != &popped) context_.queue.take(*member);
   }
   try {
-    attempt(group, members);
+    attempt(gang, members);
   } catch (...) {
     // The caller isolates the popped pod alone.
     for (QueuedPod* member : members) {
@@ -89,7 +89,7 @@ bool GroupCycle::schedule(QueuedPod& popped, const Group& group) {
 }
 
 // The member whose object comes last brings the others.
-std::optional<base::SteadyTime> GroupCycle::waitForObjects(const Members& members) {
+std::optional<base::SteadyTime> GangCycle::waitForObjects(const Members& members) {
   for (QueuedPod* member : members | std::views::reverse) {
     if (const auto until = runPreEnqueue(context_, *member)) return until;
   }
@@ -98,9 +98,9 @@ std::optional<base::SteadyTime> GroupCycle::waitForObjects(const Members& member
 }
 
 // In the order of the queue.
-GroupCycle::Members GroupCycle::waitingMembers(const Group& group) const {
+GangCycle::Members GangCycle::waitingMembers(const Gang& gang) const {
   Members members;
-  for (const auto& [uid, pod] : group.members) {
+  for (const auto& [uid, pod] : gang.members) {
     QueuedPod* entry = context_.queue.find(uid);
     if (entry != nullptr && entry->place != Place::kGated && context_.cache.find(uid) == nullptr)
       members.push_back(entry);
@@ -109,46 +109,46 @@ GroupCycle::Members GroupCycle::waitingMembers(const Group& group) const {
   return members;
 }
 
-std::optional<GroupCycle::Rejection> GroupCycle::refusalOf(const Group& group,
-                                                           const Members& members) const {
-  if (std::string why = whyRefused(cluster_, group, *members.front()->pod); !why.empty())
-    return Rejection{AttemptResult::kError, std::move(why), kIncompleteGroupRejector};
+std::optional<GangCycle::Rejection> GangCycle::refusalOf(const Gang& gang,
+                                                         const Members& members) const {
+  if (std::string why = whyRefused(cluster_, gang, *members.front()->pod); !why.empty())
+    return Rejection{AttemptResult::kError, std::move(why), kIncompleteGangRejector};
   for (const QueuedPod* member : members) {
     if (const auto failure = cannotBeTried(context_, *member))
       return Rejection{failure->result,
                        fmt::format("pod {} of the pod group: {}", member->pod->meta.name.view(),
                                    failure->message),
-                       kIncompleteGroupRejector | failure->unschedulable_plugins};
+                       kIncompleteGangRejector | failure->unschedulable_plugins};
   }
   return std::nullopt;
 }
 
-GroupDecision GroupCycle::decideMembers(const ClusterView& view, const Group& group,
-                                        const Members& members, GroupProgress& progress) const {
-  std::vector<GroupMember> to_place;
+GangDecision GangCycle::decideMembers(const ClusterView& view, const Gang& gang,
+                                      const Members& members, GangProgress& progress) const {
+  std::vector<GangMember> to_place;
   to_place.reserve(members.size());
   for (const QueuedPod* member : members)
     to_place.push_back({member->pod, member->shape, member->failed_nodes});
-  return decideGroup(view, *context_.profiles[members.front()->profile], group, std::move(to_place),
-                     progress);
+  return decideGang(view, *context_.profiles[members.front()->profile], gang, std::move(to_place),
+                    progress);
 }
 
-std::uint64_t GroupCycle::versionOfCluster() const {
+std::uint64_t GangCycle::versionOfCluster() const {
   return context_.cache.changes() + context_.nominator.version() + context_.rule_changes +
          context_.events;
 }
 
-void GroupCycle::attempt(const Group& group, const Members& members) {
-  if (const auto rejection = refusalOf(group, members)) return reject(group, members, *rejection);
-  if (!states_[group.key].paused_at) warnIfPartial(group, *members.front());
+void GangCycle::attempt(const Gang& gang, const Members& members) {
+  if (const auto rejection = refusalOf(gang, members)) return reject(gang, members, *rejection);
+  if (!states_[gang.key].paused_at) warnIfPartial(gang, *members.front());
   const std::uint32_t profile = members.front()->profile;
   for (const QueuedPod* member : members) {
     if (member->attempts == 1) context_.profiles[profile]->arrived(member->shape);
   }
-  State& state = states_[group.key];
+  State& state = states_[gang.key];
   state.progress_is_stale |= state.paused_at && *state.paused_at != versionOfCluster();
-  GroupDecision decision = decideMembers(cluster_, group, members, state.progress);
-  if (decision.outcome == GroupOutcome::kOutOfSteps) {
+  GangDecision decision = decideMembers(cluster_, gang, members, state.progress);
+  if (decision.outcome == GangOutcome::kOutOfSteps) {
     state.paused_at = versionOfCluster();
     for (QueuedPod* member : members) context_.queue.postpone(*member);
     return;
@@ -156,59 +156,59 @@ void GroupCycle::attempt(const Group& group, const Members& members) {
   state.progress = {};
   state.paused_at.reset();
   const bool stale = std::exchange(state.progress_is_stale, false);
-  if (decision.outcome != GroupOutcome::kPlace && !moves_.idle()) {
+  if (decision.outcome != GangOutcome::kPlace && !moves_.idle()) {
     moves_.giveWayIf([&] {
-      GroupProgress progress;
-      GroupDecision without = decideMembers(cluster_, group, members, progress);
-      if (without.outcome != GroupOutcome::kOutOfSteps) decision = std::move(without);
-      return decision.outcome == GroupOutcome::kPlace || decision.outcome == GroupOutcome::kPreempt;
+      GangProgress progress;
+      GangDecision without = decideMembers(cluster_, gang, members, progress);
+      if (without.outcome != GangOutcome::kOutOfSteps) decision = std::move(without);
+      return decision.outcome == GangOutcome::kPlace || decision.outcome == GangOutcome::kPreempt;
     });
   }
   context_.metrics.evaluations(profile, *context_.profiles[profile]);
-  const PluginSet plugins = decision.trial.plugins | kGroupRejector;
+  const PluginSet plugins = decision.trial.plugins | kGangRejector;
   switch (decision.outcome) {
-    case GroupOutcome::kPlace:
-      return place(group, members, decision);
-    case GroupOutcome::kPreempt:
-      return preempt(group, members, decision);
-    case GroupOutcome::kWaitForVictims:
+    case GangOutcome::kPlace:
+      return place(gang, members, decision);
+    case GangOutcome::kPreempt:
+      return preempt(gang, members, decision);
+    case GangOutcome::kWaitForVictims:
       for (QueuedPod* member : members) {
         member->unschedulable_count = 0;
         waitForEvent(context_, *member, plugins);
       }
-      states_[group.key].waits = true;
-      states_[group.key].backoff_until = members.front()->backoff_until;
+      states_[gang.key].waits = true;
+      states_[gang.key].backoff_until = members.front()->backoff_until;
       return;
-    case GroupOutcome::kUnschedulable:
+    case GangOutcome::kUnschedulable:
       for (const kubeapi::PodPtr& pod : decision.trial.freeing) binding_.postFilter(*pod, true);
-      reject(group, members, {AttemptResult::kUnschedulable, decision.message, plugins});
+      reject(gang, members, {AttemptResult::kUnschedulable, decision.message, plugins});
       // Room may have come in a domain that was tried before.
       if (stale) context_.queue.requeue(*members.front(), "EventDuringDecision");
       return;
-    case GroupOutcome::kOutOfSteps:
-    case GroupOutcome::kError:
-      return reject(group, members, {AttemptResult::kError, decision.message, plugins});
+    case GangOutcome::kOutOfSteps:
+    case GangOutcome::kError:
+      return reject(gang, members, {AttemptResult::kError, decision.message, plugins});
   }
 }
 
-AttemptRecord GroupCycle::recordOf(const QueuedPod& entry) const {
+AttemptRecord GangCycle::recordOf(const QueuedPod& entry) const {
   AttemptRecord record{
       .profile = entry.profile, .attempts = entry.attempts, .started = attempt_started_};
   record.times.queued_at = entry.queued_at;
   return record;
 }
 
-void GroupCycle::place(const Group& group, const Members& members, const GroupDecision& decision) {
+void GangCycle::place(const Gang& gang, const Members& members, const GangDecision& decision) {
   attempts_.at(static_cast<std::size_t>(AttemptResult::kScheduled))->increment();
   std::vector<BindingCycle::Placement> placements;
   placements.reserve(decision.trial.placed.size());
-  for (const GroupMember& member : decision.trial.placed) {
+  for (const GangMember& member : decision.trial.placed) {
     QueuedPod& entry = *context_.queue.find(member.pod->meta.uid);
     placements.push_back({entry, member.node, recordOf(entry)});
   }
-  State& state = states_[group.key];
-  state.missing = missingOf(group);
-  state.barrier = binding_.startGroup(placements, decision.needed);
+  State& state = states_[gang.key];
+  state.missing = missingOf(gang);
+  state.barrier = binding_.startGang(placements, decision.needed);
   // Members beyond the minimum that found no node get an attempt of their own, and may preempt.
   const base::SteadyTime later = context_.clock.now() + context_.options.pod_initial_backoff;
   for (QueuedPod* member : members) {
@@ -219,19 +219,18 @@ void GroupCycle::place(const Group& group, const Members& members, const GroupDe
   }
 }
 
-void GroupCycle::preempt(const Group& group, const Members& members,
-                         const GroupDecision& decision) {
-  const std::string message = kGroupUnschedulable + decision.message;
-  const PluginSet plugins = decision.trial.plugins | kGroupRejector;
+void GangCycle::preempt(const Gang& gang, const Members& members, const GangDecision& decision) {
+  const std::string message = kGangUnschedulable + decision.message;
+  const PluginSet plugins = decision.trial.plugins | kGangRejector;
   const std::string& scheduler = context_.profiles[members.front()->profile]->schedulerName();
   std::unordered_set<Symbol> placed;
-  for (const GroupMember& member : decision.trial.placed) placed.insert(member.pod->meta.uid);
+  for (const GangMember& member : decision.trial.placed) placed.insert(member.pod->meta.uid);
   Members others = members;
   std::erase_if(others,
                 [&](const QueuedPod* member) { return placed.contains(member->pod->meta.uid); });
-  reject(group, others, {AttemptResult::kUnschedulable, decision.message, plugins});
+  reject(gang, others, {AttemptResult::kUnschedulable, decision.message, plugins});
   std::vector<PodStatusPatch> nominations;
-  for (const GroupMember& member : decision.trial.placed) {
+  for (const GangMember& member : decision.trial.placed) {
     QueuedPod& entry = *context_.queue.find(member.pod->meta.uid);
     attemptEnded(context_, refOf(*entry.pod), recordOf(entry), AttemptResult::kUnschedulable,
                  message);
@@ -239,47 +238,47 @@ void GroupCycle::preempt(const Group& group, const Members& members,
     nominations.push_back(reporter_.failedWithNomination(*entry.pod, message, scheduler,
                                                          context_.cache.nodeAt(member.node).name));
   }
-  states_[group.key].backoff_until = context_.clock.now() + context_.options.pod_initial_backoff;
+  states_[gang.key].backoff_until = context_.clock.now() + context_.options.pod_initial_backoff;
   context_.metrics.preemptionTried();
   const auto& victims = decision.trial.victims;
-  evictions_.startGroup(nominations, victims,
-                        [this, key = group.key, domain = decision.domain.value, victims] {
-                          return evictionsHelp(key, domain, victims) && spendBudgets(victims);
-                        });
+  evictions_.startGang(nominations, victims,
+                       [this, key = gang.key, domain = decision.domain.value, victims] {
+                         return evictionsHelp(key, domain, victims) && spendBudgets(victims);
+                       });
 }
 
 // The cluster may have changed while the nominations were written.
-bool GroupCycle::evictionsHelp(const GroupKey& key, const Symbol& domain,
-                               const std::vector<kubeapi::PodPtr>& victims) const {
-  const Group* group = context_.cache.groups().find(key);
-  if (group == nullptr || isIncomplete(*group)) return false;
-  const Members members = waitingMembers(*group);
-  if (members.empty() || refusalOf(*group, members)) return false;
+bool GangCycle::evictionsHelp(const GangKey& key, const Symbol& domain,
+                              const std::vector<kubeapi::PodPtr>& victims) const {
+  const Gang* gang = context_.cache.gangs().find(key);
+  if (gang == nullptr || isIncomplete(*gang)) return false;
+  const Members members = waitingMembers(*gang);
+  if (members.empty() || refusalOf(*gang, members)) return false;
   ClusterView view = cluster_;
   view.preemption = nullptr;
   // The rest of minResources may need victims that later pods evict.
-  Group members_only = *group;
+  Gang members_only = *gang;
   members_only.spec.min_resources.clear();
   const auto fits = [&](std::optional<Symbol> only_domain) {
     // In one domain, the members' nominations spare the search.
     const StepBudget::Attempt limit(context_.cache.steps(),
                                     !only_domain && !context_.options.simulated);
-    GroupProgress progress{{}, {}, std::move(only_domain)};
-    return decideMembers(view, members_only, members, progress).outcome == GroupOutcome::kPlace;
+    GangProgress progress{{}, {}, std::move(only_domain)};
+    return decideMembers(view, members_only, members, progress).outcome == GangOutcome::kPlace;
   };
   if (fits(std::nullopt)) return false;
   Trial trial(context_.cache);
   for (const kubeapi::PodPtr& victim : victims) {
     const CachedPod* known = context_.cache.find(victim->meta.uid);
     if (known == nullptr) continue;
-    if (group->members.contains(victim->meta.uid)) return false;
+    if (gang->members.contains(victim->meta.uid)) return false;
     trial.takeOff(*known);
   }
   return fits(domain);
 }
 
-// False: these victims and the recent ones of all groups would overdraw a budget.
-bool GroupCycle::spendBudgets(const std::vector<kubeapi::PodPtr>& victims) {
+// False: these victims and the recent ones of all gangs would overdraw a budget.
+bool GangCycle::spendBudgets(const std::vector<kubeapi::PodPtr>& victims) {
   const base::SteadyTime now = context_.clock.now();
   std::erase_if(recent_victims_, [&](const auto& each) { return now - each.second >= kBudgetLag; });
   BudgetLedger budgets = BudgetLedger::strict(cluster_.preemption->budgets());
@@ -297,17 +296,17 @@ bool GroupCycle::spendBudgets(const std::vector<kubeapi::PodPtr>& victims) {
   return true;
 }
 
-void GroupCycle::reject(const Group& group, const Members& members, const Rejection& rejection) {
+void GangCycle::reject(const Gang& gang, const Members& members, const Rejection& rejection) {
   attempts_.at(static_cast<std::size_t>(rejection.result))->increment();
   const bool error = rejection.result == AttemptResult::kError;
-  status_.failed(group, error ? "SchedulerError" : "Unschedulable", rejection.message);
-  const std::string message = (error ? "" : kGroupUnschedulable) + rejection.message;
+  status_.failed(gang, error ? "SchedulerError" : "Unschedulable", rejection.message);
+  const std::string message = (error ? "" : kGangUnschedulable) + rejection.message;
   // Before any member waits: the end of a nomination requeues waiting pods.
   for (QueuedPod* member : members) tell(*member, rejection.result, message);
-  State& state = states_[group.key];
+  State& state = states_[gang.key];
   state.waits = true;
-  // During a backoff, other pods would take the room that a partly bound group needs.
-  const bool urgent = !error && group.partial() && members.size() <= kMostWithoutBackoff;
+  // During a backoff, other pods would take the room that a partly bound gang needs.
+  const bool urgent = !error && gang.partial() && members.size() <= kMostWithoutBackoff;
   for (QueuedPod* member : members) {
     attemptEnded(context_, refOf(*member->pod), recordOf(*member), rejection.result, message);
     waitForEvent(context_, *member, rejection.plugins);
@@ -317,7 +316,7 @@ void GroupCycle::reject(const Group& group, const Members& members, const Reject
 }
 
 // Frees what the member holds, and reports why it waits unless its condition says that already.
-void GroupCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& message) {
+void GangCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& message) {
   const kubeapi::PodPtr pod = entry.pod;
   const std::string& scheduler = context_.profiles[entry.profile]->schedulerName();
   binding_.postFilter(*pod, false);
@@ -334,17 +333,17 @@ void GroupCycle::tell(QueuedPod& entry, AttemptResult result, const std::string&
   }
 }
 
-void GroupCycle::warnIfPartial(const Group& group, const QueuedPod& member) {
-  if (!group.partial() || context_.ports.events == nullptr) return;
+void GangCycle::warnIfPartial(const Gang& gang, const QueuedPod& member) {
+  if (!gang.partial() || context_.ports.events == nullptr) return;
   const auto placed = static_cast<std::size_t>(std::ranges::count_if(
-      group.members, [&](const auto& each) { return context_.cache.find(each.first) != nullptr; }));
-  if (placed >= group.spec.min_count) return;
+      gang.members, [&](const auto& each) { return context_.cache.find(each.first) != nullptr; }));
+  if (placed >= gang.spec.min_count) return;
   PodEvent event;
   event.warning = true;
   event.reason = "PodGroupBelowMinimum";
   event.action = "Scheduling";
   event.note = fmt::format("{} of the {} pods that group {} needs have a node; the others go first",
-                           placed, group.spec.min_count, group.key.name.view());
+                           placed, gang.spec.min_count, gang.key.name.view());
   event.pod = refOf(*member.pod);
   event.resource_version = member.pod->meta.resource_version;
   event.reporting_controller = context_.profiles[member.profile]->schedulerName();

@@ -1,4 +1,4 @@
-#include "scheduling/algorithm/groups/member_trial.h"
+#include "scheduling/algorithm/gangs/member_trial.h"
 
 #include <algorithm>
 #include <unordered_map>
@@ -22,7 +22,7 @@ bool takeVictimsOff(const Victims& victims, std::optional<BudgetLedger>& budgets
   return true;
 }
 
-void noteRejection(const GroupMember& member, const DecisionOutcome& outcome, MemberTrial& result) {
+void noteRejection(const GangMember& member, const DecisionOutcome& outcome, MemberTrial& result) {
   std::string message;
   if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     result.plugins |= rejected->plugins;
@@ -46,7 +46,7 @@ std::unordered_map<Symbol, placement::NodeIndex> resume(const MemberTrial* earli
                                                         MemberTrial& result) {
   std::unordered_map<Symbol, placement::NodeIndex> nodes;
   if (earlier == nullptr) return nodes;
-  for (const GroupMember& member : earlier->placed) nodes[member.pod->meta.uid] = member.node;
+  for (const GangMember& member : earlier->placed) nodes[member.pod->meta.uid] = member.node;
   for (const Symbol& uid : earlier->without_node) nodes[uid] = placement::kNoNode;
   result = *earlier;
   result.placed.clear();
@@ -59,11 +59,11 @@ std::unordered_map<Symbol, placement::NodeIndex> resume(const MemberTrial* earli
 // Nullopt: the node no longer takes the member.
 std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& view,
                                         ProfileRunner& profile, PodToPlace pod) {
-  GroupAttempt there = *pod.group;
-  const Attempt attempt{.pod = pod.pod, .group = pod.group};
+  GangAttempt there = *pod.gang;
+  const Attempt attempt{.pod = pod.pod, .gang = pod.gang};
   if (!view.cache.state().present(node) || !attempt.allows(node)) return std::nullopt;
   there.domain = {&node, 1};
-  pod.group = &there;
+  pod.gang = &there;
   pod.reserved_node = &view.cache.nodeAt(node).name;
   DecisionOutcome outcome = decide(view, profile, pod).outcome;
   if (!std::holds_alternative<SelectedNode>(outcome) && !std::holds_alternative<Preempt>(outcome))
@@ -74,7 +74,7 @@ std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& 
 }  // namespace
 
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
-                       std::span<const GroupMember> members, std::size_t needed, GroupAttempt group,
+                       std::span<const GangMember> members, std::size_t needed, GangAttempt gang,
                        const MemberTrial* earlier) {
   MemberTrial result;
   const auto known_nodes = resume(earlier, result);
@@ -82,10 +82,10 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
   result.untried = members.size();
   std::optional<BudgetLedger> budgets;
   if (view.preemption != nullptr)
-    group.budgets = &budgets.emplace(BudgetLedger::strict(view.preemption->budgets()));
+    gang.budgets = &budgets.emplace(BudgetLedger::strict(view.preemption->budgets()));
   Trial trial(view.cache);
   ShapeId fits_nowhere = kNoShape;
-  for (GroupMember member : members) {
+  for (GangMember member : members) {
     if (result.placed.size() + result.untried < needed) break;
     --result.untried;
     const auto known = known_nodes.find(member.pod->meta.uid);
@@ -101,7 +101,7 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
                          .shape = shape,
                          .failed_nodes = member.failed_nodes,
                          .reserved_node = &member.nominated_node,
-                         .group = &group};
+                         .gang = &gang};
     std::optional<DecisionOutcome> again;
     if (known != known_nodes.end())
       steps.repeat([&] { again = decideOn(known->second, view, profile, pod); });

@@ -4,7 +4,7 @@
 
 #include <cstdlib>
 
-#include "unit/scheduling/groups/gang_story.h"
+#include "unit/scheduling/gangs/gang_story.h"
 
 namespace stowage::testing::gang_stories {
 namespace {

@@ -1,5 +1,5 @@
 // Gangs of which some members have succeeded.
-#include "unit/scheduling/groups/gang_fixture.h"
+#include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
 namespace {

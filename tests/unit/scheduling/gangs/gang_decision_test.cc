@@ -1,5 +1,5 @@
 // The scheduler places a pod group, preempts pods for it, or reports why it is unschedulable.
-#include "unit/scheduling/groups/gang_fixture.h"
+#include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
 namespace {

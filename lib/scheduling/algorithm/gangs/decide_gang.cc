@@ -1,4 +1,4 @@
-#include "scheduling/algorithm/groups/decide_group.h"
+#include "scheduling/algorithm/gangs/decide_gang.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include <limits>
 
 #include "base/one_line.h"
-#include "scheduling/algorithm/groups/group_checks.h"
+#include "scheduling/algorithm/gangs/gang_checks.h"
 #include "scheduling/extenders/extender_interest.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
@@ -31,35 +31,35 @@ std::pair<std::int32_t, std::size_t> lossOf(const MemberTrial& trial) {
   return {highest, trial.victims.size()};
 }
 
-// One call of decideGroup().
-class GroupSearch {
+// One call of decideGang().
+class GangSearch {
  public:
-  GroupSearch(const ClusterView& view, ProfileRunner& profile, const Group& group,
-              std::vector<GroupMember> members, GroupProgress& progress)
+  GangSearch(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
+             std::vector<GangMember> members, GangProgress& progress)
       : view_(view),
         profile_(profile),
-        group_(group),
-        minimum_(minimumOf(group)),
+        gang_(gang),
+        minimum_(minimumOf(gang)),
         members_(std::move(members)),
         others_(view.nominator),
         progress_(progress) {
-    for (GroupMember& member : members_) {
+    for (GangMember& member : members_) {
       // In the trial, a nominated member would count twice.
       member.nominated_node = others_.forget(member.pod->meta.uid);
       priority_ = std::min(priority_, member.pod->spec.priority);
     }
-    for (const auto& [uid, pod] : group.members)
+    for (const auto& [uid, pod] : gang.members)
       decision_.running += view.cache.find(uid) != nullptr ? 1 : 0;
     const std::size_t missing = minimum_ - std::min(minimum_ - 1, decision_.running);
-    const bool strict = group.bound == 0 || group.key.api == GroupApi::kKubernetes;
+    const bool strict = gang.bound == 0 || gang.key.api == GangApi::kKubernetes;
     decision_.needed = strict ? missing : std::min(missing, members_.size());
     sortMembers();
   }
 
-  GroupDecision run() && {
+  GangDecision run() && {
     if (decision_.running == 0) {
       decision_.message = whyBelowMinResources(
-          view_.cache, group_,
+          view_.cache, gang_,
           whyIneligible().empty() ? priority_ : std::numeric_limits<std::int32_t>::min());
     }
     if (decision_.message.empty() && findDomains() && !place() &&
@@ -72,13 +72,13 @@ class GroupSearch {
   }
 
  private:
-  using Outcome = GroupDecision::Outcome;
-  using Sweep = GroupProgress::Sweep;
+  using Outcome = GangDecision::Outcome;
+  using Sweep = GangProgress::Sweep;
 
-  // Kubernetes' groups keep kube-scheduler's order. Nominated members claim their nodes first.
+  // Kubernetes' gangs keep kube-scheduler's order. Nominated members claim their nodes first.
   void sortMembers() {
-    const bool by_size = group_.key.api != GroupApi::kKubernetes;
-    std::ranges::sort(members_, [&](const GroupMember& a, const GroupMember& b) {
+    const bool by_size = gang_.key.api != GangApi::kKubernetes;
+    std::ranges::sort(members_, [&](const GangMember& a, const GangMember& b) {
       if (a.nominated_node.empty() != b.nominated_node.empty()) return b.nominated_node.empty();
       if (a.pod->spec.priority != b.pod->spec.priority)
         return a.pod->spec.priority > b.pod->spec.priority;
@@ -93,12 +93,12 @@ class GroupSearch {
   }
 
   bool findDomains() {
-    const Symbol& key = group_.spec.topology_key;
+    const Symbol& key = gang_.spec.topology_key;
     if (key.empty()) {
       domains_.emplace_back();
       return true;
     }
-    auto found = topologyDomains(view_.cache, group_,
+    auto found = topologyDomains(view_.cache, gang_,
                                  profile_.shapes().at(members_.front().shape).requests->amounts());
     if (!found) {
       decision_.outcome = Outcome::kError;
@@ -122,7 +122,7 @@ class GroupSearch {
   MemberTrial tryIn(const TopologyDomain& domain, const PreemptionState* preemption, Sweep& sweep) {
     const ClusterView view{view_.cache, others_,   view_.outcomes, view_.extenders,
                            preemption,  view_.rng, view_.clock,    view_.avoided_by_all};
-    const GroupAttempt attempt{domain.nodes, priority_};
+    const GangAttempt attempt{domain.nodes, priority_};
     const bool resumes = sweep.open && sweep.open->domain == domain.value;
     const MemberTrial* earlier = resumes ? &sweep.open->trial : nullptr;
     if (earlier == nullptr || !earlier->reversed) {
@@ -133,12 +133,12 @@ class GroupSearch {
                                    return each.shape != members_.front().shape;
                                  });
       if (trial.out_of_steps || suffices(trial) || !order_matters ||
-          group_.key.api == GroupApi::kKubernetes)
+          gang_.key.api == GangApi::kKubernetes)
         return trial;
       sweep.forward = std::move(trial);
     }
     // Small members may need certain nodes, or the large ones may need to be beside them.
-    const std::vector<GroupMember> reversed(members_.rbegin(), members_.rend());
+    const std::vector<GangMember> reversed(members_.rbegin(), members_.rend());
     MemberTrial second = tryMembers(view, profile_, reversed, decision_.needed, attempt, earlier);
     second.reversed = true;
     if (second.out_of_steps || suffices(second) || !sweep.forward) return second;
@@ -181,7 +181,7 @@ class GroupSearch {
     return tryDomains(preemption, sweep, is_better);
   }
 
-  void take(const GroupProgress::InDomain& found) {
+  void take(const GangProgress::InDomain& found) {
     decision_.trial = found.trial;
     const auto domain = std::ranges::find(domains_, found.domain, &TopologyDomain::value);
     if (domain != domains_.end()) decision_.domain = *domain;
@@ -203,9 +203,9 @@ class GroupSearch {
   [[nodiscard]] std::string_view whyIneligible() const {
     if (view_.preemption == nullptr || !preemptionOf(profile_.profile()).enabled)
       return "not enabled";
-    for (const GroupMember& member : members_) {
+    for (const GangMember& member : members_) {
       if (member.pod->spec.preempt_never ||
-          (group_.object != nullptr && group_.object->preempt_never))
+          (gang_.object != nullptr && gang_.object->preempt_never))
         return "not eligible due to preemptionPolicy=Never.";
       if (!interestedIn(view_.extenders, *member.pod).preempters.empty())
         return "not possible with an extender that preempts";
@@ -215,7 +215,7 @@ class GroupSearch {
                : "not possible while poddisruptionbudgets cannot be listed";
   }
 
-  [[nodiscard]] bool waitsForVictims(const GroupMember& member) const {
+  [[nodiscard]] bool waitsForVictims(const GangMember& member) const {
     const placement::NodeIndex node = view_.cache.state().findNode(member.nominated_node);
     return node != placement::kNoNode &&
            std::ranges::any_of(view_.cache.nodeAt(node).pods, [&](const CachedPod* each) {
@@ -267,7 +267,7 @@ class GroupSearch {
             ? "no further member fits"
             : fmt::format("minCount ({}) cannot be satisfied: {} scheduled, {} remaining", minimum_,
                           scheduled, trial.untried);
-    if (const Symbol& key = group_.spec.topology_key; !key.empty())
+    if (const Symbol& key = gang_.spec.topology_key; !key.empty())
       text = fmt::format("0/{} placements are available, best placement {}={}: {}", domains_.size(),
                          key.view(), domain.view(), text);
     // Most simulations preempt no pod, which says nothing about the user's scheduler.
@@ -279,21 +279,21 @@ class GroupSearch {
 
   const ClusterView& view_;
   ProfileRunner& profile_;
-  const Group& group_;
+  const Gang& gang_;
   const std::size_t minimum_;
-  std::vector<GroupMember> members_;
+  std::vector<GangMember> members_;
   Nominator others_;                                                  // without the members
   std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member
   std::vector<TopologyDomain> domains_;
-  GroupProgress& progress_;
-  GroupDecision decision_;
+  GangProgress& progress_;
+  GangDecision decision_;
 };
 
 }  // namespace
 
-GroupDecision decideGroup(const ClusterView& view, ProfileRunner& profile, const Group& group,
-                          std::vector<GroupMember> members, GroupProgress& progress) {
-  return GroupSearch(view, profile, group, std::move(members), progress).run();
+GangDecision decideGang(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
+                        std::vector<GangMember> members, GangProgress& progress) {
+  return GangSearch(view, profile, gang, std::move(members), progress).run();
 }
 
 }  // namespace stowage::scheduling

@@ -1,4 +1,4 @@
-// tryMembers(): decides the members of a group one after another, each beside the earlier ones. It
+// tryMembers(): decides the members of a gang one after another, each beside the earlier ones. It
 // leaves the cache as it was.
 #pragma once
 
@@ -11,7 +11,7 @@
 
 namespace stowage::scheduling {
 
-struct GroupMember {
+struct GangMember {
   kubeapi::PodPtr pod;
   ShapeId shape = kNoShape;
   std::span<const Symbol> failed_nodes = {};
@@ -20,11 +20,11 @@ struct GroupMember {
 };
 
 struct MemberTrial {
-  std::vector<GroupMember> placed;  // in the order of the decisions
+  std::vector<GangMember> placed;  // in the order of the decisions
   std::vector<kubeapi::PodPtr> victims;
   std::size_t untried = 0;  // the trial stops once the minimum is out of reach
   // The first member without a node, how many were placed before it, and why it has none.
-  std::optional<GroupMember> rejected;
+  std::optional<GangMember> rejected;
   std::size_t placed_before = 0;
   std::string message;
   PluginSet plugins = 0;                 // that rejected any member
@@ -39,7 +39,7 @@ struct MemberTrial {
 // `earlier` has found is not searched again: its members go to their nodes if these still take
 // them.
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
-                       std::span<const GroupMember> members, std::size_t needed, GroupAttempt group,
+                       std::span<const GangMember> members, std::size_t needed, GangAttempt gang,
                        const MemberTrial* earlier = nullptr);
 
 }  // namespace stowage::scheduling

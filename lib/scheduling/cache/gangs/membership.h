@@ -1,0 +1,72 @@
+// Which gang a pod belongs to. The only file that knows the labels and annotations of gangs;
+// docs/gangs.md lists them. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <type_traits>
+
+#include "kubeapi/pod.h"
+#include "kubeapi/pod_group.h"
+
+namespace stowage::scheduling {
+
+using base::Symbol;
+
+inline constexpr std::string_view kGangLabel = "stowage.dev/pod-group";
+inline constexpr std::string_view kGangMinCount = "stowage.dev/min-count";
+inline constexpr std::string_view kGangTopologyKey = "stowage.dev/topology-key";
+inline constexpr std::string_view kGangDisruptionMode = "stowage.dev/disruption-mode";
+inline constexpr std::string_view kCoschedulingLabel = "scheduling.x-k8s.io/pod-group";
+
+// The API of a gang's PodGroup. kNone: the gang has no object, and its pods describe it.
+enum class GangApi : std::uint8_t { kKubernetes, kCoscheduling, kVolcano, kNone };
+
+template <typename T>
+constexpr GangApi gangApiOf() {
+  if (std::is_same_v<T, kubeapi::CoschedulingPodGroup>) return GangApi::kCoscheduling;
+  return std::is_same_v<T, kubeapi::VolcanoPodGroup> ? GangApi::kVolcano : GangApi::kKubernetes;
+}
+
+// "podgroups.scheduling.volcano.sh"; empty for kNone.
+std::string_view resourceOf(GangApi api);
+
+struct GangKey {
+  GangApi api = GangApi::kNone;
+  Symbol ns;
+  Symbol name;
+  friend bool operator==(const GangKey&, const GangKey&) = default;
+};
+struct GangKeyHash {
+  std::size_t operator()(const GangKey& key) const noexcept {
+    return (key.ns.hash() * 31) + key.name.hash();
+  }
+};
+
+std::optional<GangKey> gangKeyOf(const kubeapi::Pod& pod);
+
+// One run of a job. Its pods that have succeeded count for its other pods, but not for a later run
+// that uses the same gang.
+struct GangRun {
+  GangKey gang;
+  Symbol owner;    // uid of the pod's JobSet, else of its controller
+  Symbol attempt;  // of the JobSet
+  friend bool operator==(const GangRun&, const GangRun&) = default;
+};
+// nullopt: the pod is no member, has no controller, or is in a PodGroup of Kubernetes.
+std::optional<GangRun> gangRunOf(const kubeapi::Pod& pod);
+
+// The label or annotation of a gang that Stowage cannot read. Empty: the pod has none.
+std::string_view unknownGangMark(const kubeapi::Pod& pod);
+
+// Our annotations, as they are written on a pod or a PodGroup. Empty: absent.
+struct GangAnnotations {
+  Symbol min_count;
+  Symbol topology_key;
+  Symbol disruption_mode;
+  friend bool operator==(const GangAnnotations&, const GangAnnotations&) = default;
+};
+GangAnnotations gangAnnotationsOf(const kubeapi::ObjectMeta& meta);
+
+}  // namespace stowage::scheduling

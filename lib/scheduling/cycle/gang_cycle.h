@@ -1,0 +1,106 @@
+// GangCycle: the scheduling cycle for gangs. Members are ordinary pods of the queue. When one
+// is popped, the cycle takes the others from wherever they wait. Single-threaded.
+//
+//   a member is popped ─► complete? ─► decideGang() ─┬─ kPlace ───► BindingCycle::startGang()
+//                            │ no                     ├─ kPreempt ─► Evictions::startGang()
+//                            ▼                        └─ else ─────► all wait; none holds a node
+//             it waits for a change of the gang (gang_events.cc)
+#pragma once
+
+#include <array>
+#include <memory>
+#include <unordered_map>
+#include <vector>
+
+#include "scheduling/algorithm/gangs/decide_gang.h"
+#include "scheduling/binding/binding_cycle.h"
+#include "scheduling/cycle/evictions.h"
+#include "scheduling/cycle/gang_status.h"
+#include "scheduling/cycle/move_reservations.h"
+
+namespace stowage::scheduling {
+
+class GangCycle {
+ public:
+  GangCycle(Context& context, const ClusterView& cluster, StatusReporter& reporter,
+            BindingCycle& binding, Evictions& evictions, MoveReservations& moves,
+            base::MetricSink& metrics);
+
+  // Handles a popped member. False: it is decided alone, like a pod without a gang.
+  bool schedule(QueuedPod& popped, const Gang& gang);
+  // Writes conditions and the status of gangs, if any are due. Only the leader calls this.
+  void report();
+  [[nodiscard]] base::SteadyTime nextTimer() const {
+    return std::min(next_report_, status_.nextTimer());
+  }
+  GangStatus& status() { return status_; }
+
+  // Call these when the cache and the queue show the event.
+  void onPodUpdate(const kubeapi::PodPtr& pod);
+  void onPodDelete(const Symbol& uid);
+  // For both states of every changed pod. It ignores those that are null or have not succeeded.
+  void trackSucceeded(const kubeapi::PodPtr& pod, bool exists);
+  void onObject(const GangKey& key, kubeapi::PodGroupPtr object);
+  void onAccess(GangApi api, const std::string& refusal);
+  void onProfilesChange();
+
+ private:
+  using Members = std::vector<QueuedPod*>;
+  struct State {
+    base::SteadyTime backoff_until{};
+    std::shared_ptr<GangBarrier> barrier;  // of the last start
+    std::int64_t missing = 0;              // the minimum less the bound members, at that start
+    bool waits = false;                    // some member may be unschedulable
+    bool partial = false;                  // its members have QueuedPod::completes_gang
+    GangProgress progress;
+    std::optional<std::uint64_t> paused_at;  // versionOfCluster() when the steps last ran out
+    bool progress_is_stale = false;          // the cluster has changed since the decision began
+  };
+  // Why members wait, and for which events.
+  struct Rejection {
+    AttemptResult result = AttemptResult::kUnschedulable;
+    std::string message;
+    PluginSet plugins = 0;
+  };
+  static std::int64_t missingOf(const Gang& gang) {
+    return static_cast<std::int64_t>(gang.spec.min_count) - static_cast<std::int64_t>(gang.bound);
+  }
+
+  [[nodiscard]] Members waitingMembers(const Gang& gang) const;
+  [[nodiscard]] std::optional<Rejection> refusalOf(const Gang& gang, const Members& members) const;
+  [[nodiscard]] GangDecision decideMembers(const ClusterView& view, const Gang& gang,
+                                           const Members& members, GangProgress& progress) const;
+  [[nodiscard]] std::uint64_t versionOfCluster() const;
+  [[nodiscard]] AttemptRecord recordOf(const QueuedPod& entry) const;
+  [[nodiscard]] bool evictionsHelp(const GangKey& key, const Symbol& domain,
+                                   const std::vector<kubeapi::PodPtr>& victims) const;
+  bool spendBudgets(const std::vector<kubeapi::PodPtr>& victims);
+  std::optional<base::SteadyTime> waitForObjects(const Members& members);
+  void attempt(const Gang& gang, const Members& members);
+  void place(const Gang& gang, const Members& members, const GangDecision& decision);
+  void preempt(const Gang& gang, const Members& members, const GangDecision& decision);
+  void reject(const Gang& gang, const Members& members, const Rejection& rejection);
+  void tell(QueuedPod& entry, AttemptResult result, const std::string& message);
+  void warnIfPartial(const Gang& gang, const QueuedPod& member);
+
+  void changed(const GangKey& key);
+  void requeueMembers(const Gang& gang, State& state);
+  void waitUntilComplete(QueuedPod& popped, const Gang& gang);
+
+  Context& context_;
+  const ClusterView& cluster_;
+  StatusReporter& reporter_;
+  BindingCycle& binding_;
+  Evictions& evictions_;
+  MoveReservations& moves_;
+  GangStatus status_;
+  std::array<base::Counter*, 3> attempts_{};  // by AttemptResult
+  base::SteadyTime attempt_started_{};
+  std::unordered_map<GangKey, State, GangKeyHash> states_;  // of gangs with members
+  // Incomplete gangs, and when their members get the condition.
+  std::unordered_map<GangKey, base::SteadyTime, GangKeyHash> unreported_;
+  base::SteadyTime next_report_ = base::SteadyTime::max();
+  std::vector<std::pair<kubeapi::PodPtr, base::SteadyTime>> recent_victims_;
+};
+
+}  // namespace stowage::scheduling

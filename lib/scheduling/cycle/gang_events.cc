@@ -1,0 +1,133 @@
+// The part of GangCycle that follows changes of gangs. A thousand arriving members must not cost
+// a thousand passes over the gang, so most events touch one member.
+
+#include "scheduling/algorithm/gangs/gang_checks.h"
+#include "scheduling/cycle/gang_cycle.h"
+#include "scheduling/framework/unschedulable_plugins.h"
+
+namespace stowage::scheduling {
+namespace {
+
+constexpr std::string_view kGangUpdate = "PodGroupUpdate";
+
+bool waitsForGang(const QueuedPod& entry) {
+  return entry.place == Place::kUnschedulable &&
+         (entry.unschedulable_plugins & (kGangRejector | kIncompleteGangRejector)) != 0;
+}
+
+}  // namespace
+
+void GangCycle::onPodUpdate(const kubeapi::PodPtr& pod) {
+  const std::vector<GangKey> keys = context_.cache.gangs().setPod(pod);
+  if (keys.empty()) return;
+  for (const GangKey& key : keys) changed(key);
+  QueuedPod* entry = context_.queue.find(pod->meta.uid);
+  if (entry == nullptr) return;
+  const Gang* gang = context_.cache.gangs().of(pod->meta.uid);
+  context_.queue.setCompletesGang(*entry, gang != nullptr && gang->partial());
+  context_.queue.requeue(*entry, kGangUpdate);
+}
+
+void GangCycle::onPodDelete(const Symbol& uid) {
+  for (const GangKey& key : context_.cache.gangs().removePod(uid)) changed(key);
+}
+
+void GangCycle::trackSucceeded(const kubeapi::PodPtr& pod, bool exists) {
+  if (pod == nullptr || pod->status.phase.view() != "Succeeded") return;
+  const auto run = gangRunOf(*pod);
+  if (!run) return;
+  context_.cache.gangs().setSucceeded(pod->meta.uid, *run, exists);
+  changed(run->gang);
+}
+
+void GangCycle::onObject(const GangKey& key, kubeapi::PodGroupPtr object) {
+  if (!context_.cache.gangs().setObject(key, std::move(object))) return status_.changed(key);
+  if (const auto state = states_.find(key); state != states_.end())
+    state->second.backoff_until = {};
+  changed(key);
+}
+
+void GangCycle::onAccess(GangApi api, const std::string& refusal) {
+  GangTable& table = context_.cache.gangs();
+  if (table.outage(api) == refusal) return;
+  table.setOutage(api, refusal);
+  for (const auto& [key, gang] : table.all()) {
+    if (key.api == api && !gang.known()) changed(key);
+  }
+}
+
+void GangCycle::onProfilesChange() {
+  for (const auto& [key, gang] : context_.cache.gangs().all()) status_.changed(key);
+}
+
+void GangCycle::changed(const GangKey& key) {
+  status_.changed(key);
+  const Gang* gang = context_.cache.gangs().find(key);
+  if (gang == nullptr || gang->members.empty()) {
+    states_.erase(key);
+    unreported_.erase(key);
+    return;
+  }
+  State& state = states_[key];
+  // The size of a wave is not known, so its controller gets time to create the other pods.
+  if (isLastWave(*gang))
+    state.backoff_until = context_.clock.now() + context_.options.incomplete_gang_delay;
+  if (state.barrier != nullptr &&
+      (!gang->known() || missingOf(*gang) > std::max<std::int64_t>(state.missing, 1)))
+    binding_.cancelGang(*state.barrier, "it needs more pods than were placed, or was deleted");
+  if (std::exchange(state.partial, gang->partial()) != gang->partial()) {
+    for (const auto& [uid, pod] : gang->members) {
+      if (QueuedPod* entry = context_.queue.find(uid))
+        context_.queue.setCompletesGang(*entry, state.partial);
+    }
+  }
+  if (state.waits) requeueMembers(*gang, state);
+}
+
+// Until the gang has started, one member brings the others.
+void GangCycle::requeueMembers(const Gang& gang, State& state) {
+  for (const auto& [uid, pod] : gang.members) {
+    QueuedPod* entry = context_.queue.find(uid);
+    if (entry == nullptr || entry->held) continue;
+    if (waitsForGang(*entry)) context_.queue.requeue(*entry, kGangUpdate);
+    const bool due = entry->place == Place::kActive || entry->place == Place::kBackoff;
+    if (due && !gang.started()) return;
+  }
+  state.waits = false;
+}
+
+// The wait is no attempt, and does not lengthen the backoff.
+void GangCycle::waitUntilComplete(QueuedPod& popped, const Gang& gang) {
+  waitForEvent(context_, popped, kIncompleteGangRejector);
+  --popped.attempts;
+  --popped.unschedulable_count;
+  popped.backoff_until = {};
+  if (popped.attempts == 0) popped.first_attempt.reset();
+  states_[gang.key].waits = true;
+  const base::SteadyTime due = context_.clock.now() + context_.options.incomplete_gang_delay;
+  unreported_[gang.key] = due;
+  next_report_ = std::min(next_report_, due);
+}
+
+void GangCycle::report() {
+  status_.flush();
+  const base::SteadyTime now = context_.clock.now();
+  if (now < next_report_) return;
+  next_report_ = base::SteadyTime::max();
+  const GangTable& table = context_.cache.gangs();
+  std::erase_if(unreported_, [&](const auto& item) {
+    if (item.second > now) {
+      next_report_ = std::min(next_report_, item.second);
+      return false;
+    }
+    const Gang& gang = *table.find(item.first);
+    if (const std::string why = whyIncomplete(table, gang); !why.empty()) {
+      for (QueuedPod* member : waitingMembers(gang)) {
+        if (!member->held) tell(*member, AttemptResult::kUnschedulable, why);
+      }
+    }
+    return true;
+  });
+}
+
+}  // namespace stowage::scheduling
