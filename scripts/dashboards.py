@@ -96,6 +96,8 @@ SCHEDULER = [
      "Waiting: no member is bound. Partial: fewer than the minimum are bound. Scheduled: the minimum is bound."),
     ("Attempts of pod groups", "ops", [(rate("stowage_scheduler_pod_group_attempts_total", by="result"), "{{result}}")],
      "By result. One attempt decides all waiting members of a group."),
+    ("Pods of gangs below their minimum", "short", [(gauge("stowage_scheduler_pod_group_idle_requests", 'resource="pods"', by="gang_namespace, gang"), "{{gang_namespace}}/{{gang}}")],
+     "These pods hold nodes, and usually idle until the other members have one."),
     ("Device conflicts", "ops", [(rate("stowage_scheduler_device_conflicts_total", by="outcome"), "{{outcome}}")],
      "Another scheduler allocated the same device. Yielded: Stowage gave it back in time. Bound: two claims have it."),
     "Reasons for pending pods",

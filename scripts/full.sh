@@ -38,7 +38,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   rebalance  20,000 random stories; 50 killed leaders, and 90 seconds without the API server;
              100 spread nodes are emptied: beside the real descheduler, and with the real Karpenter
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
-  gangs    20,000 random stories of competing gangs, with crashes and refused binds; the corner cases beside kube-scheduler
+  gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler
   claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
   kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
@@ -124,7 +124,7 @@ part() {
       step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1-trouble" env STOWAGE_LEADER_KILLS=50 STOWAGE_OUTAGE_SECONDS=90 tests/integration/rebalancing/trouble_test.py "$BUILD" -k leaders_die -k outage
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
-    gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*'
+    gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*:GangLives*'
       step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;
     claims) step "$1" env STOWAGE_STORIES=10000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='DeviceStories*'
       step "$1-freed" env STOWAGE_FREED_GPUS=300 tests/integration/devices/devices_test.py "$BUILD" -k freed_gpu ;;

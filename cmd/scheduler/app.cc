@@ -19,6 +19,7 @@
 #include "cmd/scheduler/config/profiles.h"
 #include "cmd/scheduler/extenders/extender_binder.h"
 #include "cmd/scheduler/extenders/http_extenders.h"
+#include "cmd/scheduler/idle_gang_gauges.h"
 #include "cmd/scheduler/pages/debug_pages.h"
 #include "cmd/scheduler/pages/snapshot_pages.h"
 #include "cmd/scheduler/rebalance/rebalance_threads.h"
@@ -52,6 +53,7 @@ scheduling::SchedulerOptions schedulerOptions(const config::SchedulerConfig& con
   options.extenders = extenderSpecs(config);
   options.pod_initial_backoff = config.pod_initial_backoff;
   options.pod_max_backoff = config.pod_max_backoff;
+  options.gangs = config.gangs;
   return options;
 }
 
@@ -109,6 +111,7 @@ class App::Impl {
   std::unique_ptr<ApiPodReader> reader_;
   std::unique_ptr<ApiObjectWriter> object_writer_;
   std::unique_ptr<ApiEventSink> events_;
+  std::unique_ptr<IdleGangGauges> gang_gauges_;
   std::unique_ptr<scheduling::Scheduler> scheduler_;
   std::unique_ptr<scheduling::SchedulingLoop> loop_;
   std::unique_ptr<SelfEvents> self_events_;
@@ -256,6 +259,7 @@ void App::Impl::makePorts() {
         loop_->push(scheduling::EvictionAnswer{eviction, outcome, message},
                     answers_stop_.get_token());
       });
+  gang_gauges_ = std::make_unique<IdleGangGauges>(metrics);
   status_writer_ = std::make_unique<ApiStatusWriter>(*writes_, api, metrics);
   events_ = std::make_unique<ApiEventSink>(foundation_.events(), program::hostName());
 }
@@ -293,7 +297,7 @@ void App::Impl::makeScheduler(scheduling::SchedulerOptions options) {
       std::move(options),
       scheduling::SchedulerPorts{extender_binder_.get(), status_writer_.get(), events_.get(),
                                  reader_.get(), evictor_.get(), object_writer_.get(),
-                                 extenders_.get(), traces_.get()},
+                                 extenders_.get(), traces_.get(), gang_gauges_.get()},
       clock, metrics);
   scheduling::LoopOptions loop_options;
   loop_options.stop_grace = kBindGrace;

@@ -100,6 +100,7 @@ std::string schedulerConfigYaml(const SchedulerConfig& config, const PluginCatal
   if (config.rebalancing != RebalancingConfig()) config.rebalancing.write(out);
   if (config.start_first != StartFirstConfig()) config.start_first.write(out);
   if (config.hot_nodes != HotNodesConfig()) config.hot_nodes.write(out);
+  if (config.gangs != GangsConfig()) config.gangs.write(out);
   out.line(0, "profiles:");
   for (const Profile& profile : config.profiles) {
     out.text(0, "- schedulerName", profile.scheduler_name);

@@ -154,6 +154,7 @@ SchedulerConfig readConfig(const YamlNode& root, const PluginCatalogue& catalogu
   config.rebalancing.read(reader, names);
   config.start_first.read(reader);
   config.hot_nodes.read(reader);
+  config.gangs.read(reader);
   reader.finish();
   return config;
 }

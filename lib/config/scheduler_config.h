@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "config/extender_config.h"
+#include "config/gangs_config.h"
 #include "config/plugin_catalogue.h"
 #include "config/profile.h"
 #include "config/rebalancing_config.h"
@@ -64,6 +65,7 @@ struct SchedulerConfig {
   RebalancingConfig rebalancing;
   StartFirstConfig start_first;
   HotNodesConfig hot_nodes;
+  GangsConfig gangs;
   std::vector<Notice> notices;
 };
 

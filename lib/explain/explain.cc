@@ -8,6 +8,7 @@
 #include "explain/bound_pods.h"
 #include "explain/details.h"
 #include "explain/devices.h"
+#include "explain/gang_notes.h"
 #include "explain/missing_input.h"
 #include "explain/object_text.h"
 #include "explain/proposals.h"
@@ -122,6 +123,7 @@ void explainUntriedGang(const Pod& pod, const scheduling::GangFinding& gang, Exp
   if (gang.members < gang.min_count && !gang.complete)
     out.notes.emplace_back(
         "Check the parallelism of its job, and whether a ResourceQuota refuses the other pods.");
+  out.autoscaler = whyNoAutoscalerForGang(gang);
   // A snapshot does not tell whether the scheduler can read the PodGroups.
   noteLastMessage(pod, out);
 }
@@ -159,6 +161,10 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   out.autoscaler = autoscalerHelp(*pod, advice);
   if (out.proposals.empty())
     out.autoscaler->text = "no number of new nodes of one kind that is here places the gang";
+  if (const auto blind = whyNoAutoscalerForGang(gang); blind && !gang.fits) out.autoscaler = blind;
+  if (out.autoscaler->helps)
+    out.notes.emplace_back(
+        "An autoscaler knows no gang. If its pool has a lower maximum, the new nodes stay idle.");
 }
 
 void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::string> why,
@@ -312,6 +318,7 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   if (!pod->spec.scheduling_gates.empty()) {
     explainGated(*pod, out);
   } else {
+    explainHeldBack(*pod, out);
     explainUnanswered(facts, *pod, options, out);
     explainAllocationOff(facts, *pod, out);
   }
@@ -358,6 +365,7 @@ Explanation SnapshotExplainer::explainPod(const PodPtr& pod, Depth depth) {
     // A snapshot does not tell whether the scheduler may read and write claims.
     noteLastMessage(*pod, out, "SchedulerError");
   }
+  addGangNotes(snapshot_.objects, *pod, out);
   addCaveats(snapshot_, judged, out);
   return out;
 }

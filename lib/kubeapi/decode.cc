@@ -352,6 +352,7 @@ template class Decoder<ReplicationController>;
 template class Decoder<ReplicaSet>;
 template class Decoder<StatefulSet>;
 template class Decoder<WorkloadController>;
+template class Decoder<ResourceQuota>;
 template class Decoder<StatefulGroup>;
 template class Decoder<MemberPod>;
 template class Decoder<ControllerRevision>;

@@ -14,6 +14,7 @@
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
 #include "kubeapi/resource_claims.h"
+#include "kubeapi/resource_quota.h"
 #include "kubeapi/selectors.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/stowage/member_pod.h"
@@ -50,6 +51,7 @@ void decodeInto(JsonReading& reading, JsonElement element, ReplicationController
 void decodeInto(JsonReading& reading, JsonElement element, ReplicaSet& out);
 void decodeInto(JsonReading& reading, JsonElement element, StatefulSet& out);
 void decodeInto(JsonReading& reading, JsonElement element, WorkloadController& out);
+void decodeInto(JsonReading& reading, JsonElement element, ResourceQuota& out);
 void decodeInto(JsonReading& reading, JsonElement element, StatefulGroup& out);
 void decodeInto(JsonReading& reading, JsonElement element, MemberPod& out);
 void decodeInto(JsonReading& reading, JsonElement element, ControllerRevision& out);

@@ -146,6 +146,7 @@ struct PodSpec {
   std::vector<LocalVolume> local_volumes = {};  // they are not in `volumes`
   // Older snapshots have only has_resource_claims.
   std::vector<PodResourceClaim> resource_claims = {};
+  Symbol priority_class = {};
 };
 
 struct PodStatus {

@@ -34,7 +34,8 @@ struct JobFacts {
   std::int32_t succeeded = 0;
   std::int32_t failed = 0;
   std::int32_t terminating = 0;
-  bool inactive = false;  // suspended, finished, or about to finish
+  bool inactive = false;            // suspended, finished, or about to finish
+  std::int32_t failed_indexes = 0;  // their number: they get no further pod
 };
 
 struct WorkloadController {

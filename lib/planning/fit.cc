@@ -154,9 +154,11 @@ class FitTrial {
     std::unordered_map<Symbol, std::size_t> places;
     for (const input::Workload& workload : workloads) {
       createClaims(workload.shared_claims);
-      if (!workload.refusal.empty()) {
-        for (const auto& pod : workload.pods)
-          results.push_back({pod, {}, "the API server would refuse it: " + workload.refusal});
+      if (!workload.refusal.empty() || !workload.never_starts.empty()) {
+        const std::string why = workload.refusal.empty()
+                                    ? workload.never_starts
+                                    : "the API server would refuse it: " + workload.refusal;
+        for (const auto& pod : workload.pods) results.push_back({pod, {}, why});
         continue;
       }
       for (const auto& pod : workload.replaced) {
@@ -350,6 +352,10 @@ Fit fit(const snapshot::Snapshot& snapshot, const std::vector<input::Workload>& 
   std::vector<input::Workload> scalable = workloads;
   std::erase_if(scalable, [](const input::Workload& each) { return each.per_node; });
   Fit fit;
+  fit.counts_gangs =
+      !scalable.empty() && std::ranges::all_of(scalable, [&](const input::Workload& each) {
+        return each.name == scalable.front().name && (each.pods.empty() || isGang(each));
+      });
   fit.counts_copies = scalable.size() > 1 || std::ranges::any_of(scalable, isGang);
   {
     FitTrial trial(objects, all_classes, options);

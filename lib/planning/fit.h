@@ -28,6 +28,7 @@ struct Fit {
   // its pods are counted, else copies of all of them together. Each copy has gangs of its own.
   bool counted_more = false;  // false: some pod fits nowhere, or there are only DaemonSets
   bool counts_copies = false;
+  bool counts_gangs = false;  // a copy is one object, whose pods are a gang
   std::size_t more = 0;
   bool more_than_that = false;  // the count was stopped
   std::string limit;            // why the next one fits nowhere

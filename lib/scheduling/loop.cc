@@ -84,8 +84,10 @@ bool SchedulingLoop::decideUntilInput() {
 
 SteadyTime SchedulingLoop::wakeAt() const {
   const SteadyTime beat = clock_.now() + options_.longest_sleep;
-  // A standby has nothing to do at a queue's timer.
-  return deciding_.load(std::memory_order_acquire) ? std::min(beat, scheduler_.nextTimer()) : beat;
+  // Only a decision clears some of the timers.
+  return synced() && deciding_.load(std::memory_order_acquire)
+             ? std::min(beat, scheduler_.nextTimer())
+             : beat;
 }
 
 std::size_t SchedulingLoop::run(const std::stop_token& stop) {

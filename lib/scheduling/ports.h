@@ -9,11 +9,13 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/symbols.h"
 #include "kubeapi/pod.h"
 #include "kubeapi/resource_claims.h"
+#include "kubeapi/resources.h"
 #include "kubeapi/storage.h"
 
 namespace stowage::scheduling {
@@ -142,6 +144,21 @@ class EventSink {
   virtual void recordNode(const NodeEvent& event) = 0;
 };
 
+// A gang below its minimum, and what its members on nodes request.
+struct IdleGang {
+  Symbol ns;
+  Symbol name;
+  kubeapi::ResourceAmounts requests;  // with "pods"
+};
+
+// For series that come and go with their gang, which base::MetricSink cannot show.
+class GangGauges {
+ public:
+  virtual ~GangGauges() = default;
+  // Replaces all that were shown.
+  virtual void show(std::vector<IdleGang> gangs) = 0;
+};
+
 // Sets spec.claimRef of a PersistentVolume.
 struct ClaimVolume {
   kubeapi::ClaimReference claim;
@@ -160,6 +177,7 @@ struct SetGangCondition {
 // Sets status.phase of Volcano's PodGroup.
 struct SetGangPhase {
   Symbol phase;
+  std::string why = {};  // it stays Pending; becomes its condition
 };
 
 // Creates the ResourceClaim for the extended resources of a pod, with the pod as its controller.

@@ -193,6 +193,15 @@ void Scheduler::handle(const AccessChange& change) {
       change);
 }
 
+void Scheduler::handle(const GangInput& input) {
+  std::visit(
+      [this](const auto& each) {
+        impl_->apply("object of gangs", each.latest()->meta.name.view(),
+                     [&] { impl_->gangs.onChange(each); });
+      },
+      input);
+}
+
 void Scheduler::handle(const Answer& answer) {
   std::visit([this](const auto& each) { impl_->handle(each); }, answer);
 }
@@ -241,7 +250,7 @@ void Scheduler::reportPacking(bool leading) {
     if (!runner->retired()) profiles.push_back(runner->profile());
   }
   impl_->packing.show(leading ? packingOf(impl_->cache, priceArgsOf(profiles)) : PackingReport());
-  impl_->gangs.status().reportGauges(leading);
+  impl_->gangs.reportGauges(leading);
 }
 
 void Scheduler::reportBadNodes(bool leading) {

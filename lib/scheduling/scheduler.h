@@ -43,6 +43,7 @@ class Scheduler {
   // The API server lets the scheduler read a resource, or refuses it. Pods may be preempted once
   // PodDisruptionBudgets can be read.
   void handle(const AccessChange& change);
+  void handle(const GangInput& input);
   // What became of a request to one of the ports.
   void handle(const Answer& answer);
 

@@ -2,6 +2,7 @@
 //
 //   ResourceChange  an object of the cluster changed        from informers cycle/event_handlers.h
 //   AccessChange    a resource can (or cannot) be read      from informers cycle/event_handlers.h
+//   GangInput       a Job or a ResourceQuota changed        from informers cycle/gang_cycle.h
 //   Answer          what became of a request                from ports       ports.h
 //   CachesSynced    the first lists are complete            from informers
 //   Inspection      a question about the scheduler's state  from HTTP pages
@@ -15,6 +16,8 @@
 #include <variant>
 
 #include "kubeapi/pod.h"
+#include "kubeapi/resource_quota.h"
+#include "kubeapi/workload_controller.h"
 #include "scheduling/extenders/extender_port.h"
 #include "scheduling/ports.h"
 #include "scheduling/watched_resources.h"
@@ -51,11 +54,17 @@ struct EvictionAnswer {
 using Answer = std::variant<BindAnswer, PodReadAnswer, NominationAnswer, EvictionAnswer,
                             ObjectWriteAnswer, ExtenderAnswer>;
 
+// Only gangs read these, so they are watched once the cluster has one. They are in no snapshot.
+using JobChange = ObjectChange<kubeapi::WorkloadController>;
+using QuotaChange = ObjectChange<kubeapi::ResourceQuota>;
+using GangInput = std::variant<JobChange, QuotaChange>;
+
 // Every object of the first lists has been pushed before this: decisions may begin.
 struct CachesSynced {};
 // Runs on the scheduling thread. Must be short and must not throw.
 using Inspection = std::function<void(Scheduler&)>;
 
-using SchedulerInput = std::variant<ResourceChange, AccessChange, Answer, CachesSynced, Inspection>;
+using SchedulerInput =
+    std::variant<ResourceChange, AccessChange, GangInput, Answer, CachesSynced, Inspection>;
 
 }  // namespace stowage::scheduling

@@ -16,6 +16,7 @@
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
 #include "kubeapi/policy.h"
+#include "kubeapi/resource_quota.h"
 #include "kubeapi/resources.h"
 #include "kubeapi/storage.h"
 #include "kubeapi/stowage/hooks.h"
@@ -154,6 +155,7 @@ STOWAGE_FUZZ_TARGET(decode_pod_group) {
   decodeAll<kubeapi::PodGroup>(input);
   decodeAll<kubeapi::CoschedulingPodGroup>(input);
   decodeAll<kubeapi::VolcanoPodGroup>(input);
+  decodeAll<kubeapi::ResourceQuota>(input);
 }
 STOWAGE_FUZZ_TARGET(decode_devices) {
   decodeAll<kubeapi::ResourceSlice>(input);

@@ -139,15 +139,19 @@ tests:
   - name: a gang is partly bound, first briefly and then for long
     interval: 1m
     input_series:
-      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="a", state="waiting"}', values: '3x40'}
-      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="a", state="partial"}', values: '1x4 0x4 1x30'}
-      - {series: 'stowage_scheduler_pod_groups{job="stowage-scheduler", instance="b", state="partial"}', values: '0x40'}
+      - {series: 'stowage_scheduler_pod_group_idle_requests{job="stowage-scheduler", instance="a", gang_namespace="ml", gang="train", resource="pods"}', values: '3x4 stale _x3 3x30'}
+      - {series: 'stowage_scheduler_pod_group_idle_requests{job="stowage-scheduler", instance="a", gang_namespace="ml", gang="train", resource="nvidia.com/gpu"}', values: '24x40'}
     promql_expr_test:
-      - {expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}', eval_time: 24m, exp_samples: []}
-      - expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}'
+      - {expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}', eval_time: 23m, exp_samples: []}
+    alert_rule_test:
+      - alertname: StowagePodGroupPartlyBound
         eval_time: 25m
-        exp_samples:
-          - {labels: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
+        exp_alerts:
+          - exp_labels: {severity: warning, job: stowage-scheduler, gang_namespace: ml, gang: train}
+            exp_annotations:
+              summary: The gang ml/train has 3 pods on nodes, fewer than its minimum.
+              description: These pods may be idle until the others get nodes. They hold nvidia.com/gpu=24 pods=3.
+              runbook_url: docs/runbooks/StowagePodGroupPartlyBound.md
 
   - name: the scheduler often yields a device, and once it is too late
     interval: 1m

@@ -89,6 +89,13 @@
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
+# Whether the later pods of a gang will be admitted, and which pods of a Job will never come.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list, watch]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch]
 {{- end }}
 {{- if or $rbac.devices .root.Values.scheduler.resourceClaims.enabled }}
 # Which devices exist, and which are in use.

@@ -73,7 +73,9 @@ std::vector<Need> needsOfEveryScheduler() {
           {"list", "scheduling.volcano.sh", "podgroups", kForGangs, kPodGroups, false,
            "podgroups.scheduling.volcano.sh"},
           {"patch", "scheduling.volcano.sh", "podgroups", kForGangs, kPodGroups, false,
-           "podgroups.scheduling.volcano.sh"}};
+           "podgroups.scheduling.volcano.sh"},
+          {"list", "", "resourcequotas", "counting quotas for gangs", kPodGroups},
+          {"list", "batch", "jobs", "counting failed indexes for gangs", kPodGroups}};
 }
 
 void addDeviceNeeds(std::vector<Need>& needs) {

@@ -11,6 +11,9 @@ namespace stowage::kubectl {
 namespace {
 
 std::string moreText(const planning::Fit& fit) {
+  if (fit.counts_gangs)
+    return fmt::format("{}{} more such {}.", fit.more_than_that ? "At least " : "", fit.more,
+                       fit.more == 1 ? "gang fits" : "gangs fit");
   return fmt::format("{}{} more {}fit.", fit.more_than_that ? "At least " : "", fit.more,
                      fit.counts_copies ? "of all of them together " : "");
 }

@@ -56,6 +56,13 @@ Json patchOf(const scheduling::SetGangCondition& change) {
 Json patchOf(const scheduling::SetGangPhase& change) {
   Json patch;
   patch["status"]["phase"] = change.phase.view();
+  patch["status"]["conditions"] = nullptr;
+  if (!change.why.empty()) {
+    patch["status"]["conditions"][0] = {{"type", "Unschedulable"},
+                                        {"status", "True"},
+                                        {"reason", "NotEnoughResources"},
+                                        {"message", change.why}};
+  }
   return patch;
 }
 Json patchOf(const scheduling::ClaimVolume& change) {

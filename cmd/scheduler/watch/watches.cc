@@ -9,7 +9,7 @@
 
 #include "base/log.h"
 #include "cmd/scheduler/watch/failed_pods.h"
-#include "cmd/scheduler/watch/succeeded_members.h"
+#include "cmd/scheduler/watch/gang_watches.h"
 #include "k8sclient/informer/informer.h"
 
 namespace stowage::scheduler_cmd {
@@ -128,8 +128,9 @@ std::unique_ptr<Watches::Resource> Watches::open(const WatchedResource<T>& watch
     };
   }
   options.on_change = [this](const ObjectChange<T>& change, bool) {
+    if constexpr (kIsPod<T>) gangs_->onPod(*change.latest());
+    if constexpr (std::is_base_of_v<kubeapi::PodGroup, T>) gangs_->onPodGroup();
     push(ResourceChange(change));
-    if constexpr (kIsPod<T>) watchSucceededFor(*change.latest());
   };
   options.on_synced = [this, &resource] {
     pushAccess<T>(resource, {});
@@ -160,7 +161,9 @@ Watches::Watches(k8sclient::ApiClient& api, scheduling::SchedulingLoop& loop, ba
       refused_(std::move(refused)),
       next_seed_(seed),
       watches_workloads_(workloads) {
-  openSucceeded();
+  gangs_ = std::make_unique<GangWatches>(api, clock, ~seed,
+                                         [this](auto input) { push(std::move(input)); });
+  listers_.emplace_back(listerOf(gangs_->succeeded()));
   openAll(false, resources_);
   if (workloads) openAll(true, resources_);
   waiting_for_ = resources_.size();
@@ -171,30 +174,6 @@ void Watches::openAll(bool for_default_spreading, Resources& to) {
     if ((watched.needed_for == NeededFor::kDefaultSpreading) == for_default_spreading)
       to.push_back(open(watched));
   });
-}
-
-void Watches::openSucceeded() {
-  k8sclient::InformerOptions<kubeapi::Pod> options;
-  options.reflector.type = {"", "v1", "pods"};
-  options.reflector.field_selector = "status.phase=Succeeded";
-  options.filter = [](auto& cache) { return std::make_unique<SucceededMembers>(cache); };
-  options.on_change = [this](const scheduling::PodChange& change, bool) {
-    push(ResourceChange(change));
-  };
-  // The metrics of the resource "pods" are those of the first informer.
-  auto informer = std::make_unique<k8sclient::Informer<kubeapi::Pod>>(
-      std::move(options), api_, clock_, next_seed_++, base::nullMetricSink());
-  const base::MutexLock lock(mutex_);
-  listers_.emplace_back(listerOf(informer->cache()));
-  succeeded_ = std::make_unique<Resource>();
-  succeeded_->informer = std::move(informer);
-}
-
-// Finished pods can outnumber the others, and a cluster without gangs need not list them.
-void Watches::watchSucceededFor(const kubeapi::Pod& pod) {
-  if (watches_succeeded_ || !pod.spec.node_name.empty() || !scheduling::gangRunOf(pod)) return;
-  watches_succeeded_ = true;
-  succeeded_->informer->start();
 }
 
 void Watches::watchWorkloads() {
@@ -248,7 +227,7 @@ void Watches::stop() {
   for (const Resources* each : all) {
     for (const auto& resource : *each) resource->informer->stop();
   }
-  succeeded_->informer->stop();  // after the thread that may start it
+  gangs_->stop();  // after the threads that may start its informers
 }
 
 // Each informer pushes its whole first list before it settles. So when the last one settles, all

@@ -32,6 +32,8 @@
 
 namespace stowage::scheduler_cmd {
 
+class GangWatches;
+
 class Watches {
  public:
   // The API server refuses a resource, and why; "" once it can be read again. On watch threads.
@@ -66,8 +68,6 @@ class Watches {
   template <typename T>
   std::unique_ptr<Resource> open(const scheduling::WatchedResource<T>& watched);
   void openAll(bool for_default_spreading, Resources& to);
-  void openSucceeded();
-  void watchSucceededFor(const kubeapi::Pod& pod);
   void discover();
   [[nodiscard]] bool isOnlyForScores(const Resource& resource) const;
   template <typename T>
@@ -93,8 +93,7 @@ class Watches {
   mutable base::Mutex mutex_;
   std::vector<Lister> listers_ GUARDED_BY(mutex_);
   std::vector<std::function<void(rebalancing::Glance&)>> glancers_ GUARDED_BY(mutex_);
-  std::unique_ptr<Resource> succeeded_;
-  bool watches_succeeded_ = false;  // only for the thread of the first informer of pods
+  std::unique_ptr<GangWatches> gangs_;
   std::jthread discovery_;
 };
 

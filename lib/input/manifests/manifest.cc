@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "input/manifests/controller_pods.h"
 #include "input/manifests/device_objects.h"
+#include "input/manifests/manifest_gangs.h"
 #include "input/manifests/manifest_objects.h"
 #include "input/manifests/pod_groups.h"
 #include "input/manifests/running_pods.h"
@@ -56,6 +57,9 @@ class ManifestApplier {
               : "workload with more than 0 replicas",
           left_out_.empty() ? "" : "; " + leftOut())));
     }
+    for (const scheduling::ResourceChange& change : shared_.objects)
+      std::visit([&](const auto& each) { cluster_.put(each.after); }, change);
+    findHangingGangs(cluster_, workloads_);
     Workload& first = workloads_.front();
     first.objects.insert(first.objects.end(), shared_.objects.begin(), shared_.objects.end());
     first.shared_claims = std::move(shared_.shared_claims);
@@ -235,7 +239,7 @@ class ManifestApplier {
       const PodOwner self = ownerOf(object);
       workload.pods = {
           storedPod(std::move(*pod), object.generated_name ? self.name : object.name, self.uid)};
-      return take(std::move(workload));
+      return takeOne(object, {fields, {}, 1, ""}, std::move(workload));
     }
     const JsonField spec =
         object.kind == "CronJob" ? fields["spec"]["jobTemplate"]["spec"] : fields["spec"];
@@ -249,7 +253,21 @@ class ManifestApplier {
     PodTemplate from{spec["template"], spec, *count, "spec.template"};
     if (object.servedVersion() != "batch/v1" && object.kind != "DaemonSet")
       scale(object, running, from);
-    return take(controllerPods(ownerOf(object), from, options_));
+    return takeOne(object, from, controllerPods(ownerOf(object), from, options_));
+  }
+
+  base::Status takeOne(const ManifestObject& object, const PodTemplate& from,
+                       base::Result<Workload> workload) {
+    base::Status status = take(std::move(workload));
+    if (status.ok()) readGang(object, {&from, 1});
+    return status;
+  }
+
+  // The last workloads are those of the templates.
+  void readGang(const ManifestObject& object, std::span<const PodTemplate> templates) {
+    for (const std::string& each :
+         readGangOf(object, templates, std::span(workloads_).last(templates.size())))
+      note(each);
   }
 
   base::Status readCustom(const ManifestObject& object, std::size_t running) {
@@ -283,6 +301,7 @@ class ManifestApplier {
           fmt::format("{} is assumed to have these pods: {}; its controller may add pods, "
                       "containers and rules",
                       object.title(), firstFewNames(parts)));
+      readGang(object, *templates);
     }
     return {};
   }

@@ -39,6 +39,11 @@ struct Workload {
   std::string refusal = {};  // why the API server creates none of the pods; empty: it does
   std::vector<std::string> notes = {};
   std::vector<std::shared_ptr<const kubeapi::ResourceClaimTemplate>> claim_templates = {};
+  // Its controller creates the pods only when those of all lower steps are ready or done.
+  std::size_t step = 0;
+  bool one_by_one = false;         // each pod is a step of its own
+  std::string how_to_hasten = {};  // what would have them created together
+  std::string never_starts = {};   // why its gang never has its minimum of pods; empty: it may
 };
 
 struct ManifestOptions {

@@ -83,6 +83,8 @@ void readCustomGroupSpec(JsonReading& reading, JsonElement element, PodGroup& ou
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "minMember") {
       readValue(reading, value, out.min_count);
+    } else if (key == "priorityClassName") {
+      readValue(reading, value, out.priority_class);
     } else if (key == "minResources") {
       readResources(reading, value, out.min_resources);
     } else if (key == "minTaskMember") {

@@ -154,6 +154,8 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       readValue(reading, value, out.node_name);
     } else if (key == "schedulerName") {
       readValue(reading, value, out.scheduler_name);
+    } else if (key == "priorityClassName") {
+      readValue(reading, value, out.priority_class);
     } else if (key == "priority") {
       readValue(reading, value, out.priority);
     } else if (key == "preemptionPolicy") {

@@ -161,6 +161,22 @@ void readControllerSpec(JsonReading& reading, JsonElement element, WorkloadContr
   if (out.replicas) out.replicas = size.members(*out.replicas);
 }
 
+// "1,3-5" are four.
+std::int32_t countIndexes(std::string_view text) {
+  std::int64_t count = 0;
+  while (!text.empty()) {
+    const std::string_view item = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(item.size() + 1, text.size()));
+    const std::size_t dash = item.find('-');
+    const auto first = base::parseNumber<std::int32_t>(item.substr(0, dash));
+    const auto last = dash == std::string_view::npos
+                          ? first
+                          : base::parseNumber<std::int32_t>(item.substr(dash + 1));
+    if (first && last && *first <= *last) count += std::int64_t{*last} - *first + 1;
+  }
+  return static_cast<std::int32_t>(std::min<std::int64_t>(count, INT32_MAX));
+}
+
 void readJobStatusField(JsonReading& reading, std::string_view key, JsonElement value,
                         JobFacts& out) {
   const auto add = [](std::int32_t& sum, std::int32_t more) {
@@ -171,6 +187,8 @@ void readJobStatusField(JsonReading& reading, std::string_view key, JsonElement 
     std::int32_t count = 0;
     readValue(reading, value, count);
     add(key == "failed" ? out.failed : out.succeeded, count);
+  } else if (key == "failedIndexes") {
+    out.failed_indexes = countIndexes(readText(reading, value).value_or(""));
   } else if (key == "terminating") {
     readValue(reading, value, out.terminating);
   } else if (key == "uncountedTerminatedPods") {

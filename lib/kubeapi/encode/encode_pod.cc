@@ -204,6 +204,7 @@ void encode(const Pod& object, JsonOut& out) {
     out.text("nodeName", spec.node_name.view());
     out.text("schedulerName", spec.scheduler_name.view());
     out.number("priority", spec.priority);
+    out.text("priorityClassName", spec.priority_class.view());
     if (spec.preempt_never) out.text("preemptionPolicy", "Never");
     out.flag("hostNetwork", spec.host_network);
     if (spec.own_users) out.flagAlways("hostUsers", false);

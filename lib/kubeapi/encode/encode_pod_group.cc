@@ -10,6 +10,7 @@ void encodeCustomGroup(const PodGroup& object, JsonOut& out) {
   out.present("spec", [&] {
     out.number("minMember", object.min_count);
     encodeResources("minResources", object.min_resources, out);
+    out.text("priorityClassName", object.priority_class.view());
     out.object("minTaskMember", [&] {
       for (const auto& [task, count] : object.min_task_members)
         out.numberAlways(task.view(), count);

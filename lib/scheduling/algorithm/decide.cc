@@ -132,6 +132,10 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   rejected.message = std::move(why.message);
   rejected.plugins = why.unschedulable_plugins;
   if (why.unresolvable) return rejected;
+  if (const GangHold* hold = holdThatBlocks(view, profile, attempt, blocked)) {
+    rejected.message += " " + heldRoomText(*hold);
+    rejected.plugins |= kHoldRejector;
+  }
   const base::SteadyTime began = view.clock.now();
   const auto [others, plugin] = runPostFilterPlugins(view, profile, attempt);
   const StepBudget& steps = view.cache.steps();

@@ -4,6 +4,8 @@
 // (RunFilterPluginsWithNominatedPods), v1.36.3.
 #pragma once
 
+#include <span>
+#include <string>
 #include <vector>
 
 #include "placement/filter_result.h"
@@ -11,6 +13,18 @@
 #include "scheduling/framework/profile_runner.h"
 
 namespace stowage::scheduling {
+
+// The nominated pods of the node whose resources the pod must leave alone. `gang` may be null.
+std::vector<kubeapi::PodPtr> nominatedBefore(const ClusterView& view, const kubeapi::Pod& pod,
+                                             const Gang* gang, const Symbol& node);
+
+// Begins the sentence of a pod's condition that names the gang. kubectl stowage explain looks for
+// it.
+inline constexpr std::string_view kRoomIsHeld = "Room is held for gang ";
+std::string heldRoomText(const GangHold& hold);
+// The hold that keeps the pod from one of these nodes, which would take it. Null: there is none.
+const GangHold* holdThatBlocks(const ClusterView& view, ProfileRunner& profile,
+                               const Attempt& attempt, std::span<const NodeFilterResult> blocked);
 
 // The result of all filters for the node as it is now, with its nominated pods and without them.
 placement::FilterResult checkWithNominated(const ClusterView& view, ProfileRunner& profile,

@@ -196,7 +196,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   evictions_.onPodDelete(uid);
   endNomination(context_, last_known, Symbol());
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
-  gangs_.onPodDelete(uid);
+  gangs_.onPodDelete(*last_known);
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);

@@ -35,7 +35,9 @@ GangCycle::GangCycle(Context& context, const ClusterView& cluster, StatusReporte
       binding_(binding),
       evictions_(evictions),
       moves_(moves),
-      status_(context, metrics) {
+      status_(context, metrics),
+      holds_(context, cluster),
+      idle_(context, cluster, reporter, holds_, metrics) {
   std::size_t i = 0;
   for (const char* result : {"scheduled", "unschedulable", "error"}) {
     attempts_.at(i++) = &metrics.counter(
@@ -58,10 +60,11 @@ bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
     context_.queue.delay(popped, state.backoff_until);
     return true;
   }
-  const bool starting =
-      state.barrier != nullptr && state.barrier->state == GangBarrier::State::kClosed;
-  const Members members = starting ? Members() : waitingMembers(gang);
-  if (starting || std::ranges::any_of(members, &QueuedPod::held)) {
+  const bool busy =
+      (state.barrier != nullptr && state.barrier->state == GangBarrier::State::kClosed) ||
+      idle_.isBeingEvicted(gang.key);
+  const Members members = busy ? Members() : waitingMembers(gang);
+  if (busy || std::ranges::any_of(members, &QueuedPod::held)) {
     context_.queue.delay(popped, now + context_.options.pod_initial_backoff);
     return true;
   }
@@ -139,8 +142,12 @@ std::uint64_t GangCycle::versionOfCluster() const {
 }
 
 void GangCycle::attempt(const Gang& gang, const Members& members) {
-  if (const auto rejection = refusalOf(gang, members)) return reject(gang, members, *rejection);
-  if (!states_[gang.key].paused_at) warnIfPartial(gang, *members.front());
+  if (const auto rejection = refusalOf(gang, members)) {
+    noteResult(gang, members, {.outcome = GangOutcome::kError});
+    return reject(gang, members, *rejection);
+  }
+  if (!states_[gang.key].paused_at) idle_.warn(gang, *members.front()->pod);
+  warnOfPriority(gang, members);
   const std::uint32_t profile = members.front()->profile;
   for (const QueuedPod* member : members) {
     if (member->attempts == 1) context_.profiles[profile]->arrived(member->shape);
@@ -165,7 +172,9 @@ void GangCycle::attempt(const Gang& gang, const Members& members) {
     });
   }
   context_.metrics.evaluations(profile, *context_.profiles[profile]);
-  const PluginSet plugins = decision.trial.plugins | kGangRejector;
+  noteResult(gang, members, decision);
+  const PluginSet plugins =
+      decision.trial.plugins | kGangRejector | (decision.over_quota ? kHoldRejector : 0);
   switch (decision.outcome) {
     case GangOutcome::kPlace:
       return place(gang, members, decision);
@@ -266,7 +275,8 @@ bool GangCycle::evictionsHelp(const GangKey& key, const Symbol& domain,
     GangProgress progress{{}, {}, std::move(only_domain)};
     return decideMembers(view, members_only, members, progress).outcome == GangOutcome::kPlace;
   };
-  if (fits(std::nullopt)) return false;
+  // minResources may have ruled out the other domains.
+  if (fits(gang->spec.min_resources.empty() ? std::nullopt : std::optional(domain))) return false;
   Trial trial(context_.cache);
   for (const kubeapi::PodPtr& victim : victims) {
     const CachedPod* known = context_.cache.find(victim->meta.uid);
@@ -333,21 +343,12 @@ void GangCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& 
   }
 }
 
-void GangCycle::warnIfPartial(const Gang& gang, const QueuedPod& member) {
-  if (!gang.partial() || context_.ports.events == nullptr) return;
-  const auto placed = static_cast<std::size_t>(std::ranges::count_if(
-      gang.members, [&](const auto& each) { return context_.cache.find(each.first) != nullptr; }));
-  if (placed >= gang.spec.min_count) return;
-  PodEvent event;
-  event.warning = true;
-  event.reason = "PodGroupBelowMinimum";
-  event.action = "Scheduling";
-  event.note = fmt::format("{} of the {} pods that group {} needs have a node; the others go first",
-                           placed, gang.spec.min_count, gang.key.name.view());
-  event.pod = refOf(*member.pod);
-  event.resource_version = member.pod->meta.resource_version;
-  event.reporting_controller = context_.profiles[member.profile]->schedulerName();
-  context_.ports.events->record(event);
+void GangCycle::warnOfPriority(const Gang& gang, const Members& members) {
+  if (std::exchange(states_[gang.key].warned_of_priority, true)) return;
+  for (const QueuedPod* member : members) {
+    if (const std::string why = whyPriorityIsIgnored(gang, *member->pod); !why.empty())
+      return reporter_.gangWarning(*member->pod, "PodGroupPriorityIgnored", why);
+  }
 }
 
 }  // namespace stowage::scheduling

@@ -9,6 +9,7 @@
 
 #include <array>
 #include <memory>
+#include <set>
 #include <unordered_map>
 #include <vector>
 
@@ -16,7 +17,9 @@
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/gang_status.h"
+#include "scheduling/cycle/idle_gangs.h"
 #include "scheduling/cycle/move_reservations.h"
+#include "scheduling/scheduler_input.h"
 
 namespace stowage::scheduling {
 
@@ -28,16 +31,23 @@ class GangCycle {
 
   // Handles a popped member. False: it is decided alone, like a pod without a gang.
   bool schedule(QueuedPod& popped, const Gang& gang);
-  // Writes conditions and the status of gangs, if any are due. Only the leader calls this.
+  // True: a gang that goes before the popped pod fits now. Its backoff has ended, and the caller
+  // puts the pod back.
+  bool letsGangGoFirst(const QueuedPod& popped);
+  // Renews holds, and writes conditions and the status of gangs, if any are due. Only the leader
+  // calls this.
   void report();
   [[nodiscard]] base::SteadyTime nextTimer() const {
-    return std::min(next_report_, status_.nextTimer());
+    return std::min({next_report_, status_.nextTimer(), holds_.nextTimer(), idle_.nextTimer()});
   }
   GangStatus& status() { return status_; }
+  void reportGauges(bool leading);
 
   // Call these when the cache and the queue show the event.
   void onPodUpdate(const kubeapi::PodPtr& pod);
-  void onPodDelete(const Symbol& uid);
+  void onPodDelete(const kubeapi::Pod& last_known);
+  void onChange(const JobChange& change);
+  void onChange(const QuotaChange& change);
   // For both states of every changed pod. It ignores those that are null or have not succeeded.
   void trackSucceeded(const kubeapi::PodPtr& pod, bool exists);
   void onObject(const GangKey& key, kubeapi::PodGroupPtr object);
@@ -46,15 +56,20 @@ class GangCycle {
 
  private:
   using Members = std::vector<QueuedPod*>;
+  using Turn = std::tuple<std::int32_t, bool, GangKey>;  // priority, and whether it is partly bound
   struct State {
     base::SteadyTime backoff_until{};
     std::shared_ptr<GangBarrier> barrier;  // of the last start
     std::int64_t missing = 0;              // the minimum less the bound members, at that start
-    bool waits = false;                    // some member may be unschedulable
+    bool waits = true;                     // some member may be unschedulable
     bool partial = false;                  // its members have QueuedPod::completes_gang
     GangProgress progress;
     std::optional<std::uint64_t> paused_at;  // versionOfCluster() when the steps last ran out
     bool progress_is_stale = false;          // the cluster has changed since the decision began
+    std::optional<Turn> turn;                // in backing_off_
+    bool over_quota = false;
+    bool warned_of_priority = false;
+    std::uint64_t room_events = 0;  // of the Context, when the gang was last found not to fit
   };
   // Why members wait, and for which events.
   struct Rejection {
@@ -81,9 +96,13 @@ class GangCycle {
   void preempt(const Gang& gang, const Members& members, const GangDecision& decision);
   void reject(const Gang& gang, const Members& members, const Rejection& rejection);
   void tell(QueuedPod& entry, AttemptResult result, const std::string& message);
-  void warnIfPartial(const Gang& gang, const QueuedPod& member);
+  void warnOfPriority(const Gang& gang, const Members& members);
+  void noteResult(const Gang& gang, const Members& members, const GangDecision& decision);
+  bool fitsNow(const Gang& gang, const Members& members);
 
   void changed(const GangKey& key);
+  void noteLoss(const Symbol& uid);
+  void reportLater(const GangKey& key);
   void requeueMembers(const Gang& gang, State& state);
   void waitUntilComplete(QueuedPod& popped, const Gang& gang);
 
@@ -94,6 +113,10 @@ class GangCycle {
   Evictions& evictions_;
   MoveReservations& moves_;
   GangStatus status_;
+  GangHolds holds_;
+  IdleGangs idle_;
+  std::set<Turn, std::greater<>> backing_off_;  // gangs that lack room
+  SearchPace pace_;
   std::array<base::Counter*, 3> attempts_{};  // by AttemptResult
   base::SteadyTime attempt_started_{};
   std::unordered_map<GangKey, State, GangKeyHash> states_;  // of gangs with members

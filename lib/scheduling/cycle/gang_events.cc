@@ -18,6 +18,7 @@ bool waitsForGang(const QueuedPod& entry) {
 }  // namespace
 
 void GangCycle::onPodUpdate(const kubeapi::PodPtr& pod) {
+  if (pod->meta.deletion_time) noteLoss(pod->meta.uid);
   const std::vector<GangKey> keys = context_.cache.gangs().setPod(pod);
   if (keys.empty()) return;
   for (const GangKey& key : keys) changed(key);
@@ -28,8 +29,34 @@ void GangCycle::onPodUpdate(const kubeapi::PodPtr& pod) {
   context_.queue.requeue(*entry, kGangUpdate);
 }
 
-void GangCycle::onPodDelete(const Symbol& uid) {
-  for (const GangKey& key : context_.cache.gangs().removePod(uid)) changed(key);
+void GangCycle::onPodDelete(const kubeapi::Pod& last_known) {
+  noteLoss(last_known.meta.uid);
+  for (const GangKey& key : context_.cache.gangs().removePod(last_known.meta.uid)) changed(key);
+  holds_.onPodLeft(last_known);
+}
+
+void GangCycle::noteLoss(const Symbol& uid) {
+  const Gang* gang = context_.cache.gangs().of(uid);
+  if (gang == nullptr) return;
+  const kubeapi::PodPtr& member = gang->members.at(uid);
+  if (!member->spec.node_name.empty()) holds_.losing(*gang, member);
+}
+
+void GangCycle::onChange(const JobChange& change) {
+  for (const GangKey& key : context_.cache.gangs().setJob(change)) changed(key);
+}
+
+void GangCycle::onChange(const QuotaChange& change) {
+  GangTable& table = context_.cache.gangs();
+  table.setQuota(change);
+  const Symbol& ns = change.latest()->meta.ns;
+  status_.quotaChanged(ns);
+  for (auto& [key, state] : states_) {
+    if (key.ns != ns || !state.waits) continue;
+    const Gang& gang = *table.find(key);
+    if (state.over_quota) requeueMembers(gang, state);
+    if (isIncomplete(gang) && !unreported_.contains(key)) reportLater(key);
+  }
 }
 
 void GangCycle::trackSucceeded(const kubeapi::PodPtr& pod, bool exists) {
@@ -57,14 +84,21 @@ void GangCycle::onAccess(GangApi api, const std::string& refusal) {
 }
 
 void GangCycle::onProfilesChange() {
-  for (const auto& [key, gang] : context_.cache.gangs().all()) status_.changed(key);
+  for (const auto& [key, gang] : context_.cache.gangs().all()) {
+    status_.changed(key);
+    holds_.changed(key);
+  }
+  idle_.settingsChanged();
 }
 
 void GangCycle::changed(const GangKey& key) {
   status_.changed(key);
+  holds_.changed(key);
+  idle_.changed(key);
   const Gang* gang = context_.cache.gangs().find(key);
   if (gang == nullptr || gang->members.empty()) {
-    states_.erase(key);
+    if (const auto state = states_.extract(key); state && state.mapped().turn)
+      backing_off_.erase(*state.mapped().turn);
     unreported_.erase(key);
     return;
   }
@@ -104,12 +138,23 @@ void GangCycle::waitUntilComplete(QueuedPod& popped, const Gang& gang) {
   popped.backoff_until = {};
   if (popped.attempts == 0) popped.first_attempt.reset();
   states_[gang.key].waits = true;
+  reportLater(gang.key);
+}
+
+void GangCycle::reportLater(const GangKey& key) {
   const base::SteadyTime due = context_.clock.now() + context_.options.incomplete_gang_delay;
-  unreported_[gang.key] = due;
+  unreported_[key] = due;
   next_report_ = std::min(next_report_, due);
 }
 
+void GangCycle::reportGauges(bool leading) {
+  status_.reportGauges(leading);
+  idle_.reportGauges(leading);
+}
+
 void GangCycle::report() {
+  idle_.act();
+  holds_.refresh();
   status_.flush();
   const base::SteadyTime now = context_.clock.now();
   if (now < next_report_) return;

@@ -4,6 +4,8 @@
 
 #include "base/log.h"
 #include "base/utf8.h"
+#include "scheduling/algorithm/gangs/gang_quota.h"
+#include "scheduling/cycle/gang_holds.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -11,13 +13,12 @@ namespace {
 constexpr base::Duration kStatusRetry = std::chrono::seconds(10);
 constexpr std::size_t kLongestGangMessage = 32768;  // the API server's limit
 
-// Volcano's controllers create no pods while the phase is Pending. Waiting pods hold nothing here,
-// and autoscalers and preemption need them, so every gang is Inqueue at once.
-std::optional<SetGangPhase> nextPhase(const Gang& gang) {
-  const std::string_view phase = gang.object->phase.view();
-  if (gang.started() && phase != "Running") return SetGangPhase{"Running"};
-  if (phase.empty() || phase == "Pending") return SetGangPhase{"Inqueue"};
-  return std::nullopt;
+constexpr base::Duration kQuotaDelay = std::chrono::milliseconds(500);
+
+void eraseIn(std::map<Symbol, std::set<GangKey>>& by_namespace, const GangKey& key) {
+  const auto found = by_namespace.find(key.ns);
+  if (found != by_namespace.end() && found->second.erase(key) > 0 && found->second.empty())
+    by_namespace.erase(found);
 }
 
 }  // namespace
@@ -39,29 +40,74 @@ bool GangStatus::hasProfile(std::string_view name) const {
   });
 }
 
-bool GangStatus::isOurs(const Gang& gang) const {
-  return !gang.members.empty() &&
-         hasProfile(gang.members.begin()->second->spec.scheduler_name.view());
-}
-
 void GangStatus::writeAt(const GangKey& key, base::SteadyTime due) {
   due_[key] = due;
   next_due_ = std::min(next_due_, due);
 }
 
 void GangStatus::changed(const GangKey& key) {
-  if (key.api != GangApi::kKubernetes && key.api != GangApi::kVolcano) return;
   const Gang* gang = context_.cache.gangs().find(key);
   if (gang == nullptr || gang->object == nullptr) {
     known_.erase(key);
     due_.erase(key);
-  } else if (context_.ports.writer != nullptr) {
+    eraseIn(kept_pending_, key);
+    eraseIn(admitted_, key);
+  } else if (context_.ports.writer != nullptr &&
+             gang->spec.rules.writes != GangRules::Status::kNone) {
     writeAt(key, context_.clock.now());
   }
 }
 
+// A quota changes with each pod, so several changes share one look at the gangs.
+void GangStatus::quotaChanged(const Symbol& ns) {
+  const auto found = kept_pending_.find(ns);
+  if (found == kept_pending_.end()) return;
+  const base::SteadyTime due = context_.clock.now() + kQuotaDelay;
+  for (const GangKey& key : found->second) {
+    if (const auto at = due_.find(key); at == due_.end() || at->second > due) writeAt(key, due);
+  }
+}
+
+Amounts GangStatus::promisedIn(const Symbol& ns) {
+  Amounts promised;
+  const auto found = admitted_.find(ns);
+  if (found == admitted_.end()) return promised;
+  const base::SteadyTime now = context_.clock.now();
+  for (const GangKey& key : found->second) {
+    if (now < known_[key].admitted_at.value_or(now) + context_.options.gangs.hold_timeout)
+      add(promised, stillToCome(*context_.cache.gangs().find(key)));
+  }
+  return promised;
+}
+
+// Volcano's controllers create no pods while the phase is Pending. Waiting pods hold no nodes, and
+// autoscalers and preemption need them. They do use quota, so only a quota keeps a gang Pending.
+std::optional<SetGangPhase> GangStatus::phaseOf(const Gang& gang, Known& known) {
+  const std::string_view phase = gang.object->phase.view();
+  const GangKey& key = gang.key;
+  const bool is_pending = (phase.empty() || phase == "Pending") && !gang.started();
+  eraseIn(kept_pending_, key);
+  eraseIn(admitted_, key);
+  const Amounts to_come = known.has_had_its_pods ? Amounts() : stillToCome(gang);
+  known.has_had_its_pods = to_come.empty();
+  if (is_pending && !known.admitted_at && !context_.cache.gangs().quotasIn(key.ns).empty()) {
+    std::string why = whyOverQuota(context_.cache.gangs(), key.ns, to_come, promisedIn(key.ns));
+    if (!why.empty()) {
+      kept_pending_[key.ns].insert(key);
+      writeAt(key, context_.clock.now() + kStatusRetry);  // promises expire
+      if (std::exchange(known.message, why) == why) return std::nullopt;
+      return SetGangPhase{"Pending", std::move(why)};
+    }
+  }
+  if (!known.admitted_at && (is_pending || phase == "Inqueue"))
+    known.admitted_at = context_.clock.now();
+  if (known.admitted_at && !to_come.empty()) admitted_[key.ns].insert(key);
+  if (gang.started() && phase != "Running") return SetGangPhase{"Running"};
+  return is_pending ? std::optional(SetGangPhase{"Inqueue"}) : std::nullopt;
+}
+
 void GangStatus::failed(const Gang& gang, std::string_view reason, const std::string& message) {
-  if (gang.key.api != GangApi::kKubernetes || gang.object == nullptr) return;
+  if (gang.spec.rules.writes != GangRules::Status::kCondition || gang.object == nullptr) return;
   Known& known = known_[gang.key];
   known.failed_uid = gang.object->meta.uid;
   known.reason = reason;
@@ -77,7 +123,7 @@ std::optional<SetGangCondition> GangStatus::conditionOf(const Gang& gang,
   const kubeapi::Condition* old = kubeapi::findCondition(gang.object->conditions, type);
   if (old != nullptr && old->status.view() == "True") return std::nullopt;
   const base::WallTime now = context_.clock.wallNow();
-  if (gang.started() && isOurs(gang))
+  if (gang.started() && profileOfGang(context_, gang) != nullptr)
     return SetGangCondition{{type, "True", "Scheduled", "", now, meta.generation}};
   if (known.failed_uid != meta.uid || known.reason.empty()) return std::nullopt;
   if (old != nullptr && old->reason == known.reason &&
@@ -94,16 +140,20 @@ std::optional<SetGangCondition> GangStatus::conditionOf(const Gang& gang,
 bool GangStatus::write(const Gang& gang) {
   const kubeapi::ObjectMeta& meta = gang.object->meta;
   Known& known = known_[gang.key];
+  if (std::exchange(known.uid, meta.uid) != meta.uid) {
+    known.admitted_at.reset();
+    known.has_had_its_pods = false;
+  }
   if (known.sent_for == meta.resource_version) return true;
   ObjectWrite write;
-  if (gang.key.api == GangApi::kKubernetes) {
+  if (gang.spec.rules.writes == GangRules::Status::kCondition) {
     auto condition = conditionOf(gang, known);
     if (!condition) return true;
     write.change = *std::move(condition);
   } else {
     // A PodGroup names no scheduler. Without this profile, the real Volcano may own it.
-    auto phase = nextPhase(gang);
-    if (!phase || !hasProfile("volcano")) return true;
+    auto phase = hasProfile("volcano") ? phaseOf(gang, known) : std::nullopt;
+    if (!phase) return true;
     write.change = *std::move(phase);
   }
   write.plugin = kPlugin;
@@ -120,12 +170,21 @@ void GangStatus::flush() {
   const base::SteadyTime now = context_.clock.now();
   if (now < next_due_) return;
   next_due_ = base::SteadyTime::max();
+  std::vector<const Gang*> gangs;
   for (const auto& [key, due] : std::exchange(due_, {})) {
     if (due > now) {
       writeAt(key, due);
-    } else if (!write(*context_.cache.gangs().find(key))) {
-      writeAt(key, now + kStatusRetry);
+    } else {
+      gangs.push_back(context_.cache.gangs().find(key));
     }
+  }
+  // A quota goes to the gangs that are admitted already, and then to the oldest.
+  std::ranges::sort(gangs, {}, [](const Gang* gang) {
+    return std::tuple(gang->object->phase.view() != "Inqueue", gang->object->meta.creation_time,
+                      gang->key);
+  });
+  for (const Gang* gang : gangs) {
+    if (!write(*gang)) writeAt(gang->key, now + kStatusRetry);
   }
 }
 
@@ -141,14 +200,15 @@ void GangStatus::written(const ObjectWriteAnswer& answer) {
       "could not write the status of a pod group",
       {{"podGroup", write.ns.str() + "/" + write.name.str()}, {"error", answer.error}});
   found->second.sent_for.reset();
+  if (volcano) found->second.message.clear();
   if (!due_.contains(key)) writeAt(key, context_.clock.now() + kStatusRetry);
 }
 
 void GangStatus::reportGauges(bool leading) {
   std::array<double, 3> counts{};
   for (const auto& [key, gang] : context_.cache.gangs().all()) {
-    if (!leading || !isOurs(gang)) continue;
-    const bool partial = gang.partial() && gang.members.size() > gang.bound;
+    if (!leading || key.superseded || profileOfGang(context_, gang) == nullptr) continue;
+    const bool partial = gang.belowMinimum() && gang.members.size() > gang.bound;
     ++counts.at(gang.bound == 0 ? 0 : partial ? 1 : 2);
   }
   for (std::size_t i = 0; i < counts.size(); ++i) gauges_.at(i)->set(counts.at(i));

@@ -4,9 +4,12 @@
 #pragma once
 
 #include <array>
+#include <map>
+#include <set>
 #include <string>
 #include <unordered_map>
 
+#include "scheduling/algorithm/gangs/gang_amounts.h"
 #include "scheduling/state/context.h"
 
 namespace stowage::scheduling {
@@ -19,6 +22,7 @@ class GangStatus {
 
   // The gang has changed, or is gone.
   void changed(const GangKey& key);
+  void quotaChanged(const Symbol& ns);
   // `reason` is Unschedulable or SchedulerError.
   void failed(const Gang& gang, std::string_view reason, const std::string& message);
   void written(const ObjectWriteAnswer& answer);
@@ -30,15 +34,19 @@ class GangStatus {
 
  private:
   struct Known {
+    Symbol uid;
     Symbol failed_uid;  // of the PodGroup that `reason` and `message` are about
     std::string reason;
     std::string message;
-    std::optional<std::string> sent_for;  // the resourceVersion of the last write
+    std::optional<std::string> sent_for;          // the resourceVersion of the last write
+    std::optional<base::SteadyTime> admitted_at;  // when it was first Inqueue
+    bool has_had_its_pods = false;
   };
   void writeAt(const GangKey& key, base::SteadyTime due);
   bool write(const Gang& gang);
   [[nodiscard]] bool hasProfile(std::string_view name) const;
-  [[nodiscard]] bool isOurs(const Gang& gang) const;
+  std::optional<SetGangPhase> phaseOf(const Gang& gang, Known& known);
+  [[nodiscard]] Amounts promisedIn(const Symbol& ns);
   [[nodiscard]] std::optional<SetGangCondition> conditionOf(const Gang& gang,
                                                             const Known& known) const;
 
@@ -46,6 +54,9 @@ class GangStatus {
   std::array<base::Gauge*, 3> gauges_{};  // waiting, partial, scheduled
   std::unordered_map<GangKey, Known, GangKeyHash> known_;
   std::unordered_map<GangKey, base::SteadyTime, GangKeyHash> due_;
+  // By namespace: the gangs that a quota keeps Pending, and admitted ones whose pods are to come.
+  std::map<Symbol, std::set<GangKey>> kept_pending_;
+  std::map<Symbol, std::set<GangKey>> admitted_;
   base::SteadyTime next_due_ = base::SteadyTime::max();
 };
 

@@ -29,6 +29,9 @@ bool KnownFailures::isPlain(const QueuedPod& entry) const {
   const kubeapi::Pod& pod = *entry.pod;
   const auto& devices = context_.profiles[entry.profile]->shapes().at(entry.shape).spec.devices;
   if (devices && !devices->anonymous()) return false;
+  // A gang may use the room that is held for it.
+  if (!context_.nominator.holds().empty() && context_.cache.gangs().of(pod.meta.uid) != nullptr)
+    return false;
   const auto& extenders = context_.options.extenders;
   const bool replicas_differ =
       context_.cache.peers().terms().nameReplicas() || context_.nominator.nameReplicas();

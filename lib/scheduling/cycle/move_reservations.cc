@@ -201,12 +201,14 @@ bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPla
                                           const Symbol& node) {
   const placement::NodeIndex index = context_.cache.state().findNode(node);
   if (index == placement::kNoNode) return false;
+  ClusterView view = cluster_;
+  view.passes_holds = pod.reserved_node != nullptr;
   const auto fits = [&] {
     const Attempt attempt{pod.pod, pod.shape};
     const bool rejected = profile.search().preFilter(attempt).has_value();
     profile.search().endDecision();
     return !rejected &&
-           checkWithNominated(cluster_, profile, attempt, index).fit == placement::Fit::kFits;
+           checkWithNominated(view, profile, attempt, index).fit == placement::Fit::kFits;
   };
   if (fits()) return false;
   Trial trial(context_.cache);
@@ -261,6 +263,7 @@ Decision MoveReservations::decideBesideMoves(ProfileRunner& profile, PodToPlace 
     free(*own);
     pod.reserved_node = &own->planned.to;
     view.preemption = nullptr;
+    view.passes_holds = true;
   }
   Decision decision = own != nullptr && fitsAfterEvictions(profile, pod, own->planned.to)
                           ? Decision{WaitForEvictions{own->planned.to}, {}}

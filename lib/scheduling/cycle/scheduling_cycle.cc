@@ -77,6 +77,10 @@ void SchedulingCycle::scheduleOnePod(CurrentAttempt& attempt) {
     context_.queue.delay(entry, *until);
     return;
   }
+  if (!entry.tried_late && gangs_.letsGangGoFirst(entry)) {
+    context_.queue.putBack(entry);
+    return;
+  }
   const Gang* gang = context_.cache.gangs().of(entry.pod->meta.uid);
   attempt.is_charged =
       !context_.options.simulated &&

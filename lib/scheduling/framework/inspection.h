@@ -53,13 +53,14 @@ struct GangFinding {
   base::Symbol name;
   std::size_t members = 0;
   std::size_t min_count = 0;
-  std::size_t placed = 0;   // members that have a node already
-  std::size_t fitting = 0;  // waiting members that fit together
-  bool complete = true;     // false: the gang waits for its PodGroup, or for pods
-  bool fits = false;        // the gang reaches its minimum, maybe by preemption
-  std::string domain;       // "key=value"; empty: the gang has no topology key
-  base::Symbol inspected;   // the member that the other findings are about
-  std::string message;      // why the gang waits
+  std::size_t placed = 0;            // members that have a node already
+  std::size_t fitting = 0;           // waiting members that fit together
+  bool complete = true;              // false: the gang waits for its PodGroup, or for pods
+  bool fits = false;                 // the gang reaches its minimum, maybe by preemption
+  std::string domain;                // "key=value"; empty: the gang has no topology key
+  base::Symbol inspected;            // the member that the other findings are about
+  std::string message;               // why the gang waits
+  std::size_t fitting_anywhere = 0;  // as `fitting`, if the gang had no topology key
 };
 
 struct PodInspection {

@@ -62,6 +62,12 @@ class FilterPlugin {
   virtual void assume(const kubeapi::Pod& /*pod*/, const Shape& /*shape*/, const NodeView& /*node*/,
                       Trial& /*trial*/) const {}
 
+  // Like check(), for a node whose devices are held for a gang.
+  [[nodiscard]] virtual placement::FilterResult checkHeldDevices(const Shape& /*shape*/,
+                                                                 std::uint8_t /*rule*/) const {
+    return {};
+  }
+
   // For explanations. A plugin without these two is explained by its reasons() alone.
 
   [[nodiscard]] virtual ReasonCode reasonCode(const placement::FilterResult& /*result*/) const {

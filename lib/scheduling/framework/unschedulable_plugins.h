@@ -24,7 +24,9 @@ inline constexpr PluginSet kIncompleteGangRejector = PluginSet{1} << 58;
 // Members of a gang that does not fit. Room on any node may change where each member goes, so
 // every event that makes room requeues them.
 inline constexpr PluginSet kGangRejector = PluginSet{1} << 57;
-inline constexpr PluginSet kOwnRejectors = kIncompleteGangRejector | kGangRejector |
+// Pods that would fit into room that is held for a gang: less held room requeues them.
+inline constexpr PluginSet kHoldRejector = PluginSet{1} << 56;
+inline constexpr PluginSet kOwnRejectors = kHoldRejector | kIncompleteGangRejector | kGangRejector |
                                            kNoNodesRejector | kQuarantineRejector |
                                            kStorageRejector | kExtenderRejector | kRefusedRejector;
 

@@ -51,6 +51,7 @@ Symbol Nominator::forget(const Symbol& uid) {
   Symbol node = found->second.node;
   const kubeapi::PodPtr nominated = found->second.pod;
   nominations_.erase(found);
+  if (!placeholders_.empty()) placeholders_.erase(nominated->meta.uid);
   if (node.empty()) return {};
   naming_replicas_ -= distinguishesReplicas(*nominated) ? 1 : 0;
   ++version_;
@@ -58,6 +59,18 @@ Symbol Nominator::forget(const Symbol& uid) {
   std::erase_if(on->second, [&](const auto& pod) { return pod->meta.uid == uid; });
   if (on->second.empty()) by_node_.erase(on);
   return node;
+}
+
+void Nominator::addPlaceholder(const kubeapi::PodPtr& placeholder, const Symbol& node,
+                               const GangKey& gang) {
+  decide(placeholder, node);
+  placeholders_[placeholder->meta.uid] = gang;
+}
+
+const GangHold* Nominator::holdOf(const Symbol& uid) const {
+  if (placeholders_.empty()) return nullptr;
+  const auto found = placeholders_.find(uid);
+  return found == placeholders_.end() ? nullptr : &holds_.at(found->second);
 }
 
 Symbol Nominator::nodeOf(const Symbol& uid) const {

@@ -12,13 +12,33 @@
 #include <vector>
 
 #include "kubeapi/pod.h"
+#include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::scheduling {
 
 using base::Symbol;
 
+// Room that is held for a gang. Its placeholders are nominated for their nodes.
+struct GangHold {
+  enum class Reason : std::uint8_t { kMinResources, kBelowMinimum, kFirstInQueue };
+  GangKey gang;
+  Reason reason = Reason::kMinResources;
+  std::uint64_t number = 0;  // older holds have lower ones
+  bool has_devices = false;  // no other pod gets the devices of its nodes
+};
+
 class Nominator {
  public:
+  using Holds = std::unordered_map<GangKey, GangHold, GangKeyHash>;
+
+  void setHold(const GangHold& hold) { holds_[hold.gang] = hold; }
+  // After its placeholders have been forgotten.
+  void endHold(const GangKey& gang) { holds_.erase(gang); }
+  void addPlaceholder(const kubeapi::PodPtr& placeholder, const Symbol& node, const GangKey& gang);
+  [[nodiscard]] const Holds& holds() const { return holds_; }
+  // Null: the nominated pod is no placeholder of a gang.
+  [[nodiscard]] const GangHold* holdOf(const Symbol& uid) const;
+
   // Each of these returns the node on which the pod's nomination ended; "": none ended.
 
   // Our own decision, before the server knows of it. "" ends the nomination.
@@ -53,6 +73,8 @@ class Nominator {
 
   std::unordered_map<Symbol, Nomination> nominations_;  // by uid
   std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>> by_node_;
+  Holds holds_;
+  std::unordered_map<Symbol, GangKey> placeholders_;  // by uid
   std::uint64_t version_ = 0;
   std::size_t naming_replicas_ = 0;  // pods in by_node_
 };

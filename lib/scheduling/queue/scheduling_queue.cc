@@ -184,7 +184,10 @@ void SchedulingQueue::delay(QueuedPod& entry, SteadyTime until) {
 }
 
 void SchedulingQueue::endDelay(QueuedPod& entry, std::string_view event) {
-  if (entry.place != Place::kErrorBackoff) return;
+  if (entry.place == Place::kErrorBackoff) activate(entry, event);
+}
+
+void SchedulingQueue::activate(QueuedPod& entry, std::string_view event) {
   leave(entry);
   entry.backoff_until = {};
   enter(entry, Place::kActive, event);

@@ -58,6 +58,8 @@ class SchedulingQueue {
   // Undoes pop(). The pod keeps its rank, and is not tried before that time.
   void delay(QueuedPod& entry, base::SteadyTime until);
   void endDelay(QueuedPod& entry, std::string_view event);
+  // Makes a pod due that waits for an event or in a backoff.
+  void activate(QueuedPod& entry, std::string_view event);
   void setCompletesGang(QueuedPod& entry, bool completes);
   // Takes an unschedulable pod for an attempt although no event has moved it. The pod keeps its
   // rank, and the attempt does not lengthen its backoff.

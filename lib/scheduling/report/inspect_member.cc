@@ -40,6 +40,7 @@ class MemberInspector {
       for (GangMember& member : waiting_) member.shape = profile_.acquireShape(*member.pod);
       GangProgress progress;
       take(decideGang(view_, profile_, gang_, waiting_, progress));
+      if (!finding_.fits && !gang_.spec.topology_key.empty()) countWithoutTopology();
       for (const GangMember& member : waiting_) profile_.shapes().release(member.shape);
     }
     found_.gang = std::move(finding_);
@@ -59,7 +60,7 @@ class MemberInspector {
     const MemberTrial& trial = decision.trial;
     finding_.fitting = trial.placed.size();
     finding_.message = decision.message;
-    if (!decision.domain.nodes.empty())
+    if (!decision.domain.nodes.empty() && !gang_.spec.topology_key.empty())
       finding_.domain = gang_.spec.topology_key.str() + "=" + decision.domain.value.str();
     const auto own = std::ranges::find_if(
         trial.placed, [&](const GangMember& each) { return each.pod->meta.uid == pod_.meta.uid; });
@@ -87,6 +88,16 @@ class MemberInspector {
     found_.message = "pod group is unschedulable, " + decision.message;
   }
 
+  void countWithoutTopology() {
+    Gang anywhere = gang_;
+    anywhere.spec = {.rules = gang_.spec.rules};
+    ClusterView view = view_;
+    view.preemption = nullptr;
+    GangProgress progress;
+    finding_.fitting_anywhere =
+        decideGang(view, profile_, anywhere, waiting_, progress).trial.placed.size();
+  }
+
   void preempts(const Symbol& node, const std::vector<kubeapi::PodPtr>& victims) {
     finding_.fits = true;
     PreemptionFinding& preemption = found_.preemption.emplace();
@@ -105,7 +116,8 @@ class MemberInspector {
     Trial trial(view.cache);
     for (const GangMember& member : std::span(decision.trial.placed).first(count))
       profile_.putOn(trial, member.pod, member.shape, member.node);
-    const GangAttempt attempt{decision.domain.nodes, pod.spec.priority};
+    const GangAttempt attempt{
+        .domain = decision.domain.nodes, .priority = pod.spec.priority, .gang = &gang_};
     found_ = inspectDecision(view, profile_, pod, options_, &attempt);
     finding_.inspected = pod.meta.name;
   }

@@ -38,6 +38,8 @@ struct Context {
   NodeOutcomes& outcomes;
   // The number of calls of requeuePods(): a result of an extender is old after another call.
   std::uint64_t events = 0;
+  // Of them, those that may have made room on a node.
+  std::uint64_t room_events = 0;
   // The number of changes to the configuration, and to whether disruption budgets are known. They
   // end KnownFailures, as a change to the cache does.
   std::uint64_t rule_changes = 0;

@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/trace_sink.h"
+#include "config/gangs_config.h"
 #include "kubeapi/scheduler_features.h"
 #include "scheduling/extenders/extender_port.h"
 #include "scheduling/framework/profile.h"
@@ -23,6 +24,7 @@ struct SchedulerOptions {
   base::Duration pod_initial_backoff = std::chrono::seconds(1);
   base::Duration pod_max_backoff = std::chrono::seconds(10);
   base::Duration unschedulable_flush = std::chrono::minutes(5);  // longest stay without an event
+  config::GangsConfig gangs;
   // The members of an incomplete gang get their condition when it has not changed for so long.
   // Most gangs are complete before, and cost no writes.
   base::Duration incomplete_gang_delay = std::chrono::seconds(2);
@@ -50,6 +52,7 @@ struct SchedulerPorts {
   ObjectWriter* writer = nullptr;
   ExtenderCaller* extenders = nullptr;  // may be null when there are no extenders
   base::TraceSink* traces = nullptr;    // may be null: then attempts are not traced
+  GangGauges* gang_gauges = nullptr;    // may be null
 };
 
 }  // namespace stowage::scheduling

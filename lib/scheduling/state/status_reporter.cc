@@ -125,6 +125,20 @@ void StatusReporter::clearNomination(const kubeapi::Pod& pod) {
   ports_.status_writer->patchStatus(patch);
 }
 
+void StatusReporter::gangWarning(const kubeapi::Pod& member, const char* reason,
+                                 const std::string& note) {
+  if (ports_.events == nullptr) return;
+  PodEvent event;
+  event.warning = true;
+  event.reason = reason;
+  event.action = "Scheduling";
+  event.note = note;
+  event.pod = refOf(member);
+  event.resource_version = member.meta.resource_version;
+  event.reporting_controller = member.spec.scheduler_name.str();
+  ports_.events->record(event);
+}
+
 std::optional<PodStatusPatch> StatusReporter::disruptionMark(
     const kubeapi::Pod& victim, const std::string& scheduler_name) const {
   static const Symbol type("DisruptionTarget");

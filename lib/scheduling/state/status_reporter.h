@@ -55,6 +55,8 @@ class StatusReporter {
   void preemptionLoop(const kubeapi::Pod& preemptor, const kubeapi::Pod& victim, const Symbol& node,
                       std::uint32_t rounds, base::Duration pause,
                       const std::string& scheduler_name);
+  // A warning about the gang of this member.
+  void gangWarning(const kubeapi::Pod& member, const char* reason, const std::string& note);
   // Event only: the pod is being deleted and is not tried.
   void skippedDeleting(const kubeapi::Pod& pod, const std::string& scheduler_name);
 

@@ -62,7 +62,8 @@ BindProgress ofProvisioning(const StorageState& storage, const BindTarget& targe
   if (olderVersion(object.meta.resource_version, target.version)) return {};
   // A provisioner that cannot serve the node takes the annotation away.
   const Symbol* chosen = object.meta.annotations.find(selected);
-  if (chosen == nullptr || !(*chosen == node.name)) {
+  if (target.by_another ? claim->selectedNode() == nullptr
+                        : chosen == nullptr || *chosen != node.name) {
     return failed("provisioning failed for PVC " + quotedName(target.claim.name));
   }
   if (!object.volume_name.empty()) {

@@ -17,6 +17,7 @@ struct BindTarget {
   ClaimKey claim;
   Symbol volume;        // the volume chosen for it; empty: one is being made
   std::string version;  // of the object that we wrote (or found written): older ones say nothing
+  bool by_another = false;  // the volume is made for a pod on another node
 };
 
 struct BindProgress {

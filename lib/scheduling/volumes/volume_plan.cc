@@ -76,10 +76,12 @@ std::uint64_t judgeProvisioning(const Provisioning& provisioning, const NodeForV
 }
 
 std::uint64_t judgeDelayed(const VolumeFacts& facts, const NodeForVolumes& node, VolumePlan* plan) {
+  const auto isElsewhere = [&](const DelayedClaim& delayed) {
+    return !delayed.selected_node.empty() && delayed.selected_node != node.name;
+  };
   for (const DelayedClaim& delayed : facts.delayed) {
-    if (!delayed.selected_node.empty() && !(delayed.selected_node == node.name)) {
+    if (isElsewhere(delayed) && (plan == nullptr || !isSharedByNodes(*delayed.claim)))
       return kVolumeNoMatch;
-    }
   }
   std::vector<const PersistentVolume*> taken;
   std::vector<const DelayedClaim*> to_provision;
@@ -98,12 +100,19 @@ std::uint64_t judgeDelayed(const VolumeFacts& facts, const NodeForVolumes& node,
     const std::uint64_t why =
         judgeProvisioning(delayed->provisioning, node, plan == nullptr ? nullptr : &pool);
     if (why != 0) return why;
-    if (plan != nullptr) plan->provisions.push_back({delayed->claim, std::move(pool)});
+    if (plan != nullptr)
+      plan->provisions.push_back({delayed->claim, std::move(pool), isElsewhere(*delayed)});
   }
   return 0;
 }
 
 }  // namespace
+
+bool isSharedByNodes(const kubeapi::PersistentVolumeClaim& claim) {
+  return std::ranges::any_of(claim.access_modes, [](const Symbol& mode) {
+    return mode.view() == "ReadWriteMany" || mode.view() == "ReadOnlyMany";
+  });
+}
 
 Reach reachOf(const LocatedVolume& volume, const NodeForVolumes& node) {
   const bool by_driver = volume.plugin != nullptr && migratedOn(*volume.plugin, node.csi);

@@ -28,6 +28,7 @@ struct VolumePlan {
   struct Provision {
     kubeapi::PersistentVolumeClaimPtr claim;
     kubeapi::CsiStorageCapacityPtr pool;  // that has room for it; null: the driver tracks none
+    bool by_another = false;              // a pod on another node has asked for the volume
   };
   std::vector<Binding> bindings;
   std::vector<Provision> provisions;
@@ -41,7 +42,11 @@ struct NodeForVolumes {
   const kubeapi::CsiNode* csi = nullptr;  // may be null
 };
 
-// Why not; 0: yes. `plan`, when given, is set for a node that fits.
+// Pods on several nodes can use its volume at one time.
+bool isSharedByNodes(const kubeapi::PersistentVolumeClaim& claim);
+
+// Why not; 0: yes. `plan`, when given, is set for a node that fits. A plan may await the volume of
+// a shared claim that has selected another node: the members of a gang reserve theirs together.
 std::uint64_t judgeVolumes(const VolumeFacts& facts, const NodeForVolumes& node,
                            VolumePlan* plan = nullptr);
 

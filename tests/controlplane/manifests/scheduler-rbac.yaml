@@ -56,6 +56,13 @@ rules:
 - apiGroups: [scheduling.volcano.sh]
   resources: [podgroups]
   verbs: [patch]
+# Whether the later pods of a gang will be admitted, and which pods of a Job will never come.
+- apiGroups: [""]
+  resources: [resourcequotas]
+  verbs: [list, watch]
+- apiGroups: [batch]
+  resources: [jobs]
+  verbs: [list, watch]
 # Which devices exist, and which are in use.
 - apiGroups: [resource.k8s.io]
   resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaims]

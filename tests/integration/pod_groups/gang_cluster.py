@@ -45,7 +45,7 @@ class GangCluster(Cluster):
         self.build = build
         self.pki = self._dir / "pki"
         self.api = Api(self._dir)
-        run(chart.CONTROLPLANE, "start-controller-manager", self._dir, "job-controller,persistentvolume-binder-controller")
+        run(chart.CONTROLPLANE, "start-controller-manager", self._dir, "job-controller,persistentvolume-binder-controller,resourcequota-controller")
 
     def close(self):
         if hasattr(self, "api"):
@@ -56,12 +56,12 @@ class GangCluster(Cluster):
         return self.h("upgrade", "--install", *RELEASE, chart.CHART, "--create-namespace", "-f", chart.CHART / "ci/gangs-values.yaml",
                       "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true", *flags, check=check)
 
-    def start_scheduler(self, profiles=None):
+    def start_scheduler(self, profiles=None, **fields):
         """Replaces the one that runs. It has the release's account and configuration, but waits for no lease."""
         if "scheduler" in self.processes:
             self.end("scheduler")
         config = yaml.safe_load(self.api.must("GET", f"/api/v1/namespaces/stowage-system/configmaps/{OURS}")["data"]["scheduler.yaml"])
-        config |= {"podMaxBackoffSeconds": 1, "profiles": profiles or config["profiles"]}
+        config |= {"podMaxBackoffSeconds": 1, "profiles": profiles or config["profiles"], **fields}
         file = self.folder / "scheduler.yaml"
         file.write_text(yaml.safe_dump(config))
         self.run_program(self.build, "scheduler", "--config", file, "--leader-elect=false")

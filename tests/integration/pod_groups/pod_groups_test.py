@@ -121,6 +121,62 @@ class PodGroups(unittest.TestCase):
         team.add_node()
         team.await_bound(5)
 
+    def fail_pod(self, team, name):
+        team.patch(pod(name), {"status": {"phase": "Failed"}}, "/status")
+
+    def test_the_node_of_a_failed_member_waits_for_its_replacement(self):
+        team = Team(self.cluster, "replaced", 3)
+        team.create(example("gangs.md", "Job"))
+        team.await_bound(3)
+        team.create(pod("rival"))
+        team.await_waiting(1, "Insufficient", bound=3)
+        self.fail_pod(team, min(team.bound()))
+        team.wait("the rival knows why", lambda: "Room is held for gang replaced/train" in condition(team.get(pod("rival")), "PodScheduled")["message"])
+        team.await_bound(4)
+        self.assertNotIn("rival", team.bound())
+
+    def test_a_gang_that_stays_below_its_minimum_is_evicted_if_the_option_says_so(self):
+        self.cluster.start_scheduler(gangs={"evictBelowMinimumAfter": "1s"})
+        team = Team(self.cluster, "evicted", 3)
+        team.create(*(pod(name, THREE) for name in "abc"))
+        team.await_bound(3)
+        self.cluster.k("cordon", team.bound()["c"])
+        self.cluster.k("delete", "pod", "c", "-n", team.name, "--force")
+        team.create(pod("d", THREE))
+        team.wait("the others terminate", lambda: [each["metadata"]["name"] for each in team.items() if "deletionTimestamp" in each["metadata"]] == ["a", "b"])
+        self.assertIn("evictBelowMinimumAfter", condition(team.get(pod("a")), "DisruptionTarget")["message"])
+        team.wait("events tell the story", lambda: {"PodGroupBelowMinimum", "PodGroupEvicted"} <= {each["reason"] for each in team.items("events")})
+        self.assertNotIn("d", team.bound())
+
+    def test_an_indexed_job_does_not_wait_for_an_index_that_has_failed_for_good(self):
+        team, job = Team(self.cluster, "indexed", 3), example("gangs.md", "Job")
+        job["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 1,
+                        "podFailurePolicy": {"rules": [{"action": "FailIndex", "onPodConditions": [{"type": "Hopeless"}]}]}}
+        team.create(job)
+        team.await_bound(3)
+        first = sorted(team.bound())
+        team.patch(pod(first[0]), {"status": {"conditions": [{"type": "Hopeless", "status": "True"}]}}, "/status")
+        for name in first:
+            self.fail_pod(team, name)
+        team.await_bound(5)
+
+    def test_a_quota_for_one_and_a_half_gangs_admits_one_after_the_other(self):
+        team, first, second = Team(self.cluster, "quota", 6), pod_group(VOLCANO, "first"), pod_group(VOLCANO, "second")
+        quota = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team"}, "spec": {"hard": {"pods": "4"}}}
+        team.create(quota)
+        team.wait("the quota counts", lambda: "used" in team.get(quota)["status"])
+        team.create(first, second)
+        team.await_phase(first, "Inqueue")
+        team.await_phase(second, "Pending")
+        self.assertIn("ResourceQuota team has no room for 3 more of pods", condition(team.get(second), "Unschedulable")["message"])
+        team.create(*members(first, WORKERS))
+        team.await_bound(3)
+        self.assertEqual(team.get(second)["status"]["phase"], "Pending")
+        for name in team.bound():
+            team.patch(pod(name), {"status": {"phase": "Succeeded"}}, "/status")
+        team.await_phase(second, "Inqueue")
+        self.assertNotIn("conditions", team.get(second)["status"])
+
     def test_a_job_waits_for_a_rack_that_takes_all_its_pods(self):
         team, job = Team(self.cluster, "racks"), example("gangs.md", "Job")
         job["spec"]["template"]["metadata"]["annotations"]["stowage.dev/topology-key"] = "rack"

@@ -11,6 +11,7 @@ SchedulerHarness::SchedulerHarness(const HarnessOptions& options) {
   scheduler_options.profiles = {options.profile};
   scheduler_options.pod_initial_backoff = options.initial_backoff;
   scheduler_options.pod_max_backoff = options.max_backoff;
+  scheduler_options.gangs = options.gangs;
   scheduler_options.verify_caches = true;
   scheduler_options.reject_known_failures = options.reject_known_failures;
   scheduler_options.extenders = options.extenders;
@@ -22,6 +23,7 @@ SchedulerHarness::SchedulerHarness(const HarnessOptions& options) {
   ports.writer = &volumes;
   ports.extenders = &extenders;
   ports.traces = &traces;
+  ports.gang_gauges = &gang_gauges;
   ports.reader = options.with_reader ? &reader : nullptr;
   if (options.preemption) ports.evictor = &evictor;
   scheduler = std::make_unique<scheduling::Scheduler>(scheduler_options, ports, clock, metrics,

@@ -38,6 +38,12 @@ struct HarnessOptions {
   std::vector<scheduling::BindingPluginFactory> plugins = scheduling::bindingPlugins();
   base::Duration initial_backoff = std::chrono::seconds(1);
   base::Duration max_backoff = std::chrono::seconds(10);
+  config::GangsConfig gangs;
+};
+
+struct RecordingGangGauges final : scheduling::GangGauges {
+  void show(std::vector<scheduling::IdleGang> gangs) override { shown = std::move(gangs); }
+  std::vector<scheduling::IdleGang> shown;
 };
 
 class SchedulerHarness {
@@ -73,6 +79,7 @@ class SchedulerHarness {
   FakeObjectWriter volumes;
   FakeExtenders extenders;
   RecordingTraceSink traces;
+  RecordingGangGauges gang_gauges;
   std::unique_ptr<scheduling::Scheduler> scheduler;
 
   // Shorthand: the pod or node comes.

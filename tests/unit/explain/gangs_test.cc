@@ -133,5 +133,48 @@ TEST_F(ExplainGangTest, TellsAnUnreadPodGroupFromAnAbsentOne) {
   EXPECT_THAT(about("p0").sentence, HasSubstr("PodGroup g, which the input lacks"));
 }
 
+TEST_F(ExplainGangTest, AnAutoscalerDoesNotHelpIfTheMembersFitAcrossDomains) {
+  nodes("ab");
+  members(3, "3",
+          [](kubeapi::Pod& pod) { pod.meta.labels.set("stowage.dev/topology-key", "rack"); });
+  const Help help = about("p0").autoscaler.value_or(Help{true, ""});
+  EXPECT_FALSE(help.helps);
+  EXPECT_THAT(help.text, HasSubstr("it knows no topology key"));
+}
+
+TEST_F(ExplainGangTest, APodThatFitsIsToldForWhomTheRoomIsHeld) {
+  nodes("a");
+  snapshot_.objects.put(
+      testing::makePod("web")
+          .cpu("1")
+          .condition("PodScheduled", "False", "Unschedulable",
+                     "0/1 nodes are available: 1 Insufficient cpu. Room is held for gang ml/a.b, "
+                     "which is below its minimum. preemption: no")
+          .build());
+  const Explanation found = about("web");
+  EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
+  EXPECT_THAT(found.sentence,
+              ::testing::EndsWith("holds room for gang ml/a.b, which is below its minimum"));
+}
+
+TEST_F(ExplainGangTest, MarksAndFieldsWithoutEffectGetANote) {
+  nodes("a");
+  kubeapi::VolcanoPodGroup group;
+  group.meta = testing::makePod("g").build()->meta;
+  group.priority_class = "high";
+  snapshot_.objects.put(std::make_shared<const kubeapi::VolcanoPodGroup>(group));
+  snapshot_.objects.put(
+      testing::makePod("a").annotation("scheduling.k8s.io/group-name", "g").build());
+  snapshot_.objects.put(testing::makePod("b")
+                            .annotation("stowage.dev/minCount", "2")
+                            .annotation("stowage.dev/topology-key", "rack")
+                            .build());
+  using ::testing::Contains;
+  EXPECT_THAT(about("a").notes,
+              Contains(HasSubstr("priorityClassName high of PodGroup g has no effect")));
+  EXPECT_THAT(about("b").notes, Contains(HasSubstr("did you mean stowage.dev/min-count?")));
+  EXPECT_THAT(about("b").notes, Contains(HasSubstr("no effect on a pod that is in no gang")));
+}
+
 }  // namespace
 }  // namespace stowage::explain

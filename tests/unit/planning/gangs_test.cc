@@ -64,7 +64,8 @@ class SimulatedGangTest : public ::testing::TestWithParam<GangSource> {
     input::TextWindow text(
         fmt::format("apiVersion: batch/v1\nkind: Job\nmetadata: {{name: g}}\n"
                     "spec: {{parallelism: {}, template: {{metadata: {{{}}}, spec: {{{}}}}}}}\n{}{}",
-                    pods, GetParam().pod_meta, podSpec(), podGroup(), more));
+                    pods, GetParam().pod_meta, "schedulerName: stowage-scheduler, " + podSpec(),
+                    podGroup(), more));
     const input::Manifest manifest =
         input::readManifest(text, "job", input::manifestOptions(snapshot)).value();
     EXPECT_THAT(manifest.notes, SizeIs(0));

@@ -10,6 +10,7 @@
 
 #include "testing/builders/node_builder.h"
 #include "testing/builders/pod_builder.h"
+#include "testing/scheduling/fake_ports.h"
 
 namespace stowage::testing {
 namespace {
@@ -92,6 +93,39 @@ TEST_F(LoopTest, AppliesInputButDecidesNothingAsAStandby) {
   EXPECT_TRUE(binder_.requests().empty());
   loop_->setDeciding(true);
   EXPECT_TRUE(binder_.waitFor(100));
+}
+
+// Only a decision clears the timer of a PodGroup's status.
+TEST_F(LoopTest, ALeaderDoesNotSpinBeforeItsFirstLists) {
+  struct CountingClock final : base::Clock {
+    [[nodiscard]] base::SteadyTime now() const override {
+      ++reads;
+      return real.now();
+    }
+    [[nodiscard]] base::WallTime wallNow() const override { return real.wallNow(); }
+    bool sleepUntil(base::SteadyTime deadline, const std::stop_token& stop) override {
+      return real.sleepUntil(deadline, stop);
+    }
+    base::SystemClock real;
+    mutable std::atomic<int> reads{0};
+  } clock;
+  FakeObjectWriter writer;
+  SchedulerOptions options;
+  options.profiles = {defaultProfile("volcano")};
+  Scheduler scheduler(options, {.binder = &binder_, .writer = &writer}, clock,
+                      base::nullMetricSink());
+  kubeapi::VolcanoPodGroup group;
+  group.meta = makePod("g").build()->meta;
+  scheduler.handle(ObjectChange<kubeapi::VolcanoPodGroup>{
+      nullptr, std::make_shared<const kubeapi::VolcanoPodGroup>(group)});
+  LoopOptions long_sleep;
+  long_sleep.longest_sleep = 1h;
+  SchedulingLoop loop(scheduler, clock, base::nullMetricSink(), long_sleep);
+  loop.setDeciding(true);
+  const std::jthread thread([&](const std::stop_token& stop) { loop.run(stop); });
+  // The time in which a spinning loop would read the clock many thousand times.
+  clock.real.sleepFor(100ms, {});
+  EXPECT_LT(clock.reads, 100);
 }
 
 TEST_F(LoopTest, WaitsForTheFirstListsEvenWhenLeading) {

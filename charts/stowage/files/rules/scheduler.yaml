@@ -208,12 +208,15 @@ groups:
           description: It empties nodes slowly or not at all, and keeps trying. The leader's log has the errors.
           runbook_url: docs/runbooks/StowageRebalancerErrors.md
       - alert: StowagePodGroupPartlyBound
-        expr: max by (cluster, namespace, job) (stowage_scheduler_pod_groups{job="stowage-scheduler", state="partial"}) > 0
+        expr: max by (cluster, namespace, job, gang_namespace, gang) (stowage_scheduler_pod_group_idle_requests{job="stowage-scheduler", resource="pods"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: A gang holds nodes with fewer pods than its minimum.
-          description: Its bound members may be idle until the others get nodes. The events PodGroupBelowMinimum name the group.
+          summary: 'The gang {{ $labels.gang_namespace }}/{{ $labels.gang }} has {{ $value }} pods on nodes, fewer than its minimum.'
+          description: >-
+            These pods may be idle until the others get nodes. They hold
+            {{- range printf "max by (resource) (stowage_scheduler_pod_group_idle_requests{gang_namespace=%q, gang=%q})" $labels.gang_namespace $labels.gang | query | sortByLabel "resource" }}
+            {{ .Labels.resource }}={{ .Value | humanize }}{{ end }}.
           runbook_url: docs/runbooks/StowagePodGroupPartlyBound.md
       - alert: StowageDeviceConflict
         expr: sum by (cluster, namespace, job) (increase(stowage_scheduler_device_conflicts_total{job="stowage-scheduler", outcome="bound"}[1h])) > 0

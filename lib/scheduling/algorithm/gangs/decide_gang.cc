@@ -5,8 +5,11 @@
 #include <algorithm>
 #include <limits>
 
-#include "base/one_line.h"
 #include "scheduling/algorithm/gangs/gang_checks.h"
+#include "scheduling/algorithm/gangs/gang_domains.h"
+#include "scheduling/algorithm/gangs/gang_room.h"
+#include "scheduling/algorithm/gangs/reprieve.h"
+#include "scheduling/algorithm/preemption/gang_victims.h"
 #include "scheduling/extenders/extender_interest.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
@@ -23,26 +26,28 @@ std::array<std::int64_t, 3> sizeOfMember(const Shape& shape) {
   return size;
 }
 
-// The highest priority among the victims, then their number.
-std::pair<std::int32_t, std::size_t> lossOf(const MemberTrial& trial) {
+// The highest priority among the victims, then the gangs that break, then the number of victims.
+auto lossOf(const ClusterCache& cache, const MemberTrial& trial) {
   std::int32_t highest = std::numeric_limits<std::int32_t>::min();
   for (const kubeapi::PodPtr& victim : trial.victims)
     highest = std::max(highest, victim->spec.priority);
-  return {highest, trial.victims.size()};
+  return std::tuple(highest, gangsBrokenBy(cache, trial.victims), trial.victims.size());
 }
 
 // One call of decideGang().
 class GangSearch {
  public:
   GangSearch(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
-             std::vector<GangMember> members, GangProgress& progress)
+             std::vector<GangMember> members, GangProgress& progress,
+             std::optional<AwaitedPods> awaits = std::nullopt)
       : view_(view),
         profile_(profile),
         gang_(gang),
         minimum_(minimumOf(gang)),
         members_(std::move(members)),
         others_(view.nominator),
-        progress_(progress) {
+        progress_(progress),
+        awaits_(awaits) {
     for (GangMember& member : members_) {
       // In the trial, a nominated member would count twice.
       member.nominated_node = others_.forget(member.pod->meta.uid);
@@ -51,19 +56,14 @@ class GangSearch {
     for (const auto& [uid, pod] : gang.members)
       decision_.running += view.cache.find(uid) != nullptr ? 1 : 0;
     const std::size_t missing = minimum_ - std::min(minimum_ - 1, decision_.running);
-    const bool strict = gang.bound == 0 || gang.key.api == GangApi::kKubernetes;
+    const bool strict = gang.bound == 0 || !gang.spec.rules.counts_completed;
     decision_.needed = strict ? missing : std::min(missing, members_.size());
+    if (awaits && decision_.running > 0) decision_.needed = members_.size();
     sortMembers();
   }
 
   GangDecision run() && {
-    if (decision_.running == 0) {
-      decision_.message = whyBelowMinResources(
-          view_.cache, gang_,
-          whyIneligible().empty() ? priority_ : std::numeric_limits<std::int32_t>::min());
-    }
-    if (decision_.message.empty() && findDomains() && !place() &&
-        decision_.outcome != Outcome::kOutOfSteps) {
+    if (findDomains() && admit() && !place() && decision_.outcome != Outcome::kOutOfSteps) {
       const MemberTrial failed = decision_.trial;
       const Symbol best_domain = decision_.domain.value;
       decision_.message = describe(failed, best_domain, preempt());
@@ -77,7 +77,7 @@ class GangSearch {
 
   // Kubernetes' gangs keep kube-scheduler's order. Nominated members claim their nodes first.
   void sortMembers() {
-    const bool by_size = gang_.key.api != GangApi::kKubernetes;
+    const bool by_size = gang_.spec.rules.tries_other_orders;
     std::ranges::sort(members_, [&](const GangMember& a, const GangMember& b) {
       if (a.nominated_node.empty() != b.nominated_node.empty()) return b.nominated_node.empty();
       if (a.pod->spec.priority != b.pod->spec.priority)
@@ -93,36 +93,50 @@ class GangSearch {
   }
 
   bool findDomains() {
-    const Symbol& key = gang_.spec.topology_key;
-    if (key.empty()) {
-      domains_.emplace_back();
-      return true;
-    }
-    auto found = topologyDomains(view_.cache, gang_,
-                                 profile_.shapes().at(members_.front().shape).requests->amounts());
+    auto found = domainsToTry(view_.cache, profile_, gang_, members_);
     if (!found) {
       decision_.outcome = Outcome::kError;
       decision_.message = found.error().message();
       return false;
     }
     domains_ = *std::move(found);
+    if (awaits_ && !gang_.spec.topology_key.empty()) std::ranges::reverse(domains_);
     std::erase_if(domains_, [&](const TopologyDomain& domain) {
       return progress_.only_domain.value_or(domain.value) != domain.value;
     });
-    if (domains_.empty())
-      decision_.message =
-          "no feasible placements found: no node has the label " + base::oneLine(key.view(), 317);
+    if (domains_.empty()) decision_.message = whyNoDomain(gang_);
     return !domains_.empty();
+  }
+
+  // The tests of minResources, before the first member gets a node.
+  bool admit() {
+    if (decision_.running > 0 || gang_.spec.min_resources.empty() || isLastWave(gang_)) return true;
+    decision_.message = whyMinResourcesOverQuota(view_, gang_);
+    decision_.over_quota = !decision_.message.empty();
+    if (decision_.over_quota) return false;
+    using Without = GangRoom::Without;
+    const Without most = awaits_                   ? Without::kWorkloads
+                         : whyIneligible().empty() ? Without::kLowerPriorities
+                                                   : Without::kNone;
+    decision_.message = keepDomainsWithMinResources(view_, gang_, most, domains_);
+    return decision_.message.empty();
   }
 
   [[nodiscard]] bool suffices(const MemberTrial& trial) const {
     return trial.placed.size() >= decision_.needed;
   }
 
+  [[nodiscard]] ClusterView viewWith(const PreemptionState* preemption) const {
+    return {view_.cache, others_,   view_.outcomes, view_.extenders,
+            preemption,  view_.rng, view_.clock,    view_.avoided_by_all};
+  }
+  [[nodiscard]] GangAttempt attemptIn(const TopologyDomain& domain) const {
+    return {.domain = domain.nodes, .priority = priority_, .gang = &gang_, .awaits = awaits_};
+  }
+
   MemberTrial tryIn(const TopologyDomain& domain, const PreemptionState* preemption, Sweep& sweep) {
-    const ClusterView view{view_.cache, others_,   view_.outcomes, view_.extenders,
-                           preemption,  view_.rng, view_.clock,    view_.avoided_by_all};
-    const GangAttempt attempt{domain.nodes, priority_};
+    const ClusterView view = viewWith(preemption);
+    const GangAttempt attempt = attemptIn(domain);
     const bool resumes = sweep.open && sweep.open->domain == domain.value;
     const MemberTrial* earlier = resumes ? &sweep.open->trial : nullptr;
     if (earlier == nullptr || !earlier->reversed) {
@@ -133,7 +147,7 @@ class GangSearch {
                                    return each.shape != members_.front().shape;
                                  });
       if (trial.out_of_steps || suffices(trial) || !order_matters ||
-          gang_.key.api == GangApi::kKubernetes)
+          !gang_.spec.rules.tries_other_orders)
         return trial;
       sweep.forward = std::move(trial);
     }
@@ -158,6 +172,10 @@ class GangSearch {
     bool found_now = false;
     for (const TopologyDomain& domain : domains_) {
       if (sweep.tried.contains(domain.value)) continue;
+      // The first trial has the message; domains of pod affinity are only further chances.
+      if (preemption == nullptr && sweep.best && gang_.spec.topology_key.empty() &&
+          !mayFit(view_.cache, profile_, members_, decision_.needed, domain.nodes))
+        continue;
       MemberTrial trial = tryIn(domain, preemption, sweep);
       if (trial.out_of_steps) {
         sweep.open = {domain.value, std::move(trial)};
@@ -201,6 +219,7 @@ class GangSearch {
   }
 
   [[nodiscard]] std::string_view whyIneligible() const {
+    if (awaits_) return {};
     if (view_.preemption == nullptr || !preemptionOf(profile_.profile()).enabled)
       return "not enabled";
     for (const GangMember& member : members_) {
@@ -213,6 +232,13 @@ class GangSearch {
     return view_.preemption->budgets().known()
                ? ""
                : "not possible while poddisruptionbudgets cannot be listed";
+  }
+
+  // Pods on an unreachable node never end, and a cordoned node would not take the member.
+  [[nodiscard]] bool hasLostItsNode(const GangMember& member) const {
+    if (member.nominated_node.empty()) return false;
+    const placement::NodeIndex node = view_.cache.state().findNode(member.nominated_node);
+    return node == placement::kNoNode || !suits(*view_.cache.nodeAt(node).node, *member.pod);
   }
 
   [[nodiscard]] bool waitsForVictims(const GangMember& member) const {
@@ -237,19 +263,25 @@ class GangSearch {
   // Takes the domain with the smallest loss. Returns what users read about preemption.
   std::string preempt() {
     if (const std::string_view why = whyIneligible(); !why.empty()) return std::string(why);
-    if (std::ranges::any_of(members_, [&](const auto& each) { return waitsForVictims(each); })) {
+    if (!awaits_ &&
+        std::ranges::any_of(members_, [&](const auto& each) { return waitsForVictims(each); }) &&
+        std::ranges::none_of(members_, [&](const auto& each) { return hasLostItsNode(each); })) {
       decision_.outcome = Outcome::kWaitForVictims;
       return "ongoing preemption on nominated nodes";
     }
-    if (!anyLowerPriority()) return "No preemption victims found for incoming preemptor";
+    if (!awaits_ && !anyLowerPriority())
+      return "No preemption victims found for incoming preemptor";
     Sweep& sweep = progress_.preempting;
     const auto loses_less = [&](const MemberTrial& a, const MemberTrial& b) {
-      return suffices(a) && (!suffices(b) || lossOf(a) < lossOf(b));
+      return suffices(a) && (!suffices(b) || lossOf(view_.cache, a) < lossOf(view_.cache, b));
     };
     if (!tryDomains(view_.preemption, sweep, loses_less)) return {};
     if (sweep.best && suffices(sweep.best->trial)) {
       take(*sweep.best);
-      decision_.outcome = Outcome::kPreempt;
+      if (!awaits_)
+        reprieveVictims(viewWith(nullptr), profile_, decision_.needed, attemptIn(decision_.domain),
+                        decision_.trial);
+      decision_.outcome = decision_.trial.victims.empty() ? Outcome::kPlace : Outcome::kPreempt;
       decision_.trial.plugins |= progress_.placing.plugins;
       return fmt::format("found a placement for podgroup, preempting {} victims",
                          decision_.trial.victims.size());
@@ -286,6 +318,7 @@ class GangSearch {
   std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member
   std::vector<TopologyDomain> domains_;
   GangProgress& progress_;
+  const std::optional<AwaitedPods> awaits_;  // in awaitRoom()
   GangDecision decision_;
 };
 
@@ -294,6 +327,15 @@ class GangSearch {
 GangDecision decideGang(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
                         std::vector<GangMember> members, GangProgress& progress) {
   return GangSearch(view, profile, gang, std::move(members), progress).run();
+}
+
+GangDecision awaitRoom(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
+                       std::vector<GangMember> members, GangProgress& progress,
+                       const AwaitedPods& awaited) {
+  const PreemptionState without_budgets;
+  ClusterView awaiting = view;
+  awaiting.preemption = &without_budgets;
+  return GangSearch(awaiting, profile, gang, std::move(members), progress, awaited).run();
 }
 
 }  // namespace stowage::scheduling

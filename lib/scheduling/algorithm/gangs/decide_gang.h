@@ -25,11 +25,12 @@ struct GangDecision {
     kOutOfSteps,  // the next attempt goes on with the GangProgress
   };
   Outcome outcome = Outcome::kUnschedulable;
-  std::size_t running = 0;  // members that have a node already
-  std::size_t needed = 0;   // waiting members that must get one together
-  MemberTrial trial;        // the best one; without preemption unless kPreempt
-  TopologyDomain domain;    // of that trial; without nodes if the gang has no topology key
-  std::string message;      // why the gang waits
+  std::size_t running = 0;     // members that have a node already
+  std::size_t needed = 0;      // waiting members that must get one together
+  MemberTrial trial = {};      // the best one; without preemption unless kPreempt
+  TopologyDomain domain = {};  // of that trial; without nodes if the gang has no topology key
+  std::string message = {};    // why the gang waits
+  bool over_quota = false;     // it waits for a ResourceQuota, and not for room
 };
 
 // How far a decision has come that needs more steps than one attempt has.
@@ -55,5 +56,12 @@ struct GangProgress {
 // `members` is not empty, and the gang has passed the checks of gang_checks.h.
 GangDecision decideGang(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
                         std::vector<GangMember> members, GangProgress& progress);
+
+// Where the members would go once other pods have ended: kPlace, or kPreempt with these pods as
+// victims. Pods of any priority count, but not those of DaemonSets. If members have nodes, all of
+// `members` are needed. They may be copies of lost members.
+GangDecision awaitRoom(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
+                       std::vector<GangMember> members, GangProgress& progress,
+                       const AwaitedPods& awaited);
 
 }  // namespace stowage::scheduling

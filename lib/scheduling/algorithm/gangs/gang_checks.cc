@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/one_line.h"
+#include "scheduling/algorithm/gangs/gang_quota.h"
 #include "scheduling/extenders/extender_interest.h"
 
 namespace stowage::scheduling {
@@ -16,11 +17,11 @@ std::string whyDiffers(const Gang& gang, const kubeapi::Pod& pod, const kubeapi:
   constexpr std::string_view kSame = "all pods in a single pod group should have the same";
   if (other.spec.scheduler_name != pod.spec.scheduler_name) {
     // Routing may send a restarted member to another scheduler than the first ones.
-    if (gang.key.api != GangApi::kKubernetes && !other.spec.node_name.empty()) return {};
+    if (!gang.spec.rules.has_one_priority && !other.spec.node_name.empty()) return {};
     return fmt::format(R"({} .spec.schedulerName set, got: "{}" and "{}")", kSame,
                        other.spec.scheduler_name.view(), pod.spec.scheduler_name.view());
   }
-  if (gang.key.api != GangApi::kKubernetes) return {};
+  if (!gang.spec.rules.has_one_priority) return {};
   if (const auto priority = gang.object->priority.value_or(0); other.spec.priority != priority)
     return fmt::format("{} priority as the pod group's priority, got {} and {}", kSame,
                        other.spec.priority, priority);
@@ -37,67 +38,13 @@ bool needsMinimumPerTask(const Gang& gang) {
   return sum > 0 && sum <= gang.object->min_count && gang.members.size() > gang.spec.min_count;
 }
 
-std::int64_t amountIn(const placement::Requests& requests, placement::ResourceId resource) {
-  const auto found = std::ranges::find(requests.amounts, resource, &placement::Amount::resource);
-  return found == requests.amounts.end() ? 0 : found->value;
-}
-
-// Later pods may tolerate the taint of a node pool, but hardly that of a broken node or of the
-// control plane.
-bool isClosedTo(const kubeapi::Node& node, const Gang& gang) {
-  return node.unschedulable || std::ranges::any_of(node.taints, [&](const kubeapi::Taint& taint) {
-           const std::string_view key = taint.key.view();
-           return taint.effect == kubeapi::TaintEffect::kNoSchedule &&
-                  (key == "node-role.kubernetes.io/control-plane" ||
-                   key == "node.kubernetes.io/not-ready" ||
-                   key == "node.kubernetes.io/unreachable") &&
-                  std::ranges::none_of(gang.members, [&](const auto& member) {
-                    return kubeapi::tolerates(member.second->spec.tolerations, taint);
-                  });
-         });
-}
-
-std::int64_t freeInCluster(const ClusterCache& cache, const Gang& gang, const Symbol& name,
-                           std::int32_t priority) {
-  const placement::ClusterState& state = cache.state();
-  placement::ResourceId resource = 0;
-  while (resource < state.resources() && state.resourceName(resource) != name) ++resource;
-  if (resource == state.resources()) return 0;
-  std::int64_t sum = 0;
-  for (placement::NodeIndex node = 0; node < state.slots(); ++node) {
-    if (!state.present(node) || isClosedTo(*cache.nodeAt(node).node, gang)) continue;
-    sum = kubeapi::saturatingAdd(sum, std::max<std::int64_t>(state.free(resource, node), 0));
-    if (!cache.nodeAt(node).priorities.anyBelow(priority)) continue;
-    for (const CachedPod* pod : cache.nodeAt(node).pods) {
-      if (pod->priority < priority)
-        sum = kubeapi::saturatingAdd(sum, amountIn(pod->requests->amounts(), resource));
-    }
-  }
-  return sum;
-}
-
-// What the members request at least, whichever of them make up the minimum.
-std::unordered_map<Symbol, std::int64_t> requestedByMinimum(const ClusterCache& cache,
-                                                            const Gang& gang) {
-  std::unordered_map<Symbol, std::vector<std::int64_t>> amounts;
-  for (const auto& [uid, member] : gang.members) {
-    const auto requests =
-        kubeapi::podRequests(*member, kubeapi::RequestSource::kSpec, cache.features());
-    for (const auto& [name, amount] : requests.amounts) amounts[name].push_back(amount);
-  }
-  std::unordered_map<Symbol, std::int64_t> sums;
-  for (auto& [name, each] : amounts) {
-    each.resize(gang.members.size());  // the others request none
-    std::ranges::sort(each);
-    each.resize(std::min(each.size(), gang.spec.min_count));
-    for (const std::int64_t amount : each) sums[name] = kubeapi::saturatingAdd(sums[name], amount);
-  }
-  return sums;
-}
-
 // By default, these controllers create further pods only when the first ones are ready.
-std::string_view adviceOnMissingPods(const Gang& gang) {
+std::string adviceOnMissingPods(const GangTable& table, const Gang& gang) {
   if (gang.members.empty()) return {};
+  Amounts next = requestsOf(*gang.members.begin()->second);
+  next["pods"] = 1;
+  if (const std::string why = whyOverQuota(table, gang.key.ns, next); !why.empty())
+    return "; " + why;
   for (const kubeapi::OwnerReference& owner : gang.members.begin()->second->meta.owners) {
     if (owner.kind.view() == "StatefulSet" && gang.members.size() == 1)
       return "; a StatefulSet needs podManagementPolicy: Parallel";
@@ -110,20 +57,10 @@ std::string_view adviceOnMissingPods(const Gang& gang) {
 }  // namespace
 
 bool isLastWave(const Gang& gang) {
-  std::size_t count = gang.members.size();
-  if (gang.bound > 0 || count >= gang.spec.min_count ||
-      count + gang.succeeded.size() < gang.spec.min_count)
-    return false;
-  std::vector<GangRun> runs;
-  const auto waits = [&](const GangRun& run) { return std::ranges::find(runs, run) != runs.end(); };
-  for (const auto& [uid, member] : gang.members) {
-    if (const auto run = gangRunOf(*member); run && !waits(*run)) runs.push_back(*run);
-  }
-  for (const auto& [uid, run] : gang.succeeded) {
-    if (waits(run)) ++count;
-    if (count == gang.spec.min_count) return true;
-  }
-  return false;
+  // Pods without a controller cannot be told from those of an earlier run.
+  return gang.spec.rules.counts_completed && gang.bound == 0 && !gang.creators.empty() &&
+         gang.members.size() < gang.spec.min_count &&
+         gang.members.size() + gang.completed >= gang.spec.min_count;
 }
 
 std::size_t minimumOf(const Gang& gang) {
@@ -133,16 +70,19 @@ std::size_t minimumOf(const Gang& gang) {
 bool isIncomplete(const Gang& gang) {
   if (!gang.known()) return true;
   if (!gang.spec.refusal.empty() || gang.started()) return false;
-  if (gang.key.api == GangApi::kKubernetes)
-    return gang.gated > 0 || gang.members.size() < gang.spec.min_count;
+  const GangRules& rules = gang.spec.rules;
+  if (rules.waits_for_every_gate && gang.gated > 0) return true;
   // Members may have succeeded and been deleted, so a running gang waits for none.
-  return gang.bound == 0 && gang.members.size() - gang.gated < minimumOf(gang);
+  return (gang.bound == 0 || !rules.counts_completed) &&
+         gang.members.size() - gang.gated < minimumOf(gang);
 }
 
 std::string whyIncomplete(const GangTable& table, const Gang& gang) {
   if (!isIncomplete(gang)) return {};
   const std::string head =
       fmt::format("waiting for pod group \"{}\"", base::oneLine(gang.key.name.view(), 253));
+  if (gang.key.superseded)
+    return head + ": this pod is left over from an earlier controller of the same name";
   const std::string_view resource = resourceOf(gang.key.api);
   if (!gang.known()) {
     const std::string& outage = table.outage(gang.key.api);
@@ -154,7 +94,7 @@ std::string whyIncomplete(const GangTable& table, const Gang& gang) {
   }
   if (gang.members.size() < minimumOf(gang))
     return fmt::format("{}: {} of its {} pods exist{}", head, gang.members.size(),
-                       gang.spec.min_count, adviceOnMissingPods(gang));
+                       gang.spec.min_count, adviceOnMissingPods(table, gang));
   return fmt::format("{}: {} of its pods have scheduling gates", head, gang.gated);
 }
 
@@ -185,23 +125,15 @@ bool isDecidedAlone(const Gang& gang, const kubeapi::Pod& pod) {
          whyDiffers(gang, pod, pod).empty();
 }
 
-std::string whyBelowMinResources(const ClusterCache& cache, const Gang& gang,
-                                 std::int32_t priority) {
-  if (gang.spec.min_resources.empty() || isLastWave(gang)) return {};
-  auto requested = requestedByMinimum(cache, gang);
-  for (const auto& [name, quantity] : gang.spec.min_resources) {
-    // Volcano's controllers add the names of resource quotas.
-    const std::string_view text = name.view();
-    if (!kubeapi::isCountedResource(text) || text.starts_with("count/") ||
-        text.starts_with("limits."))
-      continue;
-    const std::int64_t wanted = kubeapi::amountOf(name, quantity);
-    if (wanted > requested[name] && wanted > freeInCluster(cache, gang, name, priority))
-      return fmt::format(
-          "minResources cannot be satisfied: less than {} {} is free on all nodes together",
-          quantity.toString(), base::oneLine(text, 253));
-  }
-  return {};
+std::string whyPriorityIsIgnored(const Gang& gang, const kubeapi::Pod& pod) {
+  if (gang.object == nullptr || gang.spec.rules.has_one_priority) return {};
+  const Symbol& name = gang.object->priority_class;
+  if (name.empty() || name == pod.spec.priority_class) return {};
+  return fmt::format(
+      "priorityClassName {0} of PodGroup {1} has no effect, and pod {2} has the priority {3}; set "
+      "priorityClassName: {0} in the pod template",
+      base::oneLine(name.view(), 253), gang.key.name.view(), pod.meta.name.view(),
+      pod.spec.priority);
 }
 
 }  // namespace stowage::scheduling

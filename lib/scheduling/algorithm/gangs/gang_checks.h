@@ -9,7 +9,7 @@
 
 namespace stowage::scheduling {
 
-// No member runs, and the waiting ones reach the minimum only with those that have succeeded.
+// No member runs, and the waiting ones reach the minimum only with those that have completed.
 bool isLastWave(const Gang& gang);
 // How many members must have a node: the minimum, or all of a last wave.
 std::size_t minimumOf(const Gang& gang);
@@ -25,9 +25,8 @@ std::string whyRefused(const ClusterView& view, const Gang& gang, const kubeapi:
 // The minimum has nodes, and nothing ties this waiting member to the others.
 bool isDecidedAlone(const Gang& gang, const kubeapi::Pod& pod);
 
-// The free resources of all nodes do not add up to minResources. Pods below `priority` count as
-// gone. Resources that any minimum of members requests in full are left to the trial.
-std::string whyBelowMinResources(const ClusterCache& cache, const Gang& gang,
-                                 std::int32_t priority);
+// A warning, and no refusal: the PodGroup names another PriorityClass than this member. A quota
+// guards a class only on pods, so the PodGroup's must have no effect.
+std::string whyPriorityIsIgnored(const Gang& gang, const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "scheduling/algorithm/gangs/topology_domains.h"
 #include "scheduling/cache/trial.h"
 
 namespace stowage::scheduling {
@@ -73,6 +74,27 @@ std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& 
 
 }  // namespace
 
+// Only the most frequent shape is counted, and all other members are taken to fit.
+bool mayFit(const ClusterCache& cache, ProfileRunner& profile, std::span<const GangMember> members,
+            std::size_t needed, std::span<const placement::NodeIndex> nodes) {
+  std::unordered_map<ShapeId, std::int64_t> counts;
+  std::pair<std::int64_t, ShapeId> most{0, kNoShape};
+  for (const GangMember& member : members)
+    most = std::max(most, {++counts[member.shape], member.shape});
+  if (members.size() < needed || members.empty()) return false;
+  const Shape& shape = profile.shapes().at(most.second);
+  // A driver may serve their extended resources.
+  if (shape.spec.devices) return true;
+  std::int64_t lacking = most.first - static_cast<std::int64_t>(members.size() - needed);
+  const placement::ClusterState& state = cache.state();
+  const std::size_t count = nodes.empty() ? state.slots() : nodes.size();
+  for (std::size_t i = 0; i < count && lacking > 0; ++i) {
+    const auto node = nodes.empty() ? static_cast<placement::NodeIndex>(i) : nodes[i];
+    if (state.present(node)) lacking -= roomOn(state, node, shape.fit_requests->amounts());
+  }
+  return lacking <= 0;
+}
+
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
                        std::span<const GangMember> members, std::size_t needed, GangAttempt gang,
                        const MemberTrial* earlier) {
@@ -97,6 +119,7 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
       continue;
     }
     if (result.placed.size() >= needed) view.preemption = nullptr;
+    gang.missing = needed - std::min(needed - 1, result.placed.size());
     const PodToPlace pod{.pod = *member.pod,
                          .shape = shape,
                          .failed_nodes = member.failed_nodes,

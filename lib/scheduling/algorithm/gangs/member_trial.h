@@ -35,6 +35,10 @@ struct MemberTrial {
   bool reversed = false;                 // the order of the members
 };
 
+// False: by resources alone, these nodes (empty: all) cannot take `needed` of the members.
+bool mayFit(const ClusterCache& cache, ProfileRunner& profile, std::span<const GangMember> members,
+            std::size_t needed, std::span<const placement::NodeIndex> nodes);
+
 // If the view allows preemption, members evict pods until `needed` of them are placed. What
 // `earlier` has found is not searched again: its members go to their nodes if these still take
 // them.

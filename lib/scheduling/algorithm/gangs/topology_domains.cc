@@ -10,7 +10,7 @@ namespace {
 
 // Empty: no member has a node. Texts: kube-scheduler plugins/topologyaware, v1.37.3.
 base::Result<std::optional<Symbol>> domainOfPlacedMembers(const ClusterCache& cache,
-                                                          const Gang& gang) {
+                                                          const Gang& gang, const Symbol& key) {
   const auto failure = [](const std::string& why) {
     return base::fail(base::invalid("cannot determine domain for already scheduled pods: " + why));
   };
@@ -18,7 +18,7 @@ base::Result<std::optional<Symbol>> domainOfPlacedMembers(const ClusterCache& ca
   for (const auto& [uid, member] : gang.members) {
     const CachedPod* placed = cache.find(uid);
     if (placed == nullptr || placed->node->node == nullptr) continue;
-    const Symbol* value = placed->node->node->meta.labels.find(gang.spec.topology_key);
+    const Symbol* value = placed->node->node->meta.labels.find(key);
     if (value == nullptr)
       return failure("no topology domain found for pod " + kubeapi::objectKey(member->meta));
     if (domain && *domain != *value)
@@ -29,6 +29,8 @@ base::Result<std::optional<Symbol>> domainOfPlacedMembers(const ClusterCache& ca
   return domain;
 }
 
+}  // namespace
+
 std::int64_t roomOn(const placement::ClusterState& state, placement::NodeIndex node,
                     const placement::Requests& requests) {
   std::int64_t room = state.free(placement::kPods, node);
@@ -37,18 +39,16 @@ std::int64_t roomOn(const placement::ClusterState& state, placement::NodeIndex n
   return std::max<std::int64_t>(room, 0);
 }
 
-}  // namespace
-
 base::Result<std::vector<TopologyDomain>> topologyDomains(const ClusterCache& cache,
-                                                          const Gang& gang,
+                                                          const Gang& gang, const Symbol& key,
                                                           const placement::Requests& requests) {
-  const auto fixed = domainOfPlacedMembers(cache, gang);
+  const auto fixed = domainOfPlacedMembers(cache, gang, key);
   if (!fixed) return base::fail(fixed.error());
   const placement::ClusterState& state = cache.state();
   std::map<Symbol, TopologyDomain> by_value;
   for (placement::NodeIndex node = 0; node < state.slots(); ++node) {
     if (!state.present(node)) continue;
-    const Symbol* value = cache.nodeAt(node).node->meta.labels.find(gang.spec.topology_key);
+    const Symbol* value = cache.nodeAt(node).node->meta.labels.find(key);
     if (value == nullptr || fixed->value_or(*value) != *value) continue;
     TopologyDomain& domain = by_value[*value];
     domain.value = *value;

@@ -14,14 +14,15 @@ struct Cost {
   std::size_t violations = 0;
   std::uint32_t avoided = 0;  // avoiding a node is no reason to violate a budget
   std::int64_t highest_priority = 0;
+  GangLoss loss;
   std::int64_t sum_of_priorities = 0;
   std::size_t victims = 0;
   base::WallTime earliest_start;  // of the victims with the highest priority; the latest wins
 
   friend bool operator<(const Cost& a, const Cost& b) {
     const auto key = [](const Cost& c) {
-      return std::tuple(c.violations, c.avoided, c.highest_priority, c.sum_of_priorities,
-                        c.victims);
+      return std::tuple(c.violations, c.avoided, c.highest_priority, c.loss.broken, c.loss.misfit,
+                        !c.loss.idle, c.sum_of_priorities, c.victims);
     };
     if (key(a) != key(b)) return key(a) < key(b);
     return a.earliest_start > b.earliest_start;
@@ -37,6 +38,7 @@ Cost costOf(const Candidate& candidate, std::span<const AvoidedNode> avoided) {
   cost.violations = candidate.victims.violations;
   cost.avoided = rankOf(candidate.node, avoided);
   cost.highest_priority = pods.front()->spec.priority;
+  cost.loss = candidate.victims.loss;
   cost.victims = pods.size();
   cost.earliest_start = base::WallTime::max();
   for (const auto& pod : pods) {

@@ -57,6 +57,7 @@ bool waitsForVictims(const ClusterView& view, ProfileRunner& profile, const Atte
 // Why the pod may evict no pod on any node. Empty: it may.
 std::string_view ineligible(const ClusterView& view, ProfileRunner& profile,
                             const Attempt& attempt) {
+  if (attempt.awaitsRoom()) return {};
   if (attempt.pod.spec.preempt_never) return kNever;
   if (waitsForVictims(view, profile, attempt)) return kTerminating;
   if (!view.preemption->budgets().known()) return kNoBudgets;
@@ -77,7 +78,7 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   if (view.preemption == nullptr) return rejected;
   const PreemptionSettings settings = preemptionOf(profile.profile());
   if (!rejected.frees && !settings.after_others) earlier = {};
-  if (!settings.enabled) {
+  if (!settings.enabled && !attempt.awaitsRoom()) {
     rejected.preemption = earlier;
     rejected.ends_nomination = !settings.after_others;
     return rejected;

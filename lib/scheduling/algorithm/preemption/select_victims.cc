@@ -1,6 +1,7 @@
 #include "scheduling/algorithm/preemption/select_victims.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "scheduling/algorithm/preemption/victim_order.h"
@@ -19,10 +20,11 @@ void sortByImportance(std::vector<PodPtr>& pods) {
 struct VictimUnit {
   PodPtr pod;
   std::vector<PodPtr> siblings;
+  VictimRole role = VictimRole::kAlone;
   std::size_t violations = 0;
 };
 
-// The most important first. Within a priority, that is the unit with more pods.
+// The most important first. Within a priority, the role counts, and then the number of pods.
 std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
   sortByImportance(pods);
   std::vector<VictimUnit> units;
@@ -30,12 +32,13 @@ std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
   bool any_gang = false;
   for (PodPtr& pod : pods) {
     std::vector<PodPtr> siblings = node.siblingsOf(*pod);
-    any_gang |= !siblings.empty();
-    units.push_back({std::move(pod), std::move(siblings)});
+    const VictimRole role = node.roleOf(*pod);
+    any_gang |= !siblings.empty() || role != VictimRole::kAlone;
+    units.push_back({std::move(pod), std::move(siblings), role});
   }
   if (!any_gang) return units;
   std::ranges::stable_sort(units, std::greater(), [](const VictimUnit& unit) {
-    return std::pair(unit.pod->spec.priority, unit.siblings.size());
+    return std::tuple(unit.pod->spec.priority, unit.role, unit.siblings.size());
   });
   return units;
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
 #include "kubeapi/pod.h"
@@ -12,6 +13,20 @@
 #include "scheduling/algorithm/preemption/disruption_budgets.h"
 
 namespace stowage::scheduling {
+
+// What a pod is to its gang. Within a priority, the last of these is spared first.
+enum class VictimRole : std::uint8_t {
+  kIdle,         // its gang is below its minimum already
+  kAlone,        // it is in no gang, or the gang can do without its members on this node
+  kPartlySpare,  // the gang can do without some of them
+  kEssential,
+};
+
+struct GangLoss {
+  std::size_t broken = 0;  // gangs that fall below their minimum
+  std::size_t misfit = 0;  // how far their sizes are from what the preemptor needs
+  bool idle = false;       // all victims are kIdle
+};
 
 // One node on which pods are taken off and put back to see what the pod needs.
 class WhatIf {
@@ -23,6 +38,9 @@ class WhatIf {
   virtual bool fits() = 0;
   // The other pods, on any node, that leave with the victim: its gang is disrupted as a whole.
   virtual std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& /*victim*/) { return {}; }
+  [[nodiscard]] virtual VictimRole roleOf(const kubeapi::Pod& /*victim*/) const {
+    return VictimRole::kAlone;
+  }
   // What earlier victims of the same preemption have left of the budgets. Null: there are none.
   [[nodiscard]] virtual const BudgetLedger* spent() const { return nullptr; }
 };
@@ -37,6 +55,7 @@ struct Victims {
   Outcome outcome = Outcome::kNoneAllowed;
   std::vector<kubeapi::PodPtr> pods;  // most important first
   std::size_t violations = 0;         // of them, pods whose budget is overdrawn
+  GangLoss loss = {};
 };
 
 // `evictable`: the pods of the node that may leave, one for each gang of siblings. The node is

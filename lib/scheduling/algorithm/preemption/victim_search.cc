@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/trial.h"
 
 namespace stowage::scheduling {
@@ -20,20 +21,35 @@ using placement::NodeIndex;
 constexpr std::string_view kNoVictims = "No preemption victims found for incoming pod";
 
 // Null: the pod leaves alone.
-const Gang* wholeGangOf(const ClusterCache& cache, const kubeapi::Pod& pod) {
-  const Gang* gang = cache.gangs().of(pod.meta.uid);
+const Gang* wholeGangOf(const ClusterCache& cache, const Attempt& attempt,
+                        const kubeapi::Pod& pod) {
+  const Gang* gang = attempt.awaitsRoom() ? nullptr : cache.gangs().of(pod.meta.uid);
   return gang != nullptr && gang->spec.disrupted_as_a_whole ? gang : nullptr;
+}
+
+// The pod will hardly end within the hold, like every replica of a service.
+bool isLasting(const kubeapi::Pod& pod, const AwaitedPods& awaited) {
+  const base::WallTime started =
+      pod.status.start_time.value_or(pod.meta.creation_time.value_or(awaited.from));
+  return !pod.meta.deletion_time && (started < awaited.from || started > awaited.to ||
+                                     std::ranges::any_of(pod.meta.owners, keepsReplicas));
 }
 
 // One node of the real cache under a trial.
 class NodeUnderTrial final : public WhatIf {
  public:
   NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
-                 NodeIndex node)
-      : view_(view), profile_(profile), attempt_(attempt), node_(node), trial_(view.cache) {
+                 NodeIndex node, const GangVictims& gangs)
+      : view_(view),
+        profile_(profile),
+        attempt_(attempt),
+        node_(node),
+        gangs_(gangs),
+        trial_(view.cache) {
     if (view.cache.gangs().all().empty()) return;
     for (const CachedPod* pod : view.cache.nodeAt(node).pods) {
-      if (const Gang* gang = wholeGangOf(view.cache, *pod->pod)) members_[gang].push_back(pod);
+      if (const Gang* gang = wholeGangOf(view.cache, attempt, *pod->pod))
+        members_[gang].push_back(pod);
     }
   }
 
@@ -45,12 +61,15 @@ class NodeUnderTrial final : public WhatIf {
   }
   std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& victim) override {
     std::vector<kubeapi::PodPtr> siblings;
-    const Gang* gang = wholeGangOf(view_.cache, victim);
+    const Gang* gang = wholeGangOf(view_.cache, attempt_, victim);
     if (gang == nullptr) return siblings;
     for (const auto& [uid, member] : gang->members) {
       if (uid != victim.meta.uid && view_.cache.find(uid) != nullptr) siblings.push_back(member);
     }
     return siblings;
+  }
+  [[nodiscard]] VictimRole roleOf(const kubeapi::Pod& victim) const override {
+    return gangs_.roleOf(victim);
   }
   [[nodiscard]] const BudgetLedger* spent() const override {
     return attempt_.gang == nullptr ? nullptr : attempt_.gang->budgets;
@@ -64,7 +83,7 @@ class NodeUnderTrial final : public WhatIf {
  private:
   template <typename Visit>
   void visitUnit(const kubeapi::Pod& victim, const Visit& visit) {
-    const Gang* gang = wholeGangOf(view_.cache, victim);
+    const Gang* gang = wholeGangOf(view_.cache, attempt_, victim);
     if (gang == nullptr) return visit(*view_.cache.find(victim.meta.uid));
     for (const CachedPod* member : members_.at(gang)) visit(*member);
   }
@@ -73,6 +92,7 @@ class NodeUnderTrial final : public WhatIf {
   ProfileRunner& profile_;
   const Attempt& attempt_;
   const NodeIndex node_;
+  const GangVictims& gangs_;
   FilterResult last_;
   std::map<const Gang*, std::vector<const CachedPod*>> members_;  // on this node
   Trial trial_;
@@ -112,7 +132,11 @@ bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
 bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
   const GangTable& gangs = view_.cache.gangs();
   const Gang* gang = gangs.of(victim.meta.uid);
-  if (gang != nullptr && gang == gangs.of(attempt_.pod.meta.uid)) return false;
+  const Gang* own = attempt_.awaitsRoom() ? attempt_.gang->gang : gangs.of(attempt_.pod.meta.uid);
+  if (gang != nullptr && own != nullptr && gang->key == own->key) return false;
+  // The copy of a lost member is in no table, and only the trial has put it there.
+  if (attempt_.awaitsRoom())
+    return roleOf(victim) != PodRole::kDaemon && view_.cache.find(victim.meta.uid) != nullptr;
   if (gang == nullptr || !gang->spec.disrupted_as_a_whole) return mayEvictAlone(victim);
   const auto [known, is_new] = evictable_gangs_.try_emplace(gang, false);
   if (is_new) {
@@ -142,15 +166,14 @@ std::vector<NodeFilterResult> VictimSearch::worthTrying(
 // even then. Spares most nodes of a crowded cluster the trial.
 std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult& now) {
   const NodeInfo& node = view_.cache.nodeAt(now.node);
-  const std::int32_t priority = attempt_.pod.spec.priority;
   // Nominated pods count as well: only a trial can tell.
   if (!view_.nominator.on(node.name).empty()) return std::nullopt;
-  if (!node.priorities.anyBelow(priority)) return std::nullopt;
+  if (!node.priorities.anyBelow(ceiling_)) return std::nullopt;
   freed_.clear();
   std::int64_t leaving = 0;
   for (const CachedPod* pod : node.pods) {
     // Passes over most pods without reading the pod itself.
-    if (pod->priority >= priority || !mayEvict(*pod->pod)) continue;
+    if (pod->priority >= ceiling_ || !mayEvict(*pod->pod)) continue;
     ++leaving;
     addFreed(pod->requests->amounts().amounts, freed_);
   }
@@ -161,13 +184,12 @@ std::optional<FilterResult> VictimSearch::tooSmallAnyway(const NodeFilterResult&
 
 std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const {
   std::vector<kubeapi::PodPtr> pods;
-  const std::int32_t priority = attempt_.pod.spec.priority;
   // All pods of most clusters have one priority. Then none is read here.
-  if (!node.priorities.anyBelow(priority)) return pods;
+  if (!node.priorities.anyBelow(ceiling_)) return pods;
   std::set<const Gang*> listed;
   for (const CachedPod* pod : node.pods) {
-    if (pod->priority >= priority || !mayEvict(*pod->pod)) continue;
-    const Gang* gang = wholeGangOf(view_.cache, *pod->pod);
+    if (pod->priority >= ceiling_ || !mayEvict(*pod->pod)) continue;
+    const Gang* gang = wholeGangOf(view_.cache, attempt_, *pod->pod);
     if (gang == nullptr || listed.insert(gang).second) pods.push_back(pod->pod);
   }
   return pods;
@@ -175,13 +197,20 @@ std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const
 
 Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
   auto pods = evictable(view_.cache.nodeAt(node));
-  NodeUnderTrial trial(view_, profile_, attempt_, node);
+  if (!pods.empty() && !attempt_.awaitsRoom()) gangs_.look(view_.cache.nodeAt(node));
+  NodeUnderTrial trial(view_, profile_, attempt_, node, gangs_);
   Victims victims =
       selectVictims(trial, std::move(pods), view_.preemption->budgets(), view_.cache.features());
   if (victims.outcome == Victims::Outcome::kNoneAllowed) {
     ++reasons[std::string(kNoVictims)];
   } else if (victims.outcome == Victims::Outcome::kDoesNotFit) {
     profile_.diagnosis().addReasons(attempt_, node, trial.last(), reasons);
+  } else if (attempt_.gang != nullptr && attempt_.gang->awaits) {
+    const AwaitedPods awaited = *attempt_.gang->awaits;
+    victims.violations = static_cast<std::size_t>(std::ranges::count_if(
+        victims.pods, [&](const auto& pod) { return isLasting(*pod, awaited); }));
+  } else {
+    victims.loss = gangs_.lossBy(victims.pods);
   }
   return victims;
 }
@@ -203,6 +232,7 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
   Result result;
   std::vector<Candidate>& peaceful = result.candidates;
   std::vector<Candidate> overdrawing;
+  bool any_harmless = false;
   // Nodes that lack the same resources share one text.
   std::map<std::uint64_t, std::pair<NodeFilterResult, std::size_t>> too_small;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
@@ -221,8 +251,9 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
       if (victims.outcome != Victims::Outcome::kNoneNeeded) ++result.tried;
       continue;
     }
+    any_harmless |= victims.violations == 0 && victims.loss.broken == 0;
     (victims.violations == 0 ? peaceful : overdrawing).push_back({node, std::move(victims)});
-    if (!peaceful.empty() && peaceful.size() + overdrawing.size() >= extent.wanted) break;
+    if (any_harmless && peaceful.size() + overdrawing.size() >= extent.wanted) break;
   }
   for (const auto& [reasons, alike] : too_small) {
     profile_.diagnosis().addReasons(attempt_, alike.first.node, alike.first.result, result.reasons,

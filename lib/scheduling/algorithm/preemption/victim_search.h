@@ -11,6 +11,7 @@
 
 #include "scheduling/algorithm/cluster_view.h"
 #include "scheduling/algorithm/preemption/choose_candidate.h"
+#include "scheduling/algorithm/preemption/gang_victims.h"
 #include "scheduling/framework/fit_error.h"
 #include "scheduling/framework/profile_runner.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
@@ -25,7 +26,10 @@ class VictimSearch {
         profile_(profile),
         attempt_(attempt),
         settings_(profile.profile().args.get<DefaultPreemptionArgs>()),
-        now_(view.clock.now()) {}
+        now_(view.clock.now()),
+        ceiling_(attempt.awaitsRoom() ? INT32_MAX : attempt.pod.spec.priority),
+        gangs_(view.cache, attempt.gang == nullptr ? 1 : attempt.gang->missing,
+               attempt.gang != nullptr) {}
 
   struct Result {
     std::vector<Candidate> candidates;  // nodes where no budget is overdrawn come first
@@ -57,6 +61,8 @@ class VictimSearch {
   const Attempt& attempt_;
   const DefaultPreemptionArgs& settings_;  // found once: every possible victim needs them
   const base::SteadyTime now_;
+  const std::int32_t ceiling_;  // victims have a lower priority
+  GangVictims gangs_;
   std::vector<placement::Amount> freed_;  // scratch
   mutable std::unordered_map<const Gang*, bool> evictable_gangs_;
 };

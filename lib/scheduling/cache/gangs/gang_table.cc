@@ -30,8 +30,21 @@ void applyAnnotations(const GangAnnotations& annotations, GangSpec& spec) {
                              base::oneLine(annotations.disruption_mode.view(), 64));
 }
 
+GangRules rulesOf(GangApi api) {
+  using Status = GangRules::Status;
+  if (api != GangApi::kKubernetes)
+    return {.writes = api == GangApi::kVolcano ? Status::kPhase : Status::kNone};
+  // As kube-scheduler does.
+  return {.waits_for_every_gate = true,
+          .counts_completed = false,
+          .tries_other_orders = false,
+          .has_one_priority = true,
+          .writes = Status::kCondition};
+}
+
 GangSpec gangSpecOf(const Gang& gang) {
   GangSpec spec;
+  spec.rules = rulesOf(gang.key.api);
   const GangAnnotations of_pods = gang.annotated.empty()
                                       ? GangAnnotations()
                                       : gangAnnotationsOf(gang.members.at(gang.annotated)->meta);
@@ -67,6 +80,30 @@ bool isSameMember(const kubeapi::Pod& a, const kubeapi::Pod& b) {
          gangAnnotationsOf(a.meta) == gangAnnotationsOf(b.meta);
 }
 
+bool isSameRun(const kubeapi::Pod& a, const kubeapi::Pod& b) {
+  return gangRunOf(a) == gangRunOf(b) && a.meta.owners == b.meta.owners &&
+         (a.meta.labels == b.meta.labels || creatorsOf(a) == creatorsOf(b));
+}
+
+// The pods of a simulated manifest have no creation time.
+base::WallTime creationOf(const kubeapi::Pod& pod) {
+  return pod.meta.creation_time.value_or(base::WallTime::max());
+}
+
+void countRun(Gang::Runs& runs, const GangRun& run, bool more) {
+  const auto at = runs.try_emplace({run.owner, run.attempt}).first;
+  if (more) {
+    ++at->second;
+  } else if (--at->second == 0) {
+    runs.erase(at);
+  }
+}
+
+void countMember(Gang& gang, const kubeapi::Pod& pod) {
+  if (!pod.spec.node_name.empty()) ++gang.bound;
+  if (!pod.spec.scheduling_gates.empty()) ++gang.gated;
+}
+
 void uncountMember(Gang& gang, const kubeapi::Pod& pod) {
   if (!pod.spec.node_name.empty()) --gang.bound;
   if (!pod.spec.scheduling_gates.empty()) --gang.gated;
@@ -77,6 +114,18 @@ void findAnnotatedMember(Gang& gang) {
       gang.members, [](const auto& member) { return hasGangAnnotations(*member.second); });
   gang.annotated = found == gang.members.end() ? Symbol() : found->first;
   gang.spec = gangSpecOf(gang);
+}
+
+// The annotations of a waiting pod go before those of a running one.
+void readAnnotations(Gang& gang, const kubeapi::Pod& pod) {
+  const Symbol& uid = pod.meta.uid;
+  if (hasGangAnnotations(pod) &&
+      (gang.annotated.empty() || gang.annotated == uid || pod.spec.node_name.empty())) {
+    gang.annotated = uid;
+    gang.spec = gangSpecOf(gang);
+  } else if (gang.annotated == uid) {
+    findAnnotatedMember(gang);
+  }
 }
 
 }  // namespace
@@ -104,51 +153,173 @@ std::vector<GangKey> GangTable::setPod(const kubeapi::PodPtr& pod) {
   const Symbol& uid = pod->meta.uid;
   const std::optional<GangKey> key = gangKeyOf(*pod);
   if (!key || pod->meta.deletion_time) return removePod(uid);
-  std::vector<GangKey> changed;
-  if (const Gang* former = of(uid); former != nullptr && former->key != *key)
-    changed = removePod(uid);
-  Gang& gang = open(*key);
-  by_member_[uid] = &gang;
-  if (const kubeapi::PodPtr before = std::exchange(gang.members[uid], pod)) {
-    if (isSameMember(*before, *pod)) return changed;
-    uncountMember(gang, *before);
+  const auto known = by_member_.find(uid);
+  if (known == by_member_.end() || !isSameRun(*known->second->members.at(uid), *pod)) {
+    std::vector<GangKey> changed = removePod(uid);
+    admit(pod, *key, changed);
+    return changed;
   }
-  if (!pod->spec.node_name.empty()) ++gang.bound;
-  if (!pod->spec.scheduling_gates.empty()) ++gang.gated;
-  // The annotations of a waiting pod go before those of a running one.
-  if (hasGangAnnotations(*pod) &&
-      (gang.annotated.empty() || gang.annotated == uid || pod->spec.node_name.empty())) {
-    gang.annotated = uid;
-    gang.spec = gangSpecOf(gang);
-  } else if (gang.annotated == uid) {
-    findAnnotatedMember(gang);
-  }
+  Gang& gang = *known->second;
+  const kubeapi::PodPtr before = std::exchange(gang.members.at(uid), pod);
+  if (isSameMember(*before, *pod)) return {};
+  uncountMember(gang, *before);
+  countMember(gang, *pod);
+  readAnnotations(gang, *pod);
   ++version_;
-  changed.push_back(*key);
-  return changed;
+  return {gang.key};
+}
+
+// Of two instances of one creator, that with the newer pods has the gang.
+void GangTable::admit(const kubeapi::PodPtr& pod, GangKey key, std::vector<GangKey>& changed) {
+  const GangKey superseded{key.api, key.ns, key.name, true};
+  for (const Creator& creator : creatorsOf(*pod)) {
+    const Gang* gang = find(key);
+    if (gang == nullptr) break;
+    const auto present = gang->creators.find(creator.name);
+    if (present == gang->creators.end() || present->second.id == creator.instance) continue;
+    const base::WallTime newest = present->second.newest;
+    // Creation times are whole seconds.
+    if (creationOf(*pod) < newest || (creationOf(*pod) == newest && !pod->spec.node_name.empty())) {
+      key = superseded;
+      break;
+    }
+    const Creator earlier{creator.name, present->second.id};
+    for (const auto& [uid, member] : std::map(gang->members)) {
+      if (std::ranges::count(creatorsOf(*member), earlier) == 0) continue;
+      detach(uid);
+      attach(member, superseded);
+    }
+    changed.push_back(superseded);
+  }
+  attach(pod, key);
+  changed.push_back(key);
+}
+
+void GangTable::attach(const kubeapi::PodPtr& pod, const GangKey& key) {
+  Gang& gang = open(key);
+  by_member_[pod->meta.uid] = &gang;
+  gang.members[pod->meta.uid] = pod;
+  countMember(gang, *pod);
+  readAnnotations(gang, *pod);
+  ++version_;
+  if (key.superseded) return;
+  const std::size_t origins = gang.creators.size() + gang.runs.size();
+  for (const Creator& creator : creatorsOf(*pod)) {
+    Gang::Instance& instance = gang.creators[creator.name];
+    instance = {creator.instance, instance.members + 1,
+                std::max(instance.newest, creationOf(*pod))};
+  }
+  if (const auto run = gangRunOf(*pod)) countRun(gang.runs, *run, true);
+  if (gang.creators.size() + gang.runs.size() != origins) countCompleted(gang);
+}
+
+// If the pod was the last one of an instance: the creation of its newest member.
+std::optional<base::WallTime> GangTable::detach(const Symbol& uid) {
+  Gang& gang = *by_member_.extract(uid).mapped();
+  const kubeapi::PodPtr pod = gang.members.extract(uid).mapped();
+  uncountMember(gang, *pod);
+  if (gang.annotated == pod->meta.uid) findAnnotatedMember(gang);
+  ++version_;
+  std::optional<base::WallTime> ended;
+  if (!gang.key.superseded) {
+    const std::size_t runs = gang.runs.size();
+    for (const Creator& creator : creatorsOf(*pod)) {
+      Gang::Instance& instance = gang.creators.at(creator.name);
+      if (--instance.members > 0) continue;
+      ended = instance.newest;
+      gang.creators.erase(creator.name);
+    }
+    if (const auto run = gangRunOf(*pod)) countRun(gang.runs, *run, false);
+    if (ended || gang.runs.size() != runs) countCompleted(gang);
+  }
+  dropIfEmpty(gang);
+  return ended;
 }
 
 std::vector<GangKey> GangTable::removePod(const Symbol& uid) {
   if (of(uid) == nullptr) return {};
-  Gang& gang = *by_member_.extract(uid).mapped();
-  const kubeapi::PodPtr pod = gang.members.extract(uid).mapped();
-  uncountMember(gang, *pod);
-  if (gang.annotated == uid) findAnnotatedMember(gang);
-  ++version_;
-  std::vector<GangKey> changed = {gang.key};
-  dropIfEmpty(gang);
+  const GangKey key = of(uid)->key;
+  std::vector<GangKey> changed = {key};
+  const auto ended = detach(uid);
+  const GangKey superseded{key.api, key.ns, key.name, true};
+  const Gang* others = ended ? find(superseded) : nullptr;
+  if (others == nullptr) return changed;
+  // Of two instances of the same second, admit() may have taken the wrong one.
+  for (const auto& [other, pod] : std::map(others->members)) {
+    if (creationOf(*pod) < *ended) continue;
+    detach(other);
+    admit(pod, key, changed);
+  }
+  changed.push_back(superseded);
+  changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
   return changed;
+}
+
+// A Job's status also counts pods that have been deleted since they succeeded.
+void GangTable::countCompleted(Gang& gang) const {
+  std::size_t pods = 0;
+  for (const auto& [run, members] : gang.runs) {
+    const auto found = gang.succeeded_runs.find(run);
+    if (found != gang.succeeded_runs.end()) pods += found->second;
+  }
+  JobProgress of_jobs;
+  for (const auto& [name, instance] : gang.creators) {
+    const auto found = jobs_.find(instance.id);
+    if (found == jobs_.end()) continue;
+    of_jobs.succeeded += found->second.succeeded;
+    of_jobs.failed_indexes += found->second.failed_indexes;
+  }
+  gang.completed = std::max(pods, of_jobs.succeeded) + of_jobs.failed_indexes;
 }
 
 void GangTable::setSucceeded(const Symbol& uid, const GangRun& run, bool exists) {
   Gang& gang = open(run.gang);
+  if (const auto before = gang.succeeded.extract(uid))
+    countRun(gang.succeeded_runs, before.mapped(), false);
   if (exists) {
     gang.succeeded[uid] = run;
-  } else {
-    gang.succeeded.erase(uid);
+    countRun(gang.succeeded_runs, run, true);
   }
+  countCompleted(gang);
   ++version_;
   dropIfEmpty(gang);
+}
+
+std::vector<GangKey> GangTable::setJob(
+    const kubeapi::ObjectChange<kubeapi::WorkloadController>& change) {
+  if (change.before != nullptr && change.before->meta.uid != change.latest()->meta.uid)
+    jobs_.erase(change.before->meta.uid);
+  const kubeapi::ObjectMeta& meta = change.latest()->meta;
+  JobProgress now;
+  if (change.after != nullptr)
+    now = {static_cast<std::size_t>(std::max(change.after->job.succeeded, 0)),
+           static_cast<std::size_t>(change.after->job.failed_indexes)};
+  const JobProgress before = std::exchange(jobs_[meta.uid], now);
+  if (now == JobProgress()) jobs_.erase(meta.uid);
+  if (now == before) return {};
+  const Symbol name = "Job/" + meta.name.str();
+  std::vector<GangKey> changed;
+  for (auto& [key, gang] : gangs_) {
+    if (key.ns != meta.ns || !gang.creators.contains(name)) continue;
+    countCompleted(gang);
+    ++version_;
+    changed.push_back(key);
+  }
+  return changed;
+}
+
+void GangTable::setQuota(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change) {
+  const kubeapi::ObjectMeta& meta = change.latest()->meta;
+  Quotas& quotas = quotas_[meta.ns];
+  quotas.erase(meta.name);
+  if (change.after != nullptr && !change.after->scoped) quotas[meta.name] = change.after;
+  if (quotas.empty()) quotas_.erase(meta.ns);
+}
+
+const GangTable::Quotas& GangTable::quotasIn(const Symbol& ns) const {
+  static const Quotas none;
+  const auto found = quotas_.find(ns);
+  return found == quotas_.end() ? none : found->second;
 }
 
 bool GangTable::setObject(const GangKey& key, kubeapi::PodGroupPtr object) {

@@ -1,6 +1,7 @@
 // GangTable: the gangs of the cluster as the watches show them, with the members of all
-// schedulers. A terminating pod is no member: else a job that restarts would start in part.
-// Single-threaded; a part of ClusterCache.
+// schedulers. A terminating pod is no member: else a job that restarts would start in part. For
+// the same reason, the pods of a controller that has been created again move to a gang of their
+// own, whose key is `superseded`. Single-threaded; a part of ClusterCache.
 #pragma once
 
 #include <array>
@@ -9,21 +10,43 @@
 #include <unordered_map>
 #include <vector>
 
+#include "kubeapi/object_change.h"
+#include "kubeapi/resource_quota.h"
+#include "kubeapi/workload_controller.h"
 #include "scheduling/cache/gangs/membership.h"
 
 namespace stowage::scheduling {
 
+// What differs between the APIs. docs/gangs.md has the same table.
+struct GangRules {
+  bool waits_for_every_gate = false;  // else a member with a scheduling gate does not count
+  bool counts_completed = true;       // else new members always wait for the whole minimum
+  bool tries_other_orders = true;     // else the members are tried oldest first
+  bool has_one_priority = false;      // and one preemption policy and scheduler
+  enum class Status : std::uint8_t { kNone, kCondition, kPhase } writes = Status::kNone;
+  friend bool operator==(const GangRules&, const GangRules&) = default;
+};
+
 // What a gang demands, whichever API describes it.
 struct GangSpec {
+  GangRules rules;
   std::size_t min_count = 1;
-  kubeapi::ResourceList min_resources;
-  Symbol topology_key;  // empty: any nodes
+  kubeapi::ResourceList min_resources = {};
+  Symbol topology_key = {};  // empty: any nodes
   bool disrupted_as_a_whole = false;
-  std::string refusal;  // what Stowage cannot honour; empty: nothing
+  std::string refusal = {};  // what Stowage cannot honour; empty: nothing
   friend bool operator==(const GangSpec&, const GangSpec&) = default;
 };
 
 struct Gang {
+  // The instance of a Creator that has the present members.
+  struct Instance {
+    Symbol id;
+    std::size_t members = 0;
+    base::WallTime newest{};  // creation of a member
+  };
+  using Runs = std::map<std::pair<Symbol, Symbol>, std::size_t>;  // pods, by owner and attempt
+
   GangKey key;
   kubeapi::PodGroupPtr object;  // null: it is missing, or the gang needs none
   GangSpec spec;
@@ -31,18 +54,30 @@ struct Gang {
   std::size_t bound = 0;                      // members with a node
   std::size_t gated = 0;                      // members with scheduling gates
   Symbol annotated;                           // uid of the member whose annotations are in `spec`
+  std::map<Symbol, Instance> creators;        // by name
+  Runs runs;                                  // of the members
   std::map<Symbol, GangRun> succeeded;        // former members, by uid
+  Runs succeeded_runs;
+  // Pods of the members' runs that have succeeded, and indexes that have failed for good.
+  std::size_t completed = 0;
 
-  [[nodiscard]] bool known() const { return object != nullptr || key.api == GangApi::kNone; }
+  [[nodiscard]] bool known() const {
+    return !key.superseded && (object != nullptr || key.api == GangApi::kNone);
+  }
   [[nodiscard]] bool started() const { return known() && bound >= spec.min_count; }
-  [[nodiscard]] bool partial() const { return bound > 0 && bound < spec.min_count; }
+  [[nodiscard]] bool partial() const { return known() && bound > 0 && bound < spec.min_count; }
+  [[nodiscard]] bool belowMinimum() const {
+    return partial() && bound + completed < spec.min_count;
+  }
 };
 
 class GangTable {
  public:
-  // These two return the gangs for which something has changed that decisions read.
+  // These three return the gangs for which something has changed that decisions read.
   std::vector<GangKey> setPod(const kubeapi::PodPtr& pod);
   std::vector<GangKey> removePod(const Symbol& uid);
+  std::vector<GangKey> setJob(const kubeapi::ObjectChange<kubeapi::WorkloadController>& change);
+  void setQuota(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change);
   // Adds or removes a pod that has succeeded.
   void setSucceeded(const Symbol& uid, const GangRun& run, bool exists);
   // Null removes the object. False: only its status has changed.
@@ -64,14 +99,29 @@ class GangTable {
     return found == by_member_.end() ? nullptr : found->second;
   }
   [[nodiscard]] const auto& all() const { return gangs_; }
+  using Quotas = std::map<Symbol, kubeapi::ResourceQuotaPtr>;  // by name
+  // Without those that count only some pods.
+  [[nodiscard]] const Quotas& quotasIn(const Symbol& ns) const;
   [[nodiscard]] std::uint64_t version() const { return version_; }
 
  private:
+  struct JobProgress {
+    std::size_t succeeded = 0;
+    std::size_t failed_indexes = 0;
+    friend bool operator==(const JobProgress&, const JobProgress&) = default;
+  };
+
   Gang& open(const GangKey& key);
   void dropIfEmpty(const Gang& gang);
+  void admit(const kubeapi::PodPtr& pod, GangKey key, std::vector<GangKey>& changed);
+  void attach(const kubeapi::PodPtr& pod, const GangKey& key);
+  std::optional<base::WallTime> detach(const Symbol& uid);
+  void countCompleted(Gang& gang) const;
 
   std::unordered_map<GangKey, Gang, GangKeyHash> gangs_;
   std::unordered_map<Symbol, Gang*> by_member_;
+  std::unordered_map<Symbol, JobProgress> jobs_;  // by uid; only those with progress
+  std::unordered_map<Symbol, Quotas> quotas_;     // by namespace
   std::array<std::string, 4> outages_;
   std::uint64_t version_ = 0;
 };

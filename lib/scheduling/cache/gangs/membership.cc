@@ -1,8 +1,13 @@
 #include "scheduling/cache/gangs/membership.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
+#include "base/near_name.h"
+#include "base/one_line.h"
+#include "base/text.h"
 #include "kubeapi/kept_annotations.h"
 
 namespace stowage::scheduling {
@@ -45,6 +50,8 @@ inline const Symbol* findMark(const kubeapi::ObjectMeta& meta, const Symbol& nam
 
 }  // namespace
 
+std::string GangKey::text() const { return ns.str() + "/" + base::oneLine(name.view(), 253); }
+
 std::string_view resourceOf(GangApi api) {
   constexpr std::array<std::string_view, 4> kResources = {"podgroups.scheduling.k8s.io",
                                                           "podgroups.scheduling.x-k8s.io",
@@ -70,13 +77,29 @@ std::optional<GangKey> gangKeyOf(const kubeapi::Pod& pod) {
 std::optional<GangRun> gangRunOf(const kubeapi::Pod& pod) {
   const kubeapi::ObjectMeta& meta = pod.meta;
   const auto key = gangKeyOf(pod);
-  if (!key || key->api == GangApi::kKubernetes || meta.deletion_time) return std::nullopt;
+  if (!key || meta.deletion_time) return std::nullopt;
   const auto owner = std::ranges::find_if(meta.owners, &kubeapi::OwnerReference::controller);
-  if (owner == meta.owners.end()) return std::nullopt;
+  if (owner == meta.owners.end()) return GangRun{*key, Symbol(), Symbol()};
   const Symbol* attempt = meta.labels.find(gangMarks().job_set_attempt);
   if (attempt == nullptr) return GangRun{*key, owner->uid, Symbol()};
   const Symbol* job_set = meta.labels.find(gangMarks().job_set_uid);
   return GangRun{*key, job_set == nullptr ? Symbol() : *job_set, *attempt};
+}
+
+std::vector<Creator> creatorsOf(const kubeapi::Pod& pod) {
+  const kubeapi::ObjectMeta& meta = pod.meta;
+  const auto owner = std::ranges::find_if(meta.owners, &kubeapi::OwnerReference::controller);
+  if (owner == meta.owners.end()) return {};
+  std::vector<Creator> creators = {{owner->kind.str() + "/" + owner->name.str(), owner->uid}};
+  const auto labelOf = [&](const Symbol& key) {
+    const Symbol* value = meta.labels.find(key);
+    return value == nullptr ? std::string() : value->str();
+  };
+  const GangMarks& marks = gangMarks();
+  if (const std::string job_set = labelOf(marks.job_set); !job_set.empty())
+    creators.push_back(
+        {"JobSet:" + job_set, labelOf(marks.job_set_uid) + "/" + labelOf(marks.job_set_attempt)});
+  return creators;
 }
 
 std::string_view unknownGangMark(const kubeapi::Pod& pod) {
@@ -93,6 +116,47 @@ GangAnnotations gangAnnotationsOf(const kubeapi::ObjectMeta& meta) {
   };
   const GangMarks& marks = gangMarks();
   return {valueOf(marks.min_count), valueOf(marks.topology_key), valueOf(marks.disruption_mode)};
+}
+
+std::string_view intendedGangKey(std::string_view key) {
+  constexpr std::array kKeys = {kGangLabel, kGangMinCount, kGangTopologyKey, kGangDisruptionMode};
+  if (key == "scheduling.volcano.sh/group-min-member") return kGangMinCount;
+  const std::string lower = base::lowerCase(key);
+  const std::size_t slash = lower.find('/');
+  if (std::ranges::count(kKeys, key) > 0 || slash == std::string::npos ||
+      (lower.find("stowage") > slash &&
+       base::nearestName(lower.substr(0, slash), {"stowage.dev"}).empty()))
+    return {};
+  const std::string name = lower.substr(slash + 1);
+  for (const char* synonym : {"min-member", "minmember", "min-available", "minavailable"}) {
+    if (name.starts_with(synonym)) return kGangMinCount;
+  }
+  if (name == "topology") return kGangTopologyKey;
+  for (const std::string_view known : kKeys) {
+    const std::string right(known.substr(known.find('/') + 1));
+    // stowage.dev/group marks the members of a StatefulGroup.
+    if (name == right || (name != "group" && !base::nearestName(name, {right}).empty()))
+      return known;
+  }
+  return {};
+}
+
+std::vector<std::string> idleGangMarks(const kubeapi::Pod& pod) {
+  std::vector<std::string> notes;
+  const bool is_member = gangKeyOf(pod).has_value();
+  for (const kubeapi::Labels* marks : {&pod.meta.annotations, &pod.meta.labels}) {
+    for (const auto& [key, value] : *marks) {
+      if (const std::string_view intended = intendedGangKey(key.view()); !intended.empty()) {
+        notes.push_back(fmt::format("{} has no effect; did you mean {}?",
+                                    base::oneLine(key.view(), 317), intended));
+      } else if (!is_member &&
+                 (key.view() == kGangTopologyKey || key.view() == kGangDisruptionMode)) {
+        notes.push_back(fmt::format("{} has no effect on a pod that is in no gang; add {}.",
+                                    key.view(), kGangMinCount));
+      }
+    }
+  }
+  return notes;
 }
 
 }  // namespace stowage::scheduling

@@ -1,11 +1,12 @@
-// Which gang a pod belongs to. The only file that knows the labels and annotations of gangs;
-// docs/gangs.md lists them. Pure.
+// Which gang a pod belongs to, by the labels and annotations that docs/gangs.md lists. Pure.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <type_traits>
+#include <vector>
 
 #include "kubeapi/pod.h"
 #include "kubeapi/pod_group.h"
@@ -36,7 +37,9 @@ struct GangKey {
   GangApi api = GangApi::kNone;
   Symbol ns;
   Symbol name;
-  friend bool operator==(const GangKey&, const GangKey&) = default;
+  bool superseded = false;  // these pods are left over from an earlier controller of the same name
+  friend auto operator<=>(const GangKey&, const GangKey&) = default;
+  [[nodiscard]] std::string text() const;  // "namespace/name"
 };
 struct GangKeyHash {
   std::size_t operator()(const GangKey& key) const noexcept {
@@ -54,8 +57,17 @@ struct GangRun {
   Symbol attempt;  // of the JobSet
   friend bool operator==(const GangRun&, const GangRun&) = default;
 };
-// nullopt: the pod is no member, has no controller, or is in a PodGroup of Kubernetes.
+// nullopt: the pod is no member. Pods without a controller share one run, which has no owner.
 std::optional<GangRun> gangRunOf(const kubeapi::Pod& pod);
+
+// The pod's controller, and its JobSet. One that is deleted and created again, or restarted, keeps
+// its name and gets another `instance`.
+struct Creator {
+  Symbol name;      // "Job/train"
+  Symbol instance;  // the uid of a controller
+  friend bool operator==(const Creator&, const Creator&) = default;
+};
+std::vector<Creator> creatorsOf(const kubeapi::Pod& pod);
 
 // The label or annotation of a gang that Stowage cannot read. Empty: the pod has none.
 std::string_view unknownGangMark(const kubeapi::Pod& pod);
@@ -68,5 +80,11 @@ struct GangAnnotations {
   friend bool operator==(const GangAnnotations&, const GangAnnotations&) = default;
 };
 GangAnnotations gangAnnotationsOf(const kubeapi::ObjectMeta& meta);
+
+// The key of ours that this label or annotation was probably meant to be. Empty: none, or it is
+// one.
+std::string_view intendedGangKey(std::string_view key);
+// What the pod says about a gang without any effect, a sentence each.
+std::vector<std::string> idleGangMarks(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -121,6 +121,15 @@ placement::FilterResult DynamicResources::check(const Shape& shape, const NodeVi
           .fit = placement::Fit::kUnresolvable};
 }
 
+placement::FilterResult DynamicResources::checkHeldDevices(const Shape& shape,
+                                                           std::uint8_t rule) const {
+  if (!applies(shape) || (needsIn(shape).unallocated.empty() && needsIn(shape).extended.empty()))
+    return {};
+  return {.reasons = static_cast<std::uint64_t>(DeviceRejection::kNoDevices),
+          .rule = rule,
+          .fit = placement::Fit::kUnresolvable};
+}
+
 void DynamicResources::reasons(const Shape& /*shape*/, const NodeView& /*node*/,
                                const placement::FilterResult& result,
                                std::vector<std::string>& out) const {

@@ -22,6 +22,8 @@ class DynamicResources final : public FilterPlugin {
                                                             const Shape& shape) const override;
   [[nodiscard]] placement::FilterResult check(const Shape& shape, const NodeView& node,
                                               std::uint8_t rule) const override;
+  [[nodiscard]] placement::FilterResult checkHeldDevices(const Shape& shape,
+                                                         std::uint8_t rule) const override;
   void reasons(const Shape& shape, const NodeView& node, const placement::FilterResult& result,
                std::vector<std::string>& out) const override;
   [[nodiscard]] ReasonCode reasonCode(const placement::FilterResult& result) const override;

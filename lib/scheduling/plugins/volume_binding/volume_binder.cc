@@ -43,22 +43,21 @@ void VolumeBinder::addBinding(PendingVolumes& pending, const VolumePlan::Binding
       {keyOf(*binding.claim), volume.meta.name, volume.meta.resource_version});
 }
 
-void VolumeBinder::addProvision(PendingVolumes& pending,
-                                const kubeapi::PersistentVolumeClaimPtr& provision) {
+void VolumeBinder::addProvision(PendingVolumes& pending, const VolumePlan::Provision& provision) {
   static const Symbol selected(kubeapi::kSelectedNode);
-  const kubeapi::PersistentVolumeClaim& claim = *provision;
+  const kubeapi::PersistentVolumeClaim& claim = *provision.claim;
   Step step;
   step.write.ns = claim.meta.ns;
   step.write.name = claim.meta.name;
   step.write.resource_version = claim.meta.resource_version;
   step.write.change = SelectNode{pending.node};
   const Symbol* chosen = claim.meta.annotations.find(selected);
-  step.done = chosen != nullptr && *chosen == pending.node;
+  step.done = provision.by_another || (chosen != nullptr && *chosen == pending.node);
   if (!step.done) {
     storage_.assumeSelected(keyOf(claim), pending.node, pending.pod.uid);
   }
   pending.steps.push_back(std::move(step));
-  pending.targets.push_back({keyOf(claim), {}, claim.meta.resource_version});
+  pending.targets.push_back({keyOf(claim), {}, claim.meta.resource_version, provision.by_another});
 }
 
 VolumeBinder::VolumeBinder(const BindingPluginEnvironment& environment)
@@ -82,7 +81,7 @@ base::Status VolumeBinder::reserve(const PodOnNode& pod) {
   pending.number = ++last_number_;
   pending.timeout = pod.profile.args.get<VolumeBindingArgs>().bindTimeout();
   for (const VolumePlan::Binding& binding : plan.bindings) addBinding(pending, binding);
-  for (const auto& provision : plan.provisions) addProvision(pending, provision.claim);
+  for (const auto& provision : plan.provisions) addProvision(pending, provision);
   for (const BindTarget& target : pending.targets) by_claim_[target.claim].push_back(uid);
   return {};
 }

@@ -69,7 +69,7 @@ class VolumeBinder final : public BindingPlugin {
   };
 
   void addBinding(PendingVolumes& pending, const VolumePlan::Binding& binding);
-  void addProvision(PendingVolumes& pending, const kubeapi::PersistentVolumeClaimPtr& provision);
+  void addProvision(PendingVolumes& pending, const VolumePlan::Provision& provision);
   void setDue(PendingVolumes& pending, base::SteadyTime due);
   void writeNext(PendingVolumes& pending);
   void checkProgress(const PendingVolumes& pending);

@@ -114,7 +114,9 @@ void VolumeBinding::assume(const kubeapi::Pod& pod, const Shape& shape, const No
   }
   for (const VolumePlan::Provision& provision : plan.provisions) {
     const ClaimKey claim = keyOf(*provision.claim);
-    if (storage.claim(claim)->selectedNode() != nullptr) continue;
+    // A selected node would keep the other members from all other nodes.
+    if (isSharedByNodes(*provision.claim) || storage.claim(claim)->selectedNode() != nullptr)
+      continue;
     storage.assumeSelected(claim, node.info.name, uid);
     trial.onRollBack([&storage, claim, uid] { storage.revertClaim(claim, uid); });
   }

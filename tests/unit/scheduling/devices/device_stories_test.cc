@@ -67,6 +67,7 @@ class DeviceStory : public World {
   void restart(const std::string& name, std::size_t claims_behind) {
     HarnessOptions options;
     options.profile.scheduler_name = name;
+    options.gangs.hold_timeout = 3s;  // no controller replaces a member here
     if (prints) fmt::print("{} starts\n", name);
     start(options, claims_behind, rng_.below(5)).pods_stall = oneIn(2);
   }

@@ -95,17 +95,6 @@ TEST_F(GangBinding, MembersOnOneNodeShareANewVolume) {
   EXPECT_EQ(h.binder.requests.size(), 2U);
 }
 
-TEST_F(GangBinding, MembersOnTwoNodesWaitUntilTheirSharedClaimIsBound) {
-  ClaimBuilder claim = makeClaim("data").cls("made").modes({"ReadWriteMany"});
-  h.see(claim);
-  addGang("g", 2, 2, [](PodBuilder& pod) { pod.claim("data"); });
-  expectNothingHeld();
-  h.see(makeVolume("shared").cls("made").claimedBy("default", "data", "uid-data"));
-  h.see(claim.version("2").boundTo("shared"));
-  wait();
-  EXPECT_EQ(sent(), "g-0 g-1");
-}
-
 TEST_F(GangBinding, NoBindIsSentBeforeTheVolumesOfTheMinimumAreReady) {
   startWithOneOfTwoVolumes();
   EXPECT_EQ(sent(), "");
@@ -188,7 +177,7 @@ TEST_F(GangBinding, AMemberKeepsItsRoomForFiveRefusedBinds) {
   h.settle();
   EXPECT_EQ(sent(), "g-0 g-1 g-1 g-1 g-1 g-1 g-1 other");
   EXPECT_EQ(h.notes("PodGroupBelowMinimum").at(0),
-            "1 of the 2 pods that group g needs have a node; the others go first");
+            "1 of the 2 pods that group g needs have a node; the others go first. It holds 4 cpu");
 }
 
 TEST_F(GangBinding, AMemberThatWaitedForItsVolumeKeepsItsRoomToo) {

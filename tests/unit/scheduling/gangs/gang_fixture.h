@@ -52,6 +52,44 @@ class Gangs : public PreemptionTest {
   }
   static void inPodGroup(PodBuilder& pod) { pod.edit().spec.scheduling_group = "g"; }
 
+  void configure(const config::GangsConfig& gangs, const char* profile = "stowage-scheduler") {
+    scheduling::SchedulerOptions changed;
+    changed.profiles = {scheduling::defaultProfile(profile)};
+    changed.gangs = gangs;
+    h.scheduler->reconfigure(changed);
+  }
+  // Lets the watch show all binds.
+  void run() {
+    for (std::size_t binds = SIZE_MAX;
+         std::exchange(binds, h.binder.requests.size()) != h.binder.requests.size();) {
+      h.settle();
+      h.confirmAll();
+    }
+  }
+  void pass(base::Duration time) {
+    for (run(); time > base::Duration::zero(); time -= 5s) {
+      h.advance(std::min<base::Duration>(time, 5s));
+      run();
+    }
+  }
+  void end(std::string_view pod) { h.remove(h.seen(pod)); }
+  // g-0 on a0, g-1 on a1, and so on.
+  void addRunning(const std::string& gang, const std::string& rack, int pods, int minimum,
+                  const Edit& edit = {}) {
+    for (int i = 0; i < pods; ++i) {
+      PodBuilder pod = member(gang, i, minimum);
+      pod.node(rack + std::to_string(i));
+      if (edit) edit(pod);
+      h.add(pod);
+    }
+  }
+  [[nodiscard]] std::vector<std::string> victims() const {
+    std::vector<std::string> names;
+    for (const auto& eviction : h.evictor.evictions) names.push_back(eviction.victim.name.str());
+    std::ranges::sort(names);
+    return names;
+  }
+
   // Longer than any backoff.
   void wait() {
     h.settle();

@@ -1,0 +1,41 @@
+// GangWatches: informers of what only gangs need. Each starts when the first object needs it, since
+// finished pods and Jobs can outnumber all else. Without the permission, the scheduler does without
+// Jobs and ResourceQuotas. Thread safe; all that it is given outlives it.
+#pragma once
+
+#include <functional>
+#include <future>
+#include <memory>
+#include <mutex>
+
+#include "k8sclient/informer/informer.h"
+#include "scheduling/scheduler_input.h"
+
+namespace stowage::scheduler_cmd {
+
+class GangWatches {
+ public:
+  using Push = std::function<void(scheduling::SchedulerInput)>;
+
+  GangWatches(k8sclient::ApiClient& api, base::Clock& clock, std::uint64_t seed, const Push& push);
+
+  // Call these before the scheduler gets the object. The first call that needs the quotas waits a
+  // moment for their list: else the first gangs would pass them.
+  void onPod(const kubeapi::Pod& pod);
+  void onPodGroup();
+  // After the last of these calls.
+  void stop();
+
+  [[nodiscard]] const k8sclient::ObjectCache<kubeapi::Pod>& succeeded() const {
+    return succeeded_->cache();
+  }
+
+ private:
+  std::once_flag succeeded_started_, jobs_started_, quotas_started_, quotas_answered_;
+  std::promise<void> quotas_answer_;
+  std::unique_ptr<k8sclient::Informer<kubeapi::Pod>> succeeded_;
+  std::unique_ptr<k8sclient::AnyInformer> jobs_;
+  std::unique_ptr<k8sclient::AnyInformer> quotas_;
+};
+
+}  // namespace stowage::scheduler_cmd

@@ -1,0 +1,22 @@
+// The field `gangs` of the configuration, which is Stowage's own: see docs/gangs.md. Value type.
+#pragma once
+
+#include "base/clock.h"
+
+namespace stowage::config {
+
+class ObjectReader;
+class YamlWriter;
+
+// Zero turns each of them off.
+struct GangsConfig {
+  base::Duration hold_timeout = std::chrono::minutes(10);
+  base::Duration hold_for_first_after{};
+  base::Duration evict_below_minimum_after{};
+
+  void read(ObjectReader& root);
+  void write(YamlWriter& out) const;
+  friend bool operator==(const GangsConfig&, const GangsConfig&) = default;
+};
+
+}  // namespace stowage::config

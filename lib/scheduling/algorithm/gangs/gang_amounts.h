@@ -1,0 +1,29 @@
+// Sums of what the members of a gang request, by resource name. Pure.
+#pragma once
+
+#include <cstdint>
+#include <map>
+
+#include "scheduling/cache/cluster_cache.h"
+
+namespace stowage::scheduling {
+
+// No entry is zero or negative.
+using Amounts = std::map<Symbol, std::int64_t>;
+
+void add(Amounts& sum, const Amounts& more);
+void subtract(Amounts& sum, const Amounts& less);
+std::int64_t amountIn(const Amounts& amounts, const Symbol& name);
+Amounts requestsOf(const kubeapi::Pod& pod);
+// Those resources of minResources that nodes have.
+Amounts minResourcesOf(const Gang& gang);
+// The members that are bound or assumed.
+std::vector<kubeapi::PodPtr> placedMembers(const ClusterCache& cache, const Gang& gang);
+// The lowest of a member. The gang has some.
+std::int32_t priorityOf(const Gang& gang);
+kubeapi::Quantity quantityOf(const Symbol& name, std::int64_t amount);
+// Zero if no node has such a resource.
+std::int64_t freeOn(const placement::ClusterState& state, placement::NodeIndex node,
+                    const Symbol& name);
+
+}  // namespace stowage::scheduling

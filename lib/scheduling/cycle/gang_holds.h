@@ -1,0 +1,107 @@
+// GangHolds: decides for which gangs room is held (held_room.h), and where. Single-threaded.
+//
+//   waits ── holdForFirstAfter ─► the first one holds the nodes that will be free soonest
+//     │ starts
+//     ▼
+//   runs ─► holds the rest of minResources, until its pods request that much
+//     │ loses a member
+//     ▼
+//   below its minimum ─► holds the member's room, or other room, until the replacement has a node
+//
+// Each hold ends after holdTimeout. All follow from the cache, so a new leader holds the same.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <unordered_map>
+#include <vector>
+
+#include "scheduling/algorithm/gangs/decide_gang.h"
+#include "scheduling/cycle/held_room.h"
+#include "scheduling/cycle/search_pace.h"
+
+namespace stowage::scheduling {
+
+// The profile of the gang's members. Null: they belong to another scheduler.
+ProfileRunner* profileOfGang(const Context& context, const Gang& gang);
+
+class GangHolds {
+ public:
+  GangHolds(Context& context, const ClusterView& cluster)
+      : context_(context), cluster_(cluster), room_(context) {}
+
+  // The gang has changed, or is gone.
+  void changed(const GangKey& key);
+  // Before the table drops this member, which has a node.
+  void losing(const Gang& gang, const kubeapi::PodPtr& member);
+  void onPodLeft(const kubeapi::Pod& pod);
+  enum class Tried : std::uint8_t { kPlaced, kLacksRoom, kOtherwise };
+  void tried(const Gang& gang, Tried result);
+  // The gang is being evicted, and holds nothing until it has started again.
+  void giveUp(const GangKey& key);
+
+  // Brings the holds up to date. The leader calls this before each decision.
+  void refresh();
+  [[nodiscard]] base::SteadyTime nextTimer() const { return std::min(next_due_, first_due_); }
+
+ private:
+  // Nodes for members that exist, or existed.
+  struct Plan {
+    std::vector<std::pair<kubeapi::PodPtr, Symbol>> members;  // with their nodes
+    std::vector<Symbol> awaited;                              // uids of the pods that must end
+    Symbol domain;
+    base::WallTime since{};         // of the first plan of this hold
+    std::uint64_t room_events = 0;  // of the Context
+  };
+  struct State {
+    GangProgress progress;  // of a plan that has run out of steps
+    std::optional<Plan> plan;
+    base::SteadyTime plans_after{};
+    std::optional<base::SteadyTime> lacks_room_since;
+    // While no member has a node.
+    std::int32_t priority = 0;
+    base::WallTime created{};
+    // While some have.
+    bool placed_here = false;  // by this scheduler
+    std::optional<base::SteadyTime> started_at;
+    bool has_had_min_resources = false;
+    std::optional<base::SteadyTime> below_since;
+    bool given_up = false;
+    std::vector<kubeapi::PodPtr> lost;  // oldest first
+  };
+  enum class Planned : std::uint8_t { kYes, kNo, kLater };
+
+  [[nodiscard]] const config::GangsConfig& settings() const { return context_.options.gangs; }
+  void refreshAt(const GangKey& key, base::SteadyTime due);
+  void refresh(const Gang& gang, State& state);
+  bool holdMinResources(const Gang& gang, State& state, const std::vector<kubeapi::PodPtr>& placed);
+  bool holdForMissing(const Gang& gang, State& state, const std::vector<kubeapi::PodPtr>& placed);
+  bool holdForFirst(const Gang& gang, State& state);
+  void chooseFirst();
+
+  // In gang_hold_plans.cc.
+  [[nodiscard]] Plan roomOfLostMembers(const State& state, std::size_t missing) const;
+  [[nodiscard]] std::vector<kubeapi::PodPtr> waitingPods(const Gang& gang) const;
+  Planned makePlan(const Gang& gang, State& state, const std::vector<kubeapi::PodPtr>& pods);
+  void improvePlan(const Gang& gang, State& state);
+  [[nodiscard]] bool isUsable(const Plan& plan) const;
+  [[nodiscard]] AmountsByNode amountsOf(const Plan& plan) const;
+  [[nodiscard]] base::SteadyTime laterPlan() const;
+  bool addMinResources(const Gang& gang, const Amounts& rest, const Symbol& domain,
+                       AmountsByNode& room) const;
+
+  Context& context_;
+  const ClusterView& cluster_;
+  HeldRoom room_;
+  SearchPace pace_;
+  std::unordered_map<GangKey, State, GangKeyHash> states_;  // of gangs with members
+  std::map<GangKey, base::SteadyTime> due_;                 // sorted, so that runs repeat
+  base::SteadyTime next_due_ = base::SteadyTime::max();
+  std::set<GangKey> awaiting_;  // their plans wait for pods to end
+  std::optional<GangKey> first_;
+  base::SteadyTime first_until_{};
+  base::SteadyTime first_pause_until_{};  // after a hold in vain
+  base::SteadyTime first_due_ = base::SteadyTime::max();
+};
+
+}  // namespace stowage::scheduling
