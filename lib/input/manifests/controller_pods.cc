@@ -126,7 +126,7 @@ class PodController {
         volume.claim_name = volume.name.str() + "-" + name;
         workload_.claims.push_back(storedClaim(claims_[claim], volume.claim_name));
       }
-      workload_.pods.push_back(storedPod(std::move(pod), name, owner_.uid + "/" + number));
+      workload_.pods.push_back(storedPod(std::move(pod), name, owner_.uid + "/" + name));
     }
     return {};
   }

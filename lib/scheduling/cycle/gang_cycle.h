@@ -19,7 +19,6 @@
 #include "scheduling/cycle/gang_status.h"
 #include "scheduling/cycle/idle_gangs.h"
 #include "scheduling/cycle/move_reservations.h"
-#include "scheduling/scheduler_input.h"
 
 namespace stowage::scheduling {
 
@@ -46,8 +45,8 @@ class GangCycle {
   // Call these when the cache and the queue show the event.
   void onPodUpdate(const kubeapi::PodPtr& pod);
   void onPodDelete(const kubeapi::Pod& last_known);
-  void onChange(const JobChange& change);
-  void onChange(const QuotaChange& change);
+  void onChange(const kubeapi::ObjectChange<kubeapi::WorkloadController>& change);
+  void onChange(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change);
   // For both states of every changed pod. It ignores those that are null or have not succeeded.
   void trackSucceeded(const kubeapi::PodPtr& pod, bool exists);
   void onObject(const GangKey& key, kubeapi::PodGroupPtr object);

@@ -42,11 +42,11 @@ void GangCycle::noteLoss(const Symbol& uid) {
   if (!member->spec.node_name.empty()) holds_.losing(*gang, member);
 }
 
-void GangCycle::onChange(const JobChange& change) {
+void GangCycle::onChange(const kubeapi::ObjectChange<kubeapi::WorkloadController>& change) {
   for (const GangKey& key : context_.cache.gangs().setJob(change)) changed(key);
 }
 
-void GangCycle::onChange(const QuotaChange& change) {
+void GangCycle::onChange(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change) {
   GangTable& table = context_.cache.gangs();
   table.setQuota(change);
   const Symbol& ns = change.latest()->meta.ns;

@@ -51,6 +51,24 @@ std::vector<kubeapi::PodPtr> GangHolds::waitingPods(const Gang& gang) const {
   return pods;
 }
 
+// No node would take it even without other pods. Members that come later are alike, so one tells.
+bool GangHolds::hasOversizedMember(const Gang& gang) const {
+  const std::vector<kubeapi::PodPtr> waiting = waitingPods(gang);
+  if (waiting.empty()) return false;
+  const ClusterCache& cache = context_.cache;
+  const Amounts requests = requestsOf(*waiting.front());
+  for (placement::NodeIndex index = 0; index < cache.state().slots(); ++index) {
+    if (!cache.state().present(index)) continue;
+    const kubeapi::Node& node = *cache.nodeAt(index).node;
+    const auto has_enough = [&](const auto& each) {
+      const kubeapi::Quantity* all = kubeapi::findResource(node.allocatable, each.first);
+      return each.second <= (all == nullptr ? 0 : kubeapi::amountOf(each.first, *all));
+    };
+    if (std::ranges::all_of(requests, has_enough)) return false;
+  }
+  return true;
+}
+
 base::SteadyTime GangHolds::laterPlan() const {
   return std::max(pace_.next(), context_.clock.now() + kPauseInPlan);
 }

@@ -16,6 +16,21 @@ using HoldReason = GangHold::Reason;
 // Nodes of a hold may be cordoned or filled without any change of the gang.
 constexpr base::Duration kHoldCheckPeriod = std::chrono::seconds(10);
 
+// A ReplicaSet replaces a pod at once. If it does not, it is scaled down, as in a rollout.
+constexpr base::Duration kReplicaSetDelay = std::chrono::seconds(15);
+
+// Under an earlier leader, too.
+base::Duration unschedulableFor(const Gang& gang, base::WallTime now) {
+  static const Symbol scheduled("PodScheduled");
+  base::WallTime since{};
+  for (const auto& [uid, pod] : gang.members) {
+    const kubeapi::Condition* condition = kubeapi::findCondition(pod->status.conditions, scheduled);
+    if (condition == nullptr || condition->reason != "Unschedulable") return {};
+    since = std::max(since, condition->last_transition_time.value_or(now));
+  }
+  return std::clamp<base::Duration>(now - since, {}, std::chrono::hours(24));
+}
+
 bool anyClaimsIn(const std::vector<std::pair<kubeapi::PodPtr, Symbol>>& members) {
   return std::ranges::any_of(members,
                              [](const auto& each) { return hasResourceClaims(*each.first); });
@@ -90,7 +105,7 @@ void GangHolds::tried(const Gang& gang, Tried result) {
   refreshAt(gang.key, now);
   state.lacks_room_since.reset();
   if (result != Tried::kLacksRoom) return;
-  state.lacks_room_since = now;
+  state.lacks_room_since = now - unschedulableFor(gang, context_.clock.wallNow());
   state.priority = priorityOf(gang);
   state.created = base::WallTime::max();
   for (const auto& [uid, pod] : gang.members)
@@ -176,7 +191,7 @@ bool GangHolds::holdMinResources(const Gang& gang, State& state,
   Amounts rest = minResourcesOf(gang);
   for (const auto& pod : placed) subtract(rest, requestsOf(*pod));
   state.has_had_min_resources = rest.empty();
-  if (rest.empty() || now >= until) return false;
+  if (rest.empty() || now >= until || hasOversizedMember(gang)) return false;
   Symbol domain;
   const CachedPod* member = context_.cache.find(placed.front()->meta.uid);
   if (member != nullptr && member->node->node != nullptr) {
@@ -198,7 +213,12 @@ bool GangHolds::holdForMissing(const Gang& gang, State& state,
     state.plan.reset();
   }
   const base::SteadyTime until = *state.below_since + settings().hold_timeout;
-  if (state.given_up || now >= until) return false;
+  if (state.given_up || now >= until || gang.is_scaled_down) return false;
+  if (gang.members.size() == placed.size() && gang.creators.size() == 1 &&
+      gang.creators.begin()->first.view().starts_with("ReplicaSet/")) {
+    if (now >= *state.below_since + kReplicaSetDelay) return false;
+    refreshAt(gang.key, *state.below_since + kReplicaSetDelay);
+  }
   const std::size_t missing = gang.spec.min_count - placed.size() - gang.completed;
   const Plan former = roomOfLostMembers(state, missing);
   if (state.plan && (former.members.size() == missing || state.plan->members.size() != missing ||

@@ -8,7 +8,7 @@
 //     ▼
 //   below its minimum ─► holds the member's room, or other room, until the replacement has a node
 //
-// Each hold ends after holdTimeout. All follow from the cache, so a new leader holds the same.
+// Each hold ends after holdTimeout. A new leader derives them from the cache.
 #pragma once
 
 #include <optional>
@@ -82,6 +82,7 @@ class GangHolds {
   // In gang_hold_plans.cc.
   [[nodiscard]] Plan roomOfLostMembers(const State& state, std::size_t missing) const;
   [[nodiscard]] std::vector<kubeapi::PodPtr> waitingPods(const Gang& gang) const;
+  [[nodiscard]] bool hasOversizedMember(const Gang& gang) const;
   Planned makePlan(const Gang& gang, State& state, const std::vector<kubeapi::PodPtr>& pods);
   void improvePlan(const Gang& gang, State& state);
   [[nodiscard]] bool isUsable(const Plan& plan) const;

@@ -88,7 +88,10 @@ std::optional<SetGangPhase> GangStatus::phaseOf(const Gang& gang, Known& known) 
   const bool is_pending = (phase.empty() || phase == "Pending") && !gang.started();
   eraseIn(kept_pending_, key);
   eraseIn(admitted_, key);
-  const Amounts to_come = known.has_had_its_pods ? Amounts() : stillToCome(gang);
+  // No more pods come after a driver that has ended.
+  known.has_had_a_pod |= !gang.members.empty();
+  const bool is_over = known.has_had_its_pods || (known.has_had_a_pod && gang.members.empty());
+  const Amounts to_come = is_over ? Amounts() : stillToCome(gang);
   known.has_had_its_pods = to_come.empty();
   if (is_pending && !known.admitted_at && !context_.cache.gangs().quotasIn(key.ns).empty()) {
     std::string why = whyOverQuota(context_.cache.gangs(), key.ns, to_come, promisedIn(key.ns));

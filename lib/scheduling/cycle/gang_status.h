@@ -40,6 +40,7 @@ class GangStatus {
     std::string message;
     std::optional<std::string> sent_for;          // the resourceVersion of the last write
     std::optional<base::SteadyTime> admitted_at;  // when it was first Inqueue
+    bool has_had_a_pod = false;
     bool has_had_its_pods = false;
   };
   void writeAt(const GangKey& key, base::SteadyTime due);

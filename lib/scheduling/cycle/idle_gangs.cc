@@ -72,10 +72,10 @@ std::vector<kubeapi::PodPtr> IdleGangs::idleMembers(const Gang& gang) const {
 void IdleGangs::warn(const Gang& gang, const kubeapi::Pod& member) {
   const auto idle = idleMembers(gang);
   if (idle.empty()) return;
-  std::string note =
-      fmt::format("{} of the {} pods that group {} needs have a node; the others go first",
-                  idle.size(), gang.spec.min_count, gang.key.name.view());
-  const char* lead = ". It holds ";
+  std::string note = fmt::format(
+      "{} of the {} pods that group {} needs have a node; the others go first in the queue",
+      idle.size(), gang.spec.min_count, gang.key.name.view());
+  const char* lead = ". Those with a node request ";
   for (const auto& [name, amount] : requestedBy(idle))
     note += fmt::format("{}{} {}", std::exchange(lead, ", "), quantityOf(name, amount).toString(),
                         name.view());
@@ -102,7 +102,8 @@ void IdleGangs::act() {
     if (grace == base::Duration::zero()) continue;
     next_due_ = std::min(next_due_, now + kIdleCheckPeriod);
     if (now >= state.since + grace && now >= state.evicting_until && state.lacks_room &&
-        gang.members.size() - gang.gated > gang.bound)
+        gang.members.size() - gang.gated > gang.bound &&
+        gang.bound + gang.most_completed < gang.spec.min_count)
       overdue.emplace_back(priorityOf(gang), gang.bound, key);
   }
   if (!lastEvictionHasEnded()) return;

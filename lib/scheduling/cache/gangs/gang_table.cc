@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "base/one_line.h"
 #include "base/parse_number.h"
@@ -270,6 +271,11 @@ void GangTable::countCompleted(Gang& gang) const {
     of_jobs.failed_indexes += found->second.failed_indexes;
   }
   gang.completed = std::max(pods, of_jobs.succeeded) + of_jobs.failed_indexes;
+  gang.most_completed = gang.members.empty() ? 0 : std::max(gang.most_completed, gang.completed);
+  const auto job =
+      gang.creators.size() == 1 ? jobs_.find(gang.creators.begin()->second.id) : jobs_.end();
+  const auto wanted = job == jobs_.end() ? std::nullopt : job->second.parallelism;
+  gang.is_scaled_down = wanted && std::cmp_less(*wanted, gang.spec.min_count);
 }
 
 void GangTable::setSucceeded(const Symbol& uid, const GangRun& run, bool exists) {
@@ -293,7 +299,8 @@ std::vector<GangKey> GangTable::setJob(
   JobProgress now;
   if (change.after != nullptr)
     now = {static_cast<std::size_t>(std::max(change.after->job.succeeded, 0)),
-           static_cast<std::size_t>(change.after->job.failed_indexes)};
+           static_cast<std::size_t>(change.after->job.failed_indexes),
+           change.after->job.parallelism};
   const JobProgress before = std::exchange(jobs_[meta.uid], now);
   if (now == JobProgress()) jobs_.erase(meta.uid);
   if (now == before) return {};

@@ -60,6 +60,8 @@ struct Gang {
   Runs succeeded_runs;
   // Pods of the members' runs that have succeeded, and indexes that have failed for good.
   std::size_t completed = 0;
+  std::size_t most_completed = 0;  // since it has members: such pods may have been deleted
+  bool is_scaled_down = false;     // its only Job wants fewer pods than the minimum
 
   [[nodiscard]] bool known() const {
     return !key.superseded && (object != nullptr || key.api == GangApi::kNone);
@@ -108,6 +110,7 @@ class GangTable {
   struct JobProgress {
     std::size_t succeeded = 0;
     std::size_t failed_indexes = 0;
+    std::optional<std::int32_t> parallelism = {};
     friend bool operator==(const JobProgress&, const JobProgress&) = default;
   };
 
@@ -120,7 +123,7 @@ class GangTable {
 
   std::unordered_map<GangKey, Gang, GangKeyHash> gangs_;
   std::unordered_map<Symbol, Gang*> by_member_;
-  std::unordered_map<Symbol, JobProgress> jobs_;  // by uid; only those with progress
+  std::unordered_map<Symbol, JobProgress> jobs_;  // by uid
   std::unordered_map<Symbol, Quotas> quotas_;     // by namespace
   std::array<std::string, 4> outages_;
   std::uint64_t version_ = 0;

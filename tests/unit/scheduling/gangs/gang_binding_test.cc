@@ -177,7 +177,8 @@ TEST_F(GangBinding, AMemberKeepsItsRoomForFiveRefusedBinds) {
   h.settle();
   EXPECT_EQ(sent(), "g-0 g-1 g-1 g-1 g-1 g-1 g-1 other");
   EXPECT_EQ(h.notes("PodGroupBelowMinimum").at(0),
-            "1 of the 2 pods that group g needs have a node; the others go first. It holds 4 cpu");
+            "1 of the 2 pods that group g needs have a node; the others go first in the queue. "
+            "Those with a node request 4 cpu");
 }
 
 TEST_F(GangBinding, AMemberThatWaitedForItsVolumeKeepsItsRoomToo) {

@@ -133,6 +133,29 @@ TEST_F(HeldForMinResources, AQuotaForOneGangAdmitsOneAtATime) {
               HasSubstr("ResourceQuota team"));
 }
 
+TEST_F(HeldForMinResources, ADriverThatEndsEarlyGivesUpItsQuota) {
+  configure({}, "volcano");
+  setQuota("8", "0");
+  addApplication("a");
+  addApplication("b");
+  h.add(podOf("a", "driver").node("n0"));
+  run();
+  end("a-driver");
+  pass(30s);
+  EXPECT_THAT(phases(), HasSubstr("b=Inqueue"));
+}
+
+TEST_F(HeldForMinResources, AnExecutorThatNoNodeCouldTakeEndsTheHold) {
+  addRack("n", 2);
+  addApplication("a", "8");
+  h.add(podOf("a", "driver"));
+  run();
+  h.add(podOf("a", "executor").cpu("6"));
+  h.add(wanting("plain", "2", 0));
+  pass(15s);
+  EXPECT_EQ(sent(), "a-driver plain");
+}
+
 TEST_F(HeldForMinResources, AnIncompleteGangNamesTheQuota) {
   addGang("g", 3, 5);
   setQuota("24", "24");
@@ -174,6 +197,29 @@ TEST_F(HeldForLostMember, AMemberThatHasSucceededIsNotLost) {
   pass(1min);
   EXPECT_EQ(sent(), "other");
   EXPECT_THAT(h.notes("PodGroupBelowMinimum"), IsEmpty());
+}
+
+TEST_F(HeldForLostMember, AJobThatIsScaledDownHoldsNothing) {
+  auto job = std::make_shared<kubeapi::WorkloadController>();
+  job->meta = makePod("g").uid("uid-g").build()->meta;
+  job->job.parallelism = 3;
+  h.scheduler->handle(scheduling::GangInput(scheduling::JobChange{nullptr, job}));
+  end("g-1");
+  pass(15s);
+  EXPECT_EQ(sent(), "other");
+}
+
+TEST_F(Gangs, AReplicaSetThatCreatesNoReplacementHoldsNothing) {
+  addRack("a", 2);
+  addRunning("g", "a", 2, 2,
+             [](PodBuilder& pod) { pod.edit().meta.owners[0].kind = "ReplicaSet"; });
+  h.add(wanting("other", "1", 0));
+  run();
+  end("g-1");
+  pass(10s);
+  EXPECT_EQ(sent(), "");
+  pass(20s);
+  EXPECT_EQ(sent(), "other");
 }
 
 TEST_F(HeldForLostMember, ADeletedJobHoldsNothing) {
@@ -260,6 +306,16 @@ TEST_F(HeldForFirst, TheGangGetsItsTurnAndPodsWithoutGpusPass) {
   replaceSmallPods();
   EXPECT_NE(h.boundTo("g-0"), "");
   EXPECT_EQ(h.boundTo("s8"), "");
+}
+
+TEST_F(HeldForFirst, TheWaitUnderAnEarlierLeaderCounts) {
+  configure({.hold_for_first_after = 5min});
+  addGang("g", 2, 2, [&](PodBuilder& pod) {
+    pod.request(kGpu, "4").edit().status.conditions = {
+        {"PodScheduled", "False", "Unschedulable", "", h.clock.wallNow() - 6min}};
+  });
+  replaceSmallPods();
+  EXPECT_NE(h.boundTo("g-0"), "");
 }
 
 TEST_F(HeldForFirst, AGangThatCouldNeverFitHoldsNothing) {

@@ -23,9 +23,9 @@ TEST_F(IdleGangsTest, ByDefaultTheyAreNamedWithWhatTheyHoldAndStay) {
   start();
   pass(20min);
   EXPECT_THAT(victims(), IsEmpty());
-  EXPECT_THAT(
-      h.notes("PodGroupBelowMinimum"),
-      Contains(HasSubstr("group g needs have a node; the others go first. It holds 12 cpu")));
+  EXPECT_THAT(h.notes("PodGroupBelowMinimum"),
+              Contains(HasSubstr("group g needs have a node; the others go first in the queue. "
+                                 "Those with a node request 12 cpu")));
   h.scheduler->reportPacking(true);
   ASSERT_EQ(h.gang_gauges.shown.size(), 2U);
   EXPECT_EQ(h.gang_gauges.shown[0].name.view(), "g");
@@ -52,6 +52,18 @@ TEST_F(IdleGangsTest, OneIsEvictedAndItsRoomCompletesTheOther) {
   EXPECT_EQ(sent(), "k-3");
   EXPECT_EQ(victims().size(), 3U);
   EXPECT_EQ(metric("stowage_scheduler_pod_group_evictions_total"), 1);
+}
+
+TEST_F(IdleGangsTest, AGangWhoseSucceededPodIsDeletedIsNotEvicted) {
+  configure({.evict_below_minimum_after = 1min});
+  addRack("a", 2);
+  addRunning("g", "a", 2, 3);
+  h.add(member("g", 2, 3).node("a0").phase("Succeeded"));
+  run();
+  end("g-2");
+  h.add(member("g", 3, 3));
+  pass(10min);
+  EXPECT_THAT(victims(), IsEmpty());
 }
 
 TEST_F(IdleGangsTest, AMarkKeepsTheWholeGang) {
