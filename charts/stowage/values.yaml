@@ -126,12 +126,12 @@ scheduler:
     # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
     excludedNamespaces: []
   podGroups:
-    # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, and routing of their pods; gangs without a PodGroup always work (docs/gangs.md).
+    # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/gangs.md).
     enabled: true
     installCRDs:
-      # volcano: Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it.
+      # volcano: Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it. Argo CD would replace Volcano's own CRD with it.
       volcano: false
-      # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it.
+      # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it.
       schedulerPlugins: false
   resourceClaims:
     # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/devices.md says what holds beside kube-scheduler.

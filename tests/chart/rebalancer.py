@@ -15,7 +15,7 @@ class Rebalancer:
     def test_rebalancer(self):
         self.cluster.helm = chart.tool("helm")
         self.h("install", "move", chart.CHART, "--namespace", HOME, "--create-namespace",
-               "--set", "operator.enabled=false,crds.install=false,scheduler.schedulerName=stowage-move",
+               "--set", "operator.enabled=false,crds.install=false,scheduler.schedulerName=stowage-move,scheduler.podGroups.enabled=false",
                "--set", "scheduler.rbac.rebalancing=off,scheduler.config.rebalancing.mode=Enabled,scheduler.config.rebalancing.minPodAge=0s")
         self.addCleanup(self.k, "delete", "namespace", HOME, "--wait=false")
         self.addCleanup(self.h, "uninstall", "move", "--namespace", HOME, "--wait")

@@ -308,7 +308,7 @@ class Rights(unittest.TestCase):
 
     def test_the_rebalancer_and_hot_nodes_get_rights_only_when_they_are_on(self):
         def granted(*settings):
-            return self.granted("scheduler", *(f"--set=scheduler.{s}" for s in ("rbac.preemption=false", *settings)))
+            return self.granted("scheduler", *(f"--set=scheduler.{s}" for s in ("rbac.preemption=false", "podGroups.enabled=false", *settings)))
         # No PodDisruptionBudgets: a scheduler that can read them begins to preempt.
         controllers = [("apps", "deployments"), ("apps", "replicasets"), ("apps", "statefulsets"), ("", "replicationcontrollers"),
                        ("batch", "jobs"), ("stowage.dev", "statefulgroups")]
@@ -340,7 +340,7 @@ class Rights(unittest.TestCase):
 
     def test_pod_groups_can_be_turned_off(self):
         full = self.granted("scheduler")
-        self.assertEqual(full ^ self.granted("scheduler", "--set=scheduler.podGroups.enabled=false"), {g for g in full if "podgroups" in g[1]})
+        self.assertEqual(full ^ self.granted("scheduler", "--set=scheduler.podGroups.enabled=false"), {g for g in full if "podgroups" in g[1] or g[1] in ("jobs", "resourcequotas")})
 
     def test_resource_claims_are_off_by_default(self):
         full = self.granted("scheduler", CLAIMS)

@@ -65,18 +65,18 @@ MUTATIONS = [
      "labels.set(requirement.key, requirement.values.front());",
      "if (labels.find(requirement.key) == nullptr) labels.set(requirement.key, requirement.values.front());"),
     ("preemption: pods of the same priority may be evicted", PREEMPTION + "victim_search.cc",
-     ">= priority || !mayEvict(*pod->pod)) continue;\n    const Group*", "!= priority && !mayEvict(*pod->pod)) continue;\n    const Group*"),
+     ">= ceiling_ || !mayEvict(*pod->pod)) continue;\n    const Gang*", "!= ceiling_ && !mayEvict(*pod->pod)) continue;\n    const Gang*"),
     ("budgets-order: protected pods are not reprieved first", PREEMPTION + "select_victims.cc",
      "if (ledger.overdraws(*unit.pod)) ++unit.violations;", "ledger.overdraws(*unit.pod);"),
     ("budgets-granted: an eviction that was counted already counts again", PREEMPTION + "disruption_budgets.cc",
      "return kubeapi::findDisrupted(budget, pod) != nullptr;",
      "return kubeapi::findDisrupted(budget, pod) != nullptr && budget.disrupted_pods.empty();"),
     ("choice-sum: the sum of priorities is not looked at", PREEMPTION + "choose_candidate.cc",
-     "c.highest_priority, c.sum_of_priorities,", "c.highest_priority, std::int64_t{0},"),
+     "!c.loss.idle, c.sum_of_priorities,", "!c.loss.idle, std::int64_t{0},"),
     ("choice-start: the earliest start wins", PREEMPTION + "choose_candidate.cc",
      "a.earliest_start > b.earliest_start", "a.earliest_start < b.earliest_start"),
     ("nominations: equal priorities do not count", "lib/scheduling/algorithm/nominated_pods.cc",
-     "nominated.spec.priority >= pod.spec.priority", "nominated.spec.priority > pod.spec.priority"),
+     "other->spec.priority < pod.spec.priority", "other->spec.priority <= pod.spec.priority"),
 ]
 
 

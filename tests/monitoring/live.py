@@ -211,6 +211,10 @@ def work(cluster):
         item["metadata"]["namespace"] = "shop"
     cluster.create((ROOT / "demo/group.yaml").read_text())
     cluster.create(json.dumps(big_pod()))
+    node = cluster.k("get", "nodes", "-o", "jsonpath={.items[0].metadata.name}")
+    cluster.create(json.dumps({  # a gang below its minimum
+        "apiVersion": "v1", "kind": "Pod", "metadata": {"name": "alone", "namespace": "shop", "annotations": {"stowage.dev/min-count": "2"}},
+        "spec": {"schedulerName": "stowage-scheduler", "nodeName": node, "containers": [{"name": "main", "image": "example.test/app:1"}]}}))
     for begin in range(0, len(pods["items"]), 60):
         cluster.create(json.dumps({**pods, "items": pods["items"][begin:begin + 60]}))
     bound = "--field-selector=spec.nodeName!="
@@ -431,6 +435,7 @@ def main():
         wait_for("the packing is known", lambda: value(fetch(leader, "/metrics", token)[1],
                                                        'stowage_packing_nodes{state="used"}'))
         wait_for("the packing is recorded", lambda: has_answer(port, "stowage:packing_utilisation:ratio"))
+        wait_for("the idle gang is known", lambda: has_answer(port, "stowage_scheduler_pod_group_idle_requests"))
         asked = check_answers(port, [leader, standby], operator)
         check_served(promtool, {"leader": fetch(leader, "/metrics", token)[1],
                                 "standby": fetch(standby, "/metrics", token)[1],

@@ -143,6 +143,10 @@ tests:
       - {series: 'stowage_scheduler_pod_group_idle_requests{job="stowage-scheduler", instance="a", gang_namespace="ml", gang="train", resource="nvidia.com/gpu"}', values: '24x40'}
     promql_expr_test:
       - {expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}', eval_time: 23m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing"}'
+        eval_time: 25m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowagePodGroupPartlyBound", alertstate="firing", gang="train", gang_namespace="ml", job="stowage-scheduler", severity="warning"}', value: 1}
     alert_rule_test:
       - alertname: StowagePodGroupPartlyBound
         eval_time: 25m

@@ -234,7 +234,7 @@ class Trouble(unittest.TestCase):
         roles = (f"{RBAC}/clusterroles/stowage-scheduler.{SYSTEM}", f"{RBAC}/namespaces/{SYSTEM}/roles/stowage-scheduler-rebalancer")
         granted = [cluster.api.must("GET", path)["rules"] for path in roles]
         kept = [rule for rule in granted[0] if rule["resources"] not in CONTROLLER_RULES]
-        self.assertEqual(len(kept), len(granted[0]) - len(CONTROLLER_RULES))
+        self.assertEqual(len(kept), len(granted[0]) - len(CONTROLLER_RULES) - 1)  # gangs read Jobs, too
         self.addCleanup(put, *granted)
         put(kept, [])
         wait_for("the permissions are gone", lambda: not cluster.scheduler_may(verb="list", group="batch", resource="jobs") and not cluster.may_keep_history())

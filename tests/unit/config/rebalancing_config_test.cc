@@ -1,4 +1,4 @@
-// `rebalancing`, `startFirst` and `hotNodes` of the configuration.
+// `rebalancing`, `startFirst`, `gangs` and `hotNodes` of the configuration.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -31,6 +31,18 @@ constexpr const char* kFull = R"(rebalancing:
 startFirst: {enabled: true, drainTimeout: 30m, maxStartingPods: 2}
 hotNodes: {enabled: true, cpuPercent: 70}
 )";
+
+TEST(GangsConfigTest, IsWrittenAsItIsReadAndRefusesWhatHasNoEffect) {
+  const auto config = load("gangs: {holdForFirstAfter: 5m, evictBelowMinimumAfter: 1h}");
+  const GangsConfig again =
+      loadSchedulerConfig(schedulerConfigYaml(config.value()), "s.yaml").value().gangs;
+  EXPECT_EQ(again.hold_timeout, std::chrono::minutes(10));
+  EXPECT_EQ(again.hold_for_first_after, std::chrono::minutes(5));
+  EXPECT_EQ(again.evict_below_minimum_after, std::chrono::hours(1));
+  for (const char* wrong :
+       {"holdTimeout: 0s, holdForFirstAfter: 1m", "holdTimeout: 1ms", "hold: 1m"})
+    EXPECT_FALSE(load(std::string("gangs: {") + wrong + "}")) << wrong;
+}
 
 TEST(RebalancingConfigTest, IsWrittenAsItIsRead) {
   const auto config = load(kFull);
