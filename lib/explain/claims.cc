@@ -3,7 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
+#include "base/text.h"
 #include "explain/object_text.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
@@ -12,6 +14,14 @@ namespace stowage::explain {
 namespace {
 
 using Kind = kubeapi::PodVolume::Kind;
+
+// kubernetes.io/hostname, metadata.name, and keys of drivers such as topology.topolvm.io/node.
+bool namesOneNode(std::string_view key) {
+  const std::string name = base::lowerCase(key);
+  return std::ranges::any_of(
+      std::array{"hostname", "host", "node", "nodename", "nodeid", "node-id", "metadata.name"},
+      [&](const char* end) { return name.ends_with(end); });
+}
 
 }  // namespace
 
@@ -41,6 +51,26 @@ std::string placeOf(const kubeapi::PersistentVolume& volume) {
     terms.push_back(std::move(text));
   }
   return fmt::format("{}", fmt::join(terms, " or "));
+}
+
+std::string homeOf(const kubeapi::PersistentVolume& volume) {
+  if (!volume.node_affinity) return {};
+  for (const auto& term : volume.node_affinity->terms) {
+    for (const auto* rules : {&term.match_expressions, &term.match_fields}) {
+      for (const auto& rule : *rules) {
+        if (rule.op == kubeapi::SelectorOperator::kIn && !rule.values.empty() &&
+            namesOneNode(rule.key.view()))
+          return rule.values.front().str();
+      }
+    }
+  }
+  return {};
+}
+
+bool hasLocalVolume(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod) {
+  return std::ranges::any_of(claimsOf(objects, pod), [](const PodClaim& claim) {
+    return claim.volume != nullptr && !homeOf(*claim.volume).empty();
+  });
 }
 
 }  // namespace stowage::explain

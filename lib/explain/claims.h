@@ -21,5 +21,10 @@ std::vector<PodClaim> claimsOf(const snapshot::ClusterObjects& objects, const ku
 
 // "topology.kubernetes.io/zone=a": where the volume can be used; empty: everywhere.
 std::string placeOf(const kubeapi::PersistentVolume& volume);
+// The node whose disk holds the volume, as its node affinity names it; empty: it is no local
+// volume.
+std::string homeOf(const kubeapi::PersistentVolume& volume);
+// No new node can have the data of one of its volumes.
+bool hasLocalVolume(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod);
 
 }  // namespace stowage::explain

@@ -202,6 +202,7 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
 
 std::vector<ResourceRoom> roomFor(const std::vector<NodeFinding>& nodes) {
   std::vector<ResourceRoom> rooms;
+  if (std::ranges::all_of(nodes, isClosedToPod, &NodeFinding::code)) return rooms;
   for (const NodeFinding& finding : nodes) {
     // "pods" is last. A node leaves out the resources that a claim serves there.
     const auto& resources = finding.facts.resources;

@@ -19,7 +19,8 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const kubeapi::Pod&
                                   const std::vector<scheduling::NodeFinding>& nodes);
 
 // For each resource that the pod asks for: how much of it is free, on one node and in sum. Only of
-// nodes whose taints, labels and ports suit the pod. All of `nodes` reject the pod.
+// nodes whose taints, labels and ports suit the pod; empty if there is none. All of `nodes` reject
+// the pod.
 std::vector<ResourceRoom> roomFor(const std::vector<scheduling::NodeFinding>& nodes);
 
 }  // namespace stowage::explain

@@ -15,6 +15,7 @@
 #include "explain/ranking.h"
 #include "explain/scheduler_traces.h"
 #include "explain/sentences.h"
+#include "explain/workload.h"
 #include "input/missing_input.h"
 #include "scheduling/cache/gangs/membership.h"
 #include "scheduling/devices/device_needs.h"
@@ -71,6 +72,16 @@ Help autoscalerHelp(const Pod& pod, const Advice& advice) {
   return advice.autoscaler;
 }
 
+void noteRestarts(const ClusterFacts& facts, const Pod& pod, Explanation& out) {
+  const std::optional<Workload> workload = workloadOf(pod);
+  const auto waits = [](const PodPtr& each) { return each->spec.node_name.empty(); };
+  if (workload && canBeSet(*workload) &&
+      !std::ranges::all_of(podsOfWorkload(facts.objects().all<Pod>(), pod), waits))
+    out.notes.push_back(
+        fmt::format("A change of its template also replaces the running pods of {} {}.",
+                    workload->kind, workload->name));
+}
+
 void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                     const PodPtr& pod, const PodInspection& found, Depth depth, Explanation& out) {
   out.groups = groupsOf(facts, *pod, found.nodes);
@@ -83,8 +94,13 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     out.node = found.preemption->chosen;
     out.sentence = fmt::format("{} waits for room: {}", podName(*pod), out.preemption->text);
   }
+  const StuckPod stuck{cluster, facts, pod, found, out.sentence, depth == Depth::kSentence};
+  const Cause cause = out.preemption->helps ? Cause() : causeOf(stuck);
+  if (!cause.sentence.empty()) out.sentence = cause.sentence;
   if (depth == Depth::kSentence) return;
-  Advice advice = findProposals(cluster, facts, pod, found);
+  Advice advice = findProposals(cluster, facts, pod, found, cause);
+  out.notes.insert(out.notes.end(), cause.notes.begin(), cause.notes.end());
+  if (advice.changes_template) noteRestarts(facts, *pod, out);
   out.proposals = std::move(advice.proposals);
   out.autoscaler = autoscalerHelp(*pod, advice);
   out.quota = Help{false, "quotas act when a pod is created, and this one exists"};
@@ -150,6 +166,8 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
       "{} {}{}: {}{}", podName(*pod), state, gang.domain.empty() ? "" : " in " + gang.domain,
       with_room == 0 ? "" : fmt::format("beside {}, ", counted(with_room, "member")),
       whyNowhere(out, *rejected, found));
+  if (const auto cause = silentDevicePlugin({cluster, facts, rejected, found, out.sentence}))
+    out.sentence = cause->sentence;
   if (!gang.fits) {
     out.preemption = preemptionHelp(
         facts, *pod, found,

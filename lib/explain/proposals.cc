@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "conventions/node_keys.h"
+#include "explain/claims.h"
 #include "explain/node_distance.h"
 #include "explain/object_text.h"
 #include "explain/sandbox.h"
@@ -69,7 +70,7 @@ class Search {
     Remedies done = first;
     for (const Remedy& remedy : first) box.apply(remedy);
     PodInspection now = box.inspect();
-    const bool is_new = !first.empty();
+    const bool is_new = facts_.find(target.node->meta.name) == nullptr;
     for (std::size_t round = 0; now.chosen.empty(); ++round) {
       if (round == kRounds || !now.refusal.empty() || !step(box, now, is_new, preferred, done))
         return std::nullopt;
@@ -111,6 +112,7 @@ class Search {
       box.apply(remedy);
       proposal.steps.push_back(remedy.step);
     }
+    if (auto last = stepAfter(solution.remedies, *pod_)) proposal.steps.push_back(std::move(*last));
     proposal.node = solution.chosen;
     proposal.changes = box.changes();
     return proposal;
@@ -211,6 +213,7 @@ std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const kubeapi::Pod& 
                                  const PodInspection& now) {
   static const Symbol cpu("cpu");
   static const Symbol zone("topology.kubernetes.io/zone");
+  if (hasLocalVolume(facts.objects(), pod)) return {};
   std::vector<Target> all = allTargets(facts, now);
   const auto is_foreign = [&](const Target& each) {
     return conventions::isOfOtherPlatform(pod, *each.node->node);
@@ -238,7 +241,8 @@ class Best {
 
   void offer(Solution solution) {
     Kind kind;
-    for (const Remedy& remedy : solution.remedies) kind.emplace(remedy.step.subject, remedy.plugin);
+    for (const Remedy& remedy : solution.remedies)
+      kind.emplace(remedy.step.subject, remedy.plugin, remedy.kind);
     const Rank rank(harmOf(solution), costOf(solution.remedies));
     const auto found = solutions_.find(kind);
     if (found == solutions_.end() || rank < found->second.rank)
@@ -263,7 +267,7 @@ class Best {
   }
 
  private:
-  using Kind = std::set<std::pair<Subject, std::optional<scheduling::PluginId>>>;
+  using Kind = std::set<std::tuple<Subject, std::optional<scheduling::PluginId>, std::string_view>>;
   using Rank = std::pair<Harm, double>;
   struct Ranked {
     Rank rank;
@@ -290,11 +294,15 @@ class Best {
 }  // namespace
 
 Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
-                     const kubeapi::PodPtr& pod, const PodInspection& now) {
+                     const kubeapi::PodPtr& pod, const PodInspection& now, const Cause& cause) {
   Advice advice;
   if (!now.refusal.empty()) return advice;
   Search search(cluster, facts, pod);
   Best best(facts, now);
+  for (const Attempt& attempt : cause.attempts) {
+    if (auto solution = search.towards(*attempt.target, attempt.remedies, Subject::kPod))
+      best.offer(search.pruned(std::move(*solution)));
+  }
   std::set<std::pair<std::size_t, Subject>> solved;
   for (const Target& target : nearestNodes(facts, *pod, now)) {
     for (const Subject preferred : {Subject::kPod, Subject::kNode}) {
@@ -302,22 +310,29 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
       // The nearest node of a group stands for the others.
       if (solved.contains({target.group, preferred})) continue;
       auto solution = search.towards(*target.node, {}, preferred);
-      if (!solution) continue;
+      if (!solution || deletesAny(solution->remedies, cause.old_pods)) continue;
       solved.emplace(target.group, preferred);
       best.offer(search.pruned(std::move(*solution)));
     }
   }
+  if (hasLocalVolume(facts.objects(), *pod))
+    advice.autoscaler.text = "a new node does not have the data of its local volume";
   for (const Target& kind : kindsOfNodes(facts, *pod, now)) {
+    const auto lacks = [&](const Symbol& device) { return kind.node->allocatableOf(device) == 0; };
+    if (std::ranges::any_of(cause.missing_devices, lacks)) continue;
     const NewNode made = nodeLike(facts, *kind.node, *pod, kind.finding->facts);
     auto solution = search.towards(made.facts, {made.remedy}, Subject::kPod);
     const bool suffices = solution && solution->remedies.size() == 1;
-    if (solution) best.offer(search.pruned(std::move(*solution)));
+    if (solution && !deletesAny(solution->remedies, cause.old_pods))
+      best.offer(search.pruned(std::move(*solution)));
     if (suffices && !made.autoscaler.text.empty()) advice.autoscaler = made.autoscaler;
     if (suffices) break;
     if (advice.autoscaler.text.empty()) advice.autoscaler.text = search.whyNotOn(made);
   }
-  for (const Solution& solution : best.take())
+  for (const Solution& solution : best.take()) {
     advice.proposals.push_back(search.proposalOf(solution));
+    advice.changes_template = advice.changes_template || changesPod(solution.remedies);
+  }
   return advice;
 }
 

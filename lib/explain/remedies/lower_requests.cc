@@ -2,8 +2,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
-#include "base/text.h"
 #include "explain/node_distance.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
@@ -18,68 +18,16 @@ using kubeapi::Quantity;
 using kubeapi::ResourceList;
 using kubeapi::SchedulerFeatures;
 
-std::int64_t specRequestOf(const Pod& pod, const Symbol& resource,
-                           const SchedulerFeatures& features) {
-  const auto requests = kubeapi::podRequests(pod, kubeapi::RequestSource::kSpec, features);
-  for (const auto& [name, amount] : requests.amounts) {
-    if (name == resource) return amount;
+std::int64_t amountListed(const ResourceList& list, const Symbol& resource) {
+  const Quantity* amount = kubeapi::findResource(list, resource);
+  return amount == nullptr ? 0 : kubeapi::amountOf(resource, *amount);
+}
+
+void capAt(ResourceList& list, const Symbol& resource, std::int64_t most) {
+  for (auto& [name, amount] : list) {
+    if (name == resource && kubeapi::amountOf(resource, amount) > most)
+      amount = quantityOf(resource, most);
   }
-  return 0;
-}
-
-Quantity* findAmount(ResourceList& list, const Symbol& resource) {
-  const auto found =
-      std::find_if(list.begin(), list.end(), [&](const auto& e) { return e.first == resource; });
-  return found == list.end() ? nullptr : &found->second;
-}
-
-// Takes up to `excess` from the request. Of a resource that cannot be overcommitted the limit is
-// the same number.
-std::int64_t reduce(Container& container, const Symbol& resource, std::int64_t excess) {
-  Quantity* request = findAmount(container.requests, resource);
-  if (request == nullptr) return 0;
-  const std::int64_t amount = kubeapi::amountOf(resource, *request);
-  const std::int64_t taken = std::min(excess, std::max<std::int64_t>(amount - 1, 0));
-  *request = quantityOf(resource, amount - taken);
-  Quantity* limit = findAmount(container.limits, resource);
-  if (limit != nullptr && kubeapi::isScalarResource(resource.view())) *limit = *request;
-  return taken;
-}
-
-std::int64_t amountIn(const Container& container, const Symbol& resource) {
-  const Quantity* request = kubeapi::findResource(container.requests, resource);
-  return request == nullptr ? 0 : kubeapi::amountOf(resource, *request);
-}
-
-// The containers that request most of it give first.
-void reduceLargest(std::vector<Container>& containers, const Symbol& resource,
-                   std::int64_t excess) {
-  std::vector<Container*> order;
-  for (Container& container : containers) order.push_back(&container);
-  std::stable_sort(order.begin(), order.end(), [&](const Container* a, const Container* b) {
-    return amountIn(*a, resource) > amountIn(*b, resource);
-  });
-  for (Container* container : order) {
-    if (excess <= 0) return;
-    excess -= reduce(*container, resource, excess);
-  }
-}
-
-// What the whole pod requests comes down to `target`, if containers can give that much.
-void lowerTo(Pod& pod, const Symbol& resource, std::int64_t target,
-             const SchedulerFeatures& features) {
-  const auto excess = [&] { return specRequestOf(pod, resource, features) - target; };
-  if (pod.spec.pod_requests && features.pod_level_resources) {
-    if (Quantity* all = findAmount(*pod.spec.pod_requests, resource)) {
-      const std::int64_t amount = kubeapi::amountOf(resource, *all) - excess();
-      if (amount > 0) *all = quantityOf(resource, amount);
-      return;
-    }
-  }
-  if (excess() > 0) reduceLargest(pod.spec.containers, resource, excess());
-  // What remains is the peak of an init container, beside the sidecars that started before it.
-  for (std::size_t i = 0; i < pod.spec.init_containers.size() && excess() > 0; ++i)
-    reduceLargest(pod.spec.init_containers, resource, excess());
 }
 
 // As one would write it in a manifest.
@@ -91,63 +39,151 @@ std::int64_t rounded(const Symbol& resource, std::int64_t amount) {
   return amount >= unit ? amount / unit * unit : amount;
 }
 
-// "of container main from 4 to 3500m" for each that differs.
-struct Lowered {
-  std::vector<std::string> words;
-  std::string arguments;  // of kubectl set resources; empty: it cannot express the change
-};
-
-Lowered compare(const Pod& before, const Pod& after, const Symbol& resource,
-                const SchedulerFeatures& features) {
-  Lowered lowered;
-  std::size_t settable = 0;
-  const auto each = [&](const std::vector<Container>& old, const std::vector<Container>& now,
-                        bool init) {
-    for (std::size_t i = 0; i < old.size(); ++i) {
-      const std::int64_t was = amountIn(old[i], resource);
-      const std::int64_t is = amountIn(now[i], resource);
-      if (was == is) continue;
-      lowered.words.push_back(fmt::format("of container {} from {} to {}", old[i].name.view(),
-                                          amountText(resource, was), amountText(resource, is)));
-      if (init) continue;
-      ++settable;
-      lowered.arguments =
-          shellCommand(" -c {} --requests={}={}",
-                       {old[i].name.view(), resource.view(), quantityOf(resource, is).toString()});
-    }
+// Containers that run at the same time share `room`: the largest come down to one level, and the
+// others keep their requests.
+void shareRoom(std::vector<Container*> together, const Symbol& resource, std::int64_t room) {
+  const auto request = [&](const Container* each) {
+    return amountListed(each->requests, resource);
   };
-  each(before.spec.containers, after.spec.containers, false);
-  each(before.spec.init_containers, after.spec.init_containers, true);
-  if (lowered.words.empty())
-    lowered.words.push_back(fmt::format(
-        "of the pod from {} to {}", amountText(resource, specRequestOf(before, resource, features)),
-        amountText(resource, specRequestOf(after, resource, features))));
-  // One command changes one container, and limits of such resources would have to follow.
-  if (settable != 1 || lowered.words.size() != 1 || kubeapi::isScalarResource(resource.view()))
-    lowered.arguments.clear();
-  return lowered;
+  std::ranges::stable_sort(together, {}, request);
+  auto left = static_cast<std::int64_t>(together.size());
+  for (Container* container : together) {
+    const std::int64_t share = room / left--;
+    if (request(container) > share) {
+      const std::int64_t most = std::max<std::int64_t>(rounded(resource, share), 1);
+      capAt(container->requests, resource, most);
+      // Of a resource that cannot be overcommitted, the limit is the same number.
+      if (kubeapi::isScalarResource(resource.view())) capAt(container->limits, resource, most);
+    }
+    room -= request(container);
+  }
 }
 
-Remedy lower(const Pod& pod, const Symbol& resource, std::int64_t target,
+// What the whole pod requests comes down to `target`, if containers can give that much.
+void lowerTo(Pod& pod, const Symbol& resource, std::int64_t target,
              const SchedulerFeatures& features) {
+  const std::int64_t room = target - amountListed(pod.spec.overhead, resource);
+  if (room < 1) return;
+  // The containers follow: the API server refuses a pod that requests less than they do.
+  if (pod.spec.pod_requests && features.pod_level_resources)
+    capAt(*pod.spec.pod_requests, resource, room);
+  std::vector<Container*> lasting;
+  for (Container& each : pod.spec.init_containers) {
+    if (each.restart_always) lasting.push_back(&each);
+  }
+  for (Container& each : pod.spec.containers) lasting.push_back(&each);
+  shareRoom(lasting, resource, room);
+  // An init container runs beside the sidecars that started before it, and beside nothing else.
+  std::vector<Container*> sidecars;
+  for (Container& each : pod.spec.init_containers) {
+    if (each.restart_always) {
+      sidecars.push_back(&each);
+      continue;
+    }
+    std::int64_t rest = room;
+    for (const Container* sidecar : sidecars) rest -= amountListed(sidecar->requests, resource);
+    std::vector<Container*> giving = rest > 0 ? std::vector<Container*>() : sidecars;
+    giving.push_back(&each);
+    shareRoom(giving, resource, rest > 0 ? rest : room);
+  }
+}
+
+// The requests that differ between two pods.
+class Lowered {
+ public:
+  Lowered(const Pod& before, const Pod& after, const Symbol& resource) : resource_(resource) {
+    if (before.spec.pod_requests && after.spec.pod_requests &&
+        note("the pod", *before.spec.pod_requests, *after.spec.pod_requests))
+      spec_["resources"] = resourcesOf(*after.spec.pod_requests);
+    compare(before.spec.containers, after.spec.containers, false);
+    compare(before.spec.init_containers, after.spec.init_containers, true);
+  }
+
+  // "of container main from 4 to 3500m" for each.
+  [[nodiscard]] const std::vector<std::string>& words() const { return words_; }
+  [[nodiscard]] bool starves() const { return starves_; }
+
+  // `kubectl set resources` gives one value to the containers, and in some versions to no init
+  // container.
+  [[nodiscard]] std::string command(const Pod& pod) const {
+    if (words_.size() != 1 || arguments_.empty()) {
+      const nlohmann::json patch = {{"spec", {{"template", {{"spec", spec_}}}}}};
+      return patchCommand(pod,
+                          patch.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
+    }
+    const std::string set = commandForWorkload("set resources", pod);
+    return set.empty() ? set : set + arguments_;
+  }
+
+ private:
+  bool note(const std::string& whose, const ResourceList& old, const ResourceList& now) {
+    const std::int64_t was = amountListed(old, resource_);
+    const std::int64_t is = amountListed(now, resource_);
+    if (was == is) return false;
+    words_.push_back(fmt::format("of {} from {} to {}", whose, amountText(resource_, was),
+                                 amountText(resource_, is)));
+    starves_ = starves_ || 4 * static_cast<double>(is) < static_cast<double>(was);
+    return true;
+  }
+
+  [[nodiscard]] std::string valueIn(const ResourceList& requests) const {
+    return quantityOf(resource_, amountListed(requests, resource_)).toString();
+  }
+
+  [[nodiscard]] nlohmann::json resourcesOf(const ResourceList& requests) const {
+    nlohmann::json resources;
+    resources["requests"][resource_.str()] = valueIn(requests);
+    if (kubeapi::isScalarResource(resource_.view()))
+      resources["limits"][resource_.str()] = valueIn(requests);
+    return resources;
+  }
+
+  void compare(const std::vector<Container>& old, const std::vector<Container>& now, bool init) {
+    for (std::size_t i = 0; i < old.size(); ++i) {
+      const Container& container = now[i];
+      const char* sort = !init ? "" : container.restart_always ? "sidecar " : "init ";
+      if (!note(fmt::format("{}container {}", sort, container.name.view()), old[i].requests,
+                container.requests))
+        continue;
+      spec_[init ? "initContainers" : "containers"].push_back(
+          {{"name", container.name.str()}, {"resources", resourcesOf(container.requests)}});
+      if (!init && !kubeapi::isScalarResource(resource_.view()))
+        arguments_ =
+            shellCommand(" -c {} --requests={}={}",
+                         {container.name.view(), resource_.view(), valueIn(container.requests)});
+    }
+  }
+
+  Symbol resource_;
+  std::vector<std::string> words_;
+  bool starves_ = false;                            // a request falls below a quarter
+  std::string arguments_;                           // of kubectl set resources
+  nlohmann::json spec_ = nlohmann::json::object();  // of a strategic merge patch
+};
+
+// nullopt: the pod has nothing to give.
+std::optional<Remedy> lower(const Pod& pod, const Shortage& lack,
+                            const SchedulerFeatures& features) {
+  const std::int64_t target = rounded(lack.resource, lack.free);
   Remedy remedy;
-  remedy.pod = [resource, target, features](Pod& changed) {
+  remedy.pod = [resource = lack.resource, target, features](Pod& changed) {
     lowerTo(changed, resource, target, features);
   };
   Pod after = pod;
   remedy.pod(after);
-  const Lowered lowered = compare(pod, after, resource, features);
-  remedy.step.text = fmt::format("lower the {} request {}", resource.view(), listed(lowered.words));
-  const auto workload = workloadOf(pod);
-  if (workload && canBeSet(*workload) && !lowered.arguments.empty()) {
-    const std::string command =
-        shellCommand("kubectl set resources {}/{} -n {}",
-                     {base::lowerCase(workload->kind), workload->name, pod.meta.ns.view()});
-    if (!command.empty()) remedy.step.command = command + lowered.arguments;
+  const Lowered lowered(pod, after, lack.resource);
+  if (lowered.words().empty()) return std::nullopt;
+  remedy.step.text =
+      fmt::format("lower the {} request {}", lack.resource.view(), listed(lowered.words()));
+  remedy.step.command = lowered.command(pod);
+  remedy.cost = 1 + 8 * static_cast<double>(lack.asked - target) / static_cast<double>(lack.asked);
+  if (lowered.starves()) remedy.harm = Harm::kStarvation;
+  // For the sake of one full node, it would replace and shrink the pods of all nodes.
+  if (const auto workload = workloadOf(pod); workload && workload->kind == "DaemonSet") {
+    constexpr double kAfterEvictions = 20;
+    remedy.harm = Harm::kOtherPods;
+    remedy.cost += kAfterEvictions;
   }
-  const auto asked = static_cast<double>(specRequestOf(pod, resource, features));
-  remedy.cost = 1 + 8 * (asked - static_cast<double>(target)) / asked;
-  if (4 * static_cast<double>(target) < asked) remedy.harm = Harm::kStarvation;
   return remedy;
 }
 
@@ -157,8 +193,9 @@ std::vector<Remedies> lowerRequests(const Obstacle& obstacle) {
   Remedies together;
   for (const Shortage& lack : shortagesOf(obstacle.finding.facts)) {
     if (lack.free < 1) return {};
-    together.push_back(lower(obstacle.pod, lack.resource, rounded(lack.resource, lack.free),
-                             obstacle.facts.features()));
+    std::optional<Remedy> remedy = lower(obstacle.pod, lack, obstacle.facts.features());
+    if (!remedy) return {};
+    together.push_back(std::move(*remedy));
   }
   if (together.empty()) return {};
   return {std::move(together)};

@@ -25,11 +25,49 @@ Remedy changeOfNode(double cost, std::string text, std::string command) {
   return remedy;
 }
 
-Remedy tolerate(const Node& node, const Taint& taint) {
+// The node has the labels and the kinds of devices that the pod needs, and no taint keeps it for
+// other pods. It may be full.
+bool isMeantFor(const Pod& pod, const NodeFacts& facts, const kubeapi::ResourceAmounts& requests) {
+  const Node& node = *facts.node;
+  const auto keeps_away = [&](const Taint& taint) {
+    return taint.effect != kubeapi::TaintEffect::kPreferNoSchedule &&
+           !conventions::isTemporary(taint) && !kubeapi::tolerates(pod.spec.tolerations, taint);
+  };
+  const auto has_label = [&](const auto& wanted) {
+    const Symbol* value = node.meta.labels.find(wanted.first);
+    return value != nullptr && *value == wanted.second;
+  };
+  const auto lacks = [&](const auto& request) {
+    return request.second > 0 && facts.allocatableOf(request.first) == 0;
+  };
+  const auto& required = pod.spec.affinity.node_required;
+  return std::ranges::none_of(node.taints, keeps_away) && std::ranges::none_of(requests, lacks) &&
+         std::ranges::all_of(pod.spec.node_selector, has_label) &&
+         (!required || kubeapi::matches(*required, node.meta.labels, node.meta.name));
+}
+
+// Otherwise the pod belongs on nodes with this taint, and its author forgot the toleration.
+bool reservesForOthers(const Obstacle& obstacle, const Taint& taint) {
+  const auto requests =
+      kubeapi::podRequests(obstacle.pod, kubeapi::RequestSource::kSpec, obstacle.facts.features())
+          .amounts;
+  const auto is_key = [&](const auto& request) { return request.first == taint.key; };
+  return std::ranges::none_of(requests, is_key) &&
+         std::ranges::any_of(obstacle.facts.nodes(), [&](const NodeFacts& each) {
+           return isMeantFor(obstacle.pod, each, requests);
+         });
+}
+
+Remedy tolerate(const Obstacle& obstacle, const Taint& taint) {
+  const Node& node = *obstacle.target.node;
+  const bool reserved = reservesForOthers(obstacle, taint);
   Remedy remedy;
-  remedy.step.text = fmt::format(
-      "add a toleration for {}{}", taintText(taint),
-      conventions::isControlPlane(node) ? ", which lets the pod run on the control plane" : "");
+  if (reserved) remedy.harm = Harm::kReservedNodes;
+  remedy.step.text = fmt::format("add a toleration for {}{}", taintText(taint),
+                                 conventions::isControlPlane(node)
+                                     ? ", which lets the pod run on the control plane"
+                                 : reserved ? ", which takes room that is reserved for other pods"
+                                            : "");
   remedy.cost = 4;
   remedy.pod = [taint](Pod& pod) {
     kubeapi::Toleration toleration;
@@ -193,7 +231,7 @@ std::vector<Remedies> settleTaints(const Obstacle& obstacle) {
     if (kind == conventions::TaintKind::kLeaving) return {};
     tolerations.push_back(taint.key.view() == conventions::kCordonTaint ? uncordon(node)
                           : kind == conventions::TaintKind::kCondition  ? recover(node, taint)
-                                                                        : tolerate(node, taint));
+                                                                       : tolerate(obstacle, taint));
     // Whatever its key is, a taint of the control plane protects it.
     const bool removable =
         kind == conventions::TaintKind::kOfAdministrator && !conventions::isControlPlane(node);

@@ -5,6 +5,7 @@
 
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "explain/workload.h"
 #include "scheduling/cache/peers/pod_terms.h"
 
 namespace stowage::explain {
@@ -74,8 +75,8 @@ std::vector<Remedies> removeRefusing(const Obstacle& obstacle) {
       remedy.harm = Harm::kOtherPods;
       remedy.cost = 8;
       remedy.step.subject = Subject::kCluster;
-      remedy.step.text =
-          fmt::format("remove pod {}, whose anti-affinity keeps this pod away", podName(*other));
+      remedy.step.text = fmt::format("remove pod {}{}, whose anti-affinity keeps this pod away",
+                                     podName(*other), lossOfDeleting(*other));
       remedy.objects = {kubeapi::ObjectChange<Pod>{other, nullptr}};
     }
   }

@@ -1,5 +1,12 @@
 #include "explain/remedies/remedies.h"
 
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "explain/object_text.h"
+#include "explain/workload.h"
+
 namespace stowage::explain {
 namespace {
 
@@ -42,6 +49,36 @@ std::vector<Remedies> remediesFor(const Obstacle& obstacle) {
     for (Remedy& remedy : choice) remedy.plugin = obstacle.finding.plugin_id;
   }
   return choices;
+}
+
+bool changesPod(const Remedies& remedies) {
+  return std::ranges::any_of(remedies, [](const Remedy& each) { return each.pod != nullptr; });
+}
+
+bool deletesAny(const Remedies& remedies, const std::vector<kubeapi::PodPtr>& pods) {
+  const auto deletes = [&](const scheduling::ResourceChange& change) {
+    const auto* of = std::get_if<kubeapi::ObjectChange<kubeapi::Pod>>(&change);
+    return of != nullptr && of->after == nullptr && std::ranges::count(pods, of->before) > 0;
+  };
+  return std::ranges::any_of(
+      remedies, [&](const Remedy& each) { return std::ranges::any_of(each.objects, deletes); });
+}
+
+std::optional<Step> stepAfter(const Remedies& remedies, const kubeapi::Pod& pod) {
+  for (const Remedy& each : remedies) {
+    if (each.afterwards) return each.afterwards;
+  }
+  // With OrderedReady or OnDelete, a StatefulSet never replaces a pending pod (kubernetes#67250).
+  // With Parallel it may have done so already.
+  const std::optional<Workload> workload = workloadOf(pod);
+  if (!workload || workload->kind != "StatefulSet" ||
+      (!changesPod(remedies) && std::ranges::none_of(remedies, &Remedy::needs_new_pod)))
+    return std::nullopt;
+  return Step{Subject::kPod,
+              fmt::format("then delete the pending pod, so that StatefulSet {} creates it again",
+                          workload->name),
+              shellCommand("kubectl delete pod {} -n {} --ignore-not-found",
+                           {pod.meta.name.view(), pod.meta.ns.view()})};
 }
 
 }  // namespace stowage::explain

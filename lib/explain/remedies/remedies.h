@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "explain/cluster_facts.h"
@@ -15,22 +16,27 @@ namespace stowage::explain {
 
 // explain orders proposals by what they disrupt, the least disruptive first.
 enum class Harm : std::uint8_t {
-  kOwnWorkload,   // only the workload of the pod changes
-  kAddition,      // the cluster gets a node or a volume, or a node recovers
-  kStarvation,    // the pod keeps so little of a request that it may not run
-  kNodes,         // a node changes for everybody
-  kOtherPods,     // other pods are deleted
+  kOwnWorkload,    // only the workload of the pod changes
+  kAddition,       // the cluster gets a node or a volume, or a node recovers
+  kReservedNodes,  // the pod takes room on nodes that a taint keeps for other pods
+  kStarvation,  // the pod keeps so little of a request that it may not run, or its workload is down
+  kNodes,       // a node changes for everybody
+  kOtherPods,   // other pods are deleted
   kControlPlane,  // the pod runs on the control plane
+  kDataLoss,      // the data of a volume is given up
 };
 
 struct Remedy {
   Step step;
   std::optional<scheduling::PluginId> plugin;  // that rejects the node without it
+  std::string_view kind;  // a literal; tells remedies against causes (causes.h) from each other
   Harm harm = Harm::kOwnWorkload;
   // How much it asks of people, to order proposals of equal harm: from 1 (a number in a manifest)
   // to 10.
   double cost = 1;
-  // One of these is set.
+  std::optional<Step> afterwards;  // ends the proposal; the same in all its remedies that have one
+  bool needs_new_pod = false;      // although `pod` is not set
+  // At least one of these is set.
   std::function<void(kubeapi::Pod&)> pod;
   std::function<void(kubeapi::Node&)> node;  // of the target
   std::vector<scheduling::ResourceChange> objects;
@@ -38,6 +44,11 @@ struct Remedy {
 
 // All of them together remove one obstacle.
 using Remedies = std::vector<Remedy>;
+
+bool changesPod(const Remedies& remedies);
+bool deletesAny(const Remedies& remedies, const std::vector<kubeapi::PodPtr>& pods);
+// What people have to do after the remedies so that they reach the pod; nullopt: nothing.
+std::optional<Step> stepAfter(const Remedies& remedies, const kubeapi::Pod& pod);
 
 // A node that rejects the pod; both as they are after the changes so far.
 struct Obstacle {
@@ -64,6 +75,11 @@ std::vector<Remedies> freeVolumes(const Obstacle& obstacle);       // VolumeRest
 
 // For a pod that is rejected whatever the nodes are like: its claims.
 std::vector<Remedies> provideClaims(const Obstacle& obstacle);
+
+// An empty claim takes the place of one whose volume is lost. `needs_volume`: somebody has to
+// provide its volume.
+Remedy replaceClaim(const kubeapi::Pod& pod, const kubeapi::PersistentVolumeClaimPtr& old,
+                    bool needs_volume);
 
 // A node like `example` joins the cluster, with the pods that every such node runs, and with the
 // labels and devices that the pod needs. If `example` is of the control plane, the node is a

@@ -6,6 +6,7 @@
 #include "explain/claims.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "explain/workload.h"
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/volumes/storage_state.h"
 
@@ -54,8 +55,8 @@ std::string describe(const PersistentVolumeClaim& claim) {
 }
 
 // The claim with this volume, as the controller leaves them.
-void bind(Remedy& remedy, const kubeapi::PersistentVolumeClaimPtr& before,
-          const PersistentVolumeClaim& claim) {
+void bindToVolume(Remedy& remedy, const kubeapi::PersistentVolumeClaimPtr& before,
+                  const PersistentVolumeClaim& claim) {
   const auto volume = volumeFor(claim);
   volume->phase = "Bound";
   volume->claim = kubeapi::ClaimReference{claim.meta.ns, claim.meta.name, claim.meta.uid};
@@ -82,7 +83,7 @@ Remedy createClaim(const Pod& pod, const Symbol& name) {
   remedy.step.subject = Subject::kCluster;
   remedy.step.text = fmt::format("create the PersistentVolumeClaim {} in namespace {}", name.view(),
                                  pod.meta.ns.view());
-  bind(remedy, nullptr, claim);
+  bindToVolume(remedy, nullptr, claim);
   return remedy;
 }
 
@@ -91,7 +92,8 @@ Remedy removePod(const Pod& other, const kubeapi::PodPtr& object, std::string_vi
   remedy.harm = Harm::kOtherPods;
   remedy.cost = 7;
   remedy.step.subject = Subject::kCluster;
-  remedy.step.text = fmt::format("remove pod {}, which uses {}", podName(other), what);
+  remedy.step.text =
+      fmt::format("remove pod {}{}, which uses {}", podName(other), lossOfDeleting(other), what);
   remedy.step.command =
       shellCommand("kubectl delete pod {} -n {}", {other.meta.name.view(), other.meta.ns.view()});
   remedy.objects = {ObjectChange<Pod>{object, nullptr}};
@@ -161,11 +163,47 @@ std::vector<Remedies> provideClaims(const Obstacle& obstacle) {
       remedy.step.text = fmt::format("provide a volume for claim {}", describe(*claim.claim));
       remedy.step.command =
           shellCommand("kubectl describe pvc {} -n {}", {claim.name.view(), pod.meta.ns.view()});
-      bind(remedy, claim.claim, *claim.claim);
+      bindToVolume(remedy, claim.claim, *claim.claim);
     }
   }
   if (provided.empty()) return {};
   return {std::move(provided)};
+}
+
+Remedy replaceClaim(const Pod& pod, const kubeapi::PersistentVolumeClaimPtr& old,
+                    bool needs_volume) {
+  PersistentVolumeClaim fresh = *old;
+  fresh.meta.uid = "new-" + old->meta.uid.str();
+  fresh.meta.annotations = {};
+  fresh.storage_class = scheduling::classOf(*old);
+  fresh.volume_name = {};
+  fresh.phase = "Pending";
+  const std::string_view name = old->meta.name.view();
+  const std::optional<Workload> workload = workloadOf(pod);
+  // A StatefulSet creates the claims of its volumeClaimTemplates, which end in the pod's name.
+  const bool templated =
+      workload && workload->kind == "StatefulSet" && name.ends_with("-" + pod.meta.name.str());
+  Remedy remedy;
+  remedy.kind = "new claim";
+  remedy.harm = Harm::kDataLoss;
+  remedy.needs_new_pod = templated;
+  remedy.step.subject = Subject::kCluster;
+  remedy.step.text = fmt::format(
+      "only if the node will not return: {}delete the claim {}{}. All its data is lost, and the "
+      "pod "
+      "starts with an empty volume: you need a backup or another replica",
+      needs_volume ? "provide a volume on another node, and " : "", describe(fresh),
+      templated ? "" : " and create it again");
+  if (templated)
+    remedy.step.command = shellCommand("kubectl delete pvc {} -n {}", {name, pod.meta.ns.view()});
+  if (needs_volume) {
+    bindToVolume(remedy, nullptr, fresh);
+  } else {
+    remedy.objects = {ObjectChange<PersistentVolumeClaim>{
+        nullptr, std::make_shared<PersistentVolumeClaim>(fresh)}};
+  }
+  remedy.objects.insert(remedy.objects.begin(), ObjectChange<PersistentVolumeClaim>{old, nullptr});
+  return remedy;
 }
 
 }  // namespace stowage::explain

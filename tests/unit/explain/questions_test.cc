@@ -81,9 +81,11 @@ TEST_F(Questions, WhichNodeFailedByWhichRule) {
             "none of 3 nodes takes default/web: 1 has too little cpu free, 1 is cordoned, 1 has "
             "taints that it does not tolerate");
   EXPECT_THAT(textsOf(found),
-              ElementsAre("add a toleration for dedicated=db:NoSchedule",
-                          "lower the cpu request of container main from 2 to 1",
-                          "add a node like closed (4 cpu, 16Gi memory)", "uncordon node closed",
+              ElementsAre("lower the cpu request of container main from 2 to 1",
+                          "add a node like closed (4 cpu, 16Gi memory)",
+                          "add a toleration for dedicated=db:NoSchedule, which takes room that is "
+                          "reserved for other pods",
+                          "uncordon node closed",
                           "remove the taint dedicated=db:NoSchedule from node tainted"));
 }
 
