@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 #include <type_traits>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
@@ -103,14 +104,42 @@ base::Status noNodes(const ReadReport& report) {
       fmt::format("no nodes in these files{}; save them with: {}", cause, saveCommand()));
 }
 
+// The scheduler tells workloads apart by the uids of their controllers, which a file may lack.
+void makeOwnerUidsUnique(snapshot::ClusterObjects& objects) {
+  std::unordered_map<Symbol, std::tuple<Symbol, Symbol, Symbol>> first_users;
+  for (const kubeapi::PodPtr& pod : std::vector(objects.all<kubeapi::Pod>())) {
+    const auto& owners = pod->meta.owners;
+    const auto owner = std::ranges::find_if(owners, &kubeapi::OwnerReference::controller);
+    if (owner == owners.end()) continue;
+    const std::tuple identity(pod->meta.ns, owner->kind, owner->name);
+    if (!owner->uid.empty() && first_users.emplace(owner->uid, identity).first->second == identity)
+      continue;
+    auto copy = std::make_shared<kubeapi::Pod>(*pod);
+    copy->meta.owners[static_cast<std::size_t>(owner - owners.begin())].uid =
+        fmt::format("{}/{}/{}", owner->kind.view(), pod->meta.ns.view(), owner->name.view());
+    objects.put<kubeapi::Pod>(std::move(copy));
+  }
+}
+
 // Anonymised dumps give all objects one uid. The scheduler would take such pods for one.
 void makeUidsUnique(snapshot::ClusterObjects& objects) {
   std::unordered_set<Symbol> seen;
+  std::unordered_set<std::string> renamed;
   for (const kubeapi::PodPtr& pod : std::vector(objects.all<kubeapi::Pod>())) {
     if (seen.insert(pod->meta.uid).second) continue;
     auto copy = std::make_shared<kubeapi::Pod>(*pod);
-    copy->meta.uid = kubeapi::objectKey(pod->meta);
+    copy->meta.uid = *renamed.insert(kubeapi::objectKey(pod->meta)).first;
     objects.put<kubeapi::Pod>(std::move(copy));
+  }
+  if (renamed.empty()) return;
+  // A pod may use an ephemeral volume only if it owns the claim.
+  for (const auto& claim : std::vector(objects.all<kubeapi::PersistentVolumeClaim>())) {
+    auto copy = std::make_shared<kubeapi::PersistentVolumeClaim>(*claim);
+    for (kubeapi::OwnerReference& owner : copy->meta.owners) {
+      const std::string key = claim->meta.ns.str() + "/" + owner.name.str();
+      if (owner.kind.view() == "Pod" && renamed.contains(key)) owner.uid = key;
+    }
+    objects.put<kubeapi::PersistentVolumeClaim>(std::move(copy));
   }
 }
 
@@ -280,6 +309,7 @@ base::Status readSnapshot(const std::vector<std::string>& paths, snapshot::Snaps
   }
   if (snapshot.objects.all<kubeapi::Node>().empty()) return noNodes(reader.report());
   makeUidsUnique(snapshot.objects);
+  makeOwnerUidsUnique(snapshot.objects);
   std::vector<std::string> names(paths.size());
   std::ranges::transform(paths, names.begin(), nameOfFile);
   snapshot.input = {firstFewNames(names), missingInput(snapshot.objects, reader.report(), origin),

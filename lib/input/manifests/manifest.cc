@@ -18,6 +18,7 @@
 #include "input/manifests/manifest_objects.h"
 #include "input/manifests/pod_groups.h"
 #include "input/manifests/running_pods.h"
+#include "input/manifests/spark_pods.h"
 #include "input/manifests/unknown_fields.h"
 #include "input/missing_input.h"
 #include "kubeapi/decode.h"
@@ -51,11 +52,12 @@ class ManifestApplier {
     const auto has_pods = [](const Workload& each) { return !each.pods.empty(); };
     if (workloads_.empty() || (!left_out_.empty() && std::ranges::none_of(workloads_, has_pods))) {
       return base::fail(base::invalid(fmt::format(
-          "{} has no {}{}", name,
+          "{} has no {}{}{}", name,
           workloads_.empty()
               ? "Pod, Deployment, StatefulSet, DaemonSet, Job or other object with a pod template"
               : "workload with more than 0 replicas",
-          left_out_.empty() ? "" : "; " + leftOut())));
+          left_out_.empty() ? "" : "; " + leftOut(),
+          idle_hooks_.empty() ? "" : "; " + idleHooks())));
     }
     for (const scheduling::ResourceChange& change : shared_.objects)
       std::visit([&](const auto& each) { cluster_.put(each.after); }, change);
@@ -103,6 +105,10 @@ class ManifestApplier {
             fmt::format("{} {}/{}", owner["kind"].text(), object.ns, owner["name"].text()));
       });
       if (owned && object.isBuiltInWorkload()) continue;
+      if (object.isIdleHelmHook()) {
+        if (!object.surelyMakesNoPods()) idle_hooks_.push_back(object.title());
+        continue;
+      }
       objects.push_back(&object);
       if (object.isBuiltInWorkload()) titles_.insert(object.title());
       if (!object.surelyMakesNoPods()) ++namesakes_[object.ns + "/" + object.name];
@@ -275,15 +281,19 @@ class ManifestApplier {
     const bool describes =
         std::ranges::any_of(std::array{"Template", "Runtime", "Policy", "Class", "Definition"},
                             [&](const char* end) { return object.kind.ends_with(end); });
-    auto templates =
-        findPodTemplates(describes || object.kind.empty() ? JsonField() : object.fields()["spec"]);
+    JsonField spec = describes || object.kind.empty() ? JsonField() : object.fields()["spec"];
+    const auto of_spark = isSparkApplication(object) ? sparkPodsOf(object) : std::string();
+    if (!of_spark) return of_spark.error();
+    if (!of_spark->empty()) spec = JsonField(*of_spark);
+    auto templates = findPodTemplates(spec);
     const std::size_t before = workloads_.size();
     base::Status status = templates ? base::Status() : templates.error();
     std::vector<std::string> parts;
+    const PodOwner of_all = ownerOf(object);
     for (std::size_t i = 0; status.ok() && i < templates->size(); ++i) {
       PodTemplate& from = (*templates)[i];
       if (from.path == "spec.template") scale(object, running, from);
-      PodOwner owner = ownerOf(object);
+      PodOwner owner = of_all;
       if (templates->size() > 1) owner.pod_prefix += fmt::format("-{}", i);
       status = take(controllerPods(owner, from, options_));
       if (status.ok())
@@ -378,9 +388,14 @@ class ManifestApplier {
                          kLongestManifestNote);
   }
 
+  [[nodiscard]] std::string idleHooks() const {
+    return "left out, as Helm creates them at no install or upgrade: " + firstFewNames(idle_hooks_);
+  }
+
   [[nodiscard]] std::vector<std::string> allNotes() const {
     std::vector<std::string> notes;
     if (!left_out_.empty()) notes.push_back(leftOut());
+    if (!idle_hooks_.empty()) notes.push_back(idleHooks());
     if (!replacing_.empty())
       notes.push_back(
           "the new pods replace those that run already, without the extra pods of a "
@@ -403,6 +418,7 @@ class ManifestApplier {
   snapshot::ClusterObjects cluster_;  // with the settings of the manifest
   RunningPods running_;
   bool all_classes_;
+  std::vector<std::string> idle_hooks_;
   Workload shared_;                               // what belongs to no single workload
   std::map<std::string, std::size_t> namesakes_;  // by ns/name: objects that may have pods
   std::map<std::string, std::size_t> least_;  // replicas, by the title of an autoscaler's target

@@ -115,6 +115,12 @@ bool ManifestObject::isBuiltInWorkload() const {
   return !servedVersion().empty() && group().find('.') == std::string_view::npos;
 }
 
+bool ManifestObject::isIdleHelmHook() const {
+  const std::string hooks = fields()["metadata"]["annotations"]["helm.sh/hook"].text();
+  return !hooks.empty() && hooks.find("install") == std::string::npos &&
+         hooks.find("upgrade") == std::string::npos;
+}
+
 bool ManifestObject::surelyMakesNoPods() const {
   if (group().empty()) return std::ranges::count(kCoreKindsWithoutPods, kind) > 0;
   return kind == "PodGroup" || std::ranges::count(kGroupsWithoutPods, group()) > 0;

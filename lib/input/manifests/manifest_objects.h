@@ -28,6 +28,8 @@ struct ManifestObject {
   [[nodiscard]] std::string_view servedVersion() const;
   // Service, ConfigMap, Role and so on.
   [[nodiscard]] bool surelyMakesNoPods() const;
+  // A hook that only helm test, uninstall or rollback creates.
+  [[nodiscard]] bool isIdleHelmHook() const;
 
   std::string api_version;
   std::string kind;

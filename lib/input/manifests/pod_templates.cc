@@ -69,9 +69,10 @@ base::Result<std::size_t> podCountOf(const JsonField& object) {
   };
   const std::size_t parallel = number("parallelism", 1);
   const std::size_t of_job = std::min(parallel, number("completions", parallel));
-  // count: Elastic; minReplicas and numOfHosts: Ray.
+  // count: Elastic; minReplicas and numOfHosts: Ray. Some kinds have a list of instances.
+  const std::size_t instances = object["instances"].integer() ? number("instances", 1) : 1;
   const std::size_t replicas =
-      std::max(number("replicas", number("count", 1)), number("minReplicas", 0));
+      std::max(number("replicas", number("count", instances)), number("minReplicas", 0));
   const std::size_t count = countProduct(countProduct(replicas, number("numOfHosts", 1)), of_job);
   if (wrong == nullptr) return count;
   return base::fail(base::invalid(fmt::format("its number of pods ({}) is no number", wrong)));

@@ -119,6 +119,32 @@ TEST_F(Applied, LimitsOfThePodBecomeRequestsUnlessItsContainersHaveSome) {
   EXPECT_EQ(milliCpu(podWith("resources: {limits: {cpu: 30}}, " + containers())), 1000);
 }
 
+TEST_F(Applied, ASparkApplicationHasItsExecutorsWithTheirSizes) {
+  const auto spark = [](const std::string& executor) {
+    return object("sparkoperator.k8s.io/v1beta2 SparkApplication", "pi",
+                  "spec: {driver: {coreRequest: 500m}, executor: {" + executor + "}}");
+  };
+  const planning::Fit fit = ask(spark("instances: 500, cores: 4, memory: 4g, " + templateOf()));
+  EXPECT_EQ(fit.pods.size(), 501U);
+  EXPECT_EQ(fit.unplaced, 499U);
+  EXPECT_EQ(kubeapi::podRequests(*fit.pods.back().pod, kubeapi::RequestSource::kSpec).amounts,
+            (kubeapi::ResourceAmounts{{"cpu", 4000}, {"memory", (4096LL + 409) << 20}}));
+  EXPECT_EQ(ask(object("sparkoperator.k8s.io/v1alpha1 SparkConnect", "c",
+                       "spec: {server: {cores: 2}, executor: {instances: 20}}"))
+                .pods.size(),
+            21U);
+  EXPECT_THAT(refusal(spark("memory: much")), HasSubstr("is no value for spark.executor.memory"));
+}
+
+TEST_F(Applied, HooksThatNoInstallCreatesAreLeftOut) {
+  const auto hook = [](const std::string& name) {
+    return object("v1 Pod", name + ", annotations: {helm.sh/hook: " + name + "}",
+                  "spec: {" + containers() + "}");
+  };
+  EXPECT_EQ(ask(deployment(1) + hook("test") + hook("pre-install")).pods.size(), 2U);
+  EXPECT_THAT(manifest.notes, Contains(HasSubstr("at no install or upgrade: Pod default/test")));
+}
+
 TEST_F(Applied, LimitRangesGiveDefaults) {
   cluster.snapshot.admission = {
       {"LimitRange", R"({"metadata": {"name": "d", "namespace": "default"},

@@ -84,6 +84,23 @@ TEST(MissingInput, PodsOfAnAnonymisedDumpStayApartAlthoughTheyHaveOneUid) {
   EXPECT_NE(pods[0]->meta.uid.view(), pods[1]->meta.uid.view());
 }
 
+TEST(MissingInput, ControllersStayApartWithoutUidsOfTheirOwn) {
+  for (const char* uid : {"", "x"}) {
+    const auto pod = [&](const char* name, const char* owner) {
+      return savedPod("shop", R"("nodeName":"n1")",
+                      fmt::format(R"("name":"{}","ownerReferences":[{{"kind":"ReplicaSet",)"
+                                  R"("name":"{}","uid":"{}","controller":true}}])",
+                                  name, owner, uid)) +
+             "\n";
+    };
+    const snapshot::Snapshot snapshot =
+        savedCluster({{"pods.json", pod("p", "a") + pod("q", "b") + pod("r", "b")}});
+    const auto& pods = snapshot.objects.all<kubeapi::Pod>();
+    EXPECT_NE(pods.at(0)->meta.owners.at(0).uid, pods.at(1)->meta.owners.at(0).uid);
+    EXPECT_EQ(pods.at(1)->meta.owners.at(0).uid, pods.at(2)->meta.owners.at(0).uid);
+  }
+}
+
 TEST(MissingInput, NodesAloneGiveOneLineAndNoAnswer) {
   const auto gaps = gapsOf({{"pods.json", savedList("Pod")}, {"budgets.json", "{}"}});
   ASSERT_THAT(gaps, ElementsAre(isGap(GapEffect::kNoAnswer, "no pods")));

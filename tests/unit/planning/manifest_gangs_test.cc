@@ -104,5 +104,13 @@ TEST_F(ManifestGangTest, MarksWithoutEffectGetANote) {
               Contains(HasSubstr("one by one")));
 }
 
+TEST_F(ManifestGangTest, ThePodsOfSeveralTemplatesAreOneGang) {
+  const std::string member = pod("stowage.dev/min-count: '2'");
+  EXPECT_EQ(fitOf(object("example.com/v1", "Training",
+                         fmt::format("a: {{template: {0}}}, b: {{template: {0}}}", member)))
+                .unplaced,
+            0U);
+}
+
 }  // namespace
 }  // namespace stowage::planning
