@@ -119,10 +119,12 @@ part() {
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;
-    plans) step "$1" env CLUSTERS=2000 tests/plans/plans_test.py "$BUILD" ;;
+    plans) step "$1" env CLUSTERS=2000 tests/plans/plans_test.py "$BUILD"
+      step "$1-answers" env CLUSTERS=500 tests/plans/answers_test.py "$BUILD" ;;
     rebalance) make --no-print-directory check-deps PACKAGES=iproute2
       step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1-trouble" env STOWAGE_LEADER_KILLS=50 STOWAGE_OUTAGE_SECONDS=90 tests/integration/rebalancing/trouble_test.py "$BUILD" -k leaders_die -k outage
+      step "$1-sample" tests/integration/rebalancing/sample_test.py "$BUILD"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
     gangs) step "$1" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/scheduling/scheduling_test" --gtest_filter='GangStories*:GangLives*'
       step "$1-cases" tests/integration/pod_group_cases/pod_group_cases_test.py "$BUILD" ;;

@@ -35,6 +35,7 @@ if(STOWAGE_BUILD_TESTS)
   stowage_script_test(stowage_docs_lint_test docs/lint_test.py)
   stowage_script_test(stowage_plans_judge_test plans/judge_test.py)
   stowage_script_test(stowage_plans_test plans/plans_test.py SECONDS 10 PROGRAMS kubectl-stowage)
+  stowage_script_test(stowage_answers_test plans/answers_test.py SECONDS 10 PROGRAMS kubectl-stowage)
   stowage_script_test(stowage_changed_sources_test lint/changed_sources_test.py)
   stowage_script_test(stowage_image_build_test image/build_test.py)
   # The SBOM is made of the packages of a Debian release. Its derivatives have a code name in this file.

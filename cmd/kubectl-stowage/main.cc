@@ -3,8 +3,10 @@
 #include <utility>
 #include <variant>
 
-#include "base/log.h"
+#include "base/log_redirect.h"
 #include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/line_width.h"
+#include "cmd/kubectl-stowage/terminal_log.h"
 #include "program/process.h"
 
 int main(int argc, char** argv) {
@@ -16,6 +18,9 @@ int main(int argc, char** argv) {
   }
   auto& [connection, command] = std::get<kubectl::ParsedCommand>(parsed);
   base::setLogVerbosity(connection.verbosity);
+  static kubectl::TerminalLog terminal_log;
+  if (connection.verbosity == 0) base::redirectLog(terminal_log);
+  kubectl::setLineWidth(kubectl::terminalWidth());
   kubectl::Session session(std::move(connection));
   program::leave(session.finish(command->run(session)));
 }

@@ -9,11 +9,11 @@
 
 #include "base/log.h"
 #include "base/metric_sink.h"
+#include "base/one_line.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "program/cluster.h"
-#include "program/process.h"
 
 namespace stowage::kubectl {
 
@@ -64,12 +64,17 @@ bool Session::showsColours() {
 
 int Session::print(const base::Result<std::string>& text) {
   if (!text) return complain(text.error().message(), 1);
-  std::fputs(harmless(*text, showsColours()).c_str(), stdout);
+  const std::string safe = harmless(*text, showsColours());
+  const bool is_json = safe.starts_with('{') || safe.starts_with('[');
+  std::fputs((is_json ? safe : fitted(safe)).c_str(), stdout);
   return std::fflush(stdout) == 0 ? 0 : 1;
 }
 
 int Session::complain(const std::string& message, int code) {
-  return program::complain(kProgram, message, code);
+  constexpr std::size_t kLongestComplaint = 4096;
+  const std::string line = std::string(kProgram) + ": " + base::oneLine(message, kLongestComplaint);
+  std::fputs(fitted(line + "\n").c_str(), stderr);
+  return code;
 }
 
 }  // namespace stowage::kubectl

@@ -32,9 +32,10 @@ class Session {
   // Standard output is a terminal that shows colours.
   [[nodiscard]] static bool showsColours();
   // Writes the text to standard output, or the error to standard error. Returns the exit code.
-  // Of the control characters only line ends and the codes of tints pass.
+  // Of the control characters only line ends and the codes of tints pass. All but JSON is fitted to
+  // lineWidth().
   static int print(const base::Result<std::string>& text);
-  // Writes one line without control characters to standard error and returns `code`.
+  // Writes one message without control characters to standard error and returns `code`.
   static int complain(const std::string& message, int code);
 
  private:

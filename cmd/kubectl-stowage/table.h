@@ -1,5 +1,5 @@
 // Table: text in columns, for people. What comes from the cluster is made harmless for terminals.
-// Pure; belongs to one thread.
+// Belongs to one thread.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "cmd/kubectl-stowage/line_width.h"
 
 namespace stowage::kubectl {
 
@@ -39,12 +40,15 @@ class Table {
 
   // As many cells as there are columns; an empty cell is shown as "-", but for the last one.
   void add(std::vector<Cell> cells) { rows_.push_back(std::move(cells)); }
-  // Each row on a line of its own after `indent`; nothing stands after its last cell.
-  [[nodiscard]] std::string text(std::string_view indent = "", bool colours = false) const;
+  // Each row begins after `indent`; nothing stands after its last cell. To fit `width`, text wraps
+  // in its column. The columns that still find no room stand below their row, with their names.
+  [[nodiscard]] std::string text(std::string_view indent = "", bool colours = false,
+                                 std::size_t width = lineWidth()) const;
 
  private:
   Table() = default;
   std::vector<std::vector<Cell>> rows_;
+  bool has_head_ = false;
 };
 
 // "42s", "5m", "3h", "12d": about how long, never below zero.

@@ -14,6 +14,7 @@
 #include <memory>
 #include <thread>
 
+#include "base/log_redirect.h"
 #include "base/mutex.h"
 #include "base/one_line.h"
 #include "base/text.h"
@@ -161,10 +162,14 @@ class SpdlogLogger final : public Logger {
 // Set only in setUpLogging, before other threads. Never destroyed: its writer hangs while
 // standard error is not read.
 std::atomic<SpdlogLogger*> g_logger{nullptr};
+std::atomic<Logger*> g_redirected{nullptr};
 
 }  // namespace
 
+void redirectLog(Logger& logger) { g_redirected.store(&logger, std::memory_order_release); }
+
 Logger& log() {
+  if (Logger* logger = g_redirected.load(std::memory_order_acquire)) return *logger;
   if (Logger* logger = g_logger.load(std::memory_order_acquire)) return *logger;
   static SpdlogLogger fallback(LogFormat::kText, SpdlogLogger::Writes::kAtOnce);
   return fallback;

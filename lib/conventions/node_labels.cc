@@ -75,6 +75,12 @@ base::Symbol zoneOf(const kubeapi::Node& node) {
   return zone == nullptr ? base::Symbol() : *zone;
 }
 
+std::string regionOf(const kubeapi::Node& node) {
+  const base::Symbol* region = firstLabel(
+      node, {"topology.kubernetes.io/region", "failure-domain.beta.kubernetes.io/region"});
+  return region == nullptr ? "" : region->str();
+}
+
 std::string platformOf(const kubeapi::Node& node) {
   const base::Symbol* os = firstLabel(node, {"kubernetes.io/os"});
   const base::Symbol* arch = firstLabel(node, {"kubernetes.io/arch"});

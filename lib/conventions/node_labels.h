@@ -27,6 +27,7 @@ base::Symbol zoneOf(const kubeapi::Node& node);
 std::string platformOf(const kubeapi::Node& node);
 // Empty: no label names it.
 std::string poolOf(const kubeapi::Node& node);
+std::string regionOf(const kubeapi::Node& node);
 std::string instanceTypeOf(const kubeapi::Node& node);
 bool isInstanceTypeLabel(const base::Symbol& key);
 

@@ -7,9 +7,12 @@
 #include <functional>
 #include <span>
 #include <thread>
+#include <unordered_map>
+#include <unordered_set>
 #include <utility>
 
 #include "base/mutex.h"
+#include "conventions/node_labels.h"
 #include "planning/consolidation.h"
 #include "snapshot/pod_moves.h"
 
@@ -37,6 +40,31 @@ std::size_t countPods(const SavingScope& scope, Comparison& comparison) {
     }
   }
   return waiting;
+}
+
+OutageRisk riskAfter(std::span<const RemovalPlan::Step> steps,
+                     const snapshot::ClusterObjects& objects) {
+  std::unordered_map<Symbol, Symbol> targets;  // by uid
+  for (const RemovalPlan::Step& step : steps) {
+    for (const Move& move : step.moves) targets[move.pod->meta.uid] = move.to;
+  }
+  std::vector<Placement> placements;
+  for (const auto& pod : objects.all<kubeapi::Pod>()) {
+    const auto target = targets.find(pod->meta.uid);
+    if (snapshot::isActive(*pod))
+      placements.emplace_back(pod.get(),
+                              target != targets.end() ? target->second : pod->spec.node_name);
+  }
+  return outageRiskOf(placements, objects);
+}
+
+std::size_t zonesOfWorkers(const SavingScope& scope) {
+  std::unordered_set<Symbol> zones;
+  const auto& nodes = scope.snapshot().objects.all<kubeapi::Node>();
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (scope.today().nodes[i].isWorker()) zones.insert(conventions::zoneOf(*nodes[i]));
+  }
+  return zones.size();
 }
 
 // Calls `work` with each number below `count`, on up to `threads` threads. The caller is one.
@@ -77,16 +105,29 @@ Comparison compare(const snapshot::Snapshot& snapshot, const SavingOptions& opti
   const SavingScope scope(snapshot, options);
   Comparison comparison;
   // Only a plan shows that a saving keeps the promises.
-  comparison.saving = planRemovals(scope, nullptr, progress).saving;
+  RemovalPlan plan = planRemovals(scope, nullptr, progress);
+  comparison.risk_after_plan = riskAfter(plan.steps, scope.snapshot().objects);
+  comparison.saving = std::move(plan.saving);
+  std::erase_if(comparison.saving.notes,
+                [](const std::string& note) { return note.starts_with(kWhileYouDrain); });
+  comparison.zones = zonesOfWorkers(scope);
   std::vector<Occupation>& rows = comparison.occupations;
-  rows.push_back(
-      {{scope.today().before, countPods(scope, comparison), {}, {}}, "today", "today", {}});
+  rows.push_back({{scope.today().before,
+                   countPods(scope, comparison),
+                   {},
+                   {},
+                   riskAfter({}, scope.snapshot().objects)},
+                  "today",
+                  "today",
+                  {}});
   std::vector<const simulation::Policy*> policies;
   for (const simulation::Policy& policy : simulation::knownPolicies()) {
+    if (std::string_view(policy.name) == "consolidate") comparison.of_stowage = rows.size();
     policies.push_back(&policy);
     rows.push_back({{}, policy.name, policy.title, {}});
   }
   if (!snapshot.profiles.empty()) {
+    comparison.of_stowage = rows.size();
     policies.push_back(nullptr);
     rows.push_back({{}, "configured", "Stowage, as configured", {}});
   }

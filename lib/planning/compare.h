@@ -25,6 +25,9 @@ struct Comparison {
   std::size_t not_simulated = 0;  // running pods that keep their nodes in use: whyNotSimulated()
   std::string example;            // the first of these, and why
   std::vector<Occupation> occupations;  // today's first
+  std::size_t of_stowage = 0;           // among them, that of the profile that made the plan
+  OutageRisk risk_after_plan;
+  std::size_t zones = 0;  // of the workers
 };
 
 // Up to `threads` policies are tried at a time, each in a cluster of its own. `progress` is then

@@ -11,6 +11,7 @@
 
 #include "input/missing_input.h"
 #include "planning/plan_search.h"
+#include "planning/what_ifs.h"
 
 namespace stowage::planning {
 namespace {
@@ -29,9 +30,7 @@ BlockersByNode neededForWaitingPods(const Layout& layout) {
   return needed;
 }
 
-std::vector<NodeId> removableNodes(const SavingScope& scope, const Layout& layout,
-                                   Staying staying) {
-  const std::unordered_set<Symbol> kept = scope.keptNodes(staying);
+std::vector<NodeId> removableNodes(const Layout& layout, const std::unordered_set<Symbol>& kept) {
   const BlockersByNode needed = neededForWaitingPods(layout);
   std::vector<NodeId> removable;
   for (NodeId node = 0; node < layout.nodes().size(); ++node) {
@@ -72,22 +71,29 @@ void noteDaemonSets(const SavingScope& scope, const std::unordered_set<Symbol>& 
 }
 
 // The scheduler knows neither reason, so after a drain it would select such nodes.
-void noteCordons(const Layout& layout, const Outcome& outcome, std::vector<std::string>& notes) {
-  if (const auto other = outcome.passed_over.find(Cause::kPlatform);
-      other != outcome.passed_over.end()) {
-    notes.push_back(fmt::format(
-        "while you drain a node, also cordon those of other operating systems and architectures: "
-        "no selector or taint keeps pods from them, such as from {}",
-        layout.nodes()[other->second].place.node.view()));
-  }
-  if (!outcome.passed_over.contains(Cause::kJobNode)) return;
-  std::vector<std::string> names;
+void addCordons(const Layout& layout, const Outcome& outcome,
+                const std::unordered_set<Symbol>& gone, RemovalPlan& plan) {
+  const bool by_kind = outcome.passed_over.contains(Cause::kPlatform);
+  std::vector<std::string> of_jobs;
   for (const Layout::Node& node : layout.nodes()) {
-    if (node.has_only_jobs && !node.is_closed) names.push_back(node.place.node.str());
+    const Symbol& name = node.place.node;
+    if (gone.contains(name)) continue;
+    const bool of_job = node.has_only_jobs && outcome.passed_over.contains(Cause::kJobNode);
+    if (of_job) of_jobs.push_back(name.str());
+    if ((of_job || by_kind) && !node.object->unschedulable)
+      plan.cordons.push_back({name, of_job ? std::nullopt : std::optional(node.kind)});
   }
-  notes.push_back(fmt::format(
-      "while you drain, also cordon the nodes that only Jobs keep, so that they can go later: {}",
-      input::firstFewNames(names)));
+  if (by_kind) {
+    plan.saving.notes.push_back(
+        fmt::format("{} a node, also cordon those of other operating systems, architectures and "
+                    "capacity types: no selector or taint keeps pods from them, such as from {}",
+                    kWhileYouDrain,
+                    layout.nodes()[outcome.passed_over.at(Cause::kPlatform)].place.node.view()));
+  }
+  if (of_jobs.empty()) return;
+  plan.saving.notes.push_back(
+      fmt::format("{}, also cordon the nodes that only Jobs keep, so that they can go later: {}",
+                  kWhileYouDrain, input::firstFewNames(of_jobs)));
 }
 
 void noteIdleNodes(const SavingScope& scope, const Outcome& outcome,
@@ -105,9 +111,11 @@ void noteIdleNodes(const SavingScope& scope, const Outcome& outcome,
 void noteReleases(const SavingScope& scope, RemovalPlan& plan) {
   if (!scope.options().start_first) return;
   std::vector<std::string> names;
-  for (const RemovalPlan::Step& step : plan.steps) {
+  for (RemovalPlan::Step& step : plan.steps) {
     for (const Move& move : step.moves) {
-      if (scope.needsStartFirst(*move.pod)) names.push_back(kubeapi::objectKey(move.pod->meta));
+      if (!scope.needsStartFirst(*move.pod)) continue;
+      names.push_back(kubeapi::objectKey(move.pod->meta));
+      step.starts_first = true;
     }
   }
   if (names.empty()) return;
@@ -118,12 +126,6 @@ void noteReleases(const SavingScope& scope, RemovalPlan& plan) {
       names.size(), names.front()));
 }
 
-Capacity freedBy(const SavingScope& scope, const Outcome& outcome) {
-  Capacity freed;
-  for (const Drain& drain : outcome.drains) freed += scope.today().nodes[drain.node].capacity;
-  return freed;
-}
-
 RemovalPlan planOf(const SavingScope& scope, const Layout& layout, const Outcome& outcome,
                    const std::vector<Blocker>& found) {
   RemovalPlan plan{{}, {}, outcome.moves, scope.today()};
@@ -132,6 +134,7 @@ RemovalPlan planOf(const SavingScope& scope, const Layout& layout, const Outcome
   for (const Drain& drain : outcome.drains) {
     RemovalPlan::Step& step = plan.steps.emplace_back();
     step.node = layout.nodes()[drain.node].place.node;
+    step.kind = layout.nodes()[drain.node].kind;
     gone.insert(step.node);
     for (const auto& [pod, to] : drain.moves) {
       const Move& move = step.moves.emplace_back(
@@ -154,7 +157,7 @@ RemovalPlan planOf(const SavingScope& scope, const Layout& layout, const Outcome
   }
   plan.saving.freed = capacityOf(plan.saving.nodes, plan.saving.after, false);
   noteDaemonSets(scope, gone, plan.saving.notes);
-  noteCordons(layout, outcome, plan.saving.notes);
+  addCordons(layout, outcome, gone, plan);
   noteIdleNodes(scope, outcome, plan.saving.notes);
   noteWaitingPods(layout, plan.saving.notes);
   noteReleases(scope, plan);
@@ -168,22 +171,23 @@ RemovalPlan planRemovals(const SavingScope& scope, const simulation::Policy* pol
   const scheduling::Profile profile = scope.profile(policy);
   Layout layout(scope, profile);
   PlanSearch search(layout, scope, profile, progress);
-  const std::vector<NodeId> removable = removableNodes(scope, layout, Staying::kByRules);
-  const Outcome outcome = search.run(removable);
+  const Outcome outcome = search.run(removableNodes(layout, scope.keptNodes()));
   const std::vector<Blocker> found = search.whyNodesStay(outcome);
   if (scope.options().stop.stop_requested()) return {};
   RemovalPlan plan = planOf(scope, layout, outcome, found);
-  if (scope.options().rebalancer != nullptr) return plan;
-  const auto freed_if = [&](Staying staying) -> std::optional<Capacity> {
-    if (!scope.matters(staying)) return std::nullopt;
-    const std::vector<NodeId> more = removableNodes(scope, layout, staying);
-    search.setStartsFirst(scope.startsFirst() || staying == Staying::kIfStartFirst);
-    const Capacity freed = more == removable ? Capacity() : freedBy(scope, search.run(more));
-    return freed.cost > plan.saving.freed.cost ? freed : plan.saving.freed;
-  };
-  plan.saving.freed_if_marked = freed_if(Staying::kIfMarked);
-  plan.saving.freed_if_start_first = freed_if(Staying::kIfStartFirst);
+  if (scope.options().rebalancer == nullptr) addWhatIfs(scope, policy, progress, plan);
   return plan;
+}
+
+Capacity freedByPlan(const SavingScope& scope, const simulation::Policy* policy,
+                     const snapshot::Progress& progress) {
+  const scheduling::Profile profile = scope.profile(policy);
+  Layout layout(scope, profile);
+  const Outcome outcome =
+      PlanSearch(layout, scope, profile, progress).run(removableNodes(layout, scope.keptNodes()));
+  Capacity freed;
+  for (const Drain& drain : outcome.drains) freed += scope.today().nodes[drain.node].capacity;
+  return freed;
 }
 
 RemovalPlan planRemovals(const snapshot::Snapshot& snapshot, const simulation::Policy* policy,

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <unordered_set>
 #include <vector>
 
@@ -14,16 +16,27 @@
 
 namespace stowage::planning {
 
+// Such notes concern only those who carry a plan out by hand.
+inline constexpr std::string_view kWhileYouDrain = "while you drain";
+
 struct RemovalPlan {
   struct Step {
     Symbol node;
-    std::vector<Move> moves;  // each pod has found a node that stays
+    std::vector<Move> moves;    // each pod has found a node that stays
+    Symbol kind = {};           // Layout::Node::kind
+    bool starts_first = false;  // by SavingOptions::start_first, one of the pods needs that
+  };
+  // A node that stays, and that the scheduler would wrongly select after a drain by hand.
+  struct Cordon {
+    Symbol node;
+    std::optional<Symbol> unless_kind;  // it does take the pods of steps of this kind
   };
   // First cordon all of these nodes, then drain them in this order: each pod moves at most once.
   std::vector<Step> steps;
   std::vector<Blocker> kept;  // one for each other node, in the order of the nodes
   std::size_t moves = 0;
   Saving saving;
+  std::vector<Cordon> cordons = {};
 };
 // Only pods that DisruptionRules let move are evicted, and promises.h says what the cluster keeps.
 // Pods that wait, and those of nodes that are not ready, are placed first. `policy`: as for
@@ -34,6 +47,10 @@ RemovalPlan planRemovals(const snapshot::Snapshot& snapshot, const simulation::P
 
 RemovalPlan planRemovals(const SavingScope& scope, const simulation::Policy* policy,
                          const snapshot::Progress& progress);
+
+// Only the figure of planRemovals().
+Capacity freedByPlan(const SavingScope& scope, const simulation::Policy* policy,
+                     const snapshot::Progress& progress);
 
 // For a plan that is under way in a cluster that has changed: why these steps would break the
 // promise of headroom now. Empty: they keep it. The nodes in `later` are to go afterwards.

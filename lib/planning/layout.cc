@@ -82,13 +82,12 @@ void Layout::addNodes(const SavingScope& scope) {
     // When a node is lost, all room counts, also what the scope keeps moved pods from.
     view_->cache.setNode(object);
     const std::string platform = conventions::platformOf(*object);
-    const bool spot_apart = options.rebalancer != nullptr && conventions::isSpot(*object);
     nodes_.push_back(
         {.object = object,
          .place = {priced.name, conventions::zoneOf(*object)},
          .cost = priced.capacity.cost,
          .platform = platform,
-         .kind = platform + (spot_apart ? ", spot" : ""),
+         .kind = platform + (conventions::isSpot(*object) ? ", spot" : ""),
          .is_usable = !own || !(losesPods(*own) || own == Cause::kInputMissing ||
                                 own == Cause::kVirtualNode),
          .takes_pods = (!own || takesPods(*own)) && !object->unschedulable &&

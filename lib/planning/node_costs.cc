@@ -73,7 +73,8 @@ std::vector<PricedNode> pricedNodes(const snapshot::ClusterObjects& objects,
     capacity.cost = priced.of(*node);
     std::string type = conventions::instanceTypeOf(*node);
     all.push_back({node->meta.name, conventions::poolOf(*node),
-                   type.empty() ? sizeText(capacity) : std::move(type), capacity});
+                   type.empty() ? sizeText(capacity) : std::move(type), capacity,
+                   priced.listedPrice(*node) != nullptr});
   }
   return all;
 }

@@ -30,6 +30,7 @@ struct PricedNode {
   std::string pool;  // empty: no label names one
   std::string type;  // its instance type, else its size: "16 cores, 64 GiB"
   Capacity capacity;
+  bool has_price = false;           // else its cost follows from its size
   std::optional<Cause> stays = {};  // whatever runs on it
 
   [[nodiscard]] bool isWorker() const { return !stays || !countsApart(*stays); }

@@ -33,17 +33,20 @@ Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
       cluster.releaseClaimsOf(*pod);
   }
   NodeLoads loads(snapshot.objects, snapshot.features);
-  for (const auto& pod : before.all<kubeapi::Pod>()) loads.add(*pod, pod->spec.node_name);
+  std::vector<Placement> placements;
+  for (const auto& pod : before.all<kubeapi::Pod>())
+    placements.emplace_back(pod.get(), pod->spec.node_name);
   for (const kubeapi::PodPtr& pod : arrivals) {
     if (before.find<kubeapi::Pod>(pod->meta.ns, pod->meta.name) == nullptr)
       simulation::createPod(cluster, before, pod);
   }
   Rescheduling found;
   std::unordered_set<Symbol> needed;
-  for (const simulation::PodResult& result : cluster.schedule(placed)) {
+  const std::vector<simulation::PodResult> results = cluster.schedule(placed);
+  for (const simulation::PodResult& result : results) {
     const kubeapi::ObjectMeta& meta = result.pod->meta;
     if (!result.node.empty()) {
-      loads.add(*result.pod, result.node);
+      placements.emplace_back(result.pod.get(), result.node);
       continue;
     }
     needed.insert(snapshot.objects.find<kubeapi::Pod>(meta.ns, meta.name)->spec.node_name);
@@ -54,6 +57,8 @@ Rescheduling reschedule(const SavingScope& scope, const Arrivals& arrivals,
   for (const PricedNode& node : scope.today().nodes) {
     if (node.stays) needed.insert(node.name);
   }
+  for (const auto& [pod, node] : placements) loads.add(*pod, node);
+  found.risk = outageRiskOf(placements, snapshot.objects);
   found.loads = loads.all();
   for (NodeLoad& load : found.loads) load.in_use |= needed.contains(load.node);
   return found;

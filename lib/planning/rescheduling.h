@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "planning/outage_risk.h"
 #include "planning/saving.h"
 
 namespace stowage::planning {
@@ -16,6 +17,7 @@ struct Rescheduling {
   std::size_t waiting = 0;      // pods that fit nowhere; a node on which one runs today is in use
   std::string example;          // the first of them
   std::string why;              // it waits
+  OutageRisk risk = {};
 };
 
 // The pods of the snapshot as they arrive, in its order, without those that have ended or belong to

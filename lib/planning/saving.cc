@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <set>
 #include <unordered_set>
 #include <utility>
 
 #include "conventions/node_labels.h"
+#include "input/missing_input.h"
 #include "scheduling/plugins/packing/packing_args.h"
 #include "snapshot/claim_sources.h"
 #include "snapshot/missing_devices.h"
@@ -58,10 +60,20 @@ DisruptionOptions disruptionOptionsOf(const SavingOptions& options) {
           .start_first = options.start_first};
 }
 
-bool yields(const Blocker& blocker, Staying staying) {
-  return staying == Staying::kIfMarked
-             ? yieldsToMark(blocker.cause)
-             : staying == Staying::kIfStartFirst && blocker.yields_to_start_first;
+// SavingOptions::instance_prices go before a price list.
+scheduling::PriceArgs pricesFor(const snapshot::Snapshot& snapshot, const SavingOptions& options) {
+  scheduling::PriceArgs prices = scheduling::priceArgsOf(snapshot.profiles);
+  if (!options.node_prices.hourly.empty()) {
+    auto hourly = std::make_shared<scheduling::PriceArgs::OfNodes>(options.node_prices.hourly);
+    for (const kubeapi::NodePtr& node : snapshot.objects.all<kubeapi::Node>()) {
+      if (options.instance_prices.contains(conventions::instanceTypeOf(*node)))
+        hourly->erase(node->meta.name);
+    }
+    prices.nodes = std::move(hourly);
+    prices.instance_types.clear();  // their unit is not known
+  }
+  for (const auto& [type, price] : options.instance_prices) prices.instance_types[type] = price;
+  return prices;
 }
 
 }  // namespace
@@ -79,9 +91,8 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
     : snapshot_(snapshotToPlanOn(snapshot)),
       options_(options),
       rules_(snapshot_, disruptionOptionsOf(options)),
-      prices_(scheduling::priceArgsOf(snapshot_.profiles)),
+      prices_(pricesFor(snapshot_, options)),
       objects_(snapshot_.objects) {
-  for (const auto& [type, price] : options.instance_prices) prices_.instance_types[type] = price;
   today_.blockers = rules_.blockers();
   for (const Blocker& blocker : today_.blockers) {
     if (blocker.pod == nullptr) node_causes_.emplace(blocker.node, blocker.cause);
@@ -103,11 +114,12 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
     if (pod->spec.node_name.empty()) objects_.put(withoutUnreadClaims(pod, snapshot_));
   }
   today_.before = loadsToday(snapshot_.objects, snapshot_.features).all();
-  const std::unordered_set<Symbol> kept = keptNodes(Staying::kByRules);
+  const std::unordered_set<Symbol> kept = keptNodes();
   for (NodeLoad& load : today_.before) load.in_use |= kept.contains(load.node);
   today_.after = today_.before;
   today_.freed = capacityOf(today_.nodes, today_.after, false);
   noteOnPrices();
+  noteOnSpotPrices();
   noteOnRequests();
   noteOnWorkers();
   noteOnDeployments();
@@ -115,24 +127,44 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
 
 void SavingScope::noteOnPrices() {
   today_.priced = prices_.resources.contains("cpu");
-  if (prices_.instance_types.empty()) return;
+  today_.notes = options_.node_prices.notes;
+  if (prices_.instance_types.empty() && prices_.nodes == nullptr) return;
   std::set<std::string> types;
-  std::set<std::string> estimated;
+  std::map<std::string, std::vector<std::string>> estimated;
   for (const PricedNode& node : today_.nodes) {
     types.insert(node.type);
-    const bool listed = prices_.instance_types.contains(node.type);
-    today_.priced |= listed;
-    if (!listed && node.isWorker()) estimated.insert(node.type);
+    today_.priced |= node.has_price;
+    if (!node.has_price && node.isWorker()) estimated[node.type].push_back(node.name.str());
   }
   // A price list may well be longer than the cluster's types; a typo shows when a type has none.
   if (estimated.empty()) return;
+  std::vector<std::string> parts;
+  parts.reserve(estimated.size());
+  for (const auto& [type, names] : estimated)
+    parts.push_back(fmt::format("{} ({})", type, input::firstFewNames(names)));
   std::string note = fmt::format("no price is given for {}: the cost is estimated from the size",
-                                 fmt::join(estimated, "; "));
+                                 fmt::join(parts, "; "));
   const auto unused = std::ranges::find_if(
       prices_.instance_types, [&](const auto& entry) { return !types.contains(entry.first); });
   if (unused != prices_.instance_types.end())
     note += fmt::format(". No node has the instance type {}", unused->first);
   today_.notes.push_back(std::move(note));
+}
+
+void SavingScope::noteOnSpotPrices() {
+  if (!today_.priced || options_.rebalancer != nullptr) return;
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < today_.nodes.size(); ++i) {
+    const PricedNode& node = today_.nodes[i];
+    if (node.isWorker() && conventions::isSpot(*snapshot_.objects.all<kubeapi::Node>()[i]) &&
+        !options_.node_prices.of_spot.contains(node.name))
+      names.push_back(node.name.str());
+  }
+  if (names.empty()) return;
+  today_.notes.push_back(fmt::format(
+      "no price is marked as that of the spot nodes {}: if they cost less, so does what they save. "
+      "--prices takes lines with capacityType spot",
+      input::firstFewNames(names)));
 }
 
 void SavingScope::noteOnRequests() {
@@ -159,14 +191,17 @@ void SavingScope::noteOnWorkers() {
   const bool of_rebalancer = options_.rebalancer != nullptr;
   std::set<bool> spot;
   for (std::size_t i = 0; i < today_.nodes.size(); ++i) {
-    if (today_.nodes[i].isWorker())
-      spot.insert(conventions::isSpot(*snapshot_.objects.all<kubeapi::Node>()[i]));
+    const kubeapi::Node& node = *snapshot_.objects.all<kubeapi::Node>()[i];
+    if (today_.nodes[i].isWorker() &&
+        std::ranges::count(node.taints, kubeapi::TaintEffect::kNoSchedule,
+                           &kubeapi::Taint::effect) == 0)
+      spot.insert(conventions::isSpot(node));
   }
-  // No scheduler knows which pods can live on spot nodes. The rebalancer keeps them apart.
+  // No scheduler knows which pods can live on spot nodes.
   if (spot.size() > 1 && !of_rebalancer) {
     today_.notes.emplace_back(
-        "the workers are spot and on-demand nodes: pods move between them unless a selector or a "
-        "taint forbids it; -l keeps to one kind of node");
+        "the workers are spot and on-demand nodes: a plan keeps each pod on its kind, but a "
+        "recreated pod stays there only by a selector or a taint");
   }
   const auto fixed = std::ranges::count(today_.nodes, Cause::kNotRemovable, &PricedNode::stays);
   const auto& removable = of_rebalancer ? options_.rebalancer->removable : options_.removable;
@@ -205,17 +240,10 @@ bool SavingScope::stays(const kubeapi::Pod& pod) const {
   return !snapshot::whyNotSimulated(pod, snapshot_.objects).empty();
 }
 
-std::unordered_set<Symbol> SavingScope::keptNodes(Staying staying) const {
+std::unordered_set<Symbol> SavingScope::keptNodes() const {
   std::unordered_set<Symbol> kept;
-  for (const Blocker& blocker : today_.blockers) {
-    if (!yields(blocker, staying)) kept.insert(blocker.node);
-  }
+  for (const Blocker& blocker : today_.blockers) kept.insert(blocker.node);
   return kept;
-}
-
-bool SavingScope::matters(Staying staying) const {
-  return std::ranges::any_of(today_.blockers,
-                             [&](const Blocker& blocker) { return yields(blocker, staying); });
 }
 
 bool SavingScope::startsFirst() const {

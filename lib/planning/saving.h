@@ -2,7 +2,7 @@
 // as they may change it, and the saving that they find.
 #pragma once
 
-#include <cstdint>
+#include <cstddef>
 #include <functional>
 #include <optional>
 #include <stop_token>
@@ -13,6 +13,7 @@
 
 #include "config/rebalancing_config.h"
 #include "planning/node_costs.h"
+#include "planning/node_prices.h"
 #include "simulation/policies.h"
 #include "snapshot/pod_moves.h"
 
@@ -22,6 +23,7 @@ struct SavingOptions {
   kubeapi::LabelSelector node_selector = {};
   double max_fullness = 1;  // share of a node's cpu and memory up to which it takes pods
   scheduling::PriceArgs::Table instance_prices = {};  // they go before those of the snapshot
+  NodePrices node_prices = {};                        // they replace those of the snapshot
   config::Relaxed relax = {};
   std::optional<kubeapi::LabelSelector> removable = {};  // as in DisruptionOptions
   bool start_first = false;                              // likewise
@@ -31,6 +33,18 @@ struct SavingOptions {
   std::function<bool(const kubeapi::Node&)> is_no_target = {};
   snapshot::ReplacementOf replacement_of = {};
   std::stop_token stop = {};  // ends the search for a plan early
+  // Saving::freed_if_marked and freed_if_start_first also for a large cluster: two more plans.
+  bool always_plans_again = false;
+};
+
+// What keeps nodes from a plan, and the user can change.
+struct SavingObstacle {
+  Cause cause;
+  bool yields_to_start_first = false;
+  std::size_t workloads = 0;  // 0: the cause is no pod's
+  std::string example = {};   // one of them, "Deployment shop/web"; else a node
+  Capacity kept = {};
+  std::optional<Capacity> freed_without = {};  // by a second plan; nullopt: none was made
 };
 
 struct Saving {
@@ -41,18 +55,15 @@ struct Saving {
   Capacity freed;
   bool priced = false;            // costs are in the unit of the user's prices
   std::vector<Blocker> blockers;  // DisruptionRules::blockers()
-  // If all pods for which yieldsToMark() were marked; nullopt: there is none.
+  // If all pods for which yieldsToMark() were marked; nullopt: there is none, or no second plan.
   std::optional<Capacity> freed_if_marked;
-  // With SavingOptions::start_first; nullopt: it is set, or would move no more pods.
+  // With SavingOptions::start_first; nullopt: it is set, would move no more pods, or likewise.
   std::optional<Capacity> freed_if_start_first;
-  std::vector<std::string> notes;  // what may make the saving smaller, a line each
-};
-
-// Which pods keep their nodes.
-enum class Staying : std::uint8_t {
-  kByRules,       // all that DisruptionRules name
-  kIfMarked,      // of them, those that no mark would move
-  kIfStartFirst,  // of them, those that cannot be released
+  // By the rebalancer's own plan. In a large cluster: of `freed`, without pods of kube-system.
+  Capacity freed_by_rebalancer;
+  bool moves_system_pods = false;         // the plan does
+  std::vector<SavingObstacle> obstacles;  // the largest first
+  std::vector<std::string> notes;         // what may make the saving smaller, a line each
 };
 
 // Its objects are sorted by name, so that equal clusters give equal answers. Never changes: thread
@@ -73,9 +84,7 @@ class SavingScope {
   // An active pod is not rescheduled: it belongs to its node, cannot be simulated, or runs on no
   // worker.
   [[nodiscard]] bool stays(const kubeapi::Pod& pod) const;
-  [[nodiscard]] std::unordered_set<Symbol> keptNodes(Staying staying) const;
-  // Fewer pods stay than by the rules.
-  [[nodiscard]] bool matters(Staying staying) const;
+  [[nodiscard]] std::unordered_set<Symbol> keptNodes() const;
   [[nodiscard]] bool needsStartFirst(const kubeapi::Pod& pod) const {
     return rules_.needsStartFirst(pod);
   }
@@ -89,6 +98,7 @@ class SavingScope {
 
  private:
   void noteOnPrices();
+  void noteOnSpotPrices();
   void noteOnRequests();
   void noteOnWorkers();
   void noteOnDeployments();

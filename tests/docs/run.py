@@ -215,6 +215,14 @@ def printed_in_time(shell, block, wanted, printed):
         printed, _ = shell.run("\n".join(block))
 
 
+def too_wide(shell, block):
+    """The lines that a terminal of 80 columns would wrap, of a block that only asks the plugin. Commands to copy may be longer."""
+    if not all(re.match("kubectl stowage (status|history|rebalance|explain|simulate|check)", line) for line in docs.commands(block)):
+        return []
+    printed, _ = shell.run("\n".join(["(export COLUMNS=80", *block, ")"]))
+    return [line for line in printed.splitlines() if len(line) > 80 and not re.match(r"[ >-]*(kubectl|helm) (?!stowage:)", line)]
+
+
 def run_page(cluster, name):
     """How many blocks were run."""
     count, block, printed, shell = 0, [], "", Shell(cluster)
@@ -229,6 +237,8 @@ def run_page(cluster, name):
                     print(printed)
                 if not good:
                     raise SystemExit(f"{name}:{number}: failed, or not done within {LIMIT} s\n{printed}")
+                if wide := too_wide(shell, lines):
+                    raise SystemExit(f"{name}:{number}: wider than 80 columns: {wide}")
                 count += 1
                 if any(re.match("helm (install|upgrade --install) stowage ", line) for line in lines):
                     cluster.start_release()

@@ -58,9 +58,9 @@ class Container:
                 "bash", "-c", ENTER, "enter", str(self.root), self.user, *pairs, "--", *self.variables,
                 *(f"{name}={value}" for name, value in env.items()), "--", *map(str, command)]
 
-    def run(self, *command, mounts=(), env=None):
+    def run(self, *command, mounts=(), env=None, stdin=""):
         return subprocess.run(self._words(command, mounts, env or {}), capture_output=True, text=True, timeout=LIMIT, check=False,
-                              stdin=subprocess.DEVNULL)
+                              input=stdin)
 
     def start(self, *command, log, mounts=(), env=None):
         return Process(self._words(command, mounts, env or {}), log)

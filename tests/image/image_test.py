@@ -209,6 +209,12 @@ class Run(unittest.TestCase):
         self.assertNotEqual(shown.returncode, 0)
         self.assertIn("there is no StatefulGroup nobody in namespace default", shown.stderr)
 
+    def test_kubectl_stowage_reads_a_piped_dump_as_the_manual_says(self):
+        words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/packages.md").read_text())[1].split()
+        shown = self.container.run(*words, stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
+        self.assertEqual((shown.returncode, shown.stderr), (0, ""))
+        self.assertRegex(shown.stdout, r"^Now, a plan frees \d+ % of the cost")
+
     def test_a_server_of_another_authority_is_refused(self):
         place = self.identity("scheduler")
         other = self.folder / "other.crt"

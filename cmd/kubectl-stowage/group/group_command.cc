@@ -30,7 +30,7 @@ bool isType(const std::string& text, bool pod) {
 void show(const std::string& text) {
   const bool terminal = isatty(STDOUT_FILENO) != 0;
   std::fputs(terminal ? "\033[H\033[2J" : "", stdout);
-  std::fputs(harmless(text, Session::showsColours()).c_str(), stdout);
+  static_cast<void>(Session::print(text));
   std::fputs(terminal ? "" : "\n", stdout);
   std::fflush(stdout);
 }

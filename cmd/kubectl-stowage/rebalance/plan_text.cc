@@ -35,24 +35,30 @@ Cell phaseCell(Phase phase) {
   return {phaseName(phase), phase == Phase::kSucceeded ? Tint::kGood : Tint::kPlain};
 }
 
-std::string planSummary(const Plan& plan) {
+std::string planSummary(const Plan& plan, const PriceUnit& unit) {
   if (plan.planned == base::WallTime()) return {};
   if (plan.steps.empty()) return "No node can be emptied.\n";
   std::size_t moves = 0;
   for (const Plan::Step& step : plan.steps) moves += step.moves.size();
-  if (moves == 0)
-    return fmt::format("No more nodes can be emptied. Empty so far: {}.\n", plan.steps.size());
+  const std::string money = base::oneLine(unit.text(plan.freed_cost));
+  if (moves == 0) {
+    return fmt::format("No more nodes can be emptied. Empty so far: {}{}.\n", plan.steps.size(),
+                       unit.hourly ? ", for " + money : "");
+  }
   return fmt::format(
-      "The plan frees {} of {} nodes with {} move{}: {:.0f} % of the workers' cost. Empty so far: "
+      "The plan frees {} of {} nodes with {} move{}: {}{:.0f} % of the workers' cost. Empty so "
+      "far: "
       "{}.\n",
       plan.steps.size(), plan.steps.size() + plan.kept.size(), moves, moves == 1 ? "" : "s",
+      unit.hourly ? money + ", " : "",
       plan.worker_cost > 0 ? 100 * plan.freed_cost / plan.worker_cost : 0,
       std::ranges::count(plan.steps, Phase::kSucceeded, &Plan::Step::phase));
 }
 
-std::vector<Cell> stepRow(const Plan::Step& step) {
+std::vector<Cell> stepRow(const Plan::Step& step, const PriceUnit& unit) {
   const auto moved = std::ranges::count(step.moves, Phase::kSucceeded, &Plan::Move::phase);
-  return {step.node.str(), fmt::format("{:.4g}", step.cost),
+  const std::string cost = unit.hourly ? unit.amount(step.cost) : fmt::format("{:.4g}", step.cost);
+  return {step.node.str(), step.cost > 0 ? cost : "",
           fmt::format("{}/{}", moved, step.moves.size()), phaseCell(step.phase), step.message};
 }
 
@@ -67,7 +73,7 @@ std::string earlierSections(const Plan& plan, const PlanStyle& style) {
   PlanRows nodes;
   PlanRows moves;
   for (const auto& [planned, step] : plan.earlier) {
-    std::vector<Cell>& row = nodes.emplace_back(stepRow(step));
+    std::vector<Cell>& row = nodes.emplace_back(stepRow(step, style.unit));
     row.insert(row.begin(), Cell{roughly(style.now - planned)});
     if (style.wide) addMoveRows(step, moves);
   }
@@ -83,7 +89,7 @@ std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) 
   PlanRows nodes;
   PlanRows moves;
   for (const Plan::Step& step : steps) {
-    nodes.push_back(stepRow(step));
+    nodes.push_back(stepRow(step, style.unit));
     if (style.wide || step.phase == Phase::kRunning) addMoveRows(step, moves);
   }
   return planSection("Nodes to empty", {"NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
@@ -140,7 +146,7 @@ std::string planText(const Plan& plan, std::span<const NodeProgress> progress,
   for (const std::string& note : plan.notes)
     notes += "Note: " + base::oneLine(note) + (note.ends_with('.') ? "\n" : ".\n");
   return fmt::format("Mode {}: {}.\n", base::oneLine(plan.mode), base::oneLine(plan.state)) +
-         planSummary(plan) +
+         planSummary(plan, style.unit) +
          planSection("Pods that are missing after moves",
                      {"AGE", "WORKLOAD", "EVICTED POD", "MESSAGE"}, std::move(missing), style) +
          releaseSections(plan, style) +

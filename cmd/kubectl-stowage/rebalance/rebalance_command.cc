@@ -6,6 +6,7 @@
 
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/rebalance/plan_prices.h"
 #include "cmd/kubectl-stowage/rebalance/plan_text.h"
 #include "cmd/kubectl-stowage/scheduler_endpoint.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
@@ -58,6 +59,7 @@ class RebalanceCommand final : public Command {
         "  kubectl stowage rebalance                    # plan with the installed configuration\n"
         "  kubectl stowage rebalance -o wide            # with each pod and its target\n"
         "  kubectl stowage rebalance --config new.yaml  # try other settings\n"
+        "  kubectl stowage rebalance --prices p.csv     # in money for a month\n"
         "  kubectl stowage rebalance --scheduler-url https://127.0.0.1:10259 "
         "--scheduler-insecure\n\n"
         "The cluster is only read. Pods move if the scheduler has rebalancing.mode: Enabled,\n"
@@ -74,18 +76,22 @@ class RebalanceCommand final : public Command {
     input_.addConfigFlag(app);
     input_.wantControllers();
     scheduler_.addFlags(app);
+    prices_.addFlags(app);
     app.add_option("-o,--output", output_, "output format: wide or json")
         ->check(CLI::IsMember({"wide", "json"}));
   }
 
-  std::string settle() override { return scheduler_.settle(); }
+  std::string settle() override {
+    if (prices_.given() && !prices_.hasFile()) return "--currency belongs to --prices";
+    return scheduler_.settle();
+  }
 
   int run(Session& session) override {
     // The address may come from the environment: flags that name files go first.
     const bool asks = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
-    const auto plan =
-        asks ? scheduler_.get(session, "/debug/rebalance").and_then(rebalancing::planFromJson)
-             : planHere(session);
+    if (const base::Status read = prices_.read(); !read.ok())
+      return Session::complain(read.message(), 2);
+    const auto plan = asks ? planOfScheduler(session) : planHere(session);
     if (!plan) return Session::complain(plan.error().message(), 2);
     if (output_ == "json") return Session::print(rebalancing::planJson(*plan)) == 0 ? 0 : 2;
     std::vector<NodeProgress> progress;
@@ -94,7 +100,8 @@ class RebalanceCommand final : public Command {
       if (!events) Session::complain("note: " + events.error().message(), 0);
       progress = events.value_or(progress);
     }
-    const PlanStyle style{output_ == "wide", Session::showsColours(), session.clock().wallNow()};
+    const PlanStyle style{output_ == "wide", Session::showsColours(), session.clock().wallNow(),
+                          prices_.unit()};
     return Session::print(planText(*plan, progress, style)) == 0 ? 0 : 2;
   }
 
@@ -130,6 +137,23 @@ class RebalanceCommand final : public Command {
     return config;
   }
 
+  base::Result<rebalancing::Plan> priced(rebalancing::Plan plan,
+                                         const snapshot::Snapshot& snapshot) const {
+    if (!prices_.hasFile()) return plan;
+    const auto prices = prices_.of(snapshot.objects);
+    if (!prices) return base::fail(prices.error());
+    reprice(plan, *prices, snapshot);
+    return plan;
+  }
+
+  base::Result<rebalancing::Plan> planOfScheduler(Session& session) {
+    auto plan = scheduler_.get(session, "/debug/rebalance").and_then(rebalancing::planFromJson);
+    if (!plan || !prices_.hasFile()) return plan;
+    const auto snapshot = input_.load(session);
+    if (!snapshot) return base::fail(snapshot.error());
+    return priced(std::move(*plan), *snapshot);
+  }
+
   base::Result<rebalancing::Plan> planHere(Session& session) {
     const Connection typed = session.connection();  // load() adds the context's namespace
     const auto snapshot = input_.load(session);
@@ -160,11 +184,12 @@ class RebalanceCommand final : public Command {
     for (const auto& blocking : rebalancing::blockingPods(rules))
       plan.blocking.push_back(rebalancing::shown(blocking));
     plan.state = stateOfOwnPlan(plan, rules, history);
-    return plan;
+    return priced(std::move(plan), *snapshot);
   }
 
   ClusterInput input_;
   SchedulerEndpoint scheduler_;
+  PriceInput prices_;
   std::string output_;
 };
 

@@ -25,7 +25,7 @@ std::string poolTitle(const planning::Pool& pool) {
   return pool.name.empty() ? pool.type : pool.name + ": " + pool.type;
 }
 
-void drawSaving(HtmlPage& page, const planning::Saving& saving, std::string_view afterwards) {
+void drawSaving(HtmlPage& page, const planning::Saving& saving) {
   std::vector<TileRow> rows;
   for (const planning::Pool& pool : poolsOf(saving.nodes, saving.after)) {
     TileRow& row = rows.emplace_back(TileRow{poolTitle(pool), {{}, {}}});
@@ -37,7 +37,7 @@ void drawSaving(HtmlPage& page, const planning::Saving& saving, std::string_view
   if (rows.empty()) return;
   const planning::Capacity& all = saving.workers;
   page.nodeMap({fmt::format("Today: {}, {:.0f} cores", counted(all.nodes, "node"), all.cores),
-                fmt::format("{}: {}, {:.0f} cores", afterwards,
+                fmt::format("After the plan: {}, {:.0f} cores",
                             counted(all.nodes - saving.freed.nodes, "node"),
                             all.cores - saving.freed.cores)},
                rows);
@@ -100,6 +100,7 @@ Section moveSection(const planning::RemovalPlan& plan) {
 void showSection(HtmlPage& page, const Section& section) {
   page.heading(section.heading);
   for (const std::string& line : section.lines) page.paragraph(line);
+  if (!section.commands.empty()) page.commands(section.commands);
   std::vector<std::vector<std::string>> rows(std::min(section.rows.size(), kMostPageRows));
   for (std::size_t i = 0; i < rows.size(); ++i) {
     for (const Cell& cell : section.rows[i]) rows[i].push_back(cell.text);
@@ -114,11 +115,12 @@ void showSection(HtmlPage& page, const Section& section) {
 std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot) {
   Outline outline = outlineOf(answer, snapshot);
   HtmlPage page(outline.headline);
+  for (const std::string& line : outline.lead) page.paragraph(line);
   const auto* comparison = std::get_if<planning::Comparison>(&answer.found);
   if (comparison != nullptr) {
-    drawSaving(page, comparison->saving, "With Stowage");
+    drawSaving(page, comparison->saving);
   } else if (const auto* plan = std::get_if<planning::RemovalPlan>(&answer.found)) {
-    drawSaving(page, plan->saving, "After the plan");
+    drawSaving(page, plan->saving);
     if (plan->moves > 0) outline.sections.push_back(moveSection(*plan));
   } else if (const auto* removal = std::get_if<planning::Removal>(&answer.found)) {
     drawNodes(page, snapshot, {removal->nodes.begin(), removal->nodes.end()}, Look::kRemoved);

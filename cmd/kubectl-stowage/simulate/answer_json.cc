@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/simulate/drain_commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
@@ -29,13 +30,21 @@ Fields moveFields(const planning::Move& move) {
   return json;
 }
 
-Fields capacityFields(const planning::Capacity& capacity, const planning::Saving& saving) {
-  return {{"nodes", capacity.nodes},
-          {"cores", capacity.cores},
-          {"memoryGiB", capacity.memory_gib},
-          {"gpus", capacity.gpus},
-          {"cost", capacity.cost},
-          {"shareOfCost", saving.workers.cost > 0 ? capacity.cost / saving.workers.cost : 0}};
+Fields capacityFields(const planning::Capacity& capacity, const planning::Saving& saving,
+                      const PriceUnit& unit) {
+  Fields json = {
+      {"nodes", capacity.nodes},
+      {"cores", capacity.cores},
+      {"memoryGiB", capacity.memory_gib},
+      {"gpus", capacity.gpus},
+      {"cost", capacity.cost},
+      {"shareOfCost", saving.workers.cost > 0 ? capacity.cost / saving.workers.cost : 0}};
+  if (saving.priced && unit.hourly) json["costPerMonth"] = capacity.cost * kHoursOfMonth;
+  return json;
+}
+
+Fields riskFields(const planning::OutageRisk& risk) {
+  return {{"node", risk.by_node}, {"zone", risk.by_zone}};
 }
 
 Fields blockerFields(const planning::Blocker& blocker) {
@@ -47,20 +56,40 @@ Fields blockerFields(const planning::Blocker& blocker) {
   return json;
 }
 
-Fields savingFields(const planning::Saving& saving, const std::string& currency) {
-  Fields json = {{"saving", capacityFields(saving.freed, saving)},
-                 {"workers", capacityFields(saving.workers, saving)},
+Fields savingFields(const planning::Saving& saving, const Answer& answer) {
+  const auto amounts = [&](const planning::Capacity& capacity) {
+    return capacityFields(capacity, saving, answer.unit);
+  };
+  Fields json = {{"saving", amounts(saving.freed)},
+                 {"savingByRebalancer", amounts(saving.freed_by_rebalancer)},
+                 {"workers", amounts(saving.workers)},
                  {"priced", saving.priced}};
-  if (!currency.empty()) json["currency"] = currency;
-  if (saving.freed_if_marked)
-    json["savingIfMarked"] = capacityFields(*saving.freed_if_marked, saving);
+  if (const auto* comparison = std::get_if<planning::Comparison>(&answer.found)) {
+    json["savingAsRecreated"] = amounts(
+        capacityOf(saving.nodes, comparison->occupations[comparison->of_stowage].loads, false));
+  }
+  if (!answer.unit.currency.empty()) json["currency"] = answer.unit.currency;
+  if (saving.freed_if_marked) json["savingIfMarked"] = amounts(*saving.freed_if_marked);
   if (saving.freed_if_start_first)
-    json["savingIfStartFirst"] = capacityFields(*saving.freed_if_start_first, saving);
+    json["savingIfStartFirst"] = amounts(*saving.freed_if_start_first);
+  for (const planning::PricedNode& node : saving.nodes) {
+    if (saving.priced && node.isWorker() && !node.has_price)
+      json["nodesWithoutPrice"].push_back(node.name.view());
+  }
   json["pools"] = listOf(poolsOf(saving.nodes, saving.after), [&](const planning::Pool& pool) {
     return Fields{{"name", pool.name},
                   {"type", pool.type},
-                  {"workers", capacityFields(pool.all, saving)},
-                  {"saving", capacityFields(pool.freed, saving)}};
+                  {"workers", amounts(pool.all)},
+                  {"saving", amounts(pool.freed)}};
+  });
+  json["largestObstacles"] = listOf(saving.obstacles, [&](const planning::SavingObstacle& each) {
+    Fields obstacle = {{"reason", causeText(each.cause).name},
+                       {"workloads", each.workloads},
+                       {"nodes", each.kept.nodes},
+                       {"example", each.example}};
+    if (each.yields_to_start_first) obstacle["movesIfStartFirst"] = true;
+    if (each.freed_without) obstacle["savingWithout"] = amounts(*each.freed_without);
+    return obstacle;
   });
   json["blockers"] = listOf(saving.blockers, blockerFields);
   return json;
@@ -88,6 +117,7 @@ Fields fieldsOf(const planning::Comparison& comparison) {
           {"podsRescheduled", comparison.rescheduled},
           {"podsThatStay", comparison.stay},
           {"podsNotSimulated", comparison.not_simulated},
+          {"workloadsAtRiskAfterPlan", riskFields(comparison.risk_after_plan)},
           {"policies", listOf(comparison.occupations, [](const planning::Occupation& each) {
              Fields json = {{"name", each.name},
                             {"title", each.title},
@@ -96,7 +126,8 @@ Fields fieldsOf(const planning::Comparison& comparison) {
                             {"memoryGiBInUse", each.in_use.memory_gib},
                             {"gpusInUse", each.in_use.gpus},
                             {"costInUse", each.in_use.cost},
-                            {"podsWaiting", each.waiting}};
+                            {"podsWaiting", each.waiting},
+                            {"workloadsAtRisk", riskFields(each.risk)}};
              if (!each.why.empty()) json["message"] = each.why;
              return json;
            })}};
@@ -141,6 +172,7 @@ Fields fieldsOf(const planning::Removal& removal) {
 Fields fieldsOf(const planning::RemovalPlan& plan) {
   return {{"nodesThatGo", plan.steps.size()},
           {"podsThatMove", plan.moves},
+          {"commands", drainCommandsOf(plan)},
           {"steps", listOf(plan.steps,
                            [](const auto& step) {
                              return Fields{{"node", step.node.view()},
@@ -159,8 +191,7 @@ Fields fieldsOf(const planning::RemovalPlan& plan) {
 std::string answerJson(const Answer& answer, const snapshot::Snapshot& snapshot) {
   Fields json = {{"question", answer.question}};
   json.update(std::visit([](const auto& each) { return fieldsOf(each); }, answer.found));
-  if (const planning::Saving* saving = savingOf(answer))
-    json.update(savingFields(*saving, answer.currency));
+  if (const planning::Saving* saving = savingOf(answer)) json.update(savingFields(*saving, answer));
   json["input"] = inputFields(snapshot);
   json["notes"] = answer.notes;
   return base::escapeInJson(json.dump(2, ' ', false, Fields::error_handler_t::replace)) + "\n";

@@ -25,9 +25,11 @@ std::string rowsNotShown(std::size_t rows) {
 
 std::string sectionText(const Section& section, bool colours) {
   std::string text = "\n";
+  if (section.has_title) text += painted(section.heading + ":", Tint::kHead, colours) + "\n";
   for (std::size_t i = 0; i < std::min(section.lines.size(), kMostRows); ++i)
     text += safeLine(section.lines[i]);
   text += rowsNotShown(section.lines.size());
+  for (const std::string& command : section.commands) text += "  " + base::oneLine(command) + "\n";
   if (section.rows.empty()) return text;
   std::vector<std::string> head = section.columns;
   for (std::string& name : head) {
@@ -45,6 +47,7 @@ std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot,
   const Outline outline = outlineOf(answer, snapshot);
   std::string text =
       painted(base::oneLine(outline.headline, kLongestAnswerLine), Tint::kHead, colours) + "\n";
+  for (const std::string& line : outline.lead) text += safeLine(line);
   for (const Section& section : outline.sections) text += sectionText(section, colours);
   text += "\n";
   for (const std::string& line : outline.basis) text += safeLine(line);

@@ -135,6 +135,13 @@ HtmlPage& HtmlPage::paragraph(std::string_view text) {
   return *this;
 }
 
+HtmlPage& HtmlPage::commands(const std::vector<std::string>& lines) {
+  body_ += "<pre class=\"wide\" tabindex=\"0\">";
+  for (const std::string& line : lines) body_ += escaped(line) + "\n";
+  body_ += "</pre>\n";
+  return *this;
+}
+
 HtmlPage& HtmlPage::table(const std::vector<std::string>& head,
                           const std::vector<std::vector<std::string>>& rows) {
   body_ += "<div class=\"wide\"><table>\n<tr>";

@@ -44,6 +44,7 @@ class HtmlPage {
 
   HtmlPage& heading(std::string_view text);
   HtmlPage& paragraph(std::string_view text);
+  HtmlPage& commands(const std::vector<std::string>& lines);
   // `rows` have as many cells as `head`. Cells that are numbers stand on the right.
   HtmlPage& table(const std::vector<std::string>& head,
                   const std::vector<std::vector<std::string>>& rows);

@@ -13,10 +13,12 @@
 namespace stowage::kubectl {
 
 struct Section {
-  std::string heading;  // on the page alone
+  std::string heading;  // on the page; in the terminal only with has_title
   std::vector<std::string> lines = {};
   std::vector<std::string> columns = {};
   std::vector<std::vector<Cell>> rows = {};
+  std::vector<std::string> commands = {};
+  bool has_title = false;
 };
 
 struct Outline {
@@ -24,6 +26,7 @@ struct Outline {
   std::vector<Section> sections = {};
   std::vector<std::string> basis = {};  // what was read, and what is assumed
   std::vector<std::string> notes = {};
+  std::vector<std::string> lead = {};  // the rest of the headline's paragraph
 };
 
 Outline outlineOf(const Answer& answer, const snapshot::Snapshot& snapshot);

@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include "cmd/kubectl-stowage/money.h"
 #include "planning/compare.h"
 #include "planning/consolidation.h"
 #include "planning/fit.h"
@@ -46,7 +47,7 @@ struct Answer {
       found;
   std::vector<std::string> notes = {};  // beside what the input lacks
   std::string placed_by = {};           // of a plan: the scheduler that it assumes
-  std::string currency = {};            // of prices; empty: it is not known
+  PriceUnit unit = {};
 };
 
 // `policy`: null for the default of the question; a comparison does not use it.

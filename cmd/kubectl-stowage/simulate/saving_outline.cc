@@ -5,60 +5,33 @@
 #include <map>
 #include <unordered_set>
 
+#include "cmd/kubectl-stowage/simulate/drain_commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
+#include "cmd/kubectl-stowage/simulate/saving_sentences.h"
 
 namespace stowage::kubectl {
 namespace {
 
 using planning::Blocker;
-using planning::Capacity;
 using planning::Cause;
 using planning::Saving;
 
 // More are grouped by their cause.
 constexpr std::size_t kMostBlockerRows = 15;
 
-// "12", "3.9".
-std::string roundedAmount(double amount) {
-  const std::string text = fmt::format("{:.{}f}", amount, amount < 10 ? 1 : 0);
-  return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
+// More are left to -o json.
+constexpr std::size_t kMostCommands = 40;
+
+std::string costText(double cost, const Saving& saving, const PriceUnit& unit) {
+  return saving.priced ? unit.amount(cost) : roundedAmount(cost);
 }
 
-std::string costText(double cost, const Saving& saving) {
-  return saving.priced ? fmt::format("{:.2f}", cost) : roundedAmount(cost);
-}
-
-// "31 % of the cost (12.30 of 40.10 USD/h)".
-std::string moneyText(const Capacity& freed, const Saving& saving, const Answer& answer) {
-  std::string share = shareText(freed.cost, saving.workers.cost) + " of the cost";
-  if (!saving.priced) return share;
-  return fmt::format("{} ({:.2f} of {:.2f}{}{})", share, freed.cost, saving.workers.cost,
-                     answer.currency.empty() ? "" : " ", answer.currency);
-}
-
-// `opening` is followed by the share of the cost.
-std::string savingHeadline(std::string_view opening, const Saving& saving, const Answer& answer) {
-  const Capacity& freed = saving.freed;
-  if (saving.workers.nodes == 0) return "Nothing can be saved: there is no worker node.";
-  if (freed.nodes == 0) {
-    return fmt::format("Nothing can be saved: 0 of {} can go.",
-                       counted(saving.workers.nodes, "worker node"));
-  }
-  std::string sizes =
-      fmt::format("{} cores{} {} GiB of memory", roundedAmount(freed.cores),
-                  saving.workers.gpus > 0 ? "," : " and", roundedAmount(freed.memory_gib));
-  if (saving.workers.gpus > 0)
-    sizes += fmt::format(" and {} GPU{}", roundedAmount(freed.gpus), freed.gpus == 1 ? "" : "s");
-  return fmt::format("{} {}: {}, as {} of {} can go.", opening, moneyText(freed, saving, answer),
-                     sizes, freed.nodes, counted(saving.workers.nodes, "worker node"));
-}
-
-Section poolSection(const Saving& saving) {
+Section poolSection(const Saving& saving, const PriceUnit& unit) {
   const bool gpus = saving.workers.gpus > 0;
   Section section{
       "What can go, by node pool", {}, {"Pool", "Type", "Nodes", "Can go", "Cores", "GiB"}};
   if (gpus) section.columns.emplace_back("GPUs");
-  section.columns.emplace_back(saving.priced ? "Saves" : "Share of cost");
+  section.columns.emplace_back("Saves");
   for (const planning::Pool& pool : planning::poolsOf(saving.nodes, saving.after)) {
     auto& row = section.rows.emplace_back();
     row = {pool.name,
@@ -68,7 +41,7 @@ Section poolSection(const Saving& saving) {
            roundedAmount(pool.freed.cores),
            roundedAmount(pool.freed.memory_gib)};
     if (gpus) row.emplace_back(roundedAmount(pool.freed.gpus));
-    row.emplace_back(saving.priced ? costText(pool.freed.cost, saving)
+    row.emplace_back(saving.priced ? costText(pool.freed.cost, saving, unit)
                                    : shareText(pool.freed.cost, saving.workers.cost));
   }
   std::map<Cause, std::size_t> apart;
@@ -93,12 +66,17 @@ std::string podOf(const Blocker& blocker) {
   return blocker.pod == nullptr ? "" : kubeapi::objectKey(blocker.pod->meta);
 }
 
+// The list of obstacles has it once.
+std::string withoutHint(const Blocker& blocker) {
+  return blocker.why.substr(0, blocker.why.rfind("; --relax "));
+}
+
 // `grouped`: a row for each cause, with its first blocker.
 void addBlockerRows(const std::vector<Blocker>& blockers, bool grouped, Section& section) {
   if (!grouped) {
     section.columns = {"Node", "Pod", "Why"};
     for (const Blocker& each : blockers)
-      section.rows.push_back({each.node.str(), podOf(each), each.why});
+      section.rows.push_back({each.node.str(), podOf(each), withoutHint(each)});
     return;
   }
   struct Group {
@@ -114,36 +92,28 @@ void addBlockerRows(const std::vector<Blocker>& blockers, bool grouped, Section&
   section.columns = {"Cause", "Nodes", "Such as", "Pod", "Why"};
   for (const auto& [cause, group] : groups) {
     section.rows.push_back({causeText(cause).summary, std::to_string(group.nodes.size()),
-                            group.first->node.str(), podOf(*group.first), group.first->why});
+                            group.first->node.str(), podOf(*group.first),
+                            withoutHint(*group.first)});
   }
 }
 
-Section blockerSection(const Saving& saving, const Answer& answer) {
+Section largestObstacleSection(const Saving& saving, const PriceUnit& unit) {
+  Section section{"The largest obstacles", obstacleSentences(saving, unit)};
+  section.has_title = !section.lines.empty();
+  return section;
+}
+
+Section blockerSection(const Saving& saving) {
   std::vector<Blocker> blockers;
   std::unordered_set<base::Symbol> nodes;
-  std::size_t markable = 0;
   for (const Blocker& each : saving.blockers) {
     if (planning::countsApart(each.cause)) continue;
     blockers.push_back(each);
     nodes.insert(each.node);
-    if (planning::yieldsToMark(each.cause)) ++markable;
   }
   if (blockers.empty()) return {};
   Section section{"What keeps nodes",
                   {fmt::format("{} may not be emptied.", counted(nodes.size(), "node"))}};
-  if (const auto& marked = saving.freed_if_marked) {
-    section.lines.back() += fmt::format(
-        " With the annotation stowage.dev/movable: \"true\" on {}, the saving would be {}.",
-        counted(markable, "pod"),
-        marked->cost > saving.freed.cost ? moneyText(*marked, saving, answer) : "no larger");
-  }
-  if (const auto& released = saving.freed_if_start_first) {
-    const auto pods = std::ranges::count_if(blockers, &Blocker::yields_to_start_first);
-    section.lines.push_back(fmt::format(
-        "With --start-first, {} could move without an outage, and the saving would be {}.",
-        counted(static_cast<std::size_t>(pods), "more pod"),
-        released->cost > saving.freed.cost ? moneyText(*released, saving, answer) : "no larger"));
-  }
   addBlockerRows(blockers, blockers.size() > kMostBlockerRows, section);
   return section;
 }
@@ -152,9 +122,15 @@ std::vector<std::string> assumptionsOf(const Saving& saving, const Answer& answe
   std::vector<std::string> lines = {
       fmt::format("Assumed: all pods are routed to {}, and may move whatever their age.",
                   answer.placed_by.empty() ? "Stowage" : "\"" + answer.placed_by + "\"")};
-  if (!saving.priced)
-    lines.emplace_back(
-        "A node costs its cores + GiB / 8 + 32 for each GPU; --price gives your own prices.");
+  if (saving.priced) {
+    lines.push_back(fmt::format("The workers cost {}{}.", answer.unit.text(saving.workers.cost),
+                                answer.unit.hourly ? " (730 hours)" : ""));
+  } else if (saving.workers.nodes > 0) {
+    lines.push_back(fmt::format(
+        "A node costs its cores + GiB / 8{}. For an answer in money, give --prices the file that "
+        "--price-template prints.",
+        saving.workers.gpus > 0 ? " + 32 for each GPU" : ""));
+  }
   return lines;
 }
 
@@ -175,39 +151,90 @@ std::vector<std::string> whyPodsWait(const planning::Comparison& comparison) {
   return lines;
 }
 
+Section policySection(const planning::Comparison& comparison, const PriceUnit& unit) {
+  const Saving& saving = comparison.saving;
+  const bool zones = comparison.zones > 1;
+  const bool waiting = std::ranges::any_of(comparison.occupations,
+                                           [](const auto& each) { return each.waiting > 0; });
+  Section section{
+      "Policies",
+      {fmt::format("Each policy places all {} again, also those that may not move, and keeps no "
+                   "spare node. At risk are workloads with several pods that have all of them on "
+                   "one node{}.",
+                   counted(comparison.rescheduled, "pod"), zones ? ", or in one zone" : "")},
+      {"Policy", "Nodes", "Cost", "Saves", "Node risk"}};
+  if (zones) section.columns.emplace_back("Zone risk");
+  if (waiting) section.columns.emplace_back("Pods waiting");
+  const planning::OutageRisk& today = comparison.occupations.front().risk;
+  const auto count = [](std::size_t amount, std::size_t harmless) {
+    return Cell(std::to_string(amount), amount > harmless ? Tint::kCare : Tint::kPlain);
+  };
+  const auto add = [&](const std::string& title, const std::vector<planning::NodeLoad>& loads,
+                       const planning::OutageRisk& risk, const Cell& waits) {
+    const planning::Capacity in_use = capacityOf(saving.nodes, loads, true);
+    auto& row = section.rows.emplace_back();
+    row = {title, std::to_string(in_use.nodes), costText(in_use.cost, saving, unit),
+           shareText(capacityOf(saving.nodes, loads, false).cost, saving.workers.cost),
+           count(risk.by_node, today.by_node)};
+    if (zones) row.push_back(count(risk.by_zone, today.by_zone));
+    if (waiting) row.push_back(waits);
+  };
+  for (const planning::Occupation& each : comparison.occupations) {
+    add(each.title, each.loads, each.risk, count(each.waiting, 0));
+    if (section.rows.size() == 1)
+      add("after the plan", saving.after, comparison.risk_after_plan, "-");
+  }
+  return section;
+}
+
+Section commandSection(const planning::RemovalPlan& plan, const Answer& answer) {
+  if (plan.steps.empty()) return {};
+  Section section{"Commands", {"To carry it out by hand, run these one after another."}};
+  const auto is_not_routed = [](const planning::RemovalPlan::Step& step) {
+    return std::ranges::any_of(step.moves, [](const planning::Move& move) {
+      return move.pod->spec.scheduler_name.view() == "default-scheduler";
+    });
+  };
+  if (answer.placed_by.empty() && std::ranges::any_of(plan.steps, is_not_routed))
+    section.lines.back() +=
+        " If kube-scheduler places the new pods, plan with --policy kube-scheduler.";
+  if (std::ranges::any_of(plan.steps, &planning::RemovalPlan::Step::starts_first))
+    section.lines.back() += " They drain no node with a pod that has to start first.";
+  section.commands = drainCommandsOf(plan);
+  if (section.commands.size() > kMostCommands) {
+    section.lines.push_back(fmt::format("There are {}: -o json has them in the field commands.",
+                                        section.commands.size()));
+    section.commands.clear();
+  }
+  return section;
+}
+
+Outline leadOf(const Saving& saving, const Answer& answer) {
+  Outline outline{planSentence(saving, answer.unit), {}, assumptionsOf(saving, answer)};
+  if (std::string line = byHandSentence(saving, answer.unit); !line.empty())
+    outline.lead.push_back(std::move(line));
+  return outline;
+}
+
 }  // namespace
 
 Outline outlineOf(const planning::Comparison& comparison, const Answer& answer) {
   const Saving& saving = comparison.saving;
-  Section policies{
-      "Policies",
-      {fmt::format("Once all {} have been recreated, also those that may not move, this is in use:",
-                   counted(comparison.rescheduled, "pod"))},
-      {"Policy", "Nodes in use", "Empty", "Cores in use", "Cost in use", "Saves", "Pods waiting"}};
-  for (const planning::Occupation& each : comparison.occupations) {
-    policies.rows.push_back(
-        {each.title,
-         std::to_string(each.in_use.nodes),
-         std::to_string(saving.workers.nodes - each.in_use.nodes),
-         roundedAmount(each.in_use.cores),
-         costText(each.in_use.cost, saving),
-         shareText(capacityOf(saving.nodes, each.loads, false).cost, saving.workers.cost),
-         {std::to_string(each.waiting), each.waiting > 0 ? Tint::kCare : Tint::kPlain}});
-  }
   Section rest{"What to do next", whyPodsWait(comparison)};
   if (comparison.not_simulated > 0) {
     rest.lines.push_back(fmt::format(
         "Running pods that cannot be simulated keep their nodes in use: {}, such as {}.",
         comparison.not_simulated, comparison.example));
   }
-  rest.lines.emplace_back(
-      "Next: --consolidate names the nodes that can go, and the pods that move.");
-  Outline outline{savingHeadline("Stowage could save", saving, answer),
-                  {poolSection(saving)},
-                  assumptionsOf(saving, answer)};
-  if (saving.workers.nodes > 0)
-    outline.sections.insert(outline.sections.end(),
-                            {blockerSection(saving, answer), policies, rest});
+  if (saving.freed.nodes > 0)
+    rest.lines.emplace_back("Next: --consolidate names the nodes that can go, and the commands.");
+  Outline outline = leadOf(saving, answer);
+  outline.sections = {poolSection(saving, answer.unit)};
+  if (saving.workers.nodes == 0) return outline;
+  outline.lead.push_back(placementSentence(comparison, answer.unit));
+  outline.sections = {largestObstacleSection(saving, answer.unit),
+                      policySection(comparison, answer.unit), poolSection(saving, answer.unit),
+                      blockerSection(saving), rest};
   return outline;
 }
 
@@ -215,9 +242,8 @@ Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer) {
   const Saving& saving = plan.saving;
   Section steps{"The plan", {}, {"Node", "Pods that move"}};
   if (!plan.steps.empty()) {
-    steps.lines.push_back(
-        fmt::format("Cordon all of these nodes first, then drain them in this order. {} move{}:",
-                    counted(plan.moves, "pod"), plan.moves == 1 ? "s" : ""));
+    steps.lines.push_back(fmt::format("These nodes go, and {} move{}:", counted(plan.moves, "pod"),
+                                      plan.moves == 1 ? "s" : ""));
   }
   for (const auto& step : plan.steps)
     steps.rows.push_back({step.node.str(), std::to_string(step.moves.size())});
@@ -231,9 +257,14 @@ Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer) {
                     needed.size() == 1 ? "its" : "their"));
     addBlockerRows(needed, needed.size() > 3, others);
   }
-  return {savingHeadline("This plan saves", saving, answer),
-          {poolSection(saving), steps, blockerSection(saving, answer), others},
-          assumptionsOf(saving, answer)};
+  Outline outline = leadOf(saving, answer);
+  outline.sections = {largestObstacleSection(saving, answer.unit),
+                      poolSection(saving, answer.unit),
+                      steps,
+                      commandSection(plan, answer),
+                      blockerSection(saving),
+                      others};
+  return outline;
 }
 
 }  // namespace stowage::kubectl

@@ -10,6 +10,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
@@ -37,12 +38,13 @@ std::optional<std::pair<std::string, double>> parseInstancePrice(const std::stri
   constexpr double kHighest = 1e9;
   const std::size_t sign = text.rfind('=');
   if (sign == 0 || sign == std::string::npos) return std::nullopt;
+  const std::string_view number = base::trimmed(std::string_view(text).substr(sign + 1));
   double price = 0;
-  const char* last = text.data() + text.size();
-  const auto [end, error] = std::from_chars(text.data() + sign + 1, last, price);
+  const char* last = number.data() + number.size();
+  const auto [end, error] = std::from_chars(number.data(), last, price);
   const bool in_range = price > 0 && price <= kHighest;
   if (error != std::errc() || end != last || !in_range) return std::nullopt;
-  return std::pair(text.substr(0, sign), price);
+  return std::pair(std::string(base::trimmed(std::string_view(text).substr(0, sign))), price);
 }
 
 }  // namespace
@@ -52,7 +54,8 @@ CommandText SimulateCommand::text() const {
       "simulate", "show what Stowage would save, which nodes can go, and whether a manifest fits",
       "Examples:\n"
       "  kubectl stowage simulate --compare              # what would Stowage save?\n"
-      "  kubectl stowage simulate --compare --html report.html --price m5.xlarge=0.192\n"
+      "  kubectl stowage simulate --price-template > prices.csv   # then fill in hourly prices\n"
+      "  kubectl stowage simulate --compare --prices prices.csv --html report.html\n"
       "  kubectl stowage simulate --consolidate          # which nodes can go, in which order?\n"
       "  kubectl stowage simulate --consolidate -l pool=web --max-fullness 80\n"
       "  kubectl stowage simulate --consolidate --relax headroom   # keep no room for a lost node\n"
@@ -105,8 +108,10 @@ void SimulateCommand::addFlags(CLI::App& app) {
       ->type_name("TYPE=PRICE")
       ->delimiter(',')
       ->allow_extra_args(false);
-  app.add_option("--currency", currency_, "the unit of your prices, such as USD/h")
-      ->type_name("UNIT");
+  price_input_.addFlags(app);
+  app.add_flag("--price-template", price_template_,
+               "print a file for --prices with this cluster's instance types, to fill in")
+      ->check(program::trueOrFalse());
   app.add_option("--policy", policy_,
                  "place pods by this policy: " + fmt::format("{}", fmt::join(policyNames(), ", ")))
       ->check(CLI::IsMember(policyNames()));
@@ -122,10 +127,10 @@ void SimulateCommand::addFlags(CLI::App& app) {
 
 std::string SimulateCommand::settleSavingFlags() {
   const bool given = !selector_.empty() || !max_fullness_.empty() || !prices_.empty() ||
-                     !currency_.empty() || !relaxed_.empty() || !removable_.empty();
+                     price_input_.given() || !relaxed_.empty() || !removable_.empty();
   if (given && !compare_ && !consolidate_)
-    return "-l, --removable, --relax, --max-fullness, --price and --currency belong to --compare "
-           "and --consolidate";
+    return "-l, --removable, --relax, --max-fullness, --price, --prices and --currency belong to "
+           "--compare and --consolidate";
   if (saving_.start_first && !compare_ && !consolidate_)
     return "--start-first belongs to --compare and --consolidate";
   auto selector = kubeapi::parseLabelSelector(selector_);
@@ -162,11 +167,14 @@ std::string SimulateCommand::settleSavingFlags() {
 
 std::string SimulateCommand::settle() {
   const int questions = static_cast<int>(compare_) + static_cast<int>(consolidate_) +
-                        static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty());
+                        static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty()) +
+                        static_cast<int>(price_template_);
   if (questions == 0)
     return "a question is missing; give --compare, -f FILE, --remove-node NODE or --consolidate";
   if (questions > 1)
     return "these are several questions; give one of --compare, -f, --remove-node, --consolidate";
+  if (price_template_ && (json_ || !html_.empty()))
+    return "--price-template prints CSV; leave out -o and --html";
   if (compare_ && !policy_.empty()) return "--compare tries all policies; leave out --policy";
   if ((drain_.force || drain_.delete_emptydir_data) && nodes_.empty())
     return "--force and --delete-emptydir-data belong to --remove-node";
@@ -199,6 +207,10 @@ base::Result<Question> SimulateCommand::question(const snapshot::Snapshot& snaps
     if (!saving_.removable && !settings.removable_nodes.empty())
       saving_.removable = kubeapi::parseLabelSelector(settings.removable_nodes).value();
   }
+  auto prices = price_input_.of(snapshot.objects);
+  if (!prices) return base::fail(prices.error());
+  saving_.node_prices = std::move(*prices);
+  saving_.always_plans_again = consolidate_ && json_;
   if (compare_) return CompareQuestion{saving_, usableCores()};
   if (consolidate_) return ConsolidateQuestion{saving_};
   if (!nodes_.empty()) return RemoveQuestion{{nodes_.begin(), nodes_.end()}, drain_};
@@ -215,7 +227,7 @@ int SimulateCommand::show(const Answer& found, const snapshot::Snapshot& snapsho
   }
   const int code = exitCodeOf(found);
   if (code == 2) {
-    std::fputs(answerText(found, snapshot).c_str(), stderr);
+    std::fputs(fitted(answerText(found, snapshot)).c_str(), stderr);
     if (!json_) return code;
   } else if (json_) {
     for (const std::string& note : notesOf(found, snapshot)) Session::complain("note: " + note, 0);
@@ -228,14 +240,20 @@ int SimulateCommand::show(const Answer& found, const snapshot::Snapshot& snapsho
 int SimulateCommand::run(Session& session) {
   const bool names_namespace = !session.ns().empty();
   if (!manifests_.given()) input_.wantControllers();
+  if (const base::Status read = price_input_.read(); !read.ok())
+    return Session::complain(read.message(), 2);
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
+  if (price_template_) {
+    setLineWidth(kUnlimitedWidth);
+    return Session::print(planning::priceTemplateOf(snapshot->objects)) == 0 ? 0 : 2;
+  }
   const auto asked = question(*snapshot, session);
   if (!asked) return Session::complain(asked.error().message(), 2);
   const simulation::Policy* policy = policy_.empty() ? nullptr : simulation::findPolicy(policy_);
   auto found = answer(*asked, *snapshot, policy, TerminalProgress().report());
   if (!found) return Session::complain(found.error().message(), 2);
-  found->currency = currency_;
+  found->unit = price_input_.unit();
   if (names_namespace && !manifests_.given())
     found->notes.emplace_back("-n has no effect: the pods of all namespaces share the nodes");
   if (saving_.max_fullness < 1) {

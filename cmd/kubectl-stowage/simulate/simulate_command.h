@@ -28,6 +28,7 @@ class SimulateCommand final : public Command {
   ClusterInput input_;
   bool compare_ = false;
   bool consolidate_ = false;
+  bool price_template_ = false;
   ManifestInput manifests_;
   std::vector<std::string> nodes_;
   planning::DrainOptions drain_;
@@ -37,7 +38,7 @@ class SimulateCommand final : public Command {
   std::vector<std::string> relaxed_;
   std::vector<std::string> prices_;
   planning::SavingOptions saving_;  // also from the five above
-  std::string currency_;
+  PriceInput price_input_;
   std::string policy_;
   bool json_ = false;
   std::string html_;  // path of the report; empty: none

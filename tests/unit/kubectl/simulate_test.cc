@@ -191,8 +191,10 @@ TEST(SimulateAnswer, NamesThePodsThatKeepNodesAndGroupsMany) {
     EXPECT_THAT(text, HasSubstr("default/job-n0"));
     EXPECT_EQ(text.find("default/job-" + node) != std::string::npos, i < 15) << text;
   }
-  EXPECT_THAT(answerText(answered(CompareQuestion{}, cluster.snapshot), cluster.snapshot),
-              HasSubstr("on 20 pods, the saving would be 70 % of the cost"));
+  EXPECT_THAT(
+      answerText(answered(CompareQuestion{}, cluster.snapshot), cluster.snapshot),
+      AllOf(HasSubstr("1. 1 workload of Jobs or operators keeps 20 nodes: Job default/owner."),
+            HasSubstr("stowage.dev/movable=true. The plan then grows to 70 % of the cost")));
 }
 
 TEST(SimulateAnswer, PricesGiveTheSavingInTheirCurrency) {
@@ -204,9 +206,9 @@ TEST(SimulateAnswer, PricesGiveTheSavingInTheirCurrency) {
                                    .build());
   Answer plan =
       answered(ConsolidateQuestion{{.instance_prices = {{"r.large", 0.25}}}}, cluster.snapshot);
-  plan.currency = "EUR/h";
+  plan.unit = {"EUR/h", true};
   EXPECT_THAT(answerText(plan, cluster.snapshot),
-              ::testing::StartsWith("This plan saves 33 % of the cost (0.25 of 0.75 EUR/h)"));
+              ::testing::StartsWith("Now, a plan frees 182 EUR a month (33 % of the cost)"));
 }
 
 TEST(SimulateAnswer, TextOfOthersIsNoControlCharacterAndNoLine) {

@@ -197,7 +197,9 @@ TEST_F(DeviceAmounts, OnlyAcceleratorsHaveAPriceUnlessAWeightIsGiven) {
   EXPECT_DOUBLE_EQ(cost(), 70);
   EXPECT_DOUBLE_EQ(planning::pricedNodes(objects_, {}).at(0).capacity.gpus, 2);
   EXPECT_DOUBLE_EQ(
-      cost({{{"devices.stowage.dev/dra.net", 1}, {"devices.stowage.dev/gpu.nvidia.com", 0}}, {}}),
+      cost({{{"devices.stowage.dev/dra.net", 1}, {"devices.stowage.dev/gpu.nvidia.com", 0}},
+            {},
+            {}}),
       9);
 }
 

@@ -166,6 +166,10 @@ double Prices::scarceUpTo(std::string_view resource) const {
 }
 
 const double* Prices::listedPrice(const kubeapi::Node& node) const {
+  if (args_.nodes != nullptr) {
+    const auto found = args_.nodes->find(node.meta.name);
+    if (found != args_.nodes->end()) return &found->second;
+  }
   if (args_.instance_types.empty()) return nullptr;
   for (const auto& [key, value] : node.meta.labels) {
     if (!conventions::isInstanceTypeLabel(key)) continue;

@@ -5,9 +5,11 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "config/object_reader.h"
 #include "config/yaml_writer.h"
@@ -22,6 +24,9 @@ struct PriceArgs {
   using Table = std::map<std::string, double, std::less<>>;
   Table resources;  // for a core, a GiB or one of an extended resource; others have their default
   Table instance_types;
+  // By name, from a price list; they go first. Null: none. No configuration has them.
+  using OfNodes = std::unordered_map<base::Symbol, double>;
+  std::shared_ptr<const OfNodes> nodes;
 
   // The fields `resourceWeights` and `instanceTypePrices`.
   void read(config::ObjectReader& reader);
@@ -49,9 +54,10 @@ class Prices {
   // Of a resource without a weight: placement::ClusterFacts::scarceUpTo().
   [[nodiscard]] double scarceUpTo(std::string_view resource) const;
   [[nodiscard]] double of(const kubeapi::Node& node) const;
+  // Null: of() estimates it from the node's size.
+  [[nodiscard]] const double* listedPrice(const kubeapi::Node& node) const;
 
  private:
-  [[nodiscard]] const double* listedPrice(const kubeapi::Node& node) const;
   [[nodiscard]] double weightedSum(const kubeapi::Node& node) const;
 
   PriceArgs args_;

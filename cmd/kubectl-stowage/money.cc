@@ -1,0 +1,66 @@
+#include "cmd/kubectl-stowage/money.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "base/text.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// "USD" of "USD/h"; what names no hour stays as it is.
+std::string withoutHour(const std::string& currency) {
+  for (const std::string_view end : {"/h", "/hr", "/hour", " per hour"}) {
+    if (base::lowerCase(currency).ends_with(end))
+      return currency.substr(0, currency.size() - end.size());
+  }
+  return currency;
+}
+
+}  // namespace
+
+std::string PriceUnit::amount(double cost) const {
+  if (!hourly) return fmt::format("{:.2f}", cost);
+  const double monthly = cost * kHoursOfMonth;
+  return fmt::format("{:.{}f}", monthly, monthly > 0 && monthly < 10 ? 2 : 0);
+}
+
+std::string PriceUnit::text(double cost) const {
+  const std::string name = withoutHour(currency);
+  const std::string period = hourly ? " a month" : "";
+  if (name.ends_with('$') || name == "\u20AC" || name == "\u00A3" || name == "\u00A5")
+    return name + amount(cost) + period;
+  return amount(cost) + (name.empty() ? "" : " " + name) + period;
+}
+
+void PriceInput::addFlags(CLI::App& app) {
+  app.add_option("--prices", path_,
+                 "CSV with hourly prices: instanceType, price, and maybe capacityType, region")
+      ->type_name("FILE");
+  app.add_option("--currency", currency_, "the unit of your prices, such as USD/h")
+      ->type_name("UNIT");
+}
+
+base::Status PriceInput::read() {
+  if (!hasFile()) return {};
+  if (withoutHour(currency_).find('/') != std::string::npos)
+    return base::invalid("--prices reads prices for an hour; give a --currency such as USD");
+  auto list = input::readPriceList(path_);
+  if (!list) return list.error();
+  list_ = std::move(*list);
+  return {};
+}
+
+base::Result<planning::NodePrices> PriceInput::of(const snapshot::ClusterObjects& objects) const {
+  if (!hasFile()) return planning::NodePrices();
+  return planning::nodePricesOf(list_, objects);
+}
+
+PriceUnit PriceInput::unit() const {
+  if (!hasFile()) return {currency_, withoutHour(currency_) != currency_};
+  const std::string name = withoutHour(currency_.empty() ? list_.currency : currency_);
+  return {name.empty() ? "" : name + "/h", true};
+}
+
+}  // namespace stowage::kubectl

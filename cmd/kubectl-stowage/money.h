@@ -1,0 +1,45 @@
+// Prices on the command line, and amounts of money in answers. Belongs to one thread.
+#pragma once
+
+#include <string>
+
+#include "cmd/kubectl-stowage/command.h"
+#include "planning/node_prices.h"
+
+namespace stowage::kubectl {
+
+// The average month, as in the calculators of the large clouds.
+inline constexpr double kHoursOfMonth = 730;
+
+// The unit of the user's prices.
+struct PriceUnit {
+  std::string currency = {};  // as typed, such as USD/h; empty: it is not known
+  bool hourly = false;        // answers are then for a month
+
+  // "1402", "3.47".
+  [[nodiscard]] std::string amount(double cost) const;
+  // "1402 USD a month", "$1402 a month", "3.47 credits".
+  [[nodiscard]] std::string text(double cost) const;
+};
+
+class PriceInput {
+ public:
+  // Adds --prices and --currency.
+  void addFlags(CLI::App& app);
+  [[nodiscard]] bool hasFile() const { return !path_.empty(); }
+  [[nodiscard]] bool given() const { return hasFile() || !currency_.empty(); }
+
+  // Before the cluster is read, which takes longer.
+  base::Status read();
+  // After read(). Without a file there are none.
+  [[nodiscard]] base::Result<planning::NodePrices> of(
+      const snapshot::ClusterObjects& objects) const;
+  [[nodiscard]] PriceUnit unit() const;
+
+ private:
+  std::string path_;
+  std::string currency_;
+  input::PriceList list_;
+};
+
+}  // namespace stowage::kubectl

@@ -1,0 +1,14 @@
+// Shows a plan of the rebalancer in the prices of a price list. The plan itself stays the one that
+// the scheduler makes by its own prices. A pure function.
+#pragma once
+
+#include "planning/node_prices.h"
+#include "rebalancing/plan.h"
+
+namespace stowage::kubectl {
+
+// A node that is gone costs 0. A note names the nodes without a price.
+void reprice(rebalancing::Plan& plan, const planning::NodePrices& prices,
+             const snapshot::Snapshot& snapshot);
+
+}  // namespace stowage::kubectl

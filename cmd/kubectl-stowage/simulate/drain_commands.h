@@ -1,0 +1,14 @@
+// The kubectl commands that carry out a plan by hand. A pure function.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "planning/consolidation.h"
+
+namespace stowage::kubectl {
+
+// Without the nodes whose pods have to start first: a drain would not wait for that.
+std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan);
+
+}  // namespace stowage::kubectl

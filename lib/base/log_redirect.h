@@ -1,0 +1,11 @@
+// For programs whose standard error is read by a person, and is no log.
+#pragma once
+
+#include "base/log.h"
+
+namespace stowage::base {
+
+// From now on log() is `logger`, which lives until the process ends. Call it before threads start.
+void redirectLog(Logger& logger);
+
+}  // namespace stowage::base

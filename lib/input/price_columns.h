@@ -1,0 +1,38 @@
+// What the header of a price list says of its columns. Pure functions.
+#pragma once
+
+#include <cstddef>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stowage::input {
+
+inline constexpr std::size_t kNoColumn = std::string::npos;
+
+struct PriceColumns {
+  std::size_t type = kNoColumn;
+  std::size_t capacity_type = kNoColumn;
+  std::size_t is_spot = kNoColumn;  // yes or no
+  std::size_t region = kNoColumn;
+  std::size_t location = kNoColumn;  // a region's code, or a name for people
+  std::size_t currency = kNoColumn;
+  std::size_t unit = kNoColumn;
+  // The likeliest of each kind; more than one is ambiguous.
+  std::vector<std::size_t> prices;
+  std::vector<std::size_t> spot_prices;
+  bool has_other_prices = false;  // in columns that are not read
+};
+PriceColumns priceColumnsOf(const std::vector<std::string>& header);
+
+// Of a header or a unit: "Monthly price", "Price per vCPU", "Total cost".
+bool isNoHourlyNodePrice(std::string_view name);
+
+// "Instance Type" and "instance_type" are "instancetype".
+std::string lettersOf(std::string_view text);
+using Words = std::initializer_list<std::string_view>;
+bool isOneOf(std::string_view word, Words words);
+bool hasOneOf(std::string_view text, Words parts);
+
+}  // namespace stowage::input

@@ -1,0 +1,315 @@
+#include "input/price_list.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <charconv>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "base/one_line.h"
+#include "base/text.h"
+#include "input/price_columns.h"
+#include "input/read/csv.h"
+#include "input/read/text_window.h"
+
+namespace stowage::input {
+namespace {
+
+constexpr std::size_t kLargestPriceList = 20 << 20;
+constexpr std::size_t kMostTitleLines = 100;
+constexpr std::size_t kLongestShownField = 60;
+constexpr double kHighestListPrice = 1e9;
+
+// Of a header such as "Price (EUR/h)". Empty: it names none.
+std::string currencyInHeader(std::string_view header) {
+  for (const std::string_view each :
+       {"USD", "EUR", "GBP", "JPY", "CHF", "CNY", "INR",    "CAD",    "AUD",    "BRL",
+        "SEK", "NOK", "DKK", "PLN", "KRW", "$",   "\u20AC", "\u00A3", "\u00A5", "\u20B9"}) {
+    if (base::lowerCase(header).find(base::lowerCase(each)) != std::string::npos)
+      return std::string(each);
+  }
+  return {};
+}
+
+// A sign may stand for a code: "$" for USD or CAD.
+bool mayBeOneCurrency(const std::string& one, const std::string& other) {
+  const auto sign = [](const std::string& name) -> std::string {
+    if (name == "EUR") return "\u20AC";
+    if (name == "GBP") return "\u00A3";
+    if (name == "INR") return "\u20B9";
+    if (isOneOf(name, {"JPY", "CNY"})) return "\u00A5";
+    return name.ends_with('$') || name.ends_with('D') || name == "BRL" ? "$" : name;
+  };
+  const auto is_code = [](const std::string& name) { return lettersOf(name).size() == 3; };
+  return one == other || (!(is_code(one) && is_code(other)) && sign(one) == sign(other));
+}
+
+std::optional<CapacityType> parseCapacityType(std::string_view field) {
+  const std::string name = lettersOf(field);
+  if (field.empty() || field == "-" || isOneOf(name, {"any", "all"})) return CapacityType::kAny;
+  if (isOneOf(name, {"ondemand", "regular", "standard", "normal", "payasyougo"}))
+    return CapacityType::kOnDemand;
+  if (isOneOf(name, {"spot", "preemptible", "lowpriority"})) return CapacityType::kSpot;
+  if (isOneOf(name, {"reserved", "capacityblock"})) return CapacityType::kReserved;
+  return std::nullopt;
+}
+
+// "$ 1,234.50/h": the digits with their marks, and the rest.
+struct WrittenPrice {
+  std::string number;
+  std::string currency;
+  char decimal_mark = 0;      // 0: it has none, or is ambiguous
+  bool is_ambiguous = false;  // "1.234": its only mark may also group thousands
+};
+
+std::optional<WrittenPrice> splitPrice(std::string_view field) {
+  std::string text = base::lowerCase(field);
+  for (const std::string_view unit : {"/hour", "/hr", "/h", "per hour", "hourly"}) {
+    if (text.ends_with(unit)) text.resize(text.size() - unit.size());
+  }
+  std::size_t first = text.find_first_of("0123456789");
+  if (first == std::string::npos) return std::nullopt;
+  if (first > 0 && (text[first - 1] == '.' || text[first - 1] == ',')) --first;
+  const std::size_t end = text.find_last_of("0123456789") + 1;
+  WrittenPrice written{text.substr(first, end - first), text.substr(0, first) + text.substr(end)};
+  std::erase_if(written.number, [](char c) { return c == ' ' || c == '\''; });
+  std::erase_if(written.currency, [](char c) { return c == ' ' || c == '+' || c == '='; });
+  for (char& c : written.currency)
+    c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  // No minus, no percentage, and no other period, such as "/mo".
+  if (written.currency.size() > 4 || written.currency.find_first_of("-(/%") != std::string::npos ||
+      hasOneOf(written.currency, {"\u2212", "\u2013"}) || written.currency == "K")
+    return std::nullopt;
+  const std::string& number = written.number;
+  const std::size_t mark = number.find_last_of(".,");
+  if (mark == std::string::npos || std::ranges::count(number, number[mark]) > 1) return written;
+  written.is_ambiguous = mark == number.find_first_of(".,") && number.size() - mark == 4 &&
+                         mark >= 1 && mark <= 3 && number.front() != '0' &&
+                         number.find('e') == std::string::npos;
+  if (!written.is_ambiguous) written.decimal_mark = number[mark];
+  return written;
+}
+
+std::optional<double> valueOfPrice(const std::string& number, char decimal_mark) {
+  std::string plain;
+  for (std::size_t i = 0; i < number.size(); ++i) {
+    const char c = number[i];
+    if (c == decimal_mark || (c != '.' && c != ',')) {
+      plain += c == decimal_mark ? '.' : c;
+    } else if (std::min(number.find_first_of(".,", i + 1), number.size()) != i + 4) {
+      return std::nullopt;  // no group of thousands
+    }
+  }
+  double value = 0;
+  const char* last = plain.data() + plain.size();
+  const auto [end, error] = std::from_chars(plain.data(), last, value);
+  if (error != std::errc() || end != last || value <= 0 || value > kHighestListPrice)
+    return std::nullopt;
+  return value;
+}
+
+class PriceListParser {
+ public:
+  explicit PriceListParser(const std::string& name) { list_.name = name; }
+
+  base::Result<PriceList> parse(std::string_view text) && {
+    for (const char separator : {',', ';', '\t', '|'}) {
+      CsvReader reader(text, separator);
+      if (!findHeader(reader)) continue;
+      base::Status status = checkHeader();
+      for (auto record = reader.next(); status.ok() && record; record = reader.next())
+        status = take(*record);
+      if (status.ok()) status = settleAmbiguous(separator);
+      if (!status.ok()) return base::fail(status);
+      return std::move(list_);
+    }
+    return base::fail(base::invalid(
+        list_.name +
+        " has no header with the columns instanceType and price; to get one, run: kubectl stowage "
+        "simulate --price-template"));
+  }
+
+ private:
+  [[nodiscard]] base::Status wrong(std::size_t line, const std::string& what) const {
+    return base::invalid(fmt::format("{}: line {}: {}", list_.name, line, what));
+  }
+
+  static std::string shown(std::string_view field) {
+    return "\"" + base::oneLine(field, kLongestShownField) + "\"";
+  }
+
+  bool findHeader(CsvReader& reader) {
+    title_.clear();
+    for (auto record = reader.next(); record && record->line <= kMostTitleLines;
+         record = reader.next()) {
+      columns_ = priceColumnsOf(record->fields);
+      header_ = std::move(*record);
+      if (columns_.type != kNoColumn && columns_.prices.size() + columns_.spot_prices.size() > 0 &&
+          !isComment(header_))
+        return true;
+      title_ += fmt::format("{} ", fmt::join(header_.fields, " "));
+    }
+    return false;
+  }
+
+  // A header may begin with "#" for a column of numbers.
+  static bool isComment(const CsvRecord& record) {
+    return !record.fields.empty() && record.fields[0].starts_with('#') && record.fields[0] != "#" &&
+           lettersOf(record.fields[0]) != "instancetype";
+  }
+
+  base::Status checkHeader() {
+    std::vector<std::string> names;
+    for (const std::vector<std::size_t>& columns : {columns_.prices, columns_.spot_prices}) {
+      if (columns.empty()) continue;
+      const std::string& name = header_.fields[columns.front()];
+      if (columns.size() > 1) {
+        return wrong(header_.line,
+                     fmt::format("both {} and {} may be the price; name one column \"price\"",
+                                 shown(name), shown(header_.fields[columns[1]])));
+      }
+      if (isNoHourlyNodePrice(name))
+        return wrong(header_.line, shown(name) + " is not the price of one node for one hour");
+      if (list_.currency.empty()) list_.currency = currencyInHeader(name);
+      names.push_back(shown(name));
+    }
+    const std::string words = lettersOf(title_ + names.front());
+    if (hasOneOf(words, {"monthlyprice", "monthlycost", "permonth"}) &&
+        !hasOneOf(words, {"hour"})) {
+      return wrong(header_.line,
+                   "the title speaks of a month; give prices for an hour, under the header "
+                   "\"Hourly price\"");
+    }
+    if (columns_.has_other_prices)
+      list_.columns_read = fmt::format("{}", fmt::join(names, " and "));
+    return {};
+  }
+
+  base::Status takeCurrency(std::size_t line, const std::string& currency) {
+    if (list_.currency.empty()) list_.currency = currency;
+    if (currency.empty() || mayBeOneCurrency(list_.currency, currency)) return {};
+    return wrong(line, fmt::format("this price is in {}, and others are in {}; give one currency",
+                                   shown(currency), shown(list_.currency)));
+  }
+
+  static std::string fieldOf(const CsvRecord& record, std::size_t column) {
+    return column < record.fields.size() ? record.fields[column] : std::string();
+  }
+
+  base::Status take(const CsvRecord& record) {
+    if (record.has_open_quote) return wrong(record.line, "a quotation mark is not closed");
+    const std::string type = fieldOf(record, columns_.type);
+    if (record.fields == header_.fields || isComment(record) ||
+        isOneOf(lettersOf(type.empty() ? fieldOf(record, 0) : type), {"total", "sum", "average"}))
+      return {};
+    base::Status status;
+    if (!columns_.prices.empty()) status = takePrice(record, columns_.prices.front(), false);
+    if (status.ok() && !columns_.spot_prices.empty())
+      status = takePrice(record, columns_.spot_prices.front(), true);
+    return status;
+  }
+
+  [[nodiscard]] base::Result<CapacityType> capacityTypeOf(const CsvRecord& record) const {
+    const std::string spot = base::lowerCase(fieldOf(record, columns_.is_spot));
+    if (isOneOf(spot, {"yes", "y", "true", "1", "x", "spot"})) return CapacityType::kSpot;
+    if (isOneOf(spot, {"no", "n", "false", "0"})) return CapacityType::kOnDemand;
+    if (!spot.empty()) {
+      return base::fail(wrong(record.line, shown(spot) +
+                                               " is neither yes nor no; if it is a price, "
+                                               "name its column \"Spot price\""));
+    }
+    const std::string name = fieldOf(record, columns_.capacity_type);
+    if (const auto type = parseCapacityType(name)) return *type;
+    return base::fail(
+        wrong(record.line, shown(name) + " is no capacity type; give on-demand, spot or reserved"));
+  }
+
+  [[nodiscard]] std::string regionOf(const CsvRecord& record) const {
+    if (columns_.region != kNoColumn) return fieldOf(record, columns_.region);
+    const std::string location = fieldOf(record, columns_.location);
+    return location.find('(') == std::string::npos ? location : "";  // "EU (Ireland)"
+  }
+
+  base::Status takePrice(const CsvRecord& record, std::size_t column, bool of_spot) {
+    const std::string type = fieldOf(record, columns_.type);
+    const std::string price = fieldOf(record, column);
+    // The answer names the nodes that are left without a price.
+    if (isOneOf(base::lowerCase(price), {"", "-", "n/a", "na", "#n/a", "null", "unavailable"}))
+      return {};
+    if (record.fields.size() > header_.fields.size()) {
+      return wrong(record.line,
+                   "it has more fields than the header; put quotation marks around a price with a "
+                   "decimal comma, or write it with a point");
+    }
+    if (type.empty())
+      return wrong(record.line, "the price " + shown(price) + " has no instance type");
+    if (const std::string unit = fieldOf(record, columns_.unit); isNoHourlyNodePrice(unit))
+      return wrong(record.line,
+                   "its unit is " + shown(unit) + "; give the price of one node for one hour");
+    const auto written = splitPrice(price);
+    const auto value =
+        written ? valueOfPrice(written->number, written->is_ambiguous
+                                                    ? written->number[written->number.size() - 4]
+                                                    : written->decimal_mark)
+                : std::nullopt;
+    if (!written || !value)
+      return wrong(record.line, shown(price) + " is no hourly price above 0, such as 0.192");
+    const auto capacity_type = of_spot ? CapacityType::kSpot : capacityTypeOf(record);
+    if (!capacity_type) return capacity_type.error();
+    if (written->decimal_mark != 0) decimal_marks_.insert(written->decimal_mark);
+    if (written->is_ambiguous) ambiguous_.emplace_back(record.line, written->number);
+    list_.rows.push_back({record.line, base::lowerCase(type), base::lowerCase(regionOf(record)),
+                          *capacity_type, *value});
+    const base::Status status = takeCurrency(record.line, fieldOf(record, columns_.currency));
+    return status.ok() ? takeCurrency(record.line, written->currency) : status;
+  }
+
+  // The mark of "1.234" is decimal if the other prices say so. Commas as separators go with points.
+  base::Status settleAmbiguous(char separator) {
+    if (decimal_marks_.empty() && separator == ',') decimal_marks_.insert('.');
+    for (const auto& [line, number] : ambiguous_) {
+      const char mark = number[number.size() - 4];
+      if (decimal_marks_ == std::set{mark}) continue;
+      std::string whole = number;
+      std::erase(whole, mark);
+      return wrong(line, fmt::format("the mark in {} may be a decimal one, or group thousands; "
+                                     "write {}0 or {}",
+                                     number, number, whole));
+    }
+    return {};
+  }
+
+  PriceList list_;
+  CsvRecord header_;
+  PriceColumns columns_;
+  std::string title_;  // the lines above the header
+  std::set<char> decimal_marks_;
+  std::vector<std::pair<std::size_t, std::string>> ambiguous_;  // lines and numbers
+};
+
+}  // namespace
+
+base::Result<PriceList> parsePriceList(std::string_view text, const std::string& name) {
+  if (text.starts_with("PK\x03\x04") || text.starts_with("\xD0\xCF\x11\xE0"))
+    return base::fail(base::invalid(name + " is a workbook; save its sheet as CSV"));
+  return PriceListParser(name).parse(text);
+}
+
+base::Result<PriceList> readPriceList(const std::string& path) {
+  auto file = TextWindow::open(path);
+  if (!file) return base::fail(file.error());
+  if (base::Status status = file->decode(); !status.ok())
+    return base::fail(status.withPrefix(path));
+  const std::string_view text = file->head(kLargestPriceList + 1);
+  if (!file->status().ok()) return base::fail(file->status().withPrefix(path));
+  if (text.size() > kLargestPriceList) {
+    return base::fail(
+        base::invalid(path + " has more than 20 MiB; keep only the lines of your regions"));
+  }
+  return parsePriceList(text, path);
+}
+
+}  // namespace stowage::input

@@ -1,0 +1,83 @@
+#include "input/read/csv.h"
+
+#include <utility>
+
+#include "base/one_line.h"
+#include "base/text.h"
+
+namespace stowage::input {
+namespace {
+
+// Excel on Windows saves in Windows-1252, whose letters from 0xA0 on are those of Unicode.
+std::string fromWindows1252(std::string_view text) {
+  std::string out;
+  for (const char each : text) {
+    const auto byte = static_cast<unsigned char>(each);
+    if (byte < 0x80) {
+      out += each;
+    } else if (byte < 0xA0) {
+      out += byte == 0x80 ? "\u20AC" : "?";
+    } else {
+      out += {static_cast<char>(0xC0U | (byte >> 6U)), static_cast<char>(0x80U | (byte & 0x3FU))};
+    }
+  }
+  return out;
+}
+
+std::string cleanedField(std::string_view raw) {
+  std::string text = base::oneLine(raw);
+  if (text.find("\uFFFD") != std::string::npos) text = base::oneLine(fromWindows1252(raw));
+  for (const std::string_view blank : {"\u00A0", "\u202F", "\u2009"}) {
+    for (std::size_t at = 0; (at = text.find(blank, at)) != std::string::npos;)
+      text.replace(at, blank.size(), " ");
+  }
+  std::string_view field = base::trimmed(text);
+  if (field.starts_with('\'')) field.remove_prefix(1);  // a spreadsheet's mark for text
+  return std::string(field);
+}
+
+}  // namespace
+
+std::optional<CsvRecord> CsvReader::next() {
+  if (text_.empty()) return std::nullopt;
+  CsvRecord record{line_, {}};
+  std::string field;
+  bool& quoted = record.has_open_quote;
+  bool is_blank = true;
+  while (!text_.empty()) {
+    const char c = text_.front();
+    text_.remove_prefix(1);
+    if (c == '\r' && text_.starts_with('\n')) continue;
+    if (c == '\n' || c == '\r') {
+      ++line_;
+      if (!quoted) break;
+    }
+    if (c == '"' && quoted && text_.starts_with('"')) {
+      field += c;
+      text_.remove_prefix(1);
+    } else if (c == '"' && (quoted || is_blank)) {
+      quoted = !quoted;
+      is_blank = false;
+    } else if (c == separator_ && !quoted) {
+      record.fields.push_back(cleanedField(std::exchange(field, {})));
+      is_blank = true;
+    } else {
+      field += c;
+      is_blank = is_blank && c == ' ';
+    }
+  }
+  record.fields.push_back(cleanedField(field));
+  while (!record.fields.empty() && record.fields.back().empty()) record.fields.pop_back();
+  return record;
+}
+
+std::string csvField(std::string_view text) {
+  std::string field = base::oneLine(text);
+  if (field.find_first_of("=+-@") == 0) field.insert(0, "'");
+  if (field.find_first_of(",;\"") == std::string::npos) return field;
+  std::string quoted = "\"";
+  for (const char c : field) quoted.append(c == '"' ? 2 : 1, c);
+  return quoted + "\"";
+}
+
+}  // namespace stowage::input

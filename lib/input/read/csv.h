@@ -1,0 +1,36 @@
+// CsvReader: the records of a text in the format of RFC 4180, with any separator and any line ends.
+// A view: the text outlives it. Not thread safe.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace stowage::input {
+
+struct CsvRecord {
+  std::size_t line = 0;  // where it begins, counted from 1
+  // In UTF-8, without control characters and without blanks at their ends. No empty one is last.
+  std::vector<std::string> fields;
+  bool has_open_quote = false;  // so it reaches to the end of the text
+};
+
+class CsvReader {
+ public:
+  CsvReader(std::string_view text, char separator) : text_(text), separator_(separator) {}
+
+  // nullopt: the end.
+  std::optional<CsvRecord> next();
+
+ private:
+  std::string_view text_;
+  char separator_;
+  std::size_t line_ = 1;
+};
+
+// With quotes if it needs them. A spreadsheet takes it as text, never as a formula.
+std::string csvField(std::string_view text);
+
+}  // namespace stowage::input

@@ -1,0 +1,92 @@
+// Price lists as spreadsheets save them.
+#include "input/price_list.h"
+
+#include <gmock/gmock.h>
+
+#include "input/read/csv.h"
+
+namespace stowage::input {
+namespace {
+
+using ::testing::HasSubstr;
+
+TEST(PriceList, ReadsEachSpellingOfOneLine) {
+  for (const char* text : {
+           "instanceType,price\nm5.large,1.204\n",
+           "Prices of May\r\n\r\n Instance Type ;Price (EUR/h);;\r\nM5.Large;1,2040;;\r\nTotal;1,2",
+           "sep=;\rinstance_type;hourly cost\rm5.large;\"1,204 \x80\"\rother;0,1\xA0\x80",
+           "Price\tVM size\n$1.204/hr\tm5.large\nn/a\tnew\n$0.1\tother\n",
+           "instanceType,price\n\"m5.large\",\"USD 1,2040\"\ninstanceType,price\n",
+           "Machine type|Price per hour\n'm5.large|12.04E-1",
+       }) {
+    const auto list = parsePriceList(text, "p.csv");
+    ASSERT_TRUE(list.has_value()) << list.error().message();
+    EXPECT_EQ(list->rows.at(0).instance_type, "m5.large") << text;
+    EXPECT_DOUBLE_EQ(list->rows.at(0).price, 1.204) << text;
+  }
+}
+
+TEST(PriceList, ReadsThousandsAndTheCurrency) {
+  const PriceList list =
+      parsePriceList("instanceType;price\na;1.234,5 \x80\nb;1 234 EUR\nc;1,234,000", "p").value();
+  EXPECT_EQ(list.rows.at(0).price, 1234.5);
+  EXPECT_EQ(list.rows.at(1).price, 1234);
+  EXPECT_EQ(list.rows.at(2).price, 1234000);
+  EXPECT_EQ(list.currency, "\u20AC");
+}
+
+TEST(PriceList, TakesTheOnDemandAndTheSpotPriceOfAnExport) {
+  for (const char* text :
+       {"API Name,On Demand,Linux Reserved cost,Linux Spot cost,Windows On Demand "
+        "cost\na,0.4,0.3,0.1,0.8",
+        "# Format: "
+        "x,InstanceType,Price\nInstanceType,Price,SpotPrice,PriceDescription\na,0.4,0.1,b",
+        "Instance type,Spot,Price\na,no,0.4\na,yes,0.1"}) {
+    const PriceList list = parsePriceList(text, "p").value();
+    ASSERT_EQ(list.rows.size(), 2U) << text;
+    EXPECT_EQ(list.rows[0].price, 0.4);
+    EXPECT_NE(list.rows[0].capacity_type, CapacityType::kSpot);
+    EXPECT_EQ(list.rows[1].price, 0.1);
+    EXPECT_EQ(list.rows[1].capacity_type, CapacityType::kSpot);
+    EXPECT_EQ(list.columns_read, text[0] == 'A' ? "\"On Demand\" and \"Linux Spot cost\"" : "");
+  }
+}
+
+TEST(PriceList, NamesTheLineOfWhatIsAmbiguousOrWrong) {
+  for (const auto& [text, message] : std::vector<std::pair<const char*, const char*>>{
+           {"instanceType;price\na;1,204", "line 2: the mark in 1,204 may be a decimal one"},
+           {"instanceType;price\na;0,5\nb;1.204", "line 3: the mark in 1.204"},
+           {"instanceType,price\na,1,20", "line 2: it has more fields than the header"},
+           {"instanceType,price\n\na,-1", "line 3: \"-1\" is no hourly price above 0"},
+           {"instanceType,price\na,70/mo", "line 2: \"70/mo\" is no hourly price"},
+           {"instanceType,price\na,1.2.3", "line 2: \"1.2.3\" is no hourly price"},
+           {"instanceType,price\na,1 USD\nb,1 CAD", "line 3: this price is in \"CAD\""},
+           {"instanceType,price\n\"a,1\nb,2", "line 2: a quotation mark is not closed"},
+           {"instanceType,price\n,1", "line 2: the price \"1\" has no instance type"},
+           {"instanceType,price,capacityType\na,1,cheap", "line 2: \"cheap\" is no capacity type"},
+           {"x\ninstanceType,Monthly price", "line 2: \"Monthly price\" is not the price of one"},
+           {"instanceType,Price per vCPU hour", "is not the price of one node"},
+           {"instanceType,Cost (730 hours)", "is not the price of one node"},
+           {"instanceType,price,unit\na,70,month", "line 2: its unit is \"month\""},
+           {"Monthly prices\ninstanceType,price", "line 2: the title speaks of a month"},
+           {"instanceType,List price,Our price", "line 1: both \"List price\" and \"Our price\""},
+           {"a,1", "has no header with the columns instanceType and price"},
+           {"PK\x03\x04", "is a workbook"},
+       }) {
+    const auto list = parsePriceList(text, "p.csv");
+    ASSERT_FALSE(list.has_value()) << text;
+    EXPECT_THAT(list.error().message(), HasSubstr(message));
+  }
+}
+
+TEST(Csv, AFieldIsReadAsItWasWrittenAndIsNoFormula) {
+  EXPECT_EQ(csvField("=A1"), "'=A1");
+  for (const char* text : {"=A1", "8 cpu, 32 GiB", "a\"b"}) {
+    const std::string line = csvField(text);
+    EXPECT_THAT(CsvReader(line, ',').next().value_or(CsvRecord()).fields,
+                ::testing::ElementsAre(text));
+  }
+}
+
+}  // namespace
+}  // namespace stowage::input
