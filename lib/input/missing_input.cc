@@ -302,7 +302,8 @@ class GapFinder {
                       "their templates may name a node)",
                       numberOfThings(uncontrolled, "pod")));
     }
-    if (!wasSaved<kubeapi::PodDisruptionBudget>())
+    // Every cluster has CSINodes. Files with those come from saveCommand(), which asks for budgets.
+    if (!wasSaved<kubeapi::PodDisruptionBudget>() && !wasSaved<kubeapi::CsiNode>())
       parts.emplace_back("PodDisruptionBudgets (the answer assumes that there are none)");
     if (!parts.empty())
       add(fmt::format("the files lack {}", fmt::join(parts, ", and "))).only_for_placing = true;
@@ -383,7 +384,7 @@ std::string saveCommand() {
     if (each.need >= KnownKind::Need::kOptional && each.kind != "Node" && each.kind != "Pod")
       plurals.append(",").append(each.plural);
   }
-  return "kubectl get " + plurals + " -A -o json > cluster.json";
+  return "kubectl get " + plurals + ",deployments,networkpolicies -A -o json > cluster.json";
 }
 
 std::string firstFewNames(const std::vector<std::string>& names) {

@@ -74,6 +74,13 @@ SavedFiles dumpOfNamespaces(const std::vector<std::string>& namespaces, bool fol
 
 TEST(MissingInput, ACompleteClusterHasNone) { EXPECT_THAT(gapsOf({}), IsEmpty()); }
 
+TEST(MissingInput, AFullSaveWithoutBudgetsLacksNone) {
+  EXPECT_THAT(gapsOf({{"budgets.json", savedList("Service")}}),
+              ElementsAre(isGap(GapEffect::kNote, "Budgets")));
+  EXPECT_THAT(gapsOf({{"budgets.json", R"({"kind":"CSINode","metadata":{"name":"n1"}})"}}),
+              IsEmpty());
+}
+
 TEST(MissingInput, PodsOfAnAnonymisedDumpStayApartAlthoughTheyHaveOneUid) {
   const auto pod = [](const char* name) {
     return savedPod("shop", R"("nodeName":"n1")", fmt::format(R"("name":"{}","uid":"x")", name));
