@@ -23,6 +23,7 @@ UNSEEN = {
     # for which these are looked up.
     "scheduler": {("", "services", "", "list"), ("", "replicationcontrollers", "", "list"),
                   ("apps", "replicasets", "", "list"), ("apps", "statefulsets", "", "list"),
+                  ("batch", "jobs", "", "list"), ("", "resourcequotas", "", "list"),
                   # The API server asks for it itself, of who changes an allocation: tests/integration/devices takes it away.
                   ("resource.k8s.io", "resourceclaims/binding", "", "patch"), ("resource.k8s.io", "resourceclaims/binding", "", "update")},
     "operator": {

@@ -4,6 +4,7 @@
 
 #include "planning/node_prices.h"
 #include "rebalancing/plan.h"
+#include "snapshot/snapshot.h"
 
 namespace stowage::kubectl {
 

@@ -200,8 +200,9 @@ void Admission::setPriority(kubeapi::PodSpec& pod, const JsonField& spec, Verdic
   if (name.empty()) {
     const Priority* lowest = nullptr;
     for (const auto& [each, priority] : priorities_) {
-      if (priority.is_default && (lowest == nullptr || priority.value < lowest->value))
-        lowest = &priority;
+      if (!priority.is_default || (lowest != nullptr && priority.value >= lowest->value)) continue;
+      lowest = &priority;
+      pod.priority_class = each;
     }
     if (lowest != nullptr) take(*lowest);
   } else if (name == "system-cluster-critical") {
