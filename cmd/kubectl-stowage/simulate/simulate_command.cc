@@ -38,7 +38,7 @@ std::optional<std::pair<std::string, double>> parseInstancePrice(const std::stri
   constexpr double kHighest = 1e9;
   const std::size_t sign = text.rfind('=');
   if (sign == 0 || sign == std::string::npos) return std::nullopt;
-  const std::string_view number = base::trimmed(std::string_view(text).substr(sign + 1));
+  const std::string number(base::trimmed(std::string_view(text).substr(sign + 1)));
   double price = 0;
   const char* last = number.data() + number.size();
   const auto [end, error] = std::from_chars(number.data(), last, price);
