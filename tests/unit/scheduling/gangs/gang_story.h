@@ -344,11 +344,13 @@ class Story : GangWorld {
   }
 
   // Runs without faults until nothing has happened for longer than any backoff. That is too short
-  // for the periodic retry of all waiting pods, which would hide a missed event.
+  // for the periodic retry of all waiting pods, which would hide a missed event. Only a hold that
+  // keeps a gang from its room is waited out.
   void rest() {
     faults_ = false;
     scheduling::Scheduler& scheduler = *leader_->scheduler;
     base::SteadyTime quiet_until = leader_->clock.now() + 11s;
+    bool awaited_holds = false;
     for (int steps = 0;; ++steps) {
       if (steps == 20000) throw std::runtime_error("the scheduler does not come to rest");
       const bool scheduled = oneIn(2) && watch_.size() < 3 && scheduler.scheduleOne();
@@ -357,11 +359,13 @@ class Story : GangWorld {
       collect();
       const base::SteadyTime now = leader_->clock.now();
       if (acted || !watch_.empty() || !calls_.empty() || !answers_.empty()) {
-        quiet_until = now + 11s;
-      } else if (scheduler.nextTimer() > quiet_until) {
-        break;
-      } else {
+        quiet_until = std::max<base::SteadyTime>(quiet_until, now + 11s);
+      } else if (scheduler.nextTimer() <= quiet_until) {
         leader_->advance(std::max(scheduler.nextTimer(), now) - now);
+      } else if (isRoomHeldBack() && !std::exchange(awaited_holds, true)) {
+        quiet_until = now + config::GangsConfig().hold_timeout + 11s;
+      } else {
+        break;
       }
     }
     note("rests");

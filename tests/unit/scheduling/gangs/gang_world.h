@@ -103,6 +103,16 @@ struct GangWorld {
     require(member.has_volume == gang.has_claims, gang, "is bound before its volume");
   }
 
+  // A gang has room, and another one is below its minimum: the scheduler may hold the room for it.
+  [[nodiscard]] bool isRoomHeldBack() const {
+    return std::ranges::any_of(gangs, [&](const Gang& gang) {
+      return gang.has_object && std::ranges::any_of(gang.members, &Member::waits) &&
+             roomFor(gang) >= std::max(gang.minimum - gang.running(), 1) &&
+             std::ranges::any_of(
+                 gangs, [&](const Gang& other) { return &other != &gang && other.partial(); });
+    });
+  }
+
   // All calls are answered, and all backoffs have ended.
   void checkAtRest() const {
     for (const Gang& gang : gangs) {
