@@ -100,7 +100,7 @@ GangHolds::Planned GangHolds::makePlan(const Gang& gang, State& state,
     state.plans_after = now + kPauseAfterNoPlan;
     return Planned::kNo;
   }
-  Plan& plan = state.plan.emplace();
+  Plan& plan = state.plan.emplace(Plan());
   plan.domain = decision.domain.value;
   plan.since = since;
   plan.room_events = context_.room_events;
