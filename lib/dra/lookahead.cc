@@ -18,10 +18,10 @@ struct Demand {
 };
 using Demands = std::vector<Demand>;
 
-// A bipartite matching of demands to seats, by augmenting paths.
-class Seating {
+// A bipartite matching of requests to devices, by augmenting paths.
+class Matching {
  public:
-  Seating(const Demands& demands, std::int64_t& steps) : steps_(steps) {
+  Matching(const Demands& demands, std::int64_t& steps) : steps_(steps) {
     std::size_t total = 0;
     for (const Demand& demand : demands) total += demand.count;
     for (const Demand& demand : demands) {
@@ -29,47 +29,47 @@ class Seating {
       if (demand.only != nullptr &&
           (demand.only->spec->admin_access || demand.candidates.size() >= total))
         continue;
-      guests_.push_back({demand.count, {}});
+      requests_.push_back({demand.count, {}});
       for (const Candidate* candidate : demand.candidates) {
         steps_ -= 2 + std::ssize(candidate->share);
-        Seats& seats = seats_[candidate->device];
-        guests_.back().choices.push_back(&seats);
-        if (seats.least.empty()) seats.least = candidate->share;
-        for (std::size_t i = 0; i < seats.least.size(); ++i)
-          seats.least[i].second = std::min(seats.least[i].second, candidate->share[i].second);
+        DeviceVertex& vertex = devices_[candidate->device];
+        requests_.back().choices.push_back(&vertex);
+        if (vertex.least.empty()) vertex.least = candidate->share;
+        for (std::size_t i = 0; i < vertex.least.size(); ++i)
+          vertex.least[i].second = std::min(vertex.least[i].second, candidate->share[i].second);
       }
     }
-    for (auto& [device, seats] : seats_)
-      if (device->shared) seats.count = sharesThatFit(*device, seats.least);
+    for (auto& [device, vertex] : devices_)
+      if (device->shared) vertex.count = sharesThatFit(*device, vertex.least);
   }
 
-  bool seatsAll() {
-    for (Guest& guest : guests_) {
-      for (std::size_t i = 0; i < guest.count; ++i) {
+  bool matchesAll() {
+    for (RequestVertex& request : requests_) {
+      for (std::size_t i = 0; i < request.count; ++i) {
         ++round_;
-        if (!seat(guest)) return false;
+        if (!augment(request)) return false;
       }
     }
     return true;
   }
 
  private:
-  struct Guest;
-  struct Seats {
-    std::size_t count = 1;
+  struct RequestVertex;
+  struct DeviceVertex {
+    std::size_t count = 1;        // of the requests that the device can serve
     kubeapi::ResourceList least;  // that any demand takes of each capacity
-    std::vector<Guest*> guests;
+    std::vector<RequestVertex*> requests;
   };
-  struct Guest {
+  struct RequestVertex {
     std::size_t count;
-    std::vector<Seats*> choices;
-    std::size_t round = 0;  // in which it was last asked to move
+    std::vector<DeviceVertex*> choices;
+    std::size_t round = 0;  // the last search for a path that visited it
   };
 
   std::size_t sharesThatFit(const NodeDevice& device, const kubeapi::ResourceList& share) {
     kubeapi::ResourceList consumed = device.consumed();
     std::size_t count = 0;
-    for (; count < guests_.size() && steps_ >= 0 && hasRoom(device.spec(), consumed, share);
+    for (; count < requests_.size() && steps_ >= 0 && hasRoom(device.spec(), consumed, share);
          ++count) {
       steps_ -= 1 + std::ssize(share);
       changeAmounts(consumed, share, true);
@@ -77,20 +77,20 @@ class Seating {
     return count;
   }
 
-  bool seat(Guest& guest) {
-    guest.round = round_;
+  bool augment(RequestVertex& request) {
+    request.round = round_;
     for (const bool displace : {false, true}) {
-      for (Seats* seats : guest.choices) {
+      for (DeviceVertex* vertex : request.choices) {
         if (--steps_ < 0) return false;
-        if (std::ranges::count(seats->guests, &guest) > 0) continue;
-        if (seats->guests.size() < seats->count) {
-          seats->guests.push_back(&guest);
+        if (std::ranges::count(vertex->requests, &request) > 0) continue;
+        if (vertex->requests.size() < vertex->count) {
+          vertex->requests.push_back(&request);
           return true;
         }
         if (!displace) continue;
-        for (Guest*& other : seats->guests) {
-          if (other->round == round_ || !seat(*other)) continue;
-          other = &guest;
+        for (RequestVertex*& other : vertex->requests) {
+          if (other->round == round_ || !augment(*other)) continue;
+          other = &request;
           return true;
         }
       }
@@ -99,8 +99,8 @@ class Seating {
   }
 
   std::int64_t& steps_;
-  std::unordered_map<const NodeDevice*, Seats> seats_;
-  std::vector<Guest> guests_;
+  std::unordered_map<const NodeDevice*, DeviceVertex> devices_;
+  std::vector<RequestVertex> requests_;
   std::size_t round_ = 0;
 };
 
@@ -147,7 +147,7 @@ bool countersSuffice(const Demands& demands, std::int64_t& steps) {
 bool mayBeMet(const Demands& demands, std::int64_t& steps) {
   const auto has_choice = [](const Demand& each) { return each.candidates.size() >= each.count; };
   return steps >= 0 && std::ranges::all_of(demands, has_choice) &&
-         Seating(demands, steps).seatsAll() && countersSuffice(demands, steps);
+         Matching(demands, steps).matchesAll() && countersSuffice(demands, steps);
 }
 
 // The demands under one constraint, each with the place of its value in the candidates.
