@@ -3,6 +3,7 @@
 # scripts/lint/include_direction.py checks it.
 cmake_minimum_required(VERSION 3.25)
 file(STRINGS VERSION STOWAGE_VERSION LIMIT_COUNT 1)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
 project(stowage VERSION ${STOWAGE_VERSION} LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)

@@ -1,7 +1,7 @@
 # The image `stowage`: the programs, the shared libraries that they load, and time zones. It has no shell, no package manager
 # and no CA certificates. docs/image.md describes how to build and test it.
 #
-#   docker build -t stowage:0.1.0 .          (or podman; make image also creates a base without a registry, and the SBOM)
+#   docker build -t stowage:TAG .          (or podman; make image also creates a base without a registry, and the SBOM)
 #
 # --build-arg CROSS=arm64 cross-builds it; docker also needs --platform linux/arm64. The stage `archives` is for make package.
 ARG BASE=debian:bookworm-slim

@@ -191,7 +191,7 @@ image: ## build the container image into build/image (docker, podman or buildah;
 	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	scripts/image/build.sh
 
-manifests: ## write the chart as .tgz and as plain manifests into build/package; REGISTRY=... names the image's registry
+manifests: ## write the chart as .tgz and as plain manifests into build/package; REGISTRY=... and IMAGE_TAG=... name the image
 	@scripts/package/manifests.sh build/package
 
 package: ## build .deb files, plugin tarballs, krew manifest, chart and manifests into build/package (docs/packages.md)
@@ -334,13 +334,14 @@ check-go:
 controlplane: check-go ## build etcd, kube-apiserver and other control plane programs into ~/.cache/stowage (once)
 	@$(CONTROLPLANE) build all
 
-docs: check-deps ## write the generated tables of metrics and alerts, the dashboards, the chart's values and CRD
+docs: check-deps ## write the generated tables of metrics and alerts, the dashboards, the chart's values and CRD, and the version
 	@cmake --preset dev >/dev/null
 	$(NINJA) -C $(BUILD) stowage_docs_test
 	STOWAGE_WRITE_DOCS=1 $(BUILD)/tests/unit/docs/stowage_docs_test --gtest_filter='*IsWhatTheProgramsRegister'
 	scripts/dashboards.py
 	scripts/chart_values.py
 	scripts/alerts_table.py
+	scripts/version.py
 
 clean: ## remove build/, but not the caches in ~/.cache
 	@rm -rf build

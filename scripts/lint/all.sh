@@ -49,6 +49,7 @@ step format format
 step include-direction python3 scripts/lint/include_direction.py
 step file-length scripts/lint/file_length.sh
 step docs python3 scripts/lint/docs.py
+step version scripts/version.py --check
 step shellcheck shell
 step python scripts/lint/python.sh
 step headers-alone scripts/lint/headers_alone.sh

@@ -45,7 +45,7 @@ tests:
   documentSelector: {path: kind, value: Deployment, matchMany: true}
   chart: {appVersion: 9.8.7}
   asserts:
-  - equal: {path: "spec.template.spec.containers[0].image", value: "stowage:9.8.7"}
+  - equal: {path: "spec.template.spec.containers[0].image", value: "stowage:0.2.0"}
 - it: creates no PodDisruptionBudget for a single replica
   set: {scheduler.replicaCount: 1, operator.replicaCount: 1}
   asserts:
@@ -169,7 +169,7 @@ tests:
   set: {scheduler.config.profiles: [{schedulerName: tight}, {schedulerName: loose}]}
   asserts:
   - contains: {path: "spec.template.spec.containers[0].args", content: --scheduler-name=tight}
-  - contains: {path: "spec.template.spec.containers[0].args", content: "--agent-image=stowage:0.1.0"}
+  - contains: {path: "spec.template.spec.containers[0].args", content: "--agent-image=stowage:0.2.0"}
 - it: gives members the default scheduler if the release has none
   template: operator.yaml
   documentSelector: {path: kind, value: Deployment, matchMany: true}

@@ -10,6 +10,7 @@ from api_server import run
 from cluster import CONTROLPLANE, ROOT, Object
 
 EXAMPLES = ROOT / "examples"
+VERSION = (ROOT / "VERSION").read_text().strip()
 FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(__file__).parent / "former")
 
 
@@ -25,7 +26,7 @@ def example(system: str, folder: pathlib.Path = EXAMPLES) -> list[Object]:
 
 def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dict[str, list[str]]:
     """As the stand-in's flag -image takes them."""
-    found = {"stowage:0.1.0": [f"{build}/cmd/agent/stowage-agent", f"{build}/cmd/etcd-agent/stowage-etcd-agent"]}
+    found = {f"stowage:{VERSION}": [f"{build}/cmd/agent/stowage-agent", f"{build}/cmd/etcd-agent/stowage-etcd-agent"]}
     for system in systems:
         pod = example(system)[-1]["spec"]["template"]["spec"]
         if system == "etcd":
