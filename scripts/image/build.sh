@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the image and writes build/image: stowage-VERSION.oci.tar (what docker load, podman load and ctr images import
-# take), the SBOM, and the digest. See --help.
+# take), its tag, its digest and the SBOM. See --help.
 set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 cd "$here/../.."
@@ -13,6 +13,7 @@ usage() {
   cat <<'HELP'
 usage: build.sh [builder]
 
+The image's tag is VERSION and the first 12 digits of the image's ID, so two different images never have the same tag.
 builder prints which program would build: docker, podman or buildah, the first that works here.
 
 environment
@@ -20,13 +21,26 @@ environment
   BASE               image to build on, of Debian 12 (debian:bookworm-slim, or one by digest). Without it root makes one
                      from Debian's packages where debootstrap is installed; else the Dockerfile's own is pulled
   NO_CACHE           1: packages are fetched anew, and so is a base that debootstrap made
-  ARCH               arm64: cross-build the image, as stowage:VERSION-arm64
+  ARCH               arm64: cross-build the image; its tag ends with -arm64
+  REGISTRY           the registry in the commands that are printed at the end; nothing is pushed
   OUT                default build/image; for a cross build build/image-arm64
   JOBS               how many compilers run at a time
   RELEASE_FLAGS      compiler flags instead of the release's, such as -O0 for a quick trial; hardening is then not checked
   SOURCE_DATE_EPOCH  time of every file in the image; default: the commit's
   CCACHE_DIR         compiled objects, shared with builds outside of images (podman, buildah)
 HELP
+}
+
+# An image.digest that the release has from an earlier command would win over the tag.
+print_commands() {
+  local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com}
+  cat <<COMMANDS
+Push it, then install or upgrade Stowage$([[ -n ${REGISTRY:-} ]] || echo " (make image REGISTRY=... fills in your registry)"):
+  skopeo copy $(transport_of "$archive"):$(printf %q "$archive") docker://$registry/stowage:$tag
+  helm upgrade --install stowage charts/stowage --namespace stowage-system --create-namespace \\
+    --reset-then-reuse-values --wait \\
+    --set image.registry=$registry,image.tag=$tag,image.digest=
+COMMANDS
 }
 
 main() {
@@ -42,25 +56,32 @@ main() {
       ;;
   esac
 
-  local arch=${ARCH:-$(own_architecture)} suffix='' out image archive
+  local arch=${ARCH:-$(own_architecture)} suffix='' out archive id tag
+  check_registry
   [[ $arch == "$(own_architecture)" ]] || suffix=-$arch
   out="${OUT:-build/image$suffix}"
-  image="stowage:$(<VERSION)$suffix"
   archive="$out/stowage-$(<VERSION).oci.tar"
   open_builder
   mkdir -p "$out"
-  rm -f "$archive" "$out/digest" "$out/stowage.spdx.json"
+  rm -f "$archive" "$out"/{digest,tag,id,stowage.spdx.json}
 
-  build_stage bookworm "$arch" "${BASE:-}" --tag "$image"
+  # The name keeps the layers for the next build, which takes it over.
+  build_stage bookworm "$arch" "${BASE:-}" --tag "localhost/stowage-build:$arch" --iidfile "$out/id"
+  id=$(sed 's/^sha256://' "$out/id")
+  rm "$out/id"
+  tag=$(<VERSION)-${id:0:12}$suffix
+  [[ $tool == buildah ]] || "$tool" tag "$id" "stowage:$tag"
   case "$tool" in
-    docker) docker save --output "$archive" "$image" ;;
-    *) "${containers[@]}" push --quiet "$image" "oci-archive:$archive:docker.io/library/$image" ;;
+    docker) docker save --output "$archive" "stowage:$tag" ;;
+    *) "${containers[@]}" push --quiet "$id" "oci-archive:$archive:docker.io/library/stowage:$tag" ;;
   esac
   scripts/image/architecture.py "$archive" "$arch" || {
     rm -f "$archive"
-    die "$tool did not build $image for $arch. Do not push that image. Try another builder: BUILDER=docker, podman or buildah"
+    die "$tool did not build stowage:$tag for $arch. Do not push that image. Try another builder: BUILDER=docker, podman or buildah"
   }
+  echo "$tag" >"$out/tag"
   scripts/image/report.py "$archive" "$out"
+  print_commands "$archive" "$tag"
 }
 
 main "$@"

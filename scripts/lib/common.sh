@@ -88,3 +88,17 @@ build_go_binary() {
   rm -f "$log"
   say "  built $name in $((SECONDS - begin)) s"
 }
+
+check_registry() {
+  [[ ${REGISTRY:-} =~ ^([A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*)?$ ]] ||
+    die "REGISTRY=$REGISTRY is no registry. Write it in lower case, like registry.example.com/team"
+}
+
+# transport_of ARCHIVE: its format, as skopeo and buildah name it. Docker writes OCI archives from version 25 on.
+transport_of() { if tar -tf "$1" index.json >/dev/null 2>&1; then echo oci-archive; else echo docker-archive; fi; }
+
+# In the root of the checkout: HELM, or the helm in PATH, or that of the tests.
+find_helm() {
+  if [[ -n ${HELM:-} ]]; then echo "$HELM"; return; fi
+  command -v helm || { tests/tools/tools.sh build helm >&2 && tests/tools/tools.sh path helm; }
+}

@@ -18,6 +18,7 @@ Without a target: Debian 12 and 13 for this machine's architecture, and Debian 1
 environment
   DOWNLOAD_URL   the address of the folder from which users will download the files, for the krew manifest
   REGISTRY       the registry of the image, for the chart and the manifests
+  IMAGE_TAG      its tag; default: VERSION, the tag of a release
   DEB_MAINTAINER "NAME <ADDRESS>" of whoever publishes the .deb files
   OUT            default build/package
   BUILDER, NO_CACHE, JOBS, RELEASE_FLAGS, SOURCE_DATE_EPOCH, CCACHE_DIR      as for scripts/image/build.sh

@@ -2,6 +2,7 @@
 # manifests.sh OUT: the chart as stowage-VERSION.tgz, and what it renders as plain manifests for kubectl apply.
 #
 # REGISTRY   registry of the image, in the manifests and as the chart's default; empty: the container runtime's default
+# IMAGE_TAG  tag of the image, in the same places; empty: VERSION, the tag of a release
 # HELM       the helm to use; default: the one in PATH, else the one of tests/tools/tools.sh
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -12,20 +13,18 @@ source tests/controlplane/versions.sh
 (($# == 1)) || die "usage: manifests.sh OUT"
 out=$1
 readonly NAMESPACE=stowage-system
-[[ ${REGISTRY:-} =~ ^([A-Za-z0-9.-]+(:[0-9]+)?(/[a-z0-9._-]+)*)?$ ]] || die "REGISTRY=$REGISTRY is no registry. Write it like registry.example.com/team"
+check_registry
+[[ ${IMAGE_TAG:-} =~ ^([A-Za-z0-9_][A-Za-z0-9._-]*)?$ ]] || die "IMAGE_TAG=$IMAGE_TAG is no tag. make image writes one into build/image/tag"
 
-helm=${HELM:-$(command -v helm || true)}
-if [[ -z $helm ]]; then
-  tests/tools/tools.sh build helm
-  helm="$(tests/tools/tools.sh path helm)"
-fi
+helm=$(find_helm)
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 mkdir -p "$out"
 
 cp -rL charts/stowage "$work"
 cp LICENSE "$work/stowage"
-sed -i "s|^  registry: \"\"$|  registry: \"${REGISTRY:-}\"|" "$work/stowage/values.yaml"
+sed -i -e "/^image:/,/^[^ ]/{s|^  registry: \"\"$|  registry: \"${REGISTRY:-}\"|; s|^  tag: \"\"$|  tag: \"${IMAGE_TAG:-}\"|}" \
+  "$work/stowage/values.yaml"
 "$helm" package "$work/stowage" --destination "$out" >/dev/null
 
 # render FILE HELM_OPTION...

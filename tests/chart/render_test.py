@@ -216,8 +216,8 @@ class Render(unittest.TestCase):
 class Notes(unittest.TestCase):
     """What helm says at the end; its commands are run by install_test.py. Only helm 4 shows it without a cluster."""
 
-    def notes(self, values):
-        done = chart.command(HELMS["helm4"], "install", "stowage", chart.CHART, "--namespace", "one", "--dry-run=client", "-f", values,
+    def notes(self, values, *flags):
+        done = chart.command(HELMS["helm4"], "install", "stowage", chart.CHART, "--namespace", "one", "--dry-run=client", "-f", values, *flags,
                              env={"KUBECONFIG": os.devnull})
         return done.stdout.split("NOTES:\n", 1)[1]
 
@@ -246,6 +246,13 @@ class Notes(unittest.TestCase):
                     self.assertNotIn(part, text)
             self.assertNotIn("<no value>", text)
             self.assertFalse([line for line in text.splitlines() if len(line) > 200])
+
+    def test_they_warn_of_an_image_of_another_version(self):
+        version = (chart.ROOT / "VERSION").read_text().strip()
+        for image, warned in [("tag=", False), (f"tag={version}-0123456789ab", False), ("tag=main,image.registry=10.0.0.1:5000", False),
+                              ("tag=0.1.0,image.digest=sha256:" + "0" * 64, False), ("tag=0.1.0", True), ("tag=v0.1.0-arm64", True)]:
+            with self.subTest(image):
+                self.assertEqual("of another version" in self.notes(chart.CHART / "values.yaml", f"--set=image.{image}"), warned)
 
 
 class Names(unittest.TestCase):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The architecture of what scripts/image/build.sh builds, with a scripted docker. Needs no engine and no root."""
+"""The architecture and the tag of what scripts/image/build.sh builds, with a scripted docker. Needs no engine and no root."""
 import os
 import pathlib
 import subprocess
@@ -17,18 +17,20 @@ case $1 in
     echo "DOCKER_BUILDKIT=$DOCKER_BUILDKIT $*" >command
     case "$*" in *"--platform linux/arm64 "*) label=arm64 ;; *) label=amd64 ;; esac
     cp "${LABEL:-$label}.tar" built.tar
+    for word; do [ "$before" != --iidfile ] || echo "sha256:$(sha256sum <built.tar | cut -c1-64)" >"$word"; before=$word; done
     ;;
-  save) cp built.tar "$3" ;;
+  tag) echo "$3" >>names ;;
+  save) cp built.tar "$3"; echo "$4" >>names ;;
 esac
 """
 
 
-class Architecture(unittest.TestCase):
-    def build(self, arch: str, programs: str, label: str = "") -> subprocess.CompletedProcess[str]:
+class Build(unittest.TestCase):
+    def build(self, arch: str, programs: str, label: str = "", code: bytes = b"") -> subprocess.CompletedProcess[str]:
         """On an amd64 machine. The image has programs for `programs`; with `label`, docker ignores --platform."""
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="stowage-build.")))
         files = {"docker": DOCKER.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
-                 "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little"),
+                 "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little") + code,
                  "root/usr/share/doc/stowage/sbom.spdx.json": b"{}"}
         for name, content in files.items():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -36,7 +38,7 @@ class Architecture(unittest.TestCase):
             (self.folder / name).chmod(0o755)
         for name in MACHINES:
             stand_in.write_archive(self.folder / "root", name, self.folder / f"{name}.tar")
-        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": "docker", "BASE": "base", "ARCH": arch, "LABEL": label,
+        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": "docker", "BASE": "base", "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
                "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache")}
         return subprocess.run([stand_in.ROOT / "scripts/image/build.sh"], env=os.environ | env, capture_output=True, text=True, check=False)
 
@@ -49,6 +51,18 @@ class Architecture(unittest.TestCase):
                 self.assertRegex(command, f"^DOCKER_BUILDKIT=1 build .*--platform linux/{arch} ")
                 self.assertEqual("--build-arg CROSS=arm64 " in command, arch == "arm64")
                 self.assertEqual(len(list((self.folder / "out").glob("*.oci.tar"))), 1)
+
+    def test_each_image_has_its_own_tag_and_the_commands_name_it(self) -> None:
+        tags = set()
+        for code in (b"one", b"another"):
+            said = self.build("amd64", programs="amd64", code=code).stdout
+            tag = (self.folder / "out/tag").read_text().strip()
+            self.assertRegex(tag, rf"^{(stand_in.ROOT / 'VERSION').read_text().strip()}-[0-9a-f]{{12}}$")
+            self.assertEqual((self.folder / "names").read_text().split(), [f"stowage:{tag}"] * 2)
+            self.assertRegex(said, f"skopeo copy docker-archive:.* docker://registry.example.com/team/stowage:{tag}\n")
+            self.assertIn(f"--set image.registry=registry.example.com/team,image.tag={tag},image.digest=\n", said)
+            tags.add(tag)
+        self.assertEqual(len(tags), 2)
 
     def assert_refused(self, done: subprocess.CompletedProcess[str], reason: str) -> None:
         self.assertEqual(done.returncode, 1)

@@ -45,6 +45,21 @@ app.kubernetes.io/component: {{ .program }}
 {{- end -}}
 {{- end -}}
 
+{{/* "yes" if the tag names another version, or an upgrade to this version keeps the image: Helm reuses image.tag and image.digest. */}}
+{{- define "stowage.imageOfAnotherVersion" -}}
+{{- $image := include "stowage.image" . -}}
+{{- $tagged := regexFind `:v?\d+\.\d+\.\d+[^:/]*$` $image | regexFind `\d+\.\d+\.\d+` -}}
+{{- if $tagged -}}
+{{- if ne $tagged .Chart.AppVersion }}yes{{ end -}}
+{{- else if .Release.IsUpgrade -}}
+{{- $name := include "stowage.name" (dict "root" . "program" (ternary "scheduler" "operator" .Values.scheduler.enabled)) -}}
+{{- with lookup "apps/v1" "Deployment" (include "stowage.namespace" .) $name -}}
+{{- $version := dig "metadata" "labels" "app.kubernetes.io/version" "" . -}}
+{{- if and (ne $version $.Chart.AppVersion) (eq $image (first .spec.template.spec.containers).image) }}yes{{ end -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* {root, mode, api}: "yes" if an object of another project's CRD is to be rendered. */}}
 {{- define "stowage.renders" -}}
 {{- if or (eq .mode "alwaysRender") (.root.Capabilities.APIVersions.Has .api) -}}yes
