@@ -75,5 +75,5 @@ def load_etcd(on, name):
 
 
 def load_stowage(on):
-    """The image as it is shipped; the chart finds it by the name that its values have from the start."""
-    on.load_archive(os.environ["E2E_IMAGE"])
+    """The image as it is shipped. Returns its tag."""
+    return on.load_archive(os.environ["E2E_IMAGE"])

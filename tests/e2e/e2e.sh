@@ -13,7 +13,7 @@ usage() {
 usage: e2e.sh COMMAND
 
   test           build what is missing, then run all tests
-  phase NAME     one of them: release, nodes, start_first or killed
+  phase NAME     one of them: release, upgrade, nodes, start_first or killed
   check          say why this machine cannot run them, by name; nothing and success when it can
   run COMMAND... build, and run COMMAND in namespaces of its own (network, mounts, processes), where E2E_FOLDER is its folder and
                  E2E_CGROUP its control group, E2E_APP the program in app/. However this ends, also by SIGKILL, nothing of it stays.
@@ -25,6 +25,8 @@ HELP
 
 out="$(cd "$here/../.." && pwd)/build/e2e"
 image="${E2E_IMAGE:-$here/../../build/image/stowage-$(<"$here/../../VERSION").oci.tar}"
+# The release from which upgrade_test.py upgrades: version 0.1.0, which has no tag.
+readonly EARLIER=cb8cfba2
 # what is called: the Debian package that has it
 readonly TOOLS=(containerd:containerd ctr:containerd runc:runc iptables:iptables ip:iproute2 unshare:util-linux setpriv:util-linux)
 
@@ -124,11 +126,25 @@ build() {
   (cd "$here/dns" && CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$out/coredns" .)
 }
 
+# Prints the folder of a checkout of the earlier release, with the image that its own `make image` has built.
+earlier_release() {
+  local folder
+  folder="$(stowage_cache)/releases/$EARLIER"
+  if [[ ! -e "$folder/build/image/stowage.spdx.json" ]]; then
+    git -C "$here" cat-file -e "$EARLIER" || die "the test of the upgrade needs the commit $EARLIER: git fetch --unshallow"
+    say "building the image of the earlier release (once)"
+    rm -rf "$folder"
+    { git clone --quiet --no-checkout "$here/../.." "$folder" && git -C "$folder" checkout --quiet --detach "$EARLIER" &&
+      make --no-print-directory -C "$folder" image; } >&2 || die "the image of $EARLIER cannot be built"
+  fi
+  printf '%s\n' "$folder"
+}
+
 run() {
   local folder status=0
   check
   build
-  [[ -s "$image" ]] || die "there is no image at $image: make image"
+  [[ -s "$image" || -n "${E2E_REGISTRY:-}" ]] || die "there is no image at $image: make image"
   folder="$(mktemp -d "/tmp/stowage-e2e.XXXXXX")"
   make_cgroup "$(basename "$folder")"
   # Also after a SIGKILL of this script: then the runner below ends with it, the namespaces' process 1 with that one, and
@@ -151,10 +167,11 @@ run() {
 
 case "${1:-help}" in
   help | --help | -h) usage ;;
-  test) for phase in release nodes start_first killed; do bash "$here/e2e.sh" phase "$phase"; done ;;
+  test) for phase in release upgrade nodes start_first killed; do bash "$here/e2e.sh" phase "$phase"; done ;;
   phase)
     case "${2:?a phase}" in
       killed) "$here/killed_test.py" ;; # runs nodes itself
+      upgrade) E2E_EARLIER="$(earlier_release)" && export E2E_EARLIER && run "$here/upgrade_test.py" ;;
       *) run "$here/$2_test.py" ;;
     esac
     ;;

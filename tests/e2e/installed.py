@@ -19,7 +19,7 @@ class Installed(unittest.TestCase):
         cls.helm = node.chart.helms()["helm"]
         cls.node.start()
         cluster.start_dns(cls.node)
-        cluster.load_stowage(cls.node)
+        cls.tag = cluster.load_stowage(cls.node)
         cls.k = cls.node.k
         cls.k("create", "namespace", NAMESPACE)
         cls.k("label", "namespace", NAMESPACE, "pod-security.kubernetes.io/enforce=restricted", "pod-security.kubernetes.io/warn=restricted")
@@ -34,7 +34,7 @@ class Installed(unittest.TestCase):
 
     @classmethod
     def change(cls, verb, *flags):
-        chart = () if verb == "rollback" else (node.chart.CHART,)
+        chart = () if verb == "rollback" else (node.chart.CHART, f"--set=image.tag={cls.tag}")
         cls.h(verb, "stowage", *chart, "--wait", "--timeout", LIMIT, *flags)
 
     def pods(self, namespace, labels):

@@ -3,6 +3,7 @@ kernel. Runs inside the namespaces that e2e.sh makes: everything here may take w
 dies with them."""
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import time
@@ -207,8 +208,10 @@ class Cluster:
         self.load_archive(packed)
 
     def load_archive(self, packed):
+        """Returns the tag of its image."""
         for name in self.nodes:
-            self.ctr(name, "images", "import", packed)
+            said = self.ctr(name, "images", "import", packed).stdout
+        return re.search(r"^unpacking \S+:(\S+) ", said, re.M)[1]
 
     def k(self, *words, stdin=None, check=True):
         return chart.command(self.kubectl, "--kubeconfig", self.admin, *words, stdin=stdin, check=check).stdout.strip()
