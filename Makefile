@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 .ONESHELL:
-.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations plan-mutations docs lint tidy fmt asan tsan rebalance-tsan fuzz bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing controlplane demo full clean
+.PHONY: help deps check-deps check-lint-deps check-go build release install install-plugin install-test package package-test publish publish-test github-release site site-test manifests image image-test test test-all test-rest unit it monitoring chart e2e conformance conformance-mutations operator-mutations rebalancer-mutations plan-mutations docs lint tidy fmt asan tsan rebalance-tsan fuzz bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing controlplane demo full clean
 
 BUILD ?= build/dev
 CTEST := ctest --output-on-failure --no-tests=error
@@ -198,7 +198,30 @@ package: ## build .deb files, plugin tarballs, krew manifest, chart and manifest
 	@[[ "$(TARGETS)" == host ]] || scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	scripts/package/build.sh $(TARGETS)
 
+publish: ## build the tagged release, push its image and chart to REGISTRY, and write build/publish (docs/releasing.md)
+	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
+	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_PACKAGES)"
+	scripts/package/publish.sh
+
+github-release: ## in GitHub Actions: make publish, and a release with its files
+	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
+	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_PACKAGES) gh"
+	scripts/package/github_release.sh
+
+site: ## build the manual as a site with search, into build/site
+	@$(MAKE) --no-print-directory check-deps PACKAGES=python3-venv
+	scripts/site/build.sh
+
 ##@ Tests of a release
+
+site-test: site ## test the site in Chromium
+	@$(MAKE) --no-print-directory check-deps PACKAGES=chromium
+	tests/site/site_test.py
+
+publish-test: check-go ## publish the last commit to a local registry, and install it from there on a real node (root)
+	@tests/e2e/e2e.sh check
+	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_TEST_PACKAGES)"
+	tests/package/publish_test.py
 
 install-test: PACKAGES += $(SHELL_PACKAGES)
 install-test: check-deps check-go ## test what cmake --install puts in place, and build the client example outside the checkout

@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -47,6 +47,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   install  what cmake --install puts in place, and the client example by find_package and by FetchContent
   package  all packages, installed and used in clean roots of Debian 12 and 13 and in an empty chroot
   arm64    the image, cross-built and run under QEMU
+  publish  a release to a local registry, and its installation from there       site   the manual's site in Chromium
   older    the integration tests on the oldest Kubernetes that is supported, $OLDEST
 HELP
 }
@@ -134,7 +135,7 @@ part() {
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;
     demo) step "$1" make demo ;;
-    install | package) step "$1" make "$1-test" ;;
+    install | package | publish | site) step "$1" make "$1-test" ;;
     arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;
     e2e) end_to_end ;;

@@ -52,6 +52,7 @@ step docs python3 scripts/lint/docs.py
 step version scripts/version.py --check
 step shellcheck shell
 step python scripts/lint/python.sh
+step workflows scripts/lint/workflows.sh
 step headers-alone scripts/lint/headers_alone.sh
 step monitoring monitoring
 step planted-bugs planted_bugs

@@ -18,18 +18,7 @@ if ((${#files[@]} == 0)); then
   exit 0
 fi
 
-tools=$(stowage_cache)/python-lint/$(sha256sum "$requirements" | cut -c1-16)
-if [[ ! -x $tools/bin/mypy ]]; then
-  mkdir -p "$(dirname "$tools")"
-  work=$(mktemp -d "$tools.XXXXXX")
-  trap 'rm -rf "$work"' EXIT
-  if ! { python3 -m venv "$work" && "$work/bin/python" -m pip install --quiet -r "$requirements"; } >"$tools.log" 2>&1; then
-    cat "$tools.log" >&2
-    die "ruff and mypy cannot be installed: python3 -m venv and PyPI are needed"
-  fi
-  # Of two that install at the same time the first wins, with the same files.
-  mv -T "$work" "$tools" 2>/dev/null || [[ -x $tools/bin/mypy ]]
-fi
+tools=$(python_tools python-lint "$requirements")
 
 status=0
 "$tools/bin/python" -m ruff check --quiet "${files[@]}" || status=1

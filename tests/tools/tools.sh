@@ -13,8 +13,8 @@ usage() {
 usage: tools.sh COMMAND [ARGUMENTS]
 
 commands
-  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew, prometheus3, descheduler, karpenter or kueue
-                             into the cache, once.
+  build NAME...              put helm (3), helm4, helm-unittest, kube-score, krew, prometheus3, descheduler, karpenter, kueue
+                             or actionlint into the cache, once.
                              helm is taken prebuilt if it can be had (prebuilt.py); all else is compiled, in minutes each
   path NAME                  print where the binary is
   source NAME                print the folder of its Go module
@@ -35,6 +35,7 @@ module_of() {
     helm4) printf 'helm.sh/helm/v4 4.3.1 cmd/helm\n' ;;
     helm-unittest) printf 'github.com/helm-unittest/helm-unittest 1.1.2 cmd/helm-unittest\n' ;;
     kube-score) printf 'github.com/zegl/kube-score 1.20.0 cmd/kube-score\n' ;;
+    actionlint) printf 'github.com/rhysd/actionlint 1.7.12 cmd/actionlint\n' ;;
     krew) printf 'sigs.k8s.io/krew 0.4.3 cmd/krew\n' ;;
     # Without its pages, and without what finds targets in clouds.
     prometheus3) printf 'github.com/prometheus/prometheus 0.315.0 cmd/prometheus remove_all_sd\n' ;;

@@ -1,0 +1,45 @@
+name: CI
+on:
+  pull_request:
+  push:
+    branches: [main]
+permissions: {}
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    name: Tests and lint
+    permissions:
+      contents: read
+    timeout-minutes: 120
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      options: --privileged --init
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git make procps python3 zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # lint checks the sources of the last commits
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: |
+            ~/.cache/ccache
+            ~/.cache/stowage
+          key: ci-${{ github.sha }}
+          restore-keys: ci-
+      - run: .ci/run
+        env:
+          CCACHE_MAXSIZE: 1G

@@ -1,0 +1,66 @@
+# docs/releasing.md describes it. It uses no cache, so that nothing of another run gets into a release.
+name: Release
+on:
+  push:
+    tags: ["v*"]
+permissions: {}
+concurrency: release
+
+jobs:
+  test:
+    name: Tests and lint
+    permissions:
+      contents: read
+    timeout-minutes: 120
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      options: --privileged --init
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git make procps python3 zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # lint checks the sources of the last commits
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: .ci/run
+
+  publish:
+    name: Publish
+    needs: test
+    permissions:
+      contents: write # the release and its files
+      packages: write # the image and the chart
+    timeout-minutes: 240
+    runs-on: ubuntu-24.04
+    container:
+      image: debian:12
+      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      options: --privileged --init
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends ca-certificates curl git make procps python3 zstd
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0 # with the tag
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: make github-release
+        env:
+          REGISTRY_HOST: ghcr.io
+          GH_TOKEN: ${{ github.token }}
+          DEB_MAINTAINER: ${{ vars.DEB_MAINTAINER }}

@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# actionlint and zizmor on the GitHub workflows, and the check that the targets of make which they call exist.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/lib/common.sh
+source scripts/lib/common.sh
+
+tools=$(python_tools python-lint scripts/lint/python_requirements.txt)
+"$tools/bin/zizmor" --offline --quiet --no-progress --strict-collection .github
+for target in $(sed -nE 's/^ *- run: make ([a-z-]+).*/\1/p' .github/workflows/*.yaml | sort -u); do
+  grep -q "^$target:" Makefile || die "a workflow calls make $target, which the Makefile does not have"
+done
+tests/tools/tools.sh build actionlint
+"$(tests/tools/tools.sh path actionlint)"

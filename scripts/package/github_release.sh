@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# make github-release: publish.sh for the repository and tag that GitHub Actions names, then a release with its files.
+# The workflow adds REGISTRY_HOST and GH_TOKEN to GitHub's own variables.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+# shellcheck source=scripts/lib/common.sh
+source scripts/lib/common.sh
+
+for name in GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_REF_NAME GITHUB_ACTOR GH_TOKEN REGISTRY_HOST; do
+  [[ -n ${!name:-} ]] || die "$name is not set. This target is for GitHub Actions; elsewhere use make publish (docs/releasing.md)"
+done
+version=$(<VERSION) home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
+[[ $GITHUB_REF_NAME == "v$version" ]] || die "the tag is $GITHUB_REF_NAME, but the file VERSION says $version"
+# Compilers and package scripts need not see the token.
+token=$GH_TOKEN
+unset GH_TOKEN
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# skopeo and Helm read the same format.
+export REGISTRY_AUTH_FILE=$work/auth.json HELM_REGISTRY_CONFIG=$work/auth.json
+skopeo login --username "$GITHUB_ACTOR" --password-stdin "$REGISTRY_HOST" <<<"$token" >&2
+export REGISTRY=$REGISTRY_HOST/${GITHUB_REPOSITORY,,} DOWNLOAD_URL=$home/releases/download/v$version
+scripts/package/publish.sh
+
+cat >"$work/notes.md" <<NOTES
+Read [what has changed]($home/blob/v$version/CHANGELOG.md) before you upgrade.
+
+\`\`\`sh
+helm install stowage oci://$REGISTRY/charts/stowage --version $version --namespace stowage-system --create-namespace
+kubectl krew install --manifest-url=$DOWNLOAD_URL/krew.yaml
+\`\`\`
+
+The image is \`$(<build/publish/image.txt)\`.
+NOTES
+GH_TOKEN=$token gh release create "v$version" --repo "$GITHUB_REPOSITORY" --verify-tag --title "Stowage $version" \
+  --notes-file "$work/notes.md" build/publish/*
