@@ -1,5 +1,5 @@
 // Packing: a pod goes to the node on which it costs least. The cost is the sum of PackingTerms, in
-// points; docs/placement.md explains them with an example.
+// points; docs/decisions/0003-packing.md has an example.
 //
 // What is known of the whole cluster is a snapshot: each pod would change it a little, and with it
 // all cached scores. renewIfStale() returns true after it has taken a new one; the owner then calls

@@ -59,7 +59,7 @@ void PodMaker::resources(json& spec) {
   }
   if (dice_.chance(8)) spec["overhead"] = {{"cpu", "250m"}, {"memory", "120Mi"}};
   if (options_.pod_level_resources && dice_.chance(8)) {
-    // Not 1.5Gi: docs/deviations.md, "counted once with the overhead".
+    // Not 1.5Gi: ../README.md, "counted once with the overhead".
     json level = json::object();
     if (dice_.chance(80)) level["cpu"] = dice_.pick(Names{"500m", "1", "2"});
     if (dice_.chance(60)) level["memory"] = dice_.pick(Names{"512Mi", "1Gi", "2Gi"});

@@ -244,7 +244,7 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   EXPECT_EQ(found.ranking[0].node, "n2");
 }
 
-// docs/placement.md names the terms.
+// docs/scores.md names the terms.
 TEST_F(Questions, WhichTermsOfPackingMadeTheCost) {
   const std::string lead = "The cost of n1 for Packing (lower is better): ";
   add(node("n1"));

@@ -105,7 +105,7 @@
 
 - name: woken-by-its-own-label
   shows: A pod that waits is relabelled, and the anti-affinity of a placed one no longer means it.
-  since: 36  # kube-scheduler 1.35 leaves the pod to the five-minute flush (docs/deviations.md)
+  since: 36  # kube-scheduler 1.35 leaves the pod to the five-minute flush (tests/conformance/README.md)
   steps:
   - nodes: {n1: {}}
   - pods:
