@@ -24,7 +24,7 @@ PREFIXES = {
 
 def main() -> None:
     version = (ROOT / "VERSION").read_text().strip()
-    wanted = {path: re.sub(f"({prefix}){NUMBER}", rf"\g<1>{version}", path.read_text(), flags=re.M)
+    wanted = {path: re.sub(f"({prefix}){NUMBER}", rf"\g<1>{version}", path.read_text(), flags=re.MULTILINE)
               for pattern, prefix in PREFIXES.items() for path in ROOT.glob(pattern)}
     write_or_check(ROOT, wanted, "make docs")
 

@@ -106,17 +106,17 @@ find_helm() {
 # python_tools NAME REQUIREMENTS: prints a virtual environment in the cache that has these packages from PyPI, installed once for
 # each state of that file. The environment was moved, so start Python programs with FOLDER/bin/python -m.
 python_tools() (
-  tools=$(stowage_cache)/$1/$(sha256sum "$2" | cut -c1-16)
-  if [[ ! -x $tools/bin/python ]]; then
-    mkdir -p "$(dirname "$tools")"
-    work=$(mktemp -d "$tools.XXXXXX")
-    trap 'rm -rf "$work"' EXIT
-    if ! { python3 -m venv "$work" && "$work/bin/python" -m pip install --quiet -r "$2"; } >"$tools.log" 2>&1; then
-      cat "$tools.log" >&2
+  venv=$(stowage_cache)/$1/$(sha256sum "$2" | cut -c1-16)
+  if [[ ! -x $venv/bin/python ]]; then
+    mkdir -p "$(dirname "$venv")"
+    staged=$(mktemp -d "$venv.XXXXXX")
+    trap 'rm -rf "$staged"' EXIT
+    if ! { python3 -m venv "$staged" && "$staged/bin/python" -m pip install --quiet -r "$2"; } >"$venv.log" 2>&1; then
+      cat "$venv.log" >&2
       die "the packages of $2 cannot be installed: python3 -m venv and PyPI are needed"
     fi
     # Of two that install at the same time the first wins, with the same files.
-    mv -T "$work" "$tools" 2>/dev/null || [[ -x $tools/bin/python ]] || exit
+    mv -T "$staged" "$venv" 2>/dev/null || [[ -x $venv/bin/python ]] || exit
   fi
-  printf '%s\n' "$tools"
+  printf '%s\n' "$venv"
 )

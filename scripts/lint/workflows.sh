@@ -7,7 +7,7 @@ source scripts/lib/common.sh
 
 tools=$(python_tools python-lint scripts/lint/python_requirements.txt)
 "$tools/bin/zizmor" --offline --quiet --no-progress --strict-collection .github
-for target in $(sed -nE 's/^ *- run: make ([a-z-]+).*/\1/p' .github/workflows/*.yaml | sort -u); do
+sed -nE 's/^ *- run: make ([a-z-]+).*/\1/p' .github/workflows/*.yaml | while read -r target; do
   grep -q "^$target:" Makefile || die "a workflow calls make $target, which the Makefile does not have"
 done
 tests/tools/tools.sh build actionlint

@@ -31,7 +31,7 @@ helm install stowage oci://$REGISTRY/charts/stowage --version $version --namespa
 kubectl krew install --manifest-url=$DOWNLOAD_URL/krew.yaml
 \`\`\`
 
-The image is \`$(<build/publish/image.txt)\`.
+The image is \`$(<build/publish/IMAGE)\`.
 NOTES
 GH_TOKEN=$token gh release create "v$version" --repo "$GITHUB_REPOSITORY" --verify-tag --title "Stowage $version" \
   --notes-file "$work/notes.md" build/publish/*

@@ -85,7 +85,7 @@ published_chart=$(digest_of "$chart")
 
 # The files of a release have no folders, and stowage.yaml is the name of the plain manifests.
 if [[ -d $work/files/krew ]]; then mv "$work/files/krew/stowage.yaml" "$work/files/krew.yaml" && rmdir "$work/files/krew"; fi
-echo "$image@$digest" >"$work/files/image.txt"
+echo "$image@$digest" >"$work/files/IMAGE"
 (cd "$work/files" && rm SHA256SUMS && sha256sum -- * >../SHA256SUMS && mv ../SHA256SUMS .)
 mkdir -p build
 mv "$work/files" build/publish

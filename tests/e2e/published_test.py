@@ -24,12 +24,12 @@ class Published(unittest.TestCase):
         nodes.start()
         cluster.start_dns(nodes)
         helm, env = node.chart.tool("helm"), {"KUBECONFIG": nodes.admin}
-        words = re.search(r"^helm (install .*)", (folder / "notes.md").read_text(), re.M)[1].split()
+        words = re.search(r"^helm (install .*)", (folder / "notes.md").read_text(), re.MULTILINE)[1].split()
         notes = node.chart.command(helm, *words, "--wait", "--timeout", LIMIT, env=env).stdout
         self.assertNotRegex(notes, "WARNING|image.registry is empty")
         node.chart.command(helm, "test", "stowage", "--namespace", NAMESPACE, "--timeout", LIMIT, env=env)
         running = nodes.k("get", "pods", "-n", NAMESPACE, "-o", "jsonpath={.items[*].status.containerStatuses[*].imageID}").split()
-        self.assertEqual(running, [(folder / "clone/build/publish/image.txt").read_text().strip()] * 4)
+        self.assertEqual(running, [(folder / "clone/build/publish/IMAGE").read_text().strip()] * 4)
 
 
 if __name__ == "__main__":

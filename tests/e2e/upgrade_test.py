@@ -63,7 +63,7 @@ PROBE = {"apiVersion": "v1", "kind": "Pod", "metadata": {"generateName": "probe-
 
 
 def command_of_the_manual(start: str) -> str:
-    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/install.md").read_text(), re.S)
+    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/install.md").read_text(), re.DOTALL)
     return next(block for block in blocks if block.startswith(start))
 
 

@@ -96,7 +96,7 @@ class Publish(unittest.TestCase):
                          {f"https://example.com/{REPOSITORY}/releases/download/v{VERSION}/{name}" for name in names if name.endswith(".tar.gz")})
         self.assertIn(f"{self.place}/stowage:{VERSION}", (out / "stowage.yaml").read_text())
         skopeo = ("env", f"SSL_CERT_DIR={self.folder}", "skopeo", "inspect", "--creds", f"{registry.USER}:{registry.PASSWORD}")
-        image = "docker://" + (out / "image.txt").read_text().strip()
+        image = "docker://" + (out / "IMAGE").read_text().strip()
         for arch in ("amd64", "arm64"):
             self.assertEqual(json.loads(run(*skopeo, "--override-arch", arch, "--config", image))["architecture"], arch)
 
