@@ -27,7 +27,7 @@ base::Counter& NamespaceShares::counterOf(const base::Symbol& ns) {
         "Time for which a namespace's pods with devices and its gangs had to wait, because they "
         "had used up its share of the scheduling thread. Empty namespace: those after the first "
         "256.",
-        {{"namespace", label.str()}});
+        {{"pod_namespace", label.str()}});
   return *counter;
 }
 

@@ -191,8 +191,6 @@ TEST(MetricsPage, ANameMeansTheSameInBothPrograms) {
 TEST(MetricsPage, LabelsAreFromAKnownList) {
   const std::set<std::string> objects = {"group", "namespace"};
   for (const auto& [name, one] : schedulerFamilies()) {
-    // NamespaceShares limits its series itself.
-    if (name == "stowage_scheduler_namespace_throttled_seconds_total") continue;
     for (const std::string& label : one.family.labels) {
       EXPECT_FALSE(objects.contains(label) || label == "pod" || label == "node") << name;
     }

@@ -39,7 +39,7 @@ class ThreadShare : public Claims {
   }
   double waited() {
     return h().metrics.value("stowage_scheduler_namespace_throttled_seconds_total",
-                             "namespace=default");
+                             "pod_namespace=default");
   }
   // A plain pod starts at once whenever it comes.
   void runBesidePlainPods(base::Duration time) {
