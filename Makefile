@@ -209,7 +209,7 @@ github-release: ## in GitHub Actions: make publish, and a release with its files
 	scripts/package/github_release.sh
 
 site: ## build the manual as a site with search, into build/site
-	@$(MAKE) --no-print-directory check-deps PACKAGES=python3-venv
+	@$(MAKE) --no-print-directory check-deps PACKAGES="python3-venv $$(command -v npm >/dev/null || echo npm)"
 	scripts/site/build.sh
 
 ##@ Tests of a release

@@ -164,7 +164,7 @@ VALUES = [
     ("metrics.prometheusRule.enabled", False, "Alerts and recording rules for the Prometheus operator"),
     ("metrics.prometheusRule.renderMode", "skipIfMissing", "What to do if the CRD is missing: skipIfMissing, failIfMissing or alwaysRender", one_of("skipIfMissing", "failIfMissing", "alwaysRender")),
     ("metrics.prometheusRule.labels", {}, "Labels that Prometheus selects by", TEXTS),
-    ("metrics.prometheusRule.runbooks", "", "URL, with a / at the end, of the folder that contains docs/runbooks; empty: alerts have no runbook_url"),
+    ("metrics.prometheusRule.runbooks", "", "URL, with a / at the end, of the manual's site, or of the folder that contains docs/runbooks; empty: alerts have no runbook_url"),
     ("metrics.prometheusRule.alerts", {}, "Changes to single alerts: {StowageSLISlow: {enabled: false, for: 20m, severity: info}}", ALERTS),
     ("metrics.dashboards.enabled", False, "ConfigMaps with the dashboards for Grafana's sidecar"),
     ("metrics.dashboards.labels", {"grafana_dashboard": "1"}, "Labels that the sidecar selects by", TEXTS),

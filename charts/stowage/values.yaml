@@ -306,7 +306,7 @@ metrics:
     renderMode: "skipIfMissing"
     # labels: Labels that Prometheus selects by.
     labels: {}
-    # runbooks: URL, with a / at the end, of the folder that contains docs/runbooks; empty: alerts have no runbook_url.
+    # runbooks: URL, with a / at the end, of the manual's site, or of the folder that contains docs/runbooks; empty: alerts have no runbook_url.
     runbooks: ""
     # alerts: Changes to single alerts: {StowageSLISlow: {enabled: false, for: 20m, severity: info}}.
     alerts: {}

@@ -33,6 +33,6 @@ if [[ ! -d $mermaid ]]; then
   mv -T "$work/files" "$mermaid" 2>/dev/null || [[ -d $mermaid ]]
 fi
 
-python=$("$here/python.sh" "$here/requirements.txt")
+python=$(python_tools site "$here/requirements.txt")/bin/python
 STOWAGE_MERMAID=$mermaid NO_MKDOCS_2_WARNING=1 "$python" -m mkdocs build --config-file "$here/mkdocs.yml" --site-dir "$out"
 echo "To read the site, type: python3 -m http.server --bind 127.0.0.1 --directory $out"

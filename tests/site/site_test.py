@@ -212,10 +212,11 @@ class Build(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    found = subprocess.run([ROOT / "scripts/site/python.sh", ROOT / "tests/site/requirements.txt"], stdout=subprocess.PIPE, text=True, check=False)
+    found = subprocess.run(["bash", "-c", "source scripts/lib/common.sh; python_tools site-test tests/site/requirements.txt"],
+                           cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False)
     if found.returncode:
         sys.exit(found.returncode)
-    python = found.stdout.strip()
+    python = f"{found.stdout.strip()}/bin/python"
     if not os.path.samefile(sys.prefix, pathlib.Path(python).parents[1]):
         os.execv(python, [python, *sys.argv])
     unittest.main()
