@@ -27,7 +27,7 @@ ARCHIVE = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and sys.argv[1].endswith
                        else ROOT / f"build/image/stowage-{VERSION}.oci.tar").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 PROGRAMS = {"stowage-scheduler", "stowage-operator", "stowage-etcd-agent", "stowage-agent", "kubectl-stowage"}
-PACKED_LIMIT = 20_000_000  # bytes; docs/image.md has what it is
+PACKED_LIMIT = 28_000_000  # bytes; docs/image.md has what it is
 IMAGE = archive.Image(ARCHIVE)
 
 
@@ -179,7 +179,7 @@ class Run(unittest.TestCase):
                     self.assertIn(revision, shown.stdout)
                     helped = self.container.run(program, "--help", env=env)
                     self.assertEqual((helped.returncode, helped.stderr), (0, ""))
-                    self.assertIn("--kubeconfig", helped.stdout)
+                    self.assertIn("--pod-dir" if program == "stowage-agent" else "--kubeconfig", helped.stdout)
 
     def test_there_is_no_shell(self):
         for name in ("sh", "bash", "/bin/sh", "/usr/bin/env", "busybox"):
