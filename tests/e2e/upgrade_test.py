@@ -141,7 +141,10 @@ class Upgrade(installed.Installed):
             self.k("taint", "node", name, f"spare={name}:NoSchedule")
         self.k("uncordon", *spares)
         self.k("annotate", "nodes", *KEPT, "cluster-autoscaler.kubernetes.io/scale-down-disabled=true")
-        earlier = self.node.load_archive(next((EARLIER / "build/image").glob("*.oci.tar")))
+        # A tag that does not tell its version, so that the chart must find the mismatch in the cluster.
+        earlier, built = "earlier", self.node.load_archive(next((EARLIER / "build/image").glob("*.oci.tar")))
+        for name in self.node.nodes:
+            self.node.ctr(name, "images", "tag", *(f"docker.io/library/stowage:{tag}" for tag in (built, earlier)))
         self.h("install", "stowage", EARLIER / "charts/stowage", "--wait", "--timeout", LIMIT, f"--set=image.tag={earlier}",
                "--set-json", f"scheduler={json.dumps(SCHEDULER)}")
         self.k("apply", "-f", "-", stdin=MANIFESTS)
