@@ -192,6 +192,7 @@ def schema():
                                     **(more[0] if more else {})}
     # Helm hands these to every chart that is used as a dependency.
     root["properties"]["global"] = {"description": "Values of a parent chart; not used", "type": "object", "default": {}}
+    root["properties"]["enabled"] = {"description": "For the condition of a parent chart; not used", "type": "boolean", "default": True}
     return json.dumps(root, indent=2) + "\n"
 
 

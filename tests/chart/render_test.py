@@ -2,6 +2,8 @@
 """What can be said of the chart without a cluster, with helm 3 and helm 4."""
 import json
 import os
+import shutil
+import tempfile
 import unittest
 
 import yaml
@@ -253,6 +255,18 @@ class Notes(unittest.TestCase):
                               ("tag=0.1.0,image.digest=sha256:" + "0" * 64, False), ("tag=0.1.0", True), ("tag=v0.1.0-arm64", True)]:
             with self.subTest(image):
                 self.assertEqual("of another version" in self.notes(chart.CHART / "values.yaml", f"--set=image.{image}"), warned)
+
+
+class Subchart(unittest.TestCase):
+    def test_the_condition_of_a_parent_decides(self):
+        with tempfile.TemporaryDirectory() as folder:
+            shutil.copytree(chart.CHART, f"{folder}/charts/stowage")
+            with open(f"{folder}/Chart.yaml", "w") as file:
+                json.dump({"apiVersion": "v2", "name": "parent", "version": "1.0.0",
+                           "dependencies": [{"name": "stowage", "version": "*", "condition": "stowage.enabled"}]}, file)
+            for helm in HELMS.values():
+                self.assertTrue(chart.render(helm, "--set=stowage.enabled=true", chart=folder))
+                self.assertFalse(chart.render(helm, "--set=stowage.enabled=false", chart=folder))
 
 
 class Names(unittest.TestCase):

@@ -77,7 +77,7 @@ class Values(unittest.TestCase):
                 here[path[-1]] = False
             return name if rendered(base) == rendered(changed) else None
 
-        paths = [(p, s) for p, s in chart.leaves(SCHEMA) if p != ("global",)]
+        paths = [(p, s) for p, s in chart.leaves(SCHEMA) if p not in (("global",), ("enabled",))]
         self.assertGreater(len(paths), 80)
         with concurrent.futures.ThreadPoolExecutor(4) as pool:
             self.assertEqual([n for n in pool.map(lambda p: idle(*p), paths) if n], [])
