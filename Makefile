@@ -192,10 +192,12 @@ image: ## build the container image into build/image (docker, podman or buildah;
 	scripts/image/build.sh
 
 manifests: ## write the chart as .tgz and as plain manifests into build/package; REGISTRY=... and IMAGE_TAG=... name the image
-	@scripts/package/manifests.sh build/package
+	@command -v "$${HELM:-helm}" >/dev/null || $(MAKE) --no-print-directory check-deps PACKAGES="$(HELM_PACKAGES)"
+	scripts/package/manifests.sh build/package
 
 package: ## build .deb files, plugin tarballs, krew manifest, chart and manifests into build/package (docs/packages.md)
 	@[[ "$(TARGETS)" == host ]] || scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
+	command -v "$${HELM:-helm}" >/dev/null || $(MAKE) --no-print-directory check-deps PACKAGES="$(HELM_PACKAGES)"
 	scripts/package/build.sh $(TARGETS)
 
 publish: ## build the tagged release, push its image and chart to REGISTRY, and write build/publish (docs/releasing.md)

@@ -11,11 +11,13 @@ TEST_PACKAGES := tzdata lua5.1 libcpp-httplib-dev libgtest-dev libgmock-dev libr
 LINT_PACKAGES := clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev shellcheck python3-venv
 # Of no use where docker or podman builds images.
 IMAGE_PACKAGES := buildah debootstrap
-PUBLISH_PACKAGES := skopeo
+# Without a helm in the PATH, a script of the tests provides one.
+HELM_PACKAGES := python3-yaml
+PUBLISH_PACKAGES := skopeo $(HELM_PACKAGES)
 # tests/package: the shells whose completion is tested, and the emulator for arm64.
 SHELL_PACKAGES := zsh fish man-db
 PACKAGE_TEST_PACKAGES := debootstrap qemu-user-static python3-yaml
-PUBLISH_TEST_PACKAGES := $(PUBLISH_PACKAGES) docker-registry apache2-utils python3-yaml
+PUBLISH_TEST_PACKAGES := $(PUBLISH_PACKAGES) docker-registry apache2-utils
 
 .PHONY: print-build-packages
 print-build-packages:

@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      # Tests create namespaces and mounts, and buildah needs a chroot.
       options: --privileged --init
     steps:
       - name: Install git and make
@@ -34,6 +34,8 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
+      - name: Randomise addresses no more than the sanitizers of gcc 12 can bear
+        run: sysctl -w vm.mmap_rnd_bits=28
       - run: make full PARTS="$PART"
         env:
           PART: ${{ matrix.part }}

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      # Tests create namespaces and mounts, and buildah needs a chroot.
       options: --privileged --init
     steps:
       - name: Install git and make
@@ -43,7 +43,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      # Tests create namespaces and mounts, buildah needs a chroot, and the sanitizers turn off address randomisation.
+      # Tests create namespaces and mounts, and buildah needs a chroot.
       options: --privileged --init
     steps:
       - name: Install git and make

@@ -27,11 +27,16 @@ cat >"$work/notes.md" <<NOTES
 Read [what has changed]($home/blob/v$version/CHANGELOG.md) before you upgrade.
 
 \`\`\`sh
-helm install stowage oci://$REGISTRY/charts/stowage --version $version --namespace stowage-system --create-namespace
+helm install stowage oci://$REGISTRY/charts/stowage --version $version --namespace stowage-system --create-namespace --set image.registry=$REGISTRY
 kubectl krew install --manifest-url=$DOWNLOAD_URL/krew.yaml
 \`\`\`
 
 The image is \`$(<build/publish/IMAGE)\`.
 NOTES
-GH_TOKEN=$token gh release create "v$version" --repo "$GITHUB_REPOSITORY" --verify-tag --title "Stowage $version" \
-  --notes-file "$work/notes.md" build/publish/*
+release() { GH_TOKEN=$token gh release "$1" "v$version" --repo "$GITHUB_REPOSITORY" "${@:2}"; }
+# GitHub's form creates the release together with the tag. Files that it has are replaced as a whole, so that SHA256SUMS stays true.
+if release view >/dev/null 2>&1; then
+  release upload --clobber build/publish/*
+else
+  release create --verify-tag --title "Stowage $version" --notes-file "$work/notes.md" build/publish/*
+fi

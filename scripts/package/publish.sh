@@ -33,7 +33,7 @@ check_checkout() {
 digest_of() {
   if skopeo inspect --raw "docker://$1:$version" >"$work/manifest" 2>"$work/error"; then
     skopeo manifest-digest "$work/manifest"
-  elif ! grep -qiE 'manifest unknown|name unknown|not found' "$work/error"; then
+  elif ! grep -qiE 'reading manifest .*(manifest unknown|name unknown|not found)' "$work/error"; then
     die "$1 cannot be read. Check REGISTRY, and log in with skopeo login. $(<"$work/error")"
   fi
 }

@@ -13,6 +13,10 @@ from support import ROOT, VERSION, run, temporary_folder
 REPOSITORY = "Example-Owner/Stowage"
 GH = """#!/bin/sh
 cd "$(dirname "$0")"
+case $2 in
+  view) exec test -e created ;;
+  create) mkdir created || exit ;;
+esac
 printf '%s\\n' "$GH_TOKEN" "$@" >gh.arguments
 for word; do [ "$before" != --notes-file ] || cp "$word" notes.md; before=$word; done
 """
@@ -77,7 +81,8 @@ class Publish(unittest.TestCase):
         run("env", f"SSL_CERT_DIR={self.folder}", f"E2E_REGISTRY={self.folder}", f"E2E_REGISTRY_PORT={self.port}",
             ROOT / "tests/e2e/e2e.sh", "phase", "published")
 
-        self.assert_published()  # as after a failure of gh
+        self.assert_published()
+        self.assertEqual((self.folder / "gh.arguments").read_text().splitlines()[1:3], ["release", "upload"])
         self.assertEqual(self.tags(), published)
         self.git("commit", "--allow-empty", "--message", "another build")
         self.git("tag", "--force", f"v{VERSION}")
