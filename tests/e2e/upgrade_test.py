@@ -64,7 +64,7 @@ PROBE = {"apiVersion": "v1", "kind": "Pod", "metadata": {"generateName": "probe-
 
 def command_of_the_manual(start: str) -> str:
     blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/install.md").read_text(), re.DOTALL)
-    return next(block for block in blocks if block.startswith(start))
+    return next(block for block in blocks if block.startswith(start)).replace("REVISION", "1")
 
 
 class Upgrade(installed.Installed):
@@ -155,10 +155,12 @@ class Upgrade(installed.Installed):
         with concurrent.futures.ThreadPoolExecutor() as threads:
             probes = threads.submit(self.probe)
             try:
-                self.assertNotIn("WARNING", self.follow_the_manual("helm upgrade"))
+                self.assertNotIn("WARNING", self.follow_the_manual("tag=$(cat build/image/tag)"))
                 self.check_a_version(self.tag, spares[1])
                 self.assertEqual(self.members(), members)
-                self.follow_the_manual("helm rollback")
+                # As CHANGELOG.md advises. It makes a revision, past which the rollback must go.
+                self.change("upgrade", "--reset-then-reuse-values", "--set=scheduler.config.rebalancing.mode=DryRun")
+                self.follow_the_manual("helm history")
                 self.check_a_version(earlier, spares[2])
                 self.assertEqual(self.members(), members)
             finally:
