@@ -244,7 +244,12 @@ class Devices(World):
         create("namespaces/default/resourceclaims", "four", gpus(4))
         self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": "bank"}})
         holder = pod("secret-pod", "1")
-        holder["spec"]["containers"][0]["resources"]["limits"] = {"example.com/gpu": "1"}
+        # Before Kubernetes 1.36 a DeviceClass serves no extended resource by default.
+        if int(run(CONTROLPLANE, "version").split(".")[1]) >= 36:
+            holder["spec"]["containers"][0]["resources"]["limits"] = {"example.com/gpu": "1"}
+        else:
+            create("namespaces/bank/resourceclaims", "secret-claim", gpus(1))
+            holder = claiming("secret-pod", resourceClaimName="secret-claim")
         self.api.must("POST", "/api/v1/namespaces/bank/pods", holder)
         wait_for("a device is in use", lambda: self.api.must("GET", "/api/v1/namespaces/bank/pods/secret-pod")["spec"].get("nodeName"))
         tenant = self.token("tenant", may_get("/explain"), in_namespace=[may("get", "pods")])
