@@ -74,7 +74,7 @@ fmt: ## format all C++ sources in place
 
 test-all: unit it ## run every unit and integration test, on the pinned Kubernetes version
 
-test-rest: build controlplane ## after make test: run the other integration tests, except those that match EXCEPT=regex
+test-rest: build controlplane ## after make test on the same K8S: run the other integration tests, except those that match EXCEPT=regex
 	@$(call integration,-L integration -LE main $(if $(EXCEPT),-E '$(EXCEPT)'))
 	tests/chart/rights_test.py $(BUILD)/audit
 
