@@ -18,9 +18,11 @@ import registry
 
 class Published(unittest.TestCase):
     def test_the_command_of_the_notes_installs_it(self) -> None:
-        folder = pathlib.Path(os.environ["E2E_REGISTRY"])
-        registry.start(folder, int(os.environ["E2E_REGISTRY_PORT"]), read_only=True)
+        folder, port = pathlib.Path(os.environ["E2E_REGISTRY"]), int(os.environ["E2E_REGISTRY_PORT"])
+        registry.start(folder, port, read_only=True)
         nodes = node.Cluster()
+        # containerd would talk to a loopback address without TLS.
+        nodes.file(f"registries/127.0.0.1:{port}/hosts.toml", f'server = "https://127.0.0.1:{port}"\nca = "{folder}/tls.crt"\n')
         nodes.start()
         cluster.start_dns(nodes)
         helm, env = node.chart.tool("helm"), {"KUBECONFIG": nodes.admin}
