@@ -22,7 +22,7 @@ class Published(unittest.TestCase):
         registry.start(folder, port, read_only=True)
         nodes = node.Cluster()
         # containerd would talk to a loopback address without TLS.
-        nodes.file(f"registries/127.0.0.1:{port}/hosts.toml", f'server = "https://127.0.0.1:{port}"\nca = "{folder}/tls.crt"\n')
+        nodes.file(f"registries/127.0.0.1:{port}/hosts.toml", f'[host."https://127.0.0.1:{port}"]\nca = "{folder}/tls.crt"\n')
         nodes.start()
         cluster.start_dns(nodes)
         helm, env = node.chart.tool("helm"), {"KUBECONFIG": nodes.admin}
