@@ -24,7 +24,7 @@ from support import PROGRAMS, ROOT, VERSION, Cluster, run, temporary_folder
 
 OUT = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and os.path.isdir(sys.argv[1]) else ROOT / "build/package").resolve()
 TARBALLS = {p.name.split("-")[-1].split(".")[0]: p for p in sorted(OUT.glob("kubectl-stowage-*.tar.gz"))}
-TARBALL_LIMIT = 14_000_000  # bytes
+TARBALL_LIMIT = 12_000_000  # bytes
 SUITES = {"deb12": "bookworm", "deb13": "trixie"}
 PLUGIN = "/kubectl-stowage/kubectl-stowage"
 COMPARE = ("simulate", "--compare", "--kubeconfig=/kubeconfig")
