@@ -191,6 +191,7 @@ void GangCycle::attempt(const Gang& gang, const Members& members) {
     case GangOutcome::kUnschedulable:
       for (const kubeapi::PodPtr& pod : decision.trial.freeing) binding_.postFilter(*pod, true);
       reject(gang, members, {AttemptResult::kUnschedulable, decision.message, plugins});
+      warnOfStarvation(gang, *members.front()->pod);
       // Room may have come in a domain that was tried before.
       if (stale) context_.queue.requeue(*members.front(), "EventDuringDecision");
       return;
@@ -349,6 +350,17 @@ void GangCycle::warnOfPriority(const Gang& gang, const Members& members) {
     if (const std::string why = whyPriorityIsIgnored(gang, *member->pod); !why.empty())
       return reporter_.gangWarning(*member->pod, "PodGroupPriorityIgnored", why);
   }
+}
+
+void GangCycle::warnOfStarvation(const Gang& gang, const kubeapi::Pod& member) {
+  const base::SteadyTime now = context_.clock.now();
+  base::SteadyTime& due = states_[gang.key].warn_of_starvation_after;
+  if (context_.options.simulated || now < due || !holds_.mayStarve(gang)) return;
+  due = now + kRemindAfter;
+  reporter_.gangWarning(member, "PodGroupMayStarve",
+                        "the pod group has long waited for room that other pods use. If smaller "
+                        "pods take each piece that becomes free, give the group a higher priority, "
+                        "or set gangs.holdForFirstAfter in the scheduler's configuration");
 }
 
 }  // namespace stowage::scheduling

@@ -68,6 +68,7 @@ class GangCycle {
     std::optional<Turn> turn;                // in backing_off_
     bool over_quota = false;
     bool warned_of_priority = false;
+    base::SteadyTime warn_of_starvation_after{};
     std::uint64_t room_events = 0;  // of the Context, when the gang was last found not to fit
   };
   // Why members wait, and for which events.
@@ -96,6 +97,7 @@ class GangCycle {
   void reject(const Gang& gang, const Members& members, const Rejection& rejection);
   void tell(QueuedPod& entry, AttemptResult result, const std::string& message);
   void warnOfPriority(const Gang& gang, const Members& members);
+  void warnOfStarvation(const Gang& gang, const kubeapi::Pod& member);
   void noteResult(const Gang& gang, const Members& members, const GangDecision& decision);
   bool fitsNow(const Gang& gang, const Members& members);
 

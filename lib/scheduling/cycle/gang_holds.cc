@@ -19,6 +19,8 @@ constexpr base::Duration kHoldCheckPeriod = std::chrono::seconds(10);
 // A ReplicaSet replaces a pod at once. If it does not, it is scaled down, as in a rollout.
 constexpr base::Duration kReplicaSetDelay = std::chrono::seconds(15);
 
+constexpr base::Duration kLongWait = std::chrono::minutes(10);
+
 // Under an earlier leader, too.
 base::Duration unschedulableFor(const Gang& gang, base::WallTime now) {
   static const Symbol scheduled("PodScheduled");
@@ -111,6 +113,22 @@ void GangHolds::tried(const Gang& gang, Tried result) {
   for (const auto& [uid, pod] : gang.members)
     state.created =
         std::min(state.created, pod->meta.creation_time.value_or(base::WallTime::max()));
+}
+
+bool GangHolds::mayStarve(const Gang& gang) const {
+  const auto state = states_.find(gang.key);
+  if (settings().hold_for_first_after > base::Duration::zero() || gang.bound > 0 ||
+      state == states_.end())
+    return false;
+  const base::SteadyTime now = context_.clock.now();
+  if (now - state->second.lacks_room_since.value_or(now) < kLongWait) return false;
+  const std::vector<kubeapi::PodPtr> waiting = waitingPods(gang);
+  Amounts wanted;
+  for (const auto& pod : waiting | std::views::take(gang.spec.min_count))
+    add(wanted, requestsOf(*pod));
+  if (wanted.empty() || hasOversizedMember(gang)) return false;
+  GangRoom sums(cluster_, gang, wanted);
+  return sums.lacking({}, GangRoom::Without::kWorkloads).empty();
 }
 
 void GangHolds::giveUp(const GangKey& key) {

@@ -37,6 +37,8 @@ class GangHolds {
   void onPodLeft(const kubeapi::Pod& pod);
   enum class Tried : std::uint8_t { kPlaced, kLacksRoom, kOtherwise };
   void tried(const Gang& gang, Tried result);
+  // The gang has long lacked room that other pods take, and holdForFirstAfter is off.
+  [[nodiscard]] bool mayStarve(const Gang& gang) const;
   // The gang is being evicted, and holds nothing until it has started again.
   void giveUp(const GangKey& key);
 

@@ -295,6 +295,25 @@ TEST_F(HeldForFirst, ByDefaultSmallPodsKeepOvertaking) {
   EXPECT_EQ(h.boundTo("g-0"), "");
 }
 
+TEST_F(HeldForFirst, AGangThatIsOvertakenForLongNamesTheSetting) {
+  addLarge("too-large", 3);
+  addLarge("g", 2);
+  pass(8min);
+  EXPECT_THAT(h.notes("PodGroupMayStarve"), ElementsAre());
+  pass(3min);
+  replaceSmallPods();
+  EXPECT_THAT(h.notes("PodGroupMayStarve"), ElementsAre(HasSubstr("set gangs.holdForFirstAfter")));
+}
+
+TEST_F(HeldForFirst, WithTheSettingNoEventNamesIt) {
+  configure({.hold_for_first_after = 1h});
+  addLarge("g", 2);
+  pass(11min);
+  replaceSmallPods();
+  EXPECT_EQ(h.boundTo("g-0"), "");
+  EXPECT_THAT(h.notes("PodGroupMayStarve"), ElementsAre());
+}
+
 TEST_F(HeldForFirst, TheGangGetsItsTurnAndPodsWithoutGpusPass) {
   configure({.hold_for_first_after = 30s});
   addLarge("too-large", 3);
