@@ -183,7 +183,7 @@ install: release ## build and install programs, man pages, completion, CRD and c
 release: PACKAGES := $(BUILD_PACKAGES)
 release: check-deps ## build the optimised programs of a release into build/release
 	@$(CONFIGURE_RELEASE)
-	$(NINJA) -C build/release installable stowage_launcher
+	$(NINJA) -C build/release installable stowage_launcher stowage_multicall
 	if grep -q STOWAGE_FAILPOINTS build/release/cmd/{operator/stowage-operator,etcd-agent/stowage-etcd-agent}; then echo "the release has failpoints in it"; exit 1; fi
 	source scripts/image/programs.sh; check_hardening build/release/cmd/*/stowage-* build/release/cmd/*/kubectl-stowage
 

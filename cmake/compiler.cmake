@@ -62,6 +62,9 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
   endif()
   add_compile_options(-fstack-protector-strong -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
   add_link_options(-Wl,-z,relro,-z,now)
+  # A program that needs one function of a batch would otherwise get all of them.
+  add_compile_options(-ffunction-sections -fdata-sections)
+  add_link_options(-Wl,--gc-sections)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     # The linker marks programs by itself only when the start files of the C library are marked, which Debian 12's are not;
     # those do nothing that a shadow stack forbids.

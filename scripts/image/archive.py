@@ -15,10 +15,11 @@ class File:
     mtime: int
     link: str  # of a symbolic link
     content: bytes
+    is_hard_link: bool
 
     @property
     def size(self):
-        return len(self.content)
+        return 0 if self.is_hard_link else len(self.content)
 
 
 def is_packed(blob):
@@ -66,8 +67,9 @@ class Image:
         for tar, member in self.members():
             if member.isdir():
                 continue
-            content = tar.extractfile(member).read() if member.isfile() else b""
-            found[member.name.removeprefix("./")] = File(member.mode, (member.uid, member.gid), int(member.mtime), member.linkname, content)
+            content = tar.extractfile(member).read() if member.isfile() or member.islnk() else b""
+            found[member.name.removeprefix("./")] = File(member.mode, (member.uid, member.gid), int(member.mtime), member.linkname, content,
+                                                         member.islnk())
         return found
 
     def unpack(self, folder):

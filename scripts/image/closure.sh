@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# closure.sh BUILD_DIR OUT: fills OUT with the root of the image: the programs of BUILD_DIR/cmd, stripped, every shared
+# closure.sh BUILD_DIR OUT: fills OUT with the root of the image: the programs of BUILD_DIR, stripped, every shared
 # library that they load, the loader, time zones, the few files of /etc that the C library reads, and the papers: the SBOM, licences,
 # and the entries of dpkg's database that scanners look for. Runs where the programs were built, on Debian.
 #
@@ -14,15 +14,16 @@ build=$1 out=$2
 umask 022
 mkdir -p "$out/usr/bin" "$out/usr/lib" "$out/etc" "$out/usr/share/doc/stowage"
 
-mapfile -t programs < <(find "$build/cmd" -mindepth 2 -maxdepth 2 -type f -executable | sort)
-((${#programs[@]})) || { echo "error: no program in $build/cmd: build it first" >&2; exit 1; }
-for program in "${programs[@]}"; do
-  "$(cmake_value "$build" CMAKE_STRIP)" --strip-all -o "$out/usr/bin/${program##*/}" "$program"
-done
+multicall=$build/packaging/stowage_multicall
+[[ -x $multicall ]] || { echo "error: there is no $multicall. Type: make release" >&2; exit 1; }
+strip=$(cmake_value "$build" CMAKE_STRIP)
+"$strip" --strip-all -o "$out/usr/bin/stowage-agent" "$build/cmd/agent/stowage-agent"
+"$strip" --strip-all -o "$out/usr/bin/stowage-scheduler" "$multicall"
+for name in stowage-operator stowage-etcd-agent kubectl-stowage; do ln "$out/usr/bin/stowage-scheduler" "$out/usr/bin/$name"; done
 check_hardening "$out"/usr/bin/*
 [[ -z $(loader_of "$out/usr/bin/stowage-agent") ]] || { echo "error: stowage-agent is not linked statically: see the warning of cmake" >&2; exit 1; }
 
-libraries="$(libraries_of "$build" "${programs[@]}")"
+libraries="$(libraries_of "$build" "$multicall")"
 # Names are looked up in files and by DNS, and since glibc 2.34 both are in libc itself: no module is loaded for them.
 while IFS= read -r library; do
   folder="$out$(realpath "$(dirname "$library")")"
