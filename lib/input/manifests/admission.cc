@@ -173,7 +173,8 @@ void Admission::setResources(kubeapi::Pod& pod, const JsonField& spec, Verdict& 
                                         pod.meta.ns.view(), name));
   }
   const bool has_requests = pod.spec.pod_requests && !pod.spec.pod_requests->empty();
-  if (limit_ranges_first_ && (has_requests || !limits.empty()))
+  // Older API servers default a second time, when they read the stored pod.
+  if (!limits.empty() || (limit_ranges_first_ && has_requests))
     setPodLevelRequests(pod.spec, limits);
   for (const auto& [name, range] : ranges) {
     if (const std::string why = range.violation(pod.spec, limits); !why.empty())
