@@ -43,9 +43,9 @@ tests:
       value: registry.example.com/stowage@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef
 - it: uses the chart's appVersion as the default tag
   documentSelector: {path: kind, value: Deployment, matchMany: true}
-  chart: {appVersion: 9.8.7}
+  chart: {appVersion: v9.8.7}
   asserts:
-  - equal: {path: "spec.template.spec.containers[0].image", value: "stowage:0.2.0"}
+  - equal: {path: "spec.template.spec.containers[0].image", value: "stowage:v9.8.7"}
 - it: creates no PodDisruptionBudget for a single replica
   set: {scheduler.replicaCount: 1, operator.replicaCount: 1}
   asserts:
