@@ -19,12 +19,14 @@ RESOURCE = "/apis/resource.k8s.io/v1"
 MINOR = chart.minor_version()
 FEATURES = ("DRAExtendedResource", "DRAConsumableCapacity", "DRAPartitionableDevices", "DRADeviceTaints", "DRADeviceBindingConditions")
 GATES = [] if MINOR >= 36 else ["--feature-gates=" + ",".join(f"{name}=true" for name in FEATURES)]
+# With DRADeviceTaints, kube-scheduler 1.34 does not start before it has listed DeviceTaintRules.
+APIS = ["--runtime-config=resource.k8s.io/v1alpha3=true"] if MINOR == 34 else []
 GUIDE = {kind: example("devices.md", kind) for kind in ("ResourceClaimTemplate", "Pod")}
 
 
 class DeviceCluster(Cluster):
     def __init__(self, build):
-        super().__init__("--no-node-taints", *policy_options(), *(word for flag in GATES for word in ("--apiserver-arg", flag)))
+        super().__init__("--no-node-taints", *policy_options(), *(word for flag in GATES + APIS for word in ("--apiserver-arg", flag)))
         self.build = build
         self.pki = self._dir / "pki"
         self.api = Api(self._dir)

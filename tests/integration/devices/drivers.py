@@ -44,7 +44,8 @@ def gpus(count, **fields):
                                                capacity=amounts({"memory": "40Gi"}), **fields) for i in range(count)]}]
 
 
-def dynamic_mig(count):
+def dynamic_mig(count, counters_beside_devices=False):
+    """Kubernetes 1.34 wants counters in the slice of their devices, and later versions refuse that."""
     def counters(multiprocessors, first, size):
         return amounts({"multiprocessors": multiprocessors} | {f"memory-slice-{i}": 1 for i in range(first, first + size)})
 
@@ -53,6 +54,8 @@ def dynamic_mig(count):
                        consumesCounters=[{"counterSet": f"gpu-{gpu}-counter-set", "counters": counters(multiprocessors, first, size)}])
                 for profile, (number, multiprocessors, size, firsts) in PROFILES.items() for first in firsts]
     sets = [{"name": f"gpu-{gpu}-counter-set", "counters": counters(98, 0, 8)} for gpu in range(count)]
+    if counters_beside_devices:
+        return [{"driver": GPU, "sharedCounters": [sets[gpu]], "devices": partitions(gpu)} for gpu in range(count)]
     return [{"driver": GPU, "sharedCounters": sets}, *({"driver": GPU, "devices": partitions(gpu)} for gpu in range(count))]
 
 

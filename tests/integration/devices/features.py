@@ -127,7 +127,7 @@ def shares(team):
     team.waits(team.pod("share-41", share(41)))
 
 
-@case(dynamic_mig(2))
+@case(dynamic_mig(2, counters_beside_devices=MINOR == 34))
 def mig(team):
     team.gets(team.pod("small", partition("1g.5gb")), "gpu-0-mig-1g5gb-19-0")
     team.gets(team.pod("halves", partition("3g.20gb", count=2), constraints=[{"matchAttribute": f"{GPU}/parentUUID"}]),
