@@ -46,8 +46,8 @@ class Devices(unittest.TestCase):
 
     def test_conditions_events_and_allocations_are_those_of_kube_scheduler(self):
         pairs = {}
-        for number, (steps, nodes, prepare) in enumerate(CASES):
-            pairs[steps] = [Team(self.cluster, f"case-{number}-{name}", *nodes, scheduler=name) for name in (DEFAULT, OURS)]
+        for number, (steps, nodes, prepare, schedulers) in enumerate(CASES):
+            pairs[steps] = [Team(self.cluster, f"case-{number}-{name}", *nodes, scheduler=name) for name in schedulers]
             for team in pairs[steps]:
                 prepare(team)
         self.cluster.start_kube_scheduler()
@@ -57,7 +57,8 @@ class Devices(unittest.TestCase):
                 for team in pair:
                     steps(team)
                     team.delete("pods")
-                self.assertEqual(*("\n".join(team.seen) for team in pair))
+                if len(pair) == 2:
+                    self.assertEqual(*("\n".join(team.seen) for team in pair))
 
     def test_a_selector_that_stowage_cannot_evaluate_is_refused_by_name(self):
         team = Team(self.cluster, "refused", gpus(1))

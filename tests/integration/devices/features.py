@@ -1,7 +1,7 @@
 """Cases that Stowage and kube-scheduler both run. Each gets a Team with the nodes that its decorator describes."""
 import re
 
-from device_cluster import DEFAULT, GUIDE, MINOR, RESOURCE
+from device_cluster import DEFAULT, GUIDE, MINOR, OURS, RESOURCE
 from drivers import (
     CHANNEL,
     DOMAIN,
@@ -25,10 +25,11 @@ XID = {"key": "gpu.nvidia.com/xid", "value": "79", "effect": "NoSchedule"}
 ATTACHED, FAILED = "example.test/attached", "example.test/failed"
 
 
-def case(*nodes, prepare=lambda team: None, since=0):
+def case(*nodes, prepare=lambda team: None, since=0, peer_since=0):
+    """Before `peer_since` only Stowage runs it: kube-scheduler 1.34 has other results than 1.35, which Stowage follows there."""
     def add(steps):
         if MINOR >= since:
-            CASES.append((steps, nodes, prepare))
+            CASES.append((steps, nodes, prepare, (DEFAULT, OURS) if MINOR >= peer_since else (OURS,)))
     return add
 
 
@@ -74,7 +75,7 @@ def match_attribute_of_two_drivers(team):
     team.gets(team.pod("pair", gpu, nic, constraints=[{"matchAttribute": PCIE_ROOT}]), "gpu-2 gpu2rdma0")
 
 
-@case(gpus(4))
+@case(gpus(4), peer_since=35)
 def distinct_attribute(team):
     apart = [{"distinctAttribute": PCIE_ROOT}]
     team.waits(team.pod("three", want(), want(), want(), constraints=apart))
@@ -107,7 +108,7 @@ def shared_claim(team):
     team.wait("the claim is free", lambda: not team.allocated() and "finalizers" not in team.items("resourceclaims")["gpu"]["metadata"])
 
 
-@case(gpus(4), prepare=lambda team: team.add_node([], {EXTENDED: "1"}))
+@case(gpus(4), prepare=lambda team: team.add_node([], {EXTENDED: "1"}), peer_since=35)
 def extended_resources(team):
     init = {"name": "init", "image": "example.test/job:1", "resources": {"limits": {EXTENDED: "1"}}}
     team.gets(team.pod("plain", limits={EXTENDED: "3"}, initContainers=[init]), "gpu-0 gpu-1 gpu-2")
@@ -118,7 +119,7 @@ def extended_resources(team):
     team.gets("late", "gpu-3")
 
 
-@case(shared_gpus(2))
+@case(shared_gpus(2), peer_since=35)
 def shares(team):
     def share(compute):
         return want(EXAMPLE, capacity={"requests": {"compute": str(compute), "memory": "1500Mi"}})
@@ -127,7 +128,7 @@ def shares(team):
     team.waits(team.pod("share-41", share(41)))
 
 
-@case(dynamic_mig(2, counters_beside_devices=MINOR == 34))
+@case(dynamic_mig(2, counters_beside_devices=MINOR == 34), peer_since=35)
 def mig(team):
     team.gets(team.pod("small", partition("1g.5gb")), "gpu-0-mig-1g5gb-19-0")
     team.gets(team.pod("halves", partition("3g.20gb", count=2), constraints=[{"matchAttribute": f"{GPU}/parentUUID"}]),
@@ -143,7 +144,7 @@ def first_available(team):
         team.gets(team.pod(name, [want(count=2), want()]), devices)
 
 
-@case(gpus(1, taints=[XID]))
+@case(gpus(1, taints=[XID]), peer_since=35)
 def taints(team):
     team.waits(team.pod("plain", want()))
     team.gets(team.pod("tolerant", want(tolerations=[XID])), "gpu-0")
@@ -168,7 +169,7 @@ def report(team, claim, kind):
     team.patch(f"resourceclaims/{claim}/status", status={"devices": [{"driver": GPU, "pool": team.nodes[0], "device": "gpu-0", "conditions": [found]}]})
 
 
-@case(gpus(1, bindingConditions=[ATTACHED], bindingFailureConditions=[FAILED]))
+@case(gpus(1, bindingConditions=[ATTACHED], bindingFailureConditions=[FAILED]), peer_since=35)
 def binding_conditions(team):
     team.has_event(team.pod("pod", claims=[team.claim("gpu", want())]), "BindingConditionsPending")
     report(team, "gpu", FAILED)
