@@ -17,11 +17,12 @@ int main(void) { return OpenSSL_version_num() == 0; }
 PROJECT = """
 cmake_minimum_required(VERSION 3.25)
 project(stand_in C)
-foreach(name kubectl-stowage stowage-scheduler)
-  add_executable(${name} main.c)
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY cmd/${name})
-  target_link_libraries(${name} -Wl,--no-as-needed ssl crypto -l:libz.so.1)
-endforeach()
+add_executable(stowage_multicall main.c)
+set_target_properties(stowage_multicall PROPERTIES RUNTIME_OUTPUT_DIRECTORY packaging)
+target_link_libraries(stowage_multicall -Wl,--no-as-needed ssl crypto -l:libz.so.1)
+add_executable(stowage-agent agent.c)
+set_target_properties(stowage-agent PROPERTIES RUNTIME_OUTPUT_DIRECTORY cmd/agent)
+target_link_libraries(stowage-agent -static)
 """
 # With RELEASE_FLAGS the scripts do not check the hardening.
 ENVIRONMENT = {"RELEASE_FLAGS": "-O0", "SOURCE_DATE_EPOCH": "1700000000", "STOWAGE_COMMIT": "0123456789ab"}
@@ -37,6 +38,7 @@ def run(*words: object, env: dict[str, str] | None = None) -> str:
 def build(folder: pathlib.Path) -> pathlib.Path:
     """A build folder with two small programs of C."""
     (folder / "main.c").write_text(PROGRAM)
+    (folder / "agent.c").write_text("int main(void) { return 0; }\n")
     (folder / "CMakeLists.txt").write_text(PROJECT)
     run("cmake", "-G", "Ninja", "-S", folder, "-B", folder / "build")
     run("ninja", "-C", folder / "build")
