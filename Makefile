@@ -145,7 +145,7 @@ rebalance-tsan: check-deps controlplane ## run the integration tests of rebalanc
 
 fuzz: check-lint-deps ## run every fuzz target for FUZZ_SECONDS (default 20) each
 	@cmake --preset fuzz >/dev/null
-	$(NINJA) -C build/fuzz
+	$(NINJA) -C build/fuzz fuzz-targets
 	scripts/fuzz.sh build/fuzz $${FUZZ_SECONDS:-20}
 
 tidy: check-lint-deps ## run clang-tidy on all sources of the programs

@@ -4,6 +4,8 @@ if(STOWAGE_BUILD_TESTS)
   stowage_test(stowage_fuzz_replay_test SOURCES replay_main.cc fuzz_target.cc DEPS stowage_base)
 endif()
 
+add_custom_target(fuzz-targets)
+
 # stowage_fuzz_target(names... SOURCES files DEPS targets): the targets that `files` register.
 # Every name needs seeds in corpus/<name>/.
 function(stowage_fuzz_target)
@@ -24,6 +26,7 @@ function(stowage_fuzz_target)
       target_include_directories(${name}_fuzz PRIVATE ${CMAKE_SOURCE_DIR}/tests)
       target_link_libraries(${name}_fuzz PRIVATE stowage_options stowage_base ${ARG_DEPS})
       target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
+      add_dependencies(fuzz-targets ${name}_fuzz)
     endforeach()
   endif()
 endfunction()

@@ -68,7 +68,7 @@ class DeviceReader {
 
   template <typename T>
   Field field(std::string_view key, T& out) {
-    return {key, [this, &out](JsonElement from) { read(from, out); }};
+    return {key, [this, &out](JsonElement from) { this->read(from, out); }};
   }
   void read(JsonElement from, Fields fields) {
     readObject(reading_, from, [&](std::string_view key, JsonElement value) {
