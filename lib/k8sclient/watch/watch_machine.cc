@@ -330,8 +330,10 @@ void WatchMachine::onStreamListError(const ApiError& error, WatchTrouble trouble
     case WatchTrouble::kUnreachable:
       return backOff(trouble, OutOfSync(), now, error.retry_after_seconds);
     case WatchTrouble::kRejected:
-      // This server cannot do it (422 Invalid, 400 on older ones): never ask again.
+      // This server cannot do it (422 Invalid, 400 on older ones): never ask again. Nothing has
+      // failed yet, so consumers go on waiting for the list by pages.
       watch_list_allowed_ = false;
+      trouble = WatchTrouble::kNone;
       break;
     case WatchTrouble::kServerError:
       return streamListFailed(trouble, now);

@@ -72,6 +72,15 @@ TEST_F(WatchListTest, FallingBackDoesNotWait) {
   EXPECT_THAT(waits(), IsEmpty());
 }
 
+TEST_F(WatchListTest, FallingBackIsNoErrorUnlessTheListFails) {
+  std::vector<std::string> errors;
+  options_.on_error = [&](const std::string& error) { errors.push_back(error); };
+  api_.refuseStream(apiError(422, "Invalid", "sendInitialEvents is forbidden"))
+      .fail(apiError(400, "BadRequest", "unknown field label"));
+  run();
+  EXPECT_THAT(errors, ElementsAre("list failed (rejected): unknown field label"));
+}
+
 TEST_F(WatchListTest, MissingPermissionToWatchStillLists) {
   api_.refuseStream(apiError(403, "Forbidden")).answer(listJson("10", {podJson("a", "5")}));
   run();
