@@ -17,14 +17,17 @@ std::string_view compiler() {
 #endif
 }
 
-std::string versionLine(std::string_view program) {
+std::string_view platform() {
 #if defined(__aarch64__)
-  constexpr std::string_view platform = "linux/arm64";
+  return "linux/arm64";
 #else
-  constexpr std::string_view platform = "linux/amd64";
+  return "linux/amd64";
 #endif
+}
+
+std::string versionLine(std::string_view program) {
   return fmt::format("{} {} (commit {}, {}, {})", program, version(), commit(), compiler(),
-                     platform);
+                     platform());
 }
 
 }  // namespace stowage::base

@@ -108,7 +108,7 @@ bool isRefusedForNow(const ApiError& error) {
 }  // namespace
 
 std::string userAgent(std::string_view program) {
-  return fmt::format("{}/{} (linux/amd64) {}", program, base::version(), base::commit());
+  return fmt::format("{}/{} ({}) {}", program, base::version(), base::platform(), base::commit());
 }
 
 ApiError errorOfAnswer(Method method, const HttpResponse& response) {

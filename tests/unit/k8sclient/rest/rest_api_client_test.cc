@@ -37,11 +37,11 @@ TEST_F(RestApiClientTest, EveryRequestIdentifiesTheClient) {
   ASSERT_TRUE(rest->get("/api/v1/pods?a=b", {.query = {{"limit", "5"}}}, {}));
   const HttpRequest& request = calls_->requests.at(0);
   EXPECT_EQ(request.target, "/api/v1/pods?a=b&limit=5");
-  EXPECT_THAT(
-      request.headers,
-      ElementsAre(Header("Authorization", "Bearer t"), Header("Accept", "application/json"),
-                  Header("User-Agent", "stowage-scheduler/" + std::string(base::version()) +
-                                           " (linux/amd64) " + std::string(base::commit()))));
+  EXPECT_THAT(request.headers,
+              ElementsAre(Header("Authorization", "Bearer t"), Header("Accept", "application/json"),
+                          Header("User-Agent", "stowage-scheduler/" + std::string(base::version()) +
+                                                   " (" + std::string(base::platform()) + ") " +
+                                                   std::string(base::commit()))));
   EXPECT_EQ(request.content_type, "");
 }
 
