@@ -214,6 +214,13 @@ spawn_apiserver() {
   spawn "$1/apiserver.pid" "$1/logs/kube-apiserver.log" "$(<"$1/apiserver.path")" "${arguments[@]}"
 }
 
+# SIGKILL can end a write to the audit log halfway. Readers take each line for an event, so the unfinished one goes.
+kill_apiserver() {
+  local log="$1/audit.log"
+  end_process "$1/apiserver.pid" 0
+  [[ ! -s "$log" || -z "$(tail -c 1 "$log")" ]] || truncate --size="-$(tail -n 1 "$log" | wc -c)" "$log"
+}
+
 # apiserver_ready DIR SECONDS: 0 ready, 1 ended or too slow.
 apiserver_ready() {
   local dir="$1" port deadline
@@ -370,9 +377,11 @@ known_dir() {
 
 stop_all() {
   local dir="$1" name
-  for name in watch-owner kube-scheduler kube-controller-manager apiserver etcd; do
+  for name in watch-owner kube-scheduler kube-controller-manager; do
     end_process "$dir/$name.pid" 0
   done
+  kill_apiserver "$dir"
+  end_process "$dir/etcd.pid" 0
   keep_audit "$dir"
 }
 
@@ -419,7 +428,7 @@ command_restart_apiserver() {
   local dir
   dir="$(known_dir "$@")"
   alive "$dir/etcd.pid" || die "etcd of $dir does not run"
-  end_process "$dir/apiserver.pid" 0
+  kill_apiserver "$dir"
   wait_port_released "$(<"$dir/apiserver.port")" 30 || die "port $(<"$dir/apiserver.port") is still in use"
   spawn_apiserver "$dir"
   apiserver_ready "$dir" 150 || die "the API server did not become ready again; logs are in $dir/logs"
@@ -447,7 +456,7 @@ main() {
       ;;
     kill-apiserver)
       dir="$(known_dir "$@")"
-      end_process "$dir/apiserver.pid" 0
+      kill_apiserver "$dir"
       ;;
     restart-apiserver) command_restart_apiserver "$@" ;;
     rotate-serving-cert)

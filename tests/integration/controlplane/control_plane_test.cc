@@ -193,6 +193,16 @@ TEST_F(ControlPlaneFixture, OutageEndsWithTheSameData) {
   EXPECT_EQ(found.output, "namespace/" + ns + "\n");
 }
 
+TEST_F(ControlPlaneFixture, AnEventThatAKilledServerLeftUnfinishedIsNotInTheAuditLog) {
+  cluster_.killApiServer();
+  const std::string before = textOf(cluster_.auditLog());
+  std::ofstream(cluster_.auditLog(), std::ios::app) << R"({"kind":"Event","unfinished)";
+  cluster_.restartApiServer();
+  const std::string after = textOf(cluster_.auditLog());
+  EXPECT_TRUE(after.starts_with(before));
+  EXPECT_EQ(after.find(R"("unfinished)"), std::string::npos);
+}
+
 // The serial number of the certificate that the server shows.
 std::string servedSerial(const std::string& url) {
   const std::string address = url.substr(std::string("https://").size());
