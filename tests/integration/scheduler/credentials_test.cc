@@ -22,6 +22,7 @@ constexpr const char* kHome = "stowage-system";
 class CredentialsIt : public ::testing::Test {
  protected:
   void SetUp() override {
+    cluster_.identity("stowage-scheduler");  // creates kHome and the account
     ns_ = cluster_.namespaceForTest();
     createAll(cluster_, {nodeManifest("n1", "16", "64Gi")});
   }
@@ -93,6 +94,8 @@ TEST_F(CredentialsIt, AnExpiredTokenIsReportedOnceAndReplacedFromTheKubeconfig) 
   EXPECT_THAT(ended, HasSubstr("replace it, and the program reads it again"));
 
   giveToken("second-anchor");
+  // The refused call may have been an event, which is not repeated.
+  createPod(pods++);
   EXPECT_TRUE(waitFor([&] { return boundPods(cluster_, ns_) == static_cast<std::size_t>(pods); },
                       60s, 200ms))
       << scheduler.process().log();
