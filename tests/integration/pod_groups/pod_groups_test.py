@@ -3,6 +3,7 @@
 
 tests/integration/pod_groups/pod_groups_test.py BUILD [unittest's arguments]
 """
+import datetime
 import json
 import pathlib
 import sys
@@ -134,6 +135,35 @@ class PodGroups(unittest.TestCase):
         team.wait("the rival knows why", lambda: "Room is held for gang replaced/train" in condition(team.get(pod("rival")), "PodScheduled")["message"])
         team.await_bound(4)
         self.assertNotIn("rival", team.bound())
+
+    def test_a_gang_that_may_starve_names_the_option_that_holds_room_for_it(self):
+        team = Team(self.cluster, "starving", 3)
+        team.create(pod("small"))
+        team.await_bound(1)
+        team.create(*(pod(name, THREE) for name in "abc"))
+        team.await_waiting(3, TWO_FIT, bound=1)
+        # A new scheduler reads from the pods' conditions how long they have waited.
+        self.cluster.end("scheduler")
+        since = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=11)
+        for name in "abc":
+            waits = condition(team.get(pod(name)), "PodScheduled") | {"lastTransitionTime": since.strftime("%Y-%m-%dT%H:%M:%SZ")}
+            team.patch(pod(name), {"status": {"conditions": [waits]}}, "/status")
+        self.cluster.start_scheduler()
+        team.wait("an event names the option", lambda: any(
+            each["reason"] == "PodGroupMayStarve" and "gangs.holdForFirstAfter" in each["message"] for each in team.items("events")))
+        team.create(pod("rival"))
+        team.await_bound(2)
+
+        self.cluster.end("scheduler")
+        self.cluster.k("delete", "events", "--all", "-n", team.name)
+        self.cluster.start_scheduler(gangs={"holdForFirstAfter": "5m"})
+        team.wait("the gang was tried", lambda: any(each["reason"] == "FailedScheduling" for each in team.items("events")))
+        team.create(pod("late"))
+        team.await_waiting(1, "Room is held for gang starving/three", bound=2)
+        for name in ("small", "rival"):
+            team.patch(pod(name), {"status": {"phase": "Succeeded"}}, "/status")
+        team.await_bound(5)
+        self.assertNotIn("late", team.bound())
 
     def test_a_gang_that_stays_below_its_minimum_is_evicted_if_the_option_says_so(self):
         self.cluster.start_scheduler(gangs={"evictBelowMinimumAfter": "1s"})
