@@ -86,10 +86,13 @@ def measure(words: list[str], repeat: int) -> tuple[float, float]:
     """Seconds of CPU time, and the peak of resident memory in MB."""
     runs = []
     for _ in range(repeat):
-        process = subprocess.Popen(words, stdout=subprocess.DEVNULL)
-        _, status, usage = os.wait4(process.pid, 0)
-        if os.waitstatus_to_exitcode(status) not in (0, 1):
-            sys.exit(f"no answer from: {' '.join(words)}")
+        # The plugin's notes would break up the table.
+        with tempfile.TemporaryFile("w+") as notes:
+            process = subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=notes)
+            _, status, usage = os.wait4(process.pid, 0)
+            if os.waitstatus_to_exitcode(status) not in (0, 1):
+                notes.seek(0)
+                sys.exit(f"{notes.read()}no answer from: {' '.join(words)}")
         runs.append((usage.ru_utime + usage.ru_stime, usage.ru_maxrss * 1024 / 1e6))
     return min(runs)
 
