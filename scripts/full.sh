@@ -76,8 +76,11 @@ newer_prometheus() {
 # A seed has only 24 configurations of the scheduler. The last run prints the sums of all.
 # shellcheck disable=SC2317  # called by step
 conformance_with() {
-  local seed
-  for seed in {1..30}; do make conformance N=10000 SEED="$seed" K8S="$1" TOTALS="$results/conformance-totals" || return; done
+  local seed tests='*'
+  for seed in {1..30}; do
+    GTEST_FILTER=$tests make conformance N=10000 SEED="$seed" K8S="$1" TOTALS="$results/conformance-totals" || return
+    tests=SchedulerConformance.GeneratedCases  # the others do not depend on the seed
+  done
 }
 
 # shellcheck disable=SC2317  # called by step
