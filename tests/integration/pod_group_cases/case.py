@@ -1,5 +1,6 @@
 """The steps and expectations of a case. Each case has a namespace of its own, and finds the nodes of side.py empty."""
 import itertools
+import json
 import re
 import unittest
 
@@ -44,7 +45,7 @@ class Case(unittest.TestCase):
 
     def enter_new_namespace(self):
         self.namespace = f"case-{next(NUMBERS)}"
-        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace}})
+        self.first_version = self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace}})["metadata"]["resourceVersion"]
         # Pending pods go first: they would take the room of the others.
         self.addCleanup(self.api.must, "DELETE", self.path("pods?gracePeriodSeconds=0"))
         self.addCleanup(self.api.must, "DELETE", self.path("pods?gracePeriodSeconds=0&fieldSelector=spec.nodeName%3D"))
@@ -123,6 +124,12 @@ class Case(unittest.TestCase):
     def group_condition(self, name):
         return condition(self.items("podgroups")[name], "PodGroupInitiallyScheduled")
 
+    def past_group_conditions(self, name):
+        """One for each version of the PodGroup. A watch replays them."""
+        watch = f"{self.path('podgroups')}?watch=1&timeoutSeconds=1&resourceVersion={self.first_version}"
+        groups = [json.loads(line)["object"] for line in self.side.kubectl("get", "--raw", watch).splitlines()]
+        return [condition(group, "PodGroupInitiallyScheduled") for group in groups if group["metadata"]["name"] == name]
+
     def events(self, reason):
         return [event["message"] for event in self.items("events").values() if event["reason"] == reason]
 
@@ -152,6 +159,12 @@ class Case(unittest.TestCase):
     def group_says(self, name, pattern):
         self.until(f"PodGroup {name}: {pattern}", lambda: re.fullmatch(pattern, summary(self.group_condition(name))))
         return self.group_condition(name)
+
+    def scheduled_in_part(self, name):
+        """The group has started, and a member still waits."""
+        if self.deviates("can set it back to false"):
+            self.group_says(name, "True Scheduled: ")
+        self.until(f"PodGroup {name} has been scheduled", lambda: "True Scheduled: " in map(summary, self.past_group_conditions(name)))
 
     def incomplete(self, names):
         """The scheduler holds these members back."""

@@ -105,7 +105,7 @@ class Membership(Case):
         self.incomplete("g-0 g-1 g-2")
         self.group("g", 2)
         self.bound("g-0 g-1")
-        self.group_says("g", "True Scheduled: ")
+        self.scheduled_in_part("g")
 
     def test_14_a_terminating_group_still_counts(self):
         self.group("g", 2)

@@ -15,7 +15,7 @@ class Trial(Case):
         self.group("g", 2)
         self.bound("g-1 g-2 g-3")
         self.pending("g-0", "0/5 nodes are available: 5 Insufficient cpu.*")
-        self.group_says("g", "True Scheduled: ")
+        self.scheduled_in_part("g")
 
     def test_06_a_basic_group_needs_its_object_and_one_member(self):
         self.pods("g-0 g-1", among="a1")
@@ -23,7 +23,7 @@ class Trial(Case):
         self.group("g", None)
         self.bound("g-0")
         self.pending("g-1")
-        self.group_says("g", "True Scheduled: ")
+        self.scheduled_in_part("g")
 
     def test_19_a_failed_trial_holds_no_room_port_or_volume(self):
         volume = f"/api/v1/persistentvolumes/{self.volume('local')}"
