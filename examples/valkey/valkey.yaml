@@ -230,6 +230,8 @@ spec:
           esac
         done
         [ "$(role "$POD_IP")" = slave ] || { echo "Sentinel gave up the failover"; exit 1; }
+        # The loop can miss its moment. A paused replica would acknowledge no write for up to failover-timeout.
+        server "$POD_IP" client unpause
     # The member has the data, and the Sentinels can use it in a failover.
     postRestart:
       command:
