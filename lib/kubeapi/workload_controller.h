@@ -54,6 +54,7 @@ struct WorkloadController {
   // Of the status. The API server leaves out counts that are zero.
   std::optional<std::int64_t> observed_generation;
   std::optional<std::int32_t> ready_replicas;
+  std::optional<std::int32_t> available_replicas;
   std::optional<std::int32_t> updated_replicas;
   Symbol current_revision;
   Symbol update_revision;
@@ -61,6 +62,11 @@ struct WorkloadController {
   JobFacts job;
   Symbol node_name;          // of the template: its pods bypass the scheduler
   bool allows_surge = true;  // of a Deployment: neither Recreate nor a maxSurge of 0
+
+  // Ready for minReadySeconds, by the status. A Job has neither these nor availableReplicas.
+  [[nodiscard]] std::int32_t availablePods() const {
+    return (min_ready_seconds > 0 ? available_replicas : ready_replicas).value_or(0);
+  }
 };
 using WorkloadControllerPtr = std::shared_ptr<const WorkloadController>;
 

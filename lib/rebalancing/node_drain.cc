@@ -436,7 +436,7 @@ void NodeDrain::evictReleased(const MoveRules& rules, RunningMove& running) {
   const kubeapi::WorkloadController* deployment = rules.workloads().parentOf(record.workload);
   const std::size_t wanted = rules.workloads().wantedPods(record.workload).value_or(0);
   if (deployment == nullptr ||
-      std::cmp_less(deployment->ready_replicas.value_or(0), std::min(wanted, record.pods)) ||
+      std::cmp_less(deployment->availablePods(), std::min(wanted, record.pods)) ||
       !open.confirm(rules, record.workload).ok() || !open.confirm(*running.mayEvictFor()).ok() ||
       !open.confirm(*pod).ok() || context_.clock.now() > context_.fresh_until)
     return;

@@ -79,10 +79,13 @@ bool RunningMove::isUnwanted(const MoveRules& rules, const OpenMoves& open,
   const OpenMove& record = open.at(move_->pod->meta.uid);
   const kubeapi::PodPtr old = rules.current(*move_->pod);
   if (replacement != nullptr) was_placed_ = !replacement->spec.node_name.empty();
+  const std::optional<std::size_t> wanted = rules.workloads().wantedPods(record.workload);
   // Without the controller there is one sign: a scale-down deletes the pod that is not ready, or
   // the youngest, which is the replacement.
-  const bool by_sign = was_placed_ && !rules.workloads().wantedPods(record.workload);
-  if (replacement != nullptr || (old != nullptr && !old->meta.deletion_time) ||
+  const bool by_sign = was_placed_ && !wanted;
+  // The new member of a StatefulSet makes up the number, but has not proved that it stays ready.
+  const bool has_grown = wanted > record.pods;
+  if (replacement != nullptr || has_grown || (old != nullptr && !old->meta.deletion_time) ||
       (!by_sign && !open.isWhole(rules, record))) {
     unwanted_since_.reset();
     return false;

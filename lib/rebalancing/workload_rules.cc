@@ -114,10 +114,10 @@ std::string Workloads::whyLacksPod(const WorkloadRef& workload) const {
   // The watch of the pods may be behind.
   const Found top = topOf(workload);
   if (top.object == nullptr || !top.isListed()) return {};
-  const std::int32_t ready = top.object->ready_replicas.value_or(0);
-  if (std::cmp_greater_equal(ready, *wanted)) return {};
-  return fmt::format("{} wants {} pods, and its status counts {} as ready", workload.key, *wanted,
-                     ready);
+  const std::int32_t available = top.object->availablePods();
+  if (std::cmp_greater_equal(available, *wanted)) return {};
+  return fmt::format("{} wants {} pods, and its status counts {} as available", workload.key,
+                     *wanted, available);
 }
 
 std::optional<Reason> Workloads::whyAllStay(const WorkloadRef& workload) const {

@@ -212,6 +212,8 @@ void readControllerStatus(JsonReading& reading, JsonElement element, WorkloadCon
       readValue(reading, value, out.observed_generation);
     } else if (key == "readyReplicas" || key == "ready") {
       readValue(reading, value, out.ready_replicas);
+    } else if (key == "availableReplicas") {
+      readValue(reading, value, out.available_replicas);
     } else if (key == "updatedReplicas") {
       readValue(reading, value, out.updated_replicas);
     } else if (key == "currentRevision") {

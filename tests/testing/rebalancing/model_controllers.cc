@@ -65,9 +65,9 @@ bool haveEqualSpecs(const WorkloadController& a, const WorkloadController& b) {
 
 template <typename Controller>
 auto statusOf(Controller& each) {
-  return std::tie(each.observed_generation, each.ready_replicas, each.updated_replicas,
-                  each.current_revision, each.update_revision, each.job.succeeded, each.job.failed,
-                  each.job.terminating, each.job.inactive);
+  return std::tie(each.observed_generation, each.ready_replicas, each.available_replicas,
+                  each.updated_replicas, each.current_revision, each.update_revision,
+                  each.job.succeeded, each.job.failed, each.job.terminating, each.job.inactive);
 }
 
 // As the decoder leaves it.
@@ -251,6 +251,11 @@ void ModelCluster::publishControllers(ModelWorkload& workload) {
   }
   // A Job calls it status.ready.
   object.ready_replicas = inStatus(countPods(workload, [](const auto& pod) { return pod.ready; }));
+  if (!workload.is("Job")) {
+    object.available_replicas = inStatus(countPods(workload, [&](const ModelPod& pod) {
+      return pod.ready && clock.wallNow() - pod.ready_since >= workload.min_ready;
+    }));
+  }
   if (workload.hasStableNames() || workload.is("Deployment")) {
     object.updated_replicas = inStatus(
         countPods(workload, [&](const auto& pod) { return pod.revision == workload.revision; }));

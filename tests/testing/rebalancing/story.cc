@@ -209,6 +209,14 @@ class Story final : public Invariants {
     }
   }
 
+  // If such a workload had one pod, that counts as missing for a week (docs/rebalancing.md).
+  bool isDeletedUnseen(const rebalancing::Plan::Missing& missing) const {
+    return std::ranges::any_of(world_.workloads, [&](const ModelWorkload& workload) {
+      return workload.deleted && workload.replicas == 1 && !world_.mayRead(workload) &&
+             missing.workload.ends_with("/" + workload.owner().name.str());
+    });
+  }
+
   // Neither a new leader nor other settings may be needed for that.
   void recover() {
     if (plot_ == Plot::kTrouble) {
@@ -221,6 +229,9 @@ class Story final : public Invariants {
       turn(seconds(15));
       if (promises_.whatIsLeft().empty() && world_.podsOn("").empty()) return;
       if (i > 2) giveUpPendingPods();
+      if (i == 100 && std::ranges::any_of(world_.plan().missing,
+                                          [&](const auto& each) { return isDeletedUnseen(each); }))
+        skip(kLongTime);
     }
     if (!hasFailed()) require(false, "promise 4: after the trouble, " + promises_.whatIsLeft());
   }

@@ -60,7 +60,7 @@ TEST(StartFirstStories, KeepThePromises) {
 
 // Seeds beyond those of the default run that have found a fault.
 TEST(RebalancerStories, KeepThePromisesWhereTheyWereBroken) {
-  for (const std::uint64_t seed : {5473U, 13326U, 14461U, 14767U, 15930U})
+  for (const std::uint64_t seed : {5473U, 12653U, 13326U, 14461U, 14767U, 15930U, 16782U, 18861U})
     EXPECT_EQ(playStory(seed).violations, std::vector<std::string>()) << seed;
 }
 
@@ -135,6 +135,17 @@ TEST_F(FoundByStories, AScaleDownThatDeletesTheReplacementOfAMemberIsNoFailure) 
   cluster.run(2min);
   EXPECT_EQ(metric("moves_total", "result=failed"), 0);
   EXPECT_EQ(metric("open_moves"), 0);
+}
+
+TEST_F(FoundByStories, TheNewMemberOfAScaleUpDoesNotEndAMove) {
+  ModelWorkload& db =
+      cluster.add(makePod("db").owner("StatefulSet", "db").cpu("500m").edit(), {"c", "a"});
+  db.grace = 1min;
+  runUntilEviction();
+  ++db.replicas;
+  cluster.run(30s);
+  ASSERT_EQ(std::ranges::count_if(db.members, &ModelPod::ready), 2);
+  EXPECT_EQ(metric("open_moves"), 1);
 }
 
 TEST_F(FoundByStories, AMoveThatFailsAfterTheModeHasChangedIsStored) {

@@ -89,6 +89,17 @@ TEST_F(WorkloadsTest, ADeploymentMustHaveTheAvailablePodsThatItWants) {
   EXPECT_EQ(whyStays(), "");
 }
 
+TEST_F(WorkloadsTest, TheStatusShowsAnUnavailablePodThatTheWatchOfPodsHasMissed) {
+  pods("ReplicaSet", "web");
+  snapshot_.controllers.of(snapshot::ControllerKind::kReplicaSet).coverage =
+      snapshot::Controllers::Coverage::kComplete;
+  const std::string spec = "spec: {replicas: 2, minReadySeconds: 30}, ";
+  controller("ReplicaSet", "web", spec + "status: {readyReplicas: 2, availableReplicas: 1}");
+  EXPECT_THAT(whyStays(), HasSubstr("wants 2 pods, and its status counts 1 as available"));
+  controller("ReplicaSet", "web", spec + "status: {readyReplicas: 2, availableReplicas: 2}");
+  EXPECT_EQ(whyStays(), "");
+}
+
 TEST_F(WorkloadsTest, ADeploymentKeepsItsPodsDuringARollout) {
   deploymentPods();
   replicaSet("web-1", 2);
