@@ -349,7 +349,9 @@ void InvariantChecker::judgeAtRest(const SimulatedCluster& cluster) {
     if (spec["roleProbe"]["source"] != "HTTP" || labelledAs(object) != "leader") continue;
     for (const std::string& name : podsOf(placeOf(pod).first, cluster)) {
       const Json& other = *cluster.find(Resource::kPods, name);
-      const bool newer = saysItLeads(other) && termOf(other) > termOf(object);
+      // Nobody hears of an election while no agent can be reached, and the label stays (I16).
+      const bool newer =
+          !other.contains(kCutOff) && saysItLeads(other) && termOf(other) > termOf(object);
       if (name != pod && (newer || labelledAs(other) == "leader"))
         violated("I13 " + pod + " has the leader's label, and " + name + " leads");
     }

@@ -178,6 +178,19 @@ TEST_F(ShardLeaders, AKeptLabelMovesToTheFirstMemberThatReportsTheRole) {
   EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
 }
 
+TEST_F(ShardLeaders, TheLabelFollowsAnUnheardElectionWhenTheAgentsAnswerAgain) {
+  for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, true);
+  cluster.reportRole("db-0-1", "leader", 2);
+  settle();
+  checker.judgeAtRest(cluster);
+  EXPECT_THAT(checker.violations(), IsEmpty());
+  EXPECT_THAT(labelled(), ElementsAre("db-0-0"));
+  EXPECT_EQ(condition("Ready"), "False/RoleUnknown");
+  for (const std::string& pod : pods()) cluster.mark(pod, kCutOff, false);
+  react();
+  EXPECT_THAT(labelled(), ElementsAre("db-0-1"));
+}
+
 TEST_F(ShardLeaders, ALeaderThatHasSteppedDownStaysUntilAnotherLeadsInALaterTerm) {
   hooks.answer = [this](const HookRequest&) -> HookAnswer {
     cluster.reportRole("db-0-0", "follower", 1);
