@@ -117,7 +117,7 @@ spec:
         sentinel "$POD_IP" ckquorum db
         for address in $(addresses); do
           known=$(for kind in primary replicas sentinels; do sentinel "$address" $kind db; done) || continue
-          usable=$(echo "$known" | field '\(ip\|flags\)' | grep -A1 -xF "$me" | grep -cxE 'master|slave|sentinel' || true)
+          usable=$(echo "$known" | field '\(ip\|flags\)' | grep -A1 -xF "$me" | grep -cxE 'master|slave|sentinel(,master_down)?' || true)
           [ "$address" = "$POD_IP" ] || [ "$usable" = 2 ] || { echo "the Sentinel at $address does not see $me"; exit 1; }
         done
     # Sentinels count every member that they have ever seen. Silence the member, then reset them one by one.
