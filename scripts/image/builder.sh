@@ -70,11 +70,12 @@ build_with_containers() {
   local packages=$1 ccache="${CCACHE_DIR:-$HOME/.cache/ccache}" id before after
   shift
   mkdir -p "$ccache"
-  arguments+=(--quiet --layers --build-arg CCACHE_DIR=/ccache --volume "$ccache:/ccache")
+  arguments+=(--layers --build-arg CCACHE_DIR=/ccache --volume "$ccache:/ccache")
   before="$(left_behind)"
   # Apart and without --timestamp: ccache knows a compiler by its time. With a name, or a build for another system would remove it.
-  "${containers[@]}" build "${arguments[@]}" --target packages --tag "$packages" . >/dev/null
-  "${containers[@]}" build "${arguments[@]}" --timestamp "$SOURCE_DATE_EPOCH" "$@" . >/dev/null
+  "${containers[@]}" build "${arguments[@]}" --quiet --target packages --tag "$packages" . >/dev/null
+  # Not quiet: the compiler's progress and errors come on standard output.
+  "${containers[@]}" build "${arguments[@]}" --timestamp "$SOURCE_DATE_EPOCH" "$@" . >&2
   after="$(left_behind)"
   # New layers take the place of the old ones; those that are still used are refused, and stay.
   if [[ -n $before ]] && grep -qvxF -e "$before" <<<"$after"; then

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The architecture and the tag of what scripts/image/build.sh builds, with a scripted docker. Needs no engine and no root."""
+"""What scripts/image/build.sh builds and says, with a scripted docker and podman. Needs no engine and no root."""
 import os
 import pathlib
 import subprocess
@@ -23,13 +23,22 @@ case $1 in
   save) cp built.tar "$3"; echo "$4" >>names ;;
 esac
 """
+# As podman and buildah do, it passes on what a step prints, unless it is told to be quiet.
+PODMAN = """#!/bin/sh
+case "$*" in
+  build*"--target packages"*) ;;
+  build*--quiet*) exit 1 ;;
+  build*) echo "[1/2] Building"; echo "main.cc:1: error: expected a name"; exit 1 ;;
+esac
+"""
 
 
 class Build(unittest.TestCase):
-    def build(self, arch: str, programs: str, label: str = "", code: bytes = b"") -> subprocess.CompletedProcess[str]:
+    def build(self, arch: str, programs: str, label: str = "", code: bytes = b"",
+              builder: str = "docker") -> subprocess.CompletedProcess[str]:
         """On an amd64 machine. The image has programs for `programs`; with `label`, docker ignores --platform."""
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="stowage-build.")))
-        files = {"docker": DOCKER.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
+        files = {"docker": DOCKER.encode(), "podman": PODMAN.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
                  "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little") + code,
                  "root/usr/share/doc/stowage/sbom.spdx.json": b"{}"}
         for name, content in files.items():
@@ -38,8 +47,8 @@ class Build(unittest.TestCase):
             (self.folder / name).chmod(0o755)
         for name in MACHINES:
             stand_in.write_archive(self.folder / "root", name, self.folder / f"{name}.tar")
-        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": "docker", "BASE": "base", "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
-               "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache")}
+        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": builder, "BASE": "base", "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
+               "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache"), "CCACHE_DIR": str(self.folder / "ccache")}
         return subprocess.run([stand_in.ROOT / "scripts/image/build.sh"], env=os.environ | env, capture_output=True, text=True, check=False)
 
     def test_docker_gets_the_platform(self) -> None:
@@ -74,6 +83,9 @@ class Build(unittest.TestCase):
 
     def test_an_image_with_programs_of_another_architecture_is_refused(self) -> None:
         self.assert_refused(self.build("amd64", programs="arm64"), "/usr/bin/stowage-scheduler is a program for arm64, not for amd64")
+
+    def test_podman_shows_the_progress_and_the_errors_of_the_compiler(self) -> None:
+        self.assert_refused(self.build("amd64", programs="amd64", builder="podman"), "[1/2] Building\nmain.cc:1: error: expected a name\n")
 
 
 if __name__ == "__main__":
