@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the image a second time from nothing: packages, every object, every layer. Fails when a byte is another one than in
-# build/image, and names the file. Takes as long as a whole build without caches (ten minutes on two idle cores).
+# build/image, and names the file. Takes as long as a whole build without caches.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 first="build/image/stowage-$(<VERSION).oci.tar"
