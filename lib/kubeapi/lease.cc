@@ -12,18 +12,18 @@ namespace stowage::kubeapi {
 
 namespace {
 
-void appendMember(std::string& out, std::string_view key, std::string_view json) {
+void appendRawMember(std::string& out, std::string_view key, std::string_view json) {
   if (out.back() != '{') out.push_back(',');
   base::appendJsonString(out, key);
   out.append(":").append(json);
 }
 
 void appendText(std::string& out, std::string_view key, std::string_view text) {
-  if (!text.empty()) appendMember(out, key, base::jsonString(text));
+  if (!text.empty()) appendRawMember(out, key, base::jsonString(text));
 }
 
 void appendTime(std::string& out, std::string_view key, const std::optional<WallTime>& time) {
-  if (time) appendMember(out, key, base::jsonString(base::formatMicroTime(*time)));
+  if (time) appendRawMember(out, key, base::jsonString(base::formatMicroTime(*time)));
 }
 
 std::string encodeMap(const Labels& labels) {
@@ -56,18 +56,18 @@ std::string encodeLease(const Lease& lease) {
   appendText(meta, "namespace", lease.meta.ns.view());
   appendText(meta, "uid", lease.meta.uid.view());
   appendText(meta, "resourceVersion", lease.meta.resource_version);
-  if (!lease.meta.labels.empty()) appendMember(meta, "labels", encodeMap(lease.meta.labels));
-  for (const auto& [key, json] : lease.more_metadata) appendMember(meta, key, json);
+  if (!lease.meta.labels.empty()) appendRawMember(meta, "labels", encodeMap(lease.meta.labels));
+  for (const auto& [key, json] : lease.more_metadata) appendRawMember(meta, key, json);
   meta.push_back('}');
 
   std::string spec = "{";
   // The holder is written even when empty: that is how a lease is released.
-  appendMember(spec, "holderIdentity", base::jsonString(lease.holder));
-  appendMember(spec, "leaseDurationSeconds", fmt::to_string(lease.duration_seconds));
+  appendRawMember(spec, "holderIdentity", base::jsonString(lease.holder));
+  appendRawMember(spec, "leaseDurationSeconds", fmt::to_string(lease.duration_seconds));
   appendTime(spec, "acquireTime", lease.acquire_time);
   appendTime(spec, "renewTime", lease.renew_time);
-  appendMember(spec, "leaseTransitions", fmt::to_string(lease.transitions));
-  for (const auto& [key, json] : lease.more_spec) appendMember(spec, key, json);
+  appendRawMember(spec, "leaseTransitions", fmt::to_string(lease.transitions));
+  for (const auto& [key, json] : lease.more_spec) appendRawMember(spec, key, json);
   spec.push_back('}');
 
   return R"({"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":)" + meta +

@@ -8,7 +8,7 @@ namespace stowage::kubeapi {
 
 namespace {
 
-constexpr std::size_t kMaxMessage = 2048;
+constexpr std::size_t kMaxStatusMessage = 2048;
 constexpr std::size_t kMaxBody = 1 << 20;
 constexpr std::size_t kMaxCauses = 16;
 
@@ -60,10 +60,10 @@ ApiStatus decodeStatus(std::string_view body, int http_code) {
     status = ApiStatus();
     status.code = http_code;
     // Plain text ends with a newline (net/http's Error).
-    status.message = base::utf8Prefix(body, kMaxMessage);
+    status.message = base::utf8Prefix(body, kMaxStatusMessage);
     status.message.erase(status.message.find_last_not_of(" \r\n\t") + 1);
   }
-  status.message = base::utf8Prefix(status.message, kMaxMessage);
+  status.message = base::utf8Prefix(status.message, kMaxStatusMessage);
   status.retry_after_seconds = std::max<std::int64_t>(status.retry_after_seconds, 0);
   return status;
 }

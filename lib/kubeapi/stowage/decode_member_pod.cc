@@ -102,8 +102,8 @@ void readMemberContainerStatus(JsonReading& reading, JsonElement element,
   });
 }
 
-void readContainerStatuses(JsonReading& reading, JsonElement element,
-                           std::vector<MemberContainerStatus>& out) {
+void readMemberContainerStatuses(JsonReading& reading, JsonElement element,
+                                 std::vector<MemberContainerStatus>& out) {
   readList(reading, element, out, [&](JsonElement item, MemberContainerStatus& status) {
     readMemberContainerStatus(reading, item, status);
   });
@@ -122,9 +122,9 @@ void readMemberStatus(JsonReading& reading, JsonElement element, MemberPod& out)
     } else if (key == "conditions") {
       readConditions(reading, value, out.conditions);
     } else if (key == "containerStatuses") {
-      readContainerStatuses(reading, value, out.container_statuses);
+      readMemberContainerStatuses(reading, value, out.container_statuses);
     } else if (key == "initContainerStatuses") {
-      readContainerStatuses(reading, value, out.init_container_statuses);
+      readMemberContainerStatuses(reading, value, out.init_container_statuses);
     } else if (key == "observedGeneration") {
       readValue(reading, value, out.observed_generation);
     }

@@ -26,17 +26,17 @@ bool isUsed(const NodeInfo& info) {
                      [](const CachedPod* pod) { return pod->role != PodRole::kDaemon; });
 }
 
-using Amounts = std::array<double, kPackedResources>;
+using PackedAmounts = std::array<double, kPackedResources>;
 
 // Free amounts; below zero: more is requested than there is.
-Amounts freeOf(const ClusterState& state, NodeIndex node) {
-  Amounts free{};
+PackedAmounts freeOf(const ClusterState& state, NodeIndex node) {
+  PackedAmounts free{};
   for (std::size_t r = 0; r < kPackedResources; ++r)
     free[r] = static_cast<double>(state.free(kDimensions[r], node)) / kUnits[r];
   return free;
 }
 
-bool lacksAnother(const Amounts& free, const Amounts& typical, std::size_t resource) {
+bool lacksAnother(const PackedAmounts& free, const PackedAmounts& typical, std::size_t resource) {
   return std::any_of(kNeeds.begin(), kNeeds.end(), [&](std::size_t need) {
     return need != resource && free[need] < typical[need];
   });
@@ -64,10 +64,10 @@ PackingReport packingOf(const ClusterCache& cache, const PriceArgs& price_args) 
   }
   const double pods = report.used.requested[3];
   if (pods <= 0) return report;
-  Amounts typical{};
+  PackedAmounts typical{};
   for (std::size_t r = 0; r < kPackedResources; ++r) typical[r] = report.used.requested[r] / pods;
   for (const NodeIndex node : used) {
-    const Amounts free = freeOf(state, node);
+    const PackedAmounts free = freeOf(state, node);
     for (std::size_t r = 0; r < report.stranded.size(); ++r) {
       if (lacksAnother(free, typical, r)) report.stranded[r] += std::max(0.0, free[r]);
     }

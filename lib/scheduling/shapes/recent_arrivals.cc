@@ -27,7 +27,7 @@ std::size_t nodeRulesIn(const ShapeSpec& spec) {
   return rules;
 }
 
-kubeapi::ResourceList requestsOf(const kubeapi::ResourceAmounts& amounts) {
+kubeapi::ResourceList asResourceList(const kubeapi::ResourceAmounts& amounts) {
   using kubeapi::Quantity;
   static const Symbol cpu("cpu");
   static const Symbol memory("memory");
@@ -44,7 +44,7 @@ kubeapi::ResourceList requestsOf(const kubeapi::ResourceAmounts& amounts) {
 
 kubeapi::PodPtr arrivalOf(const ShapeSpec& spec, const kubeapi::ResourceAmounts& amounts) {
   auto pod = std::make_shared<kubeapi::Pod>();
-  pod->spec.containers.emplace_back().requests = requestsOf(amounts);
+  pod->spec.containers.emplace_back().requests = asResourceList(amounts);
   if (nodeRulesIn(spec) <= kMostArrivalRules) {
     pod->spec.node_selector = spec.node_selector;
     pod->spec.affinity.node_required = spec.node_required;

@@ -14,15 +14,15 @@ using kubeapi::Toleration;
 // Taint classes one shape remembers; node-specific taints may come and go without end.
 constexpr std::size_t kMaxTaintMemo = 256;
 
-void add(HashBuilder& hash, const kubeapi::SelectorRequirement& requirement) {
+void addToHash(HashBuilder& hash, const kubeapi::SelectorRequirement& requirement) {
   hash.add(requirement.key);
   hash.add(static_cast<std::uint64_t>(requirement.op));
   hash.add(requirement.values.size());
   for (const Symbol& value : requirement.values) hash.add(value);
 }
 
-void add(HashBuilder& hash, const kubeapi::ResourceAmounts& amounts, std::int64_t non_zero_cpu,
-         std::int64_t non_zero_memory) {
+void addToHash(HashBuilder& hash, const kubeapi::ResourceAmounts& amounts,
+               std::int64_t non_zero_cpu, std::int64_t non_zero_memory) {
   for (const auto& [name, value] : amounts) {
     hash.add(name);
     hash.add(static_cast<std::uint64_t>(value));
@@ -31,11 +31,11 @@ void add(HashBuilder& hash, const kubeapi::ResourceAmounts& amounts, std::int64_
   hash.add(static_cast<std::uint64_t>(non_zero_memory));
 }
 
-void add(HashBuilder& hash, const kubeapi::NodeSelectorTerm& term) {
+void addToHash(HashBuilder& hash, const kubeapi::NodeSelectorTerm& term) {
   hash.add(term.match_expressions.size());
-  for (const auto& requirement : term.match_expressions) add(hash, requirement);
+  for (const auto& requirement : term.match_expressions) addToHash(hash, requirement);
   hash.add(term.match_fields.size());
-  for (const auto& requirement : term.match_fields) add(hash, requirement);
+  for (const auto& requirement : term.match_fields) addToHash(hash, requirement);
 }
 
 bool toleratesUnschedulable(const std::vector<Toleration>& tolerations) {
@@ -116,7 +116,7 @@ std::size_t hashOfRules(const ShapeSpec& spec) {
   }
   hash.add(spec.node_required ? spec.node_required->terms.size() + 1 : 0);
   if (spec.node_required) {
-    for (const auto& term : spec.node_required->terms) add(hash, term);
+    for (const auto& term : spec.node_required->terms) addToHash(hash, term);
   }
   hash.add(spec.tolerations.size());
   for (const Toleration& toleration : spec.tolerations) {
@@ -139,14 +139,14 @@ std::size_t hashOfRules(const ShapeSpec& spec) {
 std::size_t hashOf(const ShapeSpec& spec) {
   HashBuilder hash;
   hash.add(static_cast<std::uint64_t>(hashOfRules(spec)));
-  add(hash, spec.amounts, spec.non_zero_cpu, spec.non_zero_memory);
+  addToHash(hash, spec.amounts, spec.non_zero_cpu, spec.non_zero_memory);
   if (const auto& level = spec.container_level) {
-    add(hash, level->amounts, level->non_zero_cpu, level->non_zero_memory);
+    addToHash(hash, level->amounts, level->non_zero_cpu, level->non_zero_memory);
   }
   hash.add(spec.node_preferred.size());
   for (const auto& preferred : spec.node_preferred) {
     hash.add(static_cast<std::uint64_t>(preferred.weight));
-    add(hash, preferred.term);
+    addToHash(hash, preferred.term);
   }
   if (spec.images) {
     hash.add(spec.images->divisor);

@@ -8,7 +8,7 @@
 namespace stowage::scheduling {
 namespace {
 
-void add(HashBuilder& hash, const std::optional<kubeapi::LabelSelector>& selector) {
+void addToHash(HashBuilder& hash, const std::optional<kubeapi::LabelSelector>& selector) {
   hash.add(selector ? selector->requirements.size() + 1 : 0);
   if (!selector) return;
   for (const auto& requirement : selector->requirements) {
@@ -141,8 +141,8 @@ bool selects(const PodPredicate& predicate, const kubeapi::Pod& pod,
 
 std::size_t hashOf(const PodTerm& term) {
   HashBuilder hash;
-  add(hash, term.selector);
-  add(hash, term.namespace_selector);
+  addToHash(hash, term.selector);
+  addToHash(hash, term.namespace_selector);
   for (const Symbol& ns : term.namespaces) hash.add(ns);
   return hash.value();
 }
