@@ -10,6 +10,8 @@ controlplane=$root/tests/controlplane/controlplane.sh
 tools=$root/tests/tools/tools.sh
 operator_bin=${STOWAGE_OPERATOR_BIN:-$root/build/dev/cmd/operator/stowage-operator}
 verbs_bin=${STOWAGE_KUBECTL_BIN:-$root/build/dev/cmd/kubectl-stowage/kubectl-stowage}
+# shellcheck source=demo/waits.sh
+source "$root/demo/waits.sh"
 total=300
 keep=no
 [[ ${1:-} == --keep ]] && keep=yes
@@ -23,14 +25,20 @@ say() { printf '\n\033[1m==> %s\033[0m\n' "$*"; }
 plain() { [[ -t 1 && -z ${NO_COLOR:-} ]] || say() { printf '\n==> %s\n' "$*"; }; }
 plain
 
+show_logs() {
+  local log
+  grep -sE 'plan step dropped|RebalanceFailed' "$dir/stowage.log" | tail -n 20 || true
+  for log in stowage.log operator.log drain.log; do
+    if [[ -s $dir/$log ]]; then printf '\nThe end of %s:\n' "$log" && tail -n 8 "$dir/$log"; fi
+  done
+}
+
 cleanup() {
   local code=$?
   trap - EXIT INT TERM HUP
-  local pid
-  for pid in $operator_pid $stowage_pid; do
-    kill -TERM "$pid" 2>/dev/null || true
-    wait "$pid" 2>/dev/null || true
-  done
+  if [[ $code -ne 0 && $code -ne 130 ]]; then show_logs >&2; fi
+  [[ -z $operator_pid ]] || stop_child "$operator_pid" stowage-operator || true
+  [[ -z $stowage_pid ]] || stop_child "$stowage_pid" stowage-scheduler || true
   "$tools" kubelets-stop "$dir/kubelets" >/dev/null 2>&1 || true
   "$controlplane" stop "$dir/cp" >/dev/null 2>&1 || true
   if [[ $code -ne 0 && $code -ne 130 ]]; then
@@ -43,32 +51,34 @@ cleanup() {
 trap cleanup EXIT
 trap 'exit 130' INT TERM HUP
 
-stowage() { "$verbs_bin" "$@" --kubeconfig "$dir/cp/admin.kubeconfig"; }
+stowage() { within 180 "$verbs_bin" "$@" --kubeconfig "$dir/cp/admin.kubeconfig"; }
 
 # Runs a command and shows the members of group db until all of them are available at their revision.
 timeline() {
-  python3 "$root/demo/timeline.py" "$verbs_bin" status db -n shop -o json --kubeconfig "$dir/cp/admin.kubeconfig" -- "$@"
+  within 240 python3 "$root/demo/timeline.py" "$verbs_bin" status db -n shop -o json --kubeconfig "$dir/cp/admin.kubeconfig" -- "$@"
 }
 
-# Waits until the group is Ready at its current generation.
-wait_ready() {
-  local start=$SECONDS
-  until [[ $(k get sfg "$1" -n "$2" -o jsonpath='{.metadata.generation}={.status.observedGeneration} {.status.conditions[?(@.type=="Ready")].status}') =~ ^([0-9]+)=([0-9]+)\ True$ &&
-    ${BASH_REMATCH[1]} == "${BASH_REMATCH[2]}" ]]; do
-    if ((SECONDS - start > 120)); then
-      echo "Group $2/$1 is not ready after 120 s:" >&2
-      stowage status "$1" -n "$2" >&2
-      return 1
-    fi
-    read -rt 0.3 <> <(:) || true
-  done
+# Succeeds if group db is Ready at its current generation. Otherwise it shows the group.
+group_is_ready() {
+  local state
+  state=$(k get sfg db -n shop -o jsonpath='{.metadata.generation}={.status.observedGeneration} {.status.conditions[?(@.type=="Ready")].status}')
+  if [[ $state =~ ^([0-9]+)=([0-9]+)\ True$ && ${BASH_REMATCH[1]} == "${BASH_REMATCH[2]}" ]]; then return 0; fi
+  stowage status db -n shop
+  return 1
 }
 
-k() { "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" "$@"; }
+# Saves the EndpointSlices of Service single, and succeeds if they have a ready endpoint.
+single_is_served() {
+  k get pods -n shop -l app=single -o wide
+  k get --raw '/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices?labelSelector=kubernetes.io/service-name=single' >"$dir/slices.json" &&
+    grep -q '"ready":true' "$dir/slices.json"
+}
+
+k() { within 180 "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" "$@"; }
 
 delete_pods() {
   k delete --raw "/api/v1/namespaces/shop/pods?gracePeriodSeconds=0" >/dev/null
-  until [[ -z $(k get pods -n shop -o name) ]]; do read -rt 0.3 <> <(:) || true; done
+  wait_for 120 "the deletion of all pods in namespace shop" prints_nothing k get pods -n shop -o name
 }
 
 # configure [LINE...]: writes the scheduler's configuration. A running scheduler reloads it.
@@ -79,7 +89,7 @@ configure() {
 
 # Starts or restarts the scheduler.
 start_stowage() {
-  if [[ -n $stowage_pid ]]; then kill -TERM "$stowage_pid" && wait "$stowage_pid"; fi
+  if [[ -n $stowage_pid ]]; then stop_child "$stowage_pid" stowage-scheduler; fi
   "$bin" --kubeconfig "$identity" --config "$dir/scheduler.yaml" --secure-port "$port" --bind-address 127.0.0.1 \
     --leader-elect-resource-namespace kube-system >>"$dir/stowage.log" 2>&1 &
   stowage_pid=$!
@@ -89,7 +99,7 @@ start_stowage() {
 wait_bound() {
   local start=$SECONDS bound=0 line
   while ((bound < total)); do
-    bound=$(k get pods -n shop --no-headers -o custom-columns=N:.spec.nodeName | grep -vc '^<none>$' || true)
+    bound=$(k get pods -n shop --no-headers --ignore-not-found --field-selector 'spec.nodeName!=' | wc -l)
     line=$(printf '%-*s' 30 "$(printf '#%.0s' $(seq 1 $((bound * 30 / total + 1))))")
     if [[ -t 1 ]]; then
       printf '\r  [%s] %3d of %d pods bound' "${line:0:30}" "$bound" "$total"
@@ -102,7 +112,6 @@ wait_bound() {
       k get events -n shop --field-selector type=Warning | tail -5 >&2
       return 1
     fi
-    # Waits for the cluster, not for a fixed time.
     read -rt 0.5 <> <(:) || true
   done
   printf '\n  done in about %d s\n' $((SECONDS - start))
@@ -111,7 +120,7 @@ wait_bound() {
 assets=$("$controlplane" provide)
 eval "$assets"
 say "Starting a control plane: $("$controlplane" describe)"
-"$controlplane" start "$dir/cp" --with-controller-manager --with-scheduler --owner-pid $$
+GOGC=300 "$controlplane" start "$dir/cp" --with-controller-manager --with-scheduler --owner-pid $$
 kubectl=$("$controlplane" path kubectl)
 
 say "Creating 20 nodes of three shapes in three zones (their kubelets are simulated)"
@@ -119,14 +128,14 @@ python3 "$root/demo/workload.py" nodes >"$dir/nodes.list.json"
 k create -f "$dir/nodes.list.json" >/dev/null
 "$tools" kubelets-start "$dir/kubelets" "$dir/cp/admin.kubeconfig" $$
 k wait --for=condition=Ready node --all --timeout=60s >/dev/null
-until [[ -z $(k get nodes -o jsonpath='{.items[*].spec.taints}') ]]; do read -rt 0.3 <> <(:) || true; done
+wait_for 120 "kube-controller-manager to remove the taints of the new nodes" prints_nothing k get nodes -o jsonpath='{.items[*].spec.taints}'
 k get nodes -L topology.kubernetes.io/zone -L node.kubernetes.io/instance-type | sed -n 1,4p
 
 say "12 platform pods and 300 shop pods go to kube-scheduler first, for comparison"
 k create namespace platform >/dev/null
 k create namespace shop >/dev/null
-until k get serviceaccount default -n shop >/dev/null 2>&1 && k get serviceaccount default -n platform >/dev/null 2>&1; do
-  read -rt 0.2 <> <(:) || true
+for namespace in platform shop; do
+  wait_for 60 "the default ServiceAccount of namespace $namespace" k get serviceaccount default -n "$namespace"
 done
 python3 "$root/demo/workload.py" platform | k create -f - >/dev/null
 python3 "$root/demo/workload.py" pods --scheduler default-scheduler >"$dir/default.json"
@@ -166,6 +175,8 @@ start_stowage
 python3 "$root/demo/workload.py" deployments | k create -f - >/dev/null
 wait_bound
 k wait --for=jsonpath='{.status.disruptionsAllowed}'=1 poddisruptionbudget --all -n shop --timeout=120s >/dev/null
+# The planner leaves a Deployment alone during its rollout, so an earlier preview could differ from the plan that runs.
+k rollout status deployment -n shop --timeout=120s >/dev/null
 k get pods -A -o json >"$dir/left.json"
 
 say "Namespace shop opts in to rebalancing. The plan: kubectl stowage rebalance"
@@ -178,7 +189,7 @@ stowage rebalance --config "$dir/scheduler.yaml" -o json >"$dir/plan.json"
 say "Mode Enabled: Stowage reserves a place for each pod of a node, and then evicts them"
 k get --raw /api/v1/namespaces/shop/pods >"$dir/shop.json"
 configure "rebalancing: {mode: Enabled, $pace}"
-python3 "$root/demo/emptying.py" "$dir/plan.json" "$dir/shop.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
+within 360 python3 "$root/demo/emptying.py" "$dir/plan.json" "$dir/shop.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
 if grep 'one pod moves at a time' "$dir/stowage.log" >&2; then
   echo "The rebalancer lacks a permission that demo/rebalancer-rbac.yaml should give it." >&2
   exit 1
@@ -190,27 +201,24 @@ python3 "$root/demo/picture.py" "$dir/nodes.json" before "$dir/left.json" after 
 
 say "A single replica whose budget allows no eviction. With startFirst, kubectl drain ends without an outage"
 k create -f "$root/demo/single-replica.yaml" >/dev/null
-slices='/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices?labelSelector=kubernetes.io/service-name=single'
-until k get --raw "$slices" >"$dir/slices.json" && grep -q '"ready":true' "$dir/slices.json"; do read -rt 0.2 <> <(:) || true; done
+wait_for 120 "a ready endpoint of Service shop/single" single_is_served
 drained=$(k get pods -n shop -l app=single -o 'jsonpath={.items[0].spec.nodeName}')
 configure 'startFirst: {enabled: true}'
 echo "  kubectl drain $drained --pod-selector app=single"
 k drain "$drained" --pod-selector app=single --timeout=120s >"$dir/drain.log" 2>&1 &
 draining=$!
-python3 "$root/demo/single_replica.py" "$dir/slices.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
+within 180 python3 "$root/demo/single_replica.py" "$dir/slices.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
 wait "$draining"
 k uncordon "$drained" >/dev/null
 
 say "Now stowage-operator: a StatefulGroup of 2 shards of 3 replicas, placed by Stowage"
 k apply -f "$root/lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml" >/dev/null
-until k wait --for=condition=Established crd/statefulgroups.stowage.dev --timeout=30s >/dev/null 2>&1; do
-  read -rt 0.2 <> <(:) || true
-done
+wait_for 60 "the API server to serve StatefulGroups" k wait --for=condition=Established crd/statefulgroups.stowage.dev --timeout=30s
 operator_identity=$("$controlplane" operator-identity "$dir/cp" 2>/dev/null)
 "$operator_bin" --kubeconfig "$operator_identity" --leader-elect=false --secure-port 0 >"$dir/operator.log" 2>&1 &
 operator_pid=$!
 k create -f "$root/demo/group.yaml" >/dev/null
-wait_ready db shop
+wait_for 120 "StatefulGroup shop/db to become Ready" group_is_ready
 stowage status db -n shop
 
 say "Updating its image: in the running pods, one member of a shard at a time, so that each shard keeps its quorum"

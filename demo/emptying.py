@@ -45,7 +45,9 @@ def follow(plan: Json, listed: list[Json], events: Iterable[Json]) -> None:
         if not left and ready == wanted:
             print("  Fewest ready pods at any time:\n  " + ", ".join(f"{app} {fewest[app]}/{count}" for app, count in wanted.items()))
             return
-    sys.exit(f"The plan is not done after {DEADLINE} s. Not empty: {', '.join(sorted(left))}")
+    unready = wanted - ready_by_app(pods.values())
+    sys.exit(f"The plan is not done after {time.monotonic() - begin:.0f} s. Not empty: {', '.join(sorted(left)) or 'none'}. "
+             f"Deployments with unready pods: {', '.join(unready) or 'none'}.")
 
 
 def main() -> None:
