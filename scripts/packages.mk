@@ -7,12 +7,12 @@ LIBRARY_PACKAGES := libcpprest-dev libssl-dev libyaml-cpp-dev prometheus-cpp-dev
 # packages could replace the native ones.
 CROSS_PACKAGES_arm64 := g++-aarch64-linux-gnu qemu-user
 BUILD_PACKAGES := $(TOOL_PACKAGES) $(HEADER_PACKAGES) $(CROSS_PACKAGES_$(CROSS)) $(addsuffix $(if $(CROSS),:$(CROSS)),$(LIBRARY_PACKAGES))
-TEST_PACKAGES := tzdata lua5.1 libcpp-httplib-dev libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev python3-yaml
+TEST_PACKAGES := ca-certificates tzdata lua5.1 libcpp-httplib-dev libgtest-dev libgmock-dev librapidcheck-dev libbenchmark-dev python3-yaml
 LINT_PACKAGES := clang-19 clang-tidy-19 clang-format-19 libclang-rt-19-dev shellcheck python3-venv
 # Of no use where docker or podman builds images.
-IMAGE_PACKAGES := buildah debootstrap
+IMAGE_PACKAGES := ca-certificates buildah debootstrap
 # Without a helm in the PATH, a script of the tests provides one.
-HELM_PACKAGES := python3-yaml
+HELM_PACKAGES := ca-certificates python3-yaml
 PUBLISH_PACKAGES := skopeo $(HELM_PACKAGES)
 # tests/package: the shells whose completion is tested, and the emulator for arm64.
 SHELL_PACKAGES := zsh fish man-db

@@ -19,6 +19,11 @@ builder() {
 # whose it is. podman and docker are used as their user set them up.
 own_buildah() { buildah --root "$(stowage_cache)/image/storage" --runroot "$(stowage_cache)/image/storage-run" "$@"; }
 
+# base.sh copies the package sources of this machine, so they must be Debian's. Ubuntu has debootstrap, too.
+can_make_base() {
+  [[ $(id -u) -eq 0 ]] && command -v debootstrap >/dev/null && [[ -n $(apt-get indextargets 'Origin: Debian' 2>/dev/null) ]]
+}
+
 # load_base SUITE: the name of the base in the builder's store: by content, so that a new base is a new name.
 load_base() {
   local tar name container
@@ -60,7 +65,7 @@ open_builder() {
     # Not by --no-cache, which makes each layer for each of the two builds below.
     [[ -z ${NO_CACHE:-} ]] || own_buildah rmi --all --force >/dev/null
   fi
-  export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}"
+  export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(source_date)}"
   # A chroot needs no rights to make namespaces, and there is a runtime only where somebody installed one.
   export BUILDAH_ISOLATION="${BUILDAH_ISOLATION:-chroot}"
 }
@@ -89,12 +94,12 @@ build_stage() {
   shift 3
   own="$(own_architecture)"
   [[ $arch == "$own" || $arch == arm64 ]] || die "cannot build for $arch on $own: only arm64 can be cross-built"
-  if [[ -z $base && $(id -u) -eq 0 ]] && command -v debootstrap >/dev/null; then base="$(load_base "$suite")"; fi
+  if [[ -z $base ]] && can_make_base; then base="$(load_base "$suite")"; fi
   base=${base:-debian:$suite-slim}
   local -a arguments=(
     --build-arg "BASE=$base"
     --build-arg "VERSION=$(<VERSION)"
-    --build-arg "REVISION=$(git describe --always --dirty --abbrev=12)"
+    --build-arg "REVISION=$(source_revision)"
     --build-arg "CREATED=$(date --utc --date="@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)"
     --build-arg "SOURCE_DATE_EPOCH=$SOURCE_DATE_EPOCH"
   )

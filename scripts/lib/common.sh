@@ -13,6 +13,10 @@ stowage_cache() { printf '%s\n' "${STOWAGE_CACHE:-$HOME/.cache/stowage}"; }
 # This machine's architecture, as Debian, Go and images name it.
 own_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
 
+# The revision of the sources and its time, in the root of the checkout. An unpacked archive has no commit, but its files have that time.
+source_revision() { git describe --always --dirty --abbrev=12 2>/dev/null || echo unknown; }
+source_date() { git log -1 --format=%ct 2>/dev/null || stat -c %Y VERSION; }
+
 readonly STOWAGE_GO_MIN_MINOR=26
 
 # The command that installs a Go that is new enough, as one line to type. Unpacking over an old Go breaks both (go.dev/doc/install).

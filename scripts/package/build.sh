@@ -29,7 +29,7 @@ build_target() {
   case $1 in
     host)
       make --no-print-directory release
-      STOWAGE_COMMIT="$(git describe --always --dirty --abbrev=12)" scripts/package/archives.sh build/release "$out"
+      STOWAGE_COMMIT="$(source_revision)" scripts/package/archives.sh build/release "$out"
       ;;
     *)
       [[ -n ${tool:-} ]] || open_builder
@@ -52,7 +52,7 @@ maintainer_form='^[^<>[:cntrl:]]+ <[^<>@[:space:]]+@[^<>@[:space:]]+>$'
   die "DEB_MAINTAINER=$DEB_MAINTAINER is no maintainer. Write it like: Platform team <platform@example.com>"
 
 out=${OUT:-build/package}
-export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct)}"
+export SOURCE_DATE_EPOCH="${SOURCE_DATE_EPOCH:-$(source_date)}"
 # Files of an earlier build must not get into the checksums of this one.
 rm -f "$out"/{stowage_*.{deb,spdx.json},kubectl-stowage-*.{tar.gz,spdx.json},stowage-*.tgz,krew/stowage.yaml,SHA256SUMS}
 scripts/package/manifests.sh "$out"

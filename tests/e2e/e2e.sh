@@ -167,7 +167,15 @@ run() {
 
 case "${1:-help}" in
   help | --help | -h) usage ;;
-  test) for phase in release upgrade nodes start_first killed; do bash "$here/e2e.sh" phase "$phase"; done ;;
+  test)
+    for phase in release upgrade nodes start_first killed; do
+      if [[ $phase == upgrade ]] && ! git -C "$here" cat-file -e "$EARLIER" 2>/dev/null; then
+        say "NOT RUN: the upgrade test needs the commit $EARLIER, which only a full clone of Stowage has"
+      else
+        bash "$here/e2e.sh" phase "$phase"
+      fi
+    done
+    ;;
   phase)
     case "${2:?a phase}" in
       killed) "$here/killed_test.py" ;; # runs nodes itself

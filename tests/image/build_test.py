@@ -35,19 +35,20 @@ esac
 
 class Build(unittest.TestCase):
     def build(self, arch: str, programs: str, label: str = "", code: bytes = b"",
-              builder: str = "docker") -> subprocess.CompletedProcess[str]:
+              builder: str = "docker", base: str = "base", **scripts: str) -> subprocess.CompletedProcess[str]:
         """On an amd64 machine. The image has programs for `programs`; with `label`, docker ignores --platform."""
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="stowage-build.")))
         files = {"docker": DOCKER.encode(), "podman": PODMAN.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
                  "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little") + code,
                  "root/usr/share/doc/stowage/sbom.spdx.json": b"{}"}
+        files |= {name.replace("_", "-"): f"#!/bin/sh\n{line}\n".encode() for name, line in scripts.items()}
         for name, content in files.items():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             (self.folder / name).write_bytes(content)
             (self.folder / name).chmod(0o755)
         for name in MACHINES:
             stand_in.write_archive(self.folder / "root", name, self.folder / f"{name}.tar")
-        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": builder, "BASE": "base", "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
+        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": builder, "BASE": base, "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
                "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache"), "CCACHE_DIR": str(self.folder / "ccache")}
         return subprocess.run([stand_in.ROOT / "scripts/image/build.sh"], env=os.environ | env, capture_output=True, text=True, check=False)
 
@@ -60,6 +61,16 @@ class Build(unittest.TestCase):
                 self.assertRegex(command, f"^DOCKER_BUILDKIT=1 build .*--platform linux/{arch} ")
                 self.assertEqual("--build-arg CROSS=arm64 " in command, arch == "arm64")
                 self.assertEqual(len(list((self.folder / "out").glob("*.oci.tar"))), 1)
+
+    def test_root_without_debians_package_sources_pulls_the_base(self) -> None:
+        done = self.build("amd64", programs="amd64", base="", id="echo 0", debootstrap="exit 1", apt_get="true")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertIn("BASE=debian:bookworm-slim ", (self.folder / "command").read_text())
+
+    def test_an_unpacked_archive_builds(self) -> None:
+        done = self.build("amd64", programs="amd64", git="exit 128")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertRegex((self.folder / "command").read_text(), r"REVISION=unknown .*SOURCE_DATE_EPOCH=\d+ ")
 
     def test_each_image_has_its_own_tag_and_the_commands_name_it(self) -> None:
         tags = set()

@@ -80,8 +80,11 @@ class Example(unittest.TestCase):
             self.configure(prefix)
 
     def test_fetch_content(self) -> None:
-        self.configure(f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DSTOWAGE_GIT_TAG={run('git', '-C', ROOT, 'rev-parse', 'HEAD')}",
-                       "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
+        if (ROOT / ".git").exists():
+            source = [f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DSTOWAGE_GIT_TAG={run('git', '-C', ROOT, 'rev-parse', 'HEAD')}"]
+        else:  # An unpacked archive cannot be cloned.
+            source = [f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DFETCHCONTENT_SOURCE_DIR_STOWAGE={ROOT}"]
+        self.configure(*source, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
         compiled = json.loads((self.build / "compile_commands.json").read_text())
         targets = {re.findall(r"CMakeFiles/([\w-]+)\.dir/", entry["command"])[0] for entry in compiled}
         self.assertEqual(targets, {"watch-pods", "stowage_base", "stowage_kubeapi", "stowage_k8sclient"})
