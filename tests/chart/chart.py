@@ -38,7 +38,7 @@ def helms():
     return {name: tool(name) for name in HELMS}
 
 
-class OneValueAKey(yaml.SafeLoader):
+class OneValueAKey(getattr(yaml, "CSafeLoader", yaml.SafeLoader)):
     """A key that is there twice is an error, as for Flux and kustomize; YAML's own loader takes the last."""
 
     def construct_mapping(self, node, deep=False):
