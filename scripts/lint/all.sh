@@ -3,8 +3,10 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 export CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1
-build=build/tidy
+build=build/lint
 failed=()
+git ls-files --error-unmatch Makefile >/dev/null 2>&1 ||
+  { echo "The lints find their files with git. Run them in a clone, or first run: git init && git add . && git commit"; exit 1; }
 
 step() {
   local name=$1 begin=$SECONDS
@@ -35,9 +37,10 @@ planted_bugs() {
   tests/conformance/mutations.py --places && tests/unit/statefulgroup/mutations.py --places &&
     tests/unit/rebalancing/mutations.py --places && tests/plans/mutations.py --places
 }
-# Each source by itself (cmake/batches.cmake).
+# clang_tidy.py makes its own batches, from the command that gcc has for each source.
 tidy() {
-  cmake --preset dev -B "$build" -DSTOWAGE_BATCH=1 >/dev/null && ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"
+  cmake --preset gcc -B "$build" -DSTOWAGE_BATCH=1 -DSTOWAGE_BUILD_BENCH=ON >/dev/null &&
+    ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"
 }
 
 if [[ ${1:-} == tidy ]]; then
@@ -52,10 +55,12 @@ step docs python3 scripts/lint/docs.py
 step version scripts/version.py --check
 step shellcheck shell
 step python scripts/lint/python.sh
+step go scripts/lint/go.sh
 step workflows scripts/lint/workflows.sh
 step headers-alone scripts/lint/headers_alone.sh
 step monitoring monitoring
 step planted-bugs planted_bugs
+step lint-tests tests/lint/lints_test.py
 step clang-tidy tidy
 if ((${#failed[@]})); then
   echo "lint failed: ${failed[*]} (make fmt fixes the format)"

@@ -37,19 +37,19 @@ def base_of(root: pathlib.Path) -> str:
 
 
 def changed_lines(root: pathlib.Path, base: str) -> dict[pathlib.Path, Lines]:
-    """The new and changed lines of each C++ file, the most recently changed file first. A file that only moved has none."""
+    """The new and changed lines of each C++ file. A file that only moved is left out."""
     lines: dict[pathlib.Path, Lines] = {}
     for name in git(root, "ls-files", "--others", "--exclude-standard", "--", "*.h", "*.cc").splitlines():
         lines[root / name] = [(1, len((root / name).read_bytes().splitlines()))]
-    order = [*lines]
     path = root
     for line in git(root, "diff", *PLAIN_DIFF, base, "--", "*.h", "*.cc").splitlines():
         if line.startswith("+++ "):
             path = root / line[4:]
-        elif (hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line)) and hunk[2] != "0":
-            lines.setdefault(path, []).append((int(hunk[1]), int(hunk[1]) + int(hunk[2] or 1) - 1))
-    names = git(root, "diff", "--name-only", "HEAD").splitlines() + git(root, "log", "--format=", "--name-only", f"{base}..HEAD").splitlines()
-    return {path: lines[path] for path in [*order, *(root / name for name in names), *lines] if path in lines}
+        elif (hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line)) and path.is_file():
+            # A deletion counts as a change of the line above it.
+            first = max(int(hunk[1]), 1)
+            lines.setdefault(path, []).append((first, first + max(int(hunk[2] or 1), 1) - 1))
+    return lines
 
 
 def sources_for(changed: list[pathlib.Path], includes: dict[pathlib.Path, set[pathlib.Path]]) -> list[pathlib.Path]:

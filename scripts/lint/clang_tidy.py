@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""Runs clang-tidy on changed sources, files in parallel, and remembers what was clean.
+"""Checks every changed C++ source with clang-tidy, and checks that gcc compiles it without a warning.
 
-  clang_tidy.py BUILD_DIR [--all]       (needs BUILD_DIR/compile_commands.json)
+  clang_tidy.py BUILD_DIR [--all]       BUILD_DIR/compile_commands.json has gcc's command for each source
 
-changed_sources.py says which sources have changed. In tests, only findings on changed lines count. --all adds all of lib/ and cmd/.
-With STOWAGE_TIDY_FILES=N it checks the N most recently changed sources, and names the others. For CI, whose time must be bounded.
+changed_sources.py says which sources have changed. In tests, only findings on changed lines count. --all adds all other
+sources. Sources are checked in batches of up to STOWAGE_TIDY_BATCH, or alone if there are only a few.
 
-A file is checked again only when it, a project header it includes, the configuration or the tool
-changed: the key of the memory is the content of all of these.
+A clean source is checked again only if it changes, or a project header that it includes, its flags, the checks or a tool.
 """
 import concurrent.futures
+import functools
 import hashlib
 import json
 import os
@@ -17,83 +17,138 @@ import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 import time
 
 import changed_sources
+from source_batches import Command, batches_of, read_commands, write_batch
 
 TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19")
 CACHE = pathlib.Path(os.environ.get("STOWAGE_CACHE", pathlib.Path.home() / ".cache/stowage")) / "tidy"
-INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.M)
+ROOT = pathlib.Path.cwd().resolve()
+INCLUDE_FOLDERS = (ROOT / "lib", ROOT, ROOT / "tests", ROOT / "bench", ROOT / "packaging/moved_headers")
+CLANG_FLAGS = ("-Wno-unknown-warning-option", "-Wno-error", "-fshow-overloads=best", "-Wthread-safety", "-Wreserved-identifier")
+BATCH_SIZE = 64
+# So many sources are checked alone, which also finds includes that only a neighbour has.
+FEW_SOURCES = 6
 
 
-def closure(path, root, seen):
-    """Project files that `path` pulls in, itself included."""
-    if path in seen or not path.is_file():
-        return seen
-    seen.add(path)
-    for name in INCLUDE.findall(path.read_text(errors="replace")):
-        for base in (root / "lib", root, root / "tests", path.parent):
-            if (base / name).is_file():
-                closure((base / name).resolve(), root, seen)
-                break
-    return seen
+@functools.cache
+def direct_includes(path: pathlib.Path) -> list[pathlib.Path]:
+    names = re.findall(r'^\s*#\s*include\s*"([^"]+)"', path.read_text(errors="replace"), re.MULTILINE)
+    candidates = (folder / name for name in names for folder in (*INCLUDE_FOLDERS, path.parent))
+    return [each.resolve() for each in candidates if each.is_file()]
 
 
-def key_of(parts, root, salt):
-    digest = hashlib.sha256(salt)
-    for part in sorted(parts):
-        digest.update(str(part.relative_to(root)).encode() + b"\0" + part.read_bytes() + b"\0")
-    return digest.hexdigest()
+@functools.cache
+def files_of(source: pathlib.Path) -> set[pathlib.Path]:
+    """Returns the source and all project files that it includes."""
+    found: set[pathlib.Path] = set()
+    left = [source]
+    while left:
+        if (path := left.pop()) not in found:
+            found.add(path)
+            left += direct_includes(path)
+    return found
 
 
-def tidy(path, build, options):
-    started = time.monotonic()
-    result = subprocess.run(
-        [TIDY, "-p", str(build), "--quiet", "--extra-arg=-Wno-unknown-warning-option",
-         "--extra-arg=-Wno-error", "--extra-arg=-fshow-overloads=best", "--extra-arg=-Wthread-safety", *options, str(path)],
-        capture_output=True, text=True, check=False)
-    return result.returncode, result.stdout, result.stderr, time.monotonic() - started
+def run(*words: object) -> subprocess.CompletedProcess[str]:
+    # Huge pages save both tools most of their page faults.
+    env = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ}
+    return subprocess.run([str(word) for word in words], env=env, capture_output=True, errors="replace", check=False)
 
 
-def main():
-    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--all"]):
-        sys.exit(__doc__)
-    root = pathlib.Path.cwd().resolve()
-    build = pathlib.Path(sys.argv[1]).resolve()
-    CACHE.mkdir(parents=True, exist_ok=True)
-    salt = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout
-    salt += (root / ".clang-tidy").read_bytes()
-    entries = json.loads((build / "compile_commands.json").read_text())
-    paths = {pathlib.Path(entry["directory"], entry["file"]).resolve() for entry in entries}
-    includes = {path: closure(path, root, set()) for path in paths if path.suffix == ".cc" and not path.is_relative_to(build)}
-    base = changed_sources.base_of(root)
-    lines = changed_sources.changed_lines(root, base)
-    sources = changed_sources.sources_for(list(lines), includes)
-    if "--all" in sys.argv:
-        sources += sorted(path for path in includes if path not in sources and not path.is_relative_to(root / "tests"))
-    most = int(os.environ.get("STOWAGE_TIDY_FILES") or len(sources))
-    sources, left = sources[:most], sources[most:]
-    options = {path: [] for path in sources}
-    for path in sources:
-        if path.is_relative_to(root / "tests"):
-            ranges = [{"name": str(part.relative_to(root)), "lines": lines[part]} for part in sorted(includes[path]) if part in lines]
-            options[path] = [f"--line-filter={json.dumps(ranges)}"]
-    wanted = {path: key_of(includes[path], root, salt + "".join(options[path]).encode()) for path in sources}
-    todo = [path for path in sources if not (CACHE / wanted[path]).exists()]
-    print(f"clang-tidy: {len(sources)} sources (changes since {base[:8]}), {len(sources) - len(todo)} known to be clean", flush=True)
-    failed = 0
-    with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for path, (code, out, err, took) in zip(todo, pool.map(lambda p: tidy(p, build, options[p]), todo)):
-            if code == 0:
-                (CACHE / wanted[path]).touch()
-                print(f"  ok {took:5.1f} s {path.relative_to(root)}", flush=True)
+def all_commands(build: pathlib.Path) -> dict[pathlib.Path, Command]:
+    """Adds a plain command for the sources that this build does not compile, such as examples."""
+    commands = read_commands(build)
+    compiler = next(iter(commands.values())).compiler
+    flags = ("-std=c++20", '-DSTOWAGE_FUZZ_NAME=""', *(f"-I{folder}" for folder in INCLUDE_FOLDERS))
+    for name in changed_sources.git(ROOT, "ls-files", "--cached", "--others", "--exclude-standard", "*.cc").splitlines():
+        if (ROOT / name).is_file():
+            commands.setdefault(ROOT / name, Command(name, compiler, flags))
+    return commands
+
+
+class Checker:
+    def __init__(self, commands: dict[pathlib.Path, Command], lines: dict[pathlib.Path, changed_sources.Lines]) -> None:
+        self.commands = commands
+        self.lines = lines
+        tools = (TIDY, next(iter(commands.values())).compiler)
+        versions = [run(tool, "--version").stdout.splitlines()[0] for tool in tools]
+        self.settings = repr((versions, CLANG_FLAGS, (ROOT / ".clang-tidy").read_text()))
+
+    def line_filter(self, files: set[pathlib.Path]) -> str:
+        ranges: list[dict[str, object]] = []
+        for path in sorted(files):
+            name = f"/{path.relative_to(ROOT)}"
+            if not name.startswith("/tests/"):
+                ranges.append({"name": name})
             else:
-                failed += 1
-                print(f"  FAILED {path.relative_to(root)}\n{out}{err if not out else ''}", flush=True)
-    if left:
-        names = " ".join(str(path.relative_to(root)) for path in left)
-        print(f"clang-tidy: {len(left)} earlier changes are not checked, because of STOWAGE_TIDY_FILES: {names}", flush=True)
-    sys.exit(1 if failed else 0)
+                ranges.append({"name": name, "lines": self.lines.get(path, [(1, 1)])})
+        return json.dumps(ranges)
+
+    def clean_marker(self, source: pathlib.Path) -> pathlib.Path:
+        """Returns the file in the cache that exists if the source is known to be clean."""
+        flags = repr(self.commands[source].flags).replace(str(ROOT), "")
+        digest = hashlib.sha256((self.settings + flags + self.line_filter(files_of(source))).encode())
+        for path in sorted(files_of(source)):
+            digest.update(path.read_bytes() + b"\0")
+        return CACHE / digest.hexdigest()
+
+    def run_tools(self, sources: list[pathlib.Path]) -> tuple[bool, str]:
+        """Returns whether the sources compile together, and the errors or findings."""
+        command = self.commands[sources[0]]
+        with tempfile.TemporaryDirectory(prefix="stowage-tidy.") as folder:
+            batch = write_batch(sources, ROOT, pathlib.Path(folder))
+            done = run(command.compiler, *command.flags, "-Wno-subobject-linkage", "-fsyntax-only", batch)
+            compiles = done.returncode == 0
+            if compiles:
+                line_filter = self.line_filter({path for source in sources for path in files_of(source)})
+                options = ("--quiet", f"--config-file={ROOT}/.clang-tidy", f"--line-filter={line_filter}")
+                done = run(TIDY, *options, batch, "--", *command.flags, *CLANG_FLAGS)
+                compiles = "[clang-diagnostic-error]" not in done.stdout
+        output = done.stdout or done.stderr or f"{done.args[0]} ended with {done.returncode}"
+        return compiles, output.replace(folder, str(ROOT)) if done.returncode else ""
+
+    def check(self, sources: list[pathlib.Path]) -> bool:
+        started = time.monotonic()
+        # A file may be edited during the check, so the markers are those of its start.
+        markers = {source: self.clean_marker(source) for source in sources}
+        compiles, findings = self.run_tools(sources)
+        if not compiles and len(sources) > 1:
+            # Two sources may define the same name, which is a fault of neither.
+            half = len(sources) // 2
+            return self.check(sources[:half]) & self.check(sources[half:])
+        named = {pathlib.Path(name).resolve() for name in re.findall(r"^(/.*?):\d+:\d+: (?:error|note)", findings, re.MULTILINE)}
+        faulty = [source for source in sources if files_of(source) & named] or (sources if findings else [])
+        for source in set(sources) - set(faulty):
+            markers[source].touch()
+        what = str(sources[0].relative_to(ROOT)) + (f" and {len(sources) - 1} more" if len(sources) > 1 else "")
+        print(f"  FAILED {what}\n{findings}" if findings else f"  ok {time.monotonic() - started:5.1f} s {what}", flush=True)
+        return not findings
 
 
-main()
+def main() -> None:
+    size = os.environ.get("STOWAGE_TIDY_BATCH") or "0"
+    if len(sys.argv) < 2 or sys.argv[1].startswith("-") or sys.argv[2:] not in ([], ["--all"]) or not size.isdigit():
+        sys.exit(__doc__)
+    CACHE.mkdir(parents=True, exist_ok=True)
+    commands = all_commands(pathlib.Path(sys.argv[1]).resolve())
+    base = changed_sources.base_of(ROOT)
+    lines = changed_sources.changed_lines(ROOT, base)
+    if "--all" in sys.argv:
+        sources, scope = list(commands), "all"
+    else:
+        sources = changed_sources.sources_for(list(lines), {path: files_of(path) for path in commands})
+        scope = f"changed since {base[:8]}"
+    checker = Checker(commands, lines)
+    todo = [path for path in sources if not checker.clean_marker(path).exists()]
+    batches = batches_of(todo, commands, int(size) or (BATCH_SIZE if len(todo) > FEW_SOURCES else 1))
+    print(f"clang-tidy and gcc: {len(sources)} sources ({scope}), {len(sources) - len(todo)} known to be clean, {len(batches)} batches", flush=True)
+    with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("JOBS") or len(os.sched_getaffinity(0)))) as pool:
+        results = list(pool.map(checker.check, batches))
+    sys.exit(0 if all(results) else 1)
+
+
+if __name__ == "__main__":
+    main()

@@ -141,9 +141,9 @@ def commands(lines):
 
 def marks(root, pages):
     faults = []
-    makefile = root / "Makefile"
+    makefiles = [*root.glob("Makefile"), *root.glob("scripts/*.mk")]
     runner = (root / "tests/docs/run.py").read_text()
-    targets = set(re.findall(r"^([\w-]+):", makefile.read_text(), re.M)) if makefile.is_file() else set()
+    targets = {target for file in makefiles for target in re.findall(r"^([\w-]+):", file.read_text(), re.M)}
     for page in pages.values():
         for number, language, above, lines in page.blocks:
             named = {t for text in lines if language == "sh" for t in re.findall(r"(?:^|[;&|]|[A-Z]=\S+|\")\s*make ([a-z][\w-]*)", text)}

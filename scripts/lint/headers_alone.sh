@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Every header of lib/ and cmd/ compiles by itself: here those that no source includes before all else. For the others, to check
-# that source by itself is enough, which clang-tidy does. Through ccache, so unchanged ones cost nothing.
+# that source by itself is enough, which the nightly clang-tidy does. Through ccache, so unchanged ones cost nothing.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 # Always the same place: ccache knows a compilation by its paths, too.
@@ -23,4 +23,4 @@ headers=$(find lib cmd -name '*.h' | sort | while IFS= read -r header; do
   grep -qxF "${header#lib/}" <<<"$proven" || echo "$header"
 done)
 tr '\n' '\0' <<<"$headers" | xargs -0 -P "$(nproc)" -I{} bash -c 'check "$@"' _ {} "${compiler[@]}"
-echo "headers: $(wc -l <<<"$headers") compile alone; clang-tidy compiles the others first in their sources"
+echo "headers: $(wc -l <<<"$headers") compile alone; each of the others is the first include of a source"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# ruff on the Python files that are not in python_older.txt, mypy on those of them outside tests.
+# ruff check and ruff format on the Python files that are not in python_older.txt, mypy on those of them outside tests.
 # Both are installed from PyPI into the project's cache, once for each state of python_requirements.txt.
+# With --format, it only formats these files in place.
 set -euo pipefail
 shopt -s inherit_errexit
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
@@ -20,7 +21,10 @@ fi
 
 tools=$(python_tools python-lint "$requirements")
 
+if [[ ${1:-} == --format ]]; then exec "$tools/bin/python" -m ruff format --quiet "${files[@]}"; fi
+
 status=0
+"$tools/bin/python" -m ruff format --check --quiet "${files[@]}" || status=1
 "$tools/bin/python" -m ruff check --quiet "${files[@]}" || status=1
 typed=()
 for file in "${files[@]}"; do

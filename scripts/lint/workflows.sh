@@ -8,7 +8,7 @@ source scripts/lib/common.sh
 tools=$(python_tools python-lint scripts/lint/python_requirements.txt)
 "$tools/bin/zizmor" --offline --quiet --no-progress --strict-collection .github
 sed -nE 's/^ *- run: make ([a-z-]+).*/\1/p' .github/workflows/*.yaml | while read -r target; do
-  grep -q "^$target:" Makefile || die "a workflow calls make $target, which the Makefile does not have"
+  grep -q "^$target:" Makefile scripts/*.mk || die "a workflow calls make $target, which the Makefile does not have"
 done
 tests/tools/tools.sh build actionlint
 "$(tests/tools/tools.sh path actionlint)"

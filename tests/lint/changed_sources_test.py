@@ -43,7 +43,7 @@ class ChangedSources(unittest.TestCase):
         os.environ["STOWAGE_TIDY_BASE"] = "mian"
         self.assertRaisesRegex(SystemExit, "mian is not a commit", base_of, self.root)
 
-    def test_changed_lines_come_newest_file_first_and_without_moved_files(self) -> None:
+    def test_changed_lines_leave_out_moved_files(self) -> None:
         git(self.root, "config", "color.ui", "always")
         git(self.root, "config", "diff.external", "true")
         git(self.root, "mv", "moved.cc", "there.cc")
@@ -51,7 +51,12 @@ class ChangedSources(unittest.TestCase):
         self.commit("2026-01-03T12:00:00Z", {"b.cc": "x\n", "notes.md": "x\n"})
         (self.root / "new.h").write_text("1\n2\n")
         self.assertEqual([(path.name, lines) for path, lines in changed_lines(self.root, self.first).items()],
-                         [("new.h", [(1, 2)]), ("b.cc", [(1, 1)]), ("a.cc", [(2, 3), (5, 5)])])
+                         [("new.h", [(1, 2)]), ("a.cc", [(2, 3), (5, 5)]), ("b.cc", [(1, 1)])])
+
+    def test_a_deleted_line_is_a_change_and_a_deleted_file_is_none(self) -> None:
+        (self.root / "a.cc").write_text("1\n2\n")
+        (self.root / "b.cc").unlink()
+        self.assertEqual(changed_lines(self.root, self.first), {self.root / "a.cc": [(2, 2)]})
 
     def test_a_missing_history_is_named(self) -> None:
         self.commit("2026-01-05T12:00:00Z", {"a.cc": "x\n"})
