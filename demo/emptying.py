@@ -6,6 +6,7 @@
 PLAN.json is what `kubectl stowage rebalance -o json` prints. PODS.json is the API server's list of the pods before the first move.
 The watch begins at that list, so it misses no moment at which a pod is unavailable.
 """
+
 import collections
 import json
 import pathlib
@@ -21,8 +22,11 @@ DEADLINE = 300
 
 def ready_by_app(pods: Iterable[Json]) -> collections.Counter[str]:
     return collections.Counter(
-        pod["metadata"]["labels"]["app"] for pod in pods if "deletionTimestamp" not in pod["metadata"]
-        and any(each["type"] == "Ready" and each["status"] == "True" for each in pod["status"].get("conditions", [])))
+        pod["metadata"]["labels"]["app"]
+        for pod in pods
+        if "deletionTimestamp" not in pod["metadata"]
+        and any(each["type"] == "Ready" and each["status"] == "True" for each in pod["status"].get("conditions", []))
+    )
 
 
 def follow(plan: Json, listed: list[Json], events: Iterable[Json]) -> None:
@@ -40,14 +44,22 @@ def follow(plan: Json, listed: list[Json], events: Iterable[Json]) -> None:
         fewest &= ready
         for node in left - {pod["spec"].get("nodeName") for pod in pods.values()}:
             left.remove(node)
-            print(f"  {time.monotonic() - begin:5.1f} s  {node:<10} is empty; {evicted:3} moves so far, "
-                  f"{ready.total()} of {wanted.total()} pods are ready", flush=True)
+            print(
+                f"  {time.monotonic() - begin:5.1f} s  {node:<10} is empty; {evicted:3} moves so far, "
+                f"{ready.total()} of {wanted.total()} pods are ready",
+                flush=True,
+            )
         if not left and ready == wanted:
-            print("  Fewest ready pods at any time:\n  " + ", ".join(f"{app} {fewest[app]}/{count}" for app, count in wanted.items()))
+            print(
+                "  Fewest ready pods at any time:\n  "
+                + ", ".join(f"{app} {fewest[app]}/{count}" for app, count in wanted.items())
+            )
             return
     unready = wanted - ready_by_app(pods.values())
-    sys.exit(f"The plan is not done after {time.monotonic() - begin:.0f} s. Not empty: {', '.join(sorted(left)) or 'none'}. "
-             f"Deployments with unready pods: {', '.join(unready) or 'none'}.")
+    sys.exit(
+        f"The plan is not done after {time.monotonic() - begin:.0f} s. Not empty: {', '.join(sorted(left)) or 'none'}. "
+        f"Deployments with unready pods: {', '.join(unready) or 'none'}."
+    )
 
 
 def main() -> None:

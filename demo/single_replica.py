@@ -5,6 +5,7 @@
 
 SLICES.json is the API server's list of the Service's EndpointSlices before the move. The watch begins at that list, so it misses no change.
 """
+
 import json
 import pathlib
 import subprocess
@@ -20,7 +21,11 @@ DEADLINE = 120
 def states_of(endpoint_slice: Json) -> dict[str, str]:
     def state(conditions: Json) -> str:
         return "terminating" if conditions.get("terminating") else "ready" if conditions.get("ready") else "starting"
-    return {f"{each['targetRef']['name']} on {each['nodeName']}": state(each["conditions"]) for each in endpoint_slice.get("endpoints") or []}
+
+    return {
+        f"{each['targetRef']['name']} on {each['nodeName']}": state(each["conditions"])
+        for each in endpoint_slice.get("endpoints") or []
+    }
 
 
 def follow(first: Json, events: Iterable[Json]) -> None:
@@ -30,7 +35,11 @@ def follow(first: Json, events: Iterable[Json]) -> None:
     for event in events:
         states = states_of(event["object"])
         if states != shown:
-            print(f"  {time.monotonic() - begin:5.1f} s  " + "; ".join(f"{pod}: {state}" for pod, state in states.items()), flush=True)
+            print(
+                f"  {time.monotonic() - begin:5.1f} s  "
+                + "; ".join(f"{pod}: {state}" for pod, state in states.items()),
+                flush=True,
+            )
         shown = states
         if "ready" not in states.values():
             sys.exit("The Service has no ready endpoint.")
@@ -44,8 +53,10 @@ def main() -> None:
     if len(sys.argv) < 3:
         sys.exit(__doc__)
     listed = json.loads(pathlib.Path(sys.argv[1]).read_text())
-    path = ("/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices?labelSelector=kubernetes.io/service-name=single"
-            f"&watch=1&timeoutSeconds={DEADLINE}&resourceVersion={listed['metadata']['resourceVersion']}")
+    path = (
+        "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices?labelSelector=kubernetes.io/service-name=single"
+        f"&watch=1&timeoutSeconds={DEADLINE}&resourceVersion={listed['metadata']['resourceVersion']}"
+    )
     with subprocess.Popen([*sys.argv[2:], "get", "--raw", path], stdout=subprocess.PIPE) as watch:
         try:
             follow(listed["items"][0], map(json.loads, watch.stdout or ()))

@@ -3,6 +3,7 @@
 
 To name an earlier version in these files, write it without the prefixes below: "version 0.1.0".
 """
+
 import pathlib
 import re
 
@@ -24,8 +25,11 @@ PREFIXES = {
 
 def main() -> None:
     version = (ROOT / "VERSION").read_text().strip()
-    wanted = {path: re.sub(f"({prefix}){NUMBER}", rf"\g<1>{version}", path.read_text(), flags=re.MULTILINE)
-              for pattern, prefix in PREFIXES.items() for path in ROOT.glob(pattern)}
+    wanted = {
+        path: re.sub(f"({prefix}){NUMBER}", rf"\g<1>{version}", path.read_text(), flags=re.MULTILINE)
+        for pattern, prefix in PREFIXES.items()
+        for path in ROOT.glob(pattern)
+    }
     write_or_check(ROOT, wanted, "make docs")
 
 

@@ -11,6 +11,7 @@ Settings are environment variables:
   GENERATOR  the program that writes the objects (default build/release/bench/device_packing)
 docs/benchmarks-gangs-and-devices.md has the method.
 """
+
 import json
 import os
 import queue
@@ -41,7 +42,10 @@ def start_scheduler(side: str, folder: Path) -> Scheduler:
     flags = [f"--config={config}"]
     profile: Json = {"schedulerName": "stowage-scheduler"}
     if side == "kube-scheduler":
-        program, identity = tool(CONTROLPLANE, "path", side), tool(CONTROLPLANE, "identity", folder / "cp", "system:kube-scheduler")
+        program, identity = (
+            tool(CONTROLPLANE, "path", side),
+            tool(CONTROLPLANE, "identity", folder / "cp", "system:kube-scheduler"),
+        )
         flags += [f"--authentication-kubeconfig={identity}", f"--authorization-kubeconfig={identity}"]
     else:
         program, identity = None, tool(CONTROLPLANE, "scheduler-identity", folder / "cp")
@@ -67,7 +71,11 @@ def play(api: Api, arrivals: list[Json]) -> float:
     samples = []
     for arrival in arrivals:
         name, spec = arrival["pod"]["metadata"]["name"], arrival["pod"]["spec"]
-        api.call("POST", PODS, pod(name, spec["containers"][0]["resources"]["requests"], resourceClaims=spec.get("resourceClaims", [])))
+        api.call(
+            "POST",
+            PODS,
+            pod(name, spec["containers"][0]["resources"]["requests"], resourceClaims=spec.get("resourceClaims", [])),
+        )
         try:
             while (seen := decided.get(timeout=LIMIT))["metadata"]["name"] != name:
                 pass
@@ -87,10 +95,15 @@ def play(api: Api, arrivals: list[Json]) -> float:
 
 def check_claims(api: Api) -> None:
     """The bound pods, and only they, have devices, which are on their nodes and not overused."""
-    nodes = {each["metadata"]["name"]: each["spec"]["nodeName"] for each in api.call("GET", PODS)["items"] if is_bound(each)}
+    nodes = {
+        each["metadata"]["name"]: each["spec"]["nodeName"] for each in api.call("GET", PODS)["items"] if is_bound(each)
+    }
     used: Counter[tuple[str, str]] = Counter()
     for claim in api.call("GET", CLAIMS)["items"]:
-        name, results = claim["metadata"]["name"], claim["status"].get("allocation", {}).get("devices", {}).get("results", [])
+        name, results = (
+            claim["metadata"]["name"],
+            claim["status"].get("allocation", {}).get("devices", {}).get("results", []),
+        )
         if {each["pool"] for each in results} != ({nodes[name]} if name in nodes else set()):
             sys.exit(f"{name} is on node {nodes.get(name)}, and has the devices {results}")
         for each in results:
@@ -100,9 +113,16 @@ def check_claims(api: Api) -> None:
 
 
 def run_once(side: str, objects: Json) -> float:
-    with (tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, Cluster(folder),
-          Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api):
-        for key, path in (("nodes", "/api/v1/nodes"), ("classes", f"{DRA}/deviceclasses"), ("slices", f"{DRA}/resourceslices")):
+    with (
+        tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder,
+        Cluster(folder),
+        Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api,
+    ):
+        for key, path in (
+            ("nodes", "/api/v1/nodes"),
+            ("classes", f"{DRA}/deviceclasses"),
+            ("slices", f"{DRA}/resourceslices"),
+        ):
             api.all("POST", ((path, fresh(each)) for each in objects[key]))
         api.all("POST", ((CLAIMS, fresh(each["claim"])) for each in objects["arrivals"] if "claim" in each))
         with start_scheduler(side, Path(folder)):
@@ -116,10 +136,24 @@ def main() -> None:
     sides = env.get("SIDES", "kube-scheduler Pack").split()
     if len(sys.argv) > 1 or "DATA" not in env or set(sides) - {"kube-scheduler", "Consolidate", "Pack"}:
         sys.exit(__doc__)
-    objects = json.loads(tool(env.get("GENERATOR", ROOT / "build/release/bench/device_packing"), "--data", env["DATA"],
-                              "--workloads", env.get("TRACE", "multigpu50"), "--percent-of-nodes", env.get("PERCENT", "100"), "--json", env.get("SEED", "1")))
+    objects = json.loads(
+        tool(
+            env.get("GENERATOR", ROOT / "build/release/bench/device_packing"),
+            "--data",
+            env["DATA"],
+            "--workloads",
+            env.get("TRACE", "multigpu50"),
+            "--percent-of-nodes",
+            env.get("PERCENT", "100"),
+            "--json",
+            env.get("SEED", "1"),
+        )
+    )
     gpus = sum(len(each["spec"]["devices"]) for each in objects["slices"])
-    print(f"{len(objects['nodes'])} nodes, {gpus} GPUs, {len(objects['arrivals'])} pods; {tool(CONTROLPLANE, 'describe')}", flush=True)
+    print(
+        f"{len(objects['nodes'])} nodes, {gpus} GPUs, {len(objects['arrivals'])} pods; {tool(CONTROLPLANE, 'describe')}",
+        flush=True,
+    )
     for side in sides:
         print(f"{side}: {run_once(side, objects):.2f} % of the GPUs allocated", flush=True)
 

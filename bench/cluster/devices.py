@@ -9,6 +9,7 @@ Settings are environment variables:
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
 docs/benchmarks-gangs-and-devices.md explains the columns.
 """
+
 import os
 import sys
 import tempfile
@@ -31,22 +32,50 @@ PODS = "/api/v1/namespaces/default/pods"
 
 
 def resource_slice(name: str) -> Json:
-    devices = [{"name": f"gpu-{i}", "attributes": {"type": {"string": "gpu"}, "uuid": {"string": f"GPU-{name}-{i}"}},
-                "capacity": {"memory": {"value": "40Gi"}}} for i in range(GPUS)]
-    return {"metadata": {"name": name},
-            "spec": {"driver": DRIVER, "nodeName": name, "pool": {"name": name, "generation": 1, "resourceSliceCount": 1}, "devices": devices}}
+    devices = [
+        {
+            "name": f"gpu-{i}",
+            "attributes": {"type": {"string": "gpu"}, "uuid": {"string": f"GPU-{name}-{i}"}},
+            "capacity": {"memory": {"value": "40Gi"}},
+        }
+        for i in range(GPUS)
+    ]
+    return {
+        "metadata": {"name": name},
+        "spec": {
+            "driver": DRIVER,
+            "nodeName": name,
+            "pool": {"name": name, "generation": 1, "resourceSliceCount": 1},
+            "devices": devices,
+        },
+    }
 
 
 def fill(api: Api, nodes: int, pods: int) -> None:
     selector = f"device.driver == '{DRIVER}' && device.attributes['{DRIVER}'].type == 'gpu'"
-    api.call("POST", f"{RESOURCE}/deviceclasses", {"metadata": {"name": DRIVER}, "spec": {"selectors": [{"cel": {"expression": selector}}]}})
+    api.call(
+        "POST",
+        f"{RESOURCE}/deviceclasses",
+        {"metadata": {"name": DRIVER}, "spec": {"selectors": [{"cel": {"expression": selector}}]}},
+    )
     machines = [node(number) for number in range(nodes)]
     api.all("POST", (("/api/v1/nodes", each) for each in machines))
     api.all("POST", ((f"{RESOURCE}/resourceslices", resource_slice(each["metadata"]["name"])) for each in machines))
     names = [f"job-{i}" for i in range(pods)]
     one_gpu = {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": DRIVER}}]}}
     api.all("POST", ((CLAIMS, {"metadata": {"name": name}, "spec": one_gpu}) for name in names))
-    api.all("POST", ((PODS, pod(name, {"cpu": "500m", "memory": "2Gi"}, resourceClaims=[{"name": "gpu", "resourceClaimName": name}])) for name in names))
+    api.all(
+        "POST",
+        (
+            (
+                PODS,
+                pod(
+                    name, {"cpu": "500m", "memory": "2Gi"}, resourceClaims=[{"name": "gpu", "resourceClaimName": name}]
+                ),
+            )
+            for name in names
+        ),
+    )
 
 
 def check_devices(api: Api) -> None:
@@ -61,8 +90,11 @@ def check_devices(api: Api) -> None:
 
 
 def run_once(side: str, nodes: int, pods: int) -> dict[str, float]:
-    with (tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, Cluster(folder),
-          Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api):
+    with (
+        tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder,
+        Cluster(folder),
+        Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api,
+    ):
         fill(api, nodes, pods)
         start_scheduler = prepare_scheduler(side, Path(folder), TUNED if side == "kube-scheduler-tuned" else {})
         await_times = watch_times(api, "default", pods, is_bound)
@@ -72,11 +104,18 @@ def run_once(side: str, nodes: int, pods: int) -> dict[str, float]:
             process = measure.Process(scheduler.process.pid)
             cost = {"CPU s": process.settled_cpu(), "peak MB": process.peak_rss_mb()}
         check_devices(api)
-    return {"pods/s": (pods - 1) / (max(bound) - min(bound)), "first bound s": min(bound), "last bound s": max(bound), **cost}
+    return {
+        "pods/s": (pods - 1) / (max(bound) - min(bound)),
+        "first bound s": min(bound),
+        "last bound s": max(bound),
+        **cost,
+    }
 
 
 def main() -> None:
-    nodes, pods, repeat = (int(os.environ.get(name, default)) for name, default in (("NODES", 500), ("PODS", 2000), ("REPEAT", 3)))
+    nodes, pods, repeat = (
+        int(os.environ.get(name, default)) for name, default in (("NODES", 500), ("PODS", 2000), ("REPEAT", 3))
+    )
     sides = os.environ.get("SIDES", "").split() or SIDES
     if len(sys.argv) > 1 or not 2 <= pods <= GPUS * nodes or repeat < 1 or set(sides) - set(SIDES):
         sys.exit(__doc__)

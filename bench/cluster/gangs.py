@@ -10,6 +10,7 @@ Settings are environment variables:
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
 docs/benchmarks-gangs-and-devices.md explains the columns.
 """
+
 import os
 import sys
 import tempfile
@@ -30,16 +31,25 @@ BATCHING = {"pluginConfig": [{"name": "PodTopologySpread", "args": {"defaultingT
 
 def is_unschedulable(member: Json) -> bool:
     """Stowage's report of an incomplete group does not count."""
-    return any(each.get("reason") == "Unschedulable" and not each["message"].startswith("waiting") for each in member["status"].get("conditions", []))
+    return any(
+        each.get("reason") == "Unschedulable" and not each["message"].startswith("waiting")
+        for each in member["status"].get("conditions", [])
+    )
 
 
 def submit(api: Api, name: str, members: int, reached: Callable[[Json], bool]) -> list[float]:
     """Creates a group in a namespace of its name. Returns when each member reached the state, in seconds since the group was complete."""
     api.call("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
-    api.call("POST", f"/apis/scheduling.k8s.io/v1beta1/namespaces/{name}/podgroups",
-             {"metadata": {"name": name}, "spec": {"schedulingPolicy": {"gang": {"minCount": members}}}})
+    api.call(
+        "POST",
+        f"/apis/scheduling.k8s.io/v1beta1/namespaces/{name}/podgroups",
+        {"metadata": {"name": name}, "spec": {"schedulingPolicy": {"gang": {"minCount": members}}}},
+    )
     path = f"/api/v1/namespaces/{name}/pods"
-    *others, last = (pod(f"member-{i}", {"cpu": "6", "memory": "24Gi"}, schedulingGroup={"podGroupName": name}) for i in range(members))
+    *others, last = (
+        pod(f"member-{i}", {"cpu": "6", "memory": "24Gi"}, schedulingGroup={"podGroupName": name})
+        for i in range(members)
+    )
     api.all("POST", ((path, member) for member in others))
     await_times = watch_times(api, name, members, reached)
     start = time.monotonic()
@@ -48,17 +58,25 @@ def submit(api: Api, name: str, members: int, reached: Callable[[Json], bool]) -
 
 
 def check_nodes(api: Api, name: str, expected: int) -> None:
-    nodes = {member["spec"]["nodeName"] for member in api.call("GET", f"/api/v1/namespaces/{name}/pods")["items"] if is_bound(member)}
+    nodes = {
+        member["spec"]["nodeName"]
+        for member in api.call("GET", f"/api/v1/namespaces/{name}/pods")["items"]
+        if is_bound(member)
+    }
     if len(nodes) != expected:
         sys.exit(f"group {name} is on {len(nodes)} nodes instead of {expected}")
 
 
 def run_once(side: str, nodes: int, members: int) -> dict[str, float]:
-    with (tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder,
-          Cluster(folder, GATE, "--runtime-config=scheduling.k8s.io/v1beta1=true"),
-          Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api):
+    with (
+        tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder,
+        Cluster(folder, GATE, "--runtime-config=scheduling.k8s.io/v1beta1=true"),
+        Api(tool(CONTROLPLANE, "path", "kubectl"), f"{folder}/cp/admin.kubeconfig") as api,
+    ):
         api.all("POST", (("/api/v1/nodes", node(number)) for number in range(nodes)))
-        start_scheduler = prepare_scheduler(side, Path(folder), BATCHING if side == "kube-scheduler-batching" else {}, GATE)
+        start_scheduler = prepare_scheduler(
+            side, Path(folder), BATCHING if side == "kube-scheduler-batching" else {}, GATE
+        )
         with start_scheduler() as scheduler:
             process = measure.Process(scheduler.process.pid)
             before = process.settled_cpu()
@@ -67,11 +85,19 @@ def run_once(side: str, nodes: int, members: int) -> dict[str, float]:
             reported = submit(api, "waits", members, is_unschedulable)
         check_nodes(api, "fits", members)
         check_nodes(api, "waits", 0)
-    return {"pods/s": members / max(bound), "first bound s": min(bound), "CPU s": cpu, "first report s": min(reported), "last report s": max(reported)}
+    return {
+        "pods/s": members / max(bound),
+        "first bound s": min(bound),
+        "CPU s": cpu,
+        "first report s": min(reported),
+        "last report s": max(reported),
+    }
 
 
 def main() -> None:
-    nodes, members, repeat = (int(os.environ.get(name, default)) for name, default in (("NODES", 1000), ("MEMBERS", 512), ("REPEAT", 3)))
+    nodes, members, repeat = (
+        int(os.environ.get(name, default)) for name, default in (("NODES", 1000), ("MEMBERS", 512), ("REPEAT", 3))
+    )
     sides = os.environ.get("SIDES", "").split() or SIDES
     if len(sys.argv) > 1 or not members <= nodes < 2 * members or repeat < 1 or set(sides) - set(SIDES):
         sys.exit(__doc__)

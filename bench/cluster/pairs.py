@@ -1,4 +1,5 @@
 """Two builds of Stowage as a table. Runs of the same turn are a pair; the difference is the median of the pairs'."""
+
 from __future__ import annotations
 
 from statistics import median
@@ -34,13 +35,20 @@ def cell(earlier: Side, present: Side, key: str, digits: int) -> str:
 
 
 def markdown(results: list[dict[str, Any]]) -> str:
-    lines = ["earlier : present build (how much more the present one needs, median of the pairs)", "",
-             "| nodes | pods | workload | pairs | " + " | ".join(title for _, title, _ in COLUMNS) + " |",
-             "|---|---|---|---|" + "---|" * len(COLUMNS)]
+    lines = [
+        "earlier : present build (how much more the present one needs, median of the pairs)",
+        "",
+        "| nodes | pods | workload | pairs | " + " | ".join(title for _, title, _ in COLUMNS) + " |",
+        "|---|---|---|---|" + "---|" * len(COLUMNS),
+    ]
     for result in results:
         earlier, present = (result["schedulers"][name] for name in ("earlier", "stowage"))
         cells = [cell(earlier, present, key, digits) for key, _, digits in COLUMNS]
-        lines.append(f"| {result['nodes']} | {result['pods']} | {result['workload']} | {len(present['runs'])} | " + " | ".join(cells) + " |")
+        lines.append(
+            f"| {result['nodes']} | {result['pods']} | {result['workload']} | {len(present['runs'])} | "
+            + " | ".join(cells)
+            + " |"
+        )
         for name, side in (("earlier", earlier), ("present", present)):
             lines += [f"{name} build failed: {failure}" for failure in side["failures"]]
     return "\n".join(lines) + "\n"

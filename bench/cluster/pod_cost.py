@@ -6,6 +6,7 @@ bench/cluster/pod_cost.py SCHEDULER... [--keep FOLDER]
 Counts vary far less than times, so they can show a change of a few per cent. Pods arrive one at a time, after the scheduler
 has started. `make bench-cluster` builds the load program that this needs; instructions are counted by valgrind's callgrind.
 """
+
 import argparse
 import re
 import shlex
@@ -23,14 +24,25 @@ NODES, WARM_UP, PODS, RATE = 1000, 100, 500, 50
 
 
 def context_switches(pid: int) -> int:
-    return sum(int(count) for status in Path(f"/proc/{pid}/task").glob("*/status")
-               for count in re.findall(r"voluntary_ctxt_switches:\s+(\d+)", status.read_text()))
+    return sum(
+        int(count)
+        for status in Path(f"/proc/{pid}/task").glob("*/status")
+        for count in re.findall(r"voluntary_ctxt_switches:\s+(\d+)", status.read_text())
+    )
 
 
 def per_pod(program: Path, counter: Callable[[int], int]) -> float:
     """The growth of `counter` while the pods arrive, until their events are written."""
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as folder, run.Cluster(folder) as cluster:
-        load = run.Load(cluster, "stowage-scheduler", "plain", NODES, WARM_UP, PODS, run.Settings({"RATE": str(RATE), "STALL": "300"}))
+        load = run.Load(
+            cluster,
+            "stowage-scheduler",
+            "plain",
+            NODES,
+            WARM_UP,
+            PODS,
+            run.Settings({"RATE": str(RATE), "STALL": "300"}),
+        )
         try:
             load.until("ready", program.name)
             start = cluster.prepare(program)
@@ -51,7 +63,14 @@ def per_pod(program: Path, counter: Callable[[int], int]) -> float:
 def instructions_per_pod(program: Path, folder: Path) -> float:
     out, wrapper = folder / f"{program.name}.callgrind", folder / f"{program.name}.sh"
     # Handshakes are left out: the scheduler asks for the server's version on new connections, by the clock and not for pods.
-    words = ["valgrind", "--tool=callgrind", "--toggle-collect=SSL_do_handshake", "--collect-atstart=yes", f"--callgrind-out-file={out}", str(program)]
+    words = [
+        "valgrind",
+        "--tool=callgrind",
+        "--toggle-collect=SSL_do_handshake",
+        "--collect-atstart=yes",
+        f"--callgrind-out-file={out}",
+        str(program),
+    ]
     wrapper.write_text(f'#!/bin/sh\nexec {shlex.join(words)} "$@"\n')
     wrapper.chmod(0o755)
     parts: list[int] = []
@@ -60,20 +79,28 @@ def instructions_per_pod(program: Path, folder: Path) -> float:
         subprocess.run(["callgrind_control", "--dump", str(pid)], check=True, capture_output=True)
         parts.append(int(re.findall(r"^summary: (\d+)", Path(f"{out}.{len(parts) + 1}").read_text(), re.MULTILINE)[0]))
         return sum(parts)
+
     return per_pod(wrapper, instructions)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("schedulers", nargs="+", type=Path, metavar="SCHEDULER", help="a release build of stowage-scheduler")
-    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="keep callgrind's profiles there; NAME.callgrind.2 has the pods")
+    parser.add_argument(
+        "schedulers", nargs="+", type=Path, metavar="SCHEDULER", help="a release build of stowage-scheduler"
+    )
+    parser.add_argument(
+        "--keep", type=Path, metavar="FOLDER", help="keep callgrind's profiles there; NAME.callgrind.2 has the pods"
+    )
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="stowage-profiles.") as temporary:
         folder = (arguments.keep or Path(temporary)).resolve()
         folder.mkdir(exist_ok=True)
         for program in map(Path.resolve, arguments.schedulers):
-            print(f"{program}: {instructions_per_pod(program, folder):,.0f} instructions and "
-                  f"{per_pod(program, context_switches):.1f} context switches for each pod", flush=True)
+            print(
+                f"{program}: {instructions_per_pod(program, folder):,.0f} instructions and "
+                f"{per_pod(program, context_switches):.1f} context switches for each pod",
+                flush=True,
+            )
 
 
 if __name__ == "__main__":

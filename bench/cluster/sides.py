@@ -1,4 +1,5 @@
 """What gangs.py and devices.py share: they run each scheduler in turn, watch its pods, and print a table of medians."""
+
 import json
 import queue
 import sys
@@ -39,7 +40,11 @@ def watch_times(api: Api, namespace: str, count: int, reached: Callable[[Json], 
         except queue.Empty:
             sys.exit(f"namespace {namespace}: not all pods had their result within {LIMIT:.0f} s")
 
-    threading.Thread(target=watch, args=(api.call("GET", f"/api/v1/namespaces/{namespace}/pods?limit=1")["metadata"]["resourceVersion"],), daemon=True).start()
+    threading.Thread(
+        target=watch,
+        args=(api.call("GET", f"/api/v1/namespaces/{namespace}/pods?limit=1")["metadata"]["resourceVersion"],),
+        daemon=True,
+    ).start()
     return await_times
 
 
@@ -50,7 +55,10 @@ def prepare_scheduler(side: str, folder: Path, profile: Json, *kube_flags: str) 
     if side == "stowage":
         program, identity = None, tool(CONTROLPLANE, "scheduler-identity", folder / "cp")
     else:
-        program, identity = tool(CONTROLPLANE, "path", "kube-scheduler"), tool(CONTROLPLANE, "identity", folder / "cp", "system:kube-scheduler")
+        program, identity = (
+            tool(CONTROLPLANE, "path", "kube-scheduler"),
+            tool(CONTROLPLANE, "identity", folder / "cp", "system:kube-scheduler"),
+        )
         flags += [*kube_flags, f"--authentication-kubeconfig={identity}", f"--authorization-kubeconfig={identity}"]
     profile = {"schedulerName": "stowage-scheduler", **profile}
     config.write_text(f"{config_text(identity)}profiles: [{json.dumps(profile)}]\n")
@@ -63,13 +71,19 @@ def figure(value: float) -> str:
 
 def compare(sides: list[str], repeat: int, run_once: Callable[[str], dict[str, float]]) -> None:
     machine = measure.machine(ROOT)
-    print(f"{machine['commit']} on {machine['cpus']} x {machine['model']}, load {machine['load']}; {tool(CONTROLPLANE, 'describe')}")
+    print(
+        f"{machine['commit']} on {machine['cpus']} x {machine['model']}, load {machine['load']}; {tool(CONTROLPLANE, 'describe')}"
+    )
     runs: dict[str, list[dict[str, float]]] = {side: [] for side in sides}
     for turn in range(repeat):
         for side in sides[::-1] if turn % 2 else sides:
             result = run_once(side)
             runs[side].append(result)
-            print(f"  run {turn + 1}/{repeat}, {side}: " + ", ".join(f"{name} {figure(value)}" for name, value in result.items()), flush=True)
+            print(
+                f"  run {turn + 1}/{repeat}, {side}: "
+                + ", ".join(f"{name} {figure(value)}" for name, value in result.items()),
+                flush=True,
+            )
     columns = list(runs[sides[0]][0])
     print(f"\n| scheduler | {' | '.join(columns)} |\n|---|{'---:|' * len(columns)}")
     for side, results in runs.items():

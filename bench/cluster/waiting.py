@@ -15,6 +15,7 @@ Settings are environment variables:
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
 docs/benchmarks.md has the figures.
 """
+
 from __future__ import annotations
 
 import http.client
@@ -53,7 +54,9 @@ class Api:
     """The API server behind `kubectl proxy`: plain HTTP, one connection for each thread."""
 
     def __init__(self, kubectl: str, kubeconfig: str) -> None:
-        self.proxy = subprocess.Popen([kubectl, "--kubeconfig", kubeconfig, "proxy", "--port=0"], stdout=subprocess.PIPE, text=True)
+        self.proxy = subprocess.Popen(
+            [kubectl, "--kubeconfig", kubeconfig, "proxy", "--port=0"], stdout=subprocess.PIPE, text=True
+        )
         assert self.proxy.stdout is not None
         found = re.search(r":(\d+)$", self.proxy.stdout.readline().strip())
         if found is None:
@@ -124,15 +127,23 @@ class QuietPods:
 
 def pod(name: str, requests: dict[str, str], labels: dict[str, str] | None = None, **spec: Any) -> Json:
     container = {"name": "main", "image": "none", "resources": {"requests": requests}}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": labels or {}},
-            "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": name, "labels": labels or {}},
+        "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec},
+    }
 
 
 def node(number: int) -> Json:
     name = f"node-{number}"
     allocatable = {"cpu": "8", "memory": "32Gi", "pods": "110"}
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}},
-            "status": {"capacity": allocatable, "allocatable": allocatable}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}},
+        "status": {"capacity": allocatable, "allocatable": allocatable},
+    }
 
 
 def busy_pods(kind: str, nodes: int, waiting: int) -> list[Json]:
@@ -156,8 +167,21 @@ class Scheduler:
         program = program or os.environ.get("SCHEDULER", str(ROOT / "build/release/cmd/scheduler/stowage-scheduler"))
         port = free_port()
         with log.open("a", encoding="utf-8") as out:
-            self.process = subprocess.Popen([program, "--kubeconfig", kubeconfig, "--leader-elect=false", "--bind-address", "127.0.0.1",
-                                             "--secure-port", str(port), *flags], stdout=out, stderr=subprocess.STDOUT)
+            self.process = subprocess.Popen(
+                [
+                    program,
+                    "--kubeconfig",
+                    kubeconfig,
+                    "--leader-elect=false",
+                    "--bind-address",
+                    "127.0.0.1",
+                    "--secure-port",
+                    str(port),
+                    *flags,
+                ],
+                stdout=out,
+                stderr=subprocess.STDOUT,
+            )
         deadline = time.monotonic() + LIMIT
         while not self.ready(port):
             if self.process.poll() is not None or time.monotonic() > deadline:
@@ -209,10 +233,15 @@ def delete(api: Api, pods: list[Json]) -> None:
 
 
 def line(kind: str, situation: str, seconds: list[float]) -> None:
-    print(f"| {kind} | {situation} | {len(seconds)} | {median(seconds) * 1000:.0f} | {max(seconds) * 1000:.0f} |", flush=True)
+    print(
+        f"| {kind} | {situation} | {len(seconds)} | {median(seconds) * 1000:.0f} | {max(seconds) * 1000:.0f} |",
+        flush=True,
+    )
 
 
-def measure(kind: str, api: Api, kubeconfig: str, log: Path, nodes: int, waiting: int, rounds: int, starts: int) -> None:
+def measure(
+    kind: str, api: Api, kubeconfig: str, log: Path, nodes: int, waiting: int, rounds: int, starts: int
+) -> None:
     pods = busy_pods(kind, nodes, waiting)
     api.all("POST", [("/api/v1/namespaces/busy/pods", each) for each in pods])
     quiet = QuietPods(api)
@@ -244,8 +273,11 @@ def run(api: Api, kubeconfig: str, log: Path) -> None:
     for name in ("busy", "quiet"):
         api.call("POST", "/api/v1/namespaces", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}})
     api.all("POST", [("/api/v1/nodes", node(i)) for i in range(nodes)])
-    print(f"{nodes} nodes, {waiting} waiting pods; from seen to bound\n\n"
-          "| waiting pods | situation | pods | median ms | worst ms |\n|---|---|---|---|---|", flush=True)
+    print(
+        f"{nodes} nodes, {waiting} waiting pods; from seen to bound\n\n"
+        "| waiting pods | situation | pods | median ms | worst ms |\n|---|---|---|---|---|",
+        flush=True,
+    )
     for kind in env.get("KINDS", "replicas sizes").split():
         measure(kind, api, kubeconfig, log, nodes, waiting, rounds, starts)
 

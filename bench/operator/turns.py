@@ -6,6 +6,7 @@ another, and each time until the new pod exists is measured: while nothing else 
 groups have just been created (created), and after a change of all their templates (changed).
 Needs a build of stowage-operator; `make bench-operator` makes it.
 """
+
 import argparse
 import base64
 import http.client
@@ -55,7 +56,9 @@ class Api:
         self.tls = ssl.create_default_context(cadata=base64.b64decode(field("certificate-authority-data")).decode())
         pair = kubeconfig.with_suffix(".pem")
         pair.touch(mode=0o600)
-        pair.write_bytes(base64.b64decode(field("client-certificate-data")) + base64.b64decode(field("client-key-data")))
+        pair.write_bytes(
+            base64.b64decode(field("client-certificate-data")) + base64.b64decode(field("client-key-data"))
+        )
         self.tls.load_cert_chain(pair)
         self.own = threading.local()
 
@@ -80,7 +83,11 @@ def group(namespace: str, name: str, replicas: int) -> dict[str, object]:
         "apiVersion": "stowage.dev/v1alpha1",
         "kind": "StatefulGroup",
         "metadata": {"name": name, "namespace": namespace},
-        "spec": {"shards": 1, "replicas": replicas, "template": {"spec": {"containers": [{"name": "main", "image": "x"}]}}},
+        "spec": {
+            "shards": 1,
+            "replicas": replicas,
+            "template": {"spec": {"containers": [{"name": "main", "image": "x"}]}},
+        },
     }
 
 
@@ -154,15 +161,31 @@ def cluster(operator: Path, arguments: list[str]) -> Iterator[Api]:
             kubectl = Path(tool("path", "kubectl").strip())
             admin = folder / "admin.kubeconfig"
             definition = ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"
-            subprocess.run([kubectl, "--kubeconfig", admin, "apply", "--server-side", "-f", definition], check=True,
-                           stdout=subprocess.DEVNULL)
+            subprocess.run(
+                [kubectl, "--kubeconfig", admin, "apply", "--server-side", "-f", definition],
+                check=True,
+                stdout=subprocess.DEVNULL,
+            )
             api = Api(admin)
             wait("the definition is served", lambda: bool(api.call("GET", "/apis/stowage.dev/v1alpha1/statefulgroups")))
             for namespace in (BUSY, CALM):
                 api.call("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
             with open(Path(directory) / "operator.log", "wb") as log:
-                process = subprocess.Popen([operator, "--kubeconfig", identity, "--leader-elect=false", "--bind-address",
-                                            "127.0.0.1", "--secure-port", "0", *arguments], stdout=log, stderr=log)
+                process = subprocess.Popen(
+                    [
+                        operator,
+                        "--kubeconfig",
+                        identity,
+                        "--leader-elect=false",
+                        "--bind-address",
+                        "127.0.0.1",
+                        "--secure-port",
+                        "0",
+                        *arguments,
+                    ],
+                    stdout=log,
+                    stderr=log,
+                )
             yield api
         finally:
             if process is not None:
@@ -173,14 +196,19 @@ def cluster(operator: Path, arguments: list[str]) -> Iterator[Api]:
 
 def report(phase: str, times: list[float], whole: float) -> None:
     worst, median = max(times), statistics.median(times)
-    print(f"{phase:8} {len(times):4} members lost: median {median:5.2f} s, worst {worst:5.2f} s; phase took {whole:.0f} s", flush=True)
+    print(
+        f"{phase:8} {len(times):4} members lost: median {median:5.2f} s, worst {worst:5.2f} s; phase took {whole:.0f} s",
+        flush=True,
+    )
 
 
 def beside(work: Callable[[int], object], count: int, writers: int) -> threading.Thread:
     """Runs work(0) to work(count - 1) while members are lost."""
+
     def run() -> None:
         with ThreadPoolExecutor(writers) as pool:
             list(pool.map(work, range(count)))
+
     thread = threading.Thread(target=run, daemon=True)
     thread.start()
     return thread
@@ -213,10 +241,18 @@ def measure(api: Api, groups: int, writers: int) -> None:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--groups", type=int, default=1000, help="groups of the busy namespace (default 1000)")
-    parser.add_argument("--writers", type=int, default=1,
-                        help="clients that write them at a time (default 1, as kubectl apply); more keep the API server itself busy")
-    parser.add_argument("--operator", type=Path, default=ROOT / "build/release/cmd/operator/stowage-operator",
-                        help="the program to measure")
+    parser.add_argument(
+        "--writers",
+        type=int,
+        default=1,
+        help="clients that write them at a time (default 1, as kubectl apply); more keep the API server itself busy",
+    )
+    parser.add_argument(
+        "--operator",
+        type=Path,
+        default=ROOT / "build/release/cmd/operator/stowage-operator",
+        help="the program to measure",
+    )
     parser.add_argument("arguments", nargs="*", help="more flags of the operator, after --")
     options = parser.parse_args()
     with cluster(options.operator, options.arguments) as api:

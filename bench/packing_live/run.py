@@ -10,6 +10,7 @@ Only pods that ask for whole GPUs or none take part. Started by `make bench-pack
   MODES      of Packing (default: Pack Consolidate)
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
 """
+
 from __future__ import annotations
 
 import json
@@ -52,8 +53,12 @@ def node_object(number: int, node: Json) -> Json:
     # The scheduler gets its first nodes in the order of their names.
     name = f"node-{number:05}"
     room = {**amounts(node), "pods": "1000"}  # the trace has no limit of pods
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "labels": {KIND: str(node["kind"])}},
-            "status": {"capacity": room, "allocatable": room}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {"name": name, "labels": {KIND: str(node["kind"])}},
+        "status": {"capacity": room, "allocatable": room},
+    }
 
 
 def pod_object(number: int, shape: Json) -> Json:
@@ -61,7 +66,9 @@ def pod_object(number: int, shape: Json) -> Json:
     spec: Json = {"tolerations": [{"operator": "Exists"}]}
     if shape["kinds"]:
         term = {"matchExpressions": [{"key": KIND, "operator": "In", "values": [str(kind) for kind in shape["kinds"]]}]}
-        spec["affinity"] = {"nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}}
+        spec["affinity"] = {
+            "nodeAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [term]}}
+        }
     found: Json = pod(f"pod-{number:06}", asks, **spec)
     if GPU in asks:  # extended resources need equal limits
         found["spec"]["containers"][0]["resources"]["limits"] = {GPU: asks[GPU]}
@@ -75,7 +82,9 @@ def places_of(items: list[Json]) -> Places:
 
 def allocated(workload: Json, places: Places) -> float:
     """Per cent of the GPUs that pods have."""
-    taken: int = sum(workload["shapes"][shape]["gpu"] for shape, node in zip(workload["pods"], places) if node is not None)
+    taken: int = sum(
+        workload["shapes"][shape]["gpu"] for shape, node in zip(workload["pods"], places) if node is not None
+    )
     gpus: int = sum(node["gpu"] for node in workload["nodes"])
     return 100 * taken / gpus
 
@@ -100,7 +109,9 @@ def place(workload: Json, mode: str, folder: Path) -> Places:
                 return list(api.call("GET", f"{PODS}?resourceVersion=0")["items"])
 
             def decided() -> bool:
-                return all(any(c["type"] == "PodScheduled" for c in each["status"].get("conditions", [])) for each in items())
+                return all(
+                    any(c["type"] == "PodScheduled" for c in each["status"].get("conditions", [])) for each in items()
+                )
 
             with Scheduler(kubeconfig, folder / f"{mode}.log", "--config", str(config)):
                 until("every pod has a node or a condition", decided)
@@ -114,16 +125,33 @@ def main() -> None:
     env = os.environ
     if len(sys.argv) > 1 or not env.get("DATA"):
         sys.exit(__doc__)
-    workload = json.loads(tool(WORKLOAD, "--data", env["DATA"], "--list", env.get("LIST", "default"), "--percent",
-                               env.get("PERCENT", "100"), "--seed", env.get("SEED", "1")))
-    print(f"{len(workload['nodes'])} nodes, {len(workload['pods'])} pods\n\n"
-          "| mode | GPUs allocated by the scheduler | by the replay | pods placed alike |\n|---|---|---|---|", flush=True)
+    workload = json.loads(
+        tool(
+            WORKLOAD,
+            "--data",
+            env["DATA"],
+            "--list",
+            env.get("LIST", "default"),
+            "--percent",
+            env.get("PERCENT", "100"),
+            "--seed",
+            env.get("SEED", "1"),
+        )
+    )
+    print(
+        f"{len(workload['nodes'])} nodes, {len(workload['pods'])} pods\n\n"
+        "| mode | GPUs allocated by the scheduler | by the replay | pods placed alike |\n|---|---|---|---|",
+        flush=True,
+    )
     differing = []
     with tempfile.TemporaryDirectory(prefix="stowage-packing-live.") as folder:
         for mode in env.get("MODES", "Pack Consolidate").split():
             real, replayed = place(workload, mode, Path(folder)), workload["placed"][f"Packing/{mode}"]
             alike = sum(one == other for one, other in zip(real, replayed))
-            print(f"| {mode} | {allocated(workload, real):.2f} % | {allocated(workload, replayed):.2f} % | {alike} |", flush=True)
+            print(
+                f"| {mode} | {allocated(workload, real):.2f} % | {allocated(workload, replayed):.2f} % | {alike} |",
+                flush=True,
+            )
             if abs(allocated(workload, real) - allocated(workload, replayed)) > TOLERANCE:
                 differing.append(mode)
     if differing:

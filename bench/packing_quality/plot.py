@@ -4,6 +4,7 @@ at which cost.
 
 plot.py RESULTS.json OUTPUT.svg [WORKLOAD]
 """
+
 import html
 import json
 import pathlib
@@ -22,8 +23,7 @@ Entry = dict[str, Any]
 
 
 def text(x: float, y: float, content: str, anchor: str = "start", weight: str = "normal") -> str:
-    return (f'<text x="{x:g}" y="{y:g}" text-anchor="{anchor}" font-weight="{weight}">'
-            f"{html.escape(content)}</text>")
+    return f'<text x="{x:g}" y="{y:g}" text-anchor="{anchor}" font-weight="{weight}">{html.escape(content)}</text>'
 
 
 def bars(entries: list[Entry], values: list[float], left: float, title: str, form: str, start: float) -> list[str]:

@@ -18,6 +18,7 @@ Settings are environment variables:
   PLUGIN  the program (default build/release/cmd/kubectl-stowage/kubectl-stowage)
 docs/benchmarks.md has the figures.
 """
+
 from __future__ import annotations
 
 import csv
@@ -75,8 +76,11 @@ def rows(name: str) -> list[dict[str, str]]:
 def openb(chance: random.Random) -> Start:
     def size(row: dict[str, str], gpus: str) -> Size:
         return Size(int(row["cpu_milli"]) / 1000, int(row["memory_mib"]) / 1024, int(row[gpus]))
+
     nodes = [size(row, "gpu") for row in rows("openb/openb_node_list_gpu_node.csv")]
-    tasks = [row for row in rows("openb/openb_pod_list_default.csv") if row["num_gpu"] == "0" or row["gpu_milli"] == "1000"]
+    tasks = [
+        row for row in rows("openb/openb_pod_list_default.csv") if row["num_gpu"] == "0" or row["gpu_milli"] == "1000"
+    ]
     chance.shuffle(tasks)
     pods, left = [], sum(node.gpus for node in nodes) / 2
     while left > 0:
@@ -89,8 +93,14 @@ def openb(chance: random.Random) -> Start:
 def dlrm(role: str) -> Start:
     shape = next(row for row in rows("dlrm2025/node_shapes.csv") if row["role"] == role)
     node = Size(float(shape["cpu"]), float(shape["memory_gib"]), int(shape["gpu"]))
-    pods = [(row["app_name"].replace("_", "-"), Size(float(row["cpu_request"]), float(row["memory_request"]), int(row["gpu_request"])))
-            for row in rows("dlrm2025/disaggregated_DLRM_trace.csv") if row["role"] == role and not row["creation_time"]]
+    pods = [
+        (
+            row["app_name"].replace("_", "-"),
+            Size(float(row["cpu_request"]), float(row["memory_request"]), int(row["gpu_request"])),
+        )
+        for row in rows("dlrm2025/disaggregated_DLRM_trace.csv")
+        if row["role"] == role and not row["creation_time"]
+    ]
     bound = max(sum(size[at] for _, size in pods) / node[at] for at in range(3) if node[at])
     return [node] * math.ceil(bound / 0.6), pods
 
@@ -109,15 +119,27 @@ def write(path: Path, items: list[Json]) -> Path:
 
 
 def node_object(name: str, size: Size, labels: dict[str, str]) -> Json:
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}},
-            "status": {"allocatable": {**size.resources(), "pods": "110"}}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}},
+        "status": {"allocatable": {**size.resources(), "pods": "110"}},
+    }
 
 
 def pod_object(name: str, app: str, size: Size, kind: str = "ReplicaSet") -> Json:
     owner = {"apiVersion": "apps/v1", "kind": kind, "name": app, "uid": app, "controller": True}
-    container = {"name": "main", "image": "app", "resources": {"requests": size.resources(), "limits": size.resources()}}
-    return {"apiVersion": "v1", "kind": "Pod", "spec": {"containers": [container]},
-            "metadata": {"name": name, "ownerReferences": [owner], "annotations": MOVABLE}}
+    container = {
+        "name": "main",
+        "image": "app",
+        "resources": {"requests": size.resources(), "limits": size.resources()},
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "spec": {"containers": [container]},
+        "metadata": {"name": name, "ownerReferences": [owner], "annotations": MOVABLE},
+    }
 
 
 def place(path: Path, cluster: list[Json], pods: list[Json], *flags: str) -> list[Json]:
@@ -125,7 +147,9 @@ def place(path: Path, cluster: list[Json], pods: list[Json], *flags: str) -> lis
     # Not under the cluster's own name: a later run would take a half-made file for the cluster.
     files = write(path.with_suffix(".nodes"), cluster), write(path.with_suffix(".pods"), pods)
     homes = {each["name"]: each["node"] for each in ask("simulate", "--from", files[0], "-f", files[1], *flags)["pods"]}
-    return [{**pod, "spec": {**pod["spec"], "nodeName": home}} for pod in pods if (home := homes[pod["metadata"]["name"]])]
+    return [
+        {**pod, "spec": {**pod["spec"], "nodeName": home}} for pod in pods if (home := homes[pod["metadata"]["name"]])
+    ]
 
 
 def spread_start(path: Path, start: Start, chance: random.Random) -> list[Json]:
@@ -142,27 +166,54 @@ def by_app(pods: list[Json]) -> dict[str, list[Json]]:
 
 
 def replica_sets(pods: list[Json]) -> list[Json]:
-    return [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "metadata": {"name": app, "namespace": "default", "uid": app},
-             "spec": {"replicas": len(own), "selector": {"matchLabels": {"app": app}},
-                      "template": {"metadata": {"labels": {"app": app}}, "spec": {"containers": own[0]["spec"]["containers"]}}},
-             "status": {"replicas": len(own), "readyReplicas": len(own)}} for app, own in by_app(pods).items()]
+    return [
+        {
+            "apiVersion": "apps/v1",
+            "kind": "ReplicaSet",
+            "metadata": {"name": app, "namespace": "default", "uid": app},
+            "spec": {
+                "replicas": len(own),
+                "selector": {"matchLabels": {"app": app}},
+                "template": {
+                    "metadata": {"labels": {"app": app}},
+                    "spec": {"containers": own[0]["spec"]["containers"]},
+                },
+            },
+            "status": {"replicas": len(own), "readyReplicas": len(own)},
+        }
+        for app, own in by_app(pods).items()
+    ]
 
 
 def ordinary(path: Path, seed: int) -> list[Json]:
     chance, packed = random.Random(seed), seed % 2 == 0
-    kinds = chance.sample([Size(cores, cores * gib) for cores in (4, 8, 16, 32) for gib in (2, 4, 8)], chance.randint(3, 5))
+    kinds = chance.sample(
+        [Size(cores, cores * gib) for cores in (4, 8, 16, 32) for gib in (2, 4, 8)], chance.randint(3, 5)
+    )
     sizes = chance.choices(kinds, k=chance.randint(20, 80))
     cluster = []
     for i, size in enumerate(sizes):
-        cluster.append(node_object(f"n{i}", size, {"topology.kubernetes.io/zone": f"zone-{i % 3}",
-                                                   "node.kubernetes.io/instance-type": f"c{size.cores}-m{size.gib}"}))
+        cluster.append(
+            node_object(
+                f"n{i}",
+                size,
+                {
+                    "topology.kubernetes.io/zone": f"zone-{i % 3}",
+                    "node.kubernetes.io/instance-type": f"c{size.cores}-m{size.gib}",
+                },
+            )
+        )
         for agent in ("network", "logs"):
             cluster.append(pod_object(f"{agent}-n{i}", agent, Size(0.1, 0.25), "DaemonSet"))
             cluster[-1]["spec"]["nodeName"] = f"n{i}"
     pods: list[Json] = []
     left = sum(size.cores for size in sizes) * (0.85 if packed else chance.uniform(0.35, 0.6))
     while left > 0:
-        app, cores, replicas = f"app-{len(pods)}", chance.choice([0.1, 0.25, 0.25, 0.5, 0.5, 1, 1, 2]), chance.randint(2, 12)
+        app, cores, replicas = (
+            f"app-{len(pods)}",
+            chance.choice([0.1, 0.25, 0.25, 0.5, 0.5, 1, 1, 2]),
+            chance.randint(2, 12),
+        )
         size = Size(cores, cores * chance.choice([1, 2, 4, 4, 8]))
         for i in range(replicas):
             pods.append(pod_object(f"{app}-{i}", app, size))
@@ -172,7 +223,11 @@ def ordinary(path: Path, seed: int) -> list[Json]:
     # kube-scheduler spreads the pods of a ReplicaSet only if it sees that object.
     pods = place(path, cluster + replica_sets(pods), pods, "--policy", "most-allocated" if packed else "kube-scheduler")
     if packed:
-        pods = [pod for own in by_app(pods).values() for pod in chance.sample(own, math.ceil(len(own) * chance.uniform(0.3, 0.9)))]
+        pods = [
+            pod
+            for own in by_app(pods).values()
+            for pod in chance.sample(own, math.ceil(len(own) * chance.uniform(0.3, 0.9)))
+        ]
     return cluster + replica_sets(pods) + pods
 
 
@@ -187,13 +242,28 @@ def rebalanced_cost(cluster: Path, start_first: bool = False) -> float:
             item["metadata"].update(namespace="default", uid=item["metadata"]["name"], creationTimestamp=old)
             item["spec"]["schedulerName"] = "stowage-scheduler"
             item["status"] = {"phase": "Running", "startTime": old, "conditions": ready}
-    items.append({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "default", "labels": {"stowage.dev/rebalance": "true"}}})
+    items.append(
+        {
+            "apiVersion": "v1",
+            "kind": "Namespace",
+            "metadata": {"name": "default", "labels": {"stowage.dev/rebalance": "true"}},
+        }
+    )
     settings: Json = {"mode": "DryRun", "maxMovesPerNode": 1000, "maxMovesPerHour": 100000}
     if RELAX:
         settings["relax"] = [word.capitalize() for word in RELAX]
     config = cluster.with_suffix(".config")
-    config.write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration",
-                                  "rebalancing": settings, "startFirst": {"enabled": start_first}}), encoding="utf-8")
+    config.write_text(
+        json.dumps(
+            {
+                "apiVersion": "kubescheduler.config.k8s.io/v1",
+                "kind": "KubeSchedulerConfiguration",
+                "rebalancing": settings,
+                "startFirst": {"enabled": start_first},
+            }
+        ),
+        encoding="utf-8",
+    )
     plan = ask("rebalance", "--from", write(cluster.with_suffix(".rebalance"), items), "--config", config)
     return float(plan["workerCost"] - plan["freedCost"])
 
@@ -211,8 +281,15 @@ def measure(cluster: Path) -> list[float]:
         # The first sentence of --compare may itself come from a plan.
         ideal = next(row for row in ask("simulate", "--compare", *flags)["policies"] if row["name"] == "consolidate")
     promised, planned = ideal["costInUse"], workers["cost"] - plan["saving"]["cost"]
-    return [workers["nodes"], plan["input"]["pods"], ideal["nodesInUse"], len(plan["nodesThatStay"]), len(moved),
-            *(100 * cost / workers["cost"] for cost in (promised, planned, rebalanced_cost(cluster))), 100 * (planned / promised - 1)]
+    return [
+        workers["nodes"],
+        plan["input"]["pods"],
+        ideal["nodesInUse"],
+        len(plan["nodesThatStay"]),
+        len(moved),
+        *(100 * cost / workers["cost"] for cost in (promised, planned, rebalanced_cost(cluster))),
+        100 * (planned / promised - 1),
+    ]
 
 
 def cell(value: float, form: str) -> str:
@@ -222,12 +299,16 @@ def cell(value: float, form: str) -> str:
 def run(folder: Path) -> None:
     starts: dict[str, Callable[[random.Random], Start]] = {
         "small": lambda chance: services([Size(16, 64)] * 200, chance),
-        "mixed": lambda chance: services([Size(cores, 4 * cores) for cores in (4, 8, 16, 32)] * 50, chance)}
+        "mixed": lambda chance: services([Size(cores, 4 * cores) for cores in (4, 8, 16, 32)] * 50, chance),
+    }
     if DATA:
         starts.update({"openb": openb, "CN": lambda _: dlrm("CN"), "HN": lambda _: dlrm("HN")})
     folder.mkdir(parents=True, exist_ok=True)
-    print("| cluster | nodes | pods | nodes left: `--compare` | `--consolidate` | moves | cost left: `--compare` | `--consolidate` | "
-          "rebalancer | `--consolidate` above the promise, at most |\n" + "|---" * 10 + "|", flush=True)
+    print(
+        "| cluster | nodes | pods | nodes left: `--compare` | `--consolidate` | moves | cost left: `--compare` | `--consolidate` | "
+        "rebalancer | `--consolidate` above the promise, at most |\n" + "|---" * 10 + "|",
+        flush=True,
+    )
     for name in (*starts, "ordinary"):
         if os.environ.get("ONLY", name) != name:
             continue
@@ -235,10 +316,14 @@ def run(folder: Path) -> None:
         for seed in range(1, (int(os.environ.get("SEEDS", "3")) if name in starts else ORDINARY_CLUSTERS) + 1):
             path, chance = folder / f"{name}-{seed}.json", random.Random(seed)
             if not path.exists():
-                write(path, spread_start(path, starts[name](chance), chance) if name in starts else ordinary(path, seed))
+                write(
+                    path, spread_start(path, starts[name](chance), chance) if name in starts else ordinary(path, seed)
+                )
             runs.append(measure(path))
         means = [statistics.fmean(column) for column in zip(*runs)]
-        cells = [cell(each, "{:,.0f}") for each in means[:5]] + [cell(each, "{:.1f} %") for each in (*means[5:8], max(each[8] for each in runs))]
+        cells = [cell(each, "{:,.0f}") for each in means[:5]] + [
+            cell(each, "{:.1f} %") for each in (*means[5:8], max(each[8] for each in runs))
+        ]
         print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
 

@@ -11,6 +11,7 @@ Settings are environment variables:
   PLUGIN       the program (default build/release/cmd/kubectl-stowage/kubectl-stowage)
 docs/benchmarks.md has the figures.
 """
+
 from __future__ import annotations
 
 import json
@@ -32,23 +33,48 @@ Json = dict[str, Any]
 def node(number: int) -> Json:
     name, cpu = f"node-{number}", 8 << number % 3
     room = {"cpu": str(cpu), "memory": f"{4 * cpu}Gi", "pods": "110"}
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "uid": name, "labels": {HOST: name, ZONE: "abc"[number // 3 % 3]}},
-            "status": {"allocatable": room, "capacity": room}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {"name": name, "uid": name, "labels": {HOST: name, ZONE: "abc"[number // 3 % 3]}},
+        "status": {"allocatable": room, "capacity": room},
+    }
 
 
 def pod(name: str, app: str, milli_cpu: int, mebibytes: int, **spec: Any) -> Json:
     owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": app, "uid": app, "controller": True}
-    container = {"name": "main", "image": f"example.test/{app}:1",
-                 "resources": {"requests": {"cpu": f"{milli_cpu}m", "memory": f"{mebibytes}Mi"}}}
+    container = {
+        "name": "main",
+        "image": f"example.test/{app}:1",
+        "resources": {"requests": {"cpu": f"{milli_cpu}m", "memory": f"{mebibytes}Mi"}},
+    }
     phase = "Running" if "nodeName" in spec else "Pending"
-    return {"apiVersion": "v1", "kind": "Pod",
-            "metadata": {"name": name, "namespace": "default", "uid": name, "labels": {"app": app}, "ownerReferences": [owner]},
-            "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec}, "status": {"phase": phase}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {
+            "name": name,
+            "namespace": "default",
+            "uid": name,
+            "labels": {"app": app},
+            "ownerReferences": [owner],
+        },
+        "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec},
+        "status": {"phase": phase},
+    }
 
 
 def spread(app: str, skew: int) -> Json:
-    return {"topologySpreadConstraints": [
-        {"maxSkew": skew, "topologyKey": ZONE, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": {"matchLabels": {"app": app}}}]}
+    return {
+        "topologySpreadConstraints": [
+            {
+                "maxSkew": skew,
+                "topologyKey": ZONE,
+                "whenUnsatisfiable": "DoNotSchedule",
+                "labelSelector": {"matchLabels": {"app": app}},
+            }
+        ]
+    }
 
 
 def apart(app: str, key: str) -> Json:
@@ -66,7 +92,9 @@ def placed_pods(nodes: int, count: int) -> Iterator[Json]:
         app, cpu, per_cpu = f"app-{number}", int(unit * chance.randint(1, 8)), chance.randint(1, 4) if number % 9 else 0
         rules = spread(app, 2) if number % 10 == 0 else apart(app, HOST) if number % 20 == 1 else {}
         replicas = min(chance.randint(1, 99), count - made, nodes // 4)
-        places = [place for place in chance.sample(range(nodes), min(nodes, 4 * replicas)) if free[place] >= cpu][:replicas]
+        places = [place for place in chance.sample(range(nodes), min(nodes, 4 * replicas)) if free[place] >= cpu][
+            :replicas
+        ]
         for replica, place in enumerate(places):
             free[place] -= cpu
             yield pod(f"{app}-{replica}", app, cpu, max(cpu * per_cpu, 64), nodeName=f"node-{place}", **rules)
@@ -75,8 +103,13 @@ def placed_pods(nodes: int, count: int) -> Iterator[Json]:
 
 def write_cluster(path: Path, nodes: int, pods: int) -> None:
     finished = {**pod("finished", "job", 100, 64), "status": {"phase": "Succeeded"}}
-    asked = [finished, pod("too-large", "large", 64000, 1024), pod("no-label", "ssd", 100, 64, nodeSelector={"disk": "ssd"}),
-             pod("no-zone", "app-2", 100, 64, **apart("app-2", ZONE)), pod("preempts", "urgent", 31000, 1024, priority=1000)]
+    asked = [
+        finished,
+        pod("too-large", "large", 64000, 1024),
+        pod("no-label", "ssd", 100, 64, nodeSelector={"disk": "ssd"}),
+        pod("no-zone", "app-2", 100, 64, **apart("app-2", ZONE)),
+        pod("preempts", "urgent", 31000, 1024, priority=1000),
+    ]
     items = [*map(node, range(nodes)), *placed_pods(nodes, pods), *asked]
     with path.open("w", encoding="utf-8") as out:
         json.dump({"apiVersion": "v1", "kind": "List", "items": items}, out)
@@ -107,19 +140,44 @@ def run(folder: Path) -> None:
         os._exit(0)
     os.wait()
     template = {"spec": pod("job", "job", 4000, 8192)["spec"]}
-    job.write_text(json.dumps({"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "job"},
-                               "spec": {"parallelism": 1000, "template": template}}), encoding="utf-8")
-    print(f"{nodes} nodes, {pods} pods, {cluster.stat().st_size / 1e6:.0f} MB of JSON\n\n"
-          "| command | CPU s | of it after loading | peak MB |\n|---|---|---|---|", flush=True)
-    commands = ["explain finished", "explain too-large", "explain no-label", "explain no-zone", "explain preempts", "explain app-2-0",
-                "simulate --remove-node node-2", f"simulate -f {job}", "simulate --consolidate", "simulate --compare"]
+    job.write_text(
+        json.dumps(
+            {
+                "apiVersion": "batch/v1",
+                "kind": "Job",
+                "metadata": {"name": "job"},
+                "spec": {"parallelism": 1000, "template": template},
+            }
+        ),
+        encoding="utf-8",
+    )
+    print(
+        f"{nodes} nodes, {pods} pods, {cluster.stat().st_size / 1e6:.0f} MB of JSON\n\n"
+        "| command | CPU s | of it after loading | peak MB |\n|---|---|---|---|",
+        flush=True,
+    )
+    commands = [
+        "explain finished",
+        "explain too-large",
+        "explain no-label",
+        "explain no-zone",
+        "explain preempts",
+        "explain app-2-0",
+        "simulate --remove-node node-2",
+        f"simulate -f {job}",
+        "simulate --consolidate",
+        "simulate --compare",
+    ]
     loading = 0.0  # for a finished pod there is nothing else to do
     for command in commands:
         if loading and env.get("ONLY", "") not in command:
             continue
         seconds, megabytes = measure([plugin, *command.split(), "--from", str(cluster)], repeat)
         loading = loading or seconds
-        print(f"| `{command.replace(f'{folder}/', '')}` | {seconds:.1f} | {max(seconds - loading, 0):.2f} | {megabytes:.0f} |", flush=True)
+        print(
+            f"| `{command.replace(f'{folder}/', '')}` | {seconds:.1f} | {max(seconds - loading, 0):.2f} | {megabytes:.0f} |",
+            flush=True,
+        )
 
 
 def main() -> None:

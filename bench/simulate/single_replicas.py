@@ -7,6 +7,7 @@ Settings are environment variables:
   SEEDS   how many clusters (default 12)
   PLUGIN  the program (default build/release/cmd/kubectl-stowage/kubectl-stowage)
 """
+
 import os
 import random
 import statistics
@@ -22,12 +23,23 @@ SINGLE = 0.28
 
 def controllers(app: str, pods: list[Json]) -> list[Json]:
     def controller(kind: str, name: str, labels: Json, **more: list[Json]) -> Json:
-        return {"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": name, "namespace": "default", "uid": name, **more},
-                "spec": {"replicas": len(pods), "selector": {"matchLabels": labels},
-                         "template": {"metadata": {"labels": labels}, "spec": {"containers": pods[0]["spec"]["containers"]}}},
-                "status": {"readyReplicas": len(pods), "updatedReplicas": len(pods)}}
+        return {
+            "apiVersion": "apps/v1",
+            "kind": kind,
+            "metadata": {"name": name, "namespace": "default", "uid": name, **more},
+            "spec": {
+                "replicas": len(pods),
+                "selector": {"matchLabels": labels},
+                "template": {"metadata": {"labels": labels}, "spec": {"containers": pods[0]["spec"]["containers"]}},
+            },
+            "status": {"readyReplicas": len(pods), "updatedReplicas": len(pods)},
+        }
+
     owner = {"apiVersion": "apps/v1", "kind": "Deployment", "name": app, "uid": app, "controller": True}
-    return [controller("Deployment", app, {"app": app}), controller("ReplicaSet", f"{app}-1", pods[0]["metadata"]["labels"], ownerReferences=[owner])]
+    return [
+        controller("Deployment", app, {"app": app}),
+        controller("ReplicaSet", f"{app}-1", pods[0]["metadata"]["labels"], ownerReferences=[owner]),
+    ]
 
 
 def all_controllers(pods: list[Json]) -> list[Json]:
@@ -36,9 +48,13 @@ def all_controllers(pods: list[Json]) -> list[Json]:
 
 def generate(path: Path, chance: random.Random) -> tuple[list[Json], list[Json]]:
     """The nodes with the controllers, and the pods."""
-    kinds = chance.sample([Size(cores, cores * gib) for cores in (4, 8, 16, 32) for gib in (2, 4, 8)], chance.randint(3, 5))
+    kinds = chance.sample(
+        [Size(cores, cores * gib) for cores in (4, 8, 16, 32) for gib in (2, 4, 8)], chance.randint(3, 5)
+    )
     sizes = chance.choices(kinds, k=chance.randint(20, 80))
-    nodes = [node_object(f"n{i}", size, {"topology.kubernetes.io/zone": f"zone-{i % 3}"}) for i, size in enumerate(sizes)]
+    nodes = [
+        node_object(f"n{i}", size, {"topology.kubernetes.io/zone": f"zone-{i % 3}"}) for i, size in enumerate(sizes)
+    ]
     pods: list[Json] = []
     left, singles = sum(size.cores for size in sizes) * chance.uniform(0.35, 0.6), 0
     while left > 0:
@@ -57,13 +73,19 @@ def generate(path: Path, chance: random.Random) -> tuple[list[Json], list[Json]]
 
 
 def budget(app: str) -> Json:
-    return {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": app, "namespace": "default"},
-            "spec": {"minAvailable": 1, "selector": {"matchLabels": {"app": app}}},
-            "status": {"currentHealthy": 1, "desiredHealthy": 1, "expectedPods": 1, "disruptionsAllowed": 0}}
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": {"name": app, "namespace": "default"},
+        "spec": {"minAvailable": 1, "selector": {"matchLabels": {"app": app}}},
+        "status": {"currentHealthy": 1, "desiredHealthy": 1, "expectedPods": 1, "disruptionsAllowed": 0},
+    }
 
 
 def costs(path: Path, items: list[Json], start_first: bool) -> tuple[float, float]:
-    plan = plans.ask("simulate", "--consolidate", "--from", plans.write(path, items), f"--start-first={str(start_first).lower()}")
+    plan = plans.ask(
+        "simulate", "--consolidate", "--from", plans.write(path, items), f"--start-first={str(start_first).lower()}"
+    )
     return plan["workers"]["cost"] - plan["saving"]["cost"], plans.rebalanced_cost(path, start_first)
 
 
@@ -71,17 +93,27 @@ def measure(path: Path, seed: int) -> list[float]:
     """How much more than with marks both planners leave: as it is, and with startFirst."""
     cluster, pods = generate(path, random.Random(seed))
     budgets = [budget(app) for app, own in by_app(pods).items() if len(own) == 1][::2]
-    marked = costs(path, cluster + [{**pod, "metadata": {**pod["metadata"], "annotations": MOVABLE}} for pod in pods], False)
-    return [100 * (cost / least - 1) for start_first in (False, True)
-            for cost, least in zip(costs(path, cluster + pods + budgets, start_first), marked, strict=True)]
+    marked = costs(
+        path, cluster + [{**pod, "metadata": {**pod["metadata"], "annotations": MOVABLE}} for pod in pods], False
+    )
+    return [
+        100 * (cost / least - 1)
+        for start_first in (False, True)
+        for cost, least in zip(costs(path, cluster + pods + budgets, start_first), marked, strict=True)
+    ]
 
 
 def main() -> None:
     if len(sys.argv) > 1:
         sys.exit(__doc__)
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as directory:
-        runs = [measure(Path(directory) / "cluster.json", seed) for seed in range(1, int(os.environ.get("SEEDS", "12")) + 1)]
-    cells = [f"{statistics.fmean(column):.1f} % ({min(column):.1f} to {max(column):.1f})" for column in zip(*runs, strict=True)]
+        runs = [
+            measure(Path(directory) / "cluster.json", seed) for seed in range(1, int(os.environ.get("SEEDS", "12")) + 1)
+        ]
+    cells = [
+        f"{statistics.fmean(column):.1f} % ({min(column):.1f} to {max(column):.1f})"
+        for column in zip(*runs, strict=True)
+    ]
     print("| cost above that with marks | `simulate --consolidate` | rebalancer |\n|---|---|---|")
     print(f"| as they are | {cells[0]} | {cells[1]} |\n| with `startFirst` | {cells[2]} | {cells[3]} |")
 

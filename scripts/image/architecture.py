@@ -3,6 +3,7 @@
 
 A builder labels an image without looking at its files, and a node chooses the image by that label.
 """
+
 import sys
 
 import archive

@@ -3,6 +3,7 @@
 
 Prints the digest of the index. The format: https://github.com/opencontainers/image-spec/blob/main/image-index.md
 """
+
 import hashlib
 import json
 import pathlib

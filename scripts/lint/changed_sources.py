@@ -1,4 +1,5 @@
 """Which C++ sources a change concerns, for clang_tidy.py."""
+
 import os
 import pathlib
 import re
@@ -32,7 +33,10 @@ def base_of(root: pathlib.Path) -> str:
     if base := git(root, "rev-list", "-1", f"--before={before} +0000", "HEAD"):
         return base
     if git(root, "rev-parse", "--is-shallow-repository") == "true":
-        print("clang-tidy: this clone is too shallow to show all changes of the last day. Type: git fetch --unshallow", flush=True)
+        print(
+            "clang-tidy: this clone is too shallow to show all changes of the last day. Type: git fetch --unshallow",
+            flush=True,
+        )
     return git(root, "rev-list", "--max-parents=0", "HEAD").split()[0]
 
 

@@ -8,6 +8,7 @@ sources. Sources are checked in batches of up to STOWAGE_TIDY_BATCH, or alone if
 
 A clean source is checked again only if it changes, or a project header that it includes, its flags, the checks or a tool.
 """
+
 import concurrent.futures
 import functools
 import hashlib
@@ -27,7 +28,13 @@ TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19")
 CACHE = pathlib.Path(os.environ.get("STOWAGE_CACHE", pathlib.Path.home() / ".cache/stowage")) / "tidy"
 ROOT = pathlib.Path.cwd().resolve()
 INCLUDE_FOLDERS = (ROOT / "lib", ROOT, ROOT / "tests", ROOT / "bench", ROOT / "packaging/moved_headers")
-CLANG_FLAGS = ("-Wno-unknown-warning-option", "-Wno-error", "-fshow-overloads=best", "-Wthread-safety", "-Wreserved-identifier")
+CLANG_FLAGS = (
+    "-Wno-unknown-warning-option",
+    "-Wno-error",
+    "-fshow-overloads=best",
+    "-Wthread-safety",
+    "-Wreserved-identifier",
+)
 BATCH_SIZE = 64
 # So many sources are checked alone, which also finds includes that only a neighbour has.
 FEW_SOURCES = 6
@@ -63,7 +70,9 @@ def all_commands(build: pathlib.Path) -> dict[pathlib.Path, Command]:
     commands = read_commands(build)
     compiler = next(iter(commands.values())).compiler
     flags = ("-std=c++20", '-DSTOWAGE_FUZZ_NAME=""', *(f"-I{folder}" for folder in INCLUDE_FOLDERS))
-    for name in changed_sources.git(ROOT, "ls-files", "--cached", "--others", "--exclude-standard", "*.cc").splitlines():
+    for name in changed_sources.git(
+        ROOT, "ls-files", "--cached", "--others", "--exclude-standard", "*.cc"
+    ).splitlines():
         if (ROOT / name).is_file():
             commands.setdefault(ROOT / name, Command(name, compiler, flags))
     return commands
@@ -119,12 +128,18 @@ class Checker:
             # Two sources may define the same name, which is a fault of neither.
             half = len(sources) // 2
             return self.check(sources[:half]) & self.check(sources[half:])
-        named = {pathlib.Path(name).resolve() for name in re.findall(r"^(/.*?):\d+:\d+: (?:error|note)", findings, re.MULTILINE)}
+        named = {
+            pathlib.Path(name).resolve()
+            for name in re.findall(r"^(/.*?):\d+:\d+: (?:error|note)", findings, re.MULTILINE)
+        }
         faulty = [source for source in sources if files_of(source) & named] or (sources if findings else [])
         for source in set(sources) - set(faulty):
             markers[source].touch()
         what = str(sources[0].relative_to(ROOT)) + (f" and {len(sources) - 1} more" if len(sources) > 1 else "")
-        print(f"  FAILED {what}\n{findings}" if findings else f"  ok {time.monotonic() - started:5.1f} s {what}", flush=True)
+        print(
+            f"  FAILED {what}\n{findings}" if findings else f"  ok {time.monotonic() - started:5.1f} s {what}",
+            flush=True,
+        )
         return not findings
 
 
@@ -144,7 +159,10 @@ def main() -> None:
     checker = Checker(commands, lines)
     todo = [path for path in sources if not checker.clean_marker(path).exists()]
     batches = batches_of(todo, commands, int(size) or (BATCH_SIZE if len(todo) > FEW_SOURCES else 1))
-    print(f"clang-tidy and gcc: {len(sources)} sources ({scope}), {len(sources) - len(todo)} known to be clean, {len(batches)} batches", flush=True)
+    print(
+        f"clang-tidy and gcc: {len(sources)} sources ({scope}), {len(sources) - len(todo)} known to be clean, {len(batches)} batches",
+        flush=True,
+    )
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("JOBS") or len(os.sched_getaffinity(0)))) as pool:
         results = list(pool.map(checker.check, batches))
     sys.exit(0 if all(results) else 1)

@@ -1,4 +1,5 @@
 """Joins C++ sources into batches for clang_tidy.py. Most of a check's time goes into the headers that they share."""
+
 import collections
 import dataclasses
 import json
@@ -29,7 +30,9 @@ def read_commands(build: pathlib.Path) -> dict[pathlib.Path, Command]:
     return commands
 
 
-def batches_of(sources: Iterable[pathlib.Path], commands: dict[pathlib.Path, Command], size: int) -> list[list[pathlib.Path]]:
+def batches_of(
+    sources: Iterable[pathlib.Path], commands: dict[pathlib.Path, Command], size: int
+) -> list[list[pathlib.Path]]:
     """Returns the largest batch first, so that the run does not end with one long check."""
     groups = collections.defaultdict(list)
     for path in sorted(sources):

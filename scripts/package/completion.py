@@ -1,12 +1,20 @@
 """Writes the completion of a program's verbs, flags and values: for bash, zsh and fish, and for kubectl."""
+
 import dataclasses
 from shlex import quote
 
 from help_text import Command, Flag, first_sentence
 
 # What kubectl completes with names from the cluster: {a flag, its type, or an argument: the words for `kubectl __complete`}
-FROM_CLUSTER = {"--namespace": "get --namespace", "--context": "get --context", "--user": "get --user", "--cluster": "get --cluster",
-                "NODE": "get nodes", "POD": "get pods", "GROUP": "get statefulgroups"}
+FROM_CLUSTER = {
+    "--namespace": "get --namespace",
+    "--context": "get --context",
+    "--user": "get --user",
+    "--cluster": "get --cluster",
+    "NODE": "get nodes",
+    "POD": "get pods",
+    "GROUP": "get statefulgroups",
+}
 
 
 def header(program: Command) -> str:
@@ -29,8 +37,12 @@ def scopes(program: Command) -> list[tuple[str, Command]]:
 
 def valued(program: Command) -> list[tuple[str, Flag]]:
     """(pattern of `case` for VERB:FLAG, flag) of all flags that take a value."""
-    return [("|".join(f"{verb}:{name}" for name in flag.names), flag)
-            for verb, command in scopes(program) for flag in command.flags if flag.value]
+    return [
+        ("|".join(f"{verb}:{name}" for name in flag.names), flag)
+        for verb, command in scopes(program)
+        for flag in command.flags
+        if flag.value
+    ]
 
 
 def function_name(program: Command) -> str:
@@ -42,7 +54,9 @@ def bash(program: Command) -> str:
         return "compopt -o default 2>/dev/null" if flag.takes_path else f"words={quote(' '.join(flag.choices))}"
 
     def words(command: Command) -> str:
-        return quote(" ".join([verb.name for verb in command.verbs] + [name for flag in command.flags for name in flag.names]))
+        return quote(
+            " ".join([verb.name for verb in command.verbs] + [name for flag in command.flags for name in flag.names])
+        )
 
     cases = [f"    {pattern}) {value(flag)} ;;" for pattern, flag in valued(program)]
     cases += [f"    {verb}:*) words={words(command)} ;;" for verb, command in scopes(program)]
@@ -53,7 +67,7 @@ def bash(program: Command) -> str:
   # bash makes three words of --flag=value.
   if [[ $current == = ]]; then current=''; elif [[ $before == = ]]; then before=${{COMP_WORDS[COMP_CWORD - 2]}}; fi
   for word in "${{COMP_WORDS[@]:1:COMP_CWORD-1}}"; do
-    if [[ -z $verb && " {' '.join(verb.name for verb in program.verbs)} " == *" $word "* ]]; then verb=$word; fi
+    if [[ -z $verb && " {" ".join(verb.name for verb in program.verbs)} " == *" $word "* ]]; then verb=$word; fi
   done
   case $verb:$before in
 {newline.join(cases)}
@@ -78,15 +92,19 @@ def zsh(program: Command) -> str:
     lines = [f"#compdef {program.name}", header(program)]
     if not program.verbs:
         return "\n".join([*lines, f"_arguments {specs(program)}", ""])
-    return "\n".join([
-        *lines,
-        'local curcontext=$curcontext state line',
-        f"local -a verbs=({' '.join(quote(f'{verb.name}:{verb.summary}') for verb in program.verbs)})",
-        f"_arguments -C {specs(dict(scopes(program))[''])} ': :->verb' '*:: :->rest' && return",
-        "case $state:$words[1] in",
-        "  verb:*) _describe verb verbs ;;",
-        *(f"  rest:{verb}) _arguments {specs(command)} ;;" for verb, command in scopes(program) if verb),
-        "esac", ""])
+    return "\n".join(
+        [
+            *lines,
+            "local curcontext=$curcontext state line",
+            f"local -a verbs=({' '.join(quote(f'{verb.name}:{verb.summary}') for verb in program.verbs)})",
+            f"_arguments -C {specs(dict(scopes(program))[''])} ': :->verb' '*:: :->rest' && return",
+            "case $state:$words[1] in",
+            "  verb:*) _describe verb verbs ;;",
+            *(f"  rest:{verb}) _arguments {specs(command)} ;;" for verb, command in scopes(program) if verb),
+            "esac",
+            "",
+        ]
+    )
 
 
 def fish(program: Command) -> str:
@@ -94,7 +112,11 @@ def fish(program: Command) -> str:
         return "'" + value.replace("\\", "\\\\").replace("'", "\\'") + "'"
 
     start = f"complete -c {program.name}"
-    no_verb = f" -n {text('not __fish_seen_subcommand_from ' + ' '.join(v.name for v in program.verbs))}" if program.verbs else ""
+    no_verb = (
+        f" -n {text('not __fish_seen_subcommand_from ' + ' '.join(v.name for v in program.verbs))}"
+        if program.verbs
+        else ""
+    )
     lines = [header(program), f"{start} -f"]
     lines += [f"{start}{no_verb} -a {verb.name} -d {text(verb.summary)}" for verb in program.verbs]
     for verb, command in scopes(program):
@@ -109,12 +131,19 @@ def fish(program: Command) -> str:
 def kubectl(program: Command) -> str:
     """kubectl 1.26 and newer runs kubectl_complete-PLUGIN with the words typed so far. It reads one proposal a line, with a
     description after a tab, and then a directive of Cobra: :0 also completes files, :4 does not."""
+
     def offer(pairs: list[tuple[str, str]]) -> str:
         return " ".join(["offer", *(quote(f"{word}\t{text}" if text else word) for word, text in pairs)])
 
     def value(flag: Flag) -> str:
         source = FROM_CLUSTER.get(flag.names[-1]) or FROM_CLUSTER.get(flag.value)
-        return "echo :0" if flag.takes_path else f"ask {source}" if source else offer([(choice, "") for choice in flag.choices])
+        return (
+            "echo :0"
+            if flag.takes_path
+            else f"ask {source}"
+            if source
+            else offer([(choice, "") for choice in flag.choices])
+        )
 
     def argument(command: Command) -> str:
         source = FROM_CLUSTER.get(command.arguments[0][0]) if command.arguments else None
@@ -122,7 +151,9 @@ def kubectl(program: Command) -> str:
 
     cases = [f"  {pattern}) {value(flag)} ;;" for pattern, flag in valued(program)]
     for verb, command in scopes(program):
-        cases.append(f"  {verb}:flags) {offer([(n, first_sentence(flag.text)) for flag in command.flags for n in flag.names])} ;;")
+        cases.append(
+            f"  {verb}:flags) {offer([(n, first_sentence(flag.text)) for flag in command.flags for n in flag.names])} ;;"
+        )
         cases.append(f"  {verb}:argument) {argument(command)} ;;")
     newline = "\n"
     return f"""#!/bin/sh
@@ -147,8 +178,8 @@ while [ $# -gt 1 ]; do
     *:-n=* | *:--namespace=*) namespace=${{word#*=}} ;;
     *:--context=*) context=${{word#*=}} ;;
     *:--kubeconfig=*) kubeconfig=${{word#*=}} ;;
-    {'|'.join(pattern for pattern, _ in valued(program))}) wanted=$word ;;
-    {'|'.join(f':{verb.name}' for verb in program.verbs)}) verb=$word ;;
+    {"|".join(pattern for pattern, _ in valued(program))}) wanted=$word ;;
+    {"|".join(f":{verb.name}" for verb in program.verbs)}) verb=$word ;;
   esac
 done
 current=${{1-}}

@@ -1,4 +1,5 @@
 """Reads what a program prints for --help, in the layout of CLI11, into values for man pages and completion."""
+
 import dataclasses
 import itertools
 import re
@@ -25,6 +26,7 @@ class Flag:
 @dataclasses.dataclass
 class Command:
     """A program, or one of its verbs."""
+
     name: str
     description: str
     usage: str
@@ -43,7 +45,7 @@ def entries(lines: list[str]) -> list[tuple[str, str]]:
     """(head, description) of each entry of a section. A head that reaches the column has its description in the next line."""
     found: list[tuple[str, str]] = []
     for line, following in zip(lines, [*lines[1:], ""]):
-        gap = line[COLUMN - 2:COLUMN]
+        gap = line[COLUMN - 2 : COLUMN]
         if line.startswith(INDENT):
             found[-1] = (found[-1][0], f"{found[-1][1]} {line.strip()}".strip())
         elif gap == "  " or (gap[1:] == " " and not following.startswith(INDENT)):
@@ -54,14 +56,26 @@ def entries(lines: list[str]) -> list[tuple[str, str]]:
 
 
 def flag_of(head: str, text: str) -> Flag:
-    found = re.fullmatch(r"((?:--?[\w-]+(?:\{[^}]*\})?,?)+)(?: (?!Needs:|Excludes:|REQUIRED)(\w[\w.|]*(?:=[A-Z]+\b|=true\|false)?))?(.*)", head)
+    found = re.fullmatch(
+        r"((?:--?[\w-]+(?:\{[^}]*\})?,?)+)(?: (?!Needs:|Excludes:|REQUIRED)(\w[\w.|]*(?:=[A-Z]+\b|=true\|false)?))?(.*)",
+        head,
+    )
     if not found:
-        raise SystemExit(f"error: cannot read this flag of --help: {head}\nTeach scripts/package/help_text.py its form.")
+        raise SystemExit(
+            f"error: cannot read this flag of --help: {head}\nTeach scripts/package/help_text.py its form."
+        )
     names, value, rest = found.groups("")
     choices = re.match(r":\{([^}]*)\}", rest)
-    detail = re.sub(r"=(\S+)| \[(.*?)\]", r", default \1\2", rest[choices.end():] if choices else rest).replace(" ...", "")
-    return Flag(tuple(re.sub(r"\{.*?\}", "", names).split(",")), value, tuple(choices.group(1).split(",")) if choices else (),
-                detail.strip(":, ") if value else "", text)
+    detail = re.sub(r"=(\S+)| \[(.*?)\]", r", default \1\2", rest[choices.end() :] if choices else rest).replace(
+        " ...", ""
+    )
+    return Flag(
+        tuple(re.sub(r"\{.*?\}", "", names).split(",")),
+        value,
+        tuple(choices.group(1).split(",")) if choices else (),
+        detail.strip(":, ") if value else "",
+        text,
+    )
 
 
 def read(name: str, help_of: Callable[[list[str]], str], words: tuple[str, ...] = ()) -> Command:
@@ -69,7 +83,9 @@ def read(name: str, help_of: Callable[[list[str]], str], words: tuple[str, ...] 
     description, usage, rest = re.split(r"(?m)^Usage: (.*)\n", help_of(list(words)) + "Usage: \n", maxsplit=1)
     lines = rest.splitlines()[:-1]
     if not usage:
-        raise SystemExit(f"error: the --help of {name} has no line 'Usage:'. Teach scripts/package/help_text.py its layout.")
+        raise SystemExit(
+            f"error: the --help of {name} has no line 'Usage:'. Teach scripts/package/help_text.py its layout."
+        )
     command = Command(name, description.strip(), usage, first_sentence(description))
     while lines := list(itertools.dropwhile(lambda line: not line.strip(), lines)):
         body = list(itertools.takewhile(lambda line: line.startswith("  "), lines[1:]))
@@ -82,7 +98,9 @@ def read(name: str, help_of: Callable[[list[str]], str], words: tuple[str, ...] 
         else:
             command.footer = "\n".join(lines).rstrip()
             break
-        lines = lines[1 + len(body):]
+        lines = lines[1 + len(body) :]
     if not command.flags:
-        raise SystemExit(f"error: found no flag in the --help of {name}. Teach scripts/package/help_text.py its layout.")
+        raise SystemExit(
+            f"error: found no flag in the --help of {name}. Teach scripts/package/help_text.py its layout."
+        )
     return command

@@ -1,11 +1,14 @@
 """Writes a command as a man page of section 1."""
+
 import itertools
 
 from help_text import Command, Flag
 
 
 def escaped(text: str) -> str:
-    text = text.replace("\\", r"\e").replace("-", r"\-").replace("'", r"\(aq").replace("`", r"\(ga").replace("~", r"\(ti")
+    text = (
+        text.replace("\\", r"\e").replace("-", r"\-").replace("'", r"\(aq").replace("`", r"\(ga").replace("~", r"\(ti")
+    )
     return "\n".join(r"\&" + line if line.startswith(".") else line for line in text.splitlines())
 
 
@@ -26,14 +29,23 @@ def item(head: str, text: str) -> list[str]:
 def flag_item(flag: Flag) -> list[str]:
     head = ", ".join(rf"\fB{escaped(name)}\fR" for name in flag.names)
     value = "|".join(flag.choices) or flag.value
-    return item(head + (rf" \fI{escaped(value)}\fR" if value else ""), flag.text + (f" ({flag.detail})" if flag.detail else ""))
+    return item(
+        head + (rf" \fI{escaped(value)}\fR" if value else ""), flag.text + (f" ({flag.detail})" if flag.detail else "")
+    )
 
 
 def page(name: str, command: Command, version: str, see_also: list[str]) -> str:
-    out = [f'.TH {name.upper()} 1 "" "Stowage {version}" "Stowage Manual"', ".nh", ".ad l",
-           ".SH NAME", rf"{escaped(name)} \- {escaped(command.summary)}",
-           ".SH SYNOPSIS", escaped(command.usage),
-           ".SH DESCRIPTION", *prose(command.description)]
+    out = [
+        f'.TH {name.upper()} 1 "" "Stowage {version}" "Stowage Manual"',
+        ".nh",
+        ".ad l",
+        ".SH NAME",
+        rf"{escaped(name)} \- {escaped(command.summary)}",
+        ".SH SYNOPSIS",
+        escaped(command.usage),
+        ".SH DESCRIPTION",
+        *prose(command.description),
+    ]
     sections = {
         "ARGUMENTS": [item(rf"\fI{escaped(argument)}\fR", text) for argument, text in command.arguments],
         "VERBS": [item(rf"\fB{escaped(verb.name)}\fR", verb.summary) for verb in command.verbs],
@@ -50,5 +62,7 @@ def page(name: str, command: Command, version: str, see_also: list[str]) -> str:
 def pages(program: Command, version: str) -> dict[str, str]:
     """{file name: text}: one page for the program, and one for each verb."""
     verbs = {f"{program.name}-{verb.name}": verb for verb in program.verbs}
-    return {f"{program.name}.1": page(program.name, program, version, list(verbs)),
-            **{f"{name}.1": page(name, verb, version, [program.name]) for name, verb in verbs.items()}}
+    return {
+        f"{program.name}.1": page(program.name, program, version, list(verbs)),
+        **{f"{name}.1": page(name, verb, version, [program.name]) for name, verb in verbs.items()},
+    }

@@ -3,6 +3,7 @@
 
 scripts/package/manuals.py OUT VERSION [EMULATOR] PROGRAM
 """
+
 import pathlib
 import shutil
 import subprocess
@@ -21,7 +22,11 @@ def main() -> None:
     program = help_text.read(name, lambda words: subprocess.check_output([*start, *words, "--help"], encoding="utf-8"))
 
     files = {f"man1/{file}": text for file, text in man_page.pages(program, version).items()}
-    files |= {f"{name}.bash": completion.bash(program), f"_{name}": completion.zsh(program), f"{name}.fish": completion.fish(program)}
+    files |= {
+        f"{name}.bash": completion.bash(program),
+        f"_{name}": completion.zsh(program),
+        f"{name}.fish": completion.fish(program),
+    }
     if name.startswith("kubectl-"):
         files[name.replace("kubectl-", "kubectl_complete-", 1)] = completion.kubectl(program)
     shutil.rmtree(out / "man1", ignore_errors=True)  # the page of a verb that is gone

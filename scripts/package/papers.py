@@ -3,6 +3,7 @@
 
 scripts/package/papers.py deb|tarball BUILD_DIR ROOT      standard input: the paths of the libraries that the programs load
 """
+
 import json
 import pathlib
 import re
@@ -34,7 +35,9 @@ def main() -> None:
     if kind == "deb":
         doc = root / "usr/share/doc/stowage"
         programs = {f"/usr/bin/{p.name}": p for p in sorted((root / "usr/bin").iterdir()) if "_complete" not in p.name}
-        document = sbom.document(build, ("SPDXRef-deb", "stowage", "INSTALL"), programs, libraries | {"tzdata"}, "DEPENDS_ON")
+        document = sbom.document(
+            build, ("SPDXRef-deb", "stowage", "INSTALL"), programs, libraries | {"tzdata"}, "DEPENDS_ON"
+        )
         copy_licences(compiled_in, doc / "licenses", with_common=False)
     else:
         doc = root / "share/doc/stowage"

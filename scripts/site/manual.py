@@ -6,6 +6,7 @@
 - The navigation is docs/README.md: a part for each heading, a group for each table's title, a page for each link of the first column.
 - Alerts link to docs/runbooks/NAME.md. On the site that is a folder whose index forwards to the page.
 """
+
 import dataclasses
 import html
 import itertools
@@ -76,14 +77,22 @@ def address_of(path: pathlib.Path) -> str:
 
 def target_of(page: pathlib.Path, link: str) -> pathlib.Path:
     name = urllib.parse.unquote(urllib.parse.urlsplit(link).path)
-    path = (ROOT / name[1:] if name.startswith("/") else (page if page.is_dir() else page.parent) / name).resolve() if name else page
+    path = (
+        (ROOT / name[1:] if name.startswith("/") else (page if page.is_dir() else page.parent) / name).resolve()
+        if name
+        else page
+    )
     return path / "README.md" if (path / "README.md").is_file() else path
 
 
 def entries_of(folder: pathlib.Path) -> list[pathlib.Path]:
     """Only what git tracks: an example may have left keys in its folder."""
-    names = subprocess.run(["git", "-C", folder, "ls-files", "-z"], capture_output=True, text=True, check=True).stdout.split("\0")
-    return sorted({folder / name.split("/")[0] for name in names if name and name != "README.md" and (folder / name).exists()})
+    names = subprocess.run(
+        ["git", "-C", folder, "ls-files", "-z"], capture_output=True, text=True, check=True
+    ).stdout.split("\0")
+    return sorted(
+        {folder / name.split("/")[0] for name in names if name and name != "README.md" and (folder / name).exists()}
+    )
 
 
 def listing(folder: pathlib.Path) -> str:
@@ -99,7 +108,11 @@ def markdown_of(path: pathlib.Path) -> str:
     text = path.read_text(errors="replace")
     if path.suffix == ".md":
         # GitHub shows the manifests of an example above its README.
-        return f"{text}\n\n## Files\n\n{listing(path.parent)}" if path.name == "README.md" and ROOT / "examples" in path.parents else text
+        return (
+            f"{text}\n\n## Files\n\n{listing(path.parent)}"
+            if path.name == "README.md" and ROOT / "examples" in path.parents
+            else text
+        )
     lexer = find_lexer_class_for_filename(path.name)
     ticks = max(["``", *re.findall("`+", text)], key=len) + "`"
     head = f'# `{name_of(path)}`\n\n<a href="{urllib.parse.quote(path.name)}" download>Download</a>\n\n'
@@ -112,7 +125,9 @@ def text_of(tokens: Any) -> str:
 
 def cell(content: str) -> str:
     """Long names may break, or they push the last column out of sight. As a paragraph, the cell is all that a search result shows."""
-    content = re.sub(r"(?<=<code>)[^<]+", lambda code: re.sub(r"([\w./]{24,}?[._/])(?=\w)", r"\1<wbr>", code[0]), content)
+    content = re.sub(
+        r"(?<=<code>)[^<]+", lambda code: re.sub(r"([\w./]{24,}?[._/])(?=\w)", r"\1<wbr>", code[0]), content
+    )
     return f"<p>{content}</p>"
 
 
@@ -133,7 +148,10 @@ def render(path: pathlib.Path) -> Page:
                 log.warning("%s: %s: no such file in the repository", name_of(path), link)
                 continue
             page.links.append((link, target, urllib.parse.unquote(anchor)))
-            child.attrSet(key, urllib.parse.quote(posixpath.relpath(address_of(target), folder)) + (f"#{anchor}" if anchor else ""))
+            child.attrSet(
+                key,
+                urllib.parse.quote(posixpath.relpath(address_of(target), folder)) + (f"#{anchor}" if anchor else ""),
+            )
         if before.type == "heading_open":
             # GitHub's anchors: lower case, no punctuation, a hyphen for each blank, numbers for those that come again.
             text = text_of(token.children)
@@ -145,7 +163,11 @@ def render(path: pathlib.Path) -> Page:
             before.attrSet("id", anchor)
             page.headings.append({"level": int(before.tag[1]), "id": anchor, "name": html.escape(text), "children": []})
     page.body = MARKDOWN.renderer.render(tokens, MARKDOWN.options, {})
-    page.body = re.sub(r'(<h[2-6] id="([^"]*)">.*)(</h[2-6]>)', r'\1<a class="headerlink" href="#\2" title="Link to this section">¶</a>\3', page.body)
+    page.body = re.sub(
+        r'(<h[2-6] id="([^"]*)">.*)(</h[2-6]>)',
+        r'\1<a class="headerlink" href="#\2" title="Link to this section">¶</a>\3',
+        page.body,
+    )
     page.body = re.sub(r"(?<=<td)([^>]*>)(.*)(?=</td>)", lambda found: found[1] + cell(found[2]), page.body)
     if '<div class="drawing"' in page.body:
         for script in "assets/mermaid/mermaid.min.js", "assets/drawings.js":
@@ -181,10 +203,14 @@ def navigation() -> list[dict[str, Any]]:
                 items.append({group: []})
             items = items[-1][group]
         inside = [path for path in entries_of(target) if path.suffix == ".md"] if target.is_dir() else []
-        items.append({title: [{"Overview": source_of(target)}, *map(source_of, inside)] if inside else source_of(target)})
+        items.append(
+            {title: [{"Overview": source_of(target)}, *map(source_of, inside)] if inside else source_of(target)}
+        )
         listed.update([target, *inside])
     for path in sorted(set(INDEX.parent.glob("*.md")) - listed):
-        log.warning("%s is not in the navigation: link it in the first column of a table of docs/README.md", name_of(path))
+        log.warning(
+            "%s is not in the navigation: link it in the first column of a table of docs/README.md", name_of(path)
+        )
     next(iter(parts.values())).append({"All pages": source_of(INDEX)})
     return [{part: items} for part, items in parts.items()]
 

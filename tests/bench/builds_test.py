@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Which programs the benchmarks run, and what `make bench-cluster BEFORE=...` says of two builds."""
+
 import pathlib
 import subprocess
 import sys
@@ -31,8 +32,12 @@ class Difference(unittest.TestCase):
         self.assertIsNone(pairs.difference(side(None, 100.0)["runs"], side(100.0, None)["runs"], "rss_mb"))
 
     def test_names_the_build_that_failed(self):
-        result = {"nodes": 10, "pods": 5, "workload": "plain",
-                  "schedulers": {"earlier": side(100.0), "stowage": side(None, failures=["bound 4 of 5 pods"])}}
+        result = {
+            "nodes": 10,
+            "pods": 5,
+            "workload": "plain",
+            "schedulers": {"earlier": side(100.0), "stowage": side(None, failures=["bound 4 of 5 pods"])},
+        }
         text = pairs.markdown([result])
         self.assertIn("not failed : failed", text)
         self.assertIn("present build failed: bound 4 of 5 pods", text)

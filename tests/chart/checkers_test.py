@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The chart under helm-unittest and kube-score. Needs Go, to compile them."""
+
 import unittest
 
 import chart
@@ -21,14 +22,30 @@ class OthersChecks(unittest.TestCase):
         done = chart.command(chart.tool("helm-unittest"), "--strict", chart.CHART)
         said = "".join(suite.read_text() for suite in (chart.CHART / "tests").glob("*_test.yaml"))
         for template in (chart.CHART / "templates").rglob("[!_]*.*"):
-            self.assertIn(f"template: {template.relative_to(chart.CHART / 'templates')}\n", said, "no suite looks at it")
+            self.assertIn(
+                f"template: {template.relative_to(chart.CHART / 'templates')}\n", said, "no suite looks at it"
+            )
         self.assertRegex(done.stdout, r"Tests:\s+[1-9]\d+ passed, \d+ total")
 
     def test_kube_score_finds_nothing_else(self):
-        shown = chart.command(HELM, "template", "first", chart.CHART, "--namespace", "one", *chart.KUBE, "--no-hooks", "--set", "tests.enabled=false", "-f",
-                              chart.CHART / "ci/network-policy-values.yaml").stdout
+        shown = chart.command(
+            HELM,
+            "template",
+            "first",
+            chart.CHART,
+            "--namespace",
+            "one",
+            *chart.KUBE,
+            "--no-hooks",
+            "--set",
+            "tests.enabled=false",
+            "-f",
+            chart.CHART / "ci/network-policy-values.yaml",
+        ).stdout
         ignored = [word for check in IGNORED for word in ("--ignore-test", check)]
-        done = chart.command(chart.tool("kube-score"), "score", "-", "--kubernetes-version", "v1.36", "-o", "ci", *ignored, stdin=shown)
+        done = chart.command(
+            chart.tool("kube-score"), "score", "-", "--kubernetes-version", "v1.36", "-o", "ci", *ignored, stdin=shown
+        )
         self.assertEqual([line for line in done.stdout.splitlines() if not line.startswith(("[OK]", "[SKIPPED]"))], [])
 
 

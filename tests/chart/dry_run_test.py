@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A real kube-apiserver accepts what the chart renders. Needs Go, to fetch the definitions of the Prometheus operator."""
+
 import re
 import unittest
 
@@ -26,19 +27,46 @@ class DryRun(unittest.TestCase):
         for namespace in ("open", "observe", "stowage-elsewhere"):
             self.k("create", "namespace", namespace)
         kinds = set()
-        beta = ["--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy"] if policy_options() else []
+        beta = (
+            ["--api-versions=admissionregistration.k8s.io/v1beta1/MutatingAdmissionPolicy"] if policy_options() else []
+        )
         for values in chart.CI:
             with self.subTest(values=values.name):
-                shown = chart.render(self.cluster.helm, "-f", values, *beta, release="dry",
-                                     namespace="open" if "hostNetwork" in values.read_text() else "other")
+                shown = chart.render(
+                    self.cluster.helm,
+                    "-f",
+                    values,
+                    *beta,
+                    release="dry",
+                    namespace="open" if "hostNetwork" in values.read_text() else "other",
+                )
                 for document in shown:
                     document["metadata"].pop("annotations", None)
                 shown = [d for d in shown if d["kind"] != "CustomResourceDefinition"]
                 kinds |= {d["kind"] for d in shown}
-                done = chart.command(self.cluster.kubectl, "--kubeconfig", self.cluster.admin, "create", "--dry-run=server",
-                                     "--validate=strict", "-f", "-", stdin=yaml.safe_dump_all(shown))
+                done = chart.command(
+                    self.cluster.kubectl,
+                    "--kubeconfig",
+                    self.cluster.admin,
+                    "create",
+                    "--dry-run=server",
+                    "--validate=strict",
+                    "-f",
+                    "-",
+                    stdin=yaml.safe_dump_all(shown),
+                )
                 self.assertFalse(re.search("(?i)warning", done.stderr), done.stderr)
-        self.assertLessEqual({"ServiceMonitor", "PodMonitor", "PrometheusRule", "NetworkPolicy", "FlowSchema", "MutatingAdmissionPolicy"}, kinds)
+        self.assertLessEqual(
+            {
+                "ServiceMonitor",
+                "PodMonitor",
+                "PrometheusRule",
+                "NetworkPolicy",
+                "FlowSchema",
+                "MutatingAdmissionPolicy",
+            },
+            kinds,
+        )
 
 
 if __name__ == "__main__":

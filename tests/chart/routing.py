@@ -1,4 +1,5 @@
 """docs/routing.md on a real kube-apiserver, from the installation to the uninstall. install_test.py runs it on its cluster."""
+
 import json
 import re
 import shlex
@@ -25,7 +26,10 @@ class Routing:
         self.check_report()
         self.cluster.run_scheduler(self.build, "route-stowage", "router", name="route")
         self.create([pod("placed")])
-        wait_for("the routed pod runs", lambda: self.k("get", "pod", "placed", "-n", "shop", "-o", "jsonpath={.status.phase}") == "Running")
+        wait_for(
+            "the routed pod runs",
+            lambda: self.k("get", "pod", "placed", "-n", "shop", "-o", "jsonpath={.status.phase}") == "Running",
+        )
         self.check_limits_of_the_scheduler()
         self.cluster.end("route")
         self.check_uninstall()
@@ -36,14 +40,30 @@ class Routing:
 
     def install_router(self, helm):
         self.cluster.helm = chart.tool(helm)
-        self.h("install", "route", chart.CHART, *HELM, "--set", f"operator.enabled=false,crds.install=false,scheduler.schedulerName={OURS}",
-               "--set", "scheduler.routing.enabled=true,scheduler.routing.excludedNamespaces={monitoring}")
+        self.h(
+            "install",
+            "route",
+            chart.CHART,
+            *HELM,
+            "--set",
+            f"operator.enabled=false,crds.install=false,scheduler.schedulerName={OURS}",
+            "--set",
+            "scheduler.routing.enabled=true,scheduler.routing.excludedNamespaces={monitoring}",
+        )
         self.await_scheduler(OURS)
 
     def create(self, pods, *flags):
         """(schedulerName, annotations) by name, as the API server has admitted them."""
-        shown = self.k("create", "-f", "-", "--validate=false", *flags, "-o", r'jsonpath={.metadata.name}|{.spec.schedulerName}|{.metadata.annotations}{"\n"}',
-                       stdin="".join(map(json.dumps, pods)))
+        shown = self.k(
+            "create",
+            "-f",
+            "-",
+            "--validate=false",
+            *flags,
+            "-o",
+            r'jsonpath={.metadata.name}|{.spec.schedulerName}|{.metadata.annotations}{"\n"}',
+            stdin="".join(map(json.dumps, pods)),
+        )
         rows = (line.split("|") for line in shown.splitlines())
         return {name: (scheduler, json.loads(annotations or "{}")) for name, scheduler, annotations in rows}
 
@@ -57,23 +77,41 @@ class Routing:
         for each in routed + others:
             name, annotations = each["metadata"]["name"], each["metadata"].get("annotations", {})
             with self.subTest(pod=name):
-                self.assertEqual(admitted[name], (OURS, {**annotations, "stowage.dev/routed": "true"}) if each in routed
-                                 else (each["spec"].get("schedulerName", DEFAULT), annotations))
+                self.assertEqual(
+                    admitted[name],
+                    (OURS, {**annotations, "stowage.dev/routed": "true"})
+                    if each in routed
+                    else (each["spec"].get("schedulerName", DEFAULT), annotations),
+                )
 
     def check_limits_of_the_scheduler(self):
         """They are those of the policy."""
         within, beyond = routing_pods.at_the_limits(0), routing_pods.at_the_limits(1)
-        names = list(self.create([{**each, "spec": {**each["spec"], "schedulerName": OURS}} for each in within + beyond]))
+        names = list(
+            self.create([{**each, "spec": {**each["spec"], "schedulerName": OURS}} for each in within + beyond])
+        )
 
         def conditions():
-            found = self.k("get", "pods", *names, "-n", "shop", "-o", r'jsonpath={range .items[*]}{.status.conditions}{"\n"}{end}')
+            found = self.k(
+                "get", "pods", *names, "-n", "shop", "-o", r'jsonpath={range .items[*]}{.status.conditions}{"\n"}{end}'
+            )
             return found.count("PodScheduled") == len(names) and found.splitlines()
-        self.assertEqual(["is not supported" in line for line in wait_for("the scheduler has tried all", conditions)],
-                         [False] * len(within) + [True] * len(beyond))
+
+        self.assertEqual(
+            ["is not supported" in line for line in wait_for("the scheduler has tried all", conditions)],
+            [False] * len(within) + [True] * len(beyond),
+        )
         self.k("delete", "pods", *names, "-n", "shop", "--force", "--wait=false")
 
     def report(self, *flags):
-        return chart.command(self.build / "cmd/kubectl-stowage/kubectl-stowage", "check", "--kubeconfig", self.cluster.admin, *flags, check=False).stdout
+        return chart.command(
+            self.build / "cmd/kubectl-stowage/kubectl-stowage",
+            "check",
+            "--kubeconfig",
+            self.cluster.admin,
+            *flags,
+            check=False,
+        ).stdout
 
     def check_report(self):
         report = self.report()
@@ -87,7 +125,9 @@ class Routing:
 
     def check_uninstall(self):
         self.create([pod("left")])
-        command = re.search(r"kubectl delete pods .*", self.h("get", "notes", "route", "--namespace", "router").stdout)[0]
+        command = re.search(r"kubectl delete pods .*", self.h("get", "notes", "route", "--namespace", "router").stdout)[
+            0
+        ]
         self.assertIn(command.replace(OURS, "stowage-scheduler"), (chart.ROOT / "docs/routing.md").read_text())
         self.h("uninstall", "route", *HELM)
         self.await_scheduler(DEFAULT)
@@ -98,14 +138,25 @@ class Routing:
 
     def check_outage(self):
         def set_ready(replica, status):
-            self.k("patch", replica, "-n", "router", "--subresource=status", "-p",
-                   json.dumps({"status": {"conditions": [{"type": "Ready", "status": status}]}}))
+            self.k(
+                "patch",
+                replica,
+                "-n",
+                "router",
+                "--subresource=status",
+                "-p",
+                json.dumps({"status": {"conditions": [{"type": "Ready", "status": status}]}}),
+            )
+
         self.create([pod("waits")])
         first, second = self.k("get", "pods", "-n", "router", "-o", "name").split()
         set_ready(first, "False")
         set_ready(second, "False")
         self.await_scheduler(DEFAULT)
-        wait_for("check names the pod", lambda: f"routed pods wait for {OURS}, which does not run: shop/waits" in self.report())
+        wait_for(
+            "check names the pod",
+            lambda: f"routed pods wait for {OURS}, which does not run: shop/waits" in self.report(),
+        )
         set_ready(second, "True")
         self.await_scheduler(OURS)
         # A terminating replica is still ready.

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The command of a release's notes, on a real node that pulls chart and image from the registry that
 tests/package/publish_test.py has filled. Run by that test, inside the namespaces of e2e.sh."""
+
 import os
 import pathlib
 import re
@@ -22,7 +23,9 @@ class Published(unittest.TestCase):
         registry.start(folder, port, read_only=True)
         nodes = node.Cluster()
         # containerd would talk to a loopback address without TLS.
-        nodes.file(f"registries/127.0.0.1:{port}/hosts.toml", f'[host."https://127.0.0.1:{port}"]\nca = "{folder}/tls.crt"\n')
+        nodes.file(
+            f"registries/127.0.0.1:{port}/hosts.toml", f'[host."https://127.0.0.1:{port}"]\nca = "{folder}/tls.crt"\n'
+        )
         nodes.start()
         cluster.start_dns(nodes)
         helm, env = node.chart.tool("helm"), {"KUBECONFIG": nodes.admin}
@@ -30,7 +33,9 @@ class Published(unittest.TestCase):
         notes = node.chart.command(helm, *words, "--wait", "--timeout", LIMIT, env=env).stdout
         self.assertNotRegex(notes, "WARNING|image.registry is empty")
         node.chart.command(helm, "test", "stowage", "--namespace", NAMESPACE, "--timeout", LIMIT, env=env)
-        running = nodes.k("get", "pods", "-n", NAMESPACE, "-o", "jsonpath={.items[*].status.containerStatuses[*].imageID}").split()
+        running = nodes.k(
+            "get", "pods", "-n", NAMESPACE, "-o", "jsonpath={.items[*].status.containerStatuses[*].imageID}"
+        ).split()
         self.assertEqual(running, [(folder / "clone/build/publish/IMAGE").read_text().strip()] * 4)
 
 

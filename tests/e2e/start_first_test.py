@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """A client calls a single replica through its Service while the pod is rolled, moved, drained and evicted on real nodes. Run by
 `make e2e`, inside the namespaces of e2e.sh."""
+
 import json
 import threading
 import time
@@ -73,9 +74,16 @@ class StartFirst(installed.Installed):
 
     def web(self):
         """The only pod, once no other one starts or terminates."""
+
         def alone():
             found = json.loads(self.k("get", "pods", "-n", "shop", "-o", "json"))["items"]
-            return len(found) == 1 and "nodeName" in found[0]["spec"] and "deletionTimestamp" not in found[0]["metadata"] and found[0]
+            return (
+                len(found) == 1
+                and "nodeName" in found[0]["spec"]
+                and "deletionTimestamp" not in found[0]["metadata"]
+                and found[0]
+            )
+
         pod = node.wait_for("one pod is left", alone)
         return pod["metadata"]["name"], pod["spec"]["nodeName"]
 
@@ -86,10 +94,16 @@ class StartFirst(installed.Installed):
         return following, where
 
     def configure(self, verb, mode):
-        config = {"startFirst": {"enabled": True},
-                  "rebalancing": {"mode": mode, "interval": "1s", "minPodAge": "0s", "relax": ["Headroom"]}}
+        config = {
+            "startFirst": {"enabled": True},
+            "rebalancing": {"mode": mode, "interval": "1s", "minPodAge": "0s", "relax": ["Headroom"]},
+        }
         # Stowage itself goes with its node, and so keeps none.
-        scheduler = {"replicaCount": 1, "config": config, "podAnnotations": {"cluster-autoscaler.kubernetes.io/daemonset-pod": "true"}}
+        scheduler = {
+            "replicaCount": 1,
+            "config": config,
+            "podAnnotations": {"cluster-autoscaler.kubernetes.io/daemonset-pod": "true"},
+        }
         self.change(verb, "--set=operator.enabled=false", "--set-json", f"scheduler={json.dumps(scheduler)}")
 
     def test_no_call_fails_unless_the_pod_is_evicted_first(self):
@@ -118,7 +132,9 @@ class StartFirst(installed.Installed):
             self.k("annotate", "node", source, f"{KEEP}=true")
             # A leader moves no pod twice within an hour, and backs off from a node that is filled again.
             self.k("delete", "pods", "-n", installed.NAMESPACE, "-l", "app.kubernetes.io/component=scheduler")
-            self.k("delete", "configmap", "stowage-scheduler-rebalancer", "-n", installed.NAMESPACE, "--ignore-not-found")
+            self.k(
+                "delete", "configmap", "stowage-scheduler-rebalancer", "-n", installed.NAMESPACE, "--ignore-not-found"
+            )
         self.assertEqual(client.failures, [])
 
         self.k("drain", where, "--pod-selector=app=web", f"--timeout={installed.LIMIT}")

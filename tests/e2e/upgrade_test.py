@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """The earlier release, with routing, the rebalancer and a StatefulGroup, is upgraded and rolled back by the commands of
 docs/install.md on real nodes. Run by `make e2e`, inside the namespaces of e2e.sh."""
+
 import concurrent.futures
 import json
 import os
@@ -17,7 +18,10 @@ from installed import LIMIT, NAMESPACE
 EARLIER = pathlib.Path(os.environ["E2E_EARLIER"])
 # The nodes that stay. The rebalancer empties one of the others under each version.
 KEPT = ["node-1", "node-2"]
-SCHEDULER = {"routing": {"enabled": True}, "config": {"rebalancing": {"mode": "Enabled", "interval": "1s", "minPodAge": "0s"}}}
+SCHEDULER = {
+    "routing": {"enabled": True},
+    "config": {"rebalancing": {"mode": "Enabled", "interval": "1s", "minPodAge": "0s"}},
+}
 MANIFESTS = """
 apiVersion: v1
 kind: Namespace
@@ -57,9 +61,15 @@ spec:
       containers: [{{name: main, image: "stowage.dev/e2e/app:1", resources: {{requests: {{cpu: 10m, memory: 16Mi}}}}}}]
 """
 # It names no scheduler, and fits on the nodes that stay, also while they are cordoned.
-PROBE = {"apiVersion": "v1", "kind": "Pod", "metadata": {"generateName": "probe-", "namespace": "shop"}, "spec": {
-    "tolerations": [{"key": "node.kubernetes.io/unschedulable", "operator": "Exists"}],
-    "containers": [{"name": "main", "image": node.APP}]}}
+PROBE = {
+    "apiVersion": "v1",
+    "kind": "Pod",
+    "metadata": {"generateName": "probe-", "namespace": "shop"},
+    "spec": {
+        "tolerations": [{"key": "node.kubernetes.io/unschedulable", "operator": "Exists"}],
+        "containers": [{"name": "main", "image": node.APP}],
+    },
+}
 
 
 def command_of_the_manual(start: str) -> str:
@@ -81,10 +91,17 @@ class Upgrade(installed.Installed):
             pod = json.loads(self.k("create", "-f", "-", "-o", "json", stdin=json.dumps(PROBE)))
             self.assertEqual(pod["spec"]["schedulerName"], "stowage-scheduler")
             name = ("pod", pod["metadata"]["name"], "-n", "shop")
-            node.wait_for("the probe is bound", lambda name=name: self.k("get", *name, "-o", "jsonpath={.spec.nodeName}"))
+            node.wait_for(
+                "the probe is bound", lambda name=name: self.k("get", *name, "-o", "jsonpath={.spec.nodeName}")
+            )
             self.waits.append(time.monotonic() - began)
             self.k("delete", *name, "--wait=false")
-            self.assertNotEqual(self.k("get", "deployment", "stowage-scheduler", "-n", NAMESPACE, "-o", "jsonpath={.status.readyReplicas}"), "")
+            self.assertNotEqual(
+                self.k(
+                    "get", "deployment", "stowage-scheduler", "-n", NAMESPACE, "-o", "jsonpath={.status.readyReplicas}"
+                ),
+                "",
+            )
 
     def follow_the_manual(self, start: str) -> str:
         """In a checkout in which make image has built the image under test."""
@@ -94,31 +111,59 @@ class Upgrade(installed.Installed):
             (checkout / "build/image/tag").write_text(self.tag)
             (checkout / "charts").symlink_to(node.ROOT / "charts")
         before = len(self.waits)
-        done = node.chart.command("env", "-C", checkout, "bash", "-ec", command_of_the_manual(start), env={
-            "KUBECONFIG": self.node.admin, "PATH": f"{pathlib.Path(self.helm).parent}:{os.environ['PATH']}"})
+        done = node.chart.command(
+            "env",
+            "-C",
+            checkout,
+            "bash",
+            "-ec",
+            command_of_the_manual(start),
+            env={"KUBECONFIG": self.node.admin, "PATH": f"{pathlib.Path(self.helm).parent}:{os.environ['PATH']}"},
+        )
         self.assertGreater(len(self.waits), before, "no pod was bound meanwhile")
         return done.stdout + done.stderr
 
     def members(self) -> dict[str, object]:
-        return {pod["metadata"]["uid"]: [(state["containerID"], state["restartCount"])
-                                         for state in pod["status"]["initContainerStatuses"] + pod["status"]["containerStatuses"]]
-                for pod in self.pods("default", "stowage.dev/group=db")}
+        return {
+            pod["metadata"]["uid"]: [
+                (state["containerID"], state["restartCount"])
+                for state in pod["status"]["initContainerStatuses"] + pod["status"]["containerStatuses"]
+            ]
+            for pod in self.pods("default", "stowage.dev/group=db")
+        }
 
     def check_the_operator(self, text: str) -> None:
         """It rolls out a changed hook, which restarts no container."""
-        self.k("patch", "sfg", "db", "-n", "default", "--type=merge", "-p",
-               json.dumps({"spec": {"agent": {"postRestart": {"command": ["app", "say", text]}}}}))
+        self.k(
+            "patch",
+            "sfg",
+            "db",
+            "-n",
+            "default",
+            "--type=merge",
+            "-p",
+            json.dumps({"spec": {"agent": {"postRestart": {"command": ["app", "say", text]}}}}),
+        )
 
         def rolled_out() -> bool:
             group = json.loads(self.k("get", "sfg", "db", "-n", "default", "-o", "json"))
             status = group.get("status", {})
-            return (status.get("observedGeneration") == group["metadata"]["generation"] and status.get("updatedReplicas") == 3
-                    and any(c["type"] == "Ready" and c["status"] == "True" for c in status["conditions"]))
+            return (
+                status.get("observedGeneration") == group["metadata"]["generation"]
+                and status.get("updatedReplicas") == 3
+                and any(c["type"] == "Ready" and c["status"] == "True" for c in status["conditions"])
+            )
+
         node.wait_for("the group is ready and updated", rolled_out)
 
     def check_the_rebalancer(self, spare: str) -> None:
         def placed() -> list[str]:
-            return [pod["spec"].get("nodeName") for pod in self.pods("shop", f"app={spare}") if pod["status"]["phase"] == "Running"]
+            return [
+                pod["spec"].get("nodeName")
+                for pod in self.pods("shop", f"app={spare}")
+                if pod["status"]["phase"] == "Running"
+            ]
+
         self.k("cordon", *KEPT)
         self.k("apply", "-f", "-", stdin=WEB.format(name=spare))
         node.wait_for(f"both pods run on {spare}", lambda: placed() == [spare] * 2)
@@ -128,8 +173,12 @@ class Upgrade(installed.Installed):
     def check_a_version(self, tag: str, spare: str) -> None:
         def programs() -> list[object]:
             pods = json.loads(self.k("get", "pods", "-n", NAMESPACE, "-o", "json"))["items"]
-            return [(pod["spec"]["containers"][0]["image"], state["ready"], state["restartCount"])
-                    for pod in pods for state in pod["status"].get("containerStatuses", [])]
+            return [
+                (pod["spec"]["containers"][0]["image"], state["ready"], state["restartCount"])
+                for pod in pods
+                for state in pod["status"].get("containerStatuses", [])
+            ]
+
         node.wait_for(f"only programs of {tag} run", lambda: programs() == [(f"stowage:{tag}", True, 0)] * 4)
         self.check_the_operator(f"checked before {spare}")
         self.check_the_rebalancer(spare)
@@ -145,8 +194,17 @@ class Upgrade(installed.Installed):
         earlier, built = "earlier", self.node.load_archive(next((EARLIER / "build/image").glob("*.oci.tar")))
         for name in self.node.nodes:
             self.node.ctr(name, "images", "tag", *(f"docker.io/library/stowage:{tag}" for tag in (built, earlier)))
-        self.h("install", "stowage", EARLIER / "charts/stowage", "--wait", "--timeout", LIMIT, f"--set=image.tag={earlier}",
-               "--set-json", f"scheduler={json.dumps(SCHEDULER)}")
+        self.h(
+            "install",
+            "stowage",
+            EARLIER / "charts/stowage",
+            "--wait",
+            "--timeout",
+            LIMIT,
+            f"--set=image.tag={earlier}",
+            "--set-json",
+            f"scheduler={json.dumps(SCHEDULER)}",
+        )
         self.k("apply", "-f", "-", stdin=MANIFESTS)
         self.check_a_version(earlier, spares[0])
         members = self.members()
@@ -170,8 +228,17 @@ class Upgrade(installed.Installed):
 
     def check_the_warning(self, earlier: str) -> None:
         """An upgrade without a new tag would keep the earlier image."""
-        done = node.chart.command(self.helm, "upgrade", "stowage", node.chart.CHART, "--namespace", NAMESPACE, "--reset-then-reuse-values",
-                                  "--dry-run=server", env={"KUBECONFIG": self.node.admin})
+        done = node.chart.command(
+            self.helm,
+            "upgrade",
+            "stowage",
+            node.chart.CHART,
+            "--namespace",
+            NAMESPACE,
+            "--reset-then-reuse-values",
+            "--dry-run=server",
+            env={"KUBECONFIG": self.node.admin},
+        )
         self.assertIn(f"WARNING: the image stowage:{earlier} seems to be of another version", done.stdout)
 
 

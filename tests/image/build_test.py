@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What scripts/image/build.sh builds and says, with a scripted docker and podman. Needs no engine and no root."""
+
 import os
 import pathlib
 import subprocess
@@ -34,13 +35,28 @@ esac
 
 
 class Build(unittest.TestCase):
-    def build(self, arch: str, programs: str, label: str = "", code: bytes = b"",
-              builder: str = "docker", base: str = "base", **scripts: str) -> subprocess.CompletedProcess[str]:
+    def build(
+        self,
+        arch: str,
+        programs: str,
+        label: str = "",
+        code: bytes = b"",
+        builder: str = "docker",
+        base: str = "base",
+        **scripts: str,
+    ) -> subprocess.CompletedProcess[str]:
         """On an amd64 machine. The image has programs for `programs`; with `label`, docker ignores --platform."""
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="stowage-build.")))
-        files = {"docker": DOCKER.encode(), "podman": PODMAN.encode(), "uname": b"#!/bin/sh\necho x86_64\n", "git": b"#!/bin/sh\necho 0\n",
-                 "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0") + MACHINES[programs].to_bytes(2, "little") + code,
-                 "root/usr/share/doc/stowage/sbom.spdx.json": b"{}"}
+        files = {
+            "docker": DOCKER.encode(),
+            "podman": PODMAN.encode(),
+            "uname": b"#!/bin/sh\necho x86_64\n",
+            "git": b"#!/bin/sh\necho 0\n",
+            "root/usr/bin/stowage-scheduler": b"\x7fELF".ljust(18, b"\0")
+            + MACHINES[programs].to_bytes(2, "little")
+            + code,
+            "root/usr/share/doc/stowage/sbom.spdx.json": b"{}",
+        }
         files |= {name.replace("_", "-"): f"#!/bin/sh\n{line}\n".encode() for name, line in scripts.items()}
         for name, content in files.items():
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
@@ -48,9 +64,24 @@ class Build(unittest.TestCase):
             (self.folder / name).chmod(0o755)
         for name in MACHINES:
             stand_in.write_archive(self.folder / "root", name, self.folder / f"{name}.tar")
-        env = {"PATH": f"{self.folder}:{os.environ['PATH']}", "BUILDER": builder, "BASE": base, "ARCH": arch, "LABEL": label, "REGISTRY": "registry.example.com/team",
-               "OUT": str(self.folder / "out"), "STOWAGE_CACHE": str(self.folder / "cache"), "CCACHE_DIR": str(self.folder / "ccache")}
-        return subprocess.run([stand_in.ROOT / "scripts/image/build.sh"], env=os.environ | env, capture_output=True, text=True, check=False)
+        env = {
+            "PATH": f"{self.folder}:{os.environ['PATH']}",
+            "BUILDER": builder,
+            "BASE": base,
+            "ARCH": arch,
+            "LABEL": label,
+            "REGISTRY": "registry.example.com/team",
+            "OUT": str(self.folder / "out"),
+            "STOWAGE_CACHE": str(self.folder / "cache"),
+            "CCACHE_DIR": str(self.folder / "ccache"),
+        }
+        return subprocess.run(
+            [stand_in.ROOT / "scripts/image/build.sh"],
+            env=os.environ | env,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def test_docker_gets_the_platform(self) -> None:
         for arch in MACHINES:
@@ -90,13 +121,20 @@ class Build(unittest.TestCase):
         self.assertEqual(list((self.folder / "out").iterdir()), [])
 
     def test_an_image_that_says_another_architecture_is_refused(self) -> None:
-        self.assert_refused(self.build("arm64", programs="arm64", label="amd64"), "the image says that it is for amd64, not for arm64")
+        self.assert_refused(
+            self.build("arm64", programs="arm64", label="amd64"), "the image says that it is for amd64, not for arm64"
+        )
 
     def test_an_image_with_programs_of_another_architecture_is_refused(self) -> None:
-        self.assert_refused(self.build("amd64", programs="arm64"), "/usr/bin/stowage-scheduler is a program for arm64, not for amd64")
+        self.assert_refused(
+            self.build("amd64", programs="arm64"), "/usr/bin/stowage-scheduler is a program for arm64, not for amd64"
+        )
 
     def test_podman_shows_the_progress_and_the_errors_of_the_compiler(self) -> None:
-        self.assert_refused(self.build("amd64", programs="amd64", builder="podman"), "[1/2] Building\nmain.cc:1: error: expected a name\n")
+        self.assert_refused(
+            self.build("amd64", programs="amd64", builder="podman"),
+            "[1/2] Building\nmain.cc:1: error: expected a name\n",
+        )
 
 
 if __name__ == "__main__":

@@ -4,6 +4,7 @@ Trivy knows Debian only by /etc/debian_version, and in an SBOM by a package with
 by the source package, which it takes from sourceInfo. Syft, and so Grype, takes the source package from the purl.
 If trivy is on the PATH, it lists the packages too. That needs no network and no database of flaws.
 """
+
 import json
 import pathlib
 import re
@@ -48,7 +49,10 @@ class Checks:
         self.assertRegex(self.debian_version(), r"^\d+\.\d+$")
         systems = [p for p in self.sbom["packages"] if p["SPDXID"].startswith("SPDXRef-OperatingSystem")]
         self.assertEqual([(p["name"], p["versionInfo"]) for p in systems], [("debian", self.debian_version())])
-        self.assertEqual({purl_qualifiers(p)["distro"] for p in self.packages.values()}, {"debian-" + self.debian_version().split(".")[0]})
+        self.assertEqual(
+            {purl_qualifiers(p)["distro"] for p in self.packages.values()},
+            {"debian-" + self.debian_version().split(".")[0]},
+        )
 
     def test_each_package_names_its_source_for_trivy_and_for_syft(self) -> None:
         self.assertEqual({name: self.source_of(name)[0] for name in SOURCES}, SOURCES)
@@ -56,7 +60,11 @@ class Checks:
             self.assertEqual(purl_qualifiers(self.packages[name])["upstream"], "@".join(self.source_of(name)))
 
     def test_sources_are_those_of_dpkg_s_entries(self) -> None:
-        entries = {n.rpartition("/")[2]: f.content.decode() for n, f in self.files.items() if n.startswith("var/lib/dpkg/status.d/")}
+        entries = {
+            n.rpartition("/")[2]: f.content.decode()
+            for n, f in self.files.items()
+            if n.startswith("var/lib/dpkg/status.d/")
+        }
         self.assertIn("libc6", entries)
         for name, entry in entries.items():
             # dpkg leaves out the source's name and version where they are the package's.
@@ -68,6 +76,7 @@ class Checks:
         self.assertNotIn("upstream", purl_qualifiers(self.packages[KERNEL_HEADERS]))
 
     if shutil.which("trivy"):
+
         def test_trivy_finds_system_and_sources(self) -> None:
             folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
             (folder / "sbom.spdx.json").write_bytes(self.files[SBOM].content)
@@ -85,13 +94,30 @@ class Checks:
 
 def trivy_lists(target: list[Any], cache: pathlib.Path) -> tuple[dict[str, str], list[tuple[str, str, str]]]:
     """(system, [(package, source, the source's version)]). Trivy's scanner of licences needs no database."""
-    done = subprocess.run(["trivy", *target, "--scanners=license", "--list-all-pkgs", "--format=json", f"--cache-dir={cache}",
-                           "--skip-db-update", "--skip-java-db-update", "--offline-scan", "--skip-version-check", "--disable-telemetry"],
-                          capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [
+            "trivy",
+            *target,
+            "--scanners=license",
+            "--list-all-pkgs",
+            "--format=json",
+            f"--cache-dir={cache}",
+            "--skip-db-update",
+            "--skip-java-db-update",
+            "--offline-scan",
+            "--skip-version-check",
+            "--disable-telemetry",
+        ],
+        capture_output=True,
+        text=True,
+        check=False,
+    )
     if done.returncode:
         raise AssertionError(done.stderr)
     report, sources = json.loads(done.stdout), []
-    for package in (p for result in report.get("Results", []) if result["Class"] == "os-pkgs" for p in result.get("Packages", [])):
+    for package in (
+        p for result in report.get("Results", []) if result["Class"] == "os-pkgs" for p in result.get("Packages", [])
+    ):
         epoch = f"{package['SrcEpoch']}:" if "SrcEpoch" in package else ""
         release = f"-{package['SrcRelease']}" if "SrcRelease" in package else ""
         sources.append((package["Name"], package["SrcName"], epoch + package["SrcVersion"] + release))

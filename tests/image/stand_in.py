@@ -1,4 +1,5 @@
 """Stand-ins for a build of Stowage and for a builder's archive, for tests that take seconds."""
+
 import hashlib
 import io
 import json
@@ -51,11 +52,18 @@ def write_archive(root: pathlib.Path, architecture: str, path: pathlib.Path) -> 
     with tarfile.open(fileobj=layer, mode="w") as tar:
         for entry in sorted(root.iterdir()):
             tar.add(entry, entry.name)
-    config = {"architecture": architecture, "os": "linux",
-              "config": {"Labels": {"dev.stowage.sbom": "/usr/share/doc/stowage/sbom.spdx.json"}},
-              "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer.getvalue()).hexdigest()]}}
+    config = {
+        "architecture": architecture,
+        "os": "linux",
+        "config": {"Labels": {"dev.stowage.sbom": "/usr/share/doc/stowage/sbom.spdx.json"}},
+        "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(layer.getvalue()).hexdigest()]},
+    }
     manifest = [{"Config": "config.json", "RepoTags": ["stowage:test"], "Layers": ["layer.tar"]}]
-    blobs = {"layer.tar": layer.getvalue(), "config.json": json.dumps(config).encode(), "manifest.json": json.dumps(manifest).encode()}
+    blobs = {
+        "layer.tar": layer.getvalue(),
+        "config.json": json.dumps(config).encode(),
+        "manifest.json": json.dumps(manifest).encode(),
+    }
     with tarfile.open(path, "w") as tar:
         for name, content in blobs.items():
             member = tarfile.TarInfo(name)

@@ -1,4 +1,5 @@
 """For tests in Python on a real API server: commands, waiting, and JSON to the server."""
+
 import base64
 import http.client
 import json
@@ -33,7 +34,10 @@ class Api:
 
     def __init__(self, folder: pathlib.Path) -> None:
         config = (folder / "admin.kubeconfig").read_text()
-        value = {key.strip(): text.strip().strip('"') for key, _, text in (line.partition(": ") for line in config.splitlines())}
+        value = {
+            key.strip(): text.strip().strip('"')
+            for key, _, text in (line.partition(": ") for line in config.splitlines())
+        }
         pair = folder / "admin.pem"
         pair.write_bytes(b"".join(base64.b64decode(value[f"client-{part}-data"]) for part in ("certificate", "key")))
         tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())

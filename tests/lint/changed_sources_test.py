@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """scripts/lint/changed_sources.py, on a repository of its own."""
+
 import contextlib
 import io
 import os
@@ -19,14 +20,31 @@ class ChangedSources(unittest.TestCase):
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.enterContext(unittest.mock.patch.dict(os.environ, STOWAGE_TIDY_BASE=""))
         git(self.root, "init")
-        self.first = self.commit("2026-01-01T12:00:00Z", {"a.cc": "1\n2\n3\n", "b.cc": "1\n", "moved.cc": "some\nlines\n"})
+        self.first = self.commit(
+            "2026-01-01T12:00:00Z", {"a.cc": "1\n2\n3\n", "b.cc": "1\n", "moved.cc": "some\nlines\n"}
+        )
 
     def commit(self, date: str, files: dict[str, str]) -> str:
         for name, text in files.items():
             (self.root / name).write_text(text)
         git(self.root, "add", ".")
-        subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.test", "-c", "commit.gpgSign=false", "commit", "-qm", "x"],
-                       cwd=self.root, env=os.environ | {"GIT_COMMITTER_DATE": date}, check=True)
+        subprocess.run(
+            [
+                "git",
+                "-c",
+                "user.name=test",
+                "-c",
+                "user.email=test@example.test",
+                "-c",
+                "commit.gpgSign=false",
+                "commit",
+                "-qm",
+                "x",
+            ],
+            cwd=self.root,
+            env=os.environ | {"GIT_COMMITTER_DATE": date},
+            check=True,
+        )
         return git(self.root, "rev-parse", "HEAD")
 
     def test_the_base_is_the_day_before_head_or_the_upstream_or_given(self) -> None:
@@ -50,8 +68,10 @@ class ChangedSources(unittest.TestCase):
         self.commit("2026-01-02T12:00:00Z", {"a.cc": "1\nx\ny\n3\nz\n"})
         self.commit("2026-01-03T12:00:00Z", {"b.cc": "x\n", "notes.md": "x\n"})
         (self.root / "new.h").write_text("1\n2\n")
-        self.assertEqual([(path.name, lines) for path, lines in changed_lines(self.root, self.first).items()],
-                         [("new.h", [(1, 2)]), ("a.cc", [(2, 3), (5, 5)]), ("b.cc", [(1, 1)])])
+        self.assertEqual(
+            [(path.name, lines) for path, lines in changed_lines(self.root, self.first).items()],
+            [("new.h", [(1, 2)]), ("a.cc", [(2, 3), (5, 5)]), ("b.cc", [(1, 1)])],
+        )
 
     def test_a_deleted_line_is_a_change_and_a_deleted_file_is_none(self) -> None:
         (self.root / "a.cc").write_text("1\n2\n")

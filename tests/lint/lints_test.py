@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Runs the C++ and Go lints with their real tools on a small repository. `make lint` runs this test."""
+
 import json
 import os
 import pathlib
@@ -18,7 +19,11 @@ class Repository(unittest.TestCase):
         for name in (".clang-tidy", "scripts/lint/go.sh", "scripts/lib/common.sh", "tests/controlplane/go.mod"):
             shutil.copy(ROOT / name, self.write(name, ""))
         self.write("tests/old_test.cc", FINDING.replace("none", "old").join("\n\n"))
-        for words in ("init", "add .", "-c user.name=test -c user.email=test@example.test -c commit.gpgSign=false commit -m x"):
+        for words in (
+            "init",
+            "add .",
+            "-c user.name=test -c user.email=test@example.test -c commit.gpgSign=false commit -m x",
+        ):
             self.expect(0, "git", *words.split())
 
     def write(self, name: str, text: str) -> pathlib.Path:
@@ -28,7 +33,11 @@ class Repository(unittest.TestCase):
         return path
 
     def expect(self, status: int, *words: object) -> str:
-        env = os.environ | {"STOWAGE_CACHE": f"{self.root}/cache", "STOWAGE_TIDY_BASE": "HEAD", "STOWAGE_TIDY_BATCH": "64"}
+        env = os.environ | {
+            "STOWAGE_CACHE": f"{self.root}/cache",
+            "STOWAGE_TIDY_BASE": "HEAD",
+            "STOWAGE_TIDY_BATCH": "64",
+        }
         done = subprocess.run(words, cwd=self.root, env=env, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout
@@ -37,8 +46,13 @@ class Repository(unittest.TestCase):
 class ClangTidy(Repository):
     def lint(self, status: int) -> str:
         entries = [
-            {"directory": str(self.root), "file": str(path), "command": f"g++ -I{self.root}/lib -Wall -Werror -o {folder}.dir/x.o"}
-            for folder in ("lib", "tests") for path in self.root.glob(f"{folder}/*.cc")
+            {
+                "directory": str(self.root),
+                "file": str(path),
+                "command": f"g++ -I{self.root}/lib -Wall -Werror -o {folder}.dir/x.o",
+            }
+            for folder in ("lib", "tests")
+            for path in self.root.glob(f"{folder}/*.cc")
         ]
         self.write("build/compile_commands.json", json.dumps(entries))
         return self.expect(status, "python3", ROOT / "scripts/lint/clang_tidy.py", "build")

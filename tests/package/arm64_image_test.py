@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The cross-built image of `make image ARCH=arm64`: its programs run under QEMU's user mode against a real API server. Needs root."""
+
 import sys
 import unittest
 
@@ -20,8 +21,11 @@ class Image(unittest.TestCase):
 
     def test_everything_is_for_arm64(self) -> None:
         self.assertEqual(self.image.config["architecture"], "arm64")
-        machines = {run("readelf", "-h", self.root.path / name).partition("Machine:")[2].split()[0]
-                    for name, file in self.image.files().items() if file.content.startswith(b"\x7fELF")}
+        machines = {
+            run("readelf", "-h", self.root.path / name).partition("Machine:")[2].split()[0]
+            for name, file in self.image.files().items()
+            if file.content.startswith(b"\x7fELF")
+        }
         self.assertEqual(machines, {"AArch64"})
 
     def test_every_program_runs(self) -> None:

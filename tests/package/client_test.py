@@ -4,6 +4,7 @@ FetchContent clones the last commit: it does not see changes that are not commit
 
 tests/package/client_test.py BUILD_DIR
 """
+
 import json
 import os
 import pathlib
@@ -17,7 +18,9 @@ from support import ROOT, Cluster, run, temporary_folder, wait_for
 
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 # What only the programs and the tests need.
-WITHOUT = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("CLI11", "prometheus-cpp", "GTest", "benchmark", "Python3")]
+WITHOUT = [
+    f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("CLI11", "prometheus-cpp", "GTest", "benchmark", "Python3")
+]
 
 
 class Example(unittest.TestCase):
@@ -38,7 +41,9 @@ class Example(unittest.TestCase):
         run("env", f"CCACHE_BASEDIR={self.folder}", "CCACHE_NOHASHDIR=1", "cmake", "--build", self.build)
         log = self.folder / "log"
         with log.open("w") as out:
-            example = subprocess.Popen([self.build / "watch-pods"], stdout=out, env={**os.environ, "KUBECONFIG": str(self.cluster.kubeconfig)})
+            example = subprocess.Popen(
+                [self.build / "watch-pods"], stdout=out, env={**os.environ, "KUBECONFIG": str(self.cluster.kubeconfig)}
+            )
         self.addCleanup(example.wait)
         self.addCleanup(example.kill)
         wait_for("the pods that are there", lambda: "added web-2\n" in log.read_text())
@@ -46,7 +51,10 @@ class Example(unittest.TestCase):
         self.cluster.k("label", "pod", pod, "seen=yes")
         self.cluster.delete_pod(pod)
         wait_for("the deletion", lambda: f"deleted {pod}\n" in log.read_text())
-        self.assertEqual([line for line in log.read_text().splitlines() if line.endswith(pod)][:2], [f"added {pod}", f"changed {pod}"])
+        self.assertEqual(
+            [line for line in log.read_text().splitlines() if line.endswith(pod)][:2],
+            [f"added {pod}", f"changed {pod}"],
+        )
 
     def install(self) -> str:
         """Moved after the installation: the files must not know where they were put."""
@@ -62,7 +70,9 @@ class Example(unittest.TestCase):
 
     def ask_for_version(self, version: str) -> None:
         project = self.folder / "source/CMakeLists.txt"
-        project.write_text(re.sub(r"find_package\(Stowage [\d.]+", f"find_package(Stowage {version}", project.read_text()))
+        project.write_text(
+            re.sub(r"find_package\(Stowage [\d.]+", f"find_package(Stowage {version}", project.read_text())
+        )
 
     def test_a_program_of_an_earlier_release_keeps_working(self) -> None:
         here = pathlib.Path(__file__).parent
@@ -71,7 +81,10 @@ class Example(unittest.TestCase):
         self.ask_for_version("0.0")
         self.configure(self.install())
         run("env", f"CCACHE_BASEDIR={self.folder}", "CCACHE_NOHASHDIR=1", "cmake", "--build", self.build)
-        self.assertEqual(run("env", "SSL_CERT_FILE=/own/ca.crt", self.build / "watch-pods").splitlines(), ["/own/ca.crt", "5 n leader 7 2"])
+        self.assertEqual(
+            run("env", "SSL_CERT_FILE=/own/ca.crt", self.build / "watch-pods").splitlines(),
+            ["/own/ca.crt", "5 n leader 7 2"],
+        )
 
     def test_a_later_version_is_refused(self) -> None:
         self.ask_for_version("99.0")
@@ -81,14 +94,19 @@ class Example(unittest.TestCase):
 
     def test_fetch_content(self) -> None:
         if (ROOT / ".git").exists():
-            source = [f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DSTOWAGE_GIT_TAG={run('git', '-C', ROOT, 'rev-parse', 'HEAD')}"]
+            source = [
+                f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}",
+                f"-DSTOWAGE_GIT_TAG={run('git', '-C', ROOT, 'rev-parse', 'HEAD')}",
+            ]
         else:  # An unpacked archive cannot be cloned.
             source = [f"-DSTOWAGE_GIT_URL={ROOT.as_uri()}", f"-DFETCHCONTENT_SOURCE_DIR_STOWAGE={ROOT}"]
         self.configure(*source, "-DCMAKE_EXPORT_COMPILE_COMMANDS=ON")
         compiled = json.loads((self.build / "compile_commands.json").read_text())
         targets = {re.findall(r"CMakeFiles/([\w-]+)\.dir/", entry["command"])[0] for entry in compiled}
         self.assertEqual(targets, {"watch-pods", "stowage_base", "stowage_kubeapi", "stowage_k8sclient"})
-        self.assertNotRegex((self.build / "build.ninja").read_text(), "-Werror|-Wall|-fuse-ld|_GLIBCXX_ASSERTIONS|FAILPOINTS|unit-tests")
+        self.assertNotRegex(
+            (self.build / "build.ninja").read_text(), "-Werror|-Wall|-fuse-ld|_GLIBCXX_ASSERTIONS|FAILPOINTS|unit-tests"
+        )
         self.assertNotRegex((self.build / "CMakeCache.txt").read_text(), "HTTPLIB|XXHASH|STOWAGE_BUILD_TESTS")
         self.builds_and_watches("fetched")
         run("cmake", "--install", self.build, "--prefix", self.folder / "prefix")

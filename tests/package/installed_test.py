@@ -3,6 +3,7 @@
 
 tests/package/installed_test.py BUILD_DIR
 """
+
 import os
 import pathlib
 import re
@@ -70,14 +71,20 @@ class Files(unittest.TestCase):
 
     def test_the_manifest_lists_every_file(self) -> None:
         files = {f"/{p.relative_to(STAGE)}" for p in STAGE.rglob("*") if p.is_file()}
-        self.assertEqual({os.path.normpath(line) for line in (BUILD / "install_manifest.txt").read_text().splitlines()}, files)
+        self.assertEqual(
+            {os.path.normpath(line) for line in (BUILD / "install_manifest.txt").read_text().splitlines()}, files
+        )
 
     def test_only_the_client_s_headers_are_installed(self) -> None:
         include = PREFIX / "include/stowage"
         self.assertEqual({p.name for p in include.iterdir()}, {"base", "kubeapi", "k8sclient"})
-        sources = [(ROOT / "lib", folder.name) for folder in include.iterdir()] + [(ROOT / "packaging/moved_headers", "")]
-        self.assertEqual({header.relative_to(include) for header in include.rglob("*.h")},
-                         {header.relative_to(root) for root, folder in sources for header in (root / folder).rglob("*.h")})
+        sources = [(ROOT / "lib", folder.name) for folder in include.iterdir()] + [
+            (ROOT / "packaging/moved_headers", "")
+        ]
+        self.assertEqual(
+            {header.relative_to(include) for header in include.rglob("*.h")},
+            {header.relative_to(root) for root, folder in sources for header in (root / folder).rglob("*.h")},
+        )
 
     def test_the_plugin_can_be_installed_alone(self) -> None:
         prefix = temporary_folder()
@@ -91,12 +98,21 @@ class ManPages(unittest.TestCase):
         self.assertIn(("kubectl-stowage", "simulate"), commands())
         for words in commands():
             with self.subTest(words):
-                shown = subprocess.run(["man", "--warnings", "-M", PREFIX / "share/man", "-".join(words)], capture_output=True, text=True,
-                                       check=True, env={**os.environ, "MANWIDTH": "400", "LC_ALL": "C.UTF-8"})
+                shown = subprocess.run(
+                    ["man", "--warnings", "-M", PREFIX / "share/man", "-".join(words)],
+                    capture_output=True,
+                    text=True,
+                    check=True,
+                    env={**os.environ, "MANWIDTH": "400", "LC_ALL": "C.UTF-8"},
+                )
                 self.assertEqual(shown.stderr, "")
                 # A verb's whole description is on its own page.
-                helped = re.sub(r"(?s)\nSubcommands:\n.*?(\n\n|$)|Usage:|\n(Options|Positionals):", "\n", help_of(*words))
-                self.assertEqual(set(re.findall(r"[a-z]{3,}", helped)) - set(re.findall(r"[a-z]{3,}", shown.stdout)), set())
+                helped = re.sub(
+                    r"(?s)\nSubcommands:\n.*?(\n\n|$)|Usage:|\n(Options|Positionals):", "\n", help_of(*words)
+                )
+                self.assertEqual(
+                    set(re.findall(r"[a-z]{3,}", helped)) - set(re.findall(r"[a-z]{3,}", shown.stdout)), set()
+                )
                 self.assertLessEqual(long_flags(*words), set(re.findall(r"--[\w-]+", shown.stdout)))
 
 
@@ -113,7 +129,9 @@ class Completion:
     def test_flags_of_each_verb(self) -> None:
         for verb in verbs_of("kubectl-stowage"):
             of_kubectl = set() if verb == "ready" else long_flags("kubectl-stowage", "options")
-            self.assertEqual(self.complete(f"kubectl-stowage {verb} --"), long_flags("kubectl-stowage", verb) | of_kubectl, verb)
+            self.assertEqual(
+                self.complete(f"kubectl-stowage {verb} --"), long_flags("kubectl-stowage", verb) | of_kubectl, verb
+            )
 
     def test_values(self) -> None:
         self.assertEqual(self.complete("kubectl-stowage status db -o "), {"json"})
@@ -133,7 +151,9 @@ class ShellCompletion(Completion):
 class Bash(ShellCompletion, unittest.TestCase):
     def complete(self, line: str) -> set[str]:
         words = line.split(" ")
-        return set(run("bash", "-c", BASH, "bash", PREFIX / "share/bash-completion/completions" / words[0], *words).split())
+        return set(
+            run("bash", "-c", BASH, "bash", PREFIX / "share/bash-completion/completions" / words[0], *words).split()
+        )
 
 
 class Zsh(ShellCompletion, unittest.TestCase):
@@ -144,8 +164,14 @@ class Zsh(ShellCompletion, unittest.TestCase):
 
 class Fish(ShellCompletion, unittest.TestCase):
     def complete(self, line: str) -> set[str]:
-        shown = run("fish", "--no-config", "-c", "set -p fish_complete_path $argv[1]; complete -C $argv[2]",
-                    PREFIX / "share/fish/vendor_completions.d", line)
+        shown = run(
+            "fish",
+            "--no-config",
+            "-c",
+            "set -p fish_complete_path $argv[1]; complete -C $argv[2]",
+            PREFIX / "share/fish/vendor_completions.d",
+            line,
+        )
         # fish also proposes words that only resemble what was typed.
         return {word for row in shown.splitlines() if (word := row.split("\t")[0]).startswith(line.split(" ")[-1])}
 
@@ -156,8 +182,16 @@ class Kubectl(Completion, unittest.TestCase):
         cls.cluster = Cluster()
 
     def complete(self, line: str) -> set[str]:
-        shown = run("env", f"PATH={self.cluster.kubectl.parent}:{os.environ['PATH']}", f"KUBECONFIG={self.cluster.kubeconfig}",
-                    f"KUBECACHEDIR={self.cluster.folder}/cache", "kubectl", "__complete", "stowage", *line.split(" ")[1:])
+        shown = run(
+            "env",
+            f"PATH={self.cluster.kubectl.parent}:{os.environ['PATH']}",
+            f"KUBECONFIG={self.cluster.kubeconfig}",
+            f"KUBECACHEDIR={self.cluster.folder}/cache",
+            "kubectl",
+            "__complete",
+            "stowage",
+            *line.split(" ")[1:],
+        )
         *rows, self.directive = shown.splitlines()
         return {row.split("\t")[0] for row in rows}
 

@@ -4,6 +4,7 @@ the manifests on a real API server. Needs root.
 
 tests/package/package_test.py [FOLDER]
 """
+
 import base64
 import gzip
 import hashlib
@@ -22,7 +23,9 @@ import yaml
 from roots import OWN_ARCH, Root
 from support import PROGRAMS, ROOT, VERSION, Cluster, run, temporary_folder
 
-OUT = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and os.path.isdir(sys.argv[1]) else ROOT / "build/package").resolve()
+OUT = pathlib.Path(
+    sys.argv.pop(1) if sys.argv[1:2] and os.path.isdir(sys.argv[1]) else ROOT / "build/package"
+).resolve()
 TARBALLS = {p.name.split("-")[-1].split(".")[0]: p for p in sorted(OUT.glob("kubectl-stowage-*.tar.gz"))}
 TARBALL_LIMIT = 12_000_000  # bytes
 SUITES = {"deb12": "bookworm", "deb13": "trixie"}
@@ -58,22 +61,40 @@ def with_plugin(root: Root, config: dict, arch: str = OWN_ARCH) -> Root:
 class Files(unittest.TestCase):
     def test_every_file_has_its_checksum(self) -> None:
         sums = dict(reversed(line.split("  ")) for line in (OUT / "SHA256SUMS").read_text().splitlines())
-        self.assertEqual(sums, {str(p.relative_to(OUT)): hashlib.sha256(p.read_bytes()).hexdigest()
-                                for p in OUT.rglob("*") if p.is_file() and p.name != "SHA256SUMS"})
+        self.assertEqual(
+            sums,
+            {
+                str(p.relative_to(OUT)): hashlib.sha256(p.read_bytes()).hexdigest()
+                for p in OUT.rglob("*")
+                if p.is_file() and p.name != "SHA256SUMS"
+            },
+        )
 
     def test_each_sbom_describes_its_package(self) -> None:
         for package in [*OUT.glob("*.deb"), *TARBALLS.values()]:
             with self.subTest(package.name):
                 root, is_deb = Root().path, package.suffix == ".deb"
-                run("dpkg-deb", "-x", package, root) if is_deb else run("tar", "-xf", package, "-C", root, "--strip-components=1")
-                sbom = json.loads((OUT / (package.name.removesuffix(".deb").removesuffix(".tar.gz") + ".spdx.json")).read_text())
-                sums = {p["packageFileName"]: p["checksums"][0]["checksumValue"] for p in sbom["packages"] if "checksums" in p}
+                run("dpkg-deb", "-x", package, root) if is_deb else run(
+                    "tar", "-xf", package, "-C", root, "--strip-components=1"
+                )
+                sbom = json.loads(
+                    (OUT / (package.name.removesuffix(".deb").removesuffix(".tar.gz") + ".spdx.json")).read_text()
+                )
+                sums = {
+                    p["packageFileName"]: p["checksums"][0]["checksumValue"]
+                    for p in sbom["packages"]
+                    if "checksums" in p
+                }
                 self.assertEqual(len(sums), len(PROGRAMS) if is_deb else 1)
-                self.assertEqual(sums, {name: hashlib.sha256((root / name.lstrip("/")).read_bytes()).hexdigest() for name in sums})
+                self.assertEqual(
+                    sums, {name: hashlib.sha256((root / name.lstrip("/")).read_bytes()).hexdigest() for name in sums}
+                )
                 others = {p["name"] for p in sbom["packages"] if "externalRefs" in p}
                 self.assertLessEqual({"libc6", "libcpprest2.10", "nlohmann-json3-dev"}, others)
                 if not is_deb:
-                    self.assertLessEqual(others | {"LGPL-2.1"}, {p.name for p in (root / "share/doc/stowage/licenses").iterdir()})
+                    self.assertLessEqual(
+                        others | {"LGPL-2.1"}, {p.name for p in (root / "share/doc/stowage/licenses").iterdir()}
+                    )
 
     def test_each_deb_has_the_papers_of_debian_s_policy(self) -> None:
         for package in OUT.glob("*.deb"):
@@ -84,8 +105,10 @@ class Files(unittest.TestCase):
                 self.assertRegex(run("dpkg-deb", "--field", package, "Maintainer"), r"^[^<>]+ <\S+@\S+>$")
                 (root / "changelog").write_bytes(gzip.decompress((doc / "changelog.Debian.gz").read_bytes()))
                 for field in ("Version", "Maintainer"):
-                    self.assertEqual(run("dpkg-parsechangelog", "--file", root / "changelog", "--show-field", field),
-                                     run("dpkg-deb", "--field", package, field))
+                    self.assertEqual(
+                        run("dpkg-parsechangelog", "--file", root / "changelog", "--show-field", field),
+                        run("dpkg-deb", "--field", package, field),
+                    )
                 self.assertIn("/usr/share/common-licenses/Apache-2.0", (doc / "copyright").read_text())
                 self.assertNotIn("TERMS AND CONDITIONS", (doc / "copyright").read_text())
 
@@ -108,20 +131,30 @@ class Files(unittest.TestCase):
 
     def test_the_krew_manifest_names_each_tarball(self) -> None:
         platforms = yaml.safe_load((OUT / "krew/stowage.yaml").read_text())["spec"]["platforms"]
-        self.assertEqual({p["selector"]["matchLabels"]["arch"]: (p["uri"].split("/")[-1], p["sha256"]) for p in platforms},
-                         {arch: (p.name, hashlib.sha256(p.read_bytes()).hexdigest()) for arch, p in TARBALLS.items()})
+        self.assertEqual(
+            {p["selector"]["matchLabels"]["arch"]: (p["uri"].split("/")[-1], p["sha256"]) for p in platforms},
+            {arch: (p.name, hashlib.sha256(p.read_bytes()).hexdigest()) for arch, p in TARBALLS.items()},
+        )
 
 
 class Manifests(unittest.TestCase):
     def test_each_file_has_its_programs_with_the_chart_s_image(self) -> None:
         image = yaml.safe_load(run("tar", "-xOf", OUT / f"stowage-{VERSION}.tgz", "stowage/values.yaml"))["image"]
         self.assertEqual(image["registry"], os.environ.get("REGISTRY", image["registry"]))
-        for file, programs in {"stowage": {"stowage-scheduler", "stowage-operator"}, "stowage-scheduler": {"stowage-scheduler"},
-                               "stowage-operator": {"stowage-operator"}}.items():
+        for file, programs in {
+            "stowage": {"stowage-scheduler", "stowage-operator"},
+            "stowage-scheduler": {"stowage-scheduler"},
+            "stowage-operator": {"stowage-operator"},
+        }.items():
             with self.subTest(file):
-                objects = json.loads(cluster.k("apply", "--dry-run=server", "-o", "json", "-f", OUT / f"{file}.yaml"))["items"]
-                images = {o["metadata"]["name"]: o["spec"]["template"]["spec"]["containers"][0]["image"]
-                          for o in objects if o["kind"] == "Deployment"}
+                objects = json.loads(cluster.k("apply", "--dry-run=server", "-o", "json", "-f", OUT / f"{file}.yaml"))[
+                    "items"
+                ]
+                images = {
+                    o["metadata"]["name"]: o["spec"]["template"]["spec"]["containers"][0]["image"]
+                    for o in objects
+                    if o["kind"] == "Deployment"
+                }
                 self.assertEqual(images, dict.fromkeys(programs, f"{image['registry']}/stowage:{VERSION}".lstrip("/")))
                 kinds = {o["kind"] for o in objects}
                 self.assertEqual("CustomResourceDefinition" in kinds, "stowage-operator" in programs)
@@ -143,8 +176,12 @@ class Deb(unittest.TestCase):
         self.assertEqual(root.run("dpkg", "--verify", "stowage"), "")
         for program in PROGRAMS:
             self.assertIn(f"{program} {VERSION}", root.run(program, "--version"))
-            for name in (f"man/man1/{program}.1.gz", f"bash-completion/completions/{program}", f"zsh/vendor-completions/_{program}",
-                         f"fish/vendor_completions.d/{program}.fish"):
+            for name in (
+                f"man/man1/{program}.1.gz",
+                f"bash-completion/completions/{program}",
+                f"zsh/vendor-completions/_{program}",
+                f"fish/vendor_completions.d/{program}.fish",
+            ):
                 self.assertTrue((root.path / "usr/share" / name).is_file(), name)
 
         shutil.copy(cluster.kubectl, root.path / "usr/local/bin/kubectl")
@@ -174,7 +211,9 @@ class Tarball(unittest.TestCase):
         (root.path / "usr/bin/linked").symlink_to(PLUGIN)
         shutil.copy(root.path / PLUGIN.lstrip("/"), root.path / "usr/bin/copied")
         self.assertIn(VERSION, root.run("linked", "--version"))
-        self.assertEqual(subprocess.run(root.words("linked", "no-verb"), capture_output=True, check=False).returncode, 2)
+        self.assertEqual(
+            subprocess.run(root.words("linked", "no-verb"), capture_output=True, check=False).returncode, 2
+        )
         with self.assertRaisesRegex(AssertionError, "put a link to it into your PATH"):
             root.run("copied", "--version")
 
@@ -189,11 +228,18 @@ class Tarball(unittest.TestCase):
                     query, sender = server.recvfrom(512)
                 except OSError:  # the test has ended and closed the socket
                     return
-                records = [struct.pack(">HHHIH4B", 0xC00C, 1, 1, 60, 4, 127, 0, 0, 1)] if query[-4:-2] == b"\0\1" else []
-                server.sendto(query[:2] + struct.pack(">5H", 0x8180, 1, len(records), 0, 0) + query[12:] + b"".join(records), sender)
+                records = (
+                    [struct.pack(">HHHIH4B", 0xC00C, 1, 1, 60, 4, 127, 0, 0, 1)] if query[-4:-2] == b"\0\1" else []
+                )
+                server.sendto(
+                    query[:2] + struct.pack(">5H", 0x8180, 1, len(records), 0, 0) + query[12:] + b"".join(records),
+                    sender,
+                )
 
         threading.Thread(target=answer, daemon=True).start()
-        root = with_plugin(Root(), json.loads(json.dumps(cluster.config()).replace("//127.0.0.1:", "//kubernetes.default.svc:")))
+        root = with_plugin(
+            Root(), json.loads(json.dumps(cluster.config()).replace("//127.0.0.1:", "//kubernetes.default.svc:"))
+        )
         root.write("/etc/resolv.conf", "nameserver 127.0.0.153\n")
         self.assertRegex(root.run(PLUGIN, *COMPARE), PACKED)
 
@@ -209,9 +255,16 @@ class Tarball(unittest.TestCase):
     def test_krew_installs_it_and_a_credential_plugin_keeps_the_system_s_libraries(self) -> None:
         """On Debian 13, whose programs do not start with the tarball's C library."""
         config, version = cluster.config(), "client.authentication.k8s.io/v1"
-        admin = {field: base64.b64decode(config["users"][0]["user"][key]).decode()
-                 for field, key in (("clientCertificateData", "client-certificate-data"), ("clientKeyData", "client-key-data"))}
-        config["users"][0]["user"] = {"exec": {"apiVersion": version, "interactiveMode": "Never", "command": "cat", "args": ["/credential"]}}
+        admin = {
+            field: base64.b64decode(config["users"][0]["user"][key]).decode()
+            for field, key in (
+                ("clientCertificateData", "client-certificate-data"),
+                ("clientKeyData", "client-key-data"),
+            )
+        }
+        config["users"][0]["user"] = {
+            "exec": {"apiVersion": version, "interactiveMode": "Never", "command": "cat", "args": ["/credential"]}
+        }
         root = Root.debian("trixie")
         root.write("/kubeconfig", json.dumps(config))
         root.write("/credential", json.dumps({"apiVersion": version, "kind": "ExecCredential", "status": admin}))
@@ -221,10 +274,19 @@ class Tarball(unittest.TestCase):
         shutil.copy(run(ROOT / "tests/tools/tools.sh", "path", "krew"), root.path / "usr/local/bin/kubectl-krew")
         # krew insists on an index, although it does not read it here.
         (root.path / "root/.krew/index/default/.git").mkdir(parents=True)
-        root.run("env", "KREW_NO_UPGRADE_CHECK=1", "kubectl-krew", "install", "--no-update-index", "--manifest=/stowage.yaml",
-                 "--archive=/plugin.tar.gz")
+        root.run(
+            "env",
+            "KREW_NO_UPGRADE_CHECK=1",
+            "kubectl-krew",
+            "install",
+            "--no-update-index",
+            "--manifest=/stowage.yaml",
+            "--archive=/plugin.tar.gz",
+        )
         self.assertRegex(root.run("/root/.krew/bin/kubectl-stowage", *COMPARE), PACKED)
-        root.run("install", f"/root/.krew/store/stowage/v{VERSION}/share/krew/kubectl_complete-stowage", "/root/.krew/bin")
+        root.run(
+            "install", f"/root/.krew/store/stowage/v{VERSION}/share/krew/kubectl_complete-stowage", "/root/.krew/bin"
+        )
         self.assertRegex(root.run("/root/.krew/bin/kubectl_complete-stowage", "simu"), "^simulate\t")
 
 

@@ -1,4 +1,5 @@
 """Debian's docker-registry on the loopback address, with TLS. Pushing needs the password; a read-only registry needs none."""
+
 import json
 import pathlib
 import socket
@@ -16,15 +17,39 @@ def free_port() -> int:
 
 
 def prepare(folder: pathlib.Path) -> None:
-    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=registry",
-        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", folder / "tls.key", "-out", folder / "tls.crt")
+    run(
+        "openssl",
+        "req",
+        "-x509",
+        "-newkey",
+        "ec",
+        "-pkeyopt",
+        "ec_paramgen_curve:P-256",
+        "-nodes",
+        "-days",
+        "2",
+        "-subj",
+        "/CN=registry",
+        "-addext",
+        "subjectAltName=IP:127.0.0.1",
+        "-keyout",
+        folder / "tls.key",
+        "-out",
+        folder / "tls.crt",
+    )
     run("htpasswd", "-Bbc", folder / "htpasswd", USER, PASSWORD)
 
 
 def start(folder: pathlib.Path, port: int, read_only: bool = False) -> None:
     """It serves what `folder` has, until the last test has ended."""
-    config = {"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(folder / "storage")}},
-              "http": {"addr": f"127.0.0.1:{port}", "tls": {"certificate": str(folder / "tls.crt"), "key": str(folder / "tls.key")}}}
+    config = {
+        "version": "0.1",
+        "storage": {"filesystem": {"rootdirectory": str(folder / "storage")}},
+        "http": {
+            "addr": f"127.0.0.1:{port}",
+            "tls": {"certificate": str(folder / "tls.crt"), "key": str(folder / "tls.key")},
+        },
+    }
     if read_only:
         config["storage"]["maintenance"] = {"readonly": {"enabled": True}}
     else:
@@ -38,4 +63,5 @@ def start(folder: pathlib.Path, port: int, read_only: bool = False) -> None:
     def listens() -> bool:
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", port)) == 0
+
     wait_for("the registry listens", listens)

@@ -1,4 +1,5 @@
 """Runs programs in a folder as the root of their file system, also those for another architecture. Needs root."""
+
 import pathlib
 import platform
 import shutil
@@ -28,7 +29,9 @@ class Root:
         """An empty one."""
         self.path = temporary_folder()
         self.path.chmod(0o755)
-        self.wrapper = [] if arch == OWN_ARCH else ["unshare", "--map-root-user", "--mount", "sh", "-ec", EMULATED, "sh"]
+        self.wrapper = (
+            [] if arch == OWN_ARCH else ["unshare", "--map-root-user", "--mount", "sh", "-ec", EMULATED, "sh"]
+        )
 
     @classmethod
     def debian(cls, suite: str) -> "Root":
@@ -48,14 +51,18 @@ class Root:
     def words(self, *command: object) -> list[str]:
         """Nothing of this machine's environment gets in."""
         variables = ["PATH=/usr/local/bin:/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
-        return [str(word) for word in (*self.wrapper, "env", "-i", *variables, shutil.which("chroot"), self.path, *command)]
+        return [
+            str(word) for word in (*self.wrapper, "env", "-i", *variables, shutil.which("chroot"), self.path, *command)
+        ]
 
     def run(self, *command: object) -> str:
         return run(*self.words(*command))
 
     def schedules_a_pod(self, cluster: Cluster, pod: str) -> str:
         """Runs stowage-scheduler with /kubeconfig until it has placed a new pod. Returns the node."""
-        scheduler = subprocess.Popen(self.words("stowage-scheduler", "--kubeconfig=/kubeconfig", "--leader-elect=false", "--secure-port=0"))
+        scheduler = subprocess.Popen(
+            self.words("stowage-scheduler", "--kubeconfig=/kubeconfig", "--leader-elect=false", "--secure-port=0")
+        )
         cluster.add_pod(pod, schedulerName="stowage-scheduler")
         try:
             return wait_for("the pod has a node", lambda: cluster.node_of(pod))

@@ -1,4 +1,5 @@
 """What the tests of installation and packages share: paths, and a control plane with a small cluster on it."""
+
 import contextlib
 import json
 import os
@@ -37,8 +38,18 @@ class Cluster:
         self.kubectl = pathlib.Path(run(CONTROLPLANE, "path", "kubectl"))
         room = {"cpu": "4", "memory": "8Gi", "pods": "110"}
         for i in range(3):
-            self.api("POST", "/api/v1/nodes", {"metadata": {"name": f"node-{i}"}, "status": {
-                "capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
+            self.api(
+                "POST",
+                "/api/v1/nodes",
+                {
+                    "metadata": {"name": f"node-{i}"},
+                    "status": {
+                        "capacity": room,
+                        "allocatable": room,
+                        "conditions": [{"type": "Ready", "status": "True"}],
+                    },
+                },
+            )
             self.add_pod(f"web-{i}", nodeName=f"node-{i}")
 
     def api(self, method: str, path: str, body: object = None) -> dict:
@@ -47,8 +58,16 @@ class Cluster:
             return api.must(method, path, body)
 
     def add_pod(self, name: str, **spec: str) -> None:
-        container = {"name": "main", "image": "example.org/a:1", "resources": {"requests": {"cpu": "1", "memory": "1Gi"}}}
-        self.api("POST", "/api/v1/namespaces/default/pods", {"metadata": {"name": name}, "spec": {"containers": [container], **spec}})
+        container = {
+            "name": "main",
+            "image": "example.org/a:1",
+            "resources": {"requests": {"cpu": "1", "memory": "1Gi"}},
+        }
+        self.api(
+            "POST",
+            "/api/v1/namespaces/default/pods",
+            {"metadata": {"name": name}, "spec": {"containers": [container], **spec}},
+        )
 
     def node_of(self, pod: str) -> str:
         return self.api("GET", f"/api/v1/namespaces/default/pods/{pod}")["spec"].get("nodeName", "")

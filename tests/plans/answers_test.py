@@ -5,6 +5,7 @@ Settings are environment variables:
   CLUSTERS  how many (default 8)
   SEED      the first seed (default 1)
 """
+
 import concurrent.futures
 import json
 import os
@@ -24,7 +25,13 @@ WIDTH = 80
 
 
 def simulate(*words):
-    return subprocess.run([PLUGIN, "simulate", *words], capture_output=True, text=True, check=True, env={**os.environ, "COLUMNS": str(WIDTH)}).stdout
+    return subprocess.run(
+        [PLUGIN, "simulate", *words],
+        capture_output=True,
+        text=True,
+        check=True,
+        env={**os.environ, "COLUMNS": str(WIDTH)},
+    ).stdout
 
 
 def answers(seed):
@@ -32,18 +39,28 @@ def answers(seed):
     text, chance = json.dumps(objects.as_list(clusters.cluster(seed))), random.Random(seed)
     with tempfile.TemporaryDirectory(prefix="stowage-answers.") as folder:
         cluster, prices = pathlib.Path(folder, "cluster.json"), pathlib.Path(folder, "prices.csv")
-        cluster.write_text(text.replace('"namespace": "tools"', '"namespace": "kube-system"') if seed % 3 == 0 else text, encoding="utf-8")
+        cluster.write_text(
+            text.replace('"namespace": "tools"', '"namespace": "kube-system"') if seed % 3 == 0 else text,
+            encoding="utf-8",
+        )
         header, *rows = simulate("--price-template", "--from", cluster).splitlines()
-        prices.write_text("\n".join([header, *(f"{row}{chance.uniform(0.1, 2):.2f}" for row in rows)]), encoding="utf-8")
+        prices.write_text(
+            "\n".join([header, *(f"{row}{chance.uniform(0.1, 2):.2f}" for row in rows)]), encoding="utf-8"
+        )
         words = ("--from", cluster, "--prices", prices)
         return simulate("--compare", *words), json.loads(simulate("--consolidate", "-o", "json", *words))
 
 
 class Answers(unittest.TestCase):
     def check(self, text, plan):
-        self.assertEqual([line for line in text.splitlines() if len(line) > WIDTH and not line.lstrip().startswith("kubectl ")], [])
+        self.assertEqual(
+            [line for line in text.splitlines() if len(line) > WIDTH and not line.lstrip().startswith("kubectl ")], []
+        )
         headline = " ".join(text.split("\n\n")[0].split())
-        rows = {found[1]: (int(found[2]), float(found[3])) for found in re.finditer(r"^(\S.*?)  +(\d+)  +([\d.]+)  +[\d.]+ %", text, re.MULTILINE)}
+        rows = {
+            found[1]: (int(found[2]), float(found[3]))
+            for found in re.finditer(r"^(\S.*?)  +(\d+)  +([\d.]+)  +[\d.]+ %", text, re.MULTILINE)
+        }
         workers = plan["workers"]
 
         def agree(row, nodes, money):
@@ -53,6 +70,7 @@ class Answers(unittest.TestCase):
         def figure(pattern):
             found = re.search(pattern, headline)
             return (int(found["nodes"]), float(found["money"])) if found else (0, 0)
+
         now = figure(r"Now, a plan frees (?P<money>[\d.]+) a month .*?: (?P<nodes>\d+) of")
         self.assertEqual(now[0], len(plan["steps"]))
         self.assertAlmostEqual(now[1], plan["saving"]["costPerMonth"], delta=0.51)

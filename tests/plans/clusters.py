@@ -3,6 +3,7 @@
 
 Each trait is rare in a cluster, so that most clusters have a plan that moves pods, and common over a few dozen seeds.
 """
+
 import argparse
 import json
 import random
@@ -22,7 +23,7 @@ class Generator:
     def __init__(self, seed, size):
         self.chance = random.Random(seed)
         self.size = size or self.chance.randint(6, 30)
-        self.zones = [f"zone-{letter}" for letter in "abc"[:self.chance.choice([1, 2, 3, 3, 3])]]
+        self.zones = [f"zone-{letter}" for letter in "abc"[: self.chance.choice([1, 2, 3, 3, 3])]]
         self.items = [objects.namespace(name) for name in ("kube-system", *SPACES)]
         self.nodes, self.placement, self.used = [], {}, model.usage({})
         self.workloads = 0
@@ -35,8 +36,20 @@ class Generator:
         # Clouds leave the pods less than the round figures.
         kept = self.chance.choice([0, 0.08])
         for i in range(count):
-            own = {"pool": pool, "node.kubernetes.io/instance-type": f"{pool}.{cores}", ZONE: self.zones[(first_zone + i) % len(self.zones)]}
-            item = objects.node(f"{pool}-{i}", cores - kept, cores * gib_per_core * (1 - kept), gpus, pods, {**own, **(labels or {})}, taints)
+            own = {
+                "pool": pool,
+                "node.kubernetes.io/instance-type": f"{pool}.{cores}",
+                ZONE: self.zones[(first_zone + i) % len(self.zones)],
+            }
+            item = objects.node(
+                f"{pool}-{i}",
+                cores - kept,
+                cores * gib_per_core * (1 - kept),
+                gpus,
+                pods,
+                {**own, **(labels or {})},
+                taints,
+            )
             self.items.append(item)
             self.nodes.append(model.Node(item))
 
@@ -47,17 +60,31 @@ class Generator:
             if not karpenter or self.one_in(4):
                 return {}
             return {objects.NODE_POOL: pool, objects.CAPACITY_TYPE: "reserved" if self.one_in(5) else "on-demand"}
-        special = [("gpu", 4, 16, {"gpus": chance.choice([1, 2, 4]), "taints": [GPU_TAINT] * self.one_in(3)}),
-                   ("arm", 5, 8, {"labels": {ARCH: "arm64"}}), ("windows", 7, 8, {"labels": {OS: "windows"}}),
-                   ("batch", 4, 8, {"taints": [DEDICATED]}), ("old", 6, 8, {"taints": [RETIRING]}), ("large", 4, 48, {})]
+
+        special = [
+            ("gpu", 4, 16, {"gpus": chance.choice([1, 2, 4]), "taints": [GPU_TAINT] * self.one_in(3)}),
+            ("arm", 5, 8, {"labels": {ARCH: "arm64"}}),
+            ("windows", 7, 8, {"labels": {OS: "windows"}}),
+            ("batch", 4, 8, {"taints": [DEDICATED]}),
+            ("old", 6, 8, {"taints": [RETIRING]}),
+            ("large", 4, 48, {}),
+        ]
         for pool, rarity, cores, traits in special:
             count = 1 if pool == "large" else chance.randint(1, max(2, self.size // 6))
             if self.one_in(rarity) and len(self.nodes) + count <= self.size // 2:
-                self.add_pool(pool, count, cores, 4, **{**traits, "labels": {**traits.get("labels", {}), **managed(pool)}})
+                self.add_pool(
+                    pool, count, cores, 4, **{**traits, "labels": {**traits.get("labels", {}), **managed(pool)}}
+                )
         for left in range(chance.randint(2, 4), 0, -1):
             family = chance.choice("cmmr")
             pool = f"{family}{left}"
-            self.add_pool(pool, (self.size - len(self.nodes)) // left, chance.choice([2, 4, 4, 8, 8, 16]), FAMILIES[family], labels=managed(pool))
+            self.add_pool(
+                pool,
+                (self.size - len(self.nodes)) // left,
+                chance.choice([2, 4, 4, 8, 8, 16]),
+                FAMILIES[family],
+                labels=managed(pool),
+            )
 
     def pool(self, name):
         return [node for node in self.nodes if node.labels["pool"] == name]
@@ -71,13 +98,24 @@ class Generator:
         templates = [objects.template("network-agent", 0.1, 0.125, **everywhere)]
         if self.one_in(2):
             logs = [{"name": "logs", "hostPath": {"path": "/var/log"}}]
-            templates.append(objects.template("log-agent", *self.chance.choice([(0, 0), (0.05, 0.25)]), nodeSelector={OS: "linux"},
-                                              volumes=logs, **everywhere))
+            templates.append(
+                objects.template(
+                    "log-agent",
+                    *self.chance.choice([(0, 0), (0.05, 0.25)]),
+                    nodeSelector={OS: "linux"},
+                    volumes=logs,
+                    **everywhere,
+                )
+            )
         if self.pool("batch") and not self.one_in(3):
-            templates.append(objects.template("batch-agent", 0.1, 0.125, nodeSelector={"pool": "batch"}, tolerations=[DEDICATED]))
+            templates.append(
+                objects.template("batch-agent", 0.1, 0.125, nodeSelector={"pool": "batch"}, tolerations=[DEDICATED])
+            )
         for template in templates:
             name = template["metadata"]["labels"]["app"]
-            homes = [node for node in self.nodes if template["spec"].get("nodeSelector", {}).items() <= node.labels.items()]
+            homes = [
+                node for node in self.nodes if template["spec"].get("nodeSelector", {}).items() <= node.labels.items()
+            ]
             owner = objects.controller("DaemonSet", "kube-system", name, template, len(homes))
             self.items.append(owner)
             for node in homes:
@@ -94,19 +132,31 @@ class Generator:
             key = chance.choice(["pool", "pool", OS, ARCH, ZONE])
             spec["nodeSelector"] = {key: home.labels[key]}
         if self.one_in(8):
-            affinity["podAntiAffinity"] = {model.REQUIRED: [objects.pod_term(app, chance.choice([HOST, HOST, HOST, ZONE]))]}
+            affinity["podAntiAffinity"] = {
+                model.REQUIRED: [objects.pod_term(app, chance.choice([HOST, HOST, HOST, ZONE]))]
+            }
         elif self.one_in(8):
             term = objects.pod_term(app, chance.choice([HOST, HOST, ZONE]))
-            affinity["podAntiAffinity"] = {model.PREFERRED: [{"weight": chance.choice([1, 50, 100]), "podAffinityTerm": term}]}
+            affinity["podAntiAffinity"] = {
+                model.PREFERRED: [{"weight": chance.choice([1, 50, 100]), "podAffinityTerm": term}]
+            }
         elif self.one_in(25):
             term = objects.pod_term(f"app-{chance.randint(1, self.workloads)}", ZONE)
-            affinity["podAffinity"] = {model.PREFERRED: [{"weight": 20, "podAffinityTerm": {**term, "namespaces": list(SPACES)}}]}
+            affinity["podAffinity"] = {
+                model.PREFERRED: [{"weight": 20, "podAffinityTerm": {**term, "namespaces": list(SPACES)}}]
+            }
         if self.one_in(12):
             keys = chance.sample(["pool", ZONE], chance.randint(1, 2))
-            affinity["nodeAffinity"] = {model.PREFERRED: [{"weight": chance.randint(1, 100), "preference": objects.node_term(key, home.labels[key])}
-                                                          for key in keys]}
+            affinity["nodeAffinity"] = {
+                model.PREFERRED: [
+                    {"weight": chance.randint(1, 100), "preference": objects.node_term(key, home.labels[key])}
+                    for key in keys
+                ]
+            }
         if self.one_in(5):
-            spec["topologySpreadConstraints"] = [objects.spreading(app, chance.choice([ZONE, ZONE, HOST]), chance.randint(1, 2), self.one_in(2))]
+            spec["topologySpreadConstraints"] = [
+                objects.spreading(app, chance.choice([ZONE, ZONE, HOST]), chance.randint(1, 2), self.one_in(2))
+            ]
         return {**spec, **({"affinity": affinity} if affinity else {})}
 
     def marks(self, wanted):
@@ -124,7 +174,9 @@ class Generator:
             if not nodes:
                 break
             # As kube-scheduler does, prefer emptier nodes; but a cluster with a history is never quite even.
-            homes.append((pod, min(self.chance.choices(nodes, k=2), key=lambda node: model.size(self.used[node]) / node.cost)))
+            homes.append(
+                (pod, min(self.chance.choices(nodes, k=2), key=lambda node: model.size(self.used[node]) / node.cost))
+            )
             self.run(*homes[-1])
         while len(homes) % shards:
             pod, node = homes.pop()
@@ -149,12 +201,18 @@ class Generator:
     def add_service(self, busy, scale):
         chance, app, home = self.chance, self.next_name(), self.chance.choice(busy)
         kind = chance.choices(["ReplicaSet", "StatefulSet", "StatefulGroup"], [15, 4, 1])[0]
-        replicas, shards = (chance.choice([1, 3, 3, 5]), chance.randint(1, 3)) if kind == "StatefulGroup" else (chance.randint(1, 9), 1)
+        replicas, shards = (
+            (chance.choice([1, 3, 3, 5]), chance.randint(1, 3))
+            if kind == "StatefulGroup"
+            else (chance.randint(1, 9), 1)
+        )
         cores = 0 if self.one_in(10) else scale * chance.choice([0.1, 0.1, 0.25, 0.25, 0.5, 0.5, 1, 2])
         spec, marked = self.rules(app, home), self.one_in(8) or (replicas == 1 and not self.one_in(5))
         disk = chance.choices([None, "zonal", "hostPath"], [5, 5, 1])[0] if kind != "ReplicaSet" else None
         if self.one_in(12):
-            source = chance.choice([{"hostPath": {"path": "/cache"}}, {"emptyDir": {}}, {"emptyDir": {"medium": "Memory"}}])
+            source = chance.choice(
+                [{"hostPath": {"path": "/cache"}}, {"emptyDir": {}}, {"emptyDir": {"medium": "Memory"}}]
+            )
             spec["volumes"], marked = [{"name": "cache", **source}], not self.one_in(3)
         if (disk == "hostPath" or "volumes" in spec) and not marked:
             replicas, shards = min(replicas, 3), 1
@@ -162,11 +220,15 @@ class Generator:
         candidates = [node for node in busy if all(node.labels[key] == home.labels[key] for key in (OS, ARCH))]
         if kind == "ReplicaSet" and self.one_in(30):
             spec["nodeName"], candidates, replicas, marked = home.name, [home], chance.randint(1, 2), True
-        template = objects.template(app, cores, cores * chance.choice([1, 2, 4, 4, 8]), annotations=self.marks(marked), **spec)
+        template = objects.template(
+            app, cores, cores * chance.choice([1, 2, 4, 4, 8]), annotations=self.marks(marked), **spec
+        )
         self.add_workload(kind, template, replicas, candidates, shards, disk)
 
     def add_job(self, cores, pods, candidates):
-        template = objects.template(self.next_name(), cores, 2 * cores, annotations=self.marks(self.one_in(4)), restartPolicy="Never")
+        template = objects.template(
+            self.next_name(), cores, 2 * cores, annotations=self.marks(self.one_in(4)), restartPolicy="Never"
+        )
         self.add_workload("Job", template, pods, candidates)
 
     def generate(self):

@@ -3,6 +3,7 @@
 
 CLUSTER is a List of objects. PLAN is what `simulate --consolidate -o json` or `rebalance -o json` has printed for it.
 """
+
 import argparse
 import collections
 import json
@@ -27,8 +28,11 @@ class Plan(NamedTuple):
     @staticmethod
     def of(answer):
         """From the JSON of either planner."""
-        moves = [(move.get("pod") or f"{move['namespace']}/{move['name']}", move["to"])
-                 for step in answer["steps"] for move in step.get("moves", ())]
+        moves = [
+            (move.get("pod") or f"{move['namespace']}/{move['name']}", move["to"])
+            for step in answer["steps"]
+            for move in step.get("moves", ())
+        ]
         return Plan([step["node"] for step in answer["steps"]], moves, tuple(answer.get("notes", ())))
 
 
@@ -106,7 +110,10 @@ def zones(change):
 def _homeless(lost, present, domains, placement):
     """The first pod of a lost node that the other nodes cannot take, or None."""
     pods = [pod for pod in model.pods_on(lost, placement) if pod.kind != "DaemonSet"]
-    others, placement = [node for node in present if node is not lost], {pod: node for pod, node in placement.items() if node is not lost}
+    others, placement = (
+        [node for node in present if node is not lost],
+        {pod: node for pod, node in placement.items() if node is not lost},
+    )
     used = model.usage(placement)
     for pod in sorted(pods, key=lambda pod: (-model.size(pod.requests), pod.space, pod.name)):
         node = next(model.feasible(pod, others, domains, placement, used), None)
@@ -125,7 +132,11 @@ def headroom(change):
 
 
 def _node_weights(pod, node):
-    return sum(term["weight"] for term in pod.affinity("nodeAffinity", model.PREFERRED) if model.matches(term["preference"], node.labels))
+    return sum(
+        term["weight"]
+        for term in pod.affinity("nodeAffinity", model.PREFERRED)
+        if model.matches(term["preference"], node.labels)
+    )
 
 
 def _pod_weights(placement):
@@ -135,7 +146,11 @@ def _pod_weights(placement):
             for each in pod.affinity(kind, model.PREFERRED):
                 term = each["podAffinityTerm"]
                 key = term["topologyKey"]
-                near = [other for other, node in placement.items() if key in home.labels and node.labels.get(key) == home.labels[key]]
+                near = [
+                    other
+                    for other, node in placement.items()
+                    if key in home.labels and node.labels.get(key) == home.labels[key]
+                ]
                 weights += sign * each["weight"] * sum(other is not pod and pod.selects(term, other) for other in near)
     return weights
 
@@ -170,13 +185,17 @@ def platform(change):
 
 
 def node_name(change):
-    return (f"{pod.key} moves, but its template names a node" for pod, _ in change.moves if pod.template.get("nodeName"))
+    return (
+        f"{pod.key} moves, but its template names a node" for pod, _ in change.moves if pod.template.get("nodeName")
+    )
 
 
 def data(change):
     for pod, _ in change.moves:
-        local = any("hostPath" in volume or ("emptyDir" in volume and volume["emptyDir"].get("medium") != "Memory")
-                    for volume in [*pod.spec.get("volumes", ()), *pod.volumes])
+        local = any(
+            "hostPath" in volume or ("emptyDir" in volume and volume["emptyDir"].get("medium") != "Memory")
+            for volume in [*pod.spec.get("volumes", ()), *pod.volumes]
+        )
         if local and "true" not in (pod.marks.get(objects.MOVABLE), pod.marks.get(objects.SAFE_TO_EVICT)):
             yield f"{pod.key} leaves its data on {change.before[pod].name}, and has no mark"
 
@@ -212,17 +231,31 @@ def saving(change):
     def cost_after_jobs(present, placement):
         in_use = {node for pod, node in placement.items() if pod.kind not in ("DaemonSet", "Job")}
         return sum(node.cost for node in present if node in in_use or node not in may_go)
+
     without, with_plan = cost_after_jobs(change.nodes, change.before), cost_after_jobs(change.stay, change.after)
     if with_plan > without:
         yield f"after its Jobs the cluster costs {float(with_plan):g} with the plan, and {float(without):g} without"
-    left, words = {pod.workload for pod in change.after}, re.findall(r"[\w-]+(?:\.[\w-]+)*", json.dumps(change.plan.notes))
+    left, words = (
+        {pod.workload for pod in change.after},
+        re.findall(r"[\w-]+(?:\.[\w-]+)*", json.dumps(change.plan.notes)),
+    )
     for pod in change.before:
         if pod.kind == "DaemonSet" and pod.workload not in left and pod.owner not in words:
             yield f"{pod.workload} loses its last pod, and no note names it"
 
 
-ROWS = {"valid": valid, "nodes": nodes, "zones": zones, "headroom": headroom, "preferences": preferences, "platform": platform,
-        "nodeName": node_name, "data": data, "crowding": crowding, "real saving": saving}
+ROWS = {
+    "valid": valid,
+    "nodes": nodes,
+    "zones": zones,
+    "headroom": headroom,
+    "preferences": preferences,
+    "platform": platform,
+    "nodeName": node_name,
+    "data": data,
+    "crowding": crowding,
+    "real saving": saving,
+}
 
 
 def judge(items, plan, relax=()):
@@ -253,7 +286,9 @@ def main():
     relax = arguments.relax.replace(",", " ").split()
     if not set(relax) <= set(RELAXABLE):
         parser.error(f"--relax takes {','.join(RELAXABLE)}")
-    broken = judge(json.loads(arguments.cluster.read_bytes())["items"], Plan.of(json.loads(arguments.plan.read_bytes())), relax)
+    broken = judge(
+        json.loads(arguments.cluster.read_bytes())["items"], Plan.of(json.loads(arguments.plan.read_bytes())), relax
+    )
     for each in broken:
         print(f"{each.row}: {each.message}")
     return 1 if broken else 0

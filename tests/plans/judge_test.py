@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The judge notices a bad plan for each row, and accepts the good plan next to it."""
+
 import unittest
 
 import clusters
@@ -24,7 +25,9 @@ class Case(unittest.TestCase):
         self.items.append(owner)
         for i, home in enumerate(homes):
             claim = None if disk is None else f"{name}-{i}"
-            self.items.append(objects.pod(owner, f"{name}-{i}", home, i % shards if kind == "StatefulGroup" else None, claim))
+            self.items.append(
+                objects.pod(owner, f"{name}-{i}", home, i % shards if kind == "StatefulGroup" else None, claim)
+            )
             self.items += objects.bound_claim("ns", claim, disk) if claim else []
 
     def expect(self, row, gone, moves="", relax=(), notes=()):
@@ -40,8 +43,17 @@ class Valid(Case):
         self.app("web", "a")
         self.app("agent", "abcd", kind="DaemonSet")
         self.expect(None, "a", "web-0>b")
-        for gone, moves in (("a", ""), ("a", "web-0>b web-0>c"), ("ab", "web-0>b"), ("", "web-0>b"), ("a", "web-0>b agent-0>b"),
-                            ("a", "web-0>x"), ("ax", "web-0>b"), ("aa", "web-0>b"), ("a", "web-0>b other-0>b")):
+        for gone, moves in (
+            ("a", ""),
+            ("a", "web-0>b web-0>c"),
+            ("ab", "web-0>b"),
+            ("", "web-0>b"),
+            ("a", "web-0>b agent-0>b"),
+            ("a", "web-0>x"),
+            ("ax", "web-0>b"),
+            ("aa", "web-0>b"),
+            ("a", "web-0>b other-0>b"),
+        ):
             self.expect("valid", gone, moves)
 
     def test_filters(self):
@@ -126,7 +138,11 @@ class Preferences(Case):
         self.nodes("ab", labels={"disk": "fast"})
         self.nodes("c")
         self.nodes("d", labels={"disk": "fast"}, taints=[{"key": "old", "effect": "PreferNoSchedule"}])
-        self.app("web", "a", affinity={"nodeAffinity": {PREFERRED: [{"weight": 1, "preference": objects.node_term("disk", "fast")}]}})
+        self.app(
+            "web",
+            "a",
+            affinity={"nodeAffinity": {PREFERRED: [{"weight": 1, "preference": objects.node_term("disk", "fast")}]}},
+        )
         self.expect(None, "a", "web-0>b")
         self.expect("preferences", "a", "web-0>c")
         self.expect("preferences", "a", "web-0>d")
@@ -170,8 +186,13 @@ class WhatPodsKeep(Case):
     def test_data(self):
         def volume(**source):
             return {"volumes": [{"name": "data", **source}]}
-        for row, traits in (("data", volume(hostPath={"path": "/data"})), ("data", volume(emptyDir={})), ("data", {"disk": ""}),
-                            (None, volume(emptyDir={"medium": "Memory"}))):
+
+        for row, traits in (
+            ("data", volume(hostPath={"path": "/data"})),
+            ("data", volume(emptyDir={})),
+            ("data", {"disk": ""}),
+            (None, volume(emptyDir={"medium": "Memory"})),
+        ):
             for mark in (None, objects.MOVABLE, objects.SAFE_TO_EVICT):
                 self.setUp()
                 self.app("web", "a", annotations={mark: "true"} if mark else {}, **traits)
@@ -229,7 +250,14 @@ class Saving(Case):
 class Order(unittest.TestCase):
     def test_steps_and_moves_are_equal(self):
         plan = judge.Plan.of({"steps": [{"node": "a", "moves": [{"pod": "ns/web-0", "to": "c"}]}, {"node": "b"}]})
-        same = judge.Plan.of({"steps": [{"node": "a", "moves": [{"namespace": "ns", "name": "web-0", "to": "c"}]}, {"node": "b", "moves": []}]})
+        same = judge.Plan.of(
+            {
+                "steps": [
+                    {"node": "a", "moves": [{"namespace": "ns", "name": "web-0", "to": "c"}]},
+                    {"node": "b", "moves": []},
+                ]
+            }
+        )
         self.assertEqual(judge.order(plan, same), [])
         for other in (plan._replace(gone=["b", "a"]), plan._replace(moves=[("ns/web-0", "d")])):
             self.assertEqual([each.row for each in judge.order(plan, other)], ["order"])

@@ -3,6 +3,7 @@
 It knows what clusters.py writes. It has no init containers, host ports, required pod affinity or namespace selectors.
 A placement is a dict from Pod to Node.
 """
+
 import collections
 import re
 from fractions import Fraction
@@ -10,8 +11,22 @@ from fractions import Fraction
 from objects import GPU, SHARD
 
 MI, GI = 2**20, 2**30
-UNITS = {"": 1, "m": Fraction(1, 1000), "k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12, "Ki": 2**10, "Mi": MI, "Gi": GI, "Ti": 2**40}
-REQUIRED, PREFERRED = "requiredDuringSchedulingIgnoredDuringExecution", "preferredDuringSchedulingIgnoredDuringExecution"
+UNITS = {
+    "": 1,
+    "m": Fraction(1, 1000),
+    "k": 10**3,
+    "M": 10**6,
+    "G": 10**9,
+    "T": 10**12,
+    "Ki": 2**10,
+    "Mi": MI,
+    "Gi": GI,
+    "Ti": 2**40,
+}
+REQUIRED, PREFERRED = (
+    "requiredDuringSchedulingIgnoredDuringExecution",
+    "preferredDuringSchedulingIgnoredDuringExecution",
+)
 
 
 def amounts(resources):
@@ -36,10 +51,14 @@ def total(many):
 
 def matches(selector, labels):
     """For label selectors and the terms of node selectors."""
+
     def holds(rule):
         has, listed = rule["key"] in labels, labels.get(rule["key"]) in rule.get("values", ())
         return {"In": listed, "NotIn": not listed, "Exists": has, "DoesNotExist": not has}[rule["operator"]]
-    return selector.get("matchLabels", {}).items() <= labels.items() and all(map(holds, selector.get("matchExpressions", ())))
+
+    return selector.get("matchLabels", {}).items() <= labels.items() and all(
+        map(holds, selector.get("matchExpressions", ()))
+    )
 
 
 class Node:
@@ -79,17 +98,25 @@ class Pod:
         return other.space in (term.get("namespaces") or [self.space]) and matches(term["labelSelector"], other.labels)
 
     def selects_node(self, node):
-        return self.spec.get("nodeSelector", {}).items() <= node.labels.items() and node.meets(self.affinity("nodeAffinity", REQUIRED))
+        return self.spec.get("nodeSelector", {}).items() <= node.labels.items() and node.meets(
+            self.affinity("nodeAffinity", REQUIRED)
+        )
 
     def reaches_volumes(self, node):
         return all(node.meets(volume.get("nodeAffinity", {}).get("required")) for volume in self.volumes)
 
     def untolerated(self, node, *effects):
         def tolerates(rule, taint):
-            return (rule.get("effect", "") in ("", taint["effect"]) and rule.get("key", "") in ("", taint["key"])
-                    and (rule.get("operator") == "Exists" or rule.get("value", "") == taint.get("value", "")))
-        return sum(taint["effect"] in effects and not any(tolerates(rule, taint) for rule in self.spec.get("tolerations", ()))
-                   for taint in node.taints)
+            return (
+                rule.get("effect", "") in ("", taint["effect"])
+                and rule.get("key", "") in ("", taint["key"])
+                and (rule.get("operator") == "Exists" or rule.get("value", "") == taint.get("value", ""))
+            )
+
+        return sum(
+            taint["effect"] in effects and not any(tolerates(rule, taint) for rule in self.spec.get("tolerations", ()))
+            for taint in node.taints
+        )
 
 
 def controller_of(item):
@@ -102,13 +129,22 @@ def read(items):
     nodes = sorted((Node(item) for item in items if item["kind"] == "Node"), key=lambda node: node.name.encode())
     named, placement = {node.name: node for node in nodes}, {}
     for item in items:
-        if item["kind"] != "Pod" or not item["spec"].get("nodeName") or item.get("status", {}).get("phase") in ("Succeeded", "Failed"):
+        if (
+            item["kind"] != "Pod"
+            or not item["spec"].get("nodeName")
+            or item.get("status", {}).get("phase") in ("Succeeded", "Failed")
+        ):
             continue
         space, owner = item["metadata"].get("namespace"), controller_of(item)
-        claims = [index["PersistentVolumeClaim", space, each["persistentVolumeClaim"]["claimName"]]
-                  for each in item["spec"].get("volumes", ()) if "persistentVolumeClaim" in each]
+        claims = [
+            index["PersistentVolumeClaim", space, each["persistentVolumeClaim"]["claimName"]]
+            for each in item["spec"].get("volumes", ())
+            if "persistentVolumeClaim" in each
+        ]
         volumes = [index["PersistentVolume", None, claim["spec"]["volumeName"]]["spec"] for claim in claims]
-        template = index.get((owner.get("kind"), space, owner.get("name")), {}).get("spec", {}).get("template", {}).get("spec")
+        template = (
+            index.get((owner.get("kind"), space, owner.get("name")), {}).get("spec", {}).get("template", {}).get("spec")
+        )
         placement[Pod(item, volumes, template)] = named[item["spec"]["nodeName"]]
     return nodes, placement
 
@@ -144,7 +180,9 @@ def refusal(pod, placement):
     taken = set()
     for other, node in placement.items():
         if other is not pod and (pod.repels or other.repels):
-            terms = [term for term in pod.repels if pod.selects(term, other)] + [term for term in other.repels if other.selects(term, pod)]
+            terms = [term for term in pod.repels if pod.selects(term, other)] + [
+                term for term in other.repels if other.selects(term, pod)
+            ]
             taken.update((term["topologyKey"], node.labels.get(term["topologyKey"])) for term in terms)
 
     def why(node):
@@ -155,6 +193,7 @@ def refusal(pod, placement):
         if not pod.reaches_volumes(node):
             return "the affinity of its volume"
         return None if taken.isdisjoint(node.labels.items()) else "anti-affinity"
+
     return why
 
 
@@ -166,4 +205,9 @@ def feasible(pod, candidates, domains, placement, used):
     def even(node, rule, counts):
         count = counts.get(node.labels.get(rule["topologyKey"]))
         return count is not None and count + pod.selects(rule, pod) - min(counts.values()) <= rule["maxSkew"]
-    return (node for node in candidates if has_room(node, used[node], pod) and not refused(node) and all(even(node, *each) for each in spread))
+
+    return (
+        node
+        for node in candidates
+        if has_room(node, used[node], pod) and not refused(node) and all(even(node, *each) for each in spread)
+    )

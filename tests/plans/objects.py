@@ -16,7 +16,11 @@ def as_list(items):
 def _object(kind, name, space=None, version="v1", **meta):
     where = {"namespace": space} if space else {}
     uid = f"{kind}-{space or 'cluster'}-{name}".lower()
-    return {"apiVersion": version, "kind": kind, "metadata": {"name": name, **where, "uid": uid, "creationTimestamp": OLD, **meta}}
+    return {
+        "apiVersion": version,
+        "kind": kind,
+        "metadata": {"name": name, **where, "uid": uid, "creationTimestamp": OLD, **meta},
+    }
 
 
 def _amounts(cores, gib, gpus):
@@ -30,16 +34,20 @@ def namespace(name):
 
 def node(name, cores, gib, gpus=0, pods=110, labels=None, taints=()):
     room = {**_amounts(cores, gib, gpus), "pods": str(pods)}
-    return {**_object("Node", name, labels={HOST: name, OS: "linux", ARCH: "amd64", **(labels or {})}),
-            "spec": {"taints": list(taints)},
-            "status": {"allocatable": room, "capacity": room, "conditions": [{"type": "Ready", "status": "True"}]}}
+    return {
+        **_object("Node", name, labels={HOST: name, OS: "linux", ARCH: "amd64", **(labels or {})}),
+        "spec": {"taints": list(taints)},
+        "status": {"allocatable": room, "capacity": room, "conditions": [{"type": "Ready", "status": "True"}]},
+    }
 
 
 def template(app, cores, gib, gpus=0, annotations=None, **spec):
     resources = {"requests": _amounts(cores, gib, gpus), "limits": _amounts(0, 0, gpus)}
     container = {"name": "main", "image": f"example.test/{app}:1", "resources": resources}
-    return {"metadata": {"labels": {"app": app}, "annotations": annotations or {}},
-            "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec}}
+    return {
+        "metadata": {"labels": {"app": app}, "annotations": annotations or {}},
+        "spec": {"schedulerName": "stowage-scheduler", "containers": [container], **spec},
+    }
 
 
 def controller(kind, space, name, pod_template, replicas, shards=1):
@@ -49,7 +57,12 @@ def controller(kind, space, name, pod_template, replicas, shards=1):
         spec.update(parallelism=pods, completions=pods, backoffLimit=100)
         status = {"active": pods, "ready": pods, "startTime": OLD}
     elif kind == "DaemonSet":
-        status = {"observedGeneration": 1, "desiredNumberScheduled": pods, "currentNumberScheduled": pods, "numberReady": pods}
+        status = {
+            "observedGeneration": 1,
+            "desiredNumberScheduled": pods,
+            "currentNumberScheduled": pods,
+            "numberReady": pods,
+        }
     else:
         spec.update(replicas=replicas, **({"shards": shards} if kind == "StatefulGroup" else {}))
         status = {"observedGeneration": 1, "replicas": pods, "readyReplicas": pods, "availableReplicas": pods}
@@ -68,11 +81,29 @@ def pod(owner, name, node_name, shard=None, claim=None):
     spec = {**pod_template["spec"], "nodeName": node_name}
     if claim:
         spec["volumes"] = [*spec.get("volumes", []), {"name": "data", "persistentVolumeClaim": {"claimName": claim}}]
-    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": meta["name"], "uid": meta["uid"], "controller": True}
-    return {**_object("Pod", name, meta["namespace"], labels=labels, annotations=pod_template["metadata"]["annotations"],
-                      ownerReferences=[reference]),
-            "spec": spec,
-            "status": {"phase": "Running", "startTime": OLD, "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": OLD}]}}
+    reference = {
+        "apiVersion": owner["apiVersion"],
+        "kind": owner["kind"],
+        "name": meta["name"],
+        "uid": meta["uid"],
+        "controller": True,
+    }
+    return {
+        **_object(
+            "Pod",
+            name,
+            meta["namespace"],
+            labels=labels,
+            annotations=pod_template["metadata"]["annotations"],
+            ownerReferences=[reference],
+        ),
+        "spec": spec,
+        "status": {
+            "phase": "Running",
+            "startTime": OLD,
+            "conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": OLD}],
+        },
+    }
 
 
 def node_term(key, *values):
@@ -84,18 +115,36 @@ def pod_term(app, key):
 
 
 def spreading(app, key, max_skew, hard):
-    return {**pod_term(app, key), "maxSkew": max_skew, "whenUnsatisfiable": "DoNotSchedule" if hard else "ScheduleAnyway"}
+    return {
+        **pod_term(app, key),
+        "maxSkew": max_skew,
+        "whenUnsatisfiable": "DoNotSchedule" if hard else "ScheduleAnyway",
+    }
 
 
 def bound_claim(space, name, zone=None):
     """A claim and its volume: a disk of that zone, or else a hostPath that any node seems to reach."""
-    claim, volume_name = _object("PersistentVolumeClaim", name, space, annotations={"pv.kubernetes.io/bind-completed": "yes"}), f"{space}-{name}"
+    claim, volume_name = (
+        _object("PersistentVolumeClaim", name, space, annotations={"pv.kubernetes.io/bind-completed": "yes"}),
+        f"{space}-{name}",
+    )
     common = {"accessModes": ["ReadWriteOnce"], "storageClassName": ""}
     source = {"hostPath": {"path": f"/data/{name}"}}
     if zone:
-        source = {"csi": {"driver": "disk.example.test", "volumeHandle": volume_name},
-                  "nodeAffinity": {"required": {"nodeSelectorTerms": [node_term(ZONE, zone)]}}}
+        source = {
+            "csi": {"driver": "disk.example.test", "volumeHandle": volume_name},
+            "nodeAffinity": {"required": {"nodeSelectorTerms": [node_term(ZONE, zone)]}},
+        }
     reference = {"namespace": space, "name": name, "uid": claim["metadata"]["uid"]}
-    return [{**claim, "spec": {**common, "volumeName": volume_name, "resources": {"requests": {"storage": "1Gi"}}}, "status": {"phase": "Bound"}},
-            {**_object("PersistentVolume", volume_name), "spec": {**common, **source, "capacity": {"storage": "1Gi"}, "claimRef": reference},
-             "status": {"phase": "Bound"}}]
+    return [
+        {
+            **claim,
+            "spec": {**common, "volumeName": volume_name, "resources": {"requests": {"storage": "1Gi"}}},
+            "status": {"phase": "Bound"},
+        },
+        {
+            **_object("PersistentVolume", volume_name),
+            "spec": {**common, **source, "capacity": {"storage": "1Gi"}, "claimRef": reference},
+            "status": {"phase": "Bound"},
+        },
+    ]

@@ -6,6 +6,7 @@ Settings are environment variables:
   SEED      the first seed (default 1). A seed alone decides its cluster, what is relaxed, and whether it is also shuffled
   PLUGIN    the program (default BUILD_DIR/cmd/kubectl-stowage/kubectl-stowage)
 """
+
 import collections
 import concurrent.futures
 import functools
@@ -52,13 +53,27 @@ def configuration(relax):
     rebalancing = {"mode": "DryRun", "maxMovesPerNode": 1000, "maxMovesPerHour": 10000}
     if relax:
         rebalancing["relax"] = [word.capitalize() for word in relax]
-    return json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "rebalancing": rebalancing})
+    return json.dumps(
+        {
+            "apiVersion": "kubescheduler.config.k8s.io/v1",
+            "kind": "KubeSchedulerConfiguration",
+            "rebalancing": rebalancing,
+        }
+    )
 
 
 def words(planner, relax, cluster, config):
     if planner == "rebalance":
         return ["rebalance", "--from", str(cluster), "--config", str(config), "-o", "json"]
-    return ["simulate", "--consolidate", "--from", str(cluster), "-o", "json", *(["--relax", ",".join(relax)] if relax else [])]
+    return [
+        "simulate",
+        "--consolidate",
+        "--from",
+        str(cluster),
+        "-o",
+        "json",
+        *(["--relax", ",".join(relax)] if relax else []),
+    ]
 
 
 def plan_of(plugin, planner, items, relax):
@@ -67,7 +82,13 @@ def plan_of(plugin, planner, items, relax):
         cluster.write_text(json.dumps(objects.as_list(items)), encoding="utf-8")
         config.write_text(configuration(relax), encoding="utf-8")
         try:
-            done = subprocess.run([plugin, *words(planner, relax, cluster, config)], capture_output=True, text=True, timeout=60, check=False)
+            done = subprocess.run(
+                [plugin, *words(planner, relax, cluster, config)],
+                capture_output=True,
+                text=True,
+                timeout=60,
+                check=False,
+            )
         except subprocess.TimeoutExpired as error:
             raise NoPlanError("no answer within a minute") from error
     if done.returncode:
@@ -93,12 +114,20 @@ def try_seed(plugin, seed):
 
 
 def report_failure(plugin, outcome):
-    seed, planner, relax, here = outcome.seed, outcome.planner, relaxed(outcome.seed), pathlib.Path(__file__).resolve().parent
+    seed, planner, relax, here = (
+        outcome.seed,
+        outcome.planner,
+        relaxed(outcome.seed),
+        pathlib.Path(__file__).resolve().parent,
+    )
     rows = collections.defaultdict(list)
     for each in outcome.broken:
         rows[each.row].append(each.message)
     for row, messages in rows.items():
-        print(f"FAILED seed {seed}, {planner}, {row}: {messages[0]}" + (f" (and {len(messages) - 1} more)" if messages[1:] else ""))
+        print(
+            f"FAILED seed {seed}, {planner}, {row}: {messages[0]}"
+            + (f" (and {len(messages) - 1} more)" if messages[1:] else "")
+        )
     print(f"  {here}/clusters.py {seed} > cluster.json" + ("  # and with --shuffled" if "order" in rows else ""))
     if planner == "rebalance":
         print(f"  echo '{configuration(relax)}' > config.json")
@@ -109,11 +138,15 @@ def report_failure(plugin, outcome):
 def summarize(planner, outcomes):
     """Whether the planner has passed."""
     moving = sum(each.moves > 0 for each in outcomes)
-    print(f"{planner}: {moving} of {len(outcomes)} plans move pods; "
-          f"they leave {100 * statistics.mean(each.cost_left for each in outcomes):.1f} % of the cost in the mean")
+    print(
+        f"{planner}: {moving} of {len(outcomes)} plans move pods; "
+        f"they leave {100 * statistics.mean(each.cost_left for each in outcomes):.1f} % of the cost in the mean"
+    )
     rows = collections.Counter(row for each in outcomes for row in {broken.row for broken in each.broken})
     if rows:
-        print(f"FAILED {planner}, plans by broken row: {', '.join(f'{row} {count}' for row, count in sorted(rows.items()))}")
+        print(
+            f"FAILED {planner}, plans by broken row: {', '.join(f'{row} {count}' for row, count in sorted(rows.items()))}"
+        )
     idle = len(outcomes) >= ENOUGH_CLUSTERS and moving < LEAST_SHARE_WITH_MOVES * len(outcomes)
     if idle:
         print(f"FAILED {planner}: fewer than {LEAST_SHARE_WITH_MOVES:.0%} of the plans move pods")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The build on a system without Debian's packages: it names what is missing, and goes on when everything is there."""
+
 import os
 import pathlib
 import shutil
@@ -24,7 +25,9 @@ class WithoutDpkg(unittest.TestCase):
         (self.bin / name).chmod(0o755)
 
     def make(self, target: str) -> subprocess.CompletedProcess[str]:
-        env = {name: value for name, value in os.environ.items() if name in ("HOME", "PYTHONPATH")} | {"PATH": str(self.bin)}
+        env = {name: value for name, value in os.environ.items() if name in ("HOME", "PYTHONPATH")} | {
+            "PATH": str(self.bin)
+        }
         return subprocess.run(["make", target], cwd=ROOT, env=env, capture_output=True, text=True, check=False)
 
     def test_goes_on_when_the_programs_are_there(self) -> None:
@@ -57,7 +60,12 @@ class WithoutDpkg(unittest.TestCase):
 
     def test_cmake_names_all_missing_libraries_at_once(self) -> None:
         hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("simdjson", "yaml-cpp", "CLI11")]
-        done = subprocess.run(["cmake", "-S", ROOT, "-B", self.bin / "build", "-G", "Ninja", *hidden], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            ["cmake", "-S", ROOT, "-B", self.bin / "build", "-G", "Ninja", *hidden],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("Libraries are missing: simdjson, yaml-cpp, CLI11\n", done.stderr)
 

@@ -5,6 +5,7 @@ tests/report/report_test.py BUILD [unittest's arguments]
 
 It needs chromium on PATH. With STOWAGE_REPORT_PICTURES=folder, it leaves a picture of each page there.
 """
+
 import html
 import json
 import os
@@ -38,18 +39,32 @@ document.querySelector("iframe").onload = ({target}) => {
 def cluster():
     room = {"cpu": "16", "memory": "64Gi", "pods": "110"}
     names = [f"ip-10-0-{i // 100}-{i % 100}.eu-central-1.compute.internal" for i in range(NODES)]
-    items = [{"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}, "status": {"allocatable": room}} for name in names]
+    items = [
+        {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name}, "status": {"allocatable": room}}
+        for name in names
+    ]
     owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "web", "controller": True}
     for i in range(NODES * 5):
-        container = {"name": "main", "resources": {"requests": {"cpu": f"{250 * (1 + i % 7)}m", "memory": f"{1 + i % 5}Gi"}}}
-        items.append({"apiVersion": "v1", "kind": "Pod", "metadata": {"name": f"checkout-service-7d9f8b6c5d-{i:05}", "ownerReferences": [owner]},
-                      "spec": {"nodeName": names[i * i % 1009 % NODES], "containers": [container]}})
+        container = {
+            "name": "main",
+            "resources": {"requests": {"cpu": f"{250 * (1 + i % 7)}m", "memory": f"{1 + i % 5}Gi"}},
+        }
+        items.append(
+            {
+                "apiVersion": "v1",
+                "kind": "Pod",
+                "metadata": {"name": f"checkout-service-7d9f8b6c5d-{i:05}", "ownerReferences": [owner]},
+                "spec": {"nodeName": names[i * i % 1009 % NODES], "containers": [container]},
+            }
+        )
     return {"apiVersion": "v1", "kind": "List", "items": items}, names
 
 
 class Report(unittest.TestCase):
     def setUp(self):
-        self.browser = shutil.which("chromium") or self.fail("chromium is not on PATH; type: sudo apt-get install chromium")
+        self.browser = shutil.which("chromium") or self.fail(
+            "chromium is not on PATH; type: sudo apt-get install chromium"
+        )
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-report."))
         self.addCleanup(shutil.rmtree, self.folder, ignore_errors=True)
         objects, self.nodes = cluster()
@@ -57,14 +72,38 @@ class Report(unittest.TestCase):
 
     def look(self, width, *flags):
         (self.folder / "frame.html").write_text(FRAME % width)
-        words = [self.browser, "--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-                 "--disable-component-update", "--disable-sync", "--allow-file-access-from-files", f"--user-data-dir={self.folder}/browser",
-                 *(["--no-sandbox"] if os.geteuid() == 0 else []), *flags, (self.folder / "frame.html").as_uri()]
+        words = [
+            self.browser,
+            "--headless",
+            "--disable-gpu",
+            "--disable-quic",
+            "--no-first-run",
+            "--disable-background-networking",
+            "--disable-component-update",
+            "--disable-sync",
+            "--allow-file-access-from-files",
+            f"--user-data-dir={self.folder}/browser",
+            *(["--no-sandbox"] if os.geteuid() == 0 else []),
+            *flags,
+            (self.folder / "frame.html").as_uri(),
+        ]
         return subprocess.run(words, capture_output=True, text=True, check=True, timeout=120).stdout
 
     def check(self, name, *question):
-        done = subprocess.run([BUILD / "cmd/kubectl-stowage/kubectl-stowage", "simulate", "--from", self.folder / "cluster.json",
-                               "--html", self.folder / "report.html", *question], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [
+                BUILD / "cmd/kubectl-stowage/kubectl-stowage",
+                "simulate",
+                "--from",
+                self.folder / "cluster.json",
+                "--html",
+                self.folder / "report.html",
+                *question,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         self.assertEqual(done.returncode, 0, done.stderr)
         for width in 360, 1200:
             seen = json.loads(html.unescape(re.search(r'data-seen="([^"]*)"', self.look(width, "--dump-dom")).group(1)))
@@ -90,7 +129,12 @@ class Report(unittest.TestCase):
         self.assertIn(self.nodes[1], self.check("remove", "--remove-node", self.nodes[1])["text"])
 
     def test_a_manifest(self):
-        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "new"}, "spec": {"containers": [{"resources": {"requests": {"cpu": "8"}}}]}}
+        pod = {
+            "apiVersion": "v1",
+            "kind": "Pod",
+            "metadata": {"name": "new"},
+            "spec": {"containers": [{"resources": {"requests": {"cpu": "8"}}}]},
+        }
         (self.folder / "pod.json").write_text(json.dumps(pod))
         self.assertIn("1 of 1 pods fit", self.check("fit", "-f", self.folder / "pod.json")["text"])
 

@@ -5,6 +5,7 @@ tests/site/site_test.py [unittest's arguments]
 
 It needs chromium on PATH, and installs Playwright into the project's cache. With STOWAGE_SITE_PICTURES=folder, it leaves pictures there.
 """
+
 import functools
 import http.server
 import json
@@ -22,11 +23,27 @@ import urllib.parse
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SITE = ROOT / "build/site"
 PHONE, DESK = {"width": 360, "height": 800}, {"width": 1400, "height": 1000}
-PICTURED = {"index.html", "docs/index.html", "docs/hooks.html", "docs/rebalancing.html", "ARCHITECTURE.html", "docs/runbooks/index.html",
-            "charts/stowage/index.html", "examples/valkey/valkey.yaml.html"}
-FLAGS = ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-         # The browser reports a request to another host, but cannot send it.
-         "--no-proxy-server", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"]
+PICTURED = {
+    "index.html",
+    "docs/index.html",
+    "docs/hooks.html",
+    "docs/rebalancing.html",
+    "ARCHITECTURE.html",
+    "docs/runbooks/index.html",
+    "charts/stowage/index.html",
+    "examples/valkey/valkey.yaml.html",
+}
+FLAGS = [
+    "--disable-gpu",
+    "--disable-quic",
+    "--no-first-run",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    # The browser reports a request to another host, but cannot send it.
+    "--no-proxy-server",
+    "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+]
 # The theme hides what sticks out at the side, so the width of the document alone would not show it.
 TOO_WIDE = """() => {
   const scrolls = each => each.tagName != "ARTICLE" && (getComputedStyle(each).overflowX == "auto" || scrolls(each.parentElement));
@@ -82,8 +99,15 @@ class Browser(unittest.TestCase):
         self.addCleanup(context.close)
         context.set_default_timeout(120_000)
         self.faults = []
-        context.on("request", lambda request: request.url.startswith((self.base, "data:", "blob:")) or self.fault(f"requests {request.url}"))
-        context.on("response", lambda response: response.status < 400 or self.fault(f"{response.status} for {response.url}"))
+        context.on(
+            "request",
+            lambda request: (
+                request.url.startswith((self.base, "data:", "blob:")) or self.fault(f"requests {request.url}")
+            ),
+        )
+        context.on(
+            "response", lambda response: response.status < 400 or self.fault(f"{response.status} for {response.url}")
+        )
         self.page = context.new_page()
         self.page.on("pageerror", lambda error: self.fault(f"script error: {error}"))
 
@@ -109,7 +133,9 @@ class Browser(unittest.TestCase):
         self.page.set_viewport_size(DESK)
         self.page.goto(self.base + name)
         # drawings.js sets this width last.
-        self.page.wait_for_function("[...document.querySelectorAll('.drawing')].every(each => each.querySelector('svg')?.style.minWidth)")
+        self.page.wait_for_function(
+            "[...document.querySelectorAll('.drawing')].every(each => each.querySelector('svg')?.style.minWidth)"
+        )
         seen = self.page.evaluate(SEEN)
         if seen["drawings"] != drawings:
             self.fault(f"{seen['drawings']} of {drawings} drawings are drawn")
@@ -125,7 +151,11 @@ class Browser(unittest.TestCase):
         return seen
 
     def test_every_page(self):
-        names = [path.relative_to(SITE).as_posix() for path in sorted(SITE.rglob("*.html")) if path.parent.suffix != ".md" and path.name != "404.html"]
+        names = [
+            path.relative_to(SITE).as_posix()
+            for path in sorted(SITE.rglob("*.html"))
+            if path.parent.suffix != ".md" and path.name != "404.html"
+        ]
         for page in (ROOT / "docs").rglob("*.md"):
             self.assertIn(page.relative_to(ROOT).with_suffix(".html").as_posix().replace("README", "index"), names)
         self.without_search()
@@ -140,7 +170,10 @@ class Browser(unittest.TestCase):
 
     def test_the_parts(self):
         self.page.goto(self.base)
-        self.assertEqual([text.strip() for text in self.page.locator(".md-tabs__link").all_inner_texts()], ["Start", "Guides", "Reference", "Background"])
+        self.assertEqual(
+            [text.strip() for text in self.page.locator(".md-tabs__link").all_inner_texts()],
+            ["Start", "Guides", "Reference", "Background"],
+        )
 
     def test_search_finds_a_page(self):
         self.page.goto(self.base + "docs/concepts.html")
@@ -174,7 +207,12 @@ class Build(unittest.TestCase):
         for folder in "scripts/site", "scripts/lib":
             shutil.copytree(ROOT / folder, self.root / folder)
         subprocess.run(["git", "init", "--quiet", self.root], check=True)
-        self.write({"README.md": "# Home\n", "docs/README.md": "# Index\n## Start\n| | |\n|-|-|\n| [Home](..), [Page](page.md) | |\n"})
+        self.write(
+            {
+                "README.md": "# Home\n",
+                "docs/README.md": "# Index\n## Start\n| | |\n|-|-|\n| [Home](..), [Page](page.md) | |\n",
+            }
+        )
 
     def write(self, files):
         for name, text in files.items():
@@ -187,23 +225,52 @@ class Build(unittest.TestCase):
         return done.stderr
 
     def test_markdown_is_read_as_on_github(self):
-        self.write({"docs/page.md": "# Page\n## `a_b` & c\n## Same\n## Same\nText:\n- one\n  - inner\n\n3. three\n\n<!-- mark -->\n| h |\n|-|\n| `a\\|b` |\n"})
+        self.write(
+            {
+                "docs/page.md": "# Page\n## `a_b` & c\n## Same\n## Same\nText:\n- one\n  - inner\n\n3. three\n\n<!-- mark -->\n| h |\n|-|\n| `a\\|b` |\n"
+            }
+        )
         self.build(0)
         page = (self.root / "build/site/docs/page.html").read_text().replace("\n", "")
-        for part in '<h2 id="a_b--c">', '<h2 id="same-1">', "<li>one<ul><li>inner</li>", '<ol start="3">', "<td><p><code>a|b</code></p></td>":
+        for part in (
+            '<h2 id="a_b--c">',
+            '<h2 id="same-1">',
+            "<li>one<ul><li>inner</li>",
+            '<ol start="3">',
+            "<td><p><code>a|b</code></p></td>",
+        ):
             self.assertIn(part, page)
 
     def test_an_example_brings_its_tracked_files(self):
-        self.write({"docs/page.md": "# Page\n[db](../examples/db)\n", "examples/db/README.md": "# DB\n", "examples/db/group.yaml": "a: b\n"})
+        self.write(
+            {
+                "docs/page.md": "# Page\n[db](../examples/db)\n",
+                "examples/db/README.md": "# DB\n",
+                "examples/db/group.yaml": "a: b\n",
+            }
+        )
         subprocess.run(["git", "-C", self.root, "add", "examples"], check=True)
         self.write({"examples/db/tls.key": "left by a run"})
         self.build(0)
-        self.assertEqual(sorted(os.listdir(self.root / "build/site/examples/db")), ["group.yaml", "group.yaml.html", "index.html"])
+        self.assertEqual(
+            sorted(os.listdir(self.root / "build/site/examples/db")), ["group.yaml", "group.yaml.html", "index.html"]
+        )
 
     def test_faults_of_pages_fail_it(self):
-        self.write({"docs/page.md": "# Page\n[a](gone.md) [b](#gone) [c](../..) ![d](https://example.invalid/d.png)\n", "docs/new.md": "# New\n"})
+        self.write(
+            {
+                "docs/page.md": "# Page\n[a](gone.md) [b](#gone) [c](../..) ![d](https://example.invalid/d.png)\n",
+                "docs/new.md": "# New\n",
+            }
+        )
         said = self.build(1)
-        for fault in "gone.md: no such file", "#gone: no such heading", "../..: no such file", "d.png: a picture must be", "new.md is not in the navigation":
+        for fault in (
+            "gone.md: no such file",
+            "#gone: no such heading",
+            "../..: no such file",
+            "d.png: a picture must be",
+            "new.md is not in the navigation",
+        ):
             self.assertIn(fault, said)
 
     def test_it_empties_no_other_folder(self):
@@ -212,8 +279,13 @@ class Build(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    found = subprocess.run(["bash", "-c", "source scripts/lib/common.sh; python_tools site-test tests/site/requirements.txt"],
-                           cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False)
+    found = subprocess.run(
+        ["bash", "-c", "source scripts/lib/common.sh; python_tools site-test tests/site/requirements.txt"],
+        cwd=ROOT,
+        stdout=subprocess.PIPE,
+        text=True,
+        check=False,
+    )
     if found.returncode:
         sys.exit(found.returncode)
     python = f"{found.stdout.strip()}/bin/python"

@@ -10,6 +10,7 @@ usage: databases.py NAME...
 
 conda-forge needs micromamba on the PATH. The cache is STOWAGE_CACHE, default ~/.cache/stowage.
 """
+
 import fcntl
 import hashlib
 import os
@@ -22,8 +23,10 @@ import downloads
 
 # Valkey and Patroni have the versions of the images in examples/, PostgreSQL their major version.
 CONDA = {"valkey": ["valkey-server=9.1.0"], "postgresql": ["postgresql=17", "python=3.12", "pip", "jq"]}
-PYPI = {"postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
-        "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0"]}
+PYPI = {
+    "postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
+    "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0"],
+}
 NAMES = ("valkey", "postgresql", "zookeeper", "clients")
 ZOOKEEPER = pathlib.Path("/usr/share/zookeeper/bin")
 
@@ -42,8 +45,10 @@ def install_zookeeper(folder: pathlib.Path) -> None:
     (folder / "bin").mkdir(parents=True)
     for script in ("zkServer.sh", "zkCli.sh"):
         shutil.copy(ZOOKEEPER / script, folder / "bin")
-    (folder / "bin/zkEnv.sh").write_text(f"JAVA={os.path.realpath(java)}\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
-                                         "CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar\n")
+    (folder / "bin/zkEnv.sh").write_text(
+        f"JAVA={os.path.realpath(java)}\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
+        "CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar\n"
+    )
 
 
 def install(name: str, folder: pathlib.Path) -> None:
@@ -56,8 +61,20 @@ def install(name: str, folder: pathlib.Path) -> None:
     if name in CONDA:
         if not downloads.micromamba():
             sys.exit(f"error: {name} comes from conda-forge. Put micromamba on the PATH: https://mamba.readthedocs.io")
-        call(downloads.micromamba(), "create", "--yes", "--quiet", "--root-prefix", folder.parent / "conda", "--prefix", folder,
-             "--override-channels", "--channel", "conda-forge", *CONDA[name])
+        call(
+            downloads.micromamba(),
+            "create",
+            "--yes",
+            "--quiet",
+            "--root-prefix",
+            folder.parent / "conda",
+            "--prefix",
+            folder,
+            "--override-channels",
+            "--channel",
+            "conda-forge",
+            *CONDA[name],
+        )
     else:
         call(sys.executable, "-m", "venv", folder)
     if name in PYPI:
@@ -67,7 +84,9 @@ def install(name: str, folder: pathlib.Path) -> None:
 
 def provide(name: str) -> pathlib.Path:
     """Environments contain their own path, so they are installed in place and marked when they are complete."""
-    cache = pathlib.Path(os.environ.get("STOWAGE_CACHE") or pathlib.Path.home() / ".cache/stowage").resolve() / "databases"
+    cache = (
+        pathlib.Path(os.environ.get("STOWAGE_CACHE") or pathlib.Path.home() / ".cache/stowage").resolve() / "databases"
+    )
     cache.mkdir(parents=True, exist_ok=True)
     folder = cache / f"{name}-{hashlib.sha256(repr((CONDA.get(name), PYPI.get(name))).encode()).hexdigest()[:8]}"
     with open(f"{folder}.lock", "w") as lock:

@@ -1,4 +1,5 @@
 """Fetches programs for prebuilt.py: from their makers, with a checksum, or from conda-forge."""
+
 import contextlib
 import hashlib
 import http.client
@@ -54,7 +55,11 @@ def get_checked(url: str, algorithm: str, expected: str) -> bytes:
 def unpack(archive: bytes) -> dict[str, bytes]:
     """The files of a tar archive, by their names without folders."""
     with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        return {os.path.basename(member.name): file.read() for member in tar if member.isfile() and (file := tar.extractfile(member))}
+        return {
+            os.path.basename(member.name): file.read()
+            for member in tar
+            if member.isfile() and (file := tar.extractfile(member))
+        }
 
 
 def keep(path: pathlib.Path, content: bytes) -> None:
@@ -77,8 +82,25 @@ def conda_packages(cache: pathlib.Path, *packages: str) -> Iterator[pathlib.Path
     say(f"installing from conda-forge: {' '.join(packages)}")
     cache.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=cache, prefix=".conda.") as root:
-        done = subprocess.run([micromamba(), "create", "--yes", "--quiet", "--root-prefix", root, "--prefix", f"{root}/env",
-                               "--override-channels", "--channel", "conda-forge", *packages], capture_output=True, text=True, check=False)
+        done = subprocess.run(
+            [
+                micromamba(),
+                "create",
+                "--yes",
+                "--quiet",
+                "--root-prefix",
+                root,
+                "--prefix",
+                f"{root}/env",
+                "--override-channels",
+                "--channel",
+                "conda-forge",
+                *packages,
+            ],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
         if done.returncode:
             raise ValueError((done.stderr or done.stdout).strip())
         yield pathlib.Path(root, "env/bin")

@@ -5,6 +5,7 @@
 
 It prints "ready" when it has listed the nodes and pods. hollow_status.py says what it reports.
 """
+
 import base64
 import heapq
 import http.client
@@ -45,10 +46,14 @@ class Api:
             self.tls.load_cert_chain(file.name)
         self.local = threading.local()
 
-    def request(self, method: str, path: str, body: Json | None = None, media: str = "json") -> http.client.HTTPResponse:
+    def request(
+        self, method: str, path: str, body: Json | None = None, media: str = "json"
+    ) -> http.client.HTTPResponse:
         if not hasattr(self.local, "connection"):
             self.local.connection = http.client.HTTPSConnection(self.address, context=self.tls)
-        self.local.connection.request(method, path, json.dumps(body).encode() if body else None, {"Content-Type": f"application/{media}"})
+        self.local.connection.request(
+            method, path, json.dumps(body).encode() if body else None, {"Content-Type": f"application/{media}"}
+        )
         return self.local.connection.getresponse()
 
     def write(self, method: str, path: str, body: Json, media: str = "json") -> None:
@@ -124,7 +129,9 @@ class Informer:
         for thing in listed["items"]:
             self.on_change(thing)
         self.synced.set()
-        for line in self.api.request("GET", f"{self.path}&watch=1&resourceVersion={listed['metadata']['resourceVersion']}"):
+        for line in self.api.request(
+            "GET", f"{self.path}&watch=1&resourceVersion={listed['metadata']['resourceVersion']}"
+        ):
             event = json.loads(line)
             if event.get("type") == "DELETED":
                 self.objects.pop(self.key(event["object"]), None)
@@ -160,7 +167,9 @@ class Kubelets:
             if pod["spec"]["nodeName"] == node["metadata"]["name"]:
                 self.on_pod(pod)
         if status := hollow_status.of_node(node):
-            self.queue_of(node).add(lambda: self.report(self.nodes, f"/api/v1/nodes/{node['metadata']['name']}", node, status))
+            self.queue_of(node).add(
+                lambda: self.report(self.nodes, f"/api/v1/nodes/{node['metadata']['name']}", node, status)
+            )
 
     def renew_lease(self, node: Json) -> None:
         name, uid = node["metadata"]["name"], node["metadata"]["uid"]
@@ -168,11 +177,25 @@ class Kubelets:
         if not current or current["metadata"]["uid"] != uid:
             self.registered.discard(uid)
             return
-        lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
-                 "metadata": {"name": name, "ownerReferences": [{"apiVersion": "v1", "kind": "Node", "name": name, "uid": uid}]},
-                 "spec": {"holderIdentity": name, "leaseDurationSeconds": LEASE_SECONDS, "renewTime": hollow_status.now("microseconds")}}
-        self.api.write("PATCH", f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}?fieldManager=kubelet&force=true",
-                       lease, "apply-patch+yaml")
+        lease = {
+            "apiVersion": "coordination.k8s.io/v1",
+            "kind": "Lease",
+            "metadata": {
+                "name": name,
+                "ownerReferences": [{"apiVersion": "v1", "kind": "Node", "name": name, "uid": uid}],
+            },
+            "spec": {
+                "holderIdentity": name,
+                "leaseDurationSeconds": LEASE_SECONDS,
+                "renewTime": hollow_status.now("microseconds"),
+            },
+        }
+        self.api.write(
+            "PATCH",
+            f"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}?fieldManager=kubelet&force=true",
+            lease,
+            "apply-patch+yaml",
+        )
         self.queue_of(node).add(lambda: self.renew_lease(node), LEASE_SECONDS / 4)
 
     def on_pod(self, pod: Json) -> None:

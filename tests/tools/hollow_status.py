@@ -10,6 +10,7 @@ restart, and it is unready for a moment. If its resources change, it gets them. 
   example.test/resize    of a pod: its resize stays pending for this reason, Deferred or Infeasible
   example.test/agents    of a StatefulGroup's pod: its address is 127.0.SHARD.1ORDINAL, where the test answers as its agent
 """
+
 import datetime
 import ipaddress
 import itertools
@@ -45,9 +46,17 @@ def conditions(status: str, *types: str, **more: str) -> list[Json]:
 def of_node(node: Json) -> Json | None:
     if "deletionTimestamp" in node["metadata"] or is_true(node, "Ready") or annotation(node, "silent") is not None:
         return None
-    common = {"reason": "SimulatedKubelet", "message": "this node has no kubelet; its status is simulated", "lastHeartbeatTime": now()}
-    return {"conditions": conditions("True", "Ready", **common) + conditions("False", "MemoryPressure", "DiskPressure", "PIDPressure", **common),
-            "addresses": [{"type": "InternalIP", "address": NODE_IP}], "phase": "Running"}
+    common = {
+        "reason": "SimulatedKubelet",
+        "message": "this node has no kubelet; its status is simulated",
+        "lastHeartbeatTime": now(),
+    }
+    return {
+        "conditions": conditions("True", "Ready", **common)
+        + conditions("False", "MemoryPressure", "DiskPressure", "PIDPressure", **common),
+        "addresses": [{"type": "InternalIP", "address": NODE_IP}],
+        "phase": "Running",
+    }
 
 
 def address_of(pod: Json) -> str:
@@ -58,17 +67,28 @@ def address_of(pod: Json) -> str:
 
 
 def running(pod: Json, container: Json, restarts: int, ready: bool) -> Json:
-    return {"name": container["name"], "image": container["image"], "imageID": "", "ready": ready, "started": True,
-            "containerID": f"hollow://{pod['metadata']['uid']}/{container['name']}/{restarts}", "restartCount": restarts,
-            "resources": container.get("resources", {}), "state": {"running": {"startedAt": now()}}}
+    return {
+        "name": container["name"],
+        "image": container["image"],
+        "imageID": "",
+        "ready": ready,
+        "started": True,
+        "containerID": f"hollow://{pod['metadata']['uid']}/{container['name']}/{restarts}",
+        "restartCount": restarts,
+        "resources": container.get("resources", {}),
+        "state": {"running": {"startedAt": now()}},
+    }
 
 
 def of_deleted_pod(pod: Json) -> Json | None:
     if (code := annotation(pod, "exit-code")) is None or pod["status"]["phase"] != "Running":
         return None
     ended = {"ready": False, "started": False, "state": {"terminated": {"exitCode": int(code), "finishedAt": now()}}}
-    return {"phase": "Failed", "conditions": conditions("False", "ContainersReady", "Ready"),
-            "containerStatuses": [actual | ended for actual in pod["status"]["containerStatuses"]]}
+    return {
+        "phase": "Failed",
+        "conditions": conditions("False", "ContainersReady", "Ready"),
+        "containerStatuses": [actual | ended for actual in pod["status"]["containerStatuses"]],
+    }
 
 
 def of_pod(pod: Json, node: Json) -> Change | None:
@@ -78,24 +98,54 @@ def of_pod(pod: Json, node: Json) -> Change | None:
     if status["phase"] == "Pending" and "podIP" not in status:
         if annotation(node, "no-pull") is not None:
             return None
-        return Change({"phase": "Running", "startTime": now(), "hostIP": NODE_IP, "podIP": address_of(pod),
-                       "conditions": conditions("True", "Initialized", "ContainersReady", "Ready"),
-                       "containerStatuses": [running(pod, container, 0, ready=True) for container in containers]})
+        return Change(
+            {
+                "phase": "Running",
+                "startTime": now(),
+                "hostIP": NODE_IP,
+                "podIP": address_of(pod),
+                "conditions": conditions("True", "Initialized", "ContainersReady", "Ready"),
+                "containerStatuses": [running(pod, container, 0, ready=True) for container in containers],
+            }
+        )
     if status["phase"] != "Running":
         return None
 
     pairs = list(zip(containers, status.get("containerStatuses", []), strict=False))
     if any(wanted["image"] != actual["image"] for wanted, actual in pairs):
-        return Change({"conditions": conditions("False", "ContainersReady", "Ready"),
-                       "containerStatuses": [running(pod, wanted, actual["restartCount"] + 1, ready=False) for wanted, actual in pairs]}, DELAY)
+        return Change(
+            {
+                "conditions": conditions("False", "ContainersReady", "Ready"),
+                "containerStatuses": [
+                    running(pod, wanted, actual["restartCount"] + 1, ready=False) for wanted, actual in pairs
+                ],
+            },
+            DELAY,
+        )
     if pairs and not pairs[0][1]["ready"] and annotation(pod, "restart") is None:
-        return Change({"conditions": conditions("True", "ContainersReady", "Ready"),
-                       "containerStatuses": [actual | {"ready": True} for _, actual in pairs]}, DELAY)
+        return Change(
+            {
+                "conditions": conditions("True", "ContainersReady", "Ready"),
+                "containerStatuses": [actual | {"ready": True} for _, actual in pairs],
+            },
+            DELAY,
+        )
     if all(wanted.get("resources", {}) == actual.get("resources", {}) for wanted, actual in pairs):
         return None
     if (reason := annotation(pod, "resize")) is None:
-        return Change({"conditions": [{"type": "PodResizePending", "status": "False"}],
-                       "containerStatuses": [actual | {"resources": wanted.get("resources", {})} for wanted, actual in pairs]}, DELAY)
+        return Change(
+            {
+                "conditions": [{"type": "PodResizePending", "status": "False"}],
+                "containerStatuses": [actual | {"resources": wanted.get("resources", {})} for wanted, actual in pairs],
+            },
+            DELAY,
+        )
     if not is_true(pod, "PodResizePending"):
-        return Change({"conditions": [{"type": "PodResizePending", "status": "True", "reason": reason, "message": "the node is full"}]})
+        return Change(
+            {
+                "conditions": [
+                    {"type": "PodResizePending", "status": "True", "reason": reason, "message": "the node is full"}
+                ]
+            }
+        )
     return None

@@ -17,6 +17,7 @@ prebuilt.py helm VERSION EXACT OTHER
 
 STOWAGE_DOWNLOAD=no turns off downloads and conda-forge.
 """
+
 import contextlib
 import hashlib
 import os
@@ -31,7 +32,9 @@ import downloads
 import yaml
 from downloads import ARCH, attempt
 
-INDEX_URL = os.environ.get("ENVTEST_INDEX_URL", "https://raw.githubusercontent.com/kubernetes-sigs/controller-tools/HEAD/envtest-releases.yaml")
+INDEX_URL = os.environ.get(
+    "ENVTEST_INDEX_URL", "https://raw.githubusercontent.com/kubernetes-sigs/controller-tools/HEAD/envtest-releases.yaml"
+)
 RELEASE_URL = os.environ.get("KUBERNETES_RELEASE_URL", "https://dl.k8s.io/release").rstrip("/")
 HELM_URL = os.environ.get("HELM_RELEASE_URL", "https://get.helm.sh").rstrip("/")
 ENVTEST = ("etcd", "kube-apiserver", "kubectl")
@@ -57,7 +60,9 @@ def version_of(apiserver: pathlib.Path) -> Version:
         done = subprocess.run([apiserver, "--version"], capture_output=True, text=True, check=False)
         if version := version_in(done.stdout.strip(), "Kubernetes v", r"([-+].*)?"):
             return version
-    raise ValueError(f"{apiserver} does not run on this machine, or names no version of Kubernetes. Remove or replace its folder")
+    raise ValueError(
+        f"{apiserver} does not run on this machine, or names no version of Kubernetes. Remove or replace its folder"
+    )
 
 
 class ControlPlanes:
@@ -72,12 +77,24 @@ class ControlPlanes:
     def programs(self, minor: int) -> dict[str, pathlib.Path]:
         data = pathlib.Path(os.environ.get("XDG_DATA_HOME") or pathlib.Path.home() / ".local/share")
         places = [self.given] if self.given else []
-        for store, suffix, below in ((self.cache / "controlplane", "", "bin"), (data / "kubebuilder-envtest/k8s", f"-linux-{ARCH}", ""),
-                                     (self.cache / "prebuilt", f"-linux-{ARCH}", "")):
-            releases = [(version, folder) for folder in store.glob(f"1.{minor}.*") if (version := version_in(folder.name, after=suffix))]
+        for store, suffix, below in (
+            (self.cache / "controlplane", "", "bin"),
+            (data / "kubebuilder-envtest/k8s", f"-linux-{ARCH}", ""),
+            (self.cache / "prebuilt", f"-linux-{ARCH}", ""),
+        ):
+            releases = [
+                (version, folder)
+                for folder in store.glob(f"1.{minor}.*")
+                if (version := version_in(folder.name, after=suffix))
+            ]
             places += [folder / below for _, folder in sorted(releases, reverse=True)]
         # The first place comes last, and wins.
-        return {name: (place / name).resolve() for place in reversed(places) for name in PROGRAMS if os.access(place / name, os.X_OK)}
+        return {
+            name: (place / name).resolve()
+            for place in reversed(places)
+            for name in PROGRAMS
+            if os.access(place / name, os.X_OK)
+        }
 
     def newest_with(self, *names: str) -> int | None:
         return next((minor for minor in self.minors if set(names) <= set(self.programs(minor))), None)
@@ -85,13 +102,18 @@ class ControlPlanes:
     def download_envtest(self, minors: list[int]) -> None:
         """The index has releases.VERSION.ARCHIVE.{hash, selfLink} (controller-runtime, pkg/envtest/binaries.go)."""
         try:
-            archives = {version: (str(entry["selfLink"]), str(entry["hash"]))
-                        for release in yaml.safe_load(downloads.get(INDEX_URL))["releases"].values() for name, entry in release.items()
-                        if (version := version_in(name, "envtest-v", rf"-linux-{ARCH}\.tar\.gz")) and version.minor in minors}
+            archives = {
+                version: (str(entry["selfLink"]), str(entry["hash"]))
+                for release in yaml.safe_load(downloads.get(INDEX_URL))["releases"].values()
+                for name, entry in release.items()
+                if (version := version_in(name, "envtest-v", rf"-linux-{ARCH}\.tar\.gz")) and version.minor in minors
+            }
         except (KeyError, TypeError, AttributeError) as error:
             raise ValueError(f"{INDEX_URL} is not an index of envtest's releases") from error
         if not archives:
-            raise ValueError(f"{INDEX_URL} has no Kubernetes {' or '.join(f'1.{minor}' for minor in minors)} for linux/{ARCH}")
+            raise ValueError(
+                f"{INDEX_URL} has no Kubernetes {' or '.join(f'1.{minor}' for minor in minors)} for linux/{ARCH}"
+            )
         url, checksum = archives[max(archives)]
         for name, content in downloads.unpack(downloads.get_checked(url, "sha512", checksum)).items():
             if name in ENVTEST:
@@ -117,7 +139,10 @@ class ControlPlanes:
         if not downloads.micromamba():
             return
         server = f"kubernetes-server>=1.{self.minors[-1]},<1.{self.minors[0] + 1}"
-        with attempt("install from conda-forge"), downloads.conda_packages(self.cache, server, "kubernetes-client", "etcd>=3.4.13") as folder:
+        with (
+            attempt("install from conda-forge"),
+            downloads.conda_packages(self.cache, server, "kubernetes-client", "etcd>=3.4.13") as folder,
+        ):
             kept = self.download_folder(version_of(folder / "kube-apiserver"))
             for name in PROGRAMS:
                 if not (kept / name).exists():
@@ -138,12 +163,16 @@ def control_plane(oldest: Version, pinned: Version, cache: pathlib.Path) -> None
     given = pathlib.Path(folder).absolute() if (folder := os.environ.get("KUBEBUILDER_ASSETS")) else None
     minors, fallback = list(range(pinned.minor, oldest.minor - 1, -1)), pinned
     if given and not any(os.access(given / name, os.X_OK) for name in PROGRAMS):
-        raise ValueError(f"KUBEBUILDER_ASSETS={given} has none of the executables {', '.join(PROGRAMS)}. Name their folder, or unset the variable")
+        raise ValueError(
+            f"KUBEBUILDER_ASSETS={given} has none of the executables {', '.join(PROGRAMS)}. Name their folder, or unset the variable"
+        )
     if given and os.access(given / "kube-apiserver", os.X_OK):
         fallback = version_of(given / "kube-apiserver")
         if fallback.minor not in minors:
-            raise ValueError(f"KUBEBUILDER_ASSETS={given} has Kubernetes {fallback}, and Stowage supports 1.{oldest.minor} to "
-                             f"1.{pinned.minor}. Name another folder, or unset the variable")
+            raise ValueError(
+                f"KUBEBUILDER_ASSETS={given} has Kubernetes {fallback}, and Stowage supports 1.{oldest.minor} to "
+                f"1.{pinned.minor}. Name another folder, or unset the variable"
+            )
         minors = [fallback.minor]
 
     planes = ControlPlanes(minors, cache, given)
@@ -165,7 +194,10 @@ def helm(version: str, exact: pathlib.Path, other: pathlib.Path) -> None:
         downloads.keep(exact, files["helm"])
         return
     if downloads.micromamba():
-        with attempt("install from conda-forge"), downloads.conda_packages(other.parent, f"kubernetes-helm={version.split('.')[0]}") as folder:
+        with (
+            attempt("install from conda-forge"),
+            downloads.conda_packages(other.parent, f"kubernetes-helm={version.split('.')[0]}") as folder,
+        ):
             downloads.keep(other, (folder / "helm").read_bytes())
 
 

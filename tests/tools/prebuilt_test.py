@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """prebuilt.py and its callers, with a server on loopback for the downloads, and a script in the place of micromamba."""
+
 import hashlib
 import http.server
 import io
@@ -76,10 +77,16 @@ class Prebuilt(unittest.TestCase):
     def publish(self, *versions: str) -> None:
         releases = {}
         for version in versions:
-            content = self.files[f"/{version}"] = archive("controller-tools/envtest", ENVTEST, program(version, "envtest"))
+            content = self.files[f"/{version}"] = archive(
+                "controller-tools/envtest", ENVTEST, program(version, "envtest")
+            )
             releases[f"v{version}"] = {
                 f"envtest-v{version}-darwin-{ARCH}.tar.gz": {"hash": "", "selfLink": f"{self.url}/darwin"},
-                f"envtest-v{version}-linux-{ARCH}.tar.gz": {"hash": hashlib.sha512(content).hexdigest(), "selfLink": f"{self.url}/{version}"}}
+                f"envtest-v{version}-linux-{ARCH}.tar.gz": {
+                    "hash": hashlib.sha512(content).hexdigest(),
+                    "selfLink": f"{self.url}/{version}",
+                },
+            }
         self.files["/index"] = json.dumps({"releases": releases}).encode()
 
     def stop_server(self) -> None:
@@ -99,35 +106,64 @@ class Prebuilt(unittest.TestCase):
 
     def offer_conda(self) -> None:
         packages = self.put("conda", "1.34.3", "conda", *ALL, "helm")
-        self.script("micromamba", f'echo "$*" >>{self.folder}/conda.log; until [[ $1 == --prefix ]]; do shift; done; '
-                                  f'mkdir -p "$2"; cp -r {packages} "$2/bin"')
+        self.script(
+            "micromamba",
+            f'echo "$*" >>{self.folder}/conda.log; until [[ $1 == --prefix ]]; do shift; done; '
+            f'mkdir -p "$2"; cp -r {packages} "$2/bin"',
+        )
 
     def run_script(self, *words: object, **more: str) -> subprocess.CompletedProcess[str]:
-        env = {"PATH": str(self.bin), "HOME": str(self.folder), "STOWAGE_CACHE": str(self.folder / "cache"),
-               "ENVTEST_INDEX_URL": f"{self.url}/index", "KUBERNETES_RELEASE_URL": f"{self.url}/release", "HELM_RELEASE_URL": self.url, **more}
-        done = subprocess.run([ROOT / str(words[0]), *words[1:]], env=env, cwd=self.folder, capture_output=True, text=True, check=False)
+        env = {
+            "PATH": str(self.bin),
+            "HOME": str(self.folder),
+            "STOWAGE_CACHE": str(self.folder / "cache"),
+            "ENVTEST_INDEX_URL": f"{self.url}/index",
+            "KUBERNETES_RELEASE_URL": f"{self.url}/release",
+            "HELM_RELEASE_URL": self.url,
+            **more,
+        }
+        done = subprocess.run(
+            [ROOT / str(words[0]), *words[1:]], env=env, cwd=self.folder, capture_output=True, text=True, check=False
+        )
         self.said = done.stderr
         return done
 
     def find(self, **more: str) -> subprocess.CompletedProcess[str]:
-        return self.run_script("tests/tools/prebuilt.py", "control-plane", "1.34.4", "1.37.3", self.folder / "cache", **more)
+        return self.run_script(
+            "tests/tools/prebuilt.py", "control-plane", "1.34.4", "1.37.3", self.folder / "cache", **more
+        )
 
     def collect(self, **more: str) -> tuple[str, dict[str, str]]:
         """The version that the script prints, and the origin of each program in its folder."""
         done = self.find(**more)
         self.assertEqual(done.returncode, 0, done.stderr)
         version, folder = done.stdout.strip().split(" ", 1)
-        return version, {p.name: p.read_text().rpartition("# ")[2] for p in pathlib.Path(folder).iterdir() if os.access(p, os.X_OK)}
+        return version, {
+            p.name: p.read_text().rpartition("# ")[2] for p in pathlib.Path(folder).iterdir() if os.access(p, os.X_OK)
+        }
 
     def helm(self) -> str:
         self.assertEqual(self.run_script("tests/tools/tools.sh", "build", "helm").returncode, 0, self.said)
-        return pathlib.Path(self.run_script("tests/tools/tools.sh", "path", "helm").stdout.strip()).read_text().rpartition("# ")[2]
+        return (
+            pathlib.Path(self.run_script("tests/tools/tools.sh", "path", "helm").stdout.strip())
+            .read_text()
+            .rpartition("# ")[2]
+        )
 
     def test_downloads_the_newest_supported_release_once(self) -> None:
         self.offer_conda()
         for _ in range(2):
-            self.assertEqual(self.collect(), ("1.37.10", dict.fromkeys(ENVTEST, "envtest") | dict.fromkeys(RELEASED, "release")))
-            self.assertEqual(self.asked, ["/index", "/1.37.10", *(released("1.37.10", name) + end for name in RELEASED for end in (".sha256", ""))])
+            self.assertEqual(
+                self.collect(), ("1.37.10", dict.fromkeys(ENVTEST, "envtest") | dict.fromkeys(RELEASED, "release"))
+            )
+            self.assertEqual(
+                self.asked,
+                [
+                    "/index",
+                    "/1.37.10",
+                    *(released("1.37.10", name) + end for name in RELEASED for end in (".sha256", "")),
+                ],
+            )
 
     def test_an_index_without_the_pinned_version_gives_an_older_one(self) -> None:
         self.publish("1.33.9", "1.36.20")
@@ -138,8 +174,13 @@ class Prebuilt(unittest.TestCase):
         self.put(f"{STORE}/1.37.0-linux-{ARCH}", "1.37.0", "store", *ENVTEST)
         self.put(f"{STORE}/1.38.0-linux-{ARCH}", "1.38.0", "too new", *ENVTEST)
         self.put("cache/controlplane/1.37.3/bin", "1.37.3", "built", *RELEASED)
-        self.assertEqual(self.collect(KUBEBUILDER_ASSETS=self.put("my folder", "", "given", "etcd")),
-                         ("1.37.0", {"etcd": "given", "kube-apiserver": "store", "kubectl": "store"} | dict.fromkeys(RELEASED, "built")))
+        self.assertEqual(
+            self.collect(KUBEBUILDER_ASSETS=self.put("my folder", "", "given", "etcd")),
+            (
+                "1.37.0",
+                {"etcd": "given", "kube-apiserver": "store", "kubectl": "store"} | dict.fromkeys(RELEASED, "built"),
+            ),
+        )
         self.assertEqual(self.asked, [])
 
     def test_a_whole_older_control_plane_beats_parts_of_a_newer_one(self) -> None:
@@ -149,12 +190,16 @@ class Prebuilt(unittest.TestCase):
 
     def test_a_given_api_server_gets_controllers_of_its_own_version(self) -> None:
         self.put("cache/controlplane/1.37.3/bin", "1.37.3", "built", *ALL)
-        self.assertEqual(self.collect(KUBEBUILDER_ASSETS=self.put("mine", "1.35.1", "given", *ENVTEST)),
-                         ("1.35.1", dict.fromkeys(ENVTEST, "given") | dict.fromkeys(RELEASED, "release")))
+        self.assertEqual(
+            self.collect(KUBEBUILDER_ASSETS=self.put("mine", "1.35.1", "given", *ENVTEST)),
+            ("1.35.1", dict.fromkeys(ENVTEST, "given") | dict.fromkeys(RELEASED, "release")),
+        )
 
     def test_given_programs_that_cannot_be_used_are_named(self) -> None:
-        for folder, message in ((self.put("old", "1.30.0", "given", *ENVTEST), "has Kubernetes 1.30.0, and Stowage supports 1.34 to 1.37"),
-                                (str(self.folder / "mistyped"), "mistyped has none of the executables etcd, ")):
+        for folder, message in (
+            (self.put("old", "1.30.0", "given", *ENVTEST), "has Kubernetes 1.30.0, and Stowage supports 1.34 to 1.37"),
+            (str(self.folder / "mistyped"), "mistyped has none of the executables etcd, "),
+        ):
             with self.subTest(message):
                 self.assertEqual(self.find(KUBEBUILDER_ASSETS=folder).returncode, 1)
                 self.assertIn(message, self.said)
@@ -170,13 +215,20 @@ class Prebuilt(unittest.TestCase):
                 broken = pathlib.Path(self.put(name, "1.36.3", "given", *(set(ALL) - {name})), name)
                 broken.write_bytes(b"\x7fELF of another architecture\0")
                 broken.chmod(0o755)
-                self.assertEqual(self.run_script("tests/controlplane/controlplane.sh", "provide", KUBEBUILDER_ASSETS=name).returncode, 1)
+                self.assertEqual(
+                    self.run_script(
+                        "tests/controlplane/controlplane.sh", "provide", KUBEBUILDER_ASSETS=name
+                    ).returncode,
+                    1,
+                )
                 self.assertIn(f"/{name} does not run on this machine", self.said)
 
     def test_micromamba_is_found_by_its_variable(self) -> None:
         self.stop_server()
         self.offer_conda()
-        self.assertEqual(self.collect(MAMBA_EXE=str((self.bin / "micromamba").rename(self.folder / "micromamba")))[0], "1.34.3")
+        self.assertEqual(
+            self.collect(MAMBA_EXE=str((self.bin / "micromamba").rename(self.folder / "micromamba")))[0], "1.34.3"
+        )
 
     def test_an_interrupted_installation_leaves_nothing(self) -> None:
         self.stop_server()
@@ -199,7 +251,14 @@ class Prebuilt(unittest.TestCase):
         self.assertIn("does not have the published checksum", self.said)
 
     def test_a_broken_index_is_reported(self) -> None:
-        for index in (b"", b"<html>Sign in</html>", b"releases: [", b"releases: {}", b"releases: {v1.37.0: {a: 1}}", b"\xff\x00"):
+        for index in (
+            b"",
+            b"<html>Sign in</html>",
+            b"releases: [",
+            b"releases: {}",
+            b"releases: {v1.37.0: {a: 1}}",
+            b"\xff\x00",
+        ):
             with self.subTest(index):
                 self.files["/index"] = index
                 self.assertEqual(self.collect(), ("1.37.3", {}))
@@ -216,18 +275,23 @@ class Prebuilt(unittest.TestCase):
     def test_compiling_is_announced_before_it_starts(self) -> None:
         self.stop_server()
         self.script("micromamba", "echo nothing provides it >&2; exit 1")
-        self.script("go", 'if [[ $1 == env ]]; then echo go1.99.0; else echo compiling; exit 1; fi')
+        self.script("go", "if [[ $1 == env ]]; then echo go1.99.0; else echo compiling; exit 1; fi")
         for name in ("sleep", "rm", "tail"):
             (self.bin / name).symlink_to(shutil.which(name))
         self.assertEqual(self.run_script("tests/controlplane/controlplane.sh", "provide").returncode, 1)
-        self.assertRegex(self.said, r"(?s)conda-forge: nothing provides it.*is the last resort.*Missing: etcd kube-apiserver .*\ncompiling")
+        self.assertRegex(
+            self.said,
+            r"(?s)conda-forge: nothing provides it.*is the last resort.*Missing: etcd kube-apiserver .*\ncompiling",
+        )
 
     def test_helm_is_downloaded_or_else_taken_from_conda_forge(self) -> None:
         self.offer_conda()
         self.assertEqual(self.helm(), "conda")
         self.assertIn(" kubernetes-helm=3\n", (self.folder / "conda.log").read_text())
         (checksum,) = self.asked
-        content = self.files[checksum.removesuffix(".sha256sum")] = archive(f"linux-{ARCH}", ("LICENSE", "helm"), program("", "release"))
+        content = self.files[checksum.removesuffix(".sha256sum")] = archive(
+            f"linux-{ARCH}", ("LICENSE", "helm"), program("", "release")
+        )
         self.files[checksum] = f"{hashlib.sha256(content).hexdigest()}  helm.tar.gz\n".encode()
         shutil.rmtree(self.folder / "cache")
         self.assertEqual(self.helm(), "release")

@@ -7,6 +7,7 @@ tests/integration/bad_nodes/bad_nodes_test.py BUILD [unittest's arguments]
   STOWAGE_BAD_NODE_SECONDS  how long the bad node moves around (default 15; ten minutes in `make full`)
   STOWAGE_BAD_NODE_SEED     which moves (default 1; printed)
 """
+
 import calendar
 import collections
 import os
@@ -37,8 +38,11 @@ REMEMBERED = 590  # seconds that it remembers it at least
 
 def pod_spec():
     requests = {"cpu": "500m", "memory": "256Mi"}
-    return {"schedulerName": "stowage-scheduler", "terminationGracePeriodSeconds": 0,
-            "containers": [{"name": "main", "image": "example.test/app:1", "resources": {"requests": requests}}]}
+    return {
+        "schedulerName": "stowage-scheduler",
+        "terminationGracePeriodSeconds": 0,
+        "containers": [{"name": "main", "image": "example.test/app:1", "resources": {"requests": requests}}],
+    }
 
 
 def placed_at(pod):
@@ -59,8 +63,11 @@ class Kubelets:
 
     def judge(self, pod, controller, node):
         placed = placed_at(pod)
-        known_bad = [other for other in NODES
-                     if sum(at + SEEN_WITHIN <= placed < at + REMEMBERED for at in self.failures[controller, other]) >= OFTEN]
+        known_bad = [
+            other
+            for other in NODES
+            if sum(at + SEEN_WITHIN <= placed < at + REMEMBERED for at in self.failures[controller, other]) >= OFTEN
+        ]
         better = self.better(controller)
         if known_bad and better:
             self.judged += 1
@@ -85,9 +92,16 @@ class Kubelets:
             controller = next((owner["name"] for owner in pod["metadata"].get("ownerReferences", [])), "")
             if phase == "Pending":
                 self.judge(pod, controller, node)
-                status = {"phase": "Running", "conditions": [*pod["status"]["conditions"], {"type": "Ready", "status": "True"}]}
+                status = {
+                    "phase": "Running",
+                    "conditions": [*pod["status"]["conditions"], {"type": "Ready", "status": "True"}],
+                }
                 if node == bad:
-                    status = {"phase": "Failed", "reason": "UnexpectedAdmissionError", "message": "no healthy devices present"}
+                    status = {
+                        "phase": "Failed",
+                        "reason": "UnexpectedAdmissionError",
+                        "message": "no healthy devices present",
+                    }
                 if self.api("PATCH", f"{PODS}/{name}/status", {"status": status}, MERGE)[0] >= 300:
                     continue  # deleted meanwhile
                 if node == bad:
@@ -110,11 +124,23 @@ class BadNodes(unittest.TestCase):
         self.addCleanup(self.api.line.close)
         room = {"cpu": "32", "memory": "64Gi", "pods": "110"}
         for name in NODES:
-            self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": name}, "status": {"allocatable": room, "capacity": room}})
+            self.api.must(
+                "POST", "/api/v1/nodes", {"metadata": {"name": name}, "status": {"allocatable": room, "capacity": room}}
+            )
         identity = run(CONTROLPLANE, "scheduler-identity", cluster).splitlines()[-1]
         with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen([BUILD / "cmd/scheduler/stowage-scheduler", "--kubeconfig", identity, "--leader-elect=false",
-                                          "--bind-address=127.0.0.1", "--secure-port=0"], stdout=log, stderr=log)
+            scheduler = subprocess.Popen(
+                [
+                    BUILD / "cmd/scheduler/stowage-scheduler",
+                    "--kubeconfig",
+                    identity,
+                    "--leader-elect=false",
+                    "--bind-address=127.0.0.1",
+                    "--secure-port=0",
+                ],
+                stdout=log,
+                stderr=log,
+            )
         self.addCleanup(scheduler.wait, 30)
         self.addCleanup(scheduler.terminate)
 
@@ -126,14 +152,29 @@ class BadNodes(unittest.TestCase):
         refused = self.place("seed")
         rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/binding"]}
         policies = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic"
-        self.api.must("POST", policies + "ies", {"metadata": {"name": "refuse"}, "spec": {
-            "matchConstraints": {"resourceRules": [rule]},
-            "validations": [{"expression": f"object.target.name != '{refused}'", "message": "not on this node"}]}})
-        self.api.must("POST", policies + "ybindings", {"metadata": {"name": "refuse"}, "spec": {
-            "policyName": "refuse", "validationActions": ["Deny"]}})
+        self.api.must(
+            "POST",
+            policies + "ies",
+            {
+                "metadata": {"name": "refuse"},
+                "spec": {
+                    "matchConstraints": {"resourceRules": [rule]},
+                    "validations": [
+                        {"expression": f"object.target.name != '{refused}'", "message": "not on this node"}
+                    ],
+                },
+            },
+        )
+        self.api.must(
+            "POST",
+            policies + "ybindings",
+            {"metadata": {"name": "refuse"}, "spec": {"policyName": "refuse", "validationActions": ["Deny"]}},
+        )
         self.api.must("POST", PODS, {"metadata": {"name": "probe"}, "spec": {**pod_spec(), "schedulerName": "nobody"}})
         binding = {"metadata": {"name": "probe"}, "target": {"kind": "Node", "name": refused}}
-        wait_for("the policy is in force", lambda: self.api("POST", f"{PODS}/probe/binding?dryRun=All", binding)[0] == 422)
+        wait_for(
+            "the policy is in force", lambda: self.api("POST", f"{PODS}/probe/binding?dryRun=All", binding)[0] == 422
+        )
         for number in range(4):
             self.assertNotEqual(self.place(f"p-{number}"), refused)
         self.assertIn("not on this node", (self.folder / "scheduler.log").read_text())
@@ -142,8 +183,14 @@ class BadNodes(unittest.TestCase):
         def set_status(name, status):
             self.api.must("PATCH", f"{PODS}/{name}/status", {"status": status}, MERGE)
 
-        crashing = {"name": "main", "ready": False, "restartCount": 3, "image": "example.test/app:1", "imageID": "",
-                    "state": {"waiting": {"reason": "CrashLoopBackOff"}}}
+        crashing = {
+            "name": "main",
+            "ready": False,
+            "restartCount": 3,
+            "image": "example.test/app:1",
+            "imageID": "",
+            "state": {"waiting": {"reason": "CrashLoopBackOff"}},
+        }
         names = ["etl-bbbbb", "etl-ccccc", "etl-ddddd"]  # one workload, by their generated names
         (bad,) = {self.place(name) for name in names}
         for name in names:
@@ -160,8 +207,14 @@ class BadNodes(unittest.TestCase):
 
     def create(self, name, replicas):
         labels = {"app": name}
-        spec = {"replicas": replicas, "selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod_spec()}}
-        self.api.must("POST", f"/apis/apps/v1/namespaces/default/{KINDS[name]}", {"metadata": {"name": name}, "spec": spec})
+        spec = {
+            "replicas": replicas,
+            "selector": {"matchLabels": labels},
+            "template": {"metadata": {"labels": labels}, "spec": pod_spec()},
+        }
+        self.api.must(
+            "POST", f"/apis/apps/v1/namespaces/default/{KINDS[name]}", {"metadata": {"name": name}, "spec": spec}
+        )
 
     def recreate(self, name, replicas):
         """With a new uid, of which the scheduler knows no failures. No garbage collector runs here."""
@@ -187,7 +240,12 @@ class BadNodes(unittest.TestCase):
         while time.monotonic() < end:
             bad, name = chance.choice(NODES), chance.choice(list(KINDS))
             replicas[name] = chance.randint(1, 8)
-            self.api.must("PATCH", f"/apis/apps/v1/namespaces/default/{KINDS[name]}/{name}", {"spec": {"replicas": replicas[name]}}, MERGE)
+            self.api.must(
+                "PATCH",
+                f"/apis/apps/v1/namespaces/default/{KINDS[name]}/{name}",
+                {"spec": {"replicas": replicas[name]}},
+                MERGE,
+            )
             for pod in [pod for pods in kubelets.running.values() for pod in pods if chance.random() < 0.3]:
                 self.api("DELETE", f"{PODS}/{pod}", {"gracePeriodSeconds": 0})
             wait_for(f"move {moves}, bad node {bad}: all of {replicas} run", lambda bad=bad: all_run(bad))
@@ -198,7 +256,10 @@ class BadNodes(unittest.TestCase):
                 self.recreate(name, replicas[name])
                 kubelets.forget(name)
             moves += 1
-        print(f"{moves} moves, {kubelets.started} pods started, {kubelets.refused} failed, {kubelets.judged} judged", flush=True)
+        print(
+            f"{moves} moves, {kubelets.started} pods started, {kubelets.refused} failed, {kubelets.judged} judged",
+            flush=True,
+        )
         self.assertGreater(kubelets.refused, 0, "no pod ever went to a bad node: nothing was shown")
         if SECONDS >= 300:
             self.assertGreater(kubelets.judged, SECONDS // 10, "too few pods had a node to avoid")

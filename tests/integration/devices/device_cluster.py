@@ -1,4 +1,5 @@
 """A control plane with the chart's release and the controller of claims, and namespaces with nodes of their own. No kubelet runs."""
+
 import json
 import os
 import pathlib
@@ -17,7 +18,13 @@ from gang_cluster import OURS, RELEASE, condition, example
 DEFAULT = "default-scheduler"
 RESOURCE = "/apis/resource.k8s.io/v1"
 MINOR = chart.minor_version()
-FEATURES = ("DRAExtendedResource", "DRAConsumableCapacity", "DRAPartitionableDevices", "DRADeviceTaints", "DRADeviceBindingConditions")
+FEATURES = (
+    "DRAExtendedResource",
+    "DRAConsumableCapacity",
+    "DRAPartitionableDevices",
+    "DRADeviceTaints",
+    "DRADeviceBindingConditions",
+)
 GATES = [] if MINOR >= 36 else ["--feature-gates=" + ",".join(f"{name}=true" for name in FEATURES)]
 # With DRADeviceTaints, kube-scheduler 1.34 does not start before it has listed DeviceTaintRules.
 APIS = ["--runtime-config=resource.k8s.io/v1alpha3=true"] if MINOR == 34 else []
@@ -26,14 +33,26 @@ GUIDE = {kind: example("devices.md", kind) for kind in ("ResourceClaimTemplate",
 
 class DeviceCluster(Cluster):
     def __init__(self, build):
-        super().__init__("--no-node-taints", *policy_options(), *(word for flag in GATES + APIS for word in ("--apiserver-arg", flag)))
+        super().__init__(
+            "--no-node-taints",
+            *policy_options(),
+            *(word for flag in GATES + APIS for word in ("--apiserver-arg", flag)),
+        )
         self.build = build
         self.pki = self._dir / "pki"
         self.api = Api(self._dir)
-        run(chart.CONTROLPLANE, "start-controller-manager", self._dir, "resourceclaim-controller,garbage-collector-controller", *GATES)
+        run(
+            chart.CONTROLPLANE,
+            "start-controller-manager",
+            self._dir,
+            "resourceclaim-controller,garbage-collector-controller",
+            *GATES,
+        )
         for name, spec in CLASSES.items():
             self.api.must("POST", f"{RESOURCE}/deviceclasses", {"metadata": {"name": name}, "spec": spec})
-        self.api.must("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "high"}, "value": 1000})
+        self.api.must(
+            "POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": "high"}, "value": 1000}
+        )
 
     def close(self):
         if hasattr(self, "api"):
@@ -41,33 +60,74 @@ class DeviceCluster(Cluster):
         super().close()
 
     def install(self, enabled=True, readable=True):
-        self.h("upgrade", "--install", *RELEASE, chart.CHART, "--create-namespace", f"--set=scheduler.resourceClaims.enabled={json.dumps(enabled)}",
-               f"--set=scheduler.rbac.devices={json.dumps(readable)}", "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true")
+        self.h(
+            "upgrade",
+            "--install",
+            *RELEASE,
+            chart.CHART,
+            "--create-namespace",
+            f"--set=scheduler.resourceClaims.enabled={json.dumps(enabled)}",
+            f"--set=scheduler.rbac.devices={json.dumps(readable)}",
+            "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true",
+        )
         self.await_permission(enabled)
 
     def await_permission(self, allowed):
-        review = {"spec": {"user": f"system:serviceaccount:stowage-system:{OURS}", "resourceAttributes": {
-            "group": "resource.k8s.io", "resource": "resourceclaims", "subresource": "binding", "verb": "patch"}}}
-        wait_for("the role counts", lambda: self.api.must("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"] == allowed)
+        review = {
+            "spec": {
+                "user": f"system:serviceaccount:stowage-system:{OURS}",
+                "resourceAttributes": {
+                    "group": "resource.k8s.io",
+                    "resource": "resourceclaims",
+                    "subresource": "binding",
+                    "verb": "patch",
+                },
+            }
+        }
+        wait_for(
+            "the role counts",
+            lambda: (
+                self.api.must("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"]
+                == allowed
+            ),
+        )
 
     def _config(self, name, **fields):
         file = self.folder / f"{name}.json"
-        file.write_text(json.dumps({"apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "podMaxBackoffSeconds": 1,
-                                    "leaderElection": {"leaderElect": False}, "profiles": [{"schedulerName": name}], **fields}))
+        file.write_text(
+            json.dumps(
+                {
+                    "apiVersion": "kubescheduler.config.k8s.io/v1",
+                    "kind": "KubeSchedulerConfiguration",
+                    "podMaxBackoffSeconds": 1,
+                    "leaderElection": {"leaderElect": False},
+                    "profiles": [{"schedulerName": name}],
+                    **fields,
+                }
+            )
+        )
         return f"--config={file}"
 
     def start_stowage(self, *flags, name=OURS, verify=True):
-        self.run_program(self.build, "scheduler", self._config(name), *["--verify-caches"] * verify, *GATES, *flags, name=name)
+        self.run_program(
+            self.build, "scheduler", self._config(name), *["--verify-caches"] * verify, *GATES, *flags, name=name
+        )
 
     def cpu_seconds(self, name=OURS):
         fields = pathlib.Path(f"/proc/{self.processes[name].pid}/stat").read_text().rpartition(")")[2].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
     def start_kube_scheduler(self):
-        config = self._config(DEFAULT, clientConnection={"kubeconfig": run(chart.CONTROLPLANE, "identity", self._dir, "system:kube-scheduler")})
+        config = self._config(
+            DEFAULT,
+            clientConnection={"kubeconfig": run(chart.CONTROLPLANE, "identity", self._dir, "system:kube-scheduler")},
+        )
         with self.log_of(DEFAULT).open("w") as log:
-            self.processes[DEFAULT] = subprocess.Popen([run(chart.CONTROLPLANE, "path", "kube-scheduler"), config, "--secure-port=0", *GATES],
-                                                       stdout=log, stderr=log)
+            self.processes[DEFAULT] = subprocess.Popen(
+                [run(chart.CONTROLPLANE, "path", "kube-scheduler"), config, "--secure-port=0", *GATES],
+                stdout=log,
+                stderr=log,
+            )
 
     def kill_schedulers(self):
         for name, process in list(self.processes.items()):
@@ -86,20 +146,35 @@ class Team:
     def __init__(self, cluster, name, *nodes, scheduler=OURS):
         self.api, self.name, self.scheduler = cluster.api, name, scheduler
         self.nodes, self.seen = [], []
-        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": {"resource.kubernetes.io/admin-access": "true"}}})
+        self.api.must(
+            "POST",
+            "/api/v1/namespaces",
+            {"metadata": {"name": name, "labels": {"resource.kubernetes.io/admin-access": "true"}}},
+        )
         for slices in nodes:
             self.add_node(slices)
 
     def add_node(self, slices, allocatable=None):
         node = f"{self.name}-{len(self.nodes)}"
         room = {"cpu": "8", "memory": "32Gi", "pods": "110", **(allocatable or {})}
-        self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": node, "labels": {"team": self.name}}, "status": {"allocatable": room, "capacity": room}})
+        self.api.must(
+            "POST",
+            "/api/v1/nodes",
+            {
+                "metadata": {"name": node, "labels": {"team": self.name}},
+                "status": {"allocatable": room, "capacity": room},
+            },
+        )
         self.nodes.append(node)
         self.publish(node, slices)
 
     def publish(self, node, slices):
         for i, each in enumerate(slices):
-            pool = {"name": node, "generation": 1, "resourceSliceCount": sum(other["driver"] == each["driver"] for other in slices)}
+            pool = {
+                "name": node,
+                "generation": 1,
+                "resourceSliceCount": sum(other["driver"] == each["driver"] for other in slices),
+            }
             self.create(f"{RESOURCE}/resourceslices", f"{node}-{i}", {"nodeName": node, "pool": pool, **each})
 
     def path(self, resource):
@@ -108,7 +183,11 @@ class Team:
         return f"{RESOURCE if resource.startswith('resource') else '/api/v1'}/namespaces/{self.name}/{resource}"
 
     def create(self, resource, name, spec, **metadata):
-        return self.api.must("POST", f"{self.path(resource)}?fieldValidation=Strict", {"metadata": {"name": name, **metadata}, "spec": spec})
+        return self.api.must(
+            "POST",
+            f"{self.path(resource)}?fieldValidation=Strict",
+            {"metadata": {"name": name, **metadata}, "spec": spec},
+        )
 
     def patch(self, resource, **body):
         self.api.must("PATCH", self.path(resource), body, MERGE)
@@ -117,14 +196,20 @@ class Team:
         self.api.must("DELETE", f"{self.path(resource)}?gracePeriodSeconds=0")
 
     def pod_spec(self, claims=(), limits=None, **spec):
-        return {"schedulerName": self.scheduler, "nodeSelector": {"team": self.name},
-                "resourceClaims": [{"name": name, "resourceClaimName": name} for name in claims],
-                "containers": [{"name": "main", "image": "example.test/job:1", "resources": {"limits": limits}}], **spec}
+        return {
+            "schedulerName": self.scheduler,
+            "nodeSelector": {"team": self.name},
+            "resourceClaims": [{"name": name, "resourceClaimName": name} for name in claims],
+            "containers": [{"name": "main", "image": "example.test/job:1", "resources": {"limits": limits}}],
+            **spec,
+        }
 
     def pod(self, name, *wanted, constraints=(), config=(), annotations=None, **spec):
         """It gets the `wanted` devices through a template."""
         if wanted:
-            self.create("resourceclaimtemplates", name, {"spec": claim_spec(*wanted, constraints=constraints, config=config)})
+            self.create(
+                "resourceclaimtemplates", name, {"spec": claim_spec(*wanted, constraints=constraints, config=config)}
+            )
             spec["resourceClaims"] = [{"name": "devices", "resourceClaimTemplateName": name}]
         self.create("pods", name, self.pod_spec(**spec), annotations=annotations)
         return name
@@ -140,17 +225,27 @@ class Team:
         return {name: pod["spec"]["nodeName"] for name, pod in self.items("pods").items() if "nodeName" in pod["spec"]}
 
     def allocated(self):
-        return sorted((each["pool"], each["device"]) for claim in self.items("resourceclaims").values() for each in devices_of(claim))
+        return sorted(
+            (each["pool"], each["device"])
+            for claim in self.items("resourceclaims").values()
+            for each in devices_of(claim)
+        )
 
     def claims_of(self, pod):
-        return [claim for claim in self.items("resourceclaims").values() if any(each["name"] == pod for each in claim["status"].get("reservedFor", []))]
+        return [
+            claim
+            for claim in self.items("resourceclaims").values()
+            if any(each["name"] == pod for each in claim["status"].get("reservedFor", []))
+        ]
 
     def wait(self, what, check):
         try:
             return wait_for(f"{self.name}: {what}", check)
         except AssertionError as error:
             state = {name: condition(pod, "PodScheduled") for name, pod in self.items("pods").items()}
-            raise AssertionError(f"{error}\n{state}\n{self.allocated()}\n{[each['message'] for each in self.items('events').values()]}") from None
+            raise AssertionError(
+                f"{error}\n{state}\n{self.allocated()}\n{[each['message'] for each in self.items('events').values()]}"
+            ) from None
 
     # Expectations. They add to `seen` what must be the same with both schedulers.
 
@@ -160,8 +255,14 @@ class Team:
         self.seen.append(re.sub(r"-(devices|extended-resources)-\w+", r"-\1-...", text))
 
     def has_event(self, pod, reason, text=""):
-        found = self.wait(f"{pod} has the event {reason} {text}", lambda: [
-            each for each in self.items("events").values() if (each["involvedObject"]["name"], each["reason"]) == (pod, reason) and text in each["message"]])
+        found = self.wait(
+            f"{pod} has the event {reason} {text}",
+            lambda: [
+                each
+                for each in self.items("events").values()
+                if (each["involvedObject"]["name"], each["reason"]) == (pod, reason) and text in each["message"]
+            ],
+        )
         self._note(*(found[0][field] for field in ("type", "reason", "action", "message")))
 
     def gets(self, pod, devices, node=0):
@@ -171,11 +272,16 @@ class Team:
         assert got == (self.nodes[node], devices), f"{self.name}/{pod} has {got} instead of {devices} on node {node}"
         self._note(found["status"].get("extendedResourceClaimStatus"))
         for claim in claims:
-            self._note(claim["spec"], claim["status"], *(claim["metadata"].get(field) for field in ("finalizers", "annotations", "ownerReferences")))
+            self._note(
+                claim["spec"],
+                claim["status"],
+                *(claim["metadata"].get(field) for field in ("finalizers", "annotations", "ownerReferences")),
+            )
 
     def waits(self, pod, text="cannot allocate all claims", reason="Unschedulable"):
         def says_so():
             found = condition(self.items("pods")[pod], "PodScheduled")
             return found.get("reason") == reason and text in found["message"] and found["message"]
+
         self._note(self.wait(f"{pod} is {reason}: {text}", says_so))
         self.has_event(pod, "FailedScheduling", text)

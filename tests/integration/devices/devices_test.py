@@ -5,6 +5,7 @@ tests/integration/devices/devices_test.py BUILD [unittest's arguments]
 
   STOWAGE_FREED_GPUS  how many GPUs are freed while pods of both schedulers wait (default 12; 300 in `make full`)
 """
+
 import itertools
 import os
 import pathlib
@@ -69,8 +70,11 @@ class Devices(unittest.TestCase):
         team = Team(self.cluster, "gang", gpus(4), [])
         self.cluster.start_stowage()
         gang = {"stowage.dev/pod-group": "three", "stowage.dev/min-count": "3"}
-        for pod in [team.pod("a", want(count=2), annotations=gang), team.pod("b", claims=[team.claim("b", want(count=2))], annotations=gang),
-                    team.pod("c", limits={EXTENDED: "2"}, annotations=gang)]:
+        for pod in [
+            team.pod("a", want(count=2), annotations=gang),
+            team.pod("b", claims=[team.claim("b", want(count=2))], annotations=gang),
+            team.pod("c", limits={EXTENDED: "2"}, annotations=gang),
+        ]:
             team.waits(pod, "2 scheduled")
         self.assertEqual((team.bound(), team.allocated()), ({}, []))
         team.publish(team.nodes[1], gpus(2))
@@ -86,14 +90,25 @@ class Devices(unittest.TestCase):
 
     def test_a_scheduler_is_killed_at_each_write(self):
         writes = ["resourceclaims", "resourceclaims/status", "pods/binding"]
-        for number, (extended, write) in enumerate([(False, each) for each in writes] + [(True, each) for each in [*writes, "pods/status"]]):
+        for number, (extended, write) in enumerate(
+            [(False, each) for each in writes] + [(True, each) for each in [*writes, "pods/status"]]
+        ):
             with self.subTest(extended=extended, write=write):
-                self.kill_at(write, extended, [Team(self.cluster, f"{fate}-{number}", gpus(1)) for fate in ("stays", "moves", "goes")])
+                self.kill_at(
+                    write,
+                    extended,
+                    [Team(self.cluster, f"{fate}-{number}", gpus(1)) for fate in ("stays", "moves", "goes")],
+                )
             self.cluster.kill_schedulers()
 
     def kill_at(self, write, extended, teams):
         def add_pod(team, name):
-            return team.pod(name, limits={EXTENDED: "1"}) if extended else team.pod(name, claims=[team.claim(name, want())])
+            return (
+                team.pod(name, limits={EXTENDED: "1"})
+                if extended
+                else team.pod(name, claims=[team.claim(name, want())])
+            )
+
         stays, moves, goes = teams
         for team in teams:
             add_pod(team, "pod")
@@ -129,7 +144,10 @@ class Devices(unittest.TestCase):
             for name in names:
                 self.cluster.start_stowage(name=name)
             held.await_writes(8)
-        team.wait("one yields", lambda: any("got allocated to another claim" in each["message"] for each in team.items("events").values()))
+        team.wait(
+            "one yields",
+            lambda: any("got allocated to another claim" in each["message"] for each in team.items("events").values()),
+        )
         self.await_full(team, pods=4, devices=4)
         # Both now race for the devices of each new node.
         for i in range(32):
@@ -143,7 +161,10 @@ class Devices(unittest.TestCase):
         team = Team(self.cluster, "freed", *[gpus(12)] * (count // 12))
 
         def add(prefix, number, scheduler):
-            return [team.pod(f"{prefix}-{i}", claims=[team.claim(f"{prefix}-{i}", want())], schedulerName=scheduler) for i in range(number)]
+            return [
+                team.pod(f"{prefix}-{i}", claims=[team.claim(f"{prefix}-{i}", want())], schedulerName=scheduler)
+                for i in range(number)
+            ]
 
         def users():
             """Of each device that bound pods have."""
@@ -171,7 +192,7 @@ class Devices(unittest.TestCase):
         deep = {}
         for _ in range(70):
             deep = {"a": deep}
-        forms = [{"text": "<&>"}, {"large": 2 ** 64}, deep]
+        forms = [{"text": "<&>"}, {"large": 2**64}, deep]
         team = Team(self.cluster, "opaque", gpus(2 * len(forms)))
         self.cluster.start_kube_scheduler()
         self.cluster.start_stowage()
@@ -191,12 +212,22 @@ class Devices(unittest.TestCase):
             row = list(range(i, i + 40))
             tenant.pod(f"pod-{i}", want(GPU, f"{row}.all(a, {row}.all(b, {row}.all(c, a + b + c >= 0)))"))
         self.cluster.start_stowage(verify=False)
-        tenant.wait("a pod names the cause", lambda: any(
-            "has used up its share" in condition(pod, "PodScheduled").get("message", "") for pod in tenant.items("pods").values()))
+        tenant.wait(
+            "a pod names the cause",
+            lambda: any(
+                "has used up its share" in condition(pod, "PodScheduled").get("message", "")
+                for pod in tenant.items("pods").values()
+            ),
+        )
         before = self.cluster.cpu_seconds()
         other.gets(other.pod("pod", want()), "gpu-0")
         print(f"bound after {self.cluster.cpu_seconds() - before:.2f} s of CPU time")
-        self.assertTrue(any("timed out" not in condition(pod, "PodScheduled").get("message", "") for pod in tenant.items("pods").values()))
+        self.assertTrue(
+            any(
+                "timed out" not in condition(pod, "PodScheduled").get("message", "")
+                for pod in tenant.items("pods").values()
+            )
+        )
         tenant.delete("pods")
 
     def test_without_allocation_plain_pods_keep_off_gpu_nodes(self):
@@ -227,15 +258,24 @@ class Devices(unittest.TestCase):
         specs = [team.pod_spec(claims=[f"c{i}" for i in range(count)]) for count in (256, 257)]
         specs += [team.pod_spec(limits={name: "1"}) for name in (f"deviceclass.resource.kubernetes.io/{GPU}", EXTENDED)]
         pods = [{"metadata": {"name": "probe"}, "spec": spec | {"schedulerName": DEFAULT}} for spec in specs]
-        team.wait(f"routing gives {expected}", lambda: expected == tuple(
-            self.api.must("POST", team.path("pods?dryRun=All"), pod)["spec"]["schedulerName"] for pod in pods))
+        team.wait(
+            f"routing gives {expected}",
+            lambda: (
+                expected
+                == tuple(
+                    self.api.must("POST", team.path("pods?dryRun=All"), pod)["spec"]["schedulerName"] for pod in pods
+                )
+            ),
+        )
 
     def test_the_value_is_off_and_the_permissions_come_later(self):
         cluster = self.cluster
         team = Team(cluster, "later", gpus(3))
         team.patch("/api/v1/namespaces/later", metadata={"labels": {"stowage.dev/schedule": "true"}})
         # The policy routes while a replica is ready.
-        labels = self.api.must("GET", f"/apis/apps/v1/namespaces/stowage-system/deployments/{OURS}")["spec"]["selector"]["matchLabels"]
+        labels = self.api.must("GET", f"/apis/apps/v1/namespaces/stowage-system/deployments/{OURS}")["spec"][
+            "selector"
+        ]["matchLabels"]
         replicas = "/api/v1/namespaces/stowage-system/pods"
         team.create(replicas, "replica", team.pod_spec(schedulerName="none"), labels=labels)
         team.patch(f"{replicas}/replica/status", status={"conditions": [{"type": "Ready", "status": "True"}]})
@@ -243,7 +283,9 @@ class Devices(unittest.TestCase):
         try:
             self.await_routing(team, DEFAULT, DEFAULT, DEFAULT, OURS)
             cluster.start_stowage(*cluster.arguments_of(OURS, "stowage-system"))
-            team.waits(team.pod("first", want()), f"--resource-claims=false; see the chart's value {VALUE}", "SchedulerError")
+            team.waits(
+                team.pod("first", want()), f"--resource-claims=false; see the chart's value {VALUE}", "SchedulerError"
+            )
             team.waits(team.pod("extended", limits={EXTENDED: "1"}), f"Insufficient {EXTENDED}")
             cluster.kill_schedulers()
             cluster.start_stowage()
@@ -260,7 +302,13 @@ class Devices(unittest.TestCase):
         team = Team(self.cluster, "binding", gpus(1))
         role = f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{OURS}.stowage-system"
         rules = self.api.must("GET", role)["rules"]
-        team.patch(role, rules=[rule | {"resources": [each for each in rule["resources"] if each != "resourceclaims/binding"]} for rule in rules])
+        team.patch(
+            role,
+            rules=[
+                rule | {"resources": [each for each in rule["resources"] if each != "resourceclaims/binding"]}
+                for rule in rules
+            ],
+        )
         try:
             self.cluster.await_permission(False)
             self.cluster.start_stowage()

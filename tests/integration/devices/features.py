@@ -1,4 +1,5 @@
 """Cases that Stowage and kube-scheduler both run. Each gets a Team with the nodes that its decorator describes."""
+
 import re
 
 from device_cluster import DEFAULT, GUIDE, MINOR, OURS, RESOURCE
@@ -27,9 +28,11 @@ ATTACHED, FAILED = "example.test/attached", "example.test/failed"
 
 def case(*nodes, prepare=lambda team: None, since=0, peer_since=0):
     """Before `peer_since` only Stowage runs it: kube-scheduler 1.34 has other results than 1.35, which Stowage follows there."""
+
     def add(steps):
         if MINOR >= since:
             CASES.append((steps, nodes, prepare, (DEFAULT, OURS) if MINOR >= peer_since else (OURS,)))
+
     return add
 
 
@@ -68,9 +71,12 @@ def all_and_admin_access(team):
 
 @case(gpus(4) + nics())
 def match_attribute_of_two_drivers(team):
-    gpu = want(GPU, f"device.capacity['{GPU}'].memory.compareTo(quantity('40Gi')) >= 0",
-               f"device.attributes['{GPU}'].productName.lowerAscii().matches('^.*a100.*$')",
-               f"device.attributes['{GPU}'].driverVersion.isGreaterThan(semver('570.0.0'))")
+    gpu = want(
+        GPU,
+        f"device.capacity['{GPU}'].memory.compareTo(quantity('40Gi')) >= 0",
+        f"device.attributes['{GPU}'].productName.lowerAscii().matches('^.*a100.*$')",
+        f"device.attributes['{GPU}'].driverVersion.isGreaterThan(semver('570.0.0'))",
+    )
     nic = want(NIC, "device.attributes['dra.net'].?rdma.orValue(false)")
     team.gets(team.pod("pair", gpu, nic, constraints=[{"matchAttribute": PCIE_ROOT}]), "gpu-2 gpu2rdma0")
 
@@ -85,8 +91,13 @@ def distinct_attribute(team):
 @case(gpus(1) + compute_domain())
 def opaque_config(team):
     """Python's JSON has white space, with which the API server refuses every patch of the claim's finalizers."""
-    config = [{"requests": ["r0"], **opaque(GPU, sharing={"strategy": "TimeSlicing", "limits": [1, 2.5, None], "interval": None})},
-              opaque(DOMAIN, domainID='a "quoted" <ü>')]
+    config = [
+        {
+            "requests": ["r0"],
+            **opaque(GPU, sharing={"strategy": "TimeSlicing", "limits": [1, 2.5, None], "interval": None}),
+        },
+        opaque(DOMAIN, domainID='a "quoted" <ü>'),
+    ]
     team.gets(team.pod("worker", want(), want(CHANNEL), config=config), "gpu-0 channel-0")
     team.gets(team.pod("guest", claims=team.items("resourceclaims")), "gpu-0 channel-0")
     if team.scheduler == DEFAULT:
@@ -105,7 +116,10 @@ def shared_claim(team):
     team.waits(team.pod("third", claims=claims, limits={"cpu": "4"}), "resourceclaim not available on the node")
     team.delete("pods/third")
     team.delete("pods")
-    team.wait("the claim is free", lambda: not team.allocated() and "finalizers" not in team.items("resourceclaims")["gpu"]["metadata"])
+    team.wait(
+        "the claim is free",
+        lambda: not team.allocated() and "finalizers" not in team.items("resourceclaims")["gpu"]["metadata"],
+    )
 
 
 @case(gpus(4), prepare=lambda team: team.add_node([], {EXTENDED: "1"}), peer_since=35)
@@ -123,6 +137,7 @@ def extended_resources(team):
 def shares(team):
     def share(compute):
         return want(EXAMPLE, capacity={"requests": {"compute": str(compute), "memory": "1500Mi"}})
+
     for compute, device in ((70, "gpu-0"), (60, "gpu-1"), (30, "gpu-0")):
         team.gets(team.pod(f"share-{compute}", share(compute)), device)
     team.waits(team.pod("share-41", share(41)))
@@ -131,8 +146,10 @@ def shares(team):
 @case(dynamic_mig(2, counters_beside_devices=MINOR == 34), peer_since=35)
 def mig(team):
     team.gets(team.pod("small", partition("1g.5gb")), "gpu-0-mig-1g5gb-19-0")
-    team.gets(team.pod("halves", partition("3g.20gb", count=2), constraints=[{"matchAttribute": f"{GPU}/parentUUID"}]),
-              "gpu-1-mig-3g20gb-9-0 gpu-1-mig-3g20gb-9-4")
+    team.gets(
+        team.pod("halves", partition("3g.20gb", count=2), constraints=[{"matchAttribute": f"{GPU}/parentUUID"}]),
+        "gpu-1-mig-3g20gb-9-0 gpu-1-mig-3g20gb-9-4",
+    )
     team.waits(team.pod("whole", partition("7g.40gb")))
     team.delete("pods/small")
     team.gets("whole", "gpu-0-mig-7g40gb-0-0")
@@ -151,7 +168,11 @@ def taints(team):
 
 
 def taint_first_gpu(team):
-    team.create(f"{RESOURCE}/devicetaintrules", team.name, {"deviceSelector": {"pool": team.nodes[0], "device": "gpu-0"}, "taint": XID})
+    team.create(
+        f"{RESOURCE}/devicetaintrules",
+        team.name,
+        {"deviceSelector": {"pool": team.nodes[0], "device": "gpu-0"}, "taint": XID},
+    )
 
 
 @case(gpus(2), prepare=taint_first_gpu, since=37)
@@ -165,8 +186,17 @@ def taint_rules(team):
 def report(team, claim, kind):
     """As a driver does."""
     team.wait("the claim is allocated", team.allocated)
-    found = {"type": kind, "status": "True", "reason": "Reported", "message": "by the test", "lastTransitionTime": "2026-01-01T00:00:00Z"}
-    team.patch(f"resourceclaims/{claim}/status", status={"devices": [{"driver": GPU, "pool": team.nodes[0], "device": "gpu-0", "conditions": [found]}]})
+    found = {
+        "type": kind,
+        "status": "True",
+        "reason": "Reported",
+        "message": "by the test",
+        "lastTransitionTime": "2026-01-01T00:00:00Z",
+    }
+    team.patch(
+        f"resourceclaims/{claim}/status",
+        status={"devices": [{"driver": GPU, "pool": team.nodes[0], "device": "gpu-0", "conditions": [found]}]},
+    )
 
 
 @case(gpus(1, bindingConditions=[ATTACHED], bindingFailureConditions=[FAILED]), peer_since=35)
@@ -199,14 +229,26 @@ def slice_comes_later(team):
 
 @case(nics())
 def selector_error(team):
-    team.waits(team.pod("careless", want(NIC, "device.attributes['dra.net'].rdma")), "no such key: rdma", "SchedulerError")
+    team.waits(
+        team.pod("careless", want(NIC, "device.attributes['dra.net'].rdma")), "no such key: rdma", "SchedulerError"
+    )
 
 
 def allocate(team, claim, node):
     """As another scheduler does."""
-    team.patch(f"resourceclaims/{claim}/status", status={"allocation": {
-        "devices": {"results": [{"request": "r0", "driver": GPU, "pool": node, "device": "gpu-0"}]},
-        "nodeSelector": {"nodeSelectorTerms": [{"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}]}}})
+    team.patch(
+        f"resourceclaims/{claim}/status",
+        status={
+            "allocation": {
+                "devices": {"results": [{"request": "r0", "driver": GPU, "pool": node, "device": "gpu-0"}]},
+                "nodeSelector": {
+                    "nodeSelectorTerms": [
+                        {"matchFields": [{"key": "metadata.name", "operator": "In", "values": [node]}]}
+                    ]
+                },
+            }
+        },
+    )
 
 
 @case(gpus(1), prepare=lambda team: allocate(team, team.claim("gpu", want()), "gone"))

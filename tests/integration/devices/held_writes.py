@@ -1,4 +1,5 @@
 """An admission webhook that keeps Stowage's writes of one kind from reaching etcd, until the test lets them go."""
+
 import base64
 import http.server
 import json
@@ -12,7 +13,9 @@ class Review(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         review = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         request = review.pop("request")
-        body = json.dumps({**review, "response": {"uid": request["uid"], "allowed": self.server.admits(request)}}).encode()
+        body = json.dumps(
+            {**review, "response": {"uid": request["uid"], "allowed": self.server.admits(request)}}
+        ).encode()
         self.send_response(200)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", str(len(body)))
@@ -34,10 +37,28 @@ class HeldWrites(http.server.ThreadingHTTPServer):
         self._team, self._allowed = teams[0], allowed
         self._held, self._released = [], threading.Event()
         self._webhook = {
-            "name": "hold.example.test", "admissionReviewVersions": ["v1"], "sideEffects": "None", "timeoutSeconds": 30,
-            "clientConfig": {"url": f"https://127.0.0.1:{self.server_port}", "caBundle": base64.b64encode((cluster.pki / "ca.crt").read_bytes()).decode()},
-            "namespaceSelector": {"matchExpressions": [{"key": "kubernetes.io/metadata.name", "operator": "In", "values": [each.name for each in teams]}]},
-            "rules": [{"apiGroups": ["*"], "apiVersions": ["v1"], "operations": ["CREATE", "UPDATE"], "resources": [resource, "configmaps"]}]}
+            "name": "hold.example.test",
+            "admissionReviewVersions": ["v1"],
+            "sideEffects": "None",
+            "timeoutSeconds": 30,
+            "clientConfig": {
+                "url": f"https://127.0.0.1:{self.server_port}",
+                "caBundle": base64.b64encode((cluster.pki / "ca.crt").read_bytes()).decode(),
+            },
+            "namespaceSelector": {
+                "matchExpressions": [
+                    {"key": "kubernetes.io/metadata.name", "operator": "In", "values": [each.name for each in teams]}
+                ]
+            },
+            "rules": [
+                {
+                    "apiGroups": ["*"],
+                    "apiVersions": ["v1"],
+                    "operations": ["CREATE", "UPDATE"],
+                    "resources": [resource, "configmaps"],
+                }
+            ],
+        }
 
     def admits(self, request):
         if not request["userInfo"]["username"].endswith(":stowage-scheduler"):
@@ -51,7 +72,10 @@ class HeldWrites(http.server.ThreadingHTTPServer):
 
     def _await_probe(self, status):
         team = self._team
-        team.wait(f"a dry run gets {status}", lambda: team.api("POST", team.path("configmaps?dryRun=All"), {"metadata": {"name": "probe"}})[0] == status)
+        team.wait(
+            f"a dry run gets {status}",
+            lambda: team.api("POST", team.path("configmaps?dryRun=All"), {"metadata": {"name": "probe"}})[0] == status,
+        )
 
     def __enter__(self):
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()

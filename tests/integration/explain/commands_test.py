@@ -3,6 +3,7 @@
 
 tests/integration/explain/commands_test.py BUILD [unittest's arguments]
 """
+
 import json
 import os
 import pathlib
@@ -64,21 +65,35 @@ class Commands(unittest.TestCase):
             pods = self.pods(app)
             states = [(pod["status"]["phase"], pod["spec"]["containers"][0]["image"]) for pod in pods]
             return states == [("Running", image)] * count and pods
+
         return wait_for(f"{count} pods of {app} run", running, 60)
 
     def follow(self, app, words):
         """Runs the commands of the first proposal that has these words."""
+
         def is_unschedulable(pod):
             return any(each.get("reason") == "Unschedulable" for each in pod["status"].get("conditions", []))
-        pod = wait_for(f"a pod of {app} is unschedulable", lambda: next(filter(is_unschedulable, self.pods(app)), None), 60)
-        path = os.pathsep.join([str(pathlib.Path(self.cluster.kubectl).parent), str(BUILD / "cmd/kubectl-stowage"), os.environ["PATH"]])
+
+        pod = wait_for(
+            f"a pod of {app} is unschedulable", lambda: next(filter(is_unschedulable, self.pods(app)), None), 60
+        )
+        path = os.pathsep.join(
+            [str(pathlib.Path(self.cluster.kubectl).parent), str(BUILD / "cmd/kubectl-stowage"), os.environ["PATH"]]
+        )
 
         def shell(command, code=0):
-            done = subprocess.run(["bash", "-c", command], env=os.environ | {"KUBECONFIG": self.cluster.admin, "PATH": path},
-                                  capture_output=True, text=True, check=False, timeout=60)
+            done = subprocess.run(
+                ["bash", "-c", command],
+                env=os.environ | {"KUBECONFIG": self.cluster.admin, "PATH": path},
+                capture_output=True,
+                text=True,
+                check=False,
+                timeout=60,
+            )
             print("$", command, done.stdout, done.stderr, sep="\n")  # shown if the test fails
             self.assertEqual(done.returncode, code)
             return done.stdout
+
         answer = json.loads(shell(f"kubectl stowage explain {self.ns}/{pod['metadata']['name']} -o json", 1))
         for step in next(each["changes"] for each in answer["proposals"] if words in each["changes"][0]["text"]):
             shell(step["command"])
@@ -90,11 +105,19 @@ class Commands(unittest.TestCase):
         self.worker("n1", **{DEVICE: "1"})
         main = container("main", 0.5)
         main["resources"]["limits"] = {DEVICE: "2"}
-        inits = [container("first", 1), container("proxy", 1, restartPolicy="Always"), container("migrate", 8), container("last", 1)]
+        inits = [
+            container("first", 1),
+            container("proxy", 1, restartPolicy="Always"),
+            container("migrate", 8),
+            container("last", 1),
+        ]
         self.workload("Deployment", "web", {"containers": [main], "initContainers": inits})
         self.follow("web", "init container migrate")
         (pod,) = self.await_running("web", 1)
-        requests = [(each["name"], each["resources"]["requests"]["cpu"]) for each in pod["spec"]["initContainers"] + pod["spec"]["containers"]]
+        requests = [
+            (each["name"], each["resources"]["requests"]["cpu"])
+            for each in pod["spec"]["initContainers"] + pod["spec"]["containers"]
+        ]
         self.assertEqual(requests, [("first", "1"), ("proxy", "1"), ("migrate", "3"), ("last", "1"), ("main", "500m")])
 
     def test_requests_of_the_whole_pod(self):
@@ -105,7 +128,9 @@ class Commands(unittest.TestCase):
 
     def test_device_plugin(self):
         self.worker("n1", **{DEVICE: "0"})
-        self.workload("Deployment", "train", {"containers": [container("main", 1, resources={"limits": {DEVICE: "1"}})]})
+        self.workload(
+            "Deployment", "train", {"containers": [container("main", 1, resources={"limits": {DEVICE: "1"}})]}
+        )
         self.follow("train", "device plugin")
         # As the kubelet does when the plugin registers.
         self.api.must("PATCH", "/api/v1/nodes/n1/status", {"status": {"allocatable": {DEVICE: "1"}}}, MERGE)
@@ -114,12 +139,25 @@ class Commands(unittest.TestCase):
     def test_claim_of_another_pod(self):
         self.worker("n1")
         common = {"accessModes": ["ReadWriteOncePod"], "storageClassName": ""}
-        self.api.must("POST", "/api/v1/persistentvolumes", {"metadata": {"name": "single"}, "spec": common | {
-            "capacity": {"storage": "1Gi"}, "csi": {"driver": "example.test", "volumeHandle": "single"}}})
-        self.api.must("POST", f"/api/v1/namespaces/{self.ns}/persistentvolumeclaims", {
-            "metadata": {"name": "data"}, "spec": common | {"resources": {"requests": {"storage": "1Gi"}}}})
+        self.api.must(
+            "POST",
+            "/api/v1/persistentvolumes",
+            {
+                "metadata": {"name": "single"},
+                "spec": common
+                | {"capacity": {"storage": "1Gi"}, "csi": {"driver": "example.test", "volumeHandle": "single"}},
+            },
+        )
+        self.api.must(
+            "POST",
+            f"/api/v1/namespaces/{self.ns}/persistentvolumeclaims",
+            {"metadata": {"name": "data"}, "spec": common | {"resources": {"requests": {"storage": "1Gi"}}}},
+        )
         volumes = [{"name": "data", "persistentVolumeClaim": {"claimName": "data"}}]
-        self.cluster.create([objects.pod("holder", volumes=volumes) | {"metadata": {"name": "holder", "labels": {"app": "holder"}}}], self.ns)
+        self.cluster.create(
+            [objects.pod("holder", volumes=volumes) | {"metadata": {"name": "holder", "labels": {"app": "holder"}}}],
+            self.ns,
+        )
         self.await_running("holder", 1)
         self.workload("Deployment", "web", {"volumes": volumes})
         self.follow("web", "no controller replaces it")
@@ -173,21 +211,45 @@ class Commands(unittest.TestCase):
         self.workload("Deployment", "b", {"nodeSelector": {"disk": "ssd"}})
         self.follow("b", "label node")
         self.await_running("b", 1)
-        self.api.must("PATCH", "/api/v1/nodes/n1", {"spec": {"taints": [{"key": "team", "value": "a", "effect": "NoSchedule"}]}}, MERGE)
+        self.api.must(
+            "PATCH",
+            "/api/v1/nodes/n1",
+            {"spec": {"taints": [{"key": "team", "value": "a", "effect": "NoSchedule"}]}},
+            MERGE,
+        )
         self.workload("Deployment", "c", {})
         self.follow("c", "remove the taint")
         self.await_running("c", 1)
 
     def test_lost_local_volume(self):
-        self.api.must("POST", "/apis/storage.k8s.io/v1/storageclasses", {
-            "metadata": {"name": "local"}, "provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "WaitForFirstConsumer"})
+        self.api.must(
+            "POST",
+            "/apis/storage.k8s.io/v1/storageclasses",
+            {
+                "metadata": {"name": "local"},
+                "provisioner": "kubernetes.io/no-provisioner",
+                "volumeBindingMode": "WaitForFirstConsumer",
+            },
+        )
         common = {"accessModes": ["ReadWriteOnce"], "storageClassName": "local"}
 
         def worker_with_disk(name):
             self.worker(name)
             term = {"matchExpressions": [{"key": objects.HOSTNAME, "operator": "In", "values": [name]}]}
-            self.api.must("POST", "/api/v1/persistentvolumes", {"metadata": {"name": f"disk-{name}"}, "spec": common | {
-                "capacity": {"storage": "1Gi"}, "local": {"path": "/data"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}}})
+            self.api.must(
+                "POST",
+                "/api/v1/persistentvolumes",
+                {
+                    "metadata": {"name": f"disk-{name}"},
+                    "spec": common
+                    | {
+                        "capacity": {"storage": "1Gi"},
+                        "local": {"path": "/data"},
+                        "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}},
+                    },
+                },
+            )
+
         worker_with_disk("n1")
         claim = {"metadata": {"name": "data"}, "spec": common | {"resources": {"requests": {"storage": "1Gi"}}}}
         self.workload("StatefulSet", "db", {}, volumeClaimTemplates=[claim])

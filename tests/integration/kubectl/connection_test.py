@@ -3,6 +3,7 @@
 
 tests/integration/kubectl/connection_test.py BUILD [unittest's arguments]
 """
+
 import base64
 import http.server
 import json
@@ -25,7 +26,10 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 from api_server import Api, run, wait_for
 
 CONTROLPLANE = pathlib.Path(__file__).resolve().parents[3] / "tests/controlplane/controlplane.sh"
-PLUGIN = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve() / "cmd/kubectl-stowage/kubectl-stowage"
+PLUGIN = (
+    pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+    / "cmd/kubectl-stowage/kubectl-stowage"
+)
 FOLDER = pathlib.Path(tempfile.mkdtemp(prefix="stowage-connection-"))
 ENVIRONMENT = {"PATH": os.environ["PATH"], "HOME": str(FOLDER / "no-home")}
 # One request. The answer tells whether the user may read pods, and else who the user is.
@@ -49,7 +53,13 @@ def written(name, content):
 
 
 def login_by(command):
-    return {"exec": {"apiVersion": "client.authentication.k8s.io/v1", "command": str(command), "interactiveMode": "IfAvailable"}}
+    return {
+        "exec": {
+            "apiVersion": "client.authentication.k8s.io/v1",
+            "command": str(command),
+            "interactiveMode": "IfAvailable",
+        }
+    }
 
 
 class Rude(http.server.BaseHTTPRequestHandler):
@@ -76,10 +86,19 @@ class RudeServer(unittest.TestCase):
         server = self.enterContext(http.server.HTTPServer(("127.0.0.1", 0), Rude))
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         self.addCleanup(server.shutdown)
-        for words, code, says in ((["db"], 0, r"old\u009b2J"), (["db", "--warnings-as-errors"], 1, "has sent a warning"),
-                                  (["secret"], 1, "no [2J  way")):
-            done = subprocess.run([PLUGIN, "history", *words, f"--server=http://127.0.0.1:{server.server_port}"], env=ENVIRONMENT,
-                                  capture_output=True, text=True, check=False, timeout=60)
+        for words, code, says in (
+            (["db"], 0, r"old\u009b2J"),
+            (["db", "--warnings-as-errors"], 1, "has sent a warning"),
+            (["secret"], 1, "no [2J  way"),
+        ):
+            done = subprocess.run(
+                [PLUGIN, "history", *words, f"--server=http://127.0.0.1:{server.server_port}"],
+                env=ENVIRONMENT,
+                capture_output=True,
+                text=True,
+                check=False,
+                timeout=60,
+            )
             self.assertEqual(done.returncode, code, done.stderr)
             self.assertIn(says, done.stderr)
             self.assertTrue(done.stderr.replace("\n", "").isprintable(), done.stderr)
@@ -104,17 +123,36 @@ class Connection(unittest.TestCase):
         cls.key = written("admin.key", base64.b64decode(user["client-key-data"]))
         written("login", LOGIN.encode()).chmod(0o700)
         clusters = {"real": cluster, "misnamed": {**cluster, "tls-server-name": "other.example"}}
-        users = {"admin": user, "robot": {"token": cls.token}, "person": login_by(FOLDER / "login"),
-                 "uninstalled": login_by(FOLDER / "missing"), "deputy": {**user, "as": "ann"}}
-        cls.kubeconfig = written("kubeconfig", json.dumps({
-            "current-context": "admin", "contexts": [{"name": "admin", "context": {"cluster": "real", "user": "admin"}}],
-            "clusters": [{"name": name, "cluster": value} for name, value in clusters.items()],
-            "users": [{"name": name, "user": value} for name, value in users.items()]}).encode())
+        users = {
+            "admin": user,
+            "robot": {"token": cls.token},
+            "person": login_by(FOLDER / "login"),
+            "uninstalled": login_by(FOLDER / "missing"),
+            "deputy": {**user, "as": "ann"},
+        }
+        cls.kubeconfig = written(
+            "kubeconfig",
+            json.dumps(
+                {
+                    "current-context": "admin",
+                    "contexts": [{"name": "admin", "context": {"cluster": "real", "user": "admin"}}],
+                    "clusters": [{"name": name, "cluster": value} for name, value in clusters.items()],
+                    "users": [{"name": name, "user": value} for name, value in users.items()],
+                }
+            ).encode(),
+        )
 
     def ask(self, *flags, kubeconfig=True):
         environment = ENVIRONMENT | ({"KUBECONFIG": str(self.kubeconfig)} if kubeconfig else {})
-        return subprocess.run([PLUGIN, *QUESTION, *flags], env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                              check=False, timeout=60).stderr
+        return subprocess.run(
+            [PLUGIN, *QUESTION, *flags],
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+            timeout=60,
+        ).stderr
 
     def test_impersonation(self):
         self.assertIn(ALLOWED, self.ask())
@@ -131,7 +169,10 @@ class Connection(unittest.TestCase):
     def test_flags_without_a_kubeconfig(self):
         trusted = ("-s", self.server, "--certificate-authority", self.ca)
         self.assertIn(ROBOT, self.ask(*trusted, "--token", self.token, kubeconfig=False))
-        self.assertIn(ALLOWED, self.ask(*trusted, "--client-certificate", self.certificate, "--client-key", self.key, kubeconfig=False))
+        self.assertIn(
+            ALLOWED,
+            self.ask(*trusted, "--client-certificate", self.certificate, "--client-key", self.key, kubeconfig=False),
+        )
         self.assertIn("certificate", self.ask("--server", self.server, "--token", self.token, kubeconfig=False))
 
     def test_with_a_token_no_plugin_runs(self):
@@ -146,10 +187,14 @@ class Connection(unittest.TestCase):
     def test_request_timeout(self):
         self.assertIn(ALLOWED, self.ask("--request-timeout=0"))
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            self.assertIn("in time", self.ask(f"--server=https://127.0.0.1:{silent.getsockname()[1]}", "--request-timeout=50ms"))
+            self.assertIn(
+                "in time", self.ask(f"--server=https://127.0.0.1:{silent.getsockname()[1]}", "--request-timeout=50ms")
+            )
 
     def test_a_login_asks_on_the_terminal_behind_a_pipe(self):
-        command = "true | " + shlex.join(map(str, [PLUGIN, "--kubeconfig", self.kubeconfig, "--user=person", *QUESTION]))
+        command = "true | " + shlex.join(
+            map(str, [PLUGIN, "--kubeconfig", self.kubeconfig, "--user=person", *QUESTION])
+        )
         pid, terminal = pty.fork()
         if pid == 0:
             os.execve("/bin/sh", ["sh", "-c", command], ENVIRONMENT)

@@ -1,4 +1,5 @@
 """The steps and expectations of a case. Each case has a namespace of its own, and finds the nodes of side.py empty."""
+
 import itertools
 import json
 import re
@@ -7,7 +8,11 @@ import unittest
 from api_server import MERGE, wait_for
 from side import CORES, DRIVER, HOSTNAME, PROFILE, ROOT
 
-APIS = {"podgroups": "/apis/scheduling.k8s.io/v1beta1", "poddisruptionbudgets": "/apis/policy/v1", "resourceclaims": "/apis/resource.k8s.io/v1"}
+APIS = {
+    "podgroups": "/apis/scheduling.k8s.io/v1beta1",
+    "poddisruptionbudgets": "/apis/policy/v1",
+    "resourceclaims": "/apis/resource.k8s.io/v1",
+}
 DEVIATIONS = (ROOT / "docs/deviations.md").read_text()
 NUMBERS = itertools.count()
 
@@ -45,7 +50,9 @@ class Case(unittest.TestCase):
 
     def enter_new_namespace(self):
         self.namespace = f"case-{next(NUMBERS)}"
-        self.first_version = self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace}})["metadata"]["resourceVersion"]
+        self.first_version = self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": self.namespace}})[
+            "metadata"
+        ]["resourceVersion"]
         # Pending pods go first: they would take the room of the others.
         self.addCleanup(self.api.must, "DELETE", self.path("pods?gracePeriodSeconds=0"))
         self.addCleanup(self.api.must, "DELETE", self.path("pods?gracePeriodSeconds=0&fieldSelector=spec.nodeName%3D"))
@@ -68,15 +75,33 @@ class Case(unittest.TestCase):
         if among:
             spec.setdefault("affinity", {})["nodeAffinity"] = {
                 "requiredDuringSchedulingIgnoredDuringExecution": {"nodeSelectorTerms": [node_term(among)]},
-                "preferredDuringSchedulingIgnoredDuringExecution": [{"weight": 100, "preference": node_term(prefers or among)}]}
+                "preferredDuringSchedulingIgnoredDuringExecution": [
+                    {"weight": 100, "preference": node_term(prefers or among)}
+                ],
+            }
         if claim:
             spec["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": claim}}]
-        container = {"name": "main", "image": "example.test/app:1", "resources": {"requests": {"cpu": str(cores)}},
-                     "ports": [{"containerPort": port, "hostPort": port} for port in ports]}
+        container = {
+            "name": "main",
+            "image": "example.test/app:1",
+            "resources": {"requests": {"cpu": str(cores)}},
+            "ports": [{"containerPort": port, "hostPort": port} for port in ports],
+        }
         for name in names.split():
             group, is_member, _ = name.partition("-")
-            self.create("pods", name, {"schedulerName": PROFILE, "priorityClassName": priority, "terminationGracePeriodSeconds": 0, "containers": [container],
-                                       "schedulingGroup": {"podGroupName": group} if is_member else None, **spec}, labels={"app": group})
+            self.create(
+                "pods",
+                name,
+                {
+                    "schedulerName": PROFILE,
+                    "priorityClassName": priority,
+                    "terminationGracePeriodSeconds": 0,
+                    "containers": [container],
+                    "schedulingGroup": {"podGroupName": group} if is_member else None,
+                    **spec,
+                },
+                labels={"app": group},
+            )
 
     def group(self, name, min_count, *, priority=None, **spec):
         """Without a minimum the group is `basic`. Its first attempt has all pods that exist by now."""
@@ -94,17 +119,34 @@ class Case(unittest.TestCase):
         self.bound(name)
 
     def claim(self, name, storage_class="provisioned", mode="ReadWriteOnce"):
-        self.create("persistentvolumeclaims", name, {"storageClassName": storage_class, "accessModes": [mode], "resources": {"requests": {"storage": "1Gi"}}})
+        self.create(
+            "persistentvolumeclaims",
+            name,
+            {"storageClassName": storage_class, "accessModes": [mode], "resources": {"requests": {"storage": "1Gi"}}},
+        )
 
     def volume(self, storage_class="provisioned", mode="ReadWriteOnce", **spec):
         name = f"volume-{next(NUMBERS)}"
-        self.create("/api/v1/persistentvolumes", name, {"storageClassName": storage_class, "accessModes": [mode], "capacity": {"storage": "1Gi"},
-                                                        "csi": {"driver": DRIVER, "volumeHandle": name}, **spec})
+        self.create(
+            "/api/v1/persistentvolumes",
+            name,
+            {
+                "storageClassName": storage_class,
+                "accessModes": [mode],
+                "capacity": {"storage": "1Gi"},
+                "csi": {"driver": DRIVER, "volumeHandle": name},
+                **spec,
+            },
+        )
         return name
 
     def bind_claim(self, name, volume):
         """As the volume controller does."""
-        self.patch(f"persistentvolumeclaims/{name}", metadata={"annotations": {"pv.kubernetes.io/bind-completed": "yes"}}, spec={"volumeName": volume})
+        self.patch(
+            f"persistentvolumeclaims/{name}",
+            metadata={"annotations": {"pv.kubernetes.io/bind-completed": "yes"}},
+            spec={"volumeName": volume},
+        )
 
     # Observations
 
@@ -139,8 +181,10 @@ class Case(unittest.TestCase):
         try:
             return wait_for(what, holds)
         except AssertionError as failure:
-            state = [f"{name} on {pod['spec'].get('nodeName')}, nominated {pod['status'].get('nominatedNodeName')}: {summary(condition(pod))}"
-                     for name, pod in self.items("pods").items()]
+            state = [
+                f"{name} on {pod['spec'].get('nodeName')}, nominated {pod['status'].get('nominatedNodeName')}: {summary(condition(pod))}"
+                for name, pod in self.items("pods").items()
+            ]
             state += [f"PodGroup {name}: {summary(self.group_condition(name))}" for name in self.items("podgroups")]
             raise AssertionError("\n".join([str(failure), *state])) from None
 
@@ -154,7 +198,9 @@ class Case(unittest.TestCase):
 
     def pending(self, names, pattern=".*", reason="Unschedulable"):
         wanted = f"False {reason}: {pattern}"
-        self.until(f"{names}: {wanted}", lambda: all(re.fullmatch(wanted, summary(condition(pod))) for pod in self.each(names)))
+        self.until(
+            f"{names}: {wanted}", lambda: all(re.fullmatch(wanted, summary(condition(pod))) for pod in self.each(names))
+        )
 
     def group_says(self, name, pattern):
         self.until(f"PodGroup {name}: {pattern}", lambda: re.fullmatch(pattern, summary(self.group_condition(name))))
@@ -164,7 +210,10 @@ class Case(unittest.TestCase):
         """The group has started, and a member still waits."""
         if self.deviates("can set it back to false"):
             self.group_says(name, "True Scheduled: ")
-        self.until(f"PodGroup {name} has been scheduled", lambda: "True Scheduled: " in map(summary, self.past_group_conditions(name)))
+        self.until(
+            f"PodGroup {name} has been scheduled",
+            lambda: "True Scheduled: " in map(summary, self.past_group_conditions(name)),
+        )
 
     def incomplete(self, names):
         """The scheduler holds these members back."""
@@ -172,8 +221,13 @@ class Case(unittest.TestCase):
         if self.deviates("The members of an incomplete group get"):
             self.pending(names, "waiting for pod group .*")
         else:
-            self.until(f"{names} held back",
-                       lambda: self.side.metric("scheduler_pending_pods", 'queue="gated"', 'queue="incomplete"') >= len(names.split()))
+            self.until(
+                f"{names} held back",
+                lambda: (
+                    self.side.metric("scheduler_pending_pods", 'queue="gated"', 'queue="incomplete"')
+                    >= len(names.split())
+                ),
+            )
             self.assertNotIn("waiting", "".join(summary(condition(pod)) for pod in self.each(names)))
         self.unbound(names)
 
@@ -183,4 +237,7 @@ class Case(unittest.TestCase):
 
     def spared(self, names):
         self.settle()
-        self.assertLessEqual(set(names.split()), {name for name, pod in self.items("pods").items() if not condition(pod, "DisruptionTarget")})
+        self.assertLessEqual(
+            set(names.split()),
+            {name for name, pod in self.items("pods").items() if not condition(pod, "DisruptionTarget")},
+        )

@@ -1,4 +1,5 @@
 """Which pods belong to a group, and when the group is complete."""
+
 from api_server import MERGE
 from case import Case
 
@@ -139,7 +140,9 @@ class Membership(Case):
     def test_36_a_pod_cannot_join_later(self):
         self.group("g", 2)
         self.pods("single", schedulingGates=GATE)
-        status, _ = self.api("PATCH", self.path("pods/single"), {"spec": {"schedulingGroup": {"podGroupName": "g"}}}, MERGE)
+        status, _ = self.api(
+            "PATCH", self.path("pods/single"), {"spec": {"schedulingGroup": {"podGroupName": "g"}}}, MERGE
+        )
         self.assertEqual(status, 422)
         self.patch("pods/single", spec={"schedulingGates": None})
         self.bound("single")

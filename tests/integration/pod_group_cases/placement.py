@@ -1,4 +1,5 @@
 """Where the members of a complete group go, and how they are bound."""
+
 from api_server import MERGE
 from case import Case
 from side import DRIVER, GATES, HOSTNAME, RACKS, TOPOLOGY_GATES
@@ -35,7 +36,10 @@ class Trial(Case):
         self.group("g", 2)
         self.group_says("g", "False Unschedulable: .* 1 scheduled, 0 remaining.*")
         self.pods("single", among="a1", ports=[80], claim="single")
-        self.assertEqual(self.until("the volume is taken", lambda: self.api.must("GET", volume)["spec"].get("claimRef"))["name"], "single")
+        self.assertEqual(
+            self.until("the volume is taken", lambda: self.api.must("GET", volume)["spec"].get("claimRef"))["name"],
+            "single",
+        )
         self.bind_claim("single", volume.rpartition("/")[2])
         self.bound("single")
 
@@ -50,7 +54,12 @@ class Trial(Case):
         self.second_member_fails("didn't have free ports")
 
     def test_20_members_see_each_others_anti_affinity(self):
-        self.pods("g-0", cores=1, among="a1", affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [MEMBERS]}})
+        self.pods(
+            "g-0",
+            cores=1,
+            among="a1",
+            affinity={"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [MEMBERS]}},
+        )
         self.pods("g-1", cores=1, among="a1")
         self.second_member_fails("didn't satisfy existing pods anti-affinity rules")
 
@@ -74,9 +83,19 @@ class Trial(Case):
 
     def test_21_members_share_a_device_claim(self):
         self.create("/apis/resource.k8s.io/v1/deviceclasses", "any", {})
-        self.create("/apis/resource.k8s.io/v1/resourceslices", "b1", {
-            "driver": DRIVER, "nodeName": "b1", "pool": {"name": "b1", "generation": 1, "resourceSliceCount": 1}, "devices": [{"name": "gpu"}]})
-        self.create("resourceclaims", "gpu", {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "any"}}]}})
+        self.create(
+            "/apis/resource.k8s.io/v1/resourceslices",
+            "b1",
+            {
+                "driver": DRIVER,
+                "nodeName": "b1",
+                "pool": {"name": "b1", "generation": 1, "resourceSliceCount": 1},
+                "devices": [{"name": "gpu"}],
+            },
+        )
+        self.create(
+            "resourceclaims", "gpu", {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "any"}}]}}
+        )
         self.pods("g-0 g-1", cores=1, resourceClaims=[{"name": "gpu", "resourceClaimName": "gpu"}])
         self.group("g", 2)
         self.assertEqual(self.bound("g-0 g-1"), ["b1", "b1"])
@@ -89,12 +108,33 @@ class Trial(Case):
 
 class Binding(Case):
     def refuse_binding(self, name):
-        self.create(f"{ADMISSION}/validatingadmissionpolicies", "refuse", {
-            "matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/binding"]}]},
-            "validations": [{"expression": f"request.namespace != '{self.namespace}' || request.name != '{name}'"}]})
-        self.create(f"{ADMISSION}/validatingadmissionpolicybindings", "refuse", {"policyName": "refuse", "validationActions": ["Deny"]})
+        self.create(
+            f"{ADMISSION}/validatingadmissionpolicies",
+            "refuse",
+            {
+                "matchConstraints": {
+                    "resourceRules": [
+                        {
+                            "apiGroups": [""],
+                            "apiVersions": ["v1"],
+                            "operations": ["CREATE"],
+                            "resources": ["pods/binding"],
+                        }
+                    ]
+                },
+                "validations": [{"expression": f"request.namespace != '{self.namespace}' || request.name != '{name}'"}],
+            },
+        )
+        self.create(
+            f"{ADMISSION}/validatingadmissionpolicybindings",
+            "refuse",
+            {"policyName": "refuse", "validationActions": ["Deny"]},
+        )
         binding = {"metadata": {"name": name}, "target": {"name": "a1"}}
-        self.until("the policy applies", lambda: self.api("POST", self.path(f"pods/{name}/binding?dryRun=All"), binding)[0] == 422)
+        self.until(
+            "the policy applies",
+            lambda: self.api("POST", self.path(f"pods/{name}/binding?dryRun=All"), binding)[0] == 422,
+        )
 
     def test_17_a_member_whose_binding_failed_follows_the_others(self):
         self.refuse_binding("g-2")
@@ -116,8 +156,13 @@ class Binding(Case):
         self.pods("g-0", among="a1")
         self.pods("g-1", among="a2", claim="data")
         self.group("g", 2)
-        self.until("the claim has a node",
-                   lambda: "volume.kubernetes.io/selected-node" in self.items("persistentvolumeclaims")["data"]["metadata"].get("annotations", {}))
+        self.until(
+            "the claim has a node",
+            lambda: (
+                "volume.kubernetes.io/selected-node"
+                in self.items("persistentvolumeclaims")["data"]["metadata"].get("annotations", {})
+            ),
+        )
         self.pods("first", among="a1")
         self.pods("second", among="a2")
         self.pending("first second")
@@ -141,15 +186,24 @@ class Topology(Case):
         self.pods("g-0 g-1", cores=1, among="x")
         self.group("g", 2, schedulingConstraints=ONE_RACK)
         self.pending("g-0 g-1")
-        start = self.differs("the message names the best domain", kube="pod group is unschedulable, 0/2 placements are available, first placement status",
-                             stowage="0/2 placements are available, best placement rack=a")
-        self.group_says("g", rf"False Unschedulable: {start}: minCount \(2\) cannot be satisfied: 0 scheduled, 1 remaining.*")
+        start = self.differs(
+            "the message names the best domain",
+            kube="pod group is unschedulable, 0/2 placements are available, first placement status",
+            stowage="0/2 placements are available, best placement rack=a",
+        )
+        self.group_says(
+            "g", rf"False Unschedulable: {start}: minCount \(2\) cannot be satisfied: 0 scheduled, 1 remaining.*"
+        )
 
     def test_32_a_member_on_a_node_without_the_label_is_an_error(self):
         self.pods("g-0", nodeName="x")
         self.pods("g-1")
         self.group("g", 2, schedulingConstraints=ONE_RACK)
-        self.pending("g-1", ".*cannot determine domain for already scheduled pods: no topology domain found for pod .*g-0.*", "SchedulerError")
+        self.pending(
+            "g-1",
+            ".*cannot determine domain for already scheduled pods: no topology domain found for pod .*g-0.*",
+            "SchedulerError",
+        )
 
     def test_32_a_running_member_fixes_the_domain(self):
         self.pods("g-0", nodeName="b1")

@@ -4,6 +4,7 @@ README.md says how a case states a difference, and what the cases cannot observe
 
 tests/integration/pod_group_cases/pod_group_cases_test.py BUILD [kube-scheduler|stowage [unittest's arguments]]
 """
+
 import contextlib
 import pathlib
 import re
@@ -28,8 +29,12 @@ def run_side(build, scheduler, *arguments):
 
 
 def run_both(build="build/dev"):
-    sides = {name: subprocess.Popen([sys.executable, __file__, build, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-             for name in SCHEDULERS}
+    sides = {
+        name: subprocess.Popen(
+            [sys.executable, __file__, build, name], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+        )
+        for name in SCHEDULERS
+    }
     for name, process in sides.items():
         print(f"{name}:\n{process.communicate()[0]}", flush=True)
     return all(process.returncode == 0 for process in sides.values())

@@ -1,4 +1,5 @@
 """Preemption by groups and of groups. Pods without a priority class have priority 0."""
+
 from case import Case
 
 
@@ -12,8 +13,16 @@ class Preemption(Case):
 
     def allow_one_disruption(self):
         self.create("poddisruptionbudgets", "v", {"maxUnavailable": 1, "selector": {"matchLabels": {"app": "v"}}})
-        self.patch("poddisruptionbudgets/v/status",
-                   status={"observedGeneration": 1, "disruptionsAllowed": 1, "currentHealthy": 2, "desiredHealthy": 1, "expectedPods": 2})
+        self.patch(
+            "poddisruptionbudgets/v/status",
+            status={
+                "observedGeneration": 1,
+                "disruptionsAllowed": 1,
+                "currentHealthy": 2,
+                "desiredHealthy": 1,
+                "expectedPods": 2,
+            },
+        )
 
     def test_07_a_member_beyond_the_minimum_preempts_while_the_others_run(self):
         self.pods("victim", nodeName="a2", terminationGracePeriodSeconds=600)
@@ -96,9 +105,16 @@ class Preemption(Case):
         self.pods("g-1", among="a2", priority="high")
         group = self.group("g", 2, priority="high")
         (member,) = self.each("g-0")
-        self.assertEqual(set(self.until("the event", lambda: self.events("Preempted"))), {self.differs(
-            "names a member and its node", kube=f"Preempted by podgroup {group['metadata']['uid']} on node cluster",
-            stowage=f"Preempted by pod {member['metadata']['uid']} on node a1")})
+        self.assertEqual(
+            set(self.until("the event", lambda: self.events("Preempted"))),
+            {
+                self.differs(
+                    "names a member and its node",
+                    kube=f"Preempted by podgroup {group['metadata']['uid']} on node cluster",
+                    stowage=f"Preempted by pod {member['metadata']['uid']} on node a1",
+                )
+            },
+        )
         self.until("all members are nominated", lambda: self.nominations("g-0 g-1") == ["a1", "a2"])
         self.unbound("g-0 g-1")
         self.delete("victim")

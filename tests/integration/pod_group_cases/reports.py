@@ -1,4 +1,5 @@
 """Conditions, metrics and retries of a group that does not fit."""
+
 from case import Case
 
 TOO_FEW = r"minCount \(3\) cannot be satisfied: 1 scheduled, 1 remaining"
@@ -14,8 +15,11 @@ class Reports(Case):
         return self.group_says("g", "False Unschedulable: minCount .*")
 
     def attempts(self, result):
-        name = self.differs("`stowage_scheduler_pod_group_attempts_total`", kube="scheduler_podgroup_schedule_attempts_total",
-                            stowage="stowage_scheduler_pod_group_attempts_total")
+        name = self.differs(
+            "`stowage_scheduler_pod_group_attempts_total`",
+            kube="scheduler_podgroup_schedule_attempts_total",
+            stowage="stowage_scheduler_pod_group_attempts_total",
+        )
         return self.side.metric(name, f'result="{result}"')
 
     def test_08_retries_without_an_event(self):
@@ -43,13 +47,28 @@ class Reports(Case):
     def test_23_message_of_a_member_beyond_the_minimum(self):
         self.pods("g-0 g-1", among="a1")
         self.group("g", 1)
-        self.pending("g-1", NO_NODE + self.differs("further members are ordinary pods", kube="", stowage=" .*preemption: 0/5 nodes .*"))
+        self.pending(
+            "g-1",
+            NO_NODE + self.differs("further members are ordinary pods", kube="", stowage=" .*preemption: 0/5 nodes .*"),
+        )
 
     def test_24_the_transition_time_follows_the_status_and_true_is_final(self):
         long_ago = "2020-01-01T00:00:00Z"
         self.group("g", 3)
-        self.patch("podgroups/g/status", status={"conditions": [
-            {"type": "PodGroupInitiallyScheduled", "status": "False", "reason": "Unschedulable", "message": "old", "lastTransitionTime": long_ago}]})
+        self.patch(
+            "podgroups/g/status",
+            status={
+                "conditions": [
+                    {
+                        "type": "PodGroupInitiallyScheduled",
+                        "status": "False",
+                        "reason": "Unschedulable",
+                        "message": "old",
+                        "lastTransitionTime": long_ago,
+                    }
+                ]
+            },
+        )
         # The scheduler can try two pods only after it has seen both changes.
         self.set_min_count("g", 2)
         self.pods("g-0 g-1", among="a1")
@@ -60,7 +79,9 @@ class Reports(Case):
         self.set_min_count("g", 1)
         scheduled = self.group_says("g", "True Scheduled: ")
         self.assertGreater(scheduled["lastTransitionTime"], long_ago)
-        self.assertEqual(scheduled.get("observedGeneration"), self.items("podgroups")["g"]["metadata"].get("generation"))
+        self.assertEqual(
+            scheduled.get("observedGeneration"), self.items("podgroups")["g"]["metadata"].get("generation")
+        )
         self.delete("g-0")
         self.pods("g-2", cores=5)
         self.pending("g-2")
@@ -69,14 +90,20 @@ class Reports(Case):
 
     def test_25_the_scheduler_never_gets_a_pod_group(self):
         self.fail_to_start()
-        requests = "\n".join(line for line in self.side.kubectl("get", "--raw", "/metrics").splitlines()
-                             if line.startswith("apiserver_request_total{") and 'resource="podgroups"' in line)
+        requests = "\n".join(
+            line
+            for line in self.side.kubectl("get", "--raw", "/metrics").splitlines()
+            if line.startswith("apiserver_request_total{") and 'resource="podgroups"' in line
+        )
         self.assertIn('verb="POST"', requests)
         self.assertNotIn('verb="GET"', requests)
 
     def test_35_attempts_count_for_the_group_and_for_each_pod(self):
         def counts():
-            return self.attempts("scheduled"), self.side.metric("scheduler_schedule_attempts_total", 'result="scheduled"')
+            return self.attempts("scheduled"), self.side.metric(
+                "scheduler_schedule_attempts_total", 'result="scheduled"'
+            )
+
         self.group("g", 3)
         self.until("the probe is counted", lambda: self.events("Scheduled"))
         groups, pods = counts()
@@ -88,6 +115,10 @@ class Reports(Case):
         self.pods(members)
         self.group("g", 6)
         self.pending(members, ".*(minCount|Insufficient cpu).*", "Unschedulable")
-        self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": "new"}, "status": self.api.must("GET", "/api/v1/nodes/x")["status"]})
+        self.api.must(
+            "POST",
+            "/api/v1/nodes",
+            {"metadata": {"name": "new"}, "status": self.api.must("GET", "/api/v1/nodes/x")["status"]},
+        )
         self.addCleanup(self.api.must, "DELETE", "/api/v1/nodes/new")
         self.bound(members)

@@ -1,4 +1,5 @@
 """One scheduler on an API server that serves PodGroups, with the objects that all cases share."""
+
 import contextlib
 import http.client
 import json
@@ -27,15 +28,33 @@ PRIORITIES = {"mid": 500, "high": 1000}
 class Side:
     def __init__(self, scheduler, build, cleanup):
         self.is_stowage = scheduler == "stowage"
-        self.folder = pathlib.Path(cleanup.enter_context(tempfile.TemporaryDirectory(prefix="stowage-pod-group-cases.")))
+        self.folder = pathlib.Path(
+            cleanup.enter_context(tempfile.TemporaryDirectory(prefix="stowage-pod-group-cases."))
+        )
         cleanup.callback(run, CONTROLPLANE, "stop", self.folder)
-        run(CONTROLPLANE, "start", self.folder, "--no-node-taints", "--owner-pid", os.getpid(), "--apiserver-arg", TOPOLOGY_GATES,
-            "--apiserver-arg", "--runtime-config=scheduling.k8s.io/v1beta1=true")
+        run(
+            CONTROLPLANE,
+            "start",
+            self.folder,
+            "--no-node-taints",
+            "--owner-pid",
+            os.getpid(),
+            "--apiserver-arg",
+            TOPOLOGY_GATES,
+            "--apiserver-arg",
+            "--runtime-config=scheduling.k8s.io/v1beta1=true",
+        )
         self.api = Api(self.folder)
         cleanup.callback(self.api.line.close)
         self._create_shared_objects()
         self.kubectl("create", "serviceaccount", "reader")
-        self.kubectl("create", "clusterrolebinding", "reader", "--clusterrole=system:monitoring", "--serviceaccount=default:reader")
+        self.kubectl(
+            "create",
+            "clusterrolebinding",
+            "reader",
+            "--clusterrole=system:monitoring",
+            "--serviceaccount=default:reader",
+        )
         self._token = self.kubectl("create", "token", "reader")
         self._build = build
         self._running = cleanup.enter_context(contextlib.ExitStack())
@@ -48,27 +67,52 @@ class Side:
             self._start_scheduler(gates)
 
     def kubectl(self, *words):
-        return run(run(CONTROLPLANE, "path", "kubectl"), "--kubeconfig", self.folder / "admin.kubeconfig",
-                   "--cache-dir", self.folder / "kubectl-cache", *words)
+        return run(
+            run(CONTROLPLANE, "path", "kubectl"),
+            "--kubeconfig",
+            self.folder / "admin.kubeconfig",
+            "--cache-dir",
+            self.folder / "kubectl-cache",
+            *words,
+        )
 
     def metric(self, name, *labels):
         """The sum of the scheduler's series that have one of these labels."""
         lines = wait_for("the scheduler's metrics", lambda: self._page("/metrics")).splitlines()
-        return sum(float(line.split()[-1]) for line in lines if line.startswith(name + "{") and any(label in line for label in labels))
+        return sum(
+            float(line.split()[-1])
+            for line in lines
+            if line.startswith(name + "{") and any(label in line for label in labels)
+        )
 
     def _create_shared_objects(self):
         """They exist before the scheduler starts, so that no case depends on the order of its watches."""
         room = {"cpu": str(CORES), "memory": "16Gi", "pods": "110"}
         for name, rack in RACKS.items():
             labels = {HOSTNAME: name} | ({"rack": rack} if rack else {})
-            self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": labels}, "status": {"allocatable": room, "capacity": room}})
-            self.api.must("POST", "/apis/storage.k8s.io/v1/csinodes", {
-                "metadata": {"name": name}, "spec": {"drivers": [{"name": DRIVER, "nodeID": name, "allocatable": {"count": 1}}]}})
+            self.api.must(
+                "POST",
+                "/api/v1/nodes",
+                {"metadata": {"name": name, "labels": labels}, "status": {"allocatable": room, "capacity": room}},
+            )
+            self.api.must(
+                "POST",
+                "/apis/storage.k8s.io/v1/csinodes",
+                {
+                    "metadata": {"name": name},
+                    "spec": {"drivers": [{"name": DRIVER, "nodeID": name, "allocatable": {"count": 1}}]},
+                },
+            )
         for name, value in PRIORITIES.items():
-            self.api.must("POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": name}, "value": value})
+            self.api.must(
+                "POST", "/apis/scheduling.k8s.io/v1/priorityclasses", {"metadata": {"name": name}, "value": value}
+            )
         for name, provisioner in (("local", "kubernetes.io/no-provisioner"), ("provisioned", DRIVER)):
-            self.api.must("POST", "/apis/storage.k8s.io/v1/storageclasses", {
-                "metadata": {"name": name}, "provisioner": provisioner, "volumeBindingMode": "WaitForFirstConsumer"})
+            self.api.must(
+                "POST",
+                "/apis/storage.k8s.io/v1/storageclasses",
+                {"metadata": {"name": name}, "provisioner": provisioner, "volumeBindingMode": "WaitForFirstConsumer"},
+            )
 
     def _start_scheduler(self, gates):
         if self.is_stowage:
@@ -77,18 +121,35 @@ class Side:
         else:
             run(CONTROLPLANE, "build", "kube-scheduler")
             identity = run(CONTROLPLANE, "identity", self.folder, "system:kube-scheduler")
-            command = [run(CONTROLPLANE, "path", "kube-scheduler"), gates,
-                       f"--authentication-kubeconfig={identity}", f"--authorization-kubeconfig={identity}"]
+            command = [
+                run(CONTROLPLANE, "path", "kube-scheduler"),
+                gates,
+                f"--authentication-kubeconfig={identity}",
+                f"--authorization-kubeconfig={identity}",
+            ]
         config = self.folder / "scheduler.json"
-        config.write_text(json.dumps({
-            "apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "leaderElection": {"leaderElect": False},
-            "clientConnection": {"kubeconfig": identity, "qps": -1}, "podInitialBackoffSeconds": 1, "podMaxBackoffSeconds": 1,
-            "profiles": [{"schedulerName": PROFILE, "plugins": {}}]}))
+        config.write_text(
+            json.dumps(
+                {
+                    "apiVersion": "kubescheduler.config.k8s.io/v1",
+                    "kind": "KubeSchedulerConfiguration",
+                    "leaderElection": {"leaderElect": False},
+                    "clientConnection": {"kubeconfig": identity, "qps": -1},
+                    "podInitialBackoffSeconds": 1,
+                    "podMaxBackoffSeconds": 1,
+                    "profiles": [{"schedulerName": PROFILE, "plugins": {}}],
+                }
+            )
+        )
         with socket.create_server(("127.0.0.1", 0)) as free:
             self._port = free.getsockname()[1]
         log = self.folder / "scheduler.log"
         with log.open("w") as out:
-            process = subprocess.Popen([*command, "--config", config, "--bind-address=127.0.0.1", f"--secure-port={self._port}"], stdout=out, stderr=out)
+            process = subprocess.Popen(
+                [*command, "--config", config, "--bind-address=127.0.0.1", f"--secure-port={self._port}"],
+                stdout=out,
+                stderr=out,
+            )
         self._running.callback(process.wait)
         self._running.callback(process.kill)
         wait_for("the scheduler is ready", lambda: process.poll() is not None or self._page("/readyz"))
@@ -96,7 +157,9 @@ class Side:
 
     def _page(self, path):
         # Both schedulers sign their own certificate.
-        line = http.client.HTTPSConnection("127.0.0.1", self._port, timeout=60, context=ssl._create_unverified_context())
+        line = http.client.HTTPSConnection(
+            "127.0.0.1", self._port, timeout=60, context=ssl._create_unverified_context()
+        )
         with contextlib.closing(line), contextlib.suppress(ConnectionError):
             line.request("GET", path, headers={"Authorization": f"Bearer {self._token}"})
             answer = line.getresponse()

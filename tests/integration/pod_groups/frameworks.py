@@ -1,4 +1,5 @@
 """The PodGroup and the pods that six frameworks write for a job of three pods. Each function names the source that it follows."""
+
 import dataclasses
 
 from gang_cluster import GPU, OURS, pod
@@ -18,8 +19,12 @@ class Job:
 
 
 def pod_group(api, name, minimum=3, **spec):
-    return {"apiVersion": api, "kind": "PodGroup", "metadata": {"name": name},
-            "spec": {"minMember": minimum, "minResources": {"cpu": "3", "memory": "3Gi", GPU: "24"}, **spec}}
+    return {
+        "apiVersion": api,
+        "kind": "PodGroup",
+        "metadata": {"name": name},
+        "spec": {"minMember": minimum, "minResources": {"cpu": "3", "memory": "3Gi", GPU: "24"}, **spec},
+    }
 
 
 def members(group, roles, scheduler=OURS, role_label="role", with_task=False):
@@ -28,13 +33,20 @@ def members(group, roles, scheduler=OURS, role_label="role", with_task=False):
     def meta(role):
         if group["apiVersion"] == PLUGINS:
             return {"labels": {role_label: role, "scheduling.x-k8s.io/pod-group": name}}
-        return {"labels": {role_label: role}, "annotations": {"scheduling.k8s.io/group-name": name, **({TASK: role} if with_task else {})}}
+        return {
+            "labels": {role_label: role},
+            "annotations": {"scheduling.k8s.io/group-name": name, **({TASK: role} if with_task else {})},
+        }
+
     return [pod(f"{name}-{role}-{i}", meta(role), scheduler) for i, role in enumerate(roles)]
 
 
 def spark():
     """kubeflow/spark-operator 2.5.0, internal/scheduler."""
-    for group, scheduler in ((pod_group(VOLCANO, "spark-pi-pg", 1) | PENDING, "volcano"), (pod_group(PLUGINS, "pi-pg", 1), OURS)):
+    for group, scheduler in (
+        (pod_group(VOLCANO, "spark-pi-pg", 1) | PENDING, "volcano"),
+        (pod_group(PLUGINS, "pi-pg", 1), OURS),
+    ):
         driver, *executors = members(group, ("driver", "executor", "executor"), scheduler, "spark-role")
         yield Job(group, [driver], executors)
 
@@ -47,23 +59,41 @@ def trainer():
 
 def training_operator():
     """kubeflow/training-operator 1.9.3, pkg/controller.v1/control/podgroup_control.go."""
-    for group, scheduler in ((pod_group(VOLCANO, "torch", queue="default") | {"status": {}}, "volcano"), (pod_group(PLUGINS, "torch"), OURS)):
-        pods = members(group, ("master", "worker", "worker"), scheduler, "training.kubeflow.org/replica-type", with_task=True)
+    for group, scheduler in (
+        (pod_group(VOLCANO, "torch", queue="default") | {"status": {}}, "volcano"),
+        (pod_group(PLUGINS, "torch"), OURS),
+    ):
+        pods = members(
+            group, ("master", "worker", "worker"), scheduler, "training.kubeflow.org/replica-type", with_task=True
+        )
         yield Job(group, pods, waits_for_phase=scheduler == "volcano")
 
 
 def mpi_operator():
     """kubeflow/mpi-operator 0.8.0, pkg/controller/podgroup.go."""
-    for group, scheduler in ((pod_group(VOLCANO, "mpi") | {"status": {}}, "volcano"), (pod_group(PLUGINS, "mpi", scheduleTimeoutSeconds=0), OURS)):
+    for group, scheduler in (
+        (pod_group(VOLCANO, "mpi") | {"status": {}}, "volcano"),
+        (pod_group(PLUGINS, "mpi", scheduleTimeoutSeconds=0), OURS),
+    ):
         yield Job(group, members(group, ("worker", "worker", "launcher"), scheduler, "training.kubeflow.org/job-role"))
 
 
 def kuberay():
     """ray-project/kuberay 1.6.2, ray-operator/controllers/ray/batchscheduler: two RayClusters and a RayJob."""
-    for group, scheduler in ((pod_group(VOLCANO, "ray-serve-pg") | PENDING, "volcano"), (pod_group(PLUGINS, "serve"), "scheduler-plugins-scheduler")):
+    for group, scheduler in (
+        (pod_group(VOLCANO, "ray-serve-pg") | PENDING, "volcano"),
+        (pod_group(PLUGINS, "serve"), "scheduler-plugins-scheduler"),
+    ):
         yield Job(group, members(group, ("headgroup", "workers", "workers"), scheduler, "ray.io/group", with_task=True))
-    group = pod_group(VOLCANO, "ray-tune-pg", 2, queue="research", networkTopology={"mode": "soft", "highestTierAllowed": 1}) | PENDING
-    *cluster, submitter = members(group, ("headgroup", "workers", "submittergroup"), "volcano", "ray.io/group", with_task=True)
+    group = (
+        pod_group(
+            VOLCANO, "ray-tune-pg", 2, queue="research", networkTopology={"mode": "soft", "highestTierAllowed": 1}
+        )
+        | PENDING
+    )
+    *cluster, submitter = members(
+        group, ("headgroup", "workers", "submittergroup"), "volcano", "ray.io/group", with_task=True
+    )
     yield Job(group, cluster, [submitter])
 
 
@@ -76,5 +106,8 @@ def leader_worker_set():
 
 
 def jobs():
-    return {f"{framework.__name__.replace('_', '-')}-{i}": job
-            for framework in (spark, trainer, training_operator, mpi_operator, kuberay, leader_worker_set) for i, job in enumerate(framework())}
+    return {
+        f"{framework.__name__.replace('_', '-')}-{i}": job
+        for framework in (spark, trainer, training_operator, mpi_operator, kuberay, leader_worker_set)
+        for i, job in enumerate(framework())
+    }

@@ -1,4 +1,5 @@
 """A control plane with the chart's release, and namespaces that each have nodes of their own. No kubelet runs."""
+
 import pathlib
 import re
 import sys
@@ -33,19 +34,37 @@ def condition(item, kind):
 
 def pod(name, meta=None, scheduler=OURS, **spec):
     """It fills a node."""
-    container = {"name": "main", "image": "example.test/job:1", "resources": {"limits": {"cpu": "1", "memory": "1Gi", GPU: "8"}}}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, **(meta or {})},
-            "spec": {"schedulerName": scheduler, "containers": [container], **spec}}
+    container = {
+        "name": "main",
+        "image": "example.test/job:1",
+        "resources": {"limits": {"cpu": "1", "memory": "1Gi", GPU: "8"}},
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": name, **(meta or {})},
+        "spec": {"schedulerName": scheduler, "containers": [container], **spec},
+    }
 
 
 class GangCluster(Cluster):
     def __init__(self, build):
-        gates = ("--apiserver-arg", "--feature-gates=GenericWorkload=true", "--apiserver-arg", "--runtime-config=scheduling.k8s.io/v1beta1=true")
+        gates = (
+            "--apiserver-arg",
+            "--feature-gates=GenericWorkload=true",
+            "--apiserver-arg",
+            "--runtime-config=scheduling.k8s.io/v1beta1=true",
+        )
         super().__init__("--no-node-taints", *policy_options(), *(gates if SERVES_POD_GROUPS else ()))
         self.build = build
         self.pki = self._dir / "pki"
         self.api = Api(self._dir)
-        run(chart.CONTROLPLANE, "start-controller-manager", self._dir, "job-controller,persistentvolume-binder-controller,resourcequota-controller")
+        run(
+            chart.CONTROLPLANE,
+            "start-controller-manager",
+            self._dir,
+            "job-controller,persistentvolume-binder-controller,resourcequota-controller",
+        )
 
     def close(self):
         if hasattr(self, "api"):
@@ -53,14 +72,26 @@ class GangCluster(Cluster):
         super().close()
 
     def install(self, *flags, check=True):
-        return self.h("upgrade", "--install", *RELEASE, chart.CHART, "--create-namespace", "-f", chart.CHART / "ci/gangs-values.yaml",
-                      "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true", *flags, check=check)
+        return self.h(
+            "upgrade",
+            "--install",
+            *RELEASE,
+            chart.CHART,
+            "--create-namespace",
+            "-f",
+            chart.CHART / "ci/gangs-values.yaml",
+            "--set=operator.enabled=false,crds.install=false,scheduler.routing.enabled=true",
+            *flags,
+            check=check,
+        )
 
     def start_scheduler(self, profiles=None, **fields):
         """Replaces the one that runs. It has the release's account and configuration, but waits for no lease."""
         if "scheduler" in self.processes:
             self.end("scheduler")
-        config = yaml.safe_load(self.api.must("GET", f"/api/v1/namespaces/stowage-system/configmaps/{OURS}")["data"]["scheduler.yaml"])
+        config = yaml.safe_load(
+            self.api.must("GET", f"/api/v1/namespaces/stowage-system/configmaps/{OURS}")["data"]["scheduler.yaml"]
+        )
         config |= {"podMaxBackoffSeconds": 1, "profiles": profiles or config["profiles"], **fields}
         file = self.folder / "scheduler.yaml"
         file.write_text(yaml.safe_dump(config))
@@ -76,7 +107,11 @@ class Team:
 
     def __init__(self, cluster, name, nodes=0, routed=False):
         self.api, self.name, self.nodes = cluster.api, name, []
-        self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": {"stowage.dev/schedule": str(routed).lower()}}})
+        self.api.must(
+            "POST",
+            "/api/v1/namespaces",
+            {"metadata": {"name": name, "labels": {"stowage.dev/schedule": str(routed).lower()}}},
+        )
         for _ in range(nodes):
             self.add_node()
 
@@ -86,8 +121,14 @@ class Team:
     def add_node(self, labels=None):
         name = f"{self.name}-{len(self.nodes)}"
         room = self.own({"cpu": "8", "memory": "32Gi", "pods": "110", GPU: "8"})
-        self.api.must("POST", "/api/v1/nodes", {"metadata": {"name": name, "labels": {HOSTNAME: name, **(labels or {})}},
-                                                "status": {"allocatable": room, "capacity": room}})
+        self.api.must(
+            "POST",
+            "/api/v1/nodes",
+            {
+                "metadata": {"name": name, "labels": {HOSTNAME: name, **(labels or {})}},
+                "status": {"allocatable": room, "capacity": room},
+            },
+        )
         self.nodes.append(name)
         return name
 
@@ -112,7 +153,9 @@ class Team:
         return self.api.must("GET", f"/api/v1/namespaces/{self.name}/{resource}")["items"]
 
     def bound(self):
-        return {each["metadata"]["name"]: each["spec"]["nodeName"] for each in self.items() if "nodeName" in each["spec"]}
+        return {
+            each["metadata"]["name"]: each["spec"]["nodeName"] for each in self.items() if "nodeName" in each["spec"]
+        }
 
     def wait(self, what, check):
         try:
@@ -127,6 +170,7 @@ class Team:
         def says_so(each):
             found = condition(each, "PodScheduled")
             return found.get("reason") == reason and re.search(message, found["message"]) is not None
+
         self.wait(f"{count} pods say {message}", lambda: sum(map(says_so, self.items())) == count)
         assert len(self.bound()) == bound, self.bound()
 

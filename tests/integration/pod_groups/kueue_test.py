@@ -3,6 +3,7 @@
 
 tests/integration/pod_groups/kueue_test.py BUILD
 """
+
 import base64
 import json
 import pathlib
@@ -31,17 +32,29 @@ def install_kueue(cluster, port):
     components = pathlib.Path(run(chart.TOOLS, "source", "kueue")) / "config/components"
 
     def client(path):
-        return {"url": f"https://127.0.0.1:{port}{path}", "caBundle": base64.b64encode((cluster.pki / "ca.crt").read_bytes()).decode()}
+        return {
+            "url": f"https://127.0.0.1:{port}{path}",
+            "caBundle": base64.b64encode((cluster.pki / "ca.crt").read_bytes()).decode(),
+        }
+
     for file in (components / "crd/bases").iterdir():
         definition = yaml.safe_load(file.read_text())
         # Kueue starts only if its CRDs have this webhook. With one version, the API server never calls it.
-        definition["spec"] |= {"versions": [each for each in definition["spec"]["versions"] if each["storage"]], "conversion": {
-            "strategy": "Webhook", "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": client("/convert")}}}
+        definition["spec"] |= {
+            "versions": [each for each in definition["spec"]["versions"] if each["storage"]],
+            "conversion": {
+                "strategy": "Webhook",
+                "webhook": {"conversionReviewVersions": ["v1"], "clientConfig": client("/convert")},
+            },
+        }
         cluster.k("create", "-f", "-", stdin=json.dumps(definition))
         cluster.await_definition(definition["metadata"]["name"])
     for hooks in yaml.safe_load_all((components / "webhook/manifests.yaml").read_text()):
-        hooks["webhooks"] = [each | {"clientConfig": client(each["clientConfig"]["service"]["path"])}
-                             for each in hooks["webhooks"] if each["rules"][0]["apiGroups"][0] in ("batch", "kueue.x-k8s.io")]
+        hooks["webhooks"] = [
+            each | {"clientConfig": client(each["clientConfig"]["service"]["path"])}
+            for each in hooks["webhooks"]
+            if each["rules"][0]["apiGroups"][0] in ("batch", "kueue.x-k8s.io")
+        ]
         cluster.k("create", "-f", "-", stdin=json.dumps(hooks))
     cluster.k("create", "secret", "generic", "kueue-webhook-server-cert")
 
@@ -54,16 +67,27 @@ def start_kueue(cluster, program):
         shutil.copy(cluster.pki / f"apiserver.{suffix}", cluster.folder / f"tls.{suffix}")
     config = next(each for each in examples("kueue.md") if "waitForPodsReady" in each)
     config["waitForPodsReady"] |= {"timeout": "20s", "requeuingStrategy": {"backoffBaseSeconds": 3600}}
-    config |= {"apiVersion": "config.kueue.x-k8s.io/v1beta2", "kind": "Configuration", "namespace": "default",
-               "webhook": {"host": "127.0.0.1", "port": port, "certDir": str(cluster.folder)},
-               "metrics": {"bindAddress": "0"}, "health": {"healthProbeBindAddress": "0"}, "leaderElection": {"leaderElect": False},
-               "integrations": {"frameworks": ["batch/job"]}, "featureGates": {"VisibilityOnDemand": False, "MultiKueue": False}}
+    config |= {
+        "apiVersion": "config.kueue.x-k8s.io/v1beta2",
+        "kind": "Configuration",
+        "namespace": "default",
+        "webhook": {"host": "127.0.0.1", "port": port, "certDir": str(cluster.folder)},
+        "metrics": {"bindAddress": "0"},
+        "health": {"healthProbeBindAddress": "0"},
+        "leaderElection": {"leaderElect": False},
+        "integrations": {"frameworks": ["batch/job"]},
+        "featureGates": {"VisibilityOnDemand": False, "MultiKueue": False},
+    }
     file = cluster.folder / "kueue.yaml"
     file.write_text(yaml.safe_dump(config))
     with open(cluster.log_of("kueue"), "w") as log:
-        cluster.processes["kueue"] = subprocess.Popen([program, "--config", file], env={"KUBECONFIG": cluster.admin}, stdout=log, stderr=log)
+        cluster.processes["kueue"] = subprocess.Popen(
+            [program, "--config", file], env={"KUBECONFIG": cluster.admin}, stdout=log, stderr=log
+        )
     flavor = json.dumps(example("kueue.md", "ResourceFlavor"))
-    wait_for("Kueue's webhook answers", lambda: cluster.k("create", "--dry-run=server", "-f", "-", stdin=flavor, check=False))
+    wait_for(
+        "Kueue's webhook answers", lambda: cluster.k("create", "--dry-run=server", "-f", "-", stdin=flavor, check=False)
+    )
 
 
 class Kueue(unittest.TestCase):
@@ -89,7 +113,9 @@ class Kueue(unittest.TestCase):
 
         def lacks_quota():
             workloads = cluster.api.must("GET", "/apis/kueue.x-k8s.io/v1beta2/workloads")["items"]
-            return any("insufficient unused quota" in condition(each, "QuotaReserved").get("message", "") for each in workloads)
+            return any(
+                "insufficient unused quota" in condition(each, "QuotaReserved").get("message", "") for each in workloads
+            )
 
         # The quota is enough, but the nodes are not.
         first = submit("first")

@@ -3,6 +3,7 @@
 
 tests/integration/pod_groups/pod_groups_test.py BUILD [unittest's arguments]
 """
+
 import datetime
 import json
 import pathlib
@@ -44,10 +45,14 @@ class PodGroups(unittest.TestCase):
         cls.api = cls.cluster.api
         cls.install()
         # The policy routes while a replica is ready.
-        labels = cls.api.must("GET", f"/apis/apps/v1/namespaces/stowage-system/deployments/{OURS}")["spec"]["selector"]["matchLabels"]
+        labels = cls.api.must("GET", f"/apis/apps/v1/namespaces/stowage-system/deployments/{OURS}")["spec"]["selector"][
+            "matchLabels"
+        ]
         pods = "/api/v1/namespaces/stowage-system/pods"
         cls.api.must("POST", pods, pod("replica", {"labels": labels}, DEFAULT))
-        cls.api.must("PATCH", f"{pods}/replica/status", {"status": {"conditions": [{"type": "Ready", "status": "True"}]}}, MERGE)
+        cls.api.must(
+            "PATCH", f"{pods}/replica/status", {"status": {"conditions": [{"type": "Ready", "status": "True"}]}}, MERGE
+        )
 
     @classmethod
     def install(cls):
@@ -61,7 +66,10 @@ class PodGroups(unittest.TestCase):
 
     def routed_team(self, name, nodes):
         team = Team(self.cluster, name, nodes, routed=True)
-        team.wait("pods are routed", lambda: team.scheduler_of(members(pod_group(PLUGINS, "probe"), WORKERS, DEFAULT)[0]) == OURS)
+        team.wait(
+            "pods are routed",
+            lambda: team.scheduler_of(members(pod_group(PLUGINS, "probe"), WORKERS, DEFAULT)[0]) == OURS,
+        )
         return team
 
     def test_jobs_of_six_frameworks_start_only_when_all_pods_fit(self):
@@ -132,7 +140,12 @@ class PodGroups(unittest.TestCase):
         team.create(pod("rival"))
         team.await_waiting(1, "Insufficient", bound=3)
         self.fail_pod(team, min(team.bound()))
-        team.wait("the rival knows why", lambda: "Room is held for gang replaced/train" in condition(team.get(pod("rival")), "PodScheduled")["message"])
+        team.wait(
+            "the rival knows why",
+            lambda: (
+                "Room is held for gang replaced/train" in condition(team.get(pod("rival")), "PodScheduled")["message"]
+            ),
+        )
         team.await_bound(4)
         self.assertNotIn("rival", team.bound())
 
@@ -146,18 +159,27 @@ class PodGroups(unittest.TestCase):
         self.cluster.end("scheduler")
         since = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=11)
         for name in "abc":
-            waits = condition(team.get(pod(name)), "PodScheduled") | {"lastTransitionTime": since.strftime("%Y-%m-%dT%H:%M:%SZ")}
+            waits = condition(team.get(pod(name)), "PodScheduled") | {
+                "lastTransitionTime": since.strftime("%Y-%m-%dT%H:%M:%SZ")
+            }
             team.patch(pod(name), {"status": {"conditions": [waits]}}, "/status")
         self.cluster.start_scheduler()
-        team.wait("an event names the option", lambda: any(
-            each["reason"] == "PodGroupMayStarve" and "gangs.holdForFirstAfter" in each["message"] for each in team.items("events")))
+        team.wait(
+            "an event names the option",
+            lambda: any(
+                each["reason"] == "PodGroupMayStarve" and "gangs.holdForFirstAfter" in each["message"]
+                for each in team.items("events")
+            ),
+        )
         team.create(pod("rival"))
         team.await_bound(2)
 
         self.cluster.end("scheduler")
         self.cluster.k("delete", "events", "--all", "-n", team.name)
         self.cluster.start_scheduler(gangs={"holdForFirstAfter": "5m"})
-        team.wait("the gang was tried", lambda: any(each["reason"] == "FailedScheduling" for each in team.items("events")))
+        team.wait(
+            "the gang was tried", lambda: any(each["reason"] == "FailedScheduling" for each in team.items("events"))
+        )
         team.create(pod("late"))
         team.await_waiting(1, "Room is held for gang starving/three", bound=2)
         for name in ("small", "rival"):
@@ -173,15 +195,27 @@ class PodGroups(unittest.TestCase):
         self.cluster.k("cordon", team.bound()["c"])
         self.cluster.k("delete", "pod", "c", "-n", team.name, "--force")
         team.create(pod("d", THREE))
-        team.wait("the others terminate", lambda: [each["metadata"]["name"] for each in team.items() if "deletionTimestamp" in each["metadata"]] == ["a", "b"])
+        team.wait(
+            "the others terminate",
+            lambda: (
+                [each["metadata"]["name"] for each in team.items() if "deletionTimestamp" in each["metadata"]]
+                == ["a", "b"]
+            ),
+        )
         self.assertIn("evictBelowMinimumAfter", condition(team.get(pod("a")), "DisruptionTarget")["message"])
-        team.wait("events tell the story", lambda: {"PodGroupBelowMinimum", "PodGroupEvicted"} <= {each["reason"] for each in team.items("events")})
+        team.wait(
+            "events tell the story",
+            lambda: {"PodGroupBelowMinimum", "PodGroupEvicted"} <= {each["reason"] for each in team.items("events")},
+        )
         self.assertNotIn("d", team.bound())
 
     def test_an_indexed_job_does_not_wait_for_an_index_that_has_failed_for_good(self):
         team, job = Team(self.cluster, "indexed", 3), example("gangs.md", "Job")
-        job["spec"] |= {"completionMode": "Indexed", "backoffLimitPerIndex": 1,
-                        "podFailurePolicy": {"rules": [{"action": "FailIndex", "onPodConditions": [{"type": "Hopeless"}]}]}}
+        job["spec"] |= {
+            "completionMode": "Indexed",
+            "backoffLimitPerIndex": 1,
+            "podFailurePolicy": {"rules": [{"action": "FailIndex", "onPodConditions": [{"type": "Hopeless"}]}]},
+        }
         team.create(job)
         team.await_bound(3)
         first = sorted(team.bound())
@@ -192,13 +226,20 @@ class PodGroups(unittest.TestCase):
 
     def test_a_quota_for_one_and_a_half_gangs_admits_one_after_the_other(self):
         team, first, second = Team(self.cluster, "quota", 6), pod_group(VOLCANO, "first"), pod_group(VOLCANO, "second")
-        quota = {"apiVersion": "v1", "kind": "ResourceQuota", "metadata": {"name": "team"}, "spec": {"hard": {"pods": "4"}}}
+        quota = {
+            "apiVersion": "v1",
+            "kind": "ResourceQuota",
+            "metadata": {"name": "team"},
+            "spec": {"hard": {"pods": "4"}},
+        }
         team.create(quota)
         team.wait("the quota counts", lambda: "used" in team.get(quota)["status"])
         team.create(first, second)
         team.await_phase(first, "Inqueue")
         team.await_phase(second, "Pending")
-        self.assertIn("ResourceQuota team has no room for 3 more of pods", condition(team.get(second), "Unschedulable")["message"])
+        self.assertIn(
+            "ResourceQuota team has no room for 3 more of pods", condition(team.get(second), "Unschedulable")["message"]
+        )
         team.create(*members(first, WORKERS))
         team.await_bound(3)
         self.assertEqual(team.get(second)["status"]["phase"], "Pending")
@@ -231,12 +272,14 @@ class PodGroups(unittest.TestCase):
         return self.api("POST", f"/api/v1/namespaces/{team.name}/pods/{name}/binding{query}", binding)[0]
 
     if SERVES_POD_GROUPS:
+
         def test_kubernetes_pod_group_is_routed_and_gets_its_condition(self):
             team, group = self.routed_team("kubernetes", 2), example("gangs.md", "PodGroup")
 
             def status():
                 found = condition(team.get(group), "PodGroupInitiallyScheduled")
                 return found.get("status"), found.get("reason")
+
             team.create(group, *(pod(name, None, DEFAULT, schedulingGroup={"podGroupName": "train"}) for name in "abc"))
             team.await_waiting(3, TWO_FIT)
             team.wait("the group says so", lambda: status() == ("False", "Unschedulable"))
@@ -245,18 +288,46 @@ class PodGroups(unittest.TestCase):
             team.wait("the group is scheduled", lambda: status() == ("True", "Scheduled"))
 
     def claims(self, team, provisioner):
-        self.api.must("POST", "/apis/storage.k8s.io/v1/storageclasses", {
-            "metadata": {"name": team.name}, "provisioner": provisioner, "volumeBindingMode": "WaitForFirstConsumer"})
-        spec = {"storageClassName": team.name, "accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
-        claims = [{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec} for name in "abc"]
-        team.create(*claims, *(pod(name, THREE, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": name}}]) for name in "abc"))
+        self.api.must(
+            "POST",
+            "/apis/storage.k8s.io/v1/storageclasses",
+            {"metadata": {"name": team.name}, "provisioner": provisioner, "volumeBindingMode": "WaitForFirstConsumer"},
+        )
+        spec = {
+            "storageClassName": team.name,
+            "accessModes": ["ReadWriteOnce"],
+            "resources": {"requests": {"storage": "1Gi"}},
+        }
+        claims = [
+            {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": {"name": name}, "spec": spec}
+            for name in "abc"
+        ]
+        team.create(
+            *claims,
+            *(
+                pod(name, THREE, volumes=[{"name": "data", "persistentVolumeClaim": {"claimName": name}}])
+                for name in "abc"
+            ),
+        )
         return claims
 
     def add_volume(self, team, nodes, **spec):
         term = {"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": nodes}]}
-        return self.api.must("POST", "/api/v1/persistentvolumes", {"metadata": {"generateName": team.name}, "spec": {
-            "storageClassName": team.name, "accessModes": ["ReadWriteOnce"], "capacity": {"storage": "1Gi"}, "local": {"path": "/data"},
-            "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}, **spec}})["metadata"]["name"]
+        return self.api.must(
+            "POST",
+            "/api/v1/persistentvolumes",
+            {
+                "metadata": {"generateName": team.name},
+                "spec": {
+                    "storageClassName": team.name,
+                    "accessModes": ["ReadWriteOnce"],
+                    "capacity": {"storage": "1Gi"},
+                    "local": {"path": "/data"},
+                    "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}},
+                    **spec,
+                },
+            },
+        )["metadata"]["name"]
 
     def test_no_volume_is_claimed_until_each_member_has_its_own(self):
         team = Team(self.cluster, "static", 3)
@@ -277,8 +348,13 @@ class PodGroups(unittest.TestCase):
             team.wait("the claim has a node", lambda: key in team.get(claim)["metadata"].get("annotations", {}))
             meta = team.get(claim)["metadata"]
             selected[meta["name"]] = meta["annotations"][key]
-            self.add_volume(team, [meta["annotations"][key]], claimRef={field: meta[field] for field in ("namespace", "name", "uid")})
+            self.add_volume(
+                team,
+                [meta["annotations"][key]],
+                claimRef={field: meta[field] for field in ("namespace", "name", "uid")},
+            )
             team.wait("the claim is bound", lambda: team.get(claim)["status"]["phase"] == "Bound")
+
         first, second, last = self.claims(team, "example.test/disks")
         provision(first)
         provision(second)
@@ -292,17 +368,35 @@ class PodGroups(unittest.TestCase):
 
     def test_after_a_crash_between_two_binds_the_last_member_goes_first(self):
         team = Team(self.cluster, "crash", 3)
-        rule = {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["pods/binding"], "resourceNames": ["last"]}
-        self.api.must("POST", f"{ADMISSION}/validatingadmissionpolicies", {
-            "metadata": {"name": "last"}, "spec": {"matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "false"}]}})
-        self.api.must("POST", f"{ADMISSION}/validatingadmissionpolicybindings", {
-            "metadata": {"name": "last"}, "spec": {"policyName": "last", "validationActions": ["Deny"]}})
+        rule = {
+            "apiGroups": [""],
+            "apiVersions": ["v1"],
+            "operations": ["CREATE"],
+            "resources": ["pods/binding"],
+            "resourceNames": ["last"],
+        }
+        self.api.must(
+            "POST",
+            f"{ADMISSION}/validatingadmissionpolicies",
+            {
+                "metadata": {"name": "last"},
+                "spec": {"matchConstraints": {"resourceRules": [rule]}, "validations": [{"expression": "false"}]},
+            },
+        )
+        self.api.must(
+            "POST",
+            f"{ADMISSION}/validatingadmissionpolicybindings",
+            {"metadata": {"name": "last"}, "spec": {"policyName": "last", "validationActions": ["Deny"]}},
+        )
         rival, last = pod("an-older-pod", schedulingGates=[{"name": "wait"}]), pod("last", THREE)
         team.create(rival, last)
         team.wait("the policy stops the last bind", lambda: self.bind(team, "last", "?dryRun=All") == 422)
         team.create(pod("b", THREE), pod("c", THREE))
         team.await_bound(2)
-        team.wait("an event reports it", lambda: any(each["reason"] == "PodGroupBelowMinimum" for each in team.items("events")))
+        team.wait(
+            "an event reports it",
+            lambda: any(each["reason"] == "PodGroupBelowMinimum" for each in team.items("events")),
+        )
         self.cluster.processes["scheduler"].kill()
         self.cluster.end("scheduler")
 
@@ -317,17 +411,36 @@ class PodGroups(unittest.TestCase):
 
     def test_a_crd_and_permissions_that_come_later_need_no_restart(self):
         cluster = self.cluster
-        absent, forbidden, plain = Team(cluster, "absent", 3), Team(cluster, "forbidden", 3), self.routed_team("plain", 3)
+        absent, forbidden, plain = (
+            Team(cluster, "absent", 3),
+            Team(cluster, "forbidden", 3),
+            self.routed_team("plain", 3),
+        )
         of_plugins, of_volcano = pod_group(PLUGINS, "job"), pod_group(VOLCANO, "job")
         cluster.install("--set=scheduler.podGroups.enabled=false")
         try:
             cluster.k("delete", "crd", DEFINITIONS[1])
-            wait_for("the permission is gone", lambda: cluster.k(
-                "auth", "can-i", "list", DEFINITIONS[0], f"--as=system:serviceaccount:stowage-system:{OURS}", check=False) == "no")
+            wait_for(
+                "the permission is gone",
+                lambda: (
+                    cluster.k(
+                        "auth",
+                        "can-i",
+                        "list",
+                        DEFINITIONS[0],
+                        f"--as=system:serviceaccount:stowage-system:{OURS}",
+                        check=False,
+                    )
+                    == "no"
+                ),
+            )
             cluster.start_scheduler()
             absent.create(*members(of_plugins, WORKERS))
             forbidden.create(of_volcano, *members(of_volcano, WORKERS))
-            plain.wait("members of PodGroups are not routed", lambda: plain.scheduler_of(members(of_volcano, WORKERS, DEFAULT)[0]) == DEFAULT)
+            plain.wait(
+                "members of PodGroups are not routed",
+                lambda: plain.scheduler_of(members(of_volcano, WORKERS, DEFAULT)[0]) == DEFAULT,
+            )
             plain.create(*(pod(name, THREE, DEFAULT) for name in "abc"))
             plain.await_bound(3)
             absent.await_waiting(3, "does not serve.*scheduler.podGroups.installCRDs")
@@ -343,7 +456,10 @@ class PodGroups(unittest.TestCase):
         self.addCleanup(self.install)
         kept = json.loads(self.cluster.k("get", "crd", *DEFINITIONS, "-o", "json"))["items"]
         self.assertEqual([each["metadata"].get("deletionTimestamp") for each in kept], [None, None])
-        self.assertIn("set scheduler.podGroups.installCRDs.schedulerPlugins=false", self.cluster.install("--namespace=other", check=False).stderr)
+        self.assertIn(
+            "set scheduler.podGroups.installCRDs.schedulerPlugins=false",
+            self.cluster.install("--namespace=other", check=False).stderr,
+        )
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ tests/integration/rebalancing/comparison_test.py BUILD [unittest's arguments]
   STOWAGE_REBALANCE_SEED        which workloads (default 1)
   STOWAGE_REBALANCE_THRESHOLDS  of the descheduler, in percent (default "50 55 60 70")
 """
+
 import collections
 import contextlib
 import json
@@ -41,7 +42,10 @@ def with_margin(cost):
 class Comparison(unittest.TestCase):
     @contextlib.contextmanager
     def new_cluster(self):
-        with contextlib.closing(LiveCluster(BUILD)) as self.cluster, contextlib.closing(self.cluster.watched_namespace(NAMESPACE)) as self.watch:
+        with (
+            contextlib.closing(LiveCluster(BUILD)) as self.cluster,
+            contextlib.closing(self.cluster.watched_namespace(NAMESPACE)) as self.watch,
+        ):
             try:
                 yield
             except AssertionError:
@@ -53,7 +57,12 @@ class Comparison(unittest.TestCase):
         cluster.await_workers(len(NODES))
         cluster.control("start-scheduler")
         cluster.create(objects.workload("DaemonSet", f"agent-{i}", *size) for i, size in enumerate(objects.AGENTS))
-        wait_for("the DaemonSets run", lambda: all(each["status"]["numberReady"] == len(NODES) for each in cluster.items("/apis/apps/v1/daemonsets")))
+        wait_for(
+            "the DaemonSets run",
+            lambda: all(
+                each["status"]["numberReady"] == len(NODES) for each in cluster.items("/apis/apps/v1/daemonsets")
+            ),
+        )
 
     def await_workloads(self):
         wait_for("all pods are ready", lambda: self.watch.all_ready(PODS), LIMIT)
@@ -71,17 +80,28 @@ class Comparison(unittest.TestCase):
         self.cluster.control("stop-scheduler")
         self.cluster.create(WORKLOADS, NAMESPACE)
         wait_for("all pods exist", lambda: len(self.watch.pods()) == PODS, LIMIT)
-        for pod, model in zip(*(sorted(pods, key=lambda pod: pod.workload) for pods in (self.watch.pods(), start)), strict=True):
-            self.cluster.api.must("POST", f"/api/v1/namespaces/{NAMESPACE}/pods/{pod.name}/binding",
-                                  {"metadata": {"name": pod.name}, "target": {"name": model.node}})
+        for pod, model in zip(
+            *(sorted(pods, key=lambda pod: pod.workload) for pods in (self.watch.pods(), start)), strict=True
+        ):
+            self.cluster.api.must(
+                "POST",
+                f"/api/v1/namespaces/{NAMESPACE}/pods/{pod.name}/binding",
+                {"metadata": {"name": pod.name}, "target": {"name": model.node}},
+            )
         self.await_workloads()
 
     def result(self):
         workers, watch, nodes = self.cluster.workers(), self.watch, collections.defaultdict(list)
         for pod in watch.pods():
             nodes[pod.workload].append(pod.node)
-        return Result(objects.cost_of(workers.values()), len(watch.evicted), len(workers), len(watch.moved_again()), len(watch.unschedulable),
-                      sum(len(each) > 1 and len(set(each)) == 1 for each in nodes.values()))
+        return Result(
+            objects.cost_of(workers.values()),
+            len(watch.evicted),
+            len(workers),
+            len(watch.moved_again()),
+            len(watch.unschedulable),
+            sum(len(each) > 1 and len(set(each)) == 1 for each in nodes.values()),
+        )
 
     def remove_empty_nodes(self):
         """What an autoscaler does, without its delay."""
@@ -91,11 +111,16 @@ class Comparison(unittest.TestCase):
 
     def rebalance(self, autoscale, relax=(), **settings):
         cluster, watch = self.cluster, self.watch
-        simulated = json.loads(cluster.stowage("simulate", "--consolidate", "-o", "json", *(f"--relax={each}" for each in relax)))
+        simulated = json.loads(
+            cluster.stowage("simulate", "--consolidate", "-o", "json", *(f"--relax={each}" for each in relax))
+        )
         cluster.install("Enabled", maxMovesPerHour=PODS, maxMovesPerNode=110, relax=list(relax), **settings)
         cluster.opt_in(NAMESPACE)
         plan = json.loads(cluster.stowage("rebalance", "-o", "json"))
-        foretold = {"simulate": simulated["workers"]["cost"] - simulated["saving"]["cost"], "rebalance": plan["workerCost"] - plan["freedCost"]}
+        foretold = {
+            "simulate": simulated["workers"]["cost"] - simulated["saving"]["cost"],
+            "rebalance": plan["workerCost"] - plan["freedCost"],
+        }
         cluster.start_scheduler()
 
         def done():
@@ -105,11 +130,19 @@ class Comparison(unittest.TestCase):
             return rests and watch.all_ready(PODS) and set(cluster.workers()) == watch.nodes()
 
         wait_for("the rebalancer rests, and the empty nodes are gone", done, LIMIT)
-        wait_for("each evicted pod has its event", lambda: len(cluster.events("Rebalanced", NAMESPACE)) == len(watch.evicted))
-        targets = {event["involvedObject"]["uid"]: re.search(r"to node (\S+),", event["message"])[1] for event in cluster.events("Rebalanced", NAMESPACE)}
+        wait_for(
+            "each evicted pod has its event", lambda: len(cluster.events("Rebalanced", NAMESPACE)) == len(watch.evicted)
+        )
+        targets = {
+            event["involvedObject"]["uid"]: re.search(r"to node (\S+),", event["message"])[1]
+            for event in cluster.events("Rebalanced", NAMESPACE)
+        }
         on_target, result = sum(targets[old.uid] == new.node for old, new in watch.moves), self.result()
-        print(f"Stowage: {result}, {on_target} on target; foretold: cost {foretold}, "
-              f"{sum(len(step['moves']) for step in plan['steps'])} moves", flush=True)
+        print(
+            f"Stowage: {result}, {on_target} on target; foretold: cost {foretold}, "
+            f"{sum(len(step['moves']) for step in plan['steps'])} moves",
+            flush=True,
+        )
         self.assertLess(result.nodes, len(NODES))
         for cost in foretold.values():
             self.assertLessEqual(max(result.cost, cost), with_margin(min(result.cost, cost)))
@@ -119,23 +152,34 @@ class Comparison(unittest.TestCase):
 
     def deschedule(self, threshold):
         """It may evict for ever, so its result is that of the last run that freed a node."""
+
         def settled():
             pods = self.watch.pods()
-            return len(self.watch.evicted) >= accepted and len(pods) == PODS and all(pod.ready or pod.unschedulable for pod in pods)
+            return (
+                len(self.watch.evicted) >= accepted
+                and len(pods) == PODS
+                and all(pod.ready or pod.unschedulable for pod in pods)
+            )
 
         descheduler.start_most_allocated(self.cluster)
         self.remove_empty_nodes()
         result, in_vain = self.result(), 0
         while in_vain < PATIENCE:
             descheduler.run_once(self.cluster, threshold)
-            accepted = sum("/eviction" in each["requestURI"] and each["responseStatus"]["code"] == 201 for each in self.cluster.requests("admin"))
+            accepted = sum(
+                "/eviction" in each["requestURI"] and each["responseStatus"]["code"] == 201
+                for each in self.cluster.requests("admin")
+            )
             wait_for("the replacements are decided", settled, LIMIT)
             in_vain += 1
             if self.watch.all_ready(PODS):
                 self.cluster.await_budgets(NAMESPACE)
                 if self.remove_empty_nodes():
                     result, in_vain = self.result(), 0
-        print(f"descheduler at {threshold} %: {result}; {len(self.watch.evicted) - result.evictions} more evictions freed nothing", flush=True)
+        print(
+            f"descheduler at {threshold} %: {result}; {len(self.watch.evicted) - result.evictions} more evictions freed nothing",
+            flush=True,
+        )
         return result
 
     def test_beside_the_descheduler(self):
@@ -161,7 +205,10 @@ class Comparison(unittest.TestCase):
             self.spread()
             karpenter.remove_empty_nodes(self.cluster)
             result = self.rebalance(lambda: None, maxEmptyNodes=25)
-            print(f"Karpenter removed {len(NODES) - result.nodes} nodes and added {karpenter.nodes_added(self.cluster)}", flush=True)
+            print(
+                f"Karpenter removed {len(NODES) - result.nodes} nodes and added {karpenter.nodes_added(self.cluster)}",
+                flush=True,
+            )
             self.assertEqual(karpenter.nodes_added(self.cluster), 0)
             # It does add a node for a pod that Stowage cannot place.
             self.cluster.create([objects.pod("large", **objects.pod_spec(31.75))], NAMESPACE)
@@ -175,8 +222,22 @@ def enter_network_namespace():
     chart.command(chart.TOOLS, "build", *chart.HELMS, "descheduler", "karpenter")
     karpenter.source()
     os.environ["STOWAGE_OWN_NETWORK"] = "1"
-    os.execvp("unshare", ["unshare", "--net", *(["--map-root-user"] if os.getuid() else []), "sh", "-ec",
-                          'PATH=$PATH:/usr/sbin ip link set lo up; exec "$@"', "sh", sys.executable, __file__, BUILD, *sys.argv[1:]])
+    os.execvp(
+        "unshare",
+        [
+            "unshare",
+            "--net",
+            *(["--map-root-user"] if os.getuid() else []),
+            "sh",
+            "-ec",
+            'PATH=$PATH:/usr/sbin ip link set lo up; exec "$@"',
+            "sh",
+            sys.executable,
+            __file__,
+            BUILD,
+            *sys.argv[1:],
+        ],
+    )
 
 
 if __name__ == "__main__":

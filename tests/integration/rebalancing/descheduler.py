@@ -1,28 +1,59 @@
 """The real descheduler with HighNodeUtilization, and the kube-scheduler that it needs."""
+
 import json
 
 from live_cluster import chart, run
 
 # Its strongest form, as in lib/simulation/policies.cc.
-MOST_ALLOCATED = {"schedulerName": "default-scheduler", "plugins": {"score": {"disabled": [{"name": "NodeResourcesBalancedAllocation"}]}},
-                  "pluginConfig": [{"name": "NodeResourcesFit", "args": {"scoringStrategy": {"type": "MostAllocated"}}},
-                                   {"name": "PodTopologySpread", "args": {"defaultingType": "List"}}]}
+MOST_ALLOCATED = {
+    "schedulerName": "default-scheduler",
+    "plugins": {"score": {"disabled": [{"name": "NodeResourcesBalancedAllocation"}]}},
+    "pluginConfig": [
+        {"name": "NodeResourcesFit", "args": {"scoringStrategy": {"type": "MostAllocated"}}},
+        {"name": "PodTopologySpread", "args": {"defaultingType": "List"}},
+    ],
+}
 
 
 def start_most_allocated(cluster):
     file = cluster.folder / "most-allocated.json"
-    file.write_text(json.dumps({
-        "apiVersion": "kubescheduler.config.k8s.io/v1", "kind": "KubeSchedulerConfiguration", "leaderElection": {"leaderElect": False},
-        "clientConnection": {"kubeconfig": cluster.admin, "qps": 5000, "burst": 10000}, "profiles": [MOST_ALLOCATED]}))
+    file.write_text(
+        json.dumps(
+            {
+                "apiVersion": "kubescheduler.config.k8s.io/v1",
+                "kind": "KubeSchedulerConfiguration",
+                "leaderElection": {"leaderElect": False},
+                "clientConnection": {"kubeconfig": cluster.admin, "qps": 5000, "burst": 10000},
+                "profiles": [MOST_ALLOCATED],
+            }
+        )
+    )
     cluster.control("start-scheduler", file)
 
 
 def run_once(cluster, threshold):
     """As its CronJob does."""
-    profile = {"name": "pack", "plugins": {"balance": {"enabled": ["HighNodeUtilization"]}},
-               "pluginConfig": [{"name": "DefaultEvictor", "args": {"nodeFit": True}},
-                                {"name": "HighNodeUtilization", "args": {"thresholds": {"cpu": threshold, "memory": threshold}}}]}
+    profile = {
+        "name": "pack",
+        "plugins": {"balance": {"enabled": ["HighNodeUtilization"]}},
+        "pluginConfig": [
+            {"name": "DefaultEvictor", "args": {"nodeFit": True}},
+            {"name": "HighNodeUtilization", "args": {"thresholds": {"cpu": threshold, "memory": threshold}}},
+        ],
+    }
     file = cluster.folder / "descheduler.json"
-    file.write_text(json.dumps({"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]}))
-    run(chart.tool("descheduler"), "--kubeconfig", cluster.admin, "--policy-config-file", file, "--bind-address=127.0.0.1",
-        "--cert-dir", cluster.folder, "--client-connection-qps=500", "--client-connection-burst=1000")
+    file.write_text(
+        json.dumps({"apiVersion": "descheduler/v1alpha2", "kind": "DeschedulerPolicy", "profiles": [profile]})
+    )
+    run(
+        chart.tool("descheduler"),
+        "--kubeconfig",
+        cluster.admin,
+        "--policy-config-file",
+        file,
+        "--bind-address=127.0.0.1",
+        "--cert-dir",
+        cluster.folder,
+        "--client-connection-qps=500",
+        "--client-connection-burst=1000",
+    )

@@ -1,4 +1,5 @@
 """The real Karpenter with its KWOK provider, which creates Node objects. Our simulated kubelets stand for KWOK itself."""
+
 import json
 import pathlib
 import subprocess
@@ -22,11 +23,24 @@ def instance_types(nodes):
     zones = sorted({node["metadata"]["labels"][objects.ZONE] for node in nodes})
     for name, node in {node["metadata"]["labels"][objects.TYPE]: node for node in nodes}.items():
         cores = objects.cores_of(node)
-        offerings = [{"Price": objects.cost_of([node]),
-                      "Requirements": [requirement("karpenter.sh/capacity-type", "on-demand"), requirement(objects.ZONE, zone)]} for zone in zones]
+        offerings = [
+            {
+                "Price": objects.cost_of([node]),
+                "Requirements": [
+                    requirement("karpenter.sh/capacity-type", "on-demand"),
+                    requirement(objects.ZONE, zone),
+                ],
+            }
+            for zone in zones
+        ]
         # The provider reserves 100m and 10Mi.
-        yield {"name": name, "offerings": offerings, "architecture": "amd64", "operatingSystems": ["linux"],
-               "resources": objects.resources(cores + 0.1, 4 * cores + 10 / 1024)}
+        yield {
+            "name": name,
+            "offerings": offerings,
+            "architecture": "amd64",
+            "operatingSystems": ["linux"],
+            "resources": objects.resources(cores + 0.1, 4 * cores + 10 / 1024),
+        }
 
 
 def start(cluster, nodes):
@@ -34,32 +48,74 @@ def start(cluster, nodes):
     created = cluster.k("create", "-o", "name", "-f", source() / "pkg/apis/crds", "-f", source() / "kwok/apis/crds")
     for name in created.split():
         cluster.await_definition(name.partition("/")[2])
-    cluster.api.must("POST", "/apis/karpenter.kwok.sh/v1alpha1/kwoknodeclasses", {
-        "apiVersion": "karpenter.kwok.sh/v1alpha1", "kind": "KWOKNodeClass", "metadata": {"name": "default"}})
-    pool = cluster.api.must("POST", f"{API}/nodepools", {"apiVersion": "karpenter.sh/v1", "kind": "NodePool", "metadata": {"name": "default"}, "spec": {
-        "template": {"spec": {"nodeClassRef": NODE_CLASS, "requirements": []}},
-        "disruption": {"consolidateAfter": "Never", "budgets": [{"nodes": "100%"}]}}})
+    cluster.api.must(
+        "POST",
+        "/apis/karpenter.kwok.sh/v1alpha1/kwoknodeclasses",
+        {"apiVersion": "karpenter.kwok.sh/v1alpha1", "kind": "KWOKNodeClass", "metadata": {"name": "default"}},
+    )
+    pool = cluster.api.must(
+        "POST",
+        f"{API}/nodepools",
+        {
+            "apiVersion": "karpenter.sh/v1",
+            "kind": "NodePool",
+            "metadata": {"name": "default"},
+            "spec": {
+                "template": {"spec": {"nodeClassRef": NODE_CLASS, "requirements": []}},
+                "disruption": {"consolidateAfter": "Never", "budgets": [{"nodes": "100%"}]},
+            },
+        },
+    )
     owner = {"apiVersion": "karpenter.sh/v1", "kind": "NodePool", "name": "default", "uid": pool["metadata"]["uid"]}
     labels = {"karpenter.sh/nodepool": "default", "karpenter.kwok.sh/kwoknodeclass": "default"}
     for node in nodes:
-        cluster.api.must("POST", f"{API}/nodeclaims", {
-            "apiVersion": "karpenter.sh/v1", "kind": "NodeClaim",
-            "metadata": {"name": node["metadata"]["name"], "labels": labels, "ownerReferences": [owner]},
-            "spec": {"nodeClassRef": NODE_CLASS, "resources": {"requests": node["status"]["capacity"]},
-                     "requirements": [requirement(key, node["metadata"]["labels"][key]) for key in (objects.TYPE, objects.ZONE)]}})
+        cluster.api.must(
+            "POST",
+            f"{API}/nodeclaims",
+            {
+                "apiVersion": "karpenter.sh/v1",
+                "kind": "NodeClaim",
+                "metadata": {"name": node["metadata"]["name"], "labels": labels, "ownerReferences": [owner]},
+                "spec": {
+                    "nodeClassRef": NODE_CLASS,
+                    "resources": {"requests": node["status"]["capacity"]},
+                    "requirements": [
+                        requirement(key, node["metadata"]["labels"][key]) for key in (objects.TYPE, objects.ZONE)
+                    ],
+                },
+            },
+        )
     file = cluster.folder / "instance-types.json"
     file.write_text(json.dumps(list(instance_types(nodes))))
     with open(cluster.log_of("karpenter"), "w") as log:
         cluster.processes["karpenter"] = subprocess.Popen(
-            [chart.tool("karpenter"), "--disable-leader-election", "--disable-cluster-state-observability", "--instance-types-file-path", file],
-            env={"KUBECONFIG": cluster.admin}, stdout=log, stderr=log)
+            [
+                chart.tool("karpenter"),
+                "--disable-leader-election",
+                "--disable-cluster-state-observability",
+                "--instance-types-file-path",
+                file,
+            ],
+            env={"KUBECONFIG": cluster.admin},
+            stdout=log,
+            stderr=log,
+        )
 
 
 def remove_empty_nodes(cluster):
     """The command of docs/savings.md."""
     disruption = {"consolidationPolicy": "WhenEmpty", "consolidateAfter": "30s"}
-    run(cluster.kubectl, "patch", "nodepool", "default", "--type=merge", "-p", json.dumps({"spec": {"disruption": disruption}}),
-        "--kubeconfig", cluster.admin)
+    run(
+        cluster.kubectl,
+        "patch",
+        "nodepool",
+        "default",
+        "--type=merge",
+        "-p",
+        json.dumps({"spec": {"disruption": disruption}}),
+        "--kubeconfig",
+        cluster.admin,
+    )
 
 
 def nodes_added(cluster):

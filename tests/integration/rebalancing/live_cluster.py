@@ -1,7 +1,8 @@
 """A control plane with the controllers of workloads and simulated kubelets, and the chart's release on a node of its own.
 
-  STOWAGE_SCHEDULER_BUILD  another build folder for the scheduler alone, such as build/tsan
+STOWAGE_SCHEDULER_BUILD  another build folder for the scheduler alone, such as build/tsan
 """
+
 import http.client
 import json
 import os
@@ -83,19 +84,29 @@ class LiveCluster(Cluster):
         return self.api.must("GET", path)["items"]
 
     def workers(self):
-        return {node["metadata"]["name"]: node for node in self.items(f"/api/v1/nodes?labelSelector=!{objects.CONTROL_PLANE}")}
+        return {
+            node["metadata"]["name"]: node
+            for node in self.items(f"/api/v1/nodes?labelSelector=!{objects.CONTROL_PLANE}")
+        }
 
     def await_workers(self, count):
         def ready(node):
             conditions = node["status"].get("conditions", [])
-            return not node["spec"].get("taints") and any(each["type"] == "Ready" and each["status"] == "True" for each in conditions)
+            return not node["spec"].get("taints") and any(
+                each["type"] == "Ready" and each["status"] == "True" for each in conditions
+            )
+
         wait_for(f"{count} workers are ready", lambda: sum(map(ready, self.workers().values())) == count)
 
     def await_budgets(self, namespace):
         def current(budget):
             status = budget["status"]
             return 0 < status["expectedPods"] == status["currentHealthy"] and not status.get("disruptedPods")
-        wait_for("the budgets count all pods", lambda: all(map(current, self.items(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets"))))
+
+        wait_for(
+            "the budgets count all pods",
+            lambda: all(map(current, self.items(f"/apis/policy/v1/namespaces/{namespace}/poddisruptionbudgets"))),
+        )
 
     def remove_nodes(self, names):
         for name in names:
@@ -106,7 +117,14 @@ class LiveCluster(Cluster):
         for name in list(self.processes):
             self.end(name)
         self.api("DELETE", HISTORY)
-        self.k("delete", "deployments,replicasets,statefulsets,statefulgroups,jobs", "--all", "-n", namespace, "--wait=false")
+        self.k(
+            "delete",
+            "deployments,replicasets,statefulsets,statefulgroups,jobs",
+            "--all",
+            "-n",
+            namespace,
+            "--wait=false",
+        )
         self.remove_nodes(self.workers())
         for each in ("default", namespace):
             path = f"/api/v1/namespaces/{each}/pods?gracePeriodSeconds=0"
@@ -123,27 +141,48 @@ class LiveCluster(Cluster):
         labels = {"stowage.dev/schedule": "true", "stowage.dev/rebalance": "true"}
         self.api.must("PATCH", f"/api/v1/namespaces/{namespace}", {"metadata": {"labels": labels}}, MERGE)
         path = f"/api/v1/namespaces/{namespace}/pods?dryRun=All"
-        wait_for("new pods are routed", lambda: self.api.must("POST", path, objects.pod("probe"))["spec"]["schedulerName"] == "stowage-scheduler")
+        wait_for(
+            "new pods are routed",
+            lambda: self.api.must("POST", path, objects.pod("probe"))["spec"]["schedulerName"] == "stowage-scheduler",
+        )
 
     def install(self, mode, config=None, **settings):
         """Installs or upgrades the release. Running schedulers reload its configuration."""
-        values = {program: {"serviceAccount": {"name": account}, "replicaCount": 1, "nodeSelector": {objects.HOSTNAME: "control"}}
-                  for program, account in ACCOUNTS.items()}
+        values = {
+            program: {
+                "serviceAccount": {"name": account},
+                "replicaCount": 1,
+                "nodeSelector": {objects.HOSTNAME: "control"},
+            }
+            for program, account in ACCOUNTS.items()
+        }
         rebalancing = {"mode": mode, "interval": "1s", "minPodAge": "0s", "maxEmptyNodes": 100, **settings}
         values["scheduler"] |= {"routing": {"enabled": True}, "config": {"rebalancing": rebalancing, **(config or {})}}
         file = self.folder / "values.json"
         file.write_text(json.dumps(values))
         self.h("upgrade", "--install", "stowage", chart.CHART, "--namespace", SYSTEM, "--create-namespace", "-f", file)
-        wait_for("only mode Enabled may evict", lambda: self.scheduler_may(verb="create", resource="pods", subresource="eviction") == (mode == "Enabled"))
+        wait_for(
+            "only mode Enabled may evict",
+            lambda: self.scheduler_may(verb="create", resource="pods", subresource="eviction") == (mode == "Enabled"),
+        )
         wait_for("only mode Enabled may keep a history", lambda: self.may_keep_history() == (mode == "Enabled"))
-        self.write_config(self.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")["data"]["scheduler.yaml"])
+        self.write_config(
+            self.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")["data"]["scheduler.yaml"]
+        )
 
     def scheduler_may(self, **attributes):
-        review = {"spec": {"user": f"system:serviceaccount:{SYSTEM}:{ACCOUNTS['scheduler']}", "resourceAttributes": attributes}}
+        review = {
+            "spec": {
+                "user": f"system:serviceaccount:{SYSTEM}:{ACCOUNTS['scheduler']}",
+                "resourceAttributes": attributes,
+            }
+        }
         return self.api.must("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["status"]["allowed"]
 
     def may_keep_history(self):
-        return self.scheduler_may(verb="patch", resource="configmaps", namespace=SYSTEM, name=HISTORY.rpartition("/")[2])
+        return self.scheduler_may(
+            verb="patch", resource="configmaps", namespace=SYSTEM, name=HISTORY.rpartition("/")[2]
+        )
 
     def write_config(self, text):
         self.config.with_suffix(".new").write_text(text)
@@ -151,8 +190,16 @@ class LiveCluster(Cluster):
 
     def start_scheduler(self, name="scheduler", *flags):
         self.ports[name] = run("bash", "-c", 'source "$0" && free_port', chart.ROOT / "scripts/lib/processes.sh")
-        self.run_program(self.scheduler_build, "scheduler", "--config", self.config, f"--secure-port={self.ports[name]}", *flags,
-                         account=ACCOUNTS["scheduler"], name=name)
+        self.run_program(
+            self.scheduler_build,
+            "scheduler",
+            "--config",
+            self.config,
+            f"--secure-port={self.ports[name]}",
+            *flags,
+            account=ACCOUNTS["scheduler"],
+            name=name,
+        )
         wait_for(f"{name} is ready", lambda: self.page("/readyz", name))
 
     def kill(self, name="scheduler"):
@@ -199,5 +246,9 @@ class LiveCluster(Cluster):
                 print(self.page("/debug/rebalance", name))
 
     def stowage(self, *words, ask_scheduler=False):
-        where = [self.reader, "--scheduler-insecure", f"--scheduler-url=https://127.0.0.1:{self.ports['scheduler']}"] if ask_scheduler else [self.admin]
+        where = (
+            [self.reader, "--scheduler-insecure", f"--scheduler-url=https://127.0.0.1:{self.ports['scheduler']}"]
+            if ask_scheduler
+            else [self.admin]
+        )
         return run(self.build / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", *where)

@@ -1,4 +1,5 @@
 """Nodes and workloads for the tests of rebalancing."""
+
 import random
 
 HOSTNAME = "kubernetes.io/hostname"
@@ -16,7 +17,12 @@ def resources(cores, gib):
 def node(name, cores=8, zone="zone-0"):
     room = {**resources(cores, 4 * cores), "pods": "110"}
     labels = {HOSTNAME: name, ZONE: zone, TYPE: f"cores-{cores}", "kubernetes.io/os": "linux"}
-    return {"apiVersion": "v1", "kind": "Node", "metadata": {"name": name, "labels": labels}, "status": {"allocatable": room, "capacity": room}}
+    return {
+        "apiVersion": "v1",
+        "kind": "Node",
+        "metadata": {"name": name, "labels": labels},
+        "status": {"allocatable": room, "capacity": room},
+    }
 
 
 def cores_of(worker):
@@ -29,7 +35,11 @@ def cost_of(workers):
 
 
 def pod_spec(cores=1, gib=1):
-    return {"containers": [{"name": "main", "image": "example.test/app:1", "resources": {"requests": resources(cores, gib)}}]}
+    return {
+        "containers": [
+            {"name": "main", "image": "example.test/app:1", "resources": {"requests": resources(cores, gib)}}
+        ]
+    }
 
 
 def pod(name, **spec):
@@ -38,15 +48,22 @@ def pod(name, **spec):
 
 def workload(kind, name, cores=1, gib=1, **spec):
     labels = {"app": name}
-    spec |= {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod_spec(cores, gib)}}
+    spec |= {
+        "selector": {"matchLabels": labels},
+        "template": {"metadata": {"labels": labels}, "spec": pod_spec(cores, gib)},
+    }
     if kind == "StatefulSet":
         spec["podManagementPolicy"] = "Parallel"
     return {"apiVersion": "apps/v1", "kind": kind, "metadata": {"name": name}, "spec": spec}
 
 
 def budget(name, unavailable):
-    return {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": name},
-            "spec": {"maxUnavailable": unavailable, "selector": {"matchLabels": {"app": name}}}}
+    return {
+        "apiVersion": "policy/v1",
+        "kind": "PodDisruptionBudget",
+        "metadata": {"name": name},
+        "spec": {"maxUnavailable": unavailable, "selector": {"matchLabels": {"app": name}}},
+    }
 
 
 def ordinary_nodes(count):

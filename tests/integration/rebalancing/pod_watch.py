@@ -1,4 +1,5 @@
 """Follows every change of the pods of a namespace, so that tests judge moves without relying on the scheduler's reports."""
+
 import collections
 import contextlib
 import dataclasses
@@ -32,10 +33,19 @@ class Pod:
         conditions = {each["type"]: each for each in pod["status"].get("conditions", [])}
         leaving = "deletionTimestamp" in metadata
         ready = not leaving and conditions.get("Ready", {}).get("status") == "True"
-        return cls(metadata["name"], metadata["uid"], metadata.get("labels", {}).get("app", ""), pod["spec"].get("nodeName", ""), leaving,
-                   ready, unschedulable=conditions.get("PodScheduled", {}).get("reason") == "Unschedulable",
-                   ready_at=seconds(conditions["Ready"]["lastTransitionTime"]) if ready else None,
-                   deleted_at=seconds(metadata["deletionTimestamp"]) - metadata["deletionGracePeriodSeconds"] if leaving else None)
+        return cls(
+            metadata["name"],
+            metadata["uid"],
+            metadata.get("labels", {}).get("app", ""),
+            pod["spec"].get("nodeName", ""),
+            leaving,
+            ready,
+            unschedulable=conditions.get("PodScheduled", {}).get("reason") == "Unschedulable",
+            ready_at=seconds(conditions["Ready"]["lastTransitionTime"]) if ready else None,
+            deleted_at=seconds(metadata["deletionTimestamp"]) - metadata["deletionGracePeriodSeconds"]
+            if leaving
+            else None,
+        )
 
 
 class PodWatch:

@@ -3,6 +3,7 @@
 
 tests/integration/rebalancing/rebalancing_test.py BUILD [unittest's arguments]
 """
+
 import contextlib
 import datetime
 import json
@@ -18,18 +19,35 @@ from live_cluster import ACCOUNTS, LEASE, MERGE, SYSTEM, LiveCluster, wait_for
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 NODE_METRICS = "/apis/metrics.k8s.io/v1beta1/nodes"
 METRICS_DEFINITION = {
-    "metadata": {"name": "nodes.metrics.k8s.io", "annotations": {"api-approved.kubernetes.io": "unapproved, stands for metrics-server"}},
-    "spec": {"group": "metrics.k8s.io", "scope": "Cluster", "names": {"plural": "nodes", "kind": "NodeMetrics"},
-             "versions": [{"name": "v1beta1", "served": True, "storage": True,
-                           "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}}
+    "metadata": {
+        "name": "nodes.metrics.k8s.io",
+        "annotations": {"api-approved.kubernetes.io": "unapproved, stands for metrics-server"},
+    },
+    "spec": {
+        "group": "metrics.k8s.io",
+        "scope": "Cluster",
+        "names": {"plural": "nodes", "kind": "NodeMetrics"},
+        "versions": [
+            {
+                "name": "v1beta1",
+                "served": True,
+                "storage": True,
+                "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}},
+            }
+        ],
+    },
+}
 
 
 def moves_of(plan):
-    return sorted((move["pod"].partition("/")[2], step["node"], move["to"]) for step in plan["steps"] for move in step["moves"])
+    return sorted(
+        (move["pod"].partition("/")[2], step["node"], move["to"]) for step in plan["steps"] for move in step["moves"]
+    )
 
 
 class Rebalancing(unittest.TestCase):
     """The tests share the control plane. Each has its own namespace, workers and programs."""
+
     maxDiff = None
 
     @classmethod
@@ -53,8 +71,18 @@ class Rebalancing(unittest.TestCase):
         self.nodes += names
         self.cluster.create(map(objects.node, names))
         self.cluster.await_workers(len(self.nodes))
-        wait_for("the DaemonSet runs on each node", lambda: set(names) <= {
-            pod["spec"]["nodeName"] for pod in self.cluster.items("/api/v1/namespaces/default/pods?fieldSelector=status.phase%3DRunning")})
+        wait_for(
+            "the DaemonSet runs on each node",
+            lambda: (
+                set(names)
+                <= {
+                    pod["spec"]["nodeName"]
+                    for pod in self.cluster.items(
+                        "/api/v1/namespaces/default/pods?fieldSelector=status.phase%3DRunning"
+                    )
+                }
+            ),
+        )
         return names
 
     def deploy(self, *items):
@@ -78,13 +106,20 @@ class Rebalancing(unittest.TestCase):
 
     def await_events(self, reason, names, namespace="default"):
         """Their messages, by the object's name."""
+
         def messages():
-            return {event["involvedObject"]["name"]: event["message"] for event in self.cluster.events(reason, namespace)}
+            return {
+                event["involvedObject"]["name"]: event["message"] for event in self.cluster.events(reason, namespace)
+            }
+
         wait_for(f"{names} have the event {reason}", lambda: set(names) <= set(messages()))
         return messages()
 
     def await_nodes_in_use(self, count, name="scheduler"):
-        wait_for(f"all pods run on {count} nodes", lambda: len(self.watch.nodes()) == count and self.watch.all_ready(self.pods))
+        wait_for(
+            f"all pods run on {count} nodes",
+            lambda: len(self.watch.nodes()) == count and self.watch.all_ready(self.pods),
+        )
         wait_for("the rebalancer rests", lambda: self.cluster.at_rest(name))
         self.assertEqual(self.watch.unschedulable, set())
         self.assertEqual(self.watch.most_unavailable, 1)
@@ -94,13 +129,19 @@ class Rebalancing(unittest.TestCase):
 
     def writes(self, program):
         """To the pods of this test."""
-        return [each for each in self.cluster.requests(f"system:serviceaccount:{SYSTEM}:{ACCOUNTS[program]}")
-                if f"/namespaces/{self.namespace}/pods" in each["requestURI"]]
+        return [
+            each
+            for each in self.cluster.requests(f"system:serviceaccount:{SYSTEM}:{ACCOUNTS[program]}")
+            if f"/namespaces/{self.namespace}/pods" in each["requestURI"]
+        ]
 
     def evictions(self, program, dry_run=False):
         """The UIDs in the preconditions of those that the API server accepted."""
-        options = [each["requestObject"]["deleteOptions"] for each in self.writes(program)
-                   if "/eviction" in each["requestURI"] and each["responseStatus"]["code"] == 201]
+        options = [
+            each["requestObject"]["deleteOptions"]
+            for each in self.writes(program)
+            if "/eviction" in each["requestURI"] and each["responseStatus"]["code"] == 201
+        ]
         return {each["preconditions"]["uid"] for each in options if ("dryRun" in each) == dry_run}
 
     def test_enabled_does_what_dry_run_shows(self):
@@ -114,9 +155,15 @@ class Rebalancing(unittest.TestCase):
         local = json.loads(cluster.stowage("rebalance", "-o", "json"))
         self.assertEqual(local | {"planned": ""}, plan | {"planned": ""})
         emptied = {step["node"] for step in plan["steps"]}
-        self.assertCountEqual([kept["cause"] for kept in plan["kept"]], ["ControlPlane", "Budget", "Budget", "ReplicasTogether"])
-        self.assertEqual({kept["node"] for kept in plan["kept"] if kept["cause"] == "Budget" and "ledger" in kept["pod"]}, protected)
-        self.assertEqual([cluster.metric(f"rebalancer_planned_{what}") for what in ("nodes", "moves", "cost")], [3, 6, 36])
+        self.assertCountEqual(
+            [kept["cause"] for kept in plan["kept"]], ["ControlPlane", "Budget", "Budget", "ReplicasTogether"]
+        )
+        self.assertEqual(
+            {kept["node"] for kept in plan["kept"] if kept["cause"] == "Budget" and "ledger" in kept["pod"]}, protected
+        )
+        self.assertEqual(
+            [cluster.metric(f"rebalancer_planned_{what}") for what in ("nodes", "moves", "cost")], [3, 6, 36]
+        )
         self.await_events("RebalancePlanned", emptied)
         self.assertEqual(self.writes("scheduler"), [])
 
@@ -125,14 +172,26 @@ class Rebalancing(unittest.TestCase):
         self.assertEqual(self.moves(), moves_of(plan))
         for dry_run in (True, False):
             self.assertEqual(self.evictions("scheduler", dry_run), {pod.uid for pod in self.watch.evicted})
-        self.assertEqual(self.await_events("Rebalanced", [pod.name for pod in self.watch.evicted], self.namespace),
-                         {pod: f"Moving from node {old} to node {new}, so that {old} can be removed" for pod, old, new in self.moves()})
+        self.assertEqual(
+            self.await_events("Rebalanced", [pod.name for pod in self.watch.evicted], self.namespace),
+            {
+                pod: f"Moving from node {old} to node {new}, so that {old} can be removed"
+                for pod, old, new in self.moves()
+            },
+        )
         self.await_events("Moved", [new.name for _, new in self.watch.moves], self.namespace)
         self.await_events("EmptyingNode", emptied)
         self.await_events("NodeEmptied", emptied)
         self.assertRegex(cluster.stowage("rebalance"), rf"{min(emptied)} +NodeEmptied")
-        wanted = {'moves_total{result="on_target"}': 6, 'moves_total{result="elsewhere"}': 0, 'moves_total{result="failed"}': 0,
-                  'nodes_total{result="emptied"}': 3, "freed_cost_total": plan["freedCost"], "planned_moves": 0, "empty_nodes": 3}
+        wanted = {
+            'moves_total{result="on_target"}': 6,
+            'moves_total{result="elsewhere"}': 0,
+            'moves_total{result="failed"}': 0,
+            'nodes_total{result="emptied"}': 3,
+            "freed_cost_total": plan["freedCost"],
+            "planned_moves": 0,
+            "empty_nodes": 3,
+        }
         self.assertEqual({series: cluster.metric(f"rebalancer_{series}") for series in wanted}, wanted)
 
     def test_it_waits_for_its_permission_and_for_the_removal_of_empty_nodes(self):
@@ -177,7 +236,9 @@ class Rebalancing(unittest.TestCase):
         # Spares the wait for the end of the lease.
         cluster.api.must("PATCH", LEASE, {"spec": {"leaseDurationSeconds": 1}}, MERGE)
         self.await_nodes_in_use(3, "standby")
-        self.assertEqual([node["spec"] for node in cluster.workers().values()], [{}] * 6, "no taint and no cordon is left")
+        self.assertEqual(
+            [node["spec"] for node in cluster.workers().values()], [{}] * 6, "no taint and no cordon is left"
+        )
 
     def test_the_operator_moves_the_members_of_a_group(self):
         cluster = self.cluster
@@ -187,8 +248,14 @@ class Rebalancing(unittest.TestCase):
         cluster.await_definition("statefulgroups.stowage.dev")
         cluster.start_operator()
         template = {"metadata": {"labels": {"app": "db"}}, "spec": objects.pod_spec()}
-        self.deploy({"apiVersion": "stowage.dev/v1alpha1", "kind": "StatefulGroup", "metadata": {"name": "db"},
-                     "spec": {"replicas": 3, "template": template}})
+        self.deploy(
+            {
+                "apiVersion": "stowage.dev/v1alpha1",
+                "kind": "StatefulGroup",
+                "metadata": {"name": "db"},
+                "spec": {"replicas": 3, "template": template},
+            }
+        )
         # Pods without a controller keep two more nodes. Each can take one member of the shard.
         targets = self.add_nodes(2)
         self.deploy(*(objects.pod(node, nodeName=node) for node in targets))
@@ -200,9 +267,16 @@ class Rebalancing(unittest.TestCase):
 
     def report_usage(self, node, cores, minutes_ago=0):
         taken = datetime.datetime.now(datetime.UTC) - datetime.timedelta(minutes=minutes_ago)
-        sample = {"apiVersion": "metrics.k8s.io/v1beta1", "kind": "NodeMetrics", "metadata": {"name": node},
-                  "timestamp": taken.strftime("%Y-%m-%dT%H:%M:%SZ"), "usage": {"cpu": f"{round(cores * 1e9)}n", "memory": "1048576Ki"}}
-        return self.cluster.api.must("PATCH", f"{NODE_METRICS}/{node}?fieldManager=test", sample, "application/apply-patch+yaml")
+        sample = {
+            "apiVersion": "metrics.k8s.io/v1beta1",
+            "kind": "NodeMetrics",
+            "metadata": {"name": node},
+            "timestamp": taken.strftime("%Y-%m-%dT%H:%M:%SZ"),
+            "usage": {"cpu": f"{round(cores * 1e9)}n", "memory": "1048576Ki"},
+        }
+        return self.cluster.api.must(
+            "PATCH", f"{NODE_METRICS}/{node}?fieldManager=test", sample, "application/apply-patch+yaml"
+        )
 
     def test_a_hot_node_takes_no_pods_while_its_metrics_are_fresh(self):
         def targets():

@@ -3,6 +3,7 @@
 
 tests/integration/rebalancing/sample_test.py BUILD [unittest's arguments]
 """
+
 import collections
 import csv
 import json
@@ -39,7 +40,9 @@ class Sample(unittest.TestCase):
         for name in NAMESPACES:
             cluster.k("create", "namespace", name)
             cluster.opt_in(name)
-        cluster.create(node | {"status": node["status"] | {"capacity": node["status"]["allocatable"]}} for node in of_kind("Node"))
+        cluster.create(
+            node | {"status": node["status"] | {"capacity": node["status"]["allocatable"]}} for node in of_kind("Node")
+        )
         for item in of_kind("Deployment", "StatefulSet", "DaemonSet", "Job", "PodDisruptionBudget"):
             policy = {"podManagementPolicy": "Parallel"} if item["kind"] == "StatefulSet" else {}
             cluster.create([item | {"spec": item["spec"] | policy}], item["metadata"]["namespace"])
@@ -48,8 +51,15 @@ class Sample(unittest.TestCase):
         for pod in of_kind("Pod"):
             homes[pod["metadata"]["labels"]["app"]].append(pod["spec"]["nodeName"])
         for pod in wait_for("all pods exist", lambda: len(pods := self.pods()) == PODS and pods):
-            node = homes[pod["metadata"]["labels"]["app"]].pop() if is_movable(pod) else (
-                pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"][0]["matchFields"][0]["values"][0])
+            node = (
+                homes[pod["metadata"]["labels"]["app"]].pop()
+                if is_movable(pod)
+                else (
+                    pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"][
+                        "nodeSelectorTerms"
+                    ][0]["matchFields"][0]["values"][0]
+                )
+            )
             stage.bind(cluster, pod["metadata"]["namespace"], pod["metadata"]["name"], node)
         self.await_pods()
 
@@ -58,7 +68,10 @@ class Sample(unittest.TestCase):
 
     def await_pods(self):
         def ready(pod):
-            return any(each["type"] == "Ready" and each["status"] == "True" for each in pod["status"].get("conditions", []))
+            return any(
+                each["type"] == "Ready" and each["status"] == "True" for each in pod["status"].get("conditions", [])
+            )
+
         wait_for("all pods are ready", lambda: len(pods := self.pods()) == PODS and all(map(ready, pods)))
         for name in NAMESPACES:
             self.cluster.await_budgets(name)
@@ -75,13 +88,24 @@ class Sample(unittest.TestCase):
         wait_for("the rebalancer is done", self.cluster.at_rest, 240)
         self.await_pods()
         with open(SAMPLE / "prices.csv", encoding="utf-8") as file:
-            prices = {(row["instanceType"], row["capacityType"] == "spot"): float(row["price"].lstrip("$")) for row in csv.DictReader(file)}
+            prices = {
+                (row["instanceType"], row["capacityType"] == "spot"): float(row["price"].lstrip("$"))
+                for row in csv.DictReader(file)
+            }
         labels = [self.cluster.workers()[name]["metadata"]["labels"] for name in self.empty_nodes()]
-        freed = sum(prices[each["node.kubernetes.io/instance-type"], each["eks.amazonaws.com/capacityType"] == "SPOT"] for each in labels)
-        print(f"said: {said['nodes']} nodes, {said['cost']:.2f} an hour; freed: {len(labels)} nodes, {freed:.2f}", file=sys.__stderr__)
+        freed = sum(
+            prices[each["node.kubernetes.io/instance-type"], each["eks.amazonaws.com/capacityType"] == "SPOT"]
+            for each in labels
+        )
+        print(
+            f"said: {said['nodes']} nodes, {said['cost']:.2f} an hour; freed: {len(labels)} nodes, {freed:.2f}",
+            file=sys.__stderr__,
+        )
         self.assertGreater(said["nodes"], 3)
         self.assertAlmostEqual(freed, said["cost"], delta=max(prices.values()))
-        self.assertIn(f"for ${freed * 730:.0f} a month", self.cluster.stowage("rebalance", "--prices", SAMPLE / "prices.csv"))
+        self.assertIn(
+            f"for ${freed * 730:.0f} a month", self.cluster.stowage("rebalance", "--prices", SAMPLE / "prices.csv")
+        )
 
     def test_the_commands_of_a_plan_empty_its_nodes(self):
         self.cluster.install("Disabled")
@@ -92,13 +116,22 @@ class Sample(unittest.TestCase):
         tools = self.cluster.folder / "bin"
         tools.mkdir()
         (tools / "kubectl").symlink_to(run(chart.CONTROLPLANE, "path", "kubectl"))
-        subprocess.run(["bash", "-e"], input="\n".join(plan["commands"]), text=True, check=True, capture_output=True, timeout=600,
-                       env={**os.environ, "KUBECONFIG": str(self.cluster.admin), "PATH": f"{tools}:{os.environ['PATH']}"})
+        subprocess.run(
+            ["bash", "-e"],
+            input="\n".join(plan["commands"]),
+            text=True,
+            check=True,
+            capture_output=True,
+            timeout=600,
+            env={**os.environ, "KUBECONFIG": str(self.cluster.admin), "PATH": f"{tools}:{os.environ['PATH']}"},
+        )
         self.await_pods()
         going = {step["node"] for step in plan["steps"]}
         self.assertGreater(len(going), 3)
         self.assertLessEqual(going, self.empty_nodes())
-        self.assertEqual({name for name, node in self.cluster.workers().items() if node["spec"].get("unschedulable")}, going)
+        self.assertEqual(
+            {name for name, node in self.cluster.workers().items() if node["spec"].get("unschedulable")}, going
+        )
 
 
 if __name__ == "__main__":

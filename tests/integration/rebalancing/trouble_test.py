@@ -6,6 +6,7 @@ tests/integration/rebalancing/trouble_test.py BUILD [unittest's arguments]
   STOWAGE_LEADER_KILLS    default 10
   STOWAGE_OUTAGE_SECONDS  for which the API server is unavailable (default 5)
 """
+
 import json
 import os
 import pathlib
@@ -23,7 +24,12 @@ MAX_UNAVAILABLE = 5  # the default
 MIN_READY = 4  # seconds
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 # The rules of the chart by which the rebalancer reads controllers.
-CONTROLLER_RULES = (["deployments", "replicasets", "statefulsets"], ["replicationcontrollers"], ["jobs"], ["statefulgroups"])
+CONTROLLER_RULES = (
+    ["deployments", "replicasets", "statefulsets"],
+    ["replicationcontrollers"],
+    ["jobs"],
+    ["statefulgroups"],
+)
 NEW_IMAGE = {"template": {"spec": {"containers": [{"name": "main", "image": "example.test/app:2"}]}}}
 
 
@@ -37,6 +43,7 @@ def failure_policy(action, **match):
 
 class Trouble(unittest.TestCase):
     """The tests share the control plane. Each has its own namespace, workers and scheduler."""
+
     maxDiff = None
 
     @classmethod
@@ -67,7 +74,10 @@ class Trouble(unittest.TestCase):
         return self.cluster.metric("rebalancer_plans_total") >= 3
 
     def await_emptied(self, nodes):
-        wait_for(f"{sorted(nodes)} are empty, and no pod is missing", lambda: not self.watch.nodes() & set(nodes) and not self.watch.missing())
+        wait_for(
+            f"{sorted(nodes)} are empty, and no pod is missing",
+            lambda: not self.watch.nodes() & set(nodes) and not self.watch.missing(),
+        )
 
     def await_rest(self):
         wait_for("the rebalancer rests", self.cluster.at_rest)
@@ -85,7 +95,9 @@ class Trouble(unittest.TestCase):
         sources = [f"source-{number}" for number in range(6)]
         # A new leader knows no reservation. The other pool keeps it from placing a replacement on a source.
         stage.add_nodes(dict.fromkeys(sources, 2), pool="former")
-        stage.run({f"{node}-{letter}": (workload("Deployment"), [node, "keep-0"]) for node in sources for letter in "ab"})
+        stage.run(
+            {f"{node}-{letter}": (workload("Deployment"), [node, "keep-0"]) for node in sources for letter in "ab"}
+        )
         stage.set_pulls(False)
         cluster.start_scheduler()
         for _ in range(KILLS):
@@ -101,18 +113,25 @@ class Trouble(unittest.TestCase):
         self.assertEqual((watch.missing(), len(watch.evicted)), (MAX_UNAVAILABLE, MAX_UNAVAILABLE))
         self.assertIn("rebalancing stopped", self.log())
         for plan in (cluster.plan(), json.loads(cluster.stowage("rebalance", "-o", "json"))):
-            self.assertCountEqual([each["pod"] for each in plan["missing"]], [f"bounded/{pod.name}" for pod in watch.evicted])
+            self.assertCountEqual(
+                [each["pod"] for each in plan["missing"]], [f"bounded/{pod.name}" for pod in watch.evicted]
+            )
 
         stage.set_pulls(True)
         self.await_emptied(sources)
         self.await_rest()
         self.assertEqual((watch.most_missing, watch.most_unavailable, watch.moved_again()), (MAX_UNAVAILABLE, 1, []))
-        self.assertEqual([cluster.metric(f"rebalancer_{series}") for series in ("missing_pods", 'paused{reason="max_unavailable"}')], [0, 0])
+        self.assertEqual(
+            [cluster.metric(f"rebalancer_{series}") for series in ("missing_pods", 'paused{reason="max_unavailable"}')],
+            [0, 0],
+        )
         for text in ("missing pod is back", "rebalancing goes on", "move succeeded"):
             self.assertIn(text, self.log())
         evictions = [line for line in self.log().splitlines() if "evicting pod" in line]
         for pod in watch.evicted[MAX_UNAVAILABLE:]:
-            self.assertTrue(any(pod.name in line and pod.node in line for line in evictions), f"the log names the eviction of {pod}")
+            self.assertTrue(
+                any(pod.name in line and pod.node in line for line in evictions), f"the log names the eviction of {pod}"
+            )
 
     def test_moves_go_on_after_an_outage_of_the_api_server(self):
         """One node is half empty. The other one ends during the outage, so the dry run for a third node gets no answer."""
@@ -120,14 +139,23 @@ class Trouble(unittest.TestCase):
         sources = ["a", "b", "c"]
         for node in sources:
             stage.add_nodes({node: 2, f"{node}-keep-0": 16, f"{node}-keep-1": 16}, pool=node)
-        stage.run({node: (workload("Deployment", pool=node), [node, node, f"{node}-keep-0", f"{node}-keep-1"]) for node in sources})
+        stage.run(
+            {
+                node: (workload("Deployment", pool=node), [node, node, f"{node}-keep-0", f"{node}-keep-1"])
+                for node in sources
+            }
+        )
         stage.set_pulls(False)
-        wait_for("all pods are old enough for one plan", lambda: time.time() > max(pod.ready_at for pod in watch.pods()) + 4)
+        wait_for(
+            "all pods are old enough for one plan", lambda: time.time() > max(pod.ready_at for pod in watch.pods()) + 4
+        )
         cluster.start_scheduler("scheduler", "--leader-elect=false")  # a leader would exit during a long outage
         wait_for("two nodes are being emptied", lambda: len(watch.evicted) == 2)
         fast = watch.evicted[0].node
         stage.set_pulls(True, pool=fast)
-        wait_for("the last replacement of one node is ready", lambda: fast not in watch.nodes() and watch.missing() == 1)
+        wait_for(
+            "the last replacement of one node is ready", lambda: fast not in watch.nodes() and watch.missing() == 1
+        )
 
         cluster.control("kill-apiserver")
         time.sleep(OUTAGE)  # the trouble itself; nothing is awaited
@@ -144,18 +172,22 @@ class Trouble(unittest.TestCase):
         on_delete = {"updateStrategy": {"type": "OnDelete"}}
         partition = {"updateStrategy": {"rollingUpdate": {"partition": 3}}}
         disrupted = {"onPodConditions": [{"type": "DisruptionTarget"}]}
-        stay = {"lacks-a-pod": ("NotReady", workload("Deployment", pod={"priorityClassName": "deleted"})),
-                "on-delete": ("Rollout", workload("StatefulSet", **on_delete)),
-                "partition": ("Rollout", workload("StatefulSet", **partition)),
-                "paused": ("Rollout", workload("Deployment")),
-                "last-retry": ("JobMayFail", job(backoffLimit=0)),
-                "deadline": ("JobMayFail", job(activeDeadlineSeconds=86400)),
-                "fail-rule": ("JobMayFail", job(**failure_policy("FailJob", **disrupted)))}
-        move = {"whole": workload("Deployment"),
-                "on-delete-unchanged": workload("StatefulSet", **on_delete),
-                "partition-unchanged": workload("StatefulSet", **partition),
-                "has-retries": job(),
-                "ignores-disruptions": job(backoffLimit=0, **failure_policy("Ignore", **disrupted))}
+        stay = {
+            "lacks-a-pod": ("NotReady", workload("Deployment", pod={"priorityClassName": "deleted"})),
+            "on-delete": ("Rollout", workload("StatefulSet", **on_delete)),
+            "partition": ("Rollout", workload("StatefulSet", **partition)),
+            "paused": ("Rollout", workload("Deployment")),
+            "last-retry": ("JobMayFail", job(backoffLimit=0)),
+            "deadline": ("JobMayFail", job(activeDeadlineSeconds=86400)),
+            "fail-rule": ("JobMayFail", job(**failure_policy("FailJob", **disrupted))),
+        }
+        move = {
+            "whole": workload("Deployment"),
+            "on-delete-unchanged": workload("StatefulSet", **on_delete),
+            "partition-unchanged": workload("StatefulSet", **partition),
+            "has-retries": job(),
+            "ignores-disruptions": job(backoffLimit=0, **failure_policy("Ignore", **disrupted)),
+        }
         stage, api = self.stage, self.cluster.api
         classes = "/apis/scheduling.k8s.io/v1/priorityclasses"
         api.must("POST", classes, {"metadata": {"name": "deleted"}, "value": 0})
@@ -165,11 +197,18 @@ class Trouble(unittest.TestCase):
         stage.add_nodes({"resized": 3, "snug": 4}, pool="snug")
         stage.add_nodes({"resized-with-room": 3, "also-snug": 4, "roomy": 16}, pool="roomy")
         workloads = {name: item for name, (_, item) in stay.items()} | move
-        stage.run({name: (item, [name, "keep-0", "keep-1"]) for name, item in workloads.items()} | {
-            "min-ready": (workload("StatefulSet", minReadySeconds=MIN_READY), ["min-ready", "min-ready", "keep-0", "keep-1"]),
-            "scaled-in": (workload("StatefulSet"), ["keep-0", "keep-1", "scaled-in"]),
-            "resized": (workload("Deployment", cores=3, pool="snug"), ["resized"]),
-            "resized-with-room": (workload("Deployment", cores=3, pool="roomy"), ["resized-with-room"])})
+        stage.run(
+            {name: (item, [name, "keep-0", "keep-1"]) for name, item in workloads.items()}
+            | {
+                "min-ready": (
+                    workload("StatefulSet", minReadySeconds=MIN_READY),
+                    ["min-ready", "min-ready", "keep-0", "keep-1"],
+                ),
+                "scaled-in": (workload("StatefulSet"), ["keep-0", "keep-1", "scaled-in"]),
+                "resized": (workload("Deployment", cores=3, pool="snug"), ["resized"]),
+                "resized-with-room": (workload("Deployment", cores=3, pool="roomy"), ["resized-with-room"]),
+            }
+        )
 
         api.must("DELETE", f"{classes}/deleted")
         wait_for("new pods are refused", lambda: stage.refuses(priorityClassName="deleted"))
@@ -204,7 +243,9 @@ class Trouble(unittest.TestCase):
         wait_for("the last member is evicted", lambda: evicted("scaled-in"))
         stage.change("statefulsets", "scaled-in", {"replicas": 2})
         cluster.api.must("PATCH", last_member, {"metadata": {"finalizers": None}}, MERGE)
-        wait_for("only the member that is scaled in is missing", lambda: not watch.nodes() & emptied and watch.missing() == 1)
+        wait_for(
+            "only the member that is scaled in is missing", lambda: not watch.nodes() & emptied and watch.missing() == 1
+        )
         self.await_rest()
         self.assertEqual(cluster.metric('rebalancer_moves_total{result="failed"}'), 0)
         self.assertEqual(cluster.metric('rebalancer_nodes_total{result="emptied"}'), len(emptied))
@@ -220,32 +261,50 @@ class Trouble(unittest.TestCase):
         self.assertEqual({pod.node for pod in watch.evicted}, emptied)
         for plan in (cluster.plan(), json.loads(cluster.stowage("rebalance", "-o", "json"))):
             self.assertEqual({node: causes_of(plan).get(node) for node in causes}, causes)
-        jobs = {each["metadata"]["name"]: each["status"] for each in cluster.items("/apis/batch/v1/namespaces/stay/jobs")}
-        self.assertEqual({name: status.get("conditions", []) for name, status in jobs.items()}, {name: [] for name in jobs})
-        self.assertEqual({name: status["failed"] for name, status in jobs.items() if "failed" in status}, {"has-retries": 1})
+        jobs = {
+            each["metadata"]["name"]: each["status"] for each in cluster.items("/apis/batch/v1/namespaces/stay/jobs")
+        }
+        self.assertEqual(
+            {name: status.get("conditions", []) for name, status in jobs.items()}, {name: [] for name in jobs}
+        )
+        self.assertEqual(
+            {name: status["failed"] for name, status in jobs.items() if "failed" in status}, {"has-retries": 1}
+        )
 
     def withdraw_new_permissions(self):
         """Leaves those of a release whose rebalancer reads no controllers and keeps no history. Returns what grants them again."""
+
         def put(cluster_rules, history_rules):
             for path, rules in zip(roles, (cluster_rules, history_rules), strict=True):
                 cluster.api.must("PATCH", path, {"rules": rules}, MERGE)
 
         cluster = self.cluster
-        roles = (f"{RBAC}/clusterroles/stowage-scheduler.{SYSTEM}", f"{RBAC}/namespaces/{SYSTEM}/roles/stowage-scheduler-rebalancer")
+        roles = (
+            f"{RBAC}/clusterroles/stowage-scheduler.{SYSTEM}",
+            f"{RBAC}/namespaces/{SYSTEM}/roles/stowage-scheduler-rebalancer",
+        )
         granted = [cluster.api.must("GET", path)["rules"] for path in roles]
         kept = [rule for rule in granted[0] if rule["resources"] not in CONTROLLER_RULES]
         self.assertEqual(len(kept), len(granted[0]) - len(CONTROLLER_RULES) - 1)  # gangs read Jobs, too
         self.addCleanup(put, *granted)
         put(kept, [])
-        wait_for("the permissions are gone", lambda: not cluster.scheduler_may(verb="list", group="batch", resource="jobs") and not cluster.may_keep_history())
+        wait_for(
+            "the permissions are gone",
+            lambda: (
+                not cluster.scheduler_may(verb="list", group="batch", resource="jobs")
+                and not cluster.may_keep_history()
+            ),
+        )
         return lambda: put(*granted)
 
     def test_without_its_new_permissions_one_pod_moves_at_a_time(self):
         degraded = [f'feature_degraded{{feature="rebalancing-{what}"}}' for what in ("controllers", "history")]
         cluster, stage, watch = self.begin("older", maxEmptyNodes=1, maxConcurrentNodes=2)
         stage.add_nodes({"a": 3, "b": 3, "store": 1})
-        stage.run({f"{node}-{number}": (workload("Deployment"), [node, "keep-0"]) for node in "ab" for number in range(3)}
-                  | {"store": (workload("StatefulSet"), ["store", "keep-0"])})
+        stage.run(
+            {f"{node}-{number}": (workload("Deployment"), [node, "keep-0"]) for node in "ab" for number in range(3)}
+            | {"store": (workload("StatefulSet"), ["store", "keep-0"])}
+        )
         grant = self.withdraw_new_permissions()
         stage.set_pulls(False)
         cluster.start_scheduler()

@@ -1,4 +1,5 @@
 """For each system a connection that writes a number durably, and reads all numbers back. Failures are exceptions."""
+
 import base64
 import http.client
 import json
@@ -35,7 +36,9 @@ class Etcd:
         self.call("put", key=f"n{number}", value="x")
 
     def read(self) -> set[int]:
-        return {int(base64.b64decode(pair["key"])[1:]) for pair in self.call("range", key="n", range_end="o").get("kvs", [])}
+        return {
+            int(base64.b64decode(pair["key"])[1:]) for pair in self.call("range", key="n", range_end="o").get("kvs", [])
+        }
 
     def close(self) -> None:
         self.line.close()
@@ -43,7 +46,9 @@ class Etcd:
 
 class Valkey:
     def __init__(self, address: str, timeout: float, password: str = PASSWORD) -> None:
-        self.line = valkey.Connection(host=address, password=password, socket_timeout=timeout, socket_connect_timeout=timeout)
+        self.line = valkey.Connection(
+            host=address, password=password, socket_timeout=timeout, socket_connect_timeout=timeout
+        )
 
     def call(self, *words: object) -> object:
         self.line.send_command(*words)
@@ -68,7 +73,9 @@ class Valkey:
 
 class Postgresql:
     def __init__(self, address: str, timeout: float, password: str = PASSWORD) -> None:
-        self.line = pg8000.native.Connection("postgres", host=address, password=password, timeout=timeout, ssl_context=False)
+        self.line = pg8000.native.Connection(
+            "postgres", host=address, password=password, timeout=timeout, ssl_context=False
+        )
 
     def prepare(self) -> None:
         self.line.run("CREATE TABLE IF NOT EXISTS numbers (number integer)")
@@ -88,7 +95,9 @@ class Postgresql:
 class Zookeeper:
     def __init__(self, address: str, timeout: float, _password: str = "") -> None:
         self.timeout = timeout
-        self.line = kazoo.client.KazooClient(f"[{address}]:2181" if ":" in address else f"{address}:2181", connection_retry={"max_tries": 0})
+        self.line = kazoo.client.KazooClient(
+            f"[{address}]:2181" if ":" in address else f"{address}:2181", connection_retry={"max_tries": 0}
+        )
         self.line.start(timeout)
 
     def prepare(self) -> None:

@@ -1,4 +1,5 @@
 """A control plane with Stowage's programs, and the stand-in's nodes, on which pods are real processes."""
+
 import contextlib
 import http.client
 import json
@@ -14,19 +15,30 @@ from api_server import Api, run, wait_for
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
-CONTROLLERS = ("disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
-               "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
-               "root-ca-certificate-publisher-controller")
-LOST_NODES = (",node-lifecycle-controller,taint-eviction-controller,pod-garbage-collector-controller", "--node-monitor-grace-period=25s")
-STORAGE = {"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "provisioner": "standin.stowage.dev",
-           "metadata": {"name": "folders", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
+CONTROLLERS = (
+    "disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
+    "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
+    "root-ca-certificate-publisher-controller"
+)
+LOST_NODES = (
+    ",node-lifecycle-controller,taint-eviction-controller,pod-garbage-collector-controller",
+    "--node-monitor-grace-period=25s",
+)
+STORAGE = {
+    "apiVersion": "storage.k8s.io/v1",
+    "kind": "StorageClass",
+    "provisioner": "standin.stowage.dev",
+    "metadata": {"name": "folders", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
+}
 Object = dict[str, Any]
 
 
 class Cluster:
     """Each pool is a namespace with nodes of its own, so that its drains meet no other pods."""
 
-    def __init__(self, stack: contextlib.ExitStack, folder: pathlib.Path, build: pathlib.Path, loses_nodes: bool = False) -> None:
+    def __init__(
+        self, stack: contextlib.ExitStack, folder: pathlib.Path, build: pathlib.Path, loses_nodes: bool = False
+    ) -> None:
         self.stack, self.folder, self.build = stack, folder, build
         self.pool_size = 6 if loses_nodes else 5
         self.plane = folder / "cp"
@@ -37,7 +49,9 @@ class Cluster:
         self.violations: list[str] = []
         run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager")
         stack.callback(run, CONTROLPLANE, "stop", self.plane)
-        run(CONTROLPLANE, "start", self.plane, "--no-node-taints", "--with-service-accounts", "--owner-pid", os.getpid())
+        run(
+            CONTROLPLANE, "start", self.plane, "--no-node-taints", "--with-service-accounts", "--owner-pid", os.getpid()
+        )
         controllers = [CONTROLLERS + LOST_NODES[0], LOST_NODES[1]] if loses_nodes else [CONTROLLERS]
         run(CONTROLPLANE, "start-controller-manager", self.plane, *controllers)
         self.kubectl_words = [run(CONTROLPLANE, "path", "kubectl"), "--kubeconfig", self.plane / "admin.kubeconfig"]
@@ -46,7 +60,10 @@ class Cluster:
         self.apply("default", [STORAGE])
         self.kubectl("apply", "--server-side", "-f", ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml")
         wait_for("the definition is established", self.is_defined)
-        self.identity = {name: run(CONTROLPLANE, f"{name}-identity", self.plane).splitlines()[-1] for name in ("scheduler", "operator")}
+        self.identity = {
+            name: run(CONTROLPLANE, f"{name}-identity", self.plane).splitlines()[-1]
+            for name in ("scheduler", "operator")
+        }
         self.start_ours("scheduler")
         self.start_operator()
         threading.Thread(target=self.watch_pods, args=[watching], daemon=True).start()
@@ -54,7 +71,10 @@ class Cluster:
     def is_defined(self) -> bool:
         """The conditions of a new definition are null, which is an error for kubectl wait."""
         definition = self.get("/apis/apiextensions.k8s.io/v1/customresourcedefinitions/statefulgroups.stowage.dev")
-        return any(one["type"] == "Established" and one["status"] == "True" for one in definition["status"].get("conditions") or [])
+        return any(
+            one["type"] == "Established" and one["status"] == "True"
+            for one in definition["status"].get("conditions") or []
+        )
 
     def start(self, name: str, *words: object) -> subprocess.Popen[bytes]:
         """In a session of its own, so that it does not share the clients' part of the CPU."""
@@ -65,8 +85,16 @@ class Cluster:
         return process
 
     def start_ours(self, name: str, *flags: str) -> subprocess.Popen[bytes]:
-        return self.start(name, self.build / f"cmd/{name}/stowage-{name}", "--kubeconfig", self.identity[name], "--leader-elect=false",
-                          "--bind-address=127.0.0.1", "--secure-port=0", *flags)
+        return self.start(
+            name,
+            self.build / f"cmd/{name}/stowage-{name}",
+            "--kubeconfig",
+            self.identity[name],
+            "--leader-elect=false",
+            "--bind-address=127.0.0.1",
+            "--secure-port=0",
+            *flags,
+        )
 
     def start_operator(self) -> None:
         self.operator = self.start_ours("operator", "--hook-service-account=stowage-system:stowage-operator")
@@ -79,9 +107,20 @@ class Cluster:
         run("bash", ROOT / "tests/controlplane/standin/build.sh", self.build / "standin")
         nodes = [f"-node={node},pool={pool}" for pool in pools for node in self.nodes(pool)]
         network = [f"-ipv6={prefix}"] if (prefix := os.environ.get("STOWAGE_RECIPES_IPV6")) else []
-        process = self.start("standin", self.build / "standin", "-kubeconfig", self.plane / "admin.kubeconfig", "-root", self.folder / "nodes",
-                             *nodes, *network, *(f"-image={name}={','.join(files)}" for name, files in images.items()))
-        wait_for("the nodes", lambda: process.poll() is not None or len(self.get("/api/v1/nodes")["items"]) == len(nodes))
+        process = self.start(
+            "standin",
+            self.build / "standin",
+            "-kubeconfig",
+            self.plane / "admin.kubeconfig",
+            "-root",
+            self.folder / "nodes",
+            *nodes,
+            *network,
+            *(f"-image={name}={','.join(files)}" for name, files in images.items()),
+        )
+        wait_for(
+            "the nodes", lambda: process.poll() is not None or len(self.get("/api/v1/nodes")["items"]) == len(nodes)
+        )
         if process.poll() is not None:
             raise AssertionError((self.folder / "standin.log").read_text())
 
@@ -90,7 +129,10 @@ class Cluster:
 
     def tell_nodes(self, *path: str) -> None:
         """tests/controlplane/standin/main.go has the paths."""
-        address = wait_for("the nodes listen", lambda: re.search(r"told what to do on (\S+)", (self.folder / "standin.log").read_text()))[1]
+        address = wait_for(
+            "the nodes listen",
+            lambda: re.search(r"told what to do on (\S+)", (self.folder / "standin.log").read_text()),
+        )[1]
         with contextlib.closing(http.client.HTTPConnection(address, timeout=120)) as line:
             line.request("POST", "/" + "/".join(path))
             if (answer := line.getresponse()).status != 200:
@@ -123,7 +165,10 @@ class Cluster:
     def endpoints(self, namespace: str, selector: dict[str, str] | None = None) -> list[str]:
         """The addresses that kube-proxy would use: ready pods, and terminating ones only if there is no other."""
         ready = [pod for pod in self.pods(namespace, selector) if is_ready(pod)]
-        return [pod["status"]["podIP"] for pod in [pod for pod in ready if "deletionTimestamp" not in pod["metadata"]] or ready]
+        return [
+            pod["status"]["podIP"]
+            for pod in [pod for pod in ready if "deletionTimestamp" not in pod["metadata"]] or ready
+        ]
 
     def watch_pods(self, api: Api) -> None:
         """Sees every state of the pods, so two leaders for a moment are noticed. After an outage of the API server it lists them again."""
@@ -132,11 +177,19 @@ class Cluster:
             with contextlib.closing(api.line), contextlib.suppress(OSError, http.client.HTTPException, AssertionError):
                 listed = api.must("GET", "/api/v1/pods")
                 namespaces = {pod["metadata"]["namespace"] for pod in listed["items"]}
-                self.known = {namespace: {pod["metadata"]["name"]: pod for pod in listed["items"] if pod["metadata"]["namespace"] == namespace}
-                              for namespace in namespaces}
+                self.known = {
+                    namespace: {
+                        pod["metadata"]["name"]: pod
+                        for pod in listed["items"]
+                        if pod["metadata"]["namespace"] == namespace
+                    }
+                    for namespace in namespaces
+                }
                 for namespace in namespaces:
                     self.check_leaders(namespace)
-                api.line.request("GET", f"/api/v1/pods?watch=true&resourceVersion={listed['metadata']['resourceVersion']}")
+                api.line.request(
+                    "GET", f"/api/v1/pods?watch=true&resourceVersion={listed['metadata']['resourceVersion']}"
+                )
                 for line in api.line.getresponse():
                     if not line.endswith(b"\n") or (event := json.loads(line)).get("type", "ERROR") == "ERROR":
                         break
@@ -155,7 +208,9 @@ class Cluster:
     def check_leaders(self, namespace: str) -> None:
         leaders = self.pods(namespace, self.exclusive[namespace]) if namespace in self.exclusive else []
         if len(leaders) > 1:
-            self.violations.append(f"{namespace}: the leader's Service selects {[one['metadata']['name'] for one in leaders]}")
+            self.violations.append(
+                f"{namespace}: the leader's Service selects {[one['metadata']['name'] for one in leaders]}"
+            )
         so_far = self.leaders.setdefault(namespace, [])
         if leaders and so_far[-1:] != [leaders[0]["metadata"]["uid"]]:
             so_far.append(leaders[0]["metadata"]["uid"])

@@ -12,6 +12,7 @@ tests/integration/recipes/faults_test.py BUILD [Faults | ValkeyAlone | FormerVal
 
 docs/benchmarks.md says what the simulated nodes cannot show.
 """
+
 import contextlib
 import os
 import pathlib
@@ -48,6 +49,7 @@ PERIOD = 0.1
 @contextlib.contextmanager
 def clients_of(workload: Workload) -> Iterator[list[Writer]]:
     """Beside the usual client, a patient one tries all members: its write is still there when a frozen leader wakes up."""
+
     def addresses() -> list[str]:
         return [pod["status"]["podIP"] for pod in workload.cluster.pods(workload.namespace) if "podIP" in pod["status"]]
 
@@ -63,8 +65,11 @@ def suffer(nemesis: Nemesis, writers: list[Writer]) -> None:
     seconds, pause = time.monotonic() - began, writers[0].longest_pause()
     acknowledged = {number for writer in writers for number in list(writer.acknowledged)}
     lost = sorted(acknowledged - writers[0].until_it_works(lambda connection: connection.read()))
-    print(f"{time.strftime('%T')} {nemesis.namespace}, {nemesis.fault}: whole after {seconds:.0f} s, longest pause {pause.seconds:.1f} s, "
-          f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}", flush=True)
+    print(
+        f"{time.strftime('%T')} {nemesis.namespace}, {nemesis.fault}: whole after {seconds:.0f} s, longest pause {pause.seconds:.1f} s, "
+        f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}",
+        flush=True,
+    )
     if lost:
         raise AssertionError(f"{len(lost)} acknowledged writes are lost: {lost[:20]}")
     if violations := [text for text in nemesis.cluster.violations if text.startswith(nemesis.namespace)]:
@@ -101,8 +106,10 @@ class Trial(unittest.TestCase):
 
 class Faults(Trial):
     def test_no_acknowledged_write_is_lost_and_the_groups_recover(self) -> None:
-        self.play([Group(self.cluster, system) for system in SYSTEMS],
-                  schedule.generate(SEED, int(FAULTS)) if FAULTS.isdigit() else schedule.parse(FAULTS))
+        self.play(
+            [Group(self.cluster, system) for system in SYSTEMS],
+            schedule.generate(SEED, int(FAULTS)) if FAULTS.isdigit() else schedule.parse(FAULTS),
+        )
 
 
 class ValkeyAlone(Trial):
@@ -113,7 +120,9 @@ class ValkeyAlone(Trial):
         group = Group(self.cluster, "valkey")
         create_all([group])
         group.kubectl("scale", "--replicas=1")
-        wait_for("the refusal", lambda: "keep at least two members" in str(group.read()["status"]["conditions"]), PATIENCE)
+        wait_for(
+            "the refusal", lambda: "keep at least two members" in str(group.read()["status"]["conditions"]), PATIENCE
+        )
         self.assertEqual(len(self.cluster.pods(group.namespace)), 2)
 
 
@@ -128,8 +137,15 @@ class FormerValkey(Trial):
 
 class BesideStatefulSets(Trial):
     def test_both_recover_from_a_lost_node_and_a_lost_volume(self) -> None:
-        self.play([kind(self.cluster, system) for system in SYSTEMS if system in ("valkey", "postgresql") for kind in (Group, StatefulSet)],
-                  schedule.parse("node-lost/leader/0/none/0 volume-lost/leader/0/none/0") * 2)
+        self.play(
+            [
+                kind(self.cluster, system)
+                for system in SYSTEMS
+                if system in ("valkey", "postgresql")
+                for kind in (Group, StatefulSet)
+            ],
+            schedule.parse("node-lost/leader/0/none/0 volume-lost/leader/0/none/0") * 2,
+        )
 
 
 if __name__ == "__main__":

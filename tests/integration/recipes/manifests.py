@@ -1,4 +1,5 @@
 """The objects of each example, what its images consist of here, and the StatefulSet that it is compared with."""
+
 import copy
 import glob
 import os
@@ -16,8 +17,12 @@ FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(_
 
 def example(system: str, folder: pathlib.Path = EXAMPLES) -> list[Object]:
     """The group is the last object."""
-    objects = [one for file in sorted((folder / system).glob("*.yaml")) if file.name not in ("kustomization.yaml", "network-policy.yaml")
-               for one in yaml.safe_load_all(file.read_text())]
+    objects = [
+        one
+        for file in sorted((folder / system).glob("*.yaml"))
+        if file.name not in ("kustomization.yaml", "network-policy.yaml")
+        for one in yaml.safe_load_all(file.read_text())
+    ]
     for one in objects:
         one["metadata"].pop("namespace", None)
     objects[-1]["spec"]["shards"] = 1
@@ -51,23 +56,40 @@ def static_etcd(pod: Object, name: str) -> None:
     members = ",".join(f"{name}-{number}=http://{name}-{number}.{name}:2380" for number in range(3))
     etcd = pod["containers"][0]
     etcd["env"] = [field("POD_NAME", "metadata.name"), field("POD_IP", "status.podIP")]
-    etcd["args"] = ["--name=$(POD_NAME)", "--data-dir=/var/lib/etcd/data", f"--initial-cluster={members}",
-                    "--listen-client-urls=http://$(POD_IP):2379", "--listen-peer-urls=http://$(POD_IP):2380",
-                    "--listen-metrics-urls=http://$(POD_IP):2381", f"--advertise-client-urls=http://$(POD_NAME).{name}:2379",
-                    f"--initial-advertise-peer-urls=http://$(POD_NAME).{name}:2380"]
+    etcd["args"] = [
+        "--name=$(POD_NAME)",
+        "--data-dir=/var/lib/etcd/data",
+        f"--initial-cluster={members}",
+        "--listen-client-urls=http://$(POD_IP):2379",
+        "--listen-peer-urls=http://$(POD_IP):2380",
+        "--listen-metrics-urls=http://$(POD_IP):2381",
+        f"--advertise-client-urls=http://$(POD_NAME).{name}:2379",
+        f"--initial-advertise-peer-urls=http://$(POD_NAME).{name}:2380",
+    ]
     del pod["initContainers"]
 
 
 def hooks_by_kubelet(pod: Object, agent: Object, name: str) -> None:
     """The recipe's own commands: a pod is ready only when it has caught up, and a leader switches over before it stops."""
     main = pod["containers"][0]
-    choose = ('for address in $(getent ahosts "$STOWAGE_PEERS_SERVICE" | cut -d" " -f1); do '
-              '[ "$address" = "$POD_IP" ] || export STOWAGE_CANDIDATE_HOST=$address; done; exec "$@"')
+    choose = (
+        'for address in $(getent ahosts "$STOWAGE_PEERS_SERVICE" | cut -d" " -f1); do '
+        '[ "$address" = "$POD_IP" ] || export STOWAGE_CANDIDATE_HOST=$address; done; exec "$@"'
+    )
     main["lifecycle"] = {"preStop": {"exec": {"command": ["sh", "-c", choose, "-", *agent["switchover"]["command"]]}}}
-    main["startupProbe"] = {"exec": {"command": agent["postRestart"]["command"]}, "periodSeconds": 1, "timeoutSeconds": 10, "failureThreshold": 600}
+    main["startupProbe"] = {
+        "exec": {"command": agent["postRestart"]["command"]},
+        "periodSeconds": 1,
+        "timeoutSeconds": 10,
+        "failureThreshold": 600,
+    }
     for container in pod["containers"] + pod.get("initContainers", []):
-        container["env"] = [*container["env"], {"name": "STOWAGE_PEERS_SERVICE", "value": name}, field("STOWAGE_NAMESPACE", "metadata.namespace"),
-                            field("STOWAGE_ORDINAL", "metadata.labels['apps.kubernetes.io/pod-index']")]
+        container["env"] = [
+            *container["env"],
+            {"name": "STOWAGE_PEERS_SERVICE", "value": name},
+            field("STOWAGE_NAMESPACE", "metadata.namespace"),
+            field("STOWAGE_ORDINAL", "metadata.labels['apps.kubernetes.io/pod-index']"),
+        ]
 
 
 def stateful_set(group: Object) -> list[Object]:
@@ -77,16 +99,35 @@ def stateful_set(group: Object) -> list[Object]:
     template.setdefault("metadata", {}).setdefault("labels", {}).update(labels)
     pod = template["spec"]
     pod["schedulerName"] = "stowage-scheduler"
-    pod["affinity"] = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
-        {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": labels}}]}}
+    pod["affinity"] = {
+        "podAntiAffinity": {
+            "requiredDuringSchedulingIgnoredDuringExecution": [
+                {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": labels}}
+            ]
+        }
+    }
     if name == "etcd":
         static_etcd(pod, name)
     else:
         hooks_by_kubelet(pod, spec["agent"], name)
     claims = [{"metadata": {"name": claim["name"]}, "spec": claim["spec"]} for claim in spec["volumeClaimTemplates"]]
-    return [{"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": body} for version, kind, body in (
-        ("v1", "Service", {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": labels}),
-        ("policy/v1", "PodDisruptionBudget", {"maxUnavailable": 1, "selector": {"matchLabels": labels}}),
-        ("apps/v1", "StatefulSet", {"replicas": spec["replicas"], "serviceName": name, "selector": {"matchLabels": labels},
-                                    "podManagementPolicy": "Parallel", "minReadySeconds": spec.get("minReadySeconds", 0),
-                                    "template": template, "volumeClaimTemplates": claims}))]
+    return [
+        {"apiVersion": version, "kind": kind, "metadata": {"name": name}, "spec": body}
+        for version, kind, body in (
+            ("v1", "Service", {"clusterIP": "None", "publishNotReadyAddresses": True, "selector": labels}),
+            ("policy/v1", "PodDisruptionBudget", {"maxUnavailable": 1, "selector": {"matchLabels": labels}}),
+            (
+                "apps/v1",
+                "StatefulSet",
+                {
+                    "replicas": spec["replicas"],
+                    "serviceName": name,
+                    "selector": {"matchLabels": labels},
+                    "podManagementPolicy": "Parallel",
+                    "minReadySeconds": spec.get("minReadySeconds", 0),
+                    "template": template,
+                    "volumeClaimTemplates": claims,
+                },
+            ),
+        )
+    ]

@@ -1,4 +1,5 @@
 """Brings one fault to one workload, and ends it. Its sleeps are the durations of the schedule."""
+
 import contextlib
 import functools
 import itertools
@@ -24,7 +25,10 @@ class Outage:
     def __init__(self, cluster: Cluster, kind: str, workloads: int) -> None:
         self.steps: list[Callable[[], object]] = [lambda: None, cluster.kill_operator, cluster.start_operator]
         if kind == "api-away":
-            self.steps[1:] = [functools.partial(run, CONTROLPLANE, verb, cluster.plane) for verb in ("kill-apiserver", "restart-apiserver")]
+            self.steps[1:] = [
+                functools.partial(run, CONTROLPLANE, verb, cluster.plane)
+                for verb in ("kill-apiserver", "restart-apiserver")
+            ]
         self.workloads, self.done = workloads, 0
         self.arrived: list[set[Workload]] = [set(), set(), set()]
         self.changed = threading.Condition()
@@ -63,7 +67,11 @@ class Nemesis:
         with self.cleanup, self.operation():
             getattr(self, self.fault.kind.replace("-", "_"))()
             written = len(self.workload.writer.acknowledged)
-            wait_for("a write after the fault", lambda: self.help() or len(self.workload.writer.acknowledged) > written, PATIENCE)
+            wait_for(
+                "a write after the fault",
+                lambda: self.help() or len(self.workload.writer.acknowledged) > written,
+                PATIENCE,
+            )
             self.workload.await_rest(frozenset(self.replaced), self.help)
 
     # What goes on when the fault comes.
@@ -87,7 +95,9 @@ class Nemesis:
         time.sleep(self.fault.delay)
         yield
         if during == "scale-in":  # new members do not get the claims of former ones
-            self.cluster.kubectl("delete", "pvc", "--namespace", self.namespace, "--selector", "stowage.dev/ordinal in (3,4)")
+            self.cluster.kubectl(
+                "delete", "pvc", "--namespace", self.namespace, "--selector", "stowage.dev/ordinal in (3,4)"
+            )
 
     def drain(self, node: str) -> None:
         def drained() -> bool:
@@ -96,6 +106,7 @@ class Nemesis:
                 return True
             time.sleep(1)  # between two attempts
             return False
+
         wait_for(f"{node} is drained", drained, PATIENCE)
 
     # The faults.
@@ -116,7 +127,9 @@ class Nemesis:
         self.replaced.add(pod["metadata"]["uid"])
         # For later faults, a new node takes the name.
         self.cleanup.callback(self.cluster.tell_nodes, "nodes", node, "restore")
-        self.cleanup.callback(self.cluster.kubectl, "patch", "node", node, "--type=merge", "-p", '{"spec": {"taints": null}}')
+        self.cleanup.callback(
+            self.cluster.kubectl, "patch", "node", node, "--type=merge", "-p", '{"spec": {"taints": null}}'
+        )
 
     def volume_emptied(self) -> None:
         """The node returns with a new disk, and Kubernetes knows nothing of that."""
@@ -156,7 +169,11 @@ class Nemesis:
         acknowledged, end = self.workload.writer.acknowledged, time.monotonic() + 15
         before = len(acknowledged)
         wait_for("writes that one member lacks", lambda: len(acknowledged) > before + 20 or time.monotonic() > end)
-        nodes = {"b": [behind], "f": [node for node in self.cluster.nodes(self.namespace) if node not in (behind, leader)], "l": [leader]}
+        nodes = {
+            "b": [behind],
+            "f": [node for node in self.cluster.nodes(self.namespace) if node not in (behind, leader)],
+            "l": [leader],
+        }
         for verb in ("freeze", "kill"):  # freezing is faster, so that all stop within a moment
             for node in nodes["l"] + nodes["f"]:
                 self.cluster.tell_nodes("nodes", node, verb)
@@ -206,7 +223,11 @@ class Nemesis:
             words = command.split()[1:]
             with contextlib.suppress(AssertionError):  # the pod may be gone; the next look tries again
                 if words[0] == "stowage":
-                    run(self.cluster.build / "cmd/kubectl-stowage/kubectl-stowage", *words[1:], *self.cluster.kubectl_words[1:])
+                    run(
+                        self.cluster.build / "cmd/kubectl-stowage/kubectl-stowage",
+                        *words[1:],
+                        *self.cluster.kubectl_words[1:],
+                    )
                 else:
                     self.cluster.kubectl(*words)
                 self.steps.append(command)
@@ -219,10 +240,20 @@ class Nemesis:
     def known_steps(self) -> list[str]:
         """A StatefulSet names no step. Its user knows them, and acts as soon as Kubernetes shows the loss."""
         if self.fault.kind == "volume-lost":
-            return [f"kubectl delete pvc {self.lost} -n {self.namespace} --wait=false",
-                    f"kubectl delete pod {self.lost.removeprefix('data-')} -n {self.namespace}"]
-        ready = [one for one in self.cluster.get(f"/api/v1/nodes/{self.lost}")["status"]["conditions"] if one["type"] == "Ready"]
-        return [] if ready[0]["status"] == "True" else [f"kubectl taint node {self.lost} {OUT_OF_SERVICE}=nodeshutdown:NoExecute"]
+            return [
+                f"kubectl delete pvc {self.lost} -n {self.namespace} --wait=false",
+                f"kubectl delete pod {self.lost.removeprefix('data-')} -n {self.namespace}",
+            ]
+        ready = [
+            one
+            for one in self.cluster.get(f"/api/v1/nodes/{self.lost}")["status"]["conditions"]
+            if one["type"] == "Ready"
+        ]
+        return (
+            []
+            if ready[0]["status"] == "True"
+            else [f"kubectl taint node {self.lost} {OUT_OF_SERVICE}=nodeshutdown:NoExecute"]
+        )
 
     # Means.
 
@@ -231,9 +262,13 @@ class Nemesis:
             leader = self.workload.leader()
             if target == "leader" or leader is None:
                 return leader
-            followers = [pod for pod in self.cluster.pods(self.namespace)
-                         if pod["status"].get("phase") == "Running" and pod["metadata"]["uid"] != leader["metadata"]["uid"]]
+            followers = [
+                pod
+                for pod in self.cluster.pods(self.namespace)
+                if pod["status"].get("phase") == "Running" and pod["metadata"]["uid"] != leader["metadata"]["uid"]
+            ]
             return min(followers, key=lambda pod: pod["metadata"]["name"], default=None)
+
         return wait_for(f"a {target}", find, PATIENCE)
 
     def signal(self, pod: Object, container: str, verb: str) -> None:
@@ -246,7 +281,11 @@ class Nemesis:
         self.cluster.tell_nodes("nodes", pod["spec"]["nodeName"], "restore")
         if verb == "kill":
             address = pod["status"].get("podIP")
-            wait_for("the kubelet reports", lambda: all(one["status"].get("podIP") != address for one in self.cluster.pods(self.namespace)), PATIENCE)
+            wait_for(
+                "the kubelet reports",
+                lambda: all(one["status"].get("podIP") != address for one in self.cluster.pods(self.namespace)),
+                PATIENCE,
+            )
 
     def claim(self, name: str) -> Object:
         return self.cluster.get(f"/api/v1/namespaces/{self.namespace}/persistentvolumeclaims/{name}")

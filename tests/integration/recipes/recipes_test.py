@@ -15,6 +15,7 @@ tests/integration/recipes/recipes_test.py BUILD [unittest's arguments]
 
 On a slow disk the client writes less often. TMPDIR=/dev/shm puts the volumes into memory.
 """
+
 import contextlib
 import json
 import os
@@ -65,15 +66,21 @@ def measure(workload: Workload, situation: str, rounds: int, action: Callable[[A
             for route, writer in writers.items():
                 pause = writer.longest_pause()
                 pauses[route].append(pause.seconds)
-                print(f"  {workload.namespace}{route}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
-                      f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}", flush=True)
+                print(
+                    f"  {workload.namespace}{route}, {situation} {number}: longest pause {pause.seconds:.2f} s, "
+                    f"until {time.strftime('%T', time.localtime(pause.end))} {pause.errors[:3] + pause.errors[3:][-2:]}",
+                    flush=True,
+                )
     seconds = (time.monotonic() - began) / rounds
     moves = f"; the leader moved {len(leaders) - leaders_before} times" if isinstance(workload, Group) else ""
     for route, writer in writers.items():
         lost = writer.lost()
-        print(f"{workload.system} as {workload.kind}{route}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
-              f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; longest pause {max(pauses[route]):.2f} s, "
-              f"in the median round {statistics.median(pauses[route]):.2f} s{moves}", flush=True)
+        print(
+            f"{workload.system} as {workload.kind}{route}, {rounds} x {situation} of {seconds:.0f} s: {len(lost)} of "
+            f"{len(writer.acknowledged) - before[route]} acknowledged writes lost; longest pause {max(pauses[route]):.2f} s, "
+            f"in the median round {statistics.median(pauses[route]):.2f} s{moves}",
+            flush=True,
+        )
         if lost and isinstance(workload, Group):
             raise AssertionError(f"{workload.system} lost {len(lost)} acknowledged writes: {lost[:20]}")
 
@@ -93,7 +100,9 @@ def change_password(group: Group) -> None:
         group.set_secret({"password": new, "other-password": old})
         group.restart()
     else:
-        group.writer.until_it_works(lambda to: to.line.run(f"ALTER ROLE postgres PASSWORD '{new}'; ALTER ROLE standby PASSWORD '{new}'"))
+        group.writer.until_it_works(
+            lambda to: to.line.run(f"ALTER ROLE postgres PASSWORD '{new}'; ALTER ROLE standby PASSWORD '{new}'")
+        )
         group.password = new
     group.set_secret({"password": new})
     group.restart()
@@ -106,7 +115,9 @@ class Recipes(unittest.TestCase):
         cls.addClassCleanup(stack.close)
         cls.cluster = open_cluster(stack, BUILD)
         cls.groups = [Group(cls.cluster, system) for system in SYSTEMS]
-        cls.all = cls.groups + [StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE and system != "zookeeper"]
+        cls.all = cls.groups + [
+            StatefulSet(cls.cluster, system) for system in SYSTEMS if COMPARE and system != "zookeeper"
+        ]
         former = [group for group in cls.groups if (manifests.FORMER / group.system).is_dir()]
         for group in former:
             group.recipes = manifests.FORMER
@@ -134,13 +145,24 @@ class Recipes(unittest.TestCase):
 
     def test_network_policies_select_the_members_and_open_their_ports(self) -> None:
         for group in self.groups:
-            policy = json.loads(self.cluster.kubectl("create", "--dry-run=server", "--output=json", "--namespace", group.namespace,
-                                                     "-f", manifests.EXAMPLES / group.system / "network-policy.yaml"))["spec"]
+            policy = json.loads(
+                self.cluster.kubectl(
+                    "create",
+                    "--dry-run=server",
+                    "--output=json",
+                    "--namespace",
+                    group.namespace,
+                    "-f",
+                    manifests.EXAMPLES / group.system / "network-policy.yaml",
+                )
+            )["spec"]
             pods = self.cluster.pods(group.namespace, policy["podSelector"]["matchLabels"])
             self.assertEqual(len(pods), group.replicas)
             containers = pods[0]["spec"]["initContainers"] + pods[0]["spec"]["containers"]
-            self.assertEqual({port["port"] for rule in policy["ingress"] for port in rule["ports"]},
-                             {port["containerPort"] for container in containers for port in container.get("ports", [])})
+            self.assertEqual(
+                {port["port"] for rule in policy["ingress"] for port in rule["ports"]},
+                {port["containerPort"] for container in containers for port in container.get("ports", [])},
+            )
 
     def test_scaling_while_the_operator_is_killed(self) -> None:
         done, times, kills = threading.Event(), random.Random(SEED), []

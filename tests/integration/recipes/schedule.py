@@ -1,11 +1,21 @@
 """Which faults a run brings, in which order. A schedule is a text, so that a failed one can be run again."""
+
 import itertools
 import random
 from typing import NamedTuple
 
 # Seconds that each kind of fault may last. Sentinel gives a primary up after 5 s, ZooKeeper after 10 s and Patroni after 20 s.
-KINDS = {"kill": [0], "freeze": [3, 6, 7, 11, 22, 35], "node-lost": [0], "volume-emptied": [0, 8], "volume-lost": [0],
-         "power-loss": [0, 5, 15], "operator-away": [15, 30], "api-away": [8, 30], "agents-unreachable": [30]}
+KINDS = {
+    "kill": [0],
+    "freeze": [3, 6, 7, 11, 22, 35],
+    "node-lost": [0],
+    "volume-emptied": [0, 8],
+    "volume-lost": [0],
+    "power-loss": [0, 5, 15],
+    "operator-away": [15, 30],
+    "api-away": [8, 30],
+    "agents-unreachable": [30],
+}
 OPERATIONS = ["none", "rollout", "drain", "scale-out", "scale-in"]
 
 
@@ -35,5 +45,7 @@ def generate(seed: int, count: int) -> list[Fault]:
         target = "leader" if kind.endswith("-away") else rng.choice(["leader", "leader", "follower"])
         if kind == "power-loss":
             target = "".join(rng.sample("bfl", 3))
-        faults.append(Fault(kind, target, rng.choice(KINDS[kind]), during, 0 if during == "none" else rng.randrange(12)))
+        faults.append(
+            Fault(kind, target, rng.choice(KINDS[kind]), during, 0 if during == "none" else rng.randrange(12))
+        )
     return faults

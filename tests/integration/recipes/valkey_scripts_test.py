@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The scripts of examples/valkey with scripted servers, for orders of events that a real run seldom has."""
+
 import os
 import pathlib
 import subprocess
@@ -8,7 +9,9 @@ import unittest
 
 import yaml
 
-CONFIG_MAP, GROUP = yaml.safe_load_all((pathlib.Path(__file__).resolve().parents[3] / "examples/valkey/valkey.yaml").read_text())
+CONFIG_MAP, GROUP = yaml.safe_load_all(
+    (pathlib.Path(__file__).resolve().parents[3] / "examples/valkey/valkey.yaml").read_text()
+)
 # The guard has read that its server follows "old". By now $NAMED leads. The first sleep ends the guard.
 AFTER_A_FAILOVER = """
 me=self
@@ -32,8 +35,15 @@ addresses() { :; }
 
 def output(script: str, servers: str, **variables: str) -> str:
     with tempfile.TemporaryDirectory() as folder:
-        return subprocess.run(["sh", "-c", script.replace(". /recipe/functions.sh", servers), "-", "old"], env=os.environ | variables,
-                              cwd=folder, text=True, capture_output=True, check=True, timeout=60).stdout
+        return subprocess.run(
+            ["sh", "-c", script.replace(". /recipe/functions.sh", servers), "-", "old"],
+            env=os.environ | variables,
+            cwd=folder,
+            text=True,
+            capture_output=True,
+            check=True,
+            timeout=60,
+        ).stdout
 
 
 def commands_if_sentinels_name(primary: str) -> str:
@@ -41,7 +51,9 @@ def commands_if_sentinels_name(primary: str) -> str:
 
 
 def switchover_that_leaves(role: str) -> str:
-    return output(GROUP["spec"]["agent"]["switchover"]["command"][-1], QUICK_FAILOVER, STOWAGE_CANDIDATE_HOST="new", ROLE=role)
+    return output(
+        GROUP["spec"]["agent"]["switchover"]["command"][-1], QUICK_FAILOVER, STOWAGE_CANDIDATE_HOST="new", ROLE=role
+    )
 
 
 class Guard(unittest.TestCase):

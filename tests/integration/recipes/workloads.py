@@ -1,4 +1,5 @@
 """One system as a StatefulGroup or as a StatefulSet, with its client, and what users do to it."""
+
 import base64
 import concurrent.futures
 import contextlib
@@ -57,7 +58,9 @@ class Workload:
 
     def set_secret(self, keys: dict[str, str]) -> None:
         data = {key: base64.b64encode(text.encode()).decode() for key, text in keys.items()}
-        self.cluster.apply(self.namespace, [{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": self.system}, "data": data}])
+        self.cluster.apply(
+            self.namespace, [{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": self.system}, "data": data}]
+        )
 
     def apply(self) -> None:
         objects = self.objects()
@@ -75,11 +78,18 @@ class Workload:
         def at_rest() -> bool:
             meanwhile()
             pods = self.cluster.pods(self.namespace)
-            if len(pods) != self.replicas or self.uids() & without or not all(is_ready(pod) and "deletionTimestamp" not in pod["metadata"] for pod in pods):
+            if (
+                len(pods) != self.replicas
+                or self.uids() & without
+                or not all(is_ready(pod) and "deletionTimestamp" not in pod["metadata"] for pod in pods)
+            ):
                 return False
             time.sleep(0.5)  # between two requests
             now = self.read()
-            return now.get("status", {}).get("observedGeneration") == now["metadata"]["generation"] and self.complete(now["status"])
+            return now.get("status", {}).get("observedGeneration") == now["metadata"]["generation"] and self.complete(
+                now["status"]
+            )
+
         try:
             wait_for(f"{self.namespace} is at rest", at_rest, PATIENCE)
         except AssertionError as error:
@@ -115,9 +125,13 @@ class Group(Workload):
         leader = next(role["name"] for role in spec["roles"] if role["cardinality"] == "One")
         used = leader in self.objects()[-1]["spec"]["services"]["client"].get("roles", [])
         if not used:
-            self.kubectl("patch", "--type=merge", "-p", json.dumps({"spec": {"services": {"client": {"roles": [leader]}}}}))
+            self.kubectl(
+                "patch", "--type=merge", "-p", json.dumps({"spec": {"services": {"client": {"roles": [leader]}}}})
+            )
             self.await_rest()
-        selector = self.cluster.get(f"/api/v1/namespaces/{self.namespace}/services/{self.system}-0-{leader}")["spec"]["selector"]
+        selector = self.cluster.get(f"/api/v1/namespaces/{self.namespace}/services/{self.system}-0-{leader}")["spec"][
+            "selector"
+        ]
         self.cluster.exclusive[self.namespace] = selector
         self.cluster.check_leaders(self.namespace)
         self.selector = selector if used else {}
@@ -126,7 +140,12 @@ class Group(Workload):
         return any(one["type"] == "Ready" and one["reason"] == "AllReady" for one in status.get("conditions", []))
 
     def request_restart(self) -> None:
-        self.kubectl("patch", "--type=merge", "-p", json.dumps({"spec": {"restartTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}}))
+        self.kubectl(
+            "patch",
+            "--type=merge",
+            "-p",
+            json.dumps({"spec": {"restartTime": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())}}),
+        )
 
     def scale(self, replicas: int) -> None:
         self.replicas = replicas
@@ -136,6 +155,7 @@ class Group(Workload):
 
 class StatefulSet(Workload):
     """It has no Service for the leader, so its client tries all ready pods."""
+
     kind, api = "StatefulSet", "apps/v1"
 
     def objects(self) -> list[Object]:
@@ -145,7 +165,10 @@ class StatefulSet(Workload):
     def leader(self) -> Object | None:
         """Valkey and PostgreSQL answer the client's read only on the primary."""
         for pod in self.cluster.pods(self.namespace):
-            with contextlib.suppress(Exception), contextlib.closing(self.client(pod["status"]["podIP"], 10)) as connection:
+            with (
+                contextlib.suppress(Exception),
+                contextlib.closing(self.client(pod["status"]["podIP"], 10)) as connection,
+            ):
                 connection.read()
                 return pod
         return None
@@ -161,8 +184,11 @@ def side_by_side(workloads: Sequence[Workload], action: Callable[[Any], None]) -
     cluster = workloads[0].cluster
     with concurrent.futures.ThreadPoolExecutor(len(workloads)) as pool:
         results = {workload.namespace: pool.submit(action, workload) for workload in workloads}
-    failures = [f"{name}: {result.exception()!r:.40}: {result.exception()}\n{cluster.logs(name)}"
-                for name, result in results.items() if result.exception()]
+    failures = [
+        f"{name}: {result.exception()!r:.40}: {result.exception()}\n{cluster.logs(name)}"
+        for name, result in results.items()
+        if result.exception()
+    ]
     if failures or cluster.violations:
         raise AssertionError("\n".join(failures + cluster.violations))
 

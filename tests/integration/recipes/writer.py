@@ -1,4 +1,5 @@
 """A client that writes a new number every 10 ms, and remembers which ones were acknowledged."""
+
 import contextlib
 import itertools
 import threading
@@ -23,8 +24,13 @@ class Pause(NamedTuple):
 class Writer:
     """Keeps its connection until a write fails. Then it connects to the next of the current addresses."""
 
-    def __init__(self, client: Callable[[str, float], Any], addresses: Callable[[], list[str]], period: float = PERIOD,
-                 timeout: float = TIMEOUT) -> None:
+    def __init__(
+        self,
+        client: Callable[[str, float], Any],
+        addresses: Callable[[], list[str]],
+        period: float = PERIOD,
+        timeout: float = TIMEOUT,
+    ) -> None:
         self.client, self.addresses, self.period, self.timeout = client, addresses, period, timeout
         self.numbers, self.turns = NUMBERS, itertools.count()
         self.acknowledged: list[int] = []
@@ -44,6 +50,7 @@ class Writer:
             except Exception as error:  # noqa: BLE001 - each client has its own
                 self.error = repr(error)
                 return []
+
         try:
             return wait_for("an answer", attempt, PATIENCE)[0]
         except AssertionError as error:

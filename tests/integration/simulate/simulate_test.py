@@ -5,6 +5,7 @@ tests/integration/simulate/simulate_test.py BUILD [unittest's arguments]
 
   STOWAGE_SIMULATE_PODS  pods whose nodes a snapshot has to foretell (default 400; 10,000 in `make full`)
 """
+
 import collections
 import http.client
 import json
@@ -43,14 +44,30 @@ profiles:
 
 def node(name, cpu, memory, **labels):
     room = {"cpu": str(cpu), "memory": f"{memory}Gi", "pods": "110"}
-    return {"metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}}, "status": {"allocatable": room, "capacity": room}}
+    return {
+        "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}},
+        "status": {"allocatable": room, "capacity": room},
+    }
 
 
 def pod(name, cpu, memory="256Mi", labels=None, **spec):
-    container = {"name": "main", "image": "example.test/app:1", "env": [{"name": "PASSWORD", "value": "hunter2"}],
-                 "resources": {"requests": {"cpu": cpu, "memory": memory}}}
-    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name, "labels": labels or {}, "annotations": {"note": "hunter2"}},
-            "spec": {"schedulerName": "stowage-scheduler", "terminationGracePeriodSeconds": 0, "containers": [container], **spec}}
+    container = {
+        "name": "main",
+        "image": "example.test/app:1",
+        "env": [{"name": "PASSWORD", "value": "hunter2"}],
+        "resources": {"requests": {"cpu": cpu, "memory": memory}},
+    }
+    return {
+        "apiVersion": "v1",
+        "kind": "Pod",
+        "metadata": {"name": name, "labels": labels or {}, "annotations": {"note": "hunter2"}},
+        "spec": {
+            "schedulerName": "stowage-scheduler",
+            "terminationGracePeriodSeconds": 0,
+            "containers": [container],
+            **spec,
+        },
+    }
 
 
 def random_pod(name, chance):
@@ -60,8 +77,16 @@ def random_pod(name, chance):
         spec["nodeSelector"] = {"disk": "ssd"}
     if chance.random() < 0.15:
         spec["topologySpreadConstraints"] = [
-            {"maxSkew": 1, "topologyKey": "zone", "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": app}}]
-    return pod(name, f"{chance.choice([100, 250, 500, 1000, 2000])}m", f"{chance.choice([256, 1024, 4096])}Mi", app, **spec)
+            {
+                "maxSkew": 1,
+                "topologyKey": "zone",
+                "whenUnsatisfiable": "ScheduleAnyway",
+                "labelSelector": {"matchLabels": app},
+            }
+        ]
+    return pod(
+        name, f"{chance.choice([100, 250, 500, 1000, 2000])}m", f"{chance.choice([256, 1024, 4096])}Mi", app, **spec
+    )
 
 
 class World(unittest.TestCase):
@@ -74,18 +99,47 @@ class World(unittest.TestCase):
         self.api = Api(self.cluster)
         self.addCleanup(self.api.line.close)
         self.certificate = self.folder / "tls.crt"
-        run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-subj", "/CN=scheduler",
-            "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", self.folder / "tls.key", "-out", self.certificate)
+        run(
+            "openssl",
+            "req",
+            "-x509",
+            "-newkey",
+            "ec",
+            "-pkeyopt",
+            "ec_paramgen_curve:prime256v1",
+            "-nodes",
+            "-subj",
+            "/CN=scheduler",
+            "-addext",
+            "subjectAltName=IP:127.0.0.1",
+            "-keyout",
+            self.folder / "tls.key",
+            "-out",
+            self.certificate,
+        )
         with socket.socket() as any_port:
             any_port.bind(("127.0.0.1", 0))
             self.port = any_port.getsockname()[1]
         (self.folder / "scheduler.yaml").write_text(CONFIG)
         identity = run(CONTROLPLANE, "scheduler-identity", self.cluster).splitlines()[-1]
         with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen([BUILD / "cmd/scheduler/stowage-scheduler", "--kubeconfig", identity, "--bind-address=127.0.0.1",
-                                          "--config", self.folder / "scheduler.yaml", f"--secure-port={self.port}",
-                                          "--tls-cert-file", self.certificate, "--tls-private-key-file", self.folder / "tls.key"],
-                                         stdout=log, stderr=log)
+            scheduler = subprocess.Popen(
+                [
+                    BUILD / "cmd/scheduler/stowage-scheduler",
+                    "--kubeconfig",
+                    identity,
+                    "--bind-address=127.0.0.1",
+                    "--config",
+                    self.folder / "scheduler.yaml",
+                    f"--secure-port={self.port}",
+                    "--tls-cert-file",
+                    self.certificate,
+                    "--tls-private-key-file",
+                    self.folder / "tls.key",
+                ],
+                stdout=log,
+                stderr=log,
+            )
         self.addCleanup(scheduler.wait, 30)
         self.addCleanup(scheduler.terminate)
 
@@ -93,15 +147,27 @@ class World(unittest.TestCase):
         """Of a new service account with these permissions in the cluster, and in the namespace default."""
         self.api.must("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": name}})
         subjects = [{"kind": "ServiceAccount", "name": name, "namespace": "default"}]
-        for kind, path, granted in ("ClusterRole", f"{RBAC}/clusterrole", rules), ("Role", f"{RBAC}/namespaces/default/role", in_namespace):
+        for kind, path, granted in (
+            ("ClusterRole", f"{RBAC}/clusterrole", rules),
+            ("Role", f"{RBAC}/namespaces/default/role", in_namespace),
+        ):
             self.api.must("POST", path + "s", {"metadata": {"name": name}, "rules": list(granted)})
-            self.api.must("POST", path + "bindings", {"metadata": {"name": name}, "subjects": subjects, "roleRef": {"kind": kind, "name": name}})
-        return self.api.must("POST", f"/api/v1/namespaces/default/serviceaccounts/{name}/token", {"spec": {}})["status"]["token"]
+            self.api.must(
+                "POST",
+                path + "bindings",
+                {"metadata": {"name": name}, "subjects": subjects, "roleRef": {"kind": kind, "name": name}},
+            )
+        return self.api.must("POST", f"/api/v1/namespaces/default/serviceaccounts/{name}/token", {"spec": {}})[
+            "status"
+        ]["token"]
 
     def get(self, path, token):
         """Status and body of a page of the scheduler, once it has time for the question."""
+
         def once():
-            line = http.client.HTTPSConnection("127.0.0.1", self.port, context=ssl.create_default_context(cafile=self.certificate), timeout=60)
+            line = http.client.HTTPSConnection(
+                "127.0.0.1", self.port, context=ssl.create_default_context(cafile=self.certificate), timeout=60
+            )
             try:
                 line.request("GET", path, headers={"Authorization": f"Bearer {token}"})
                 answer = line.getresponse()
@@ -110,6 +176,7 @@ class World(unittest.TestCase):
                 return None
             finally:
                 line.close()
+
         return wait_for(f"an answer to {path}", once)
 
     def plugin(self, *words, token=None):
@@ -117,10 +184,18 @@ class World(unittest.TestCase):
         if token:
             lines = [line for line in kubeconfig.read_text().splitlines() if "client-key-data" not in line]
             kubeconfig = self.folder / "user.kubeconfig"
-            kubeconfig.write_text("\n".join(line.partition("client-")[0] + f"token: {token}" if "client-certificate-data" in line else line
-                                            for line in lines))
-        return subprocess.run([BUILD / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", kubeconfig],
-                              capture_output=True, text=True, check=False)
+            kubeconfig.write_text(
+                "\n".join(
+                    line.partition("client-")[0] + f"token: {token}" if "client-certificate-data" in line else line
+                    for line in lines
+                )
+            )
+        return subprocess.run(
+            [BUILD / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", kubeconfig],
+            capture_output=True,
+            text=True,
+            check=False,
+        )
 
     def pods(self):
         return self.api.must("GET", PODS)["items"]
@@ -134,7 +209,11 @@ class World(unittest.TestCase):
         def all_tried():
             ours = [each for each in self.pods() if each["metadata"]["name"] in names]
             return all(each["status"].get("conditions") for each in ours) and ours
-        return {each["metadata"]["name"]: each["spec"].get("nodeName", "") for each in wait_for("all pods are tried", all_tried, 300)}
+
+        return {
+            each["metadata"]["name"]: each["spec"].get("nodeName", "")
+            for each in wait_for("all pods are tried", all_tried, 300)
+        }
 
 
 def may_get(path):
@@ -152,6 +231,7 @@ class Snapshots(World):
         def add_node(name):
             labels = {"zone": chance.choice("abc"), **({"disk": "ssd"} if chance.random() < 0.3 else {})}
             self.api.must("POST", NODES, node(name, chance.choice([8, 16, 32]), chance.choice([32, 64, 128]), **labels))
+
         # A past: the order of the nodes is not that of their names, pods have come and gone, one has failed, one waits.
         names = [f"n{i}" for i in chance.sample(range(count), count)]
         for name in names:
@@ -165,7 +245,10 @@ class Snapshots(World):
         def counts():
             status, body = self.get("/debug/cache?limit=1", token)
             return json.loads(body)["counts"] if status == 200 else {}
-        wait_for("the scheduler has all nodes", lambda: counts().get("nodes") == len(self.api.must("GET", NODES)["items"]))
+
+        wait_for(
+            "the scheduler has all nodes", lambda: counts().get("nodes") == len(self.api.must("GET", NODES)["items"])
+        )
         self.create_and_await([random_pod(f"old-{i:03}", chance) for i in range(150)] + [pod("waits", "999")])
         self.api.must("PATCH", f"{PODS}/old-001/status", {"status": {"phase": "Failed"}}, MERGE)
         for i in range(0, 150, 3):
@@ -175,16 +258,23 @@ class Snapshots(World):
         status, snapshot = self.get("/debug/snapshot", token)
         self.assertEqual(status, 200, snapshot)
         self.assertNotIn("hunter2", snapshot)
-        self.assertEqual(len(json.loads(snapshot)["items"][0]["failures"]), 2, "of the pod's workload, and of its namespace")
+        self.assertEqual(
+            len(json.loads(snapshot)["items"][0]["failures"]), 2, "of the pod's workload, and of its namespace"
+        )
         (self.folder / "snapshot.json").write_text(snapshot)
         pods = [random_pod(f"new-{i:05}", chance) for i in range(FORETOLD)]
         (self.folder / "pods.json").write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": pods}))
-        done = self.plugin("simulate", "--from", self.folder / "snapshot.json", "-f", self.folder / "pods.json", "-o", "json")
+        done = self.plugin(
+            "simulate", "--from", self.folder / "snapshot.json", "-f", self.folder / "pods.json", "-o", "json"
+        )
         self.assertEqual(done.returncode, 0, done.stderr or done.stdout[:2000])
         foretold = {each["name"]: each["node"] for each in json.loads(done.stdout)["pods"]}
         chosen = self.create_and_await(pods)
         wrong = [name for name in sorted(chosen) if chosen[name] != foretold[name]]
-        print(f"{len(chosen) - len(wrong)} of {len(chosen)} pods are on the node that was foretold, on {len(set(chosen.values()))} nodes", flush=True)
+        print(
+            f"{len(chosen) - len(wrong)} of {len(chosen)} pods are on the node that was foretold, on {len(set(chosen.values()))} nodes",
+            flush=True,
+        )
         self.assertEqual(wrong[:10], [])
         self.assertEqual(self.get("/debug/snapshot", self.token("nobody"))[0], 403)
 
@@ -204,16 +294,21 @@ class Tenants(World):
             done = self.plugin("explain", *words, token=token)
             self.assertEqual((done.returncode, done.stdout), (2, ""))
             self.assertIn(text, done.stderr)
+
         refused("ask the scheduler with --scheduler-url", "mine", token=tenant)
         answer = self.plugin("explain", "mine", *ask, token=tenant)
         self.assertEqual(answer.returncode, 1, answer.stderr)
         self.assertIn("default/mine asks for 3500m cpu, and at most 3 is free on a node (<node-1>)", answer.stdout)
         self.assertIn("lower the cpu request of container main from 3500m to 3", answer.stdout)
-        self.assertNotIn("secret", answer.stdout + self.plugin("explain", "mine", *ask, "-o", "json", token=tenant).stdout)
+        self.assertNotIn(
+            "secret", answer.stdout + self.plugin("explain", "mine", *ask, "-o", "json", token=tenant).stdout
+        )
         asked = self.plugin("explain", "mine", *ask, token=viewer).stdout.splitlines()
         self.assertEqual(asked[:-1], self.plugin("explain", "mine").stdout.splitlines()[:-1])
         self.assertEqual(asked[-1], "Based on 1 node and 2 pods of the scheduler.")
-        self.assertEqual(self.plugin("explain", "mine", *ask[:2], "--scheduler-insecure", token=tenant).stdout, answer.stdout)
+        self.assertEqual(
+            self.plugin("explain", "mine", *ask[:2], "--scheduler-insecure", token=tenant).stdout, answer.stdout
+        )
         # Whether a pod of another namespace exists is not revealed.
         refused("may not get this pod", "payroll", "-n", "bank", *ask, token=tenant)
         refused("may not get this pod", "absent", "-n", "bank", *ask, token=tenant)
@@ -231,15 +326,28 @@ class Devices(World):
             self.api.must("POST", f"/apis/resource.k8s.io/v1/{path}", {"metadata": {"name": name}, "spec": spec})
 
         def gpus(count):
-            return {"devices": {"requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu", "count": count}}],
-                                "config": [{"opaque": {"driver": "gpu.example.com", "parameters": {"key": "hunter2"}}}]}}
+            return {
+                "devices": {
+                    "requests": [{"name": "gpu", "exactly": {"deviceClassName": "gpu", "count": count}}],
+                    "config": [{"opaque": {"driver": "gpu.example.com", "parameters": {"key": "hunter2"}}}],
+                }
+            }
 
         def claiming(name, **source):
             return pod(name, "1", resourceClaims=[{"name": "gpu", **source}])
+
         self.api.must("POST", NODES, node("secret-node", 16, 16))
         create("deviceclasses", "gpu", {"extendedResourceName": "example.com/gpu"})
-        create("resourceslices", "gpus", {"driver": "gpu.example.com", "nodeName": "secret-node", "devices": [{"name": name} for name in "abcd"],
-                                          "pool": {"name": "secret-node", "resourceSliceCount": 1}})
+        create(
+            "resourceslices",
+            "gpus",
+            {
+                "driver": "gpu.example.com",
+                "nodeName": "secret-node",
+                "devices": [{"name": name} for name in "abcd"],
+                "pool": {"name": "secret-node", "resourceSliceCount": 1},
+            },
+        )
         create("namespaces/default/resourceclaimtemplates", "one", {"spec": gpus(1)})
         create("namespaces/default/resourceclaims", "four", gpus(4))
         self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": "bank"}})
@@ -251,7 +359,10 @@ class Devices(World):
             create("namespaces/bank/resourceclaims", "secret-claim", gpus(1))
             holder = claiming("secret-pod", resourceClaimName="secret-claim")
         self.api.must("POST", "/api/v1/namespaces/bank/pods", holder)
-        wait_for("a device is in use", lambda: self.api.must("GET", "/api/v1/namespaces/bank/pods/secret-pod")["spec"].get("nodeName"))
+        wait_for(
+            "a device is in use",
+            lambda: self.api.must("GET", "/api/v1/namespaces/bank/pods/secret-pod")["spec"].get("nodeName"),
+        )
         tenant = self.token("tenant", may_get("/explain"), in_namespace=[may("get", "pods")])
         viewer = self.token("viewer", may_get("/debug/snapshot"), may("list", "*"))
         self.create_and_await([claiming("mine", resourceClaimName="four")])
@@ -261,11 +372,17 @@ class Devices(World):
         self.assertNotIn("hunter2", snapshot.read_text())
         page = self.get("/explain?namespace=default&pod=mine", tenant)[1]
         self.assertNotRegex(page, "secret|bank")
-        for answer in page, self.plugin("explain", "mine").stdout, self.plugin("explain", "mine", "--from", snapshot).stdout:
+        for answer in (
+            page,
+            self.plugin("explain", "mine").stdout,
+            self.plugin("explain", "mine", "--from", snapshot).stdout,
+        ):
             self.assertIn("gpu asks for 4: 4 matching, 1 in use", answer)
         manifest.write_text(json.dumps(claiming("new", resourceClaimTemplateName="one")))
         self.assertIn("2 more fit", self.plugin("simulate", "-f", manifest).stdout)
-        self.assertIn("the input lacks ResourceClaimTemplate one", self.plugin("simulate", "-f", manifest, token=viewer).stderr)
+        self.assertIn(
+            "the input lacks ResourceClaimTemplate one", self.plugin("simulate", "-f", manifest, token=viewer).stderr
+        )
 
 
 class Plans(World):
@@ -286,30 +403,58 @@ class Plans(World):
         # Pods that are spread thinly, and then their ReplicaSets, which adopt them.
         replicas = {"web": 14, "api": 8, "db": 3, "queue": 1}
         least = {"web": 13, "db": 2, "queue": 1}
-        apart = {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [
-            {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "db"}}}]}}
+        apart = {
+            "podAntiAffinity": {
+                "requiredDuringSchedulingIgnoredDuringExecution": [
+                    {"topologyKey": "kubernetes.io/hostname", "labelSelector": {"matchLabels": {"app": "db"}}}
+                ]
+            }
+        }
         for app, number in replicas.items():
             model = pod(app, "1", labels={"app": app}, **({"affinity": apart} if app == "db" else {}))
             places = chance.sample(range(count), count) * 2
             for i in range(number):
-                self.api.must("POST", PODS, {"metadata": {"name": f"{app}-{i}", "labels": {"app": app}},
-                                             "spec": {**model["spec"], "nodeName": f"n{places[i]}"}})
+                self.api.must(
+                    "POST",
+                    PODS,
+                    {
+                        "metadata": {"name": f"{app}-{i}", "labels": {"app": app}},
+                        "spec": {**model["spec"], "nodeName": f"n{places[i]}"},
+                    },
+                )
         self.api.must("POST", PODS, pod("bare", "100m", nodeName="n0", labels={"app": "bare"}))
         total = sum(replicas.values()) + 1
         for app, number in replicas.items():
             selector = {"matchLabels": {"app": app}}
-            template = {"metadata": {"labels": {"app": app}}, "spec": pod(app, "1", **({"affinity": apart} if app == "db" else {}))["spec"]}
-            self.api.must("POST", "/apis/apps/v1/namespaces/default/replicasets",
-                          {"metadata": {"name": app}, "spec": {"replicas": number, "selector": selector, "template": template}})
+            template = {
+                "metadata": {"labels": {"app": app}},
+                "spec": pod(app, "1", **({"affinity": apart} if app == "db" else {}))["spec"],
+            }
+            self.api.must(
+                "POST",
+                "/apis/apps/v1/namespaces/default/replicasets",
+                {"metadata": {"name": app}, "spec": {"replicas": number, "selector": selector, "template": template}},
+            )
         budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets"
         for app, number in least.items():
-            self.api.must("POST", budgets, {"metadata": {"name": app}, "spec": {"minAvailable": number, "selector": {"matchLabels": {"app": app}}}})
+            self.api.must(
+                "POST",
+                budgets,
+                {
+                    "metadata": {"name": app},
+                    "spec": {"minAvailable": number, "selector": {"matchLabels": {"app": app}}},
+                },
+            )
 
         def at_rest():
             running = self.play_kubelets()
             owned = sum("ownerReferences" in each["metadata"] for each in running)
-            healthy = {each["metadata"]["name"]: each.get("status", {}).get("currentHealthy") for each in self.api.must("GET", budgets)["items"]}
+            healthy = {
+                each["metadata"]["name"]: each.get("status", {}).get("currentHealthy")
+                for each in self.api.must("GET", budgets)["items"]
+            }
             return len(running) == total and owned == total - 1 and all(healthy[app] == replicas[app] for app in least)
+
         wait_for("all pods run", at_rest)
 
         done = self.plugin("simulate", "--consolidate", "-o", "json")
@@ -325,11 +470,13 @@ class Plans(World):
         evictions = 0
         for name in going:  # as kubectl drain does: it repeats what a budget refuses for the moment
             for each in self.api.must("GET", f"{PODS}?fieldSelector=spec.nodeName%3D{name}")["items"]:
+
                 def evicted(victim=each["metadata"]["name"]):
                     running = collections.Counter(one["metadata"]["labels"]["app"] for one in self.play_kubelets())
                     self.assertEqual([app for app in least if running[app] < least[app]], [])
                     eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": victim}}
                     return self.api("POST", f"{PODS}/{victim}/eviction", eviction)[0] == 201
+
                 wait_for(f"{each['metadata']['name']} is evicted", evicted)
                 evictions += 1
             self.api.must("DELETE", f"{NODES}/{name}")
@@ -341,18 +488,35 @@ class Plans(World):
 class Drains(World):
     def budget(self, chance, ns, app):
         """With any status that the controller may have written."""
-        selector = chance.choice([{"matchLabels": {"app": app}}] * 4 + [{}, None, {"matchExpressions": [{"key": "tier", "operator": "DoesNotExist"}]}])
+        selector = chance.choice(
+            [{"matchLabels": {"app": app}}] * 4
+            + [{}, None, {"matchExpressions": [{"key": "tier", "operator": "DoesNotExist"}]}]
+        )
         policy = chance.choice([None, "IfHealthyBudget", "AlwaysAllow"])
         path = f"/apis/policy/v1/namespaces/{ns}/poddisruptionbudgets"
-        self.api.must("POST", path, {"metadata": {"name": app}, "spec": {"minAvailable": 1, "selector": selector, "unhealthyPodEvictionPolicy": policy}})
-        status = {"observedGeneration": chance.choice([1, 1, 1, 0]), "disruptionsAllowed": chance.choice([0, 0, 1]), "expectedPods": 3,
-                  "currentHealthy": chance.randrange(3), "desiredHealthy": chance.randrange(3)}
+        self.api.must(
+            "POST",
+            path,
+            {
+                "metadata": {"name": app},
+                "spec": {"minAvailable": 1, "selector": selector, "unhealthyPodEvictionPolicy": policy},
+            },
+        )
+        status = {
+            "observedGeneration": chance.choice([1, 1, 1, 0]),
+            "disruptionsAllowed": chance.choice([0, 0, 1]),
+            "expectedPods": 3,
+            "currentHealthy": chance.randrange(3),
+            "desiredHealthy": chance.randrange(3),
+        }
         self.api.must("PATCH", f"{path}/{app}/status", {"status": status}, MERGE)
 
     def add(self, ns, name, labels=None, owned=True, **spec):
         body = pod(name, "10m", "1Mi", labels, nodeName="old", **spec)
         if owned:
-            body["metadata"]["ownerReferences"] = [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "app", "uid": "app", "controller": True}]
+            body["metadata"]["ownerReferences"] = [
+                {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "app", "uid": "app", "controller": True}
+            ]
         self.api.must("POST", f"/api/v1/namespaces/{ns}/pods", body)
 
     def stops(self, *flags):
@@ -368,9 +532,26 @@ class Drains(World):
         self.add("default", "bare", owned=False)
         self.add("default", "scratch", volumes=[{"name": "tmp", "emptyDir": {"medium": "Memory"}}])
         for flags in [], ["--force"], ["--delete-emptydir-data"], ["--force", "--delete-emptydir-data"]:
-            drain = subprocess.run([(self.cluster / "kubectl.path").read_text().strip(), "--kubeconfig", self.cluster / "admin.kubeconfig",
-                                    "drain", "old", "--ignore-daemonsets", "--dry-run=client", *flags], capture_output=True, text=True, check=False)
-            named = {f"default/{name}" for name in ("plain", "bare", "scratch") if drain.returncode and f"default/{name}" in drain.stderr}
+            drain = subprocess.run(
+                [
+                    (self.cluster / "kubectl.path").read_text().strip(),
+                    "--kubeconfig",
+                    self.cluster / "admin.kubeconfig",
+                    "drain",
+                    "old",
+                    "--ignore-daemonsets",
+                    "--dry-run=client",
+                    *flags,
+                ],
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            named = {
+                f"default/{name}"
+                for name in ("plain", "bare", "scratch")
+                if drain.returncode and f"default/{name}" in drain.stderr
+            }
             self.assertEqual(self.stops(*flags), named, drain.stderr)
 
         chance, refused, count = random.Random(3), set(), 0
@@ -381,8 +562,12 @@ class Drains(World):
             for name in "p0", "p1", "p2", "p3":
                 self.add(ns, name, chance.choice([{}, {"app": "a"}, {"app": "b"}, {"app": "a", "tier": "x"}]))
                 path = f"/api/v1/namespaces/{ns}/pods/{name}"
-                status = {"phase": chance.choice(["Running"] * 6 + ["Pending", "Succeeded"]),
-                          "conditions": chance.choice([[], *([{"type": "Ready", "status": value}] for value in ("True", "True", "False"))])}
+                status = {
+                    "phase": chance.choice(["Running"] * 6 + ["Pending", "Succeeded"]),
+                    "conditions": chance.choice(
+                        [[], *([{"type": "Ready", "status": value}] for value in ("True", "True", "False"))]
+                    ),
+                }
                 self.api.must("PATCH", f"{path}/status", {"status": status}, MERGE)
                 eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name}}
                 count += 1

@@ -7,6 +7,7 @@ tests/integration/warm_nodes/warm_nodes_test.py BUILD [unittest's arguments]
 
   STOWAGE_WARM_DEPLOYMENTS  Deployments of each scheduler (default 20; 200 in `make full`)
 """
+
 import collections
 import os
 import pathlib
@@ -48,17 +49,30 @@ Places = dict[str, collections.Counter[str]]  # by Deployment: nodes, each as of
 def node(pool: str, number: int) -> Object:
     room = {"cpu": "32", "memory": "128Gi", "pods": "110"}
     name = f"{pool}-{number}"
-    return {"metadata": {"name": name, "labels": {"pool": pool, "kubernetes.io/hostname": name}},
-            "status": {"allocatable": room, "capacity": room}}
+    return {
+        "metadata": {"name": name, "labels": {"pool": pool, "kubernetes.io/hostname": name}},
+        "status": {"allocatable": room, "capacity": room},
+    }
 
 
 def deployment(pool: str, number: int) -> Object:
     name = f"{pool}-{number}"
-    spec = {"schedulerName": SCHEDULERS[pool], "nodeSelector": {"pool": pool}, "terminationGracePeriodSeconds": 0,
-            "containers": [{"name": "main", "image": "example.test/app:1", "resources": {"requests": {"cpu": "500m", "memory": "1Gi"}}}]}
-    return {"metadata": {"name": name}, "spec": {
-        "replicas": 1 + number % 6, "selector": {"matchLabels": {"app": name}},
-        "template": {"metadata": {"labels": {"app": name}}, "spec": spec}}}
+    spec = {
+        "schedulerName": SCHEDULERS[pool],
+        "nodeSelector": {"pool": pool},
+        "terminationGracePeriodSeconds": 0,
+        "containers": [
+            {"name": "main", "image": "example.test/app:1", "resources": {"requests": {"cpu": "500m", "memory": "1Gi"}}}
+        ],
+    }
+    return {
+        "metadata": {"name": name},
+        "spec": {
+            "replicas": 1 + number % 6,
+            "selector": {"matchLabels": {"app": name}},
+            "template": {"metadata": {"labels": {"app": name}}, "spec": spec},
+        },
+    }
 
 
 def returned(before: Places, after: Places, lost: Iterable[str]) -> float:
@@ -92,8 +106,19 @@ class WarmNodes(unittest.TestCase):
         config = self.folder / "scheduler.yaml"
         config.write_text(CONFIG)
         with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen([BUILD / "cmd/scheduler/stowage-scheduler", "--kubeconfig", identity, "--config", config,
-                                          "--bind-address=127.0.0.1", "--secure-port=0"], stdout=log, stderr=log)
+            scheduler = subprocess.Popen(
+                [
+                    BUILD / "cmd/scheduler/stowage-scheduler",
+                    "--kubeconfig",
+                    identity,
+                    "--config",
+                    config,
+                    "--bind-address=127.0.0.1",
+                    "--secure-port=0",
+                ],
+                stdout=log,
+                stderr=log,
+            )
         self.addCleanup(scheduler.wait, 30)
         self.addCleanup(scheduler.terminate)
 
@@ -104,8 +129,13 @@ class WarmNodes(unittest.TestCase):
             if pod["status"]["phase"] == "Running":
                 running.append(pod)
             elif pod["spec"].get("nodeName"):
-                status = {"phase": "Running", "conditions": [*pod["status"]["conditions"], {"type": "Ready", "status": "True"}]}
-                self.api("PATCH", f"{PODS}/{pod['metadata']['name']}/status", {"status": status}, MERGE)  # it may be deleted meanwhile
+                status = {
+                    "phase": "Running",
+                    "conditions": [*pod["status"]["conditions"], {"type": "Ready", "status": "True"}],
+                }
+                self.api(
+                    "PATCH", f"{PODS}/{pod['metadata']['name']}/status", {"status": status}, MERGE
+                )  # it may be deleted meanwhile
         return running
 
     def all_run(self) -> bool:
@@ -116,8 +146,12 @@ class WarmNodes(unittest.TestCase):
         def is_done(item: Object) -> bool:
             status, replicas = item["status"], item["spec"]["replicas"]
             return status.get("observedGeneration") == item["metadata"]["generation"] and all(
-                status.get(field, 0) == replicas for field in ("replicas", "updatedReplicas", "availableReplicas"))
-        return len(pods) == sum(item["spec"]["replicas"] for item in deployments) and all(is_done(item) for item in deployments)
+                status.get(field, 0) == replicas for field in ("replicas", "updatedReplicas", "availableReplicas")
+            )
+
+        return len(pods) == sum(item["spec"]["replicas"] for item in deployments) and all(
+            is_done(item) for item in deployments
+        )
 
     def places(self) -> Places:
         places: Places = collections.defaultdict(collections.Counter)
@@ -152,14 +186,23 @@ class WarmNodes(unittest.TestCase):
             self.api.must("PATCH", f"{DEPLOYMENTS_PATH}/{name}", {"spec": {"template": restarted}}, MERGE)
         wait_for("all Deployments are restarted", self.all_run, LIMIT)
         after = self.places()
-        shares = {pool: returned({name: nodes for name, nodes in before.items() if name.startswith(pool)}, after, lost)
-                  for pool in SCHEDULERS}
-        fullest = {pool: max(sum((nodes for name, nodes in after.items() if name.startswith(pool)), collections.Counter()).values())
-                   for pool in SCHEDULERS}
+        shares = {
+            pool: returned({name: nodes for name, nodes in before.items() if name.startswith(pool)}, after, lost)
+            for pool in SCHEDULERS
+        }
+        fullest = {
+            pool: max(
+                sum((nodes for name, nodes in after.items() if name.startswith(pool)), collections.Counter()).values()
+            )
+            for pool in SCHEDULERS
+        }
         mean = sum(1 + number % 6 for number in range(DEPLOYMENTS)) / NODES
-        print(f"{DEPLOYMENTS} Deployments on {NODES} nodes, {REPLACED} replaced; back on an earlier node: "
-              f"ConsistentHash {shares['stowage']:.1%}, kube-scheduler {shares['kube']:.1%}; pods on the fullest node: "
-              f"{fullest['stowage']} and {fullest['kube']}, mean {mean:.1f}", flush=True)
+        print(
+            f"{DEPLOYMENTS} Deployments on {NODES} nodes, {REPLACED} replaced; back on an earlier node: "
+            f"ConsistentHash {shares['stowage']:.1%}, kube-scheduler {shares['kube']:.1%}; pods on the fullest node: "
+            f"{fullest['stowage']} and {fullest['kube']}, mean {mean:.1f}",
+            flush=True,
+        )
         self.assertGreaterEqual(shares["stowage"], 0.95)
         self.assertGreater(shares["stowage"], shares["kube"])
 

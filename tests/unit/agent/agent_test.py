@@ -3,6 +3,7 @@
 
 tests/unit/agent/agent_test.py BUILD [unittest's arguments]
 """
+
 import base64
 import http.server
 import json
@@ -23,7 +24,9 @@ PROGRAM = BUILD / "cmd/agent/stowage-agent"
 
 
 def encoded(data):
-    return base64.urlsafe_b64encode(data if isinstance(data, bytes) else json.dumps(data).encode()).rstrip(b"=").decode()
+    return (
+        base64.urlsafe_b64encode(data if isinstance(data, bytes) else json.dumps(data).encode()).rstrip(b"=").decode()
+    )
 
 
 def openssl(*words, data=None):
@@ -71,14 +74,30 @@ class AgentCase(unittest.TestCase):
     def setUpClass(cls):
         cls.api_dir = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         key, certificate = cls.api_dir / "key", cls.api_dir / "ca.crt"
-        openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=api", "-addext", "subjectAltName=IP:127.0.0.1",
-                "-keyout", key, "-out", certificate)
+        openssl(
+            "req",
+            "-x509",
+            "-newkey",
+            "rsa:2048",
+            "-nodes",
+            "-subj",
+            "/CN=api",
+            "-addext",
+            "subjectAltName=IP:127.0.0.1",
+            "-keyout",
+            key,
+            "-out",
+            certificate,
+        )
         (cls.api_dir / "token").write_text("of-the-pod\n")
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(certificate, key)
         cls.api, cls.db = Server(tls), Server()
         modulus = bytes.fromhex(openssl("rsa", "-in", key, "-noout", "-modulus").decode().split("=")[1])
-        cls.api.pages["/openid/v1/jwks"] = 200, {"keys": [{"kty": "RSA", "kid": "k", "n": encoded(modulus), "e": "AQAB"}]}
+        cls.api.pages["/openid/v1/jwks"] = (
+            200,
+            {"keys": [{"kty": "RSA", "kid": "k", "n": encoded(modulus), "e": "AQAB"}]},
+        )
         claims = {"sub": "system:serviceaccount:sys:operator", "aud": ["stowage-hooks.ns"], "exp": time.time() + 3600}
         content = encoded({"alg": "RS256", "kid": "k"}) + "." + encoded(claims)
         cls.token = content + "." + encoded(openssl("dgst", "-sha256", "-sign", key, data=content.encode()))
@@ -152,7 +171,9 @@ class Operations(AgentCase):
         os.mkfifo(self.folder / "go")
         self.hooks(preDisruption=sh("test -e ran && cat go; touch ran; echo behind; exit 1"))
         self.assertEqual(self.result("pre-disruption")[0], 409)
-        self.assertEqual(self.ask("pre-disruption"), (202, {"message": "the hook is running again after exit code 1: behind"}))
+        self.assertEqual(
+            self.ask("pre-disruption"), (202, {"message": "the hook is running again after exit code 1: behind"})
+        )
 
     def test_unless_skips_what_is_done(self):
         self.hooks(leave=sh("echo >>runs", unless=sh("test -s runs")))
@@ -195,36 +216,93 @@ class Operations(AgentCase):
                 return "State:\tZ" in pathlib.Path(f"/proc/{pid}/status").read_text()
             except OSError:
                 return True
+
         wait_for("the command has ended", ended)
 
     def test_commands_get_the_call_as_variables(self):
         self.hooks(leave=sh("env >variables"))
         peers = [{"pod": f"db-0-{n}", "host": f"h{n}", "ip": f"ip{n}", "available": n == 1} for n in (1, 0)]
-        self.result("leave", "$(touch x)", pod="db-0-12", peers=peers, leader="db-0-0", leaderHost="h0", candidate="db-0-1", leaving=True)
-        wanted = {"POD": "db-0-1", "HOST": "db-0-1.db-0-peers.ns.svc", "OPERATION_ID": "$(touch x)", "SUBJECT": "db-0-12",
-                  "SUBJECT_ORDINAL": "12", "SUBJECT_HOST": "db-0-12.db-0-peers.ns.svc", "PEERS": "db-0-1 db-0-0", "PEER_HOSTS": "h1 h0",
-                  "PEER_IPS": "ip1 ip0", "AVAILABLE_PEER_HOSTS": "h1", "LEADER": "db-0-0", "LEADER_HOST": "h0", "LEADER_IP": "",
-                  "CANDIDATE_HOST": "h1", "CANDIDATE_IP": "ip1", "LEAVING": "true", "BOOTSTRAP": "false"}
-        self.assertEqual({f"STOWAGE_{name}={value}" for name, value in wanted.items()} - set(self.lines("variables")), set())
+        self.result(
+            "leave",
+            "$(touch x)",
+            pod="db-0-12",
+            peers=peers,
+            leader="db-0-0",
+            leaderHost="h0",
+            candidate="db-0-1",
+            leaving=True,
+        )
+        wanted = {
+            "POD": "db-0-1",
+            "HOST": "db-0-1.db-0-peers.ns.svc",
+            "OPERATION_ID": "$(touch x)",
+            "SUBJECT": "db-0-12",
+            "SUBJECT_ORDINAL": "12",
+            "SUBJECT_HOST": "db-0-12.db-0-peers.ns.svc",
+            "PEERS": "db-0-1 db-0-0",
+            "PEER_HOSTS": "h1 h0",
+            "PEER_IPS": "ip1 ip0",
+            "AVAILABLE_PEER_HOSTS": "h1",
+            "LEADER": "db-0-0",
+            "LEADER_HOST": "h0",
+            "LEADER_IP": "",
+            "CANDIDATE_HOST": "h1",
+            "CANDIDATE_IP": "ip1",
+            "LEAVING": "true",
+            "BOOTSTRAP": "false",
+        }
+        self.assertEqual(
+            {f"STOWAGE_{name}={value}" for name, value in wanted.items()} - set(self.lines("variables")), set()
+        )
 
     def test_requests(self):
         (self.folder / "secret").write_text("Basic abc\n")
-        self.hooks(switchover={"http": {"url": self.url + "/go?a=1", "method": "POST", "body": "$(STOWAGE_POD) $$(STOWAGE_POD) $(X)",
-                                        "headers": {"X-Hook": "$(STOWAGE_HOOK)"}, "headerFiles": {"Authorization": "secret"}}},
-                   postRestart={"http": {"url": f"http://localhost:{self.db.server_port}", "statusCodes": [429], "expect": {"/a/state": "*broadcast"}}})
+        self.hooks(
+            switchover={
+                "http": {
+                    "url": self.url + "/go?a=1",
+                    "method": "POST",
+                    "body": "$(STOWAGE_POD) $$(STOWAGE_POD) $(X)",
+                    "headers": {"X-Hook": "$(STOWAGE_HOOK)"},
+                    "headerFiles": {"Authorization": "secret"},
+                }
+            },
+            postRestart={
+                "http": {
+                    "url": f"http://localhost:{self.db.server_port}",
+                    "statusCodes": [429],
+                    "expect": {"/a/state": "*broadcast"},
+                }
+            },
+        )
         self.db.pages["/go?a=1"] = 412, "no candidate"
         self.assertEqual(self.result("switchover"), (409, {"message": 'HTTP status 412: "no candidate"'}))
         method, _, headers, body = self.db.requests[0]
-        self.assertEqual((method, headers["Authorization"], headers["X-Hook"], body),
-                         ("POST", "Basic abc", "switchover", "db-0-1 $(STOWAGE_POD) $(X)"))
-        for status, state, wanted in ((200, "broadcast", 409), (429, "syncing", 409), (429, None, 409), (429, "x - broadcast", 200)):
+        self.assertEqual(
+            (method, headers["Authorization"], headers["X-Hook"], body),
+            ("POST", "Basic abc", "switchover", "db-0-1 $(STOWAGE_POD) $(X)"),
+        )
+        for status, state, wanted in (
+            (200, "broadcast", 409),
+            (429, "syncing", 409),
+            (429, None, 409),
+            (429, "x - broadcast", 200),
+        ):
             self.db.pages["/"] = status, {"a": {"state": state}}
             self.assertEqual(self.result("post-restart")[0], wanted, (status, state))
 
     def test_roles_of_commands(self):
         self.hooks(role={"command": ["cat", "role"], "names": {"master": "leader", "down": ""}})
-        for output, wanted in (("master\n7\n", ("leader", 7)), ("slave", ("slave", 7)), ("down 2", ("", 2)), ("", ("", 2)),
-                               ("master x", None), ("master -1", None), ("ERR no such command", None), ("a/b", None)):
+        for output, wanted in (
+            ("master\n7\n", ("leader", 7)),
+            ("slave", ("slave", 7)),
+            ("down 2", ("", 2)),
+            ("", ("", 2)),
+            ("master x", None),
+            ("master -1", None),
+            ("ERR no such command", None),
+            ("a/b", None),
+        ):
             (self.folder / "role").write_text(output)
             status, answer = self.role()
             self.assertEqual((answer["role"], answer["term"]) if status == 200 else None, wanted, output)
@@ -241,6 +319,7 @@ class Operations(AgentCase):
             self.role()
             (self.folder / "next").write_text("leader 2")
             return self.agent.call("/v1/role?wait=true", self.token) == (200, {"role": "leader", "term": 2})
+
         wait_for("one request sees both roles", held_request_sees_the_change)
 
     def test_roles_of_requests(self):
@@ -268,16 +347,27 @@ class Operations(AgentCase):
         self.assertEqual((copy.read_bytes() == PROGRAM.read_bytes(), copy.stat().st_mode & 0o777), (True, 0o755))
         cache = (BUILD / "CMakeCache.txt").read_text()
         if "STOWAGE_SANITIZE:STRING=\n" in cache and "CRYPTO_ARCHIVE-NOTFOUND" not in cache:
-            self.assertNotIn("INTERP", subprocess.run(["readelf", "-lW", copy], capture_output=True, text=True, check=True).stdout)
-        for words, code in ((["install", self.folder / "none"], 1), ([], 2), (["serve", "--", "x"], 2), (["pre-stop", "--help"], 0)):
-            self.assertEqual(subprocess.run([PROGRAM, *words], capture_output=True, check=False).returncode, code, words)
+            self.assertNotIn(
+                "INTERP", subprocess.run(["readelf", "-lW", copy], capture_output=True, text=True, check=True).stdout
+            )
+        for words, code in (
+            (["install", self.folder / "none"], 1),
+            ([], 2),
+            (["serve", "--", "x"], 2),
+            (["pre-stop", "--help"], 0),
+        ):
+            self.assertEqual(
+                subprocess.run([PROGRAM, *words], capture_output=True, check=False).returncode, code, words
+            )
 
 
 class PreStop(AgentCase):
     def setUp(self):
         super().setUp()
         self.settings = {"leaderRoles": ["leader"], "port": self.agent.port, "scheme": "https"}
-        self.hooks(role={"command": ["cat", "role"]}, switchover=sh("echo follower >role; cat go"), preStop=self.settings)
+        self.hooks(
+            role={"command": ["cat", "role"]}, switchover=sh("echo follower >role; cat go"), preStop=self.settings
+        )
         self.agent.write("replicas", "3")
         self.become("leader")
 
@@ -286,8 +376,13 @@ class PreStop(AgentCase):
         self.assertEqual(self.role()[1]["role"], role)
 
     def start(self, *words):
-        hook = subprocess.Popen([PROGRAM, "pre-stop", f"--pod-dir={self.folder}/pod", "--timeout-seconds=100", *words],
-                                env=self.agent.env, cwd=self.folder, stderr=subprocess.PIPE, text=True)
+        hook = subprocess.Popen(
+            [PROGRAM, "pre-stop", f"--pod-dir={self.folder}/pod", "--timeout-seconds=100", *words],
+            env=self.agent.env,
+            cwd=self.folder,
+            stderr=subprocess.PIPE,
+            text=True,
+        )
         self.addCleanup(hook.kill)
         return hook
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Plants bugs in the rebalancer, and shows that the checkers of the random stories catch each."""
+
 import os
 import re
 import sys
@@ -29,44 +30,126 @@ STALL = """if (hasStep(Phase::kRunning) && std::ranges::any_of(plan_.steps, [](c
     const MoveRules rules(*snapshot, config_, context_.history);"""
 
 MUTATIONS = [
-    ("no-brake: a failed move does not count for the bound", OPEN_MOVES, "move.has_drain = false; noteFailure(rules, move, why);",
-     "noteFailure(rules, move, why); close(Symbol(uid));"),
-    ("no-memory: a new leader does not read the history", STORE, "history_.merge(std::move(*read), clock_.wallNow());", ""),
-    ("no-caution: pods move together after a failed move", OPEN_MOVES, "history_.failed || !lacks().empty()", "!lacks().empty()"),
-    ("no-pause: pods move while a zone is lost", OPEN_MOVES, "kToleratedUnreadyNodes = 3", "kToleratedUnreadyNodes = 300"),
-    ("replicas: only the pods that exist count", WORKLOAD_RULES, "if (auto unknown = whyUnknown(workload)) return unknown;",
-     "if (auto unknown = whyUnknown(workload)) return unknown;\n  if (wantedPods(workload) > podsOf(workload.key).size()) return {};"),
-    ("min-ready: minReadySeconds is ignored", WORKLOADS, "std::chrono::seconds(seconds)", "std::chrono::seconds(0 * seconds)"),
-    ("stale-watch: the API server confirms nothing", OPEN_MOVES, "if (*live == version) return {};",
-     "if (*live == version || !live->empty()) return {};"),
-    ("revision: a move rolls out a revision that is held", WORKLOAD_RULES, "return says_itself ?",
-     "return says_itself || (verdict->second && verdict->second->cause == Cause::kRollout) ?"),
-    ("template: the plan counts only the pod", WORKLOADS, "return raised ? larger : pod;", "return raised && larger == nullptr ? larger : pod;"),
+    (
+        "no-brake: a failed move does not count for the bound",
+        OPEN_MOVES,
+        "move.has_drain = false; noteFailure(rules, move, why);",
+        "noteFailure(rules, move, why); close(Symbol(uid));",
+    ),
+    (
+        "no-memory: a new leader does not read the history",
+        STORE,
+        "history_.merge(std::move(*read), clock_.wallNow());",
+        "",
+    ),
+    (
+        "no-caution: pods move together after a failed move",
+        OPEN_MOVES,
+        "history_.failed || !lacks().empty()",
+        "!lacks().empty()",
+    ),
+    (
+        "no-pause: pods move while a zone is lost",
+        OPEN_MOVES,
+        "kToleratedUnreadyNodes = 3",
+        "kToleratedUnreadyNodes = 300",
+    ),
+    (
+        "replicas: only the pods that exist count",
+        WORKLOAD_RULES,
+        "if (auto unknown = whyUnknown(workload)) return unknown;",
+        "if (auto unknown = whyUnknown(workload)) return unknown;\n  if (wantedPods(workload) > podsOf(workload.key).size()) return {};",
+    ),
+    (
+        "min-ready: minReadySeconds is ignored",
+        WORKLOADS,
+        "std::chrono::seconds(seconds)",
+        "std::chrono::seconds(0 * seconds)",
+    ),
+    (
+        "stale-watch: the API server confirms nothing",
+        OPEN_MOVES,
+        "if (*live == version) return {};",
+        "if (*live == version || !live->empty()) return {};",
+    ),
+    (
+        "revision: a move rolls out a revision that is held",
+        WORKLOAD_RULES,
+        "return says_itself ?",
+        "return says_itself || (verdict->second && verdict->second->cause == Cause::kRollout) ?",
+    ),
+    (
+        "template: the plan counts only the pod",
+        WORKLOADS,
+        "return raised ? larger : pod;",
+        "return raised && larger == nullptr ? larger : pod;",
+    ),
     ("job: a move uses the last retry", JOB_RULES, "failures + 1 < limit", "failures < limit"),
-    ("stall: a drain sticks after one unanswered dry run", REBALANCER, "const MoveRules rules(*snapshot, config_, context_.history);", STALL),
+    (
+        "stall: a drain sticks after one unanswered dry run",
+        REBALANCER,
+        "const MoveRules rules(*snapshot, config_, context_.history);",
+        STALL,
+    ),
     ("R1: no dry run", DRAIN, "move.phase == Phase::kPending ? dryRun", "move.phase == Phase::kFailed ? dryRun"),
     ("R1: the replacement does not get its target", RESERVATIONS, "pod.reserved_node = &own->planned.to;", ""),
     ("R2: a replacement preempts", RESERVATIONS, "view.preemption = nullptr;", ""),
     ("R3: the rules are not checked again", DRAIN, "return Obstacle{about(*pod, blocker->why)};", "continue;"),
     ("R3: evictions do not count for the budget", OPEN_MOVES, "++history_.evictionsAt(now);", ""),
     ("R4: two pods of a workload move together", DRAIN, "context_.moving.push_back(move.pod);", ""),
-    ("R5: reservations do not give way", RESERVATIONS, "if (foundNoRoom(decision)) decision = giveWay(view, profile, pod);", ""),
-    ("R5: reservations do not expire", RESERVATIONS, "if (expiry <= context_.clock.now()) releaseNode(source);", "static_cast<void>(expiry);"),
+    (
+        "R5: reservations do not give way",
+        RESERVATIONS,
+        "if (foundNoRoom(decision)) decision = giveWay(view, profile, pod);",
+        "",
+    ),
+    (
+        "R5: reservations do not expire",
+        RESERVATIONS,
+        "if (expiry <= context_.clock.now()) releaseNode(source);",
+        "static_cast<void>(expiry);",
+    ),
     ("R6: a replacement moves again", RULES, "history_.replacements.contains(pod.meta.uid)", "false"),
-    ("R7: preferences are ignored", CHECK, "if (change.less_met.empty()) return", "if (change.less_met.size() < 99) return"),
+    (
+        "R7: preferences are ignored",
+        CHECK,
+        "if (change.less_met.empty()) return",
+        "if (change.less_met.size() < 99) return",
+    ),
     ("R8: a hot node is a target", CHECK, "among(view.avoided_by_all->hot)", "false"),
     ("R9: empty nodes do not count", REBALANCER, "std::size_t empty = empty_nodes_.size();", "std::size_t empty = 0;"),
-    ("R10: a dry run evicts", REBALANCER, "settings().mode == RebalancingMode::kEnabled", "settings().mode != RebalancingMode::kDisabled"),
-    ("orphan: a new leader leaves a released pod", RELEASES, "!back && each.release.purpose == Purpose::kRebalancing", "false"),
-    ("strict: a budget of maxUnavailable 0 does not hold", RELEASE_RULES, "budget.forbids_disruptions && !isMarkedForStowage(*other)",
-     "!isMarkedForStowage(*other) && budget.expected_pods < 0"),
+    (
+        "R10: a dry run evicts",
+        REBALANCER,
+        "settings().mode == RebalancingMode::kEnabled",
+        "settings().mode != RebalancingMode::kDisabled",
+    ),
+    (
+        "orphan: a new leader leaves a released pod",
+        RELEASES,
+        "!back && each.release.purpose == Purpose::kRebalancing",
+        "false",
+    ),
+    (
+        "strict: a budget of maxUnavailable 0 does not hold",
+        RELEASE_RULES,
+        "budget.forbids_disruptions && !isMarkedForStowage(*other)",
+        "!isMarkedForStowage(*other) && budget.expected_pods < 0",
+    ),
 ]
 
 
 def caught() -> str:
     stories = os.environ.get("STOWAGE_STORIES", "5000")
-    tested = planted_bugs.run(["env", f"STOWAGE_STORIES={stories}", f"build/dev/tests/unit/rebalancing/{TEST}", "--gtest_break_on_failure",
-                               "--gtest_filter=*Stories.KeepThePromises"])
+    tested = planted_bugs.run(
+        [
+            "env",
+            f"STOWAGE_STORIES={stories}",
+            f"build/dev/tests/unit/rebalancing/{TEST}",
+            "--gtest_break_on_failure",
+            "--gtest_filter=*Stories.KeepThePromises",
+        ]
+    )
     return "".join(re.findall(r"^story \d+: .*", tested.stdout, re.MULTILINE)[:1])
 
 
