@@ -164,6 +164,20 @@ RemovalPlan planOf(const SavingScope& scope, const Layout& layout, const Outcome
   return plan;
 }
 
+void applySteps(Layout& layout, std::span<const RemovalPlan::Step> steps) {
+  std::unordered_map<Symbol, NodeId> targets;  // by uid
+  for (const RemovalPlan::Step& step : steps) {
+    if (const NodeId node = layout.state().findNode(step.node); node != kNoNode)
+      layout.setClosed(node, true);
+    for (const Move& move : step.moves)
+      targets[move.pod->meta.uid] = layout.state().findNode(move.to);
+  }
+  for (PodId pod = 0; pod < layout.pods().size(); ++pod) {
+    const auto target = targets.find(layout.pods()[pod].read->meta.uid);
+    if (target != targets.end() && target->second != kNoNode) layout.moveBack(pod, target->second);
+  }
+}
+
 }  // namespace
 
 RemovalPlan planRemovals(const SavingScope& scope, const simulation::Policy* policy,
@@ -175,6 +189,7 @@ RemovalPlan planRemovals(const SavingScope& scope, const simulation::Policy* pol
   const std::vector<Blocker> found = search.whyNodesStay(outcome);
   if (scope.options().stop.stop_requested()) return {};
   RemovalPlan plan = planOf(scope, layout, outcome, found);
+  plan.headroom = search.headroomBaseline();
   if (scope.options().rebalancer == nullptr) addWhatIfs(scope, policy, progress, plan);
   return plan;
 }
@@ -196,27 +211,26 @@ RemovalPlan planRemovals(const snapshot::Snapshot& snapshot, const simulation::P
 }
 
 std::string whyHeadroomIsLost(const snapshot::Snapshot& snapshot, const SavingOptions& options,
+                              const HeadroomBaseline& baseline,
                               std::span<const RemovalPlan::Step> steps,
-                              const std::unordered_set<Symbol>& later) {
+                              std::span<const RemovalPlan::Step> later) {
   const SavingScope scope(snapshot, options);
   Layout layout(scope, scope.profile(nullptr));
-  Headroom headroom(layout, true);
-  std::unordered_map<Symbol, NodeId> targets;  // by uid
-  for (const RemovalPlan::Step& step : steps) {
-    if (const NodeId node = layout.state().findNode(step.node); node != kNoNode)
-      layout.setClosed(node, true);
-    for (const Move& move : step.moves)
-      targets[move.pod->meta.uid] = layout.state().findNode(move.to);
-  }
-  for (PodId pod = 0; pod < layout.pods().size(); ++pod) {
-    const auto target = targets.find(layout.pods()[pod].read->meta.uid);
-    if (target != targets.end() && target->second != kNoNode) layout.moveBack(pod, target->second);
-  }
+  // Without the baseline, the nodes that the plan has emptied would count as spare capacity that
+  // the cluster must keep.
+  Headroom headroom(layout, true, baseline);
+  std::vector<NodeId> staying;
   for (NodeId node = 0; node < layout.nodes().size(); ++node) {
-    if (later.contains(layout.nodes()[node].place.node)) continue;
-    if (const auto shortage = headroom.shortageOf(node)) return headroom.why(*shortage);
+    if (std::ranges::count(later, layout.nodes()[node].place.node, &RemovalPlan::Step::node) == 0)
+      staying.push_back(node);
   }
-  return {};
+  applySteps(layout, steps);
+  const auto shortage = headroom.firstShortage(staying);
+  if (!shortage) return {};
+  // First fit can miss a placement that it finds on fewer nodes. The planner has checked the end of
+  // the plan, and if the pods fit there, they also fit on the way to it.
+  applySteps(layout, later);
+  return headroom.firstShortage(staying) ? headroom.why(*shortage) : "";
 }
 
 }  // namespace stowage::planning

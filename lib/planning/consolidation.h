@@ -7,10 +7,10 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <unordered_set>
 #include <vector>
 
 #include "planning/evacuation.h"
+#include "planning/headroom_baseline.h"
 #include "planning/saving.h"
 #include "snapshot/progress.h"
 
@@ -37,6 +37,7 @@ struct RemovalPlan {
   std::size_t moves = 0;
   Saving saving;
   std::vector<Cordon> cordons = {};
+  HeadroomBaseline headroom = {};
 };
 // Only pods that DisruptionRules let move are evicted, and promises.h says what the cluster keeps.
 // Pods that wait, and those of nodes that are not ready, are placed first. `policy`: as for
@@ -52,10 +53,11 @@ RemovalPlan planRemovals(const SavingScope& scope, const simulation::Policy* pol
 Capacity freedByPlan(const SavingScope& scope, const simulation::Policy* policy,
                      const snapshot::Progress& progress);
 
-// For a plan that is under way in a cluster that has changed: why these steps would break the
-// promise of headroom now. Empty: they keep it. The nodes in `later` are to go afterwards.
+// Checks a running plan against the present cluster. Returns why `steps` would take away the spare
+// capacity for a node failure, or an empty string. `later` has the remaining steps of the plan.
 std::string whyHeadroomIsLost(const snapshot::Snapshot& snapshot, const SavingOptions& options,
+                              const HeadroomBaseline& baseline,
                               std::span<const RemovalPlan::Step> steps,
-                              const std::unordered_set<Symbol>& later);
+                              std::span<const RemovalPlan::Step> later);
 
 }  // namespace stowage::planning

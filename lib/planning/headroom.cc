@@ -7,7 +7,7 @@
 
 namespace stowage::planning {
 
-Headroom::Headroom(Layout& layout, bool promised)
+Headroom::Headroom(Layout& layout, bool promised, const HeadroomBaseline& earlier)
     : layout_(layout),
       had_room_(layout.nodes().size()),
       had_room_on_platform_(layout.nodes().size()),
@@ -20,9 +20,22 @@ Headroom::Headroom(Layout& layout, bool promised)
     const auto free = layout.room().freeOn(node);
     free_before_.emplace_back(free.begin(), free.end());
     if (!nodes[node].is_usable) continue;
-    had_room_[node] = !lose(node, false);
-    had_room_on_platform_[node] = is_mixed && !lose(node, true);
+    const Symbol& name = nodes[node].place.node;
+    had_room_[node] = !earlier.unprotected.contains(name) && !lose(node, false);
+    had_room_on_platform_[node] =
+        is_mixed && !earlier.unprotected_on_platform.contains(name) && !lose(node, true);
   }
+}
+
+HeadroomBaseline Headroom::baseline() const {
+  HeadroomBaseline baseline;
+  for (NodeId id = 0; id < layout_.nodes().size(); ++id) {
+    const Layout::Node& node = layout_.nodes()[id];
+    if (!node.is_usable) continue;
+    if (!had_room_[id]) baseline.unprotected.insert(node.place.node);
+    if (!had_room_on_platform_[id]) baseline.unprotected_on_platform.insert(node.place.node);
+  }
+  return baseline;
 }
 
 NodeId Headroom::firstFit(PodId id, bool keeps_platform) {

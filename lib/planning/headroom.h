@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "planning/headroom_baseline.h"
 #include "planning/layout.h"
 
 namespace stowage::planning {
@@ -16,7 +17,10 @@ namespace stowage::planning {
 class Headroom {
  public:
   // The promise is about the layout as it is now. Without `promised`, nothing is ever short.
-  Headroom(Layout& layout, bool promised);
+  // The nodes that an `earlier` baseline leaves unprotected stay so.
+  Headroom(Layout& layout, bool promised, const HeadroomBaseline& earlier = {});
+
+  [[nodiscard]] HeadroomBaseline baseline() const;
 
   struct Shortage {
     NodeId lost;

@@ -38,6 +38,7 @@ class PlanSearch {
   Outcome run(std::vector<NodeId> removable);
   // For each of the last run's removable nodes that stay.
   std::vector<Blocker> whyNodesStay(const Outcome& outcome);
+  [[nodiscard]] HeadroomBaseline headroomBaseline() const { return headroom_.baseline(); }
 
  private:
   struct Start {

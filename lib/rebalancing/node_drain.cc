@@ -84,7 +84,8 @@ void NodeDrain::end(Ending ending, const std::string& why) {
   if (has_started) return;
   const bool fails = ending == Ending::kRefused || ending == Ending::kNoPermission;
   step_.phase = fails ? Phase::kFailed : Phase::kSkipped;
-  if (fails) context_.reporter.notEmptied(*node_, step_);
+  if (fails) return context_.reporter.notEmptied(*node_, step_);
+  Reporter::dropped(step_, why);
 }
 
 void NodeDrain::abandon(const std::string& why) {

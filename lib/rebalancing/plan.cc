@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <unordered_map>
-#include <unordered_set>
 
 #include "conventions/node_keys.h"
 #include "planning/consolidation.h"
@@ -56,6 +55,7 @@ Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
   plan.worker_cost = removals.saving.workers.cost;
   plan.freed_cost = removals.saving.freed.cost;
   plan.notes = removals.saving.notes;
+  plan.headroom = removals.headroom;
   std::unordered_map<Symbol, double> costs;
   for (const auto& node : removals.saving.nodes) costs[node.name] = node.capacity.cost;
   for (const auto& removal : removals.steps) {
@@ -77,14 +77,12 @@ Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
 std::string whyHeadroomIsLost(const MoveRules& rules, const Plan& plan, const Plan::Step& next) {
   if (rules.config().rebalancing.relax.headroom) return {};
   std::vector<planning::RemovalPlan::Step> steps;
-  std::unordered_set<Symbol> later;
+  std::vector<planning::RemovalPlan::Step> later;
   for (const Plan::Step& step : plan.steps) {
     const bool is_empty = step.phase == Phase::kSucceeded && rules.podsToMove(step.node) == 0;
-    if (&step != &next && step.phase != Phase::kRunning && !is_empty) {
-      if (step.phase == Phase::kPending) later.insert(step.node);
-      continue;
-    }
-    planning::RemovalPlan::Step& counted = steps.emplace_back();
+    const bool has_begun = &step == &next || step.phase == Phase::kRunning || is_empty;
+    if (!has_begun && step.phase != Phase::kPending) continue;
+    planning::RemovalPlan::Step& counted = (has_begun ? steps : later).emplace_back();
     counted.node = step.node;
     for (const Plan::Move& move : step.moves) {
       if (!hasEnded(move.phase)) counted.moves.push_back({move.pod, step.node, move.to, {}});
@@ -94,7 +92,8 @@ std::string whyHeadroomIsLost(const MoveRules& rules, const Plan& plan, const Pl
   snapshot::Snapshot snapshot = withProfiles(rules);
   snapshot.objects.removeWhere<kubeapi::Pod>(
       [](const kubeapi::Pod& pod) { return snapshot::releaseOf(pod).has_value(); });
-  return planning::whyHeadroomIsLost(snapshot, savingOptionsOf(rules, {}), steps, later);
+  return planning::whyHeadroomIsLost(snapshot, savingOptionsOf(rules, {}), plan.headroom, steps,
+                                     later);
 }
 
 }  // namespace stowage::rebalancing

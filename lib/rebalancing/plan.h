@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/status.h"
 #include "kubeapi/pod.h"
+#include "planning/headroom_baseline.h"
 #include "snapshot/progress.h"
 
 namespace stowage::rebalancing {
@@ -72,7 +73,8 @@ struct Plan {
   std::vector<Missing> missing;      // after failed moves, also of other plans and leaders
   std::vector<std::string> notes;    // planning::Saving::notes
   std::vector<Released> released;
-  std::vector<Kept> blocking;  // pods that hold up a drain by others, and are not released
+  std::vector<Kept> blocking;           // pods that hold up a drain by others, and are not released
+  planning::HeadroomBaseline headroom;  // not part of the JSON
 };
 
 std::vector<Plan::Missing> missingPods(const History& history);

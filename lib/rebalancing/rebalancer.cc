@@ -32,6 +32,28 @@ std::vector<Plan::EarlierStep> stepsCarriedOut(Plan plan) {
   return std::move(plan.earlier);
 }
 
+// Logs the pending steps of a plan that `next` replaces. A plan that has not begun is refreshed in
+// every interval, so its steps count as dropped only if `next` lacks them.
+void logDroppedSteps(const Plan& last, const Plan& next, bool was_stopped) {
+  const auto unfinished = std::ranges::find_if(last.steps, [](const Plan::Step& step) {
+    return step.phase == Phase::kSkipped || step.phase == Phase::kFailed;
+  });
+  for (const Plan::Step& step : last.steps) {
+    if (step.phase != Phase::kPending) continue;
+    if (unfinished != last.steps.end()) {
+      Reporter::dropped(step, fmt::format("the plan has ended because node {} was not emptied: {}",
+                                          unfinished->node.view(), unfinished->message));
+    } else if (was_stopped) {
+      Reporter::dropped(step, "the plan has ended because rebalancing was stopped");
+    } else if (std::ranges::count(next.steps, step.node, &Plan::Step::node) == 0) {
+      const auto kept = std::ranges::find(next.kept, step.node.view(), &Plan::Kept::node);
+      Reporter::dropped(step, kept == next.kept.end()
+                                  ? "the node is gone"
+                                  : "the new plan keeps the node: " + kept->message);
+    }
+  }
+}
+
 }  // namespace
 
 Rebalancer::Rebalancer(Cluster& cluster, const base::Clock& clock, scheduling::EventSink& events,
@@ -204,6 +226,7 @@ void Rebalancer::replan(const MoveRules& rules, const std::stop_token& stop) {
   const base::SteadyTime began = context_.clock.now();
   drains_.clear();
   Plan last = std::exchange(plan_, makePlan(rules, {}, stop));
+  if (isEnabled() && !stop.stop_requested()) logDroppedSteps(last, plan_, was_stopped_);
   plan_.earlier = stepsCarriedOut(std::move(last));
   const base::SteadyTime now = context_.clock.now();
   next_plan_ = now + std::max(settings().interval, kRestPerPlan * (now - began));

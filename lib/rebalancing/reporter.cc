@@ -173,6 +173,10 @@ void Reporter::notEmptied(const kubeapi::Node& node, const Plan::Step& step) {
   onNode(node, "RebalanceFailed", "The node stays: " + step.message, true);
 }
 
+void Reporter::dropped(const Plan::Step& step, const std::string& why) {
+  base::log().info("plan step dropped", {{"node", step.node.view()}, {"reason", why}});
+}
+
 std::string Reporter::noteOf(const Plan::Move& move) {
   return fmt::format("Moving from node {0} to node {1}, so that {0} can be removed",
                      move.pod->spec.node_name.view(), move.to.view());

@@ -54,6 +54,8 @@ class Reporter {
   void emptying(const kubeapi::Node& node, const Plan::Step& step);
   void emptied(const kubeapi::Node& node, const Plan::Step& step);
   void notEmptied(const kubeapi::Node& node, const Plan::Step& step);
+  // Logs a step that is given up before its first move.
+  static void dropped(const Plan::Step& step, const std::string& why);
   void refilled() { nodes_refilled_.increment(); }
 
   static std::string noteOf(const Plan::Move& move);

@@ -309,6 +309,24 @@ TEST_F(RebalancerTest, StartsNoNodeIfNewPodsHaveTakenTheHeadroom) {
   EXPECT_EQ(cluster.plan().kept.size(), 4U);
 }
 
+TEST_F(RebalancerTest, LogsEveryDroppedStepWithItsReason) {
+  configure("maxConcurrentNodes: 1");
+  for (const char* name : {"d", "e", "f"}) cluster.setNode(node(name));
+  cluster.add(makePod("web").cpu("100m").edit(), {"a", "c", "d", "e", "f"});
+  for (int i = 0; i < 100 && cluster.evictions == 0; ++i) cluster.tick(5s);
+  const auto steps = cluster.plan().steps;
+  ASSERT_EQ(steps.size(), 4U);
+  cluster.add(makePod("late").owner("Job", "late").edit(), {steps[1].node});
+  ::testing::internal::CaptureStderr();
+  cluster.run(10min);
+  const std::string log = ::testing::internal::GetCapturedStderr();
+  // The third step starts in place of the second. Then a new plan replaces the fourth.
+  for (const auto& step : {steps[1], steps[3]}) {
+    EXPECT_THAT(log, ::testing::ContainsRegex("plan step dropped node=\"" + step.node.str() +
+                                              "[^\n]*it has arrived after the plan"));
+  }
+}
+
 TEST_F(RebalancerTest, EvictsNoPodIfItsTargetHasComeToTheZoneOfItsReplicas) {
   web();
   runUntilReserved();
