@@ -4,6 +4,7 @@
 cmake_minimum_required(VERSION 3.25)
 file(STRINGS VERSION STOWAGE_VERSION LIMIT_COUNT 1)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS VERSION)
+include(cmake/prefer_clang.cmake)
 project(stowage VERSION ${STOWAGE_VERSION} LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 20)
@@ -23,7 +24,7 @@ option(STOWAGE_BUILD_TESTS "Build unit and integration tests" ON)
 option(STOWAGE_BUILD_BENCH "Build benchmarks" OFF)
 option(STOWAGE_BUILD_FUZZ "Build libFuzzer targets (clang only)" OFF)
 option(STOWAGE_FAILPOINTS "Compile failpoints in (never in release builds)" ON)
-option(STOWAGE_QUICK_BUILD "Compile larger batches, and the code of tests without optimisation" OFF)
+option(STOWAGE_QUICK_BUILD "Compile larger batches, and optimise only the code in which tests spend their time" OFF)
 set(STOWAGE_SANITIZE "" CACHE STRING "Sanitizers for the whole build: address,undefined or thread")
 
 include(cmake/batches.cmake)

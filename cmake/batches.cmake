@@ -2,10 +2,12 @@
 # CMake's own CMAKE_UNITY_BUILD names them by absolute paths, and ccache would compile them again in every other checkout.
 # Releases are also built on small machines and in containers: their batches need less memory.
 set(default_batch 8)
-if(STOWAGE_QUICK_BUILD)
+if(STOWAGE_QUICK_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT STOWAGE_SANITIZE)
+  set(default_batch 128)
+elseif(STOWAGE_QUICK_BUILD)
   set(default_batch 24)
 endif()
-set(STOWAGE_BATCH ${default_batch} CACHE STRING "How many sources are compiled together; 1: each alone, as clang-tidy and editors want them")
+set(STOWAGE_BATCH ${default_batch} CACHE STRING "How many sources are compiled together; 1: each alone, as editors want them")
 set(STOWAGE_EDITED "" CACHE STRING "Regular expression of the targets that you edit: their sources are compiled alone, and not optimised")
 
 # stowage_batches(out name [TESTS] sources...): sources for target `name` that are `sources`, several in each.
@@ -14,7 +16,7 @@ function(stowage_batches out name)
   set(sources ${ARG_UNPARSED_ARGUMENTS})
   list(LENGTH sources count)
   if(STOWAGE_EDITED AND name MATCHES "${STOWAGE_EDITED}")
-    set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "-O0;-g0")
+    set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "-O0;-g1")
     set(count 1)
   endif()
   if(STOWAGE_BATCH LESS 2 OR count LESS 2)

@@ -29,6 +29,10 @@ find_program(CCACHE_PROGRAM ccache)
 if(CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE_PROGRAM})
 endif()
+if(STOWAGE_QUICK_BUILD)
+  # Huge pages save the compiler most of its page faults. Other C libraries ignore the variable.
+  list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env GLIBC_TUNABLES=glibc.malloc.hugetlb=1)
+endif()
 find_program(MOLD_PROGRAM mold)
 # A cross compiler finds only linkers whose names begin with its target.
 if(MOLD_PROGRAM AND NOT CMAKE_CROSSCOMPILING)

@@ -1,8 +1,21 @@
-# stowage_library(name DEPS ...): the static library of the folder it is called in, from every .cc below it but main.cc, and
+# stowage_optimise(target wanted): a quick build optimises only the libraries in which tests spend their time (docs/decisions/0019).
+function(stowage_optimise target wanted)
+  if(STOWAGE_QUICK_BUILD AND wanted)
+    # The linker keeps the first copy of each template, so every program must link the optimised libraries first.
+    target_link_options(${target} INTERFACE "$<BUILD_INTERFACE:-Wl,--whole-archive,$<TARGET_FILE:${target}>,--no-whole-archive>")
+    # Inlining only the smallest functions gives most of the speed, and leaves less code to optimise.
+    target_compile_options(${target} PRIVATE
+      "$<$<CXX_COMPILER_ID:Clang>:-mllvm=-inline-threshold=40;-mllvm=-inlinehint-threshold=40>")
+  elseif(STOWAGE_QUICK_BUILD AND NOT STOWAGE_SANITIZE)
+    target_compile_options(${target} PRIVATE -O0)
+  endif()
+endfunction()
+
+# stowage_library(name [OPTIMISED] DEPS ...): the static library of the folder it is called in, from every .cc below it but main.cc, and
 # failpoints.cc only where these are wanted: what is released cannot even be asked for them. Dependencies are PUBLIC on purpose:
 # include paths of third-party headers follow. ALONE: sources that change with every commit.
 function(stowage_library name)
-  cmake_parse_arguments(ARG "" "" "DEPS;PRIVATE_DEPS;ALONE" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED" "" "DEPS;PRIVATE_DEPS;ALONE" ${ARGN})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cc)
   list(FILTER sources EXCLUDE REGEX "/main\\.cc$")
   if(NOT STOWAGE_FAILPOINTS)
@@ -15,16 +28,7 @@ function(stowage_library name)
   add_library(${name} STATIC ${sources} ${ARG_ALONE})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} PRIVATE $<BUILD_INTERFACE:stowage_options> ${ARG_PRIVATE_DEPS})
   target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/lib> PRIVATE ${PROJECT_SOURCE_DIR})
-endfunction()
-
-# stowage_link_first(name libraries...): of several copies of a template or an inline function the linker keeps the first. If
-# that were the unoptimised one of a test, the libraries would run four times as long.
-function(stowage_link_first name)
-  foreach(library IN LISTS ARGN)
-    if(STOWAGE_QUICK_BUILD AND library MATCHES "^stowage_(testing_|it_)?(kubeapi|placement|scheduling|statefulgroup|scheduler|operator)$")
-      target_link_options(${name} PRIVATE "LINKER:--whole-archive,$<TARGET_FILE:${library}>,--no-whole-archive")
-    endif()
-  endforeach()
+  stowage_optimise(${name} ${ARG_OPTIMISED})
 endfunction()
 
 # stowage_test_helpers(name SOURCES ... DEPS ...): what several test programs share, compiled once.
@@ -34,6 +38,7 @@ function(stowage_test_helpers name)
   add_library(${name} STATIC ${sources})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} stowage_testing_paths GTest::gmock PRIVATE stowage_options)
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
+  stowage_optimise(${name} OFF)
 endfunction()
 
 # What `make asan`, `make tsan` and `make test` build.
@@ -77,7 +82,6 @@ function(stowage_test name)
   if(STOWAGE_QUICK_BUILD AND NOT ARG_OPTIMISED)
     target_compile_options(${name} PRIVATE -O0)
   endif()
-  stowage_link_first(${name} ${ARG_DEPS})
   if(ARG_LABEL STREQUAL unit)
     add_dependencies(unit-tests ${name})
   endif()

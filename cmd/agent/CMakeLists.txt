@@ -21,6 +21,7 @@ set(version_source ${PROJECT_SOURCE_DIR}/lib/base/version.cc)
 set_source_files_properties(${version_source} PROPERTIES
   INCLUDE_DIRECTORIES ${PROJECT_BINARY_DIR}/generated COMPILE_DEFINITIONS STOWAGE_VERSION="${PROJECT_VERSION}")
 add_executable(stowage-agent ${own_sources} ${shared_sources} ${version_source})
+stowage_optimise(stowage-agent OFF)
 add_dependencies(stowage-agent stowage_commit)
 target_include_directories(stowage-agent PRIVATE ${PROJECT_SOURCE_DIR})
 # The imported target of spdlog's headers would bring the shared fmt.

@@ -4,4 +4,5 @@ stowage_library(stowage_etcd_agent DEPS stowage_etcdagent stowage_kubeapi stowag
 target_include_directories(stowage_etcd_agent PUBLIC ${CMAKE_SOURCE_DIR})
 
 add_executable(stowage-etcd-agent main.cc)
+stowage_optimise(stowage-etcd-agent OFF)
 target_link_libraries(stowage-etcd-agent PRIVATE stowage_options stowage_etcd_agent)

@@ -4,4 +4,5 @@ stowage_library(stowage_kubectl_cmd DEPS stowage_statefulgroup stowage_explain s
 target_include_directories(stowage_kubectl_cmd PUBLIC ${CMAKE_SOURCE_DIR})
 
 add_executable(kubectl-stowage main.cc)
+stowage_optimise(kubectl-stowage OFF)
 target_link_libraries(kubectl-stowage PRIVATE stowage_options stowage_kubectl_cmd)

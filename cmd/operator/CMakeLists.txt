@@ -4,4 +4,5 @@ stowage_library(stowage_operator_cmd DEPS stowage_statefulgroup stowage_conventi
 target_include_directories(stowage_operator_cmd PUBLIC ${CMAKE_SOURCE_DIR})
 
 add_executable(stowage-operator main.cc)
+stowage_optimise(stowage-operator OFF)
 target_link_libraries(stowage-operator PRIVATE stowage_options stowage_operator_cmd)

@@ -4,4 +4,5 @@ stowage_library(stowage_scheduler_cmd DEPS stowage_scheduling stowage_simulation
 target_include_directories(stowage_scheduler_cmd PUBLIC ${CMAKE_SOURCE_DIR})
 
 add_executable(stowage-scheduler main.cc)
+stowage_optimise(stowage-scheduler OFF)
 target_link_libraries(stowage-scheduler PRIVATE stowage_options stowage_scheduler_cmd)

@@ -1,1 +1,1 @@
-stowage_library(stowage_placement DEPS stowage_base)
+stowage_library(stowage_placement OPTIMISED DEPS stowage_base)

@@ -1,1 +1,1 @@
-stowage_library(stowage_planning DEPS stowage_input)
+stowage_library(stowage_planning OPTIMISED DEPS stowage_input)

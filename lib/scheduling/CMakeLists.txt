@@ -1,1 +1,1 @@
-stowage_library(stowage_scheduling DEPS stowage_kubeapi stowage_conventions stowage_placement stowage_config stowage_dra)
+stowage_library(stowage_scheduling OPTIMISED DEPS stowage_kubeapi stowage_conventions stowage_placement stowage_config stowage_dra)

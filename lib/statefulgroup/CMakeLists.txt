@@ -1,1 +1,1 @@
-stowage_library(stowage_statefulgroup DEPS stowage_kubeapi stowage_controlloop PRIVATE_DEPS nlohmann_json::nlohmann_json)
+stowage_library(stowage_statefulgroup OPTIMISED DEPS stowage_kubeapi stowage_controlloop PRIVATE_DEPS nlohmann_json::nlohmann_json)

@@ -1,20 +1,13 @@
 # Fuzz targets (fuzz_target.h). With preset fuzz: one libFuzzer program <target>_fuzz each. In every
 # build with tests: stowage_fuzz_replay_test runs all of them on tests/fuzz/corpus/<target>/.
-if(STOWAGE_BUILD_TESTS)
-  stowage_test(stowage_fuzz_replay_test SOURCES replay_main.cc fuzz_target.cc DEPS stowage_base)
-endif()
-
 add_custom_target(fuzz-targets)
 
 # stowage_fuzz_target(names... SOURCES files DEPS targets): the targets that `files` register.
 # Every name needs seeds in corpus/<name>/.
 function(stowage_fuzz_target)
   cmake_parse_arguments(ARG "" "" "SOURCES;DEPS" ${ARGN})
-  if(STOWAGE_BUILD_TESTS)
-    target_sources(stowage_fuzz_replay_test PRIVATE ${ARG_SOURCES})
-    target_link_libraries(stowage_fuzz_replay_test PRIVATE ${ARG_DEPS})
-    stowage_link_first(stowage_fuzz_replay_test ${ARG_DEPS})
-  endif()
+  set(replay_sources ${replay_sources} ${ARG_SOURCES} PARENT_SCOPE)
+  set(replay_libraries ${replay_libraries} ${ARG_DEPS} PARENT_SCOPE)
   if(STOWAGE_BUILD_FUZZ)
     list(GET ARG_UNPARSED_ARGUMENTS 0 first)
     add_library(fuzz_objects_${first} OBJECT ${ARG_SOURCES} fuzz_target.cc)
@@ -56,3 +49,10 @@ stowage_fuzz_target(http_request signed_token
 
 stowage_fuzz_target(scheduler_config cluster_file manifest_file
   SOURCES files_fuzz.cc DEPS stowage_input)
+
+if(STOWAGE_BUILD_TESTS)
+  # The names of the etcd agent clash with those of the operator, so its source stays out of the batch.
+  list(REMOVE_ITEM replay_sources etcd_agent_fuzz.cc)
+  stowage_test(stowage_fuzz_replay_test SOURCES replay_main.cc fuzz_target.cc ${replay_sources} DEPS stowage_base ${replay_libraries})
+  target_sources(stowage_fuzz_replay_test PRIVATE etcd_agent_fuzz.cc)
+endif()
