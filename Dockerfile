@@ -29,7 +29,7 @@ COPY cmake cmake
 COPY lib lib
 COPY cmd cmd
 COPY packaging packaging
-COPY scripts/missing_packages.sh scripts/hardened.py scripts/
+COPY scripts/missing_packages.sh scripts/hardened.py scripts/bench.mk scripts/release.mk scripts/
 COPY scripts/image scripts/image
 COPY scripts/package scripts/package
 

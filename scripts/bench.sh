@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs every benchmark of single parts in a release build: bench.sh BUILD_DIR
-# The other programs in that folder take arguments, and have their own targets in the Makefile.
+# The other programs in that folder take arguments, and have their own targets in bench.mk.
 set -euo pipefail
 build=${1:?usage: bench.sh BUILD_DIR}
 found=no

@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -19,7 +19,8 @@ usage: full.sh [PART...]        make full PARTS="PART..."
 Without a part, all of them: ${PARTS[*]}
 A part that fails does not stop the others. The last lines say what ran, how long it took and what failed.
 
-  tidy     clang-tidy on all sources of the programs     release   the optimised programs, whose warnings are errors
+  tidy     clang-tidy on all sources     release   the optimised programs, whose warnings are errors
+  gcc      the development build and the unit tests with gcc
   conformance  300,000 generated cases beside kube-scheduler's own code, of each version: ${versions[*]}
   cel          100,000 generated device selectors beside the CEL package of Kubernetes
   allocator    100,000 generated pods with resource claims beside the allocator of each version
@@ -126,7 +127,7 @@ part() {
     plans) step "$1" env CLUSTERS=2000 tests/plans/plans_test.py "$BUILD"
       step "$1-answers" env CLUSTERS=500 tests/plans/answers_test.py "$BUILD" ;;
     rebalance) make --no-print-directory check-deps PACKAGES=iproute2
-      step "$1-stories" env STOWAGE_STORIES=20000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
+      step "$1-stories" env STOWAGE_STORIES=20000 STOWAGE_CLUSTERS=2000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1-trouble" env STOWAGE_LEADER_KILLS=50 STOWAGE_OUTAGE_SECONDS=90 tests/integration/rebalancing/trouble_test.py "$BUILD" -k leaders_die -k outage
       step "$1-sample" tests/integration/rebalancing/sample_test.py "$BUILD"
       step "$1" tests/integration/rebalancing/comparison_test.py "$BUILD" ;;
@@ -138,7 +139,7 @@ part() {
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
     report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;
     demo) step "$1" make demo ;;
-    install | package | publish | site) step "$1" make "$1-test" ;;
+    gcc | install | package | publish | site) step "$1" make "$1-test" ;;
     arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;
     e2e) end_to_end ;;

@@ -43,3 +43,17 @@ jobs:
       - run: .ci/run
         env:
           CCACHE_MAXSIZE: 1G
+          STOWAGE_TIDY_BASE: ${{ github.event.pull_request.base.sha || (!github.event.created && !github.event.forced && github.event.before) || '' }}
+
+  newcomer:
+    name: The README's commands on Ubuntu
+    permissions:
+      contents: read
+    timeout-minutes: 90
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: make demo
+      - run: make test

@@ -14,8 +14,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [asan, tsan, rebalance-tsan, fuzz]
-    timeout-minutes: 240
+        part: [asan, tsan, rebalance-tsan, fuzz, gcc, release, tidy]
+    timeout-minutes: 360
     runs-on: ubuntu-24.04
     container:
       image: debian:12
@@ -40,3 +40,4 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           FUZZ_SECONDS: "120"
+          STOWAGE_TIDY_BATCH: "1" # finds includes that only a neighbour in a batch has

@@ -1,0 +1,85 @@
+# The benchmark targets. The Makefile includes this file.
+.PHONY: bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting \
+  bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing
+
+##@ Benchmarks
+
+bench: check-deps ## build and run the benchmarks (release build)
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release
+	scripts/bench.sh build/release
+
+bench-packing: check-deps ## compare placement policies on the traces in DATA=folder and on generated workloads: OUT=file.json SEEDS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release packing_quality
+	build/release/bench/packing_quality $(if $(DATA),--data $(DATA)) --seeds $(or $(SEEDS),10) --out $(or $(OUT),build/packing.json)
+	$(if $(DATA),bench/packing_quality/plot.py $(or $(OUT),build/packing.json) $(basename $(or $(OUT),build/packing.json)).svg)
+
+bench-packing-live: check-deps check-go ## run a trace on the real scheduler and compare with the replay: DATA PERCENT SEED MODES
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler packing_live_workload
+	$(CONTROLPLANE) build
+	bench/packing_live/run.py
+
+bench-device-packing: check-deps ## compare policies on GPU shares and MIG partitions through resource claims: DATA SEEDS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release device_packing
+	build/release/bench/device_packing $(if $(DATA),--data $(DATA),--workloads mig) --seeds $(or $(SEEDS),3)
+
+bench-device-packing-live: check-deps check-go ## compare Stowage with kube-scheduler on GPU shares, on a real kube-apiserver: DATA TRACE PERCENT SEED SIDES
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler device_packing
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	bench/cluster/device_packing.py
+
+bench-cluster: check-deps check-go ## compare Stowage with kube-scheduler, or with an earlier build, on a real kube-apiserver: NODES PODS WORKLOADS REPEAT RATE BEFORE
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	source scripts/lib/common.sh; require_go
+	(cd tests/controlplane && go test ./load && go build -o $(CURDIR)/build/release/bench-load ./load)
+	bench/cluster/run.py
+
+bench-waiting: check-deps check-go ## measure how soon a new pod is bound while 10,000 other pods wait: NODES WAITING KINDS ROUNDS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	$(CONTROLPLANE) build
+	bench/cluster/waiting.py
+
+bench-gangs: check-deps check-go ## compare Stowage with kube-scheduler on a gang of 512 pods: NODES MEMBERS SIDES REPEAT
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	bench/cluster/gangs.py
+
+bench-devices: check-deps check-go ## compare Stowage with kube-scheduler on pods with resource claims: NODES PODS SIDES REPEAT
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	$(CONTROLPLANE) build etcd kube-apiserver kubectl kube-scheduler
+	bench/cluster/devices.py
+
+bench-operator: check-deps check-go ## measure how soon a lost member returns while another namespace changes 1,000 groups: GROUPS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-operator
+	$(CONTROLPLANE) build
+	bench/operator/turns.py --groups $(or $(GROUPS),1000)
+
+bench-simulate: check-deps ## measure kubectl stowage simulate and explain on a generated cluster: NODES PODS REPEAT ONLY
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release kubectl-stowage
+	bench/simulate/run.py
+
+bench-plans: check-deps ## compare the savings of simulate --consolidate and --compare: DATA=folder SEEDS ONLY
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release kubectl-stowage
+	bench/simulate/plans.py
+
+bench-single-replicas: check-deps ## measure what single replicas cost a plan, with and without startFirst: SEEDS
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release kubectl-stowage
+	bench/simulate/single_replicas.py
+
+bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with the rebalancer: DATA=folder MODE INTERVAL
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release rebalancing_quality
+	for role in CN HN; do build/release/bench/rebalancing_quality "$(DATA)/dlrm2025" $$role $(or $(MODE),Enabled) $(or $(INTERVAL),24h); done
