@@ -25,7 +25,7 @@ struct ClusterView {
   base::Rng& rng;                     // picks the node at which a search for victims begins
   const base::Clock& clock;
   const AvoidedByAll* avoided_by_all = &kNoneAvoided;
-  bool passes_holds = false;  // room was promised to the pod before any gang got it
+  bool has_reservation = false;  // the pod has inherited the reservation of a move
 };
 
 }  // namespace stowage::scheduling

@@ -15,15 +15,9 @@ using placement::FilterResult;
 using placement::Fit;
 using placement::NodeIndex;
 
-// A nominated pod of the same name is the pod itself, or its predecessor
-// (queue/restart_reservations.h).
-bool isNamesake(const kubeapi::Pod& pod, const kubeapi::Pod& nominated) {
-  return nominated.meta.name == pod.meta.name && nominated.meta.ns == pod.meta.ns;
-}
-
-// For a hold of the same priority on a node with these nominated pods.
+// For a hold of the same priority on a node with these reservations.
 bool goesBefore(const Nominator& nominator, const Gang& gang, const GangHold& other,
-                const std::vector<kubeapi::PodPtr>& nominated) {
+                const std::vector<Reservation>& on_node) {
   using Reason = GangHold::Reason;
   const auto found = nominator.holds().find(gang.key);
   const GangHold* own = found == nominator.holds().end() ? nullptr : &found->second;
@@ -32,17 +26,16 @@ bool goesBefore(const Nominator& nominator, const Gang& gang, const GangHold& ot
   // Two gangs that hold the same room would otherwise block each other.
   return own != nullptr && own->number < other.number &&
          std::ranges::any_of(
-             nominated,
-             [&](const kubeapi::PodPtr& each) { return nominator.holdOf(each->meta.uid) == own; });
+             on_node, [&](const Reservation& each) { return nominator.holdOf(each) == own; });
 }
 
-std::vector<kubeapi::PodPtr> nominatedBefore(const ClusterView& view, const Attempt& attempt,
-                                             const Symbol& node) {
+std::vector<const Reservation*> blockingReservations(const ClusterView& view,
+                                                     const Attempt& attempt, const Symbol& node) {
   const bool in_trial = attempt.gang != nullptr && attempt.gang->gang != nullptr;
   const Gang* gang = in_trial                         ? attempt.gang->gang
                      : view.nominator.holds().empty() ? nullptr
                                                       : view.cache.gangs().of(attempt.pod.meta.uid);
-  return scheduling::nominatedBefore(view, attempt.pod, gang, node);
+  return scheduling::blockingReservations(view, attempt.pod, gang, node);
 }
 
 FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
@@ -59,13 +52,13 @@ FilterResult checkHeldDevices(ProfileRunner& profile, const Attempt& attempt) {
 // Fits, if no nominated pod concerns the pod.
 FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profile,
                                   const Attempt& attempt, NodeIndex node) {
-  const auto before = nominatedBefore(view, attempt, view.cache.nodeAt(node).name);
+  const auto before = blockingReservations(view, attempt, view.cache.nodeAt(node).name);
   if (before.empty()) return {};
   Trial trial(view.cache);
   bool holds_devices = false;
-  for (const kubeapi::PodPtr& pod : before) {
-    trial.putOn(pod, node);
-    const GangHold* hold = view.nominator.holdOf(pod->meta.uid);
+  for (const Reservation* reservation : before) {
+    trial.putOn(reservation->pod, node);
+    const GangHold* hold = view.nominator.holdOf(*reservation);
     holds_devices |= hold != nullptr && hold->has_devices;
   }
   const FilterResult result = profile.search().checkNow(attempt, node);
@@ -74,26 +67,26 @@ FilterResult checkBesideNominated(const ClusterView& view, ProfileRunner& profil
 
 }  // namespace
 
-std::vector<kubeapi::PodPtr> nominatedBefore(const ClusterView& view, const kubeapi::Pod& pod,
-                                             const Gang* gang, const Symbol& node) {
-  const std::vector<kubeapi::PodPtr>& nominated = view.nominator.on(node);
-  // A preemptor has evicted pods for its node, and the volume of a restarting pod may be there.
-  const bool passes_holds =
-      view.passes_holds ||
-      (!view.nominator.holds().empty() &&
-       std::ranges::any_of(nominated, [&](const auto& each) { return isNamesake(pod, *each); }));
-  std::vector<kubeapi::PodPtr> before;
-  for (const kubeapi::PodPtr& other : nominated) {
-    if (other->spec.priority < pod.spec.priority || isNamesake(pod, *other)) continue;
-    if (const GangHold* hold = view.nominator.holdOf(other->meta.uid)) {
-      if (passes_holds || (gang != nullptr && gang->key == hold->gang)) continue;
-      if (gang != nullptr && other->spec.priority == pod.spec.priority &&
-          goesBefore(view.nominator, *gang, *hold, nominated))
+std::vector<const Reservation*> blockingReservations(const ClusterView& view,
+                                                     const kubeapi::Pod& pod, const Gang* gang,
+                                                     const Symbol& node) {
+  const std::vector<Reservation>& on_node = view.nominator.on(node);
+  const bool has_own =
+      view.has_reservation ||
+      std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
+  std::vector<const Reservation*> blocking;
+  for (const Reservation& other : on_node) {
+    if (other.highestBlockedPriority() < pod.spec.priority || other.isFor(pod)) continue;
+    if (has_own && other.precedence().yields_to_other_kinds) continue;
+    if (const GangHold* hold = view.nominator.holdOf(other); hold != nullptr && gang != nullptr) {
+      if (gang->key == hold->gang) continue;
+      if (other.pod->spec.priority == pod.spec.priority &&
+          goesBefore(view.nominator, *gang, *hold, on_node))
         continue;
     }
-    before.push_back(other);
+    blocking.push_back(&other);
   }
-  return before;
+  return blocking;
 }
 
 std::string heldRoomText(const GangHold& hold) {
@@ -108,8 +101,9 @@ const GangHold* holdThatBlocks(const ClusterView& view, ProfileRunner& profile,
   if (view.nominator.holds().empty()) return nullptr;
   for (const NodeFilterResult& each : blocked) {
     if (!attempt.allows(each.node)) continue;
-    for (const auto& pod : nominatedBefore(view, attempt, view.cache.nodeAt(each.node).name)) {
-      const GangHold* hold = view.nominator.holdOf(pod->meta.uid);
+    for (const Reservation* reservation :
+         blockingReservations(view, attempt, view.cache.nodeAt(each.node).name)) {
+      const GangHold* hold = view.nominator.holdOf(*reservation);
       if (hold == nullptr) continue;
       if (profile.search().checkNow(attempt, each.node).fit == Fit::kFits) return hold;
       break;
@@ -141,11 +135,27 @@ std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, Prof
   return blocked;
 }
 
+bool fitsOnNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
+                NodeIndex node) {
+  const bool rejected = profile.search().preFilter(attempt).has_value();
+  profile.search().endDecision();
+  return !rejected && checkWithNominated(view, profile, attempt, node).fit == Fit::kFits;
+}
+
+bool fitsOnAnyNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt) {
+  const bool rejected = profile.search().preFilter(attempt).has_value();
+  profile.search().endDecision();
+  return !rejected && !profile.search()
+                           .feasibleNodes(attempt, blockedByNominations(view, profile, attempt))
+                           .empty();
+}
+
 FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,
                                const Attempt& attempt, NodeIndex node) {
   Trial trial(view.cache);
-  for (const kubeapi::PodPtr& pod : nominatedBefore(view, attempt, view.cache.nodeAt(node).name))
-    trial.putOn(pod, node);
+  for (const Reservation* reservation :
+       blockingReservations(view, attempt, view.cache.nodeAt(node).name))
+    trial.putOn(reservation->pod, node);
   PodInspection found = profile.diagnosis().inspectNode(attempt, {}, node);
   return found.nodes.empty() ? FilterFacts() : std::move(found.nodes.front().facts);
 }

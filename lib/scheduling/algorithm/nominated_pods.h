@@ -1,5 +1,5 @@
-// How nominated pods (queue/nominator.h) bear on a decision: a node on which pods of the same or a
-// higher priority are nominated must take the pod beside them, and without them. Pure.
+// The fit check that respects reservations (queue/reservation.h): a node must take the pod both
+// with the reservations that block it and without them. Pure.
 // Source of the semantics: kube-scheduler framework/runtime/framework.go
 // (RunFilterPluginsWithNominatedPods), v1.36.3.
 #pragma once
@@ -14,9 +14,10 @@
 
 namespace stowage::scheduling {
 
-// The nominated pods of the node whose resources the pod must leave alone. `gang` may be null.
-std::vector<kubeapi::PodPtr> nominatedBefore(const ClusterView& view, const kubeapi::Pod& pod,
-                                             const Gang* gang, const Symbol& node);
+// The reservations on the node whose capacity the pod must leave alone. `gang` may be null.
+std::vector<const Reservation*> blockingReservations(const ClusterView& view,
+                                                     const kubeapi::Pod& pod, const Gang* gang,
+                                                     const Symbol& node);
 
 // Begins the sentence of a pod's condition that names the gang. kubectl stowage explain looks for
 // it.
@@ -33,6 +34,11 @@ placement::FilterResult checkWithNominated(const ClusterView& view, ProfileRunne
 // The nodes that nominations keep from this pod, by ascending slot, with the result of the filters.
 std::vector<NodeFilterResult> blockedByNominations(const ClusterView& view, ProfileRunner& profile,
                                                    const Attempt& attempt);
+
+// Whether decide() could place the pod without a preemption. Extenders are not asked.
+bool fitsOnNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
+                placement::NodeIndex node);
+bool fitsOnAnyNode(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt);
 
 // The facts of the filters about a node that blockedByNominations() lists, with its nominated pods.
 FilterFacts factsWithNominated(const ClusterView& view, ProfileRunner& profile,

@@ -75,8 +75,9 @@ void Evictions::startGang(std::span<const PodStatusPatch> nominations,
 // Our pods of lower priority that are nominated there look for another node at once. The
 // nominations of other schedulers are theirs to clear.
 void Evictions::clearLowerNominations(const kubeapi::Pod& preemptor, const Symbol& node) {
-  const std::vector<kubeapi::PodPtr> nominated = context_.nominator.on(node);
-  for (const kubeapi::PodPtr& pod : nominated) {
+  const std::vector<Reservation> nominated = context_.nominator.on(node);
+  for (const Reservation& reservation : nominated) {
+    const kubeapi::PodPtr& pod = reservation.pod;
     if (pod->spec.priority >= preemptor.spec.priority) continue;
     QueuedPod* entry = context_.queue.find(pod->meta.uid);
     if (entry == nullptr || entry->held) continue;
@@ -132,11 +133,7 @@ bool Evictions::fitsElsewhere(const QueuedPod& entry) const {
   // Nodes that extenders rejected look feasible here.
   if (!entry.requeued_in_hold || (entry.unschedulable_plugins & kExtenderRejector) != 0)
     return false;
-  ProfileRunner& profile = *context_.profiles[entry.profile];
-  const Attempt attempt{*entry.pod, entry.shape};
-  return !profile.search()
-              .feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt))
-              .empty();
+  return fitsOnAnyNode(cluster_, *context_.profiles[entry.profile], {*entry.pod, entry.shape});
 }
 
 void Evictions::evictAll(PendingPreemption& pending) {

@@ -46,7 +46,7 @@ void HeldRoom::set(const Gang& gang, GangHold::Reason reason, const AmountsByNod
     if (held.contains(node) || (amounts.empty() && !has_devices)) continue;
     const kubeapi::PodPtr pod = gangPlaceholder(key, amounts, priority, ++last_number_);
     held[node] = {amounts, pod};
-    nominator.addPlaceholder(pod, node, key);
+    nominator.reserve({ReservationKind::kGang, pod, node, key});
   }
   if (ended > 0 && has_devices) requeueHeldBack();
 }

@@ -63,14 +63,7 @@ PodSignature::Known KnownFailures::knownOf(QueuedPod& entry) {
 
 // For tests: what is known must be what an attempt would find.
 bool KnownFailures::fitsNowhere(const QueuedPod& entry) const {
-  ProfileRunner& profile = *context_.profiles[entry.profile];
-  const Attempt attempt{*entry.pod, entry.shape};
-  const bool fits = !profile.search().preFilter(attempt) &&
-                    !profile.search()
-                         .feasibleNodes(attempt, blockedByNominations(cluster_, profile, attempt))
-                         .empty();
-  profile.search().endDecision();
-  return !fits;
+  return !fitsOnAnyNode(cluster_, *context_.profiles[entry.profile], {*entry.pod, entry.shape});
 }
 
 bool KnownFailures::rejectIfKnown(QueuedPod& entry) {

@@ -1,7 +1,6 @@
 #include "scheduling/cycle/move_reservations.h"
 
 #include <algorithm>
-#include <limits>
 #include <memory>
 #include <utility>
 
@@ -16,12 +15,10 @@ namespace {
 
 constexpr const char* kReservationsExpired = "the reservations have expired";
 
-// With the highest priority, since even an important pod should take other room if there is any.
 kubeapi::PodPtr placeholderOf(const kubeapi::Pod& pod) {
   auto copy = std::make_shared<kubeapi::Pod>(pod);
   copy->meta.uid = pod.meta.uid.str() + "/move";
   copy->spec.node_name = {};
-  copy->spec.priority = std::numeric_limits<std::int32_t>::max();
   copy->status = {};
   return copy;
 }
@@ -51,7 +48,8 @@ class MoveReservations::Lifted {
     }
   }
   ~Lifted() {
-    for (const Move* move : moves_) nominator_.decide(move->placeholder, move->planned.to);
+    for (const Move* move : moves_)
+      nominator_.reserve({ReservationKind::kMove, move->placeholder, move->planned.to});
   }
   Lifted(const Lifted&) = delete;
   Lifted& operator=(const Lifted&) = delete;
@@ -81,7 +79,7 @@ std::string MoveReservations::reserve(const Symbol& source, std::span<const Plan
     const kubeapi::PodPtr& pod =
         move.replacement != nullptr ? move.replacement : context_.cache.find(move.uid)->pod;
     moves_.push_back({move, source, placeholderOf(*pod)});
-    nominate(context_, moves_.back().placeholder, move.to);
+    context_.nominator.reserve({ReservationKind::kMove, moves_.back().placeholder, move.to});
   }
   return {};
 }
@@ -202,14 +200,8 @@ bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPla
   const placement::NodeIndex index = context_.cache.state().findNode(node);
   if (index == placement::kNoNode) return false;
   ClusterView view = cluster_;
-  view.passes_holds = pod.reserved_node != nullptr;
-  const auto fits = [&] {
-    const Attempt attempt{pod.pod, pod.shape};
-    const bool rejected = profile.search().preFilter(attempt).has_value();
-    profile.search().endDecision();
-    return !rejected &&
-           checkWithNominated(view, profile, attempt, index).fit == placement::Fit::kFits;
-  };
+  view.has_reservation = pod.reserved_node != nullptr;
+  const auto fits = [&] { return fitsOnNode(view, profile, {pod.pod, pod.shape}, index); };
   if (fits()) return false;
   Trial trial(context_.cache);
   for (const Move& move : moves_) {
@@ -263,7 +255,7 @@ Decision MoveReservations::decideBesideMoves(ProfileRunner& profile, PodToPlace 
     free(*own);
     pod.reserved_node = &own->planned.to;
     view.preemption = nullptr;
-    view.passes_holds = true;
+    view.has_reservation = true;
   }
   Decision decision = own != nullptr && fitsAfterEvictions(profile, pod, own->planned.to)
                           ? Decision{WaitForEvictions{own->planned.to}, {}}

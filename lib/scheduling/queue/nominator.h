@@ -1,31 +1,21 @@
-// Nominator: the nominated nodes of waiting pods: of ours by preemption, of other schedulers' pods
-// by their status. Pods of a lower or equal priority must leave the resources of nominated pods
-// alone. A nomination of ours counts from the decision on; older states that the watch still shows
-// do not end it. Single-threaded. Memory follows the number of nominated pods. Source of the
-// semantics: kube-scheduler backend/queue/nominator.go, v1.36.3, which ignores the pods of other
-// schedulers (docs/deviations.md).
+// Nominator: all reservations (reservation.h), by node. A nomination of ours counts from the
+// decision on, and older states that the watch still shows do not end it. Single-threaded.
+// Source of the semantics: kube-scheduler backend/queue/nominator.go, v1.36.3, which ignores the
+// pods of other schedulers (docs/deviations.md).
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "kubeapi/pod.h"
-#include "scheduling/cache/gangs/membership.h"
+#include "scheduling/queue/reservation.h"
 
 namespace stowage::scheduling {
 
 using base::Symbol;
-
-// Room that is held for a gang. Its placeholders are nominated for their nodes.
-struct GangHold {
-  enum class Reason : std::uint8_t { kMinResources, kBelowMinimum, kFirstInQueue };
-  GangKey gang;
-  Reason reason = Reason::kMinResources;
-  std::uint64_t number = 0;  // older holds have lower ones
-  bool has_devices = false;  // no other pod gets the devices of its nodes
-};
 
 class Nominator {
  public:
@@ -34,10 +24,12 @@ class Nominator {
   void setHold(const GangHold& hold) { holds_[hold.gang] = hold; }
   // After its placeholders have been forgotten.
   void endHold(const GangKey& gang) { holds_.erase(gang); }
-  void addPlaceholder(const kubeapi::PodPtr& placeholder, const Symbol& node, const GangKey& gang);
   [[nodiscard]] const Holds& holds() const { return holds_; }
-  // Null: the nominated pod is no placeholder of a gang.
-  [[nodiscard]] const GangHold* holdOf(const Symbol& uid) const;
+  // Returns null unless the reservation belongs to a gang.
+  [[nodiscard]] const GangHold* holdOf(const Reservation& reservation) const;
+
+  // Adds a reservation that the API server knows nothing about. forget() ends it.
+  void reserve(Reservation reservation) { put({std::move(reservation), true}); }
 
   // Each of these returns the node on which the pod's nomination ended; "": none ended.
 
@@ -50,10 +42,11 @@ class Nominator {
 
   // The pod's nominated node; "": it has none.
   [[nodiscard]] Symbol nodeOf(const Symbol& uid) const;
-  // The pods that are nominated for the node.
-  [[nodiscard]] const std::vector<kubeapi::PodPtr>& on(const Symbol& node) const;
-  // Nodes with nominated pods, in no order.
-  [[nodiscard]] const std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>>& nodes() const {
+  // Returns null if there is none.
+  [[nodiscard]] const Reservation* find(const Symbol& uid) const;
+  [[nodiscard]] const std::vector<Reservation>& on(const Symbol& node) const;
+  // Nodes with reservations, in no order.
+  [[nodiscard]] const std::unordered_map<Symbol, std::vector<Reservation>>& nodes() const {
     return by_node_;
   }
   [[nodiscard]] bool empty() const { return by_node_.empty(); }
@@ -64,17 +57,14 @@ class Nominator {
   [[nodiscard]] bool nameReplicas() const { return naming_replicas_ > 0; }
 
  private:
-  struct Nomination {
-    kubeapi::PodPtr pod;
-    Symbol node;
+  struct Nomination : Reservation {
     bool unconfirmed = false;  // decided by us; the watch does not show it yet
   };
   Symbol put(Nomination nomination);
 
   std::unordered_map<Symbol, Nomination> nominations_;  // by uid
-  std::unordered_map<Symbol, std::vector<kubeapi::PodPtr>> by_node_;
+  std::unordered_map<Symbol, std::vector<Reservation>> by_node_;
   Holds holds_;
-  std::unordered_map<Symbol, GangKey> placeholders_;  // by uid
   std::uint64_t version_ = 0;
   std::size_t naming_replicas_ = 0;  // pods in by_node_
 };

@@ -1,6 +1,6 @@
 // RestartReservations: members of StatefulGroups whose pod the operator has deleted in order to
 // recreate it. The resources on the node stay reserved for a while for the next pod of the same
-// name: the deleted pod is nominated for its old node (nominator.h). Single-threaded. Memory: a
+// name: a reservation (reservation.h) counts the deleted pod there. Single-threaded. Memory: a
 // bounded number of pods in each namespace, each for kTime.
 #pragma once
 

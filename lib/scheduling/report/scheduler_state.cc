@@ -47,11 +47,9 @@ void saveQueue(Context& context, SchedulerState& state) {
 }
 
 void saveReservations(const Context& context, SchedulerMemory& memory) {
-  for (const auto& [node, pods] : context.nominator.nodes()) {
-    for (const kubeapi::PodPtr& pod : pods) {
-      const bool deleted = !pod->spec.node_name.empty();  // a waiting pod has no node
-      if (deleted && context.reservations.keeps(pod->meta.ns, pod->meta.name))
-        memory.reserved.push_back(pod);
+  for (const auto& [node, reservations] : context.nominator.nodes()) {
+    for (const Reservation& each : reservations) {
+      if (each.kind == ReservationKind::kRestart) memory.reserved.push_back(each.pod);
     }
   }
 }

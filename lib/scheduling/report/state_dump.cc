@@ -77,7 +77,7 @@ DumpedNode describe(const Context& context, const NodeInfo& info, bool with_pods
   }
   if (!with_pods) return out;
   for (const CachedPod* pod : info.pods) out.pods.push_back({pod->pod, pod->assumed});
-  out.promised = context.nominator.on(info.name);
+  for (const Reservation& each : context.nominator.on(info.name)) out.promised.push_back(each.pod);
   out.failures = context.outcomes.on(info.name, context.clock.now());
   return out;
 }

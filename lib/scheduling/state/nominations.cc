@@ -13,9 +13,9 @@ using placement::NodeIndex;
 
 constexpr std::string_view kNominationEnded = "AssignedPodDelete";
 
-// Pods of the same or a lower priority left the resources of the nominated pod alone. Now they may
-// have them.
-void requeueAfterNomination(Context& context, const kubeapi::Pod& pod, const Symbol& node) {
+// Pods up to `highest_priority` left the reserved resources alone. Now they may have them.
+void requeueAfterNomination(Context& context, const kubeapi::Pod& pod, const Symbol& node,
+                            std::int32_t highest_priority) {
   const NodeIndex index = node.empty() ? placement::kNoNode : context.cache.state().findNode(node);
   if (index == placement::kNoNode) return;
   const std::vector<kubeapi::HostPort> ports = kubeapi::hostPorts(pod);
@@ -27,24 +27,32 @@ void requeueAfterNomination(Context& context, const kubeapi::Pod& pod, const Sym
   event.node = &view;
   event.freed = &ports;
   event.pod_before = &pod;
-  event.highest_priority = pod.spec.priority;
+  event.highest_priority = highest_priority;
   requeuePods(context, event);
+}
+
+void endReservation(Context& context, const kubeapi::Pod& pod, const Symbol& placed_on) {
+  const Reservation* reservation = context.nominator.find(pod.meta.uid);
+  if (reservation == nullptr) return;
+  const std::int32_t blocked = reservation->highestBlockedPriority();
+  const Symbol node = context.nominator.forget(pod.meta.uid);
+  if (node != placed_on) requeueAfterNomination(context, pod, node, blocked);
 }
 
 }  // namespace
 
 void nominate(Context& context, const kubeapi::PodPtr& pod, const Symbol& node) {
-  requeueAfterNomination(context, *pod, context.nominator.decide(pod, node));
+  requeueAfterNomination(context, *pod, context.nominator.decide(pod, node), pod->spec.priority);
 }
 
 void nominationSeen(Context& context, const kubeapi::PodPtr& pod) {
-  requeueAfterNomination(context, *pod, context.nominator.observe(pod));
+  requeueAfterNomination(context, *pod, context.nominator.observe(pod), pod->spec.priority);
 }
 
 void reserveForRestart(Context& context, const kubeapi::PodPtr& deleted, const Symbol& node) {
   if (kubeapi::group::isBeingRecreated(*deleted) &&
       context.reservations.keep(deleted, context.clock.now()))
-    nominate(context, deleted, node);
+    context.nominator.reserve({ReservationKind::kRestart, deleted, node});
 }
 
 void expireReservations(Context& context) {
@@ -54,17 +62,14 @@ void expireReservations(Context& context) {
 }
 
 void endNomination(Context& context, const kubeapi::PodPtr& pod, const Symbol& placed_on) {
-  const Symbol node = context.nominator.forget(pod->meta.uid);
-  if (!(node == placed_on)) requeueAfterNomination(context, *pod, node);
+  endReservation(context, *pod, placed_on);
   if (placed_on.empty()) return;
   const kubeapi::PodPtr predecessor = context.reservations.take(pod->meta.ns, pod->meta.name);
-  if (predecessor == nullptr) return;
-  const Symbol reserved_on = context.nominator.forget(predecessor->meta.uid);
-  if (!(reserved_on == placed_on)) requeueAfterNomination(context, *predecessor, reserved_on);
+  if (predecessor != nullptr) endReservation(context, *predecessor, placed_on);
 }
 
 void requeueNominated(Context& context, const Symbol& node) {
-  const std::vector<kubeapi::PodPtr> nominated = context.nominator.on(node);
+  const std::vector<Reservation> nominated = context.nominator.on(node);
   if (nominated.empty()) return;
   const NodeIndex index = context.cache.state().findNode(node);
   if (index != placement::kNoNode) {
@@ -74,8 +79,8 @@ void requeueNominated(Context& context, const Symbol& node) {
     });
     if (leaving) return;
   }
-  for (const kubeapi::PodPtr& pod : nominated) {
-    QueuedPod* entry = context.queue.find(pod->meta.uid);
+  for (const Reservation& each : nominated) {
+    QueuedPod* entry = context.queue.find(each.pod->meta.uid);
     if (entry != nullptr) context.queue.requeue(*entry, kNominationEnded);
   }
 }

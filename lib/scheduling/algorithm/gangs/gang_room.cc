@@ -101,10 +101,11 @@ GangRoom::Vector GangRoom::roomOn(NodeIndex node, Without without) {
       }
     }
   }
-  for (const kubeapi::PodPtr& pod : nominatedBefore(view_, *example_, &gang_, info.name)) {
+  for (const Reservation* reservation : blockingReservations(view_, *example_, &gang_, info.name)) {
+    const kubeapi::PodPtr& pod = reservation->pod;
     if (gang_.members.contains(pod->meta.uid)) continue;
     const Amounts requests = requestsOf(*pod);
-    const GangHold* hold = view_.nominator.holdOf(pod->meta.uid);
+    const GangHold* hold = view_.nominator.holdOf(*reservation);
     for (std::size_t i = 0; i < room.size(); ++i) {
       const std::int64_t amount = amountIn(requests, names_[i]);
       if (hold != nullptr && amount > 0 && room[i] > 0) other_hold_ = hold;

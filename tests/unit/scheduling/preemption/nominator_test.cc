@@ -14,7 +14,7 @@ using ::testing::IsEmpty;
 
 std::vector<std::string> on(const Nominator& nominator, const char* node) {
   std::vector<std::string> names;
-  for (const auto& pod : nominator.on(node)) names.push_back(pod->meta.name.str());
+  for (const auto& each : nominator.on(node)) names.push_back(each.pod->meta.name.str());
   std::sort(names.begin(), names.end());
   return names;
 }
@@ -68,7 +68,7 @@ TEST(NominatorTest, AnUpdateReplacesThePodAndReleasesNothing) {
   const kubeapi::PodPtr newer = makePod("a").nominated("n1").priority(7);
   EXPECT_EQ(nominator.observe(newer), "");
   ASSERT_EQ(nominator.on("n1").size(), 1U);
-  EXPECT_EQ(nominator.on("n1").front(), newer);
+  EXPECT_EQ(nominator.on("n1").front().pod, newer);
 }
 
 }  // namespace
