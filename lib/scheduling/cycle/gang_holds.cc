@@ -132,7 +132,7 @@ bool GangHolds::mayStarve(const Gang& gang) const {
 }
 
 void GangHolds::giveUp(const GangKey& key) {
-  states_[key].given_up = true;
+  states_[key].phase = Phase::kEvicted;
   room_.release(key);
 }
 
@@ -162,8 +162,9 @@ void GangHolds::refresh(const Gang& gang, State& state) {
   if (placed.empty()) {
     if (!may_hold || isIncomplete(gang)) state.lacks_room_since.reset();
     if (first_ != gang.key) state.plan.reset();
-    state.placed_here = state.has_had_min_resources = state.given_up = false;
-    state.started_at = state.below_since = std::nullopt;
+    state.placed_here = state.has_had_min_resources = false;
+    state.started_at.reset();
+    state.phase = Phase::kPending;
     holds = first_ == gang.key && holdForFirst(gang, state);
     if (!holds && state.lacks_room_since &&
         settings().hold_for_first_after > base::Duration::zero())
@@ -173,9 +174,8 @@ void GangHolds::refresh(const Gang& gang, State& state) {
     holds = !context_.options.simulated && holdForMissing(gang, state, placed);
   } else {
     state.plan.reset();
-    state.below_since.reset();
     state.plans_after = {};
-    state.given_up = false;
+    state.phase = Phase::kRunning;
     holds =
         (state.placed_here || !context_.options.simulated) && holdMinResources(gang, state, placed);
   }
@@ -226,16 +226,17 @@ bool GangHolds::holdMinResources(const Gang& gang, State& state,
 bool GangHolds::holdForMissing(const Gang& gang, State& state,
                                const std::vector<kubeapi::PodPtr>& placed) {
   const base::SteadyTime now = context_.clock.now();
-  if (!state.below_since) {
+  if (state.phase == Phase::kEvicted) return false;
+  if (std::exchange(state.phase, Phase::kBelowMinimum) != Phase::kBelowMinimum) {
     state.below_since = now;
     state.plan.reset();
   }
-  const base::SteadyTime until = *state.below_since + settings().hold_timeout;
-  if (state.given_up || now >= until || gang.is_scaled_down) return false;
+  const base::SteadyTime until = state.below_since + settings().hold_timeout;
+  if (now >= until || gang.is_scaled_down) return false;
   if (gang.members.size() == placed.size() && gang.creators.size() == 1 &&
       gang.creators.begin()->first.view().starts_with("ReplicaSet/")) {
-    if (now >= *state.below_since + kReplicaSetDelay) return false;
-    refreshAt(gang.key, *state.below_since + kReplicaSetDelay);
+    if (now >= state.below_since + kReplicaSetDelay) return false;
+    refreshAt(gang.key, state.below_since + kReplicaSetDelay);
   }
   const std::size_t missing = gang.spec.min_count - placed.size() - gang.completed;
   const Plan former = roomOfLostMembers(state, missing);
@@ -305,7 +306,7 @@ void GangHolds::chooseFirst() {
   const base::SteadyTime now = context_.clock.now();
   std::vector<std::tuple<std::int64_t, base::WallTime, base::SteadyTime, GangKey>> waiting;
   for (const auto& [key, state] : states_) {
-    if (!state.lacks_room_since || state.started_at || state.below_since || first_ == key ||
+    if (!state.lacks_room_since || state.phase != Phase::kPending || first_ == key ||
         (first_ && state.priority <= states_.at(*first_).priority) ||
         context_.cache.gangs().find(key)->bound > 0)
       continue;

@@ -1,12 +1,9 @@
 // GangHolds: decides for which gangs room is held (held_room.h), and where. Single-threaded.
 //
-//   waits ── holdForFirstAfter ─► the first one holds the nodes that will be free soonest
-//     │ starts
-//     ▼
-//   runs ─► holds the rest of minResources, until its pods request that much
-//     │ loses a member
-//     ▼
-//   below its minimum ─► holds the member's room, or other room, until the replacement has a node
+//   kPending ─ starts ─► kRunning ─ loses a member ─► kBelowMinimum ─ giveUp() ─► kEvicted
+//
+// A gang returns to kRunning when it has its minimum again, and to kPending when no member has a
+// node. Phase says what it reserves in each state.
 //
 // Each hold ends after holdTimeout. A new leader derives them from the cache.
 #pragma once
@@ -55,7 +52,14 @@ class GangHolds {
     base::WallTime since{};         // of the first plan of this hold
     std::uint64_t room_events = 0;  // of the Context
   };
+  enum class Phase : std::uint8_t {
+    kPending,  // after holdForFirstAfter, the first gang reserves the nodes that are free soonest
+    kRunning,  // reserves the rest of minResources, until its pods request that much
+    kBelowMinimum,  // reserves capacity for the replacements of its lost members
+    kEvicted,       // reserves nothing
+  };
   struct State {
+    Phase phase = Phase::kPending;
     GangProgress progress;  // of a plan that has run out of steps
     std::optional<Plan> plan;
     base::SteadyTime plans_after{};
@@ -67,8 +71,7 @@ class GangHolds {
     bool placed_here = false;  // by this scheduler
     std::optional<base::SteadyTime> started_at;
     bool has_had_min_resources = false;
-    std::optional<base::SteadyTime> below_since;
-    bool given_up = false;
+    base::SteadyTime below_since{};
     std::vector<kubeapi::PodPtr> lost;  // oldest first
   };
   enum class Planned : std::uint8_t { kYes, kNo, kLater };
