@@ -164,11 +164,15 @@ void GangCycle::attempt(const Gang& gang, const Members& members) {
   state.paused_at.reset();
   const bool stale = std::exchange(state.progress_is_stale, false);
   if (decision.outcome != GangOutcome::kPlace && !moves_.idle()) {
-    moves_.giveWayIf([&] {
+    moves_.giveWayTo([&] {
       GangProgress progress;
       GangDecision without = decideMembers(cluster_, gang, members, progress);
       if (without.outcome != GangOutcome::kOutOfSteps) decision = std::move(without);
-      return decision.outcome == GangOutcome::kPlace || decision.outcome == GangOutcome::kPreempt;
+      std::vector<placement::NodeIndex> taken;
+      if (decision.outcome == GangOutcome::kPlace || decision.outcome == GangOutcome::kPreempt) {
+        for (const GangMember& member : decision.trial.placed) taken.push_back(member.node);
+      }
+      return taken;
     });
   }
   context_.metrics.evaluations(profile, *context_.profiles[profile]);

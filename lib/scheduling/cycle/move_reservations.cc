@@ -161,9 +161,9 @@ bool MoveReservations::hasRoomFor(const kubeapi::Pod& pod) {
   }
   if (profile == nullptr || unsupportedFeature(pod)) return false;
   const Attempt attempt{pod, profile->acquireShape(pod)};
-  const bool fits = !profile->search().preFilter(attempt) &&
-                    profile->search().bestNode(attempt).node != placement::kNoNode;
-  profile->search().endDecision();
+  // A move that has not begun gives way before any pod is preempted.
+  const Lifted lifted(*this, [](const Move& move) { return !move.begun; });
+  const bool fits = fitsOnAnyNode(cluster_, *profile, attempt);
   profile->shapes().release(attempt.shape);
   return fits;
 }
@@ -217,31 +217,31 @@ bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPla
 Decision MoveReservations::giveWay(ClusterView& view, ProfileRunner& profile,
                                    const PodToPlace& pod) {
   Decision decision;
-  std::vector<Move*> yielding;
   {
     const Lifted lifted(*this, [](const Move& move) { return !move.begun; });
-    yielding = lifted.moves();
     decision = decide(view, profile, pod);
   }
   for (const auto& [source, expiry] : expiries_) {
     if (foundNoRoom(decision) && fitsAfterEvictions(profile, pod, source))
       return {WaitForEvictions{source}, decision.stats};
   }
-  const placement::NodeIndex taken = nodeTakenBy(decision);
-  for (Move* move : yielding) {
-    if (taken != placement::kNoNode && move->planned.to == context_.cache.nodeAt(taken).name)
-      free(*move);
-  }
+  if (const auto taken = nodeTakenBy(decision); taken != placement::kNoNode) freeWaitingOn(taken);
   return decision;
 }
 
-void MoveReservations::giveWayIf(const std::function<bool()>& fits) {
-  std::vector<Move*> yielding;
+void MoveReservations::freeWaitingOn(placement::NodeIndex node) {
+  for (Move& move : moves_) {
+    if (!move.begun && move.planned.to == context_.cache.nodeAt(node).name) free(move);
+  }
+}
+
+void MoveReservations::giveWayTo(const std::function<std::vector<placement::NodeIndex>()>& place) {
+  std::vector<placement::NodeIndex> taken;
   {
     const Lifted lifted(*this, [](const Move& move) { return !move.begun; });
-    if (!lifted.moves().empty() && fits()) yielding = lifted.moves();
+    if (!lifted.moves().empty()) taken = place();
   }
-  for (Move* move : yielding) free(*move);
+  for (const placement::NodeIndex node : taken) freeWaitingOn(node);
 }
 
 Decision MoveReservations::decideBesideMoves(ProfileRunner& profile, PodToPlace pod) {

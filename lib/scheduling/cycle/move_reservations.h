@@ -53,8 +53,9 @@ class MoveReservations {
   [[nodiscard]] bool isReplacement(const kubeapi::Pod& pod) { return moveOf(pod) != nullptr; }
   // decide(), while not idle().
   Decision decideBesideMoves(ProfileRunner& profile, PodToPlace pod);
-  // For a gang: ends the reservations of moves that have not begun, if it fits without them.
-  void giveWayIf(const std::function<bool()>& fits);
+  // For a gang: calls `place` without the reservations of moves that have not begun, and ends those
+  // on the nodes that it returns.
+  void giveWayTo(const std::function<std::vector<placement::NodeIndex>()>& place);
 
  private:
   struct Move {
@@ -70,6 +71,7 @@ class MoveReservations {
   Move* find(const Symbol& uid);
   Move* moveOf(const kubeapi::Pod& replacement);
   void free(Move& move);
+  void freeWaitingOn(placement::NodeIndex node);
   [[nodiscard]] std::string worded(const std::optional<MoveRefusal>& refusal,
                                    std::span<const PlannedMove> moves) const;
   bool fitsAfterEvictions(ProfileRunner& profile, const PodToPlace& pod, const Symbol& node);
