@@ -80,6 +80,13 @@ bool isDaemon(const kubeapi::Pod& pod) {
          (mark != nullptr && mark->view() == "true");
 }
 
+const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod) {
+  const auto& owners = pod.meta.owners;
+  const auto found = std::find_if(owners.begin(), owners.end(),
+                                  [](const auto& owner) { return owner.controller; });
+  return found == owners.end() ? nullptr : &*found;
+}
+
 bool belongsToNode(const kubeapi::Pod& pod) {
   static const base::Symbol mirror(kubeapi::kMirrorPod);
   return isDaemon(pod) || pod.meta.annotations.find(mirror) != nullptr;

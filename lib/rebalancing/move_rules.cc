@@ -44,10 +44,6 @@ Reason backoffReason(const Backoff& backoff) {
 
 }  // namespace
 
-bool isDefaultScheduler(std::string_view name) {
-  return name == "default-scheduler" || name == "gke.io/optimize-utilization-scheduler";
-}
-
 MoveRules::MoveRules(const snapshot::Snapshot& snapshot, const config::SchedulerConfig& config,
                      const History& history)
     : snapshot_(snapshot),

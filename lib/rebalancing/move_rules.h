@@ -10,12 +10,12 @@
 #include <vector>
 
 #include "config/scheduler_config.h"
+#include "conventions/scheduler_names.h"
 #include "rebalancing/workloads.h"
 
 namespace stowage::rebalancing {
 
-// Also under the name that GKE's autoscaling profile optimize-utilization gives it.
-bool isDefaultScheduler(std::string_view name);
+using conventions::isDefaultScheduler;
 
 class MoveRules {
  public:

@@ -172,6 +172,7 @@ void BindingCycle::reportBound(const PendingBind& pending) {
 
 void BindingCycle::runTimers() {
   for (const Plugin& each : plugins_) each.plugin->runTimers();
+  for (const Symbol& uid : delays_.due()) endYield(uid);
   if (podsIn(State::kReadyToBind) > 0 && !binderFull()) sendReady();
   if (podsIn(State::kReadPodLater) == 0) return;
   const SteadyTime now = context_.clock.now();
@@ -181,8 +182,8 @@ void BindingCycle::runTimers() {
 }
 
 SteadyTime BindingCycle::nextTimer() const {
-  SteadyTime next = SteadyTime::max();
-  if (binderFull() && context_.queue.hasDue()) next = full_until_;
+  SteadyTime next = delays_.nextTimer();
+  if (binderFull() && context_.queue.hasDue()) next = std::min(next, full_until_);
   if (podsIn(State::kReadyToBind) > 0) {
     for (const auto& [uid, pending] : pending_) {
       if (pending.state != State::kReadyToBind) continue;

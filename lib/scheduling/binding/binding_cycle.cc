@@ -76,6 +76,9 @@ BindingCycle::PendingBind& BindingCycle::assume(const QueuedPod& entry, placemen
   pending.attempt.node = pending.request.node;
   pending.attempt.bind_started = context_.clock.now();
   pending.enabled = profile.plugins().enabled;
+  pending.is_preemptor =
+      !context_.nominator.empty() && !context_.nominator.nodeOf(entry.pod->meta.uid).empty();
+  pending.has_devices = static_cast<bool>(profile.shapes().at(entry.shape).spec.devices);
   pending.moved_by_flush = entry.moved_by_flush;
   pending.first_attempt = entry.first_attempt.value_or(attempt.started);
   PendingBind& kept = pending_[entry.pod->meta.uid];
@@ -103,8 +106,10 @@ bool BindingCycle::reserve(PendingBind& pending, const QueuedPod& entry,
 
 // The phases after Reserve. Returns when the pod has to wait, and is called again afterwards.
 void BindingCycle::run(PendingBind& pending) {
+  if (!pending.has_devices && pending.next_plugin == 0 && yields(pending)) return;
   setState(pending, State::kPreBinding);
-  if (preBind(pending)) bind(pending);
+  if (!preBind(pending) || (pending.has_devices && yields(pending))) return;
+  bind(pending);
 }
 
 BindingPlugin* BindingCycle::nextPlugin(PendingBind& pending) {
@@ -142,7 +147,7 @@ void BindingCycle::bind(PendingBind& pending) {
   if (pending.announced && failsOnRecheck(pending)) return;
   if (pending.barrier != nullptr) {
     waitForGang(pending);
-  } else if (pending.announced) {
+  } else if (pending.announced || pending.has_yielded) {
     // Before the call: if the binder throws, runTimers() tries again.
     setState(pending, State::kReadyToBind);
     if (!binderFull()) send(pending);
@@ -251,6 +256,7 @@ void BindingCycle::extendersChanged() {
 BindingCycle::PendingBind BindingCycle::take(Pending::iterator found) {
   PendingBind pending = std::move(found->second);
   pending_.erase(found);
+  delays_.forget(pending.request.pod.uid);
   setState(pending, std::nullopt);
   return pending;
 }
@@ -334,6 +340,7 @@ void BindingCycle::written(const ObjectWriteAnswer& answer) {
 
 void BindingCycle::onOtherPod(const kubeapi::PodPtr& pod, bool waits) {
   for (const Plugin& each : plugins_) each.plugin->onOtherPod(pod, waits);
+  if (!waits) delays_.onPodSettled(*pod);
 }
 
 void BindingCycle::onChange(const ResourceChange& change) {

@@ -10,6 +10,8 @@
 //                  kReadPodLater ◄─► kReadingPod ◄──────┤
 //                                 kWaitingForWatch ◄────┘ (without a PodReader)
 //
+// Before PreBind, a pod may wait in kYielding for other schedulers (bind_delays.h). A pod with
+// devices does that after PreBind, which has waits of its own.
 // The members of a gang wait after PreBind, in kWaitingForGang (gang_barrier.cc).
 //
 // Only setState() moves a pod along these arrows. What a pod needs besides a node, such as its
@@ -39,6 +41,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "scheduling/binding/bind_delays.h"
 #include "scheduling/framework/binding_plugin.h"
 #include "scheduling/state/attempt_record.h"
 #include "scheduling/state/context.h"
@@ -96,6 +99,9 @@ class BindingCycle final : private BindingHandle {
   void written(const ObjectWriteAnswer& answer);
   void onChange(const ResourceChange& change);
   void onOtherPod(const kubeapi::PodPtr& pod, bool waits);
+  void onDaemonPlaced(const kubeapi::Pod& daemon) { delays_.onPodSettled(daemon); }
+  // A DaemonSet pod of ours has entered the queue. Pods that wait for it give their nodes back.
+  void makeWayFor(const kubeapi::Pod& daemon);
 
   void runTimers();
   [[nodiscard]] base::SteadyTime nextTimer() const;
@@ -107,6 +113,7 @@ class BindingCycle final : private BindingHandle {
  private:
   enum class State : std::uint8_t {
     kReserving,
+    kYielding,
     kPreBinding,
     kWaitingForGang,
     kReadyToBind,  // the bind waits to be sent
@@ -117,7 +124,7 @@ class BindingCycle final : private BindingHandle {
   };
   static constexpr std::size_t kStates = static_cast<std::size_t>(State::kWaitingForWatch) + 1;
   static bool waitsForPlugin(State state) {
-    return state == State::kReserving || state == State::kPreBinding;
+    return state == State::kReserving || state == State::kYielding || state == State::kPreBinding;
   }
   // The Binder has taken the bind, so the pod may be bound.
   static bool wasSent(State state) {
@@ -138,6 +145,9 @@ class BindingCycle final : private BindingHandle {
     bool waited_for_controller = false;  // PreBindWork::kWaits
     bool seen_placed = false;  // the watch showed the pod on a node before the answer came
     bool moved_by_flush = false;
+    bool is_preemptor = false;
+    bool has_devices = false;
+    bool has_yielded = false;
     std::uint32_t reads = 0;
     std::uint32_t repeated = 0;  // binds after the first one
     bool unclear = false;        // the last bind ended as BindOutcome::kUnknown
@@ -171,6 +181,11 @@ class BindingCycle final : private BindingHandle {
   void bind(PendingBind& pending);
   // True: the node no longer takes the pod, whose binding has ended (node_recheck.cc).
   bool failsOnRecheck(const PendingBind& pending);
+  // Returns true if the pod now waits in kYielding, until endYield().
+  bool yields(PendingBind& pending);
+  void endYield(const Symbol& uid);
+  // Returns the pod to the queue, with its gang. `winner` is the scheduler that took its capacity.
+  void decideAgain(const Symbol& uid, const Symbol& winner, base::Duration pause = {});
   BindingPlugin* nextPlugin(PendingBind& pending);
   void announce(PendingBind& pending, bool in_status);
   bool send(PendingBind& pending);
@@ -203,6 +218,7 @@ class BindingCycle final : private BindingHandle {
   FailureHandler& failures_;
   std::vector<Plugin> plugins_;
   Pending pending_;
+  BindDelays delays_{context_};
   std::deque<Symbol> unsent_members_;          // uids; their barrier is open
   std::array<std::size_t, kStates> counts_{};  // of pending_, by state
   base::SteadyTime full_until_{};

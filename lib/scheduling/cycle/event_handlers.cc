@@ -1,9 +1,11 @@
 #include "scheduling/cycle/event_handlers.h"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
 #include "base/log.h"
+#include "conventions/pod_marks.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cycle/before_attempt.h"
 #include "scheduling/cycle/storage_events.h"
@@ -29,6 +31,22 @@ ActionType actionsOf(const ClusterCache::NodeChange& change) {
   if (old.declared_features != now.declared_features)
     actions |= ActionType::kUpdateNodeDeclaredFeature;
   return actions;
+}
+
+// DaemonSets that did not select or tolerate the node may do so now. They all tolerate a cordon.
+bool opensToDaemons(const Context& context, const ClusterCache::NodeChange& change) {
+  const kubeapi::Node& node = *change.info->node;
+  if (change.before == nullptr) {
+    // The first list also adds nodes, but no pod has been tried by then.
+    return context.queue.hasTriedAnyPod() &&
+           node.meta.creation_time > context.clock.wallNow() - std::chrono::minutes(1);
+  }
+  return change.before->meta.labels != node.meta.labels ||
+         std::ranges::any_of(change.before->taints, [&](const kubeapi::Taint& taint) {
+           return taint.effect != kubeapi::TaintEffect::kPreferNoSchedule &&
+                  taint.key.view() != "node.kubernetes.io/unschedulable" &&
+                  std::ranges::count(node.taints, taint) == 0;
+         });
 }
 
 // Upstream counts an update of several properties under each; one of them is enough here.
@@ -79,19 +97,21 @@ std::optional<std::uint32_t> EventHandlers::profileOf(const kubeapi::Pod& pod) c
 }
 
 void EventHandlers::keepForLaterProfiles(const kubeapi::PodPtr& pod) {
-  other_pods_.insert_or_assign(pod->meta.uid, pod);
+  context_.others.setPending(pod, context_.clock.now());
   binding_.onOtherPod(pod, true);
 }
 
 void EventHandlers::forgetOtherPod(const kubeapi::PodPtr& pod) {
-  if (!other_pods_.empty() && other_pods_.erase(pod->meta.uid) > 0) binding_.onOtherPod(pod, false);
+  if (!context_.others.pending().empty() &&
+      context_.others.removePending(*pod, context_.clock.now()))
+    binding_.onOtherPod(pod, false);
 }
 
 void EventHandlers::onProfilesChange() {
   mapProfiles();
   std::vector<kubeapi::PodPtr> ours;
-  for (const auto& [uid, pod] : other_pods_) {
-    if (profileOf(*pod)) ours.push_back(pod);
+  for (const auto& [uid, other] : context_.others.pending()) {
+    if (profileOf(*other.pod)) ours.push_back(other.pod);
   }
   for (const kubeapi::PodPtr& pod : ours) onPodUpdate(pod);
   gangs_.onProfilesChange();
@@ -132,6 +152,10 @@ void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
   learnFromUpdate(context_.outcomes, context_.clock, known, *pod);
   const ClusterCache::PlacedChange change = context_.cache.setPlaced(pod);
   binding_.onAssignedPod(uid);
+  if (change.what != ClusterCache::Placed::kUpdated && conventions::isDaemon(*pod)) {
+    context_.others.onDaemonPlaced(*pod);
+    binding_.onDaemonPlaced(*pod);
+  }
   evictions_.onAssignedPod(*pod);
   endNomination(context_, pod, pod->spec.node_name);
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
@@ -162,6 +186,7 @@ void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t p
   if (assumed || pod->meta.deletion_time) return;
   const ShapeId shape = context_.profiles[profile]->acquireShape(*pod);
   context_.queue.add(pod, profile, shape);
+  if (conventions::isDaemon(*pod)) binding_.makeWayFor(*pod);
 }
 
 void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod) {
@@ -202,6 +227,8 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
   if (left.node != nullptr && profileOf(*last_known))
     reserveForRestart(context_, last_known, left.node->name);
+  if (left.node != nullptr && conventions::isDaemon(*last_known))
+    context_.others.onDaemonLeft(*last_known, *left.node, context_.clock.now());
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);
   if (left.node != nullptr) requeueNominated(context_, left.node->name);
 }
@@ -217,6 +244,8 @@ void EventHandlers::onChange(const NodeChange& change) {
   if (cached.resource_appeared) {
     for (const auto& profile : context_.profiles) profile->resourceAppeared();
   }
+  if (opensToDaemons(context_, cached))
+    context_.others.onNodeOpened(node->meta.name, context_.clock.now());
   binding_.onChange(change);
   const NodeView view = context_.cache.view(*cached.info);
   ClusterEvent event;
@@ -235,6 +264,7 @@ void EventHandlers::onNodeDelete(const NodeChange& change) {
   const bool known = context_.cache.removeNode(name);
   if (known) requeueNominated(context_, name);
   context_.outcomes.forgetNode(name);
+  context_.others.onNodeDelete(name);
   binding_.onChange(change);
   if (!known) return;
   ClusterEvent event;

@@ -104,8 +104,6 @@ class EventHandlers {
   PreemptionState& preemption_;
   GangCycle& gangs_;
   std::unordered_map<Symbol, std::uint32_t> profiles_;  // by scheduler name
-  // Waiting pods of other schedulers, by uid. The objects are shared with the informer.
-  std::unordered_map<Symbol, kubeapi::PodPtr> other_pods_;
 };
 
 }  // namespace stowage::scheduling

@@ -342,7 +342,7 @@ void GangCycle::tell(QueuedPod& entry, AttemptResult result, const std::string& 
     reporter_.failedExpected(*pod, reason, message, scheduler);
   } else if (result == AttemptResult::kError) {
     reporter_.failed(*pod, reason, message, scheduler);
-  } else if (reporter_.stillUnschedulable(*pod, message, scheduler,
+  } else if (reporter_.stillUnschedulable(*pod, withYieldNote(entry, message), scheduler,
                                           now - entry.event_at >= kRemindAfter)) {
     entry.event_at = now;
   }

@@ -98,7 +98,8 @@ void KnownFailures::report(QueuedPod& entry) {
   const bool remind = now - entry.event_at >= kEventPeriod;
   const std::string& scheduler = context_.profiles[entry.profile]->schedulerName();
   const auto message = std::exchange(entry.unreported, nullptr);
-  if (reporter_.stillUnschedulable(*entry.pod, *message, scheduler, remind)) entry.event_at = now;
+  if (reporter_.stillUnschedulable(*entry.pod, withYieldNote(entry, *message), scheduler, remind))
+    entry.event_at = now;
 }
 
 QueuedPod* KnownFailures::nextOwed() {

@@ -46,7 +46,13 @@ SchedulingMetrics::SchedulingMetrics(base::MetricSink& sink,
           sink.counter("stowage_preemption_loops_total",
                        "Times that the scheduler stopped preempting another scheduler's pods, "
                        "because their workloads kept evicting each other.",
-                       {})) {
+                       {})),
+      delayed_binds_(
+          sink.counter("stowage_scheduler_delayed_binds_total",
+                       "Binds that waited for pods of another scheduler or of a DaemonSet.", {})),
+      yielded_binds_(sink.counter(
+          "stowage_scheduler_yielded_binds_total",
+          "Delayed binds that were given up because another pod took the capacity.", {})) {
   for (const auto& runner : runners) names_.push_back(runner->schedulerName());
   for (std::size_t p = 0; p < runners.size(); ++p) openProfile(p, *runners[p]);
   incoming(Place::kActive, podAddEvent(features));

@@ -48,6 +48,8 @@ class SchedulingMetrics {
   void preempted(std::size_t victims) { preemption_victims_.observe(static_cast<double>(victims)); }
   void preemptionFailed() { preemption_failures_.increment(); }
   void preemptionLoopFound() { preemption_loops_.increment(); }
+  void bindDelayed() { delayed_binds_.increment(); }
+  void capacityYielded() { yielded_binds_.increment(); }
   void faulted();
   void quarantined();
   // `binding`: pods whose volumes or bind are under way.
@@ -89,6 +91,8 @@ class SchedulingMetrics {
   base::Histogram& preemption_victims_;
   base::Counter& preemption_failures_;
   base::Counter& preemption_loops_;
+  base::Counter& delayed_binds_;
+  base::Counter& yielded_binds_;
   std::map<std::pair<int, std::string_view>, Incoming> incoming_;  // events are literals
   std::array<std::size_t, 8> last_{};
   bool sized_ = false;

@@ -5,6 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "conventions/pod_marks.h"
+
 namespace stowage::scheduling {
 namespace {
 
@@ -22,13 +24,6 @@ constexpr base::Duration kLongReady = std::chrono::minutes(1);
 // CronJobs append the minutes since 1970.
 constexpr std::size_t kDigitsOfRun = 8;
 
-const kubeapi::OwnerReference* controllerOf(const Pod& pod) {
-  const auto& owners = pod.meta.owners;
-  const auto found = std::find_if(owners.begin(), owners.end(),
-                                  [](const auto& owner) { return owner.controller; });
-  return found == owners.end() ? nullptr : &*found;
-}
-
 // Source of the alphabet and the length: apimachinery util/rand, apiserver storage/names.
 std::string_view withoutRandomSuffix(std::string_view name) {
   constexpr std::size_t kLength = 5;
@@ -40,7 +35,7 @@ std::string_view withoutRandomSuffix(std::string_view name) {
 }
 
 std::string nameOf(const Pod& pod) {
-  const kubeapi::OwnerReference* controller = controllerOf(pod);
+  const kubeapi::OwnerReference* controller = conventions::controllerOf(pod);
   const std::string kind = controller == nullptr ? "Pod" : controller->kind.str();
   const Symbol& name = controller == nullptr ? pod.meta.name : controller->name;
   return kind + " " + pod.meta.ns.str() + "/" + name.str();
@@ -140,7 +135,7 @@ std::string_view withoutRun(std::string_view name) {
 }
 
 Workload workloadOf(const Pod& pod) {
-  const kubeapi::OwnerReference* controller = controllerOf(pod);
+  const kubeapi::OwnerReference* controller = conventions::controllerOf(pod);
   if (controller == nullptr) {
     return {pod.meta.ns, Symbol(withoutRandomSuffix(pod.meta.name.view()))};
   }

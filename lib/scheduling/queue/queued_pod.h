@@ -82,6 +82,7 @@ struct QueuedPod {
   bool moved_by_flush = false;             // the present attempt has no reason but the timeout
   bool told_of_share = false;              // it knows that it waits for its namespace's share
   std::vector<base::Symbol> failed_nodes;  // where a binding plugin failed: others go first
+  base::Symbol yielded_to;  // the other scheduler that last took the capacity chosen for it
 
   // ---- while it is unschedulable ----
   PluginSet unschedulable_plugins = 0;  // the plugins that rejected it: their events may help

@@ -104,6 +104,7 @@ class SchedulingQueue {
   // Every plugin that rejected some pod which waits for an event.
   [[nodiscard]] PluginSet waitingFor() const { return waiting_for_; }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
+  [[nodiscard]] bool hasTriedAnyPod() const { return popped_ > 0; }
   [[nodiscard]] bool hasDue() const {
     return !active_.empty() || !waiting_for_extenders_.empty() || triesBackoff();
   }

@@ -16,6 +16,7 @@
 #include "scheduling/queue/nominator.h"
 #include "scheduling/queue/restart_reservations.h"
 #include "scheduling/queue/scheduling_queue.h"
+#include "scheduling/state/other_schedulers.h"
 #include "scheduling/state/scheduler_options.h"
 
 namespace stowage::scheduling {
@@ -44,6 +45,7 @@ struct Context {
   // end KnownFailures, as a change to the cache does.
   std::uint64_t rule_changes = 0;
   AvoidedByAll avoided_by_all = {};
+  OtherSchedulers others = {};
 };
 
 // Replaces the pod of the entry by its present state. True: it has another shape now.

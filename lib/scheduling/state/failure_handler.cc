@@ -14,7 +14,10 @@ void FailureHandler::handle(QueuedPod& entry, const AttemptRecord& attempt,
     waitForEvent(context_, entry, failure.unschedulable_plugins);
   }
   attemptEnded(context_, refOf(*pod), attempt, failure.result, failure.message);
-  report(*pod, context_.profiles[attempt.profile]->schedulerName(), failure);
+  Failure shown = failure;
+  if (failure.result == AttemptResult::kUnschedulable)
+    shown.message = withYieldNote(entry, failure.message);
+  report(*pod, context_.profiles[attempt.profile]->schedulerName(), shown);
 }
 
 void FailureHandler::report(const kubeapi::Pod& pod, const std::string& scheduler,

@@ -128,6 +128,7 @@ class QueueingHints {
 
 void requeuePods(Context& context, const ClusterEvent& event) {
   ++context.events;
+  if (!context.others.pending().empty()) context.others.onEvent(event, context.clock.now());
   const bool makes_room = freesResources(event) || event.resource == EventResource::kNode;
   if (makes_room || event.resource == EventResource::kResourceClaim) ++context.room_events;
   if (concernsInterPodFiltersOnly(event)) {

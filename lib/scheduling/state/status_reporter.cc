@@ -1,5 +1,6 @@
 #include "scheduling/state/status_reporter.h"
 
+#include "scheduling/algorithm/condition_notes.h"
 #include "scheduling/state/context.h"
 
 namespace stowage::scheduling {
@@ -123,6 +124,26 @@ void StatusReporter::clearNomination(const kubeapi::Pod& pod) {
   patch.pod = refOf(pod);
   patch.nominated_node.emplace();
   ports_.status_writer->patchStatus(patch);
+}
+
+std::string withYieldNote(const QueuedPod& entry, std::string message) {
+  if (!entry.yielded_to.empty())
+    message.append(" ").append(kYieldedTo).append(entry.yielded_to.view()).append(".");
+  return message;
+}
+
+void StatusReporter::yielded(const kubeapi::Pod& pod, const Symbol& node,
+                             const Symbol& other_scheduler) {
+  if (ports_.events == nullptr) return;
+  PodEvent event;
+  event.reason = "CapacityYielded";
+  event.action = "Binding";
+  event.note = "The pod no longer fits on node " + node.str() + ", because a pod of " +
+               other_scheduler.str() + " went first";
+  event.pod = refOf(pod);
+  event.resource_version = pod.meta.resource_version;
+  event.reporting_controller = pod.spec.scheduler_name.str();
+  ports_.events->record(event);
 }
 
 void StatusReporter::gangWarning(const kubeapi::Pod& member, const char* reason,

@@ -10,9 +10,13 @@
 
 #include "base/clock.h"
 #include "scheduling/ports.h"
+#include "scheduling/queue/queued_pod.h"
 #include "scheduling/state/scheduler_options.h"
 
 namespace stowage::scheduling {
+
+// Adds the scheduler that took the pod's capacity, if one has, to the message of its condition.
+std::string withYieldNote(const QueuedPod& entry, std::string message);
 
 class StatusReporter {
  public:
@@ -55,6 +59,8 @@ class StatusReporter {
   void preemptionLoop(const kubeapi::Pod& preemptor, const kubeapi::Pod& victim, const Symbol& node,
                       std::uint32_t rounds, base::Duration pause,
                       const std::string& scheduler_name);
+  // Event CapacityYielded.
+  void yielded(const kubeapi::Pod& pod, const Symbol& node, const Symbol& other_scheduler);
   // A warning about the gang of this member.
   void gangWarning(const kubeapi::Pod& member, const char* reason, const std::string& note);
   // Event only: the pod is being deleted and is not tried.

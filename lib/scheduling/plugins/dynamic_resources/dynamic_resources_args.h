@@ -13,7 +13,7 @@ struct DynamicResourcesArgs {
   // No effect: steps bound the search, since one thread decides all pods.
   base::Duration filter_timeout = std::chrono::seconds(10);
   base::Duration binding_timeout = std::chrono::seconds(600);
-  // The time that another scheduler gets to write its allocations.
+  // The time that another scheduler gets to write its allocations, and to bind its pods.
   base::Duration yield_period = kYieldPeriod;
 
   void read(config::ObjectReader& reader) {

@@ -1,0 +1,32 @@
+// Which pending pods of other schedulers could be placed in conflict with a pod that we have
+// assumed? Their schedulers do not see our assumed pods. The functions try placements on the cache,
+// and leave it as it was.
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "scheduling/state/context.h"
+
+namespace stowage::scheduling {
+
+// The filter that rejects an assumed pod on its node, if `guests` are there, too.
+struct NodeRejection {
+  std::string_view filter;     // empty: the node takes the pod
+  bool by_other_pods = false;  // the filter counts what pods compete for
+};
+NodeRejection recheckNode(Context& context, const QueuedPod& entry, const CachedPod& assumed,
+                          std::span<const kubeapi::PodPtr> guests = {});
+
+struct Competitor {
+  kubeapi::PodPtr pod;
+  base::SteadyTime woken;  // OtherSchedulers::wokenAt()
+};
+// Only pods that were woken after `woken_after` and have at least `min_priority` count. If there
+// are too many to try, it returns them all, because that only costs a short wait.
+std::vector<Competitor> findCompetitors(Context& context, const QueuedPod& entry,
+                                        const CachedPod& assumed, base::SteadyTime woken_after,
+                                        std::int32_t min_priority);
+
+}  // namespace stowage::scheduling
