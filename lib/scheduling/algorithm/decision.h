@@ -31,6 +31,8 @@ struct Unschedulable {
   PluginSet plugins = 0;         // the plugins that rejected the pod
   bool ends_nomination = false;  // its nominated node is of no use to the pod any more
   bool frees = false;            // PostFilterResult::frees
+  // The sentence of `preemption` that says why pods of a lower priority are spared. Usually empty.
+  std::string withheld = {};
 
   // For the condition and the event.
   [[nodiscard]] std::string text() const {

@@ -159,6 +159,8 @@ void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
   evictions_.onAssignedPod(*pod);
   endNomination(context_, pod, pod->spec.node_name);
   if (QueuedPod* entry = context_.queue.find(uid)) dropFromQueue(context_, *entry);
+  if (known == nullptr && !context_.nominator.empty() && preemption_.isForeign(*pod))
+    evictions_.onOtherPodPlaced(pod);
   if (change.what == ClusterCache::Placed::kMoved) {
     base::log().warn(
         "a pod is on another node than expected; the watch is right",
@@ -282,6 +284,12 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::Namespace>& change) {
                            ? context_.cache.setNamespace(change.after)
                            : context_.cache.removeNamespace(change.before->meta.name);
   if (!changed) return;
+  // The namespace may be routed to Stowage now, which ends a preemption loop.
+  if (preemption_.loops().forgetVictimsIn(change.latest()->meta.name)) {
+    context_.queue.requeueWhere("NamespaceUpdate", [](const QueuedPod& entry) {
+      return (entry.unschedulable_plugins & kPausedPreemptionRejector) != 0;
+    });
+  }
   ClusterEvent event;
   event.resource = EventResource::kNamespace;
   event.actions = ActionType::kUpdate;

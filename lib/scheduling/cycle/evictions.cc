@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/trial.h"
 #include "scheduling/state/nominations.h"
 
 namespace stowage::scheduling {
@@ -200,6 +201,33 @@ void Evictions::evictionFinished(const Eviction& eviction, WriteOutcome outcome,
 void Evictions::onAssignedPod(const kubeapi::Pod& pod) {
   cancelBeforeEviction(pod.meta.uid);
   if (pod.meta.deletion_time) state_.terminating().erase(pod.meta.uid);
+}
+
+void Evictions::onOtherPodPlaced(const kubeapi::PodPtr& pod) {
+  const placement::NodeIndex node = context_.cache.state().findNode(pod->spec.node_name);
+  if (node == placement::kNoNode) return;
+  for (const Reservation& reservation : context_.nominator.on(pod->spec.node_name)) {
+    const QueuedPod* entry = context_.queue.find(reservation.pod->meta.uid);
+    if (entry == nullptr || entry->pod->spec.priority <= pod->spec.priority) continue;
+    std::vector<kubeapi::PodPtr> victims;
+    for (const CachedPod* each : context_.cache.nodeAt(node).pods) {
+      if (each->pod->meta.deletion_time) victims.push_back(each->pod);
+    }
+    Trial trial(context_.cache);
+    for (const kubeapi::PodPtr& victim : victims)
+      trial.takeOff(*context_.cache.find(victim->meta.uid));
+    ProfileRunner& profile = *context_.profiles[entry->profile];
+    if (victims.empty() || fitsOnNode(cluster_, profile, {*entry->pod, entry->shape}, node))
+      continue;
+    victims.push_back(pod);
+    for (const kubeapi::PodPtr& victim : victims) {
+      const auto loop = state_.loops().overtaken(*entry->pod, victim, context_.clock.now());
+      if (!loop) continue;
+      context_.metrics.preemptionLoopFound();
+      reporter_.preemptionLoop(*entry->pod, *victim, reservation.node, loop->rounds, loop->pause,
+                               profile.schedulerName());
+    }
+  }
 }
 
 void Evictions::onPodDelete(const Symbol& uid) {

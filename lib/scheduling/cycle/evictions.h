@@ -48,6 +48,8 @@ class Evictions {
   void evictionFinished(const Eviction& eviction, WriteOutcome outcome, const std::string& message);
   // The watch shows the pod on a node, or that it was deleted. It may be a preemptor or a victim.
   void onAssignedPod(const kubeapi::Pod& pod);
+  // A pod of another scheduler has arrived on a node, where it may take what we have preempted for.
+  void onOtherPodPlaced(const kubeapi::PodPtr& pod);
   void onPodDelete(const Symbol& uid);
 
  private:

@@ -26,7 +26,10 @@ inline constexpr PluginSet kIncompleteGangRejector = PluginSet{1} << 58;
 inline constexpr PluginSet kGangRejector = PluginSet{1} << 57;
 // Pods that would fit into room that is held for a gang: less held room requeues them.
 inline constexpr PluginSet kHoldRejector = PluginSet{1} << 56;
-inline constexpr PluginSet kOwnRejectors = kHoldRejector | kIncompleteGangRejector | kGangRejector |
+// Pods that spare possible victims: the end of any pod, or routing its namespace, may change that.
+inline constexpr PluginSet kPausedPreemptionRejector = PluginSet{1} << 55;
+inline constexpr PluginSet kOwnRejectors = kPausedPreemptionRejector | kHoldRejector |
+                                           kIncompleteGangRejector | kGangRejector |
                                            kNoNodesRejector | kQuarantineRejector |
                                            kStorageRejector | kExtenderRejector | kRefusedRejector;
 

@@ -336,6 +336,15 @@ std::vector<Symbol> NodeOutcomes::avoidedBy(const Workload& workload, SteadyTime
   return nodes;
 }
 
+void NodeOutcomes::addRefusedNodes(const Workload& workload, SteadyTime now,
+                                   std::set<Symbol>& nodes) const {
+  const auto record = records_.find(workload);
+  if (record == records_.end()) return;
+  for (const OnNode& on : record->second.nodes) {
+    if (on.refused > 0 && !isExpired(on, now)) nodes.insert(on.node);
+  }
+}
+
 std::vector<NodeOutcomes::BadNode> NodeOutcomes::badNodes(SteadyTime now) {
   std::vector<BadNode> bad;
   hearWitnesses(now);

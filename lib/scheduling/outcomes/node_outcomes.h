@@ -25,6 +25,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -90,6 +91,10 @@ class NodeOutcomes {
   // The nodes that pods of the workload avoid, the least bad one first: the one with the fewest
   // failures; of those with three or more, the one whose last failure is longest ago.
   [[nodiscard]] std::vector<Symbol> avoidedBy(const Workload& workload, base::SteadyTime now);
+
+  // Adds the nodes to which the API server has recently refused to bind a pod of the workload.
+  void addRefusedNodes(const Workload& workload, base::SteadyTime now,
+                       std::set<Symbol>& nodes) const;
 
   // For administrators: nodes on which three pods or more have failed or were refused, while pods
   // of their controllers run elsewhere; and which pods avoid each node.

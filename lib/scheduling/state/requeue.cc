@@ -144,7 +144,7 @@ void requeuePods(Context& context, const ClusterEvent& event) {
     if ((rejected_by & (kQuarantineRejector | kRefusedRejector)) != 0) return false;
     if (entry.pod->spec.priority > event.highest_priority) return false;
     if ((rejected_by & kExtenderRejector) != 0) return true;
-    if ((rejected_by & kGangRejector) != 0 && makes_room) return true;
+    if ((rejected_by & (kGangRejector | kPausedPreemptionRejector)) != 0 && makes_room) return true;
     if ((rejected_by & kNoNodesRejector) != 0 && event.is(EventResource::kNode, ActionType::kAdd))
       return true;
     if (anyOf(event.actions, ActionType::kReadable)) return (rejected_by & kStorageRejector) != 0;

@@ -210,9 +210,9 @@ void StatusReporter::preemptionLoop(const kubeapi::Pod& preemptor, const kubeapi
   event.action = "Preempting";
   event.note = "Pods of scheduler " + victim.spec.scheduler_name.str() + " such as " +
                namespacedName(victim.meta.ns, victim.meta.name) + " were preempted on node " +
-               node.str() + " but their successors took the resources again, " +
-               std::to_string(rounds) +
-               " times in a row: that scheduler does not honour nominatedNodeName. Pods of that "
+               node.str() + " but their successors took the resources again" +
+               (rounds > 1 ? ", " + std::to_string(rounds) + " times in a row" : "") +
+               ": that scheduler does not honour nominatedNodeName. Pods of that "
                "owner are not preempted for " +
                std::to_string(seconds) + " s";
   event.pod = refOf(preemptor);

@@ -11,6 +11,7 @@
 #include "scheduling/algorithm/gangs/reprieve.h"
 #include "scheduling/algorithm/preemption/gang_victims.h"
 #include "scheduling/extenders/extender_interest.h"
+#include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
 namespace stowage::scheduling {
@@ -26,12 +27,14 @@ std::array<std::int64_t, 3> sizeOfMember(const Shape& shape) {
   return size;
 }
 
-// The highest priority among the victims, then the gangs that break, then the number of victims.
+// The highest priority among the victims, then the gangs that break, then whether another
+// scheduler replaces a victim, then the number of victims.
 auto lossOf(const ClusterCache& cache, const MemberTrial& trial) {
   std::int32_t highest = std::numeric_limits<std::int32_t>::min();
   for (const kubeapi::PodPtr& victim : trial.victims)
     highest = std::max(highest, victim->spec.priority);
-  return std::tuple(highest, gangsBrokenBy(cache, trial.victims), trial.victims.size());
+  return std::tuple(highest, gangsBrokenBy(cache, trial.victims), trial.contested,
+                    trial.victims.size());
 }
 
 // One call of decideGang().
@@ -185,6 +188,7 @@ class GangSearch {
       sweep.open.reset();
       sweep.tried.insert(domain.value);
       sweep.plugins |= trial.plugins;
+      if (!trial.withheld.empty()) sweep.withheld = trial.withheld;
       sweep.kept_by_budget |= trial.kept_by_budget;
       if (sweep.best && !is_better(trial, sweep.best->trial)) continue;
       sweep.best = {domain.value, std::move(trial)};
@@ -285,6 +289,10 @@ class GangSearch {
       decision_.trial.plugins |= progress_.placing.plugins;
       return fmt::format("found a placement for podgroup, preempting {} victims",
                          decision_.trial.victims.size());
+    }
+    if (!sweep.withheld.empty()) {
+      decision_.trial.plugins |= kPausedPreemptionRejector;
+      return sweep.withheld.substr(0, sweep.withheld.size() - 1);  // the message goes on
     }
     return sweep.kept_by_budget
                ? "it would violate a PodDisruptionBudget"

@@ -46,6 +46,7 @@ struct GangProgress {
     std::optional<MemberTrial> forward;  // the failed trial before it, if that one is reversed
     std::optional<InDomain> best;
     PluginSet plugins = 0;
+    std::string withheld = {};  // MemberTrial::withheld
     bool kept_by_budget = false;
   };
   Sweep placing;

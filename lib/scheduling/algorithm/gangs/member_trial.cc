@@ -28,6 +28,7 @@ void noteRejection(const GangMember& member, const DecisionOutcome& outcome, Mem
   if (const auto* rejected = std::get_if<Unschedulable>(&outcome)) {
     result.plugins |= rejected->plugins;
     message = rejected->message;
+    if (!rejected->withheld.empty()) result.withheld = rejected->withheld;
     if (rejected->frees) result.freeing.push_back(member.pod);
   } else if (const auto* failed = std::get_if<Failed>(&outcome)) {
     result.plugins |= failed->plugin;
@@ -142,6 +143,7 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
       const auto& [node, victims] = preempt->candidates[preempt->chosen];
       if (takeVictimsOff(victims, budgets, trial)) {
         member.node = node;
+        result.contested |= victims.contested;
         result.victims.insert(result.victims.end(), victims.pods.begin(), victims.pods.end());
       } else {
         result.kept_by_budget = true;

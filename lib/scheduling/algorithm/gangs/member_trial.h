@@ -22,11 +22,13 @@ struct GangMember {
 struct MemberTrial {
   std::vector<GangMember> placed;  // in the order of the decisions
   std::vector<kubeapi::PodPtr> victims;
+  bool contested = false;   // Victims::contested
   std::size_t untried = 0;  // the trial stops once the minimum is out of reach
   // The first member without a node, how many were placed before it, and why it has none.
   std::optional<GangMember> rejected;
   std::size_t placed_before = 0;
   std::string message;
+  std::string withheld;                  // Unschedulable::withheld
   PluginSet plugins = 0;                 // that rejected any member
   bool kept_by_budget = false;           // a member would have fitted against a PodDisruptionBudget
   std::vector<kubeapi::PodPtr> freeing;  // Unschedulable::frees

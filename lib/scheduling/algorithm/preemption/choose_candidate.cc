@@ -15,6 +15,7 @@ struct Cost {
   std::uint32_t avoided = 0;  // avoiding a node is no reason to violate a budget
   std::int64_t highest_priority = 0;
   GangLoss loss;
+  bool contested = false;
   std::int64_t sum_of_priorities = 0;
   std::size_t victims = 0;
   base::WallTime earliest_start;  // of the victims with the highest priority; the latest wins
@@ -22,7 +23,7 @@ struct Cost {
   friend bool operator<(const Cost& a, const Cost& b) {
     const auto key = [](const Cost& c) {
       return std::tuple(c.violations, c.avoided, c.highest_priority, c.loss.broken, c.loss.misfit,
-                        !c.loss.idle, c.sum_of_priorities, c.victims);
+                        !c.loss.idle, c.contested, c.sum_of_priorities, c.victims);
     };
     if (key(a) != key(b)) return key(a) < key(b);
     return a.earliest_start > b.earliest_start;
@@ -39,6 +40,7 @@ Cost costOf(const Candidate& candidate, std::span<const AvoidedNode> avoided) {
   cost.avoided = rankOf(candidate.node, avoided);
   cost.highest_priority = pods.front()->spec.priority;
   cost.loss = candidate.victims.loss;
+  cost.contested = candidate.victims.contested;
   cost.victims = pods.size();
   cost.earliest_start = base::WallTime::max();
   for (const auto& pod : pods) {

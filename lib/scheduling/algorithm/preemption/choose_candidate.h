@@ -23,8 +23,8 @@ std::size_t candidatesWanted(std::size_t nodes, std::int64_t percentage, std::in
 
 // The position of the candidate to take: the fewest budget violations, then the node that the pod
 // avoids least, then the lowest highest priority among its victims, then the least GangLoss, then
-// the lowest sum of priorities, then the fewest victims, then the latest start of those with the
-// highest priority, then the first. `candidates` is not empty.
+// victims that are not contested, then the lowest sum of priorities, then the fewest victims, then
+// the latest start of those with the highest priority, then the first. `candidates` is not empty.
 std::size_t chooseCandidate(std::span<const Candidate> candidates,
                             std::span<const AvoidedNode> avoided = {});
 

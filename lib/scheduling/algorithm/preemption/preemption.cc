@@ -7,6 +7,7 @@
 #include "scheduling/algorithm/extender_steps.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/algorithm/preemption/victim_search.h"
+#include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
 namespace stowage::scheduling {
@@ -94,6 +95,10 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   if (found.candidates.empty()) {
     rejected.preemption = worded(earlier, noCandidates(view, found));
     rejected.ends_nomination = true;
+    if (found.withheld.empty()) return rejected;
+    rejected.preemption += " " + found.withheld;
+    rejected.withheld = std::move(found.withheld);
+    rejected.plugins |= kPausedPreemptionRejector;
     return rejected;
   }
 

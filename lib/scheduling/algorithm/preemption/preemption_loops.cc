@@ -56,17 +56,37 @@ std::vector<PreemptionLoops::Loop> PreemptionLoops::preempting(
     if (std::find(counted.begin(), counted.end(), key.theirs) != counted.end()) continue;
     counted.push_back(key.theirs);
     Pair& pair = pairOf(key, now);
+    pair.victims_namespace = victim->meta.ns;
     if (!round(pair, preemptor, now)) continue;
-    pair.pause = pair.pause == base::Duration::zero()
-                     ? limits_.first_pause
-                     : std::min(2 * pair.pause, limits_.longest_pause);
-    pair.barred_until = now + pair.pause;
-    last_bar_ends_ = std::max(last_bar_ends_, pair.barred_until);
-    loops.push_back({victim, pair.rounds, pair.pause});
-    // One more round after the pause is the loop again.
-    pair.rounds = limits_.rounds - 1;
+    loops.push_back(bar(pair, victim, now));
   }
   return loops;
+}
+
+PreemptionLoops::Loop PreemptionLoops::bar(Pair& pair, const kubeapi::PodPtr& victim,
+                                           SteadyTime now) {
+  pair.pause = pair.pause == base::Duration::zero()
+                   ? limits_.first_pause
+                   : std::min(2 * pair.pause, limits_.longest_pause);
+  pair.barred_until = now + pair.pause;
+  last_bar_ends_ = std::max(last_bar_ends_, pair.barred_until);
+  Loop loop{victim, std::max(pair.rounds, 1U), pair.pause};
+  // One more round after the pause is the loop again.
+  pair.rounds = limits_.rounds - 1;
+  return loop;
+}
+
+std::optional<PreemptionLoops::Loop> PreemptionLoops::overtaken(const kubeapi::Pod& preemptor,
+                                                                const kubeapi::PodPtr& victim,
+                                                                SteadyTime now) {
+  const auto found = pairs_.find({ownerOf(preemptor), ownerOf(*victim)});
+  if (found == pairs_.end() || now < found->second.barred_until) return std::nullopt;
+  return bar(found->second, victim, now);
+}
+
+bool PreemptionLoops::forgetVictimsIn(const Symbol& ns) {
+  return std::erase_if(pairs_,
+                       [&](const auto& each) { return each.second.victims_namespace == ns; }) > 0;
 }
 
 void PreemptionLoops::lost(const kubeapi::Pod& ours) {

@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -50,7 +51,13 @@ class PreemptionLoops {
   std::vector<Loop> preempting(const kubeapi::Pod& preemptor,
                                std::span<const kubeapi::PodPtr> victims, base::SteadyTime now);
 
-  // Another scheduler evicts this pod of one of our profiles.
+  // Another scheduler has taken the preemptor's capacity while `victim` was still terminating. That
+  // is no race that a second try could win, so the pair is barred at once.
+  std::optional<Loop> overtaken(const kubeapi::Pod& preemptor, const kubeapi::PodPtr& victim,
+                                base::SteadyTime now);
+  // Returns true if there was a pair with victims in the namespace.
+  bool forgetVictimsIn(const Symbol& ns);
+  // Another scheduler evicts this pod of one of our profiles, or its kubelet has rejected it.
   void lost(const kubeapi::Pod& ours);
 
   [[nodiscard]] std::size_t pairs() const { return pairs_.size(); }
@@ -68,12 +75,14 @@ class PreemptionLoops {
   struct Pair {
     Symbol preemptor;   // uid of the last one
     bool lost = false;  // our owner lost a pod to them since
+    Symbol victims_namespace;
     std::uint32_t rounds = 0;
     base::SteadyTime last{};
     base::SteadyTime barred_until{};
     base::Duration pause{};  // of the next bar; 0: the first
   };
   Pair& pairOf(const Key& key, base::SteadyTime now);
+  Loop bar(Pair& pair, const kubeapi::PodPtr& victim, base::SteadyTime now);
   bool round(Pair& pair, const kubeapi::Pod& preemptor, base::SteadyTime now);
 
   const LoopLimits limits_;

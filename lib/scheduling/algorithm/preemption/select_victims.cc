@@ -21,24 +21,27 @@ struct VictimUnit {
   PodPtr pod;
   std::vector<PodPtr> siblings;
   VictimRole role = VictimRole::kAlone;
+  bool contested = false;
   std::size_t violations = 0;
 };
 
-// The most important first. Within a priority, the role counts, and then the number of pods.
+// The most important first. Within a priority, the role counts, then the number of pods, and then
+// which scheduler replaces the pod.
 std::vector<VictimUnit> unitsOf(WhatIf& node, std::vector<PodPtr> pods) {
   sortByImportance(pods);
   std::vector<VictimUnit> units;
   units.reserve(pods.size());
-  bool any_gang = false;
+  bool any_special = false;
   for (PodPtr& pod : pods) {
     std::vector<PodPtr> siblings = node.siblingsOf(*pod);
     const VictimRole role = node.roleOf(*pod);
-    any_gang |= !siblings.empty() || role != VictimRole::kAlone;
-    units.push_back({std::move(pod), std::move(siblings), role});
+    const bool contested = node.isReplacedByOthers(*pod);
+    any_special |= contested || !siblings.empty() || role != VictimRole::kAlone;
+    units.push_back({std::move(pod), std::move(siblings), role, contested});
   }
-  if (!any_gang) return units;
+  if (!any_special) return units;
   std::ranges::stable_sort(units, std::greater(), [](const VictimUnit& unit) {
-    return std::tuple(unit.pod->spec.priority, unit.role, unit.siblings.size());
+    return std::tuple(unit.pod->spec.priority, unit.role, unit.siblings.size(), unit.contested);
   });
   return units;
 }
@@ -50,6 +53,7 @@ void reprieve(WhatIf& node, const VictimUnit& unit, Victims& victims) {
   node.takeOff(unit.pod);
   victims.pods.push_back(unit.pod);
   victims.pods.insert(victims.pods.end(), unit.siblings.begin(), unit.siblings.end());
+  victims.contested |= unit.contested;
   victims.violations += unit.violations;
 }
 

@@ -41,6 +41,10 @@ class WhatIf {
   [[nodiscard]] virtual VictimRole roleOf(const kubeapi::Pod& /*victim*/) const {
     return VictimRole::kAlone;
   }
+  // Another scheduler would place the victim's replacement, and ignore our nomination.
+  [[nodiscard]] virtual bool isReplacedByOthers(const kubeapi::Pod& /*victim*/) const {
+    return false;
+  }
   // What earlier victims of the same preemption have left of the budgets. Null: there are none.
   [[nodiscard]] virtual const BudgetLedger* spent() const { return nullptr; }
 };
@@ -56,6 +60,7 @@ struct Victims {
   std::vector<kubeapi::PodPtr> pods;  // most important first
   std::size_t violations = 0;         // of them, pods whose budget is overdrawn
   GangLoss loss = {};
+  bool contested = false;  // WhatIf::isReplacedByOthers() holds for one of them
 };
 
 // `evictable`: the pods of the node that may leave, one for each gang of siblings. The node is

@@ -7,9 +7,13 @@
 #include <set>
 #include <utility>
 
+#include "conventions/pod_marks.h"
+#include "conventions/scheduler_names.h"
+#include "scheduling/algorithm/condition_notes.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/trial.h"
+#include "scheduling/outcomes/pod_outcomes.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -19,6 +23,9 @@ using placement::Fit;
 using placement::NodeIndex;
 
 constexpr std::string_view kNoVictims = "No preemption victims found for incoming pod";
+// These two reasons are Stowage's own.
+constexpr std::string_view kVictimsReturn = "node(s) had only victims of another scheduler";
+constexpr std::string_view kBindingRefused = "node(s) to which a binding was recently refused";
 
 // Null: the pod leaves alone.
 const Gang* wholeGangOf(const ClusterCache& cache, const Attempt& attempt,
@@ -70,6 +77,14 @@ class NodeUnderTrial final : public WhatIf {
   }
   [[nodiscard]] VictimRole roleOf(const kubeapi::Pod& victim) const override {
     return gangs_.roleOf(victim);
+  }
+  [[nodiscard]] bool isReplacedByOthers(const kubeapi::Pod& victim) const override {
+    if (attempt_.awaitsRoom() || !view_.preemption->isForeign(victim) ||
+        victim.meta.deletion_time || conventions::controllerOf(victim) == nullptr)
+      return false;
+    return conventions::isDaemon(victim) ||
+           !conventions::asksForRouting(victim,
+                                        view_.cache.peers().namespaces().find(victim.meta.ns));
   }
   [[nodiscard]] const BudgetLedger* spent() const override {
     return attempt_.gang == nullptr ? nullptr : attempt_.gang->budgets;
@@ -125,7 +140,10 @@ bool VictimSearch::mayEvictAlone(const kubeapi::Pod& victim) const {
   // A pod that is being deleted needs no eviction.
   if (!victim.meta.deletion_time && state.refused().barred(victim.meta.uid, now_)) return false;
   if (!state.isForeign(victim)) return true;
-  return !settings_.spare_other_schedulers && !state.loops().barred(preemptor, victim, now_);
+  if (settings_.spare_other_schedulers) return false;
+  if (!state.loops().barred(preemptor, victim, now_)) return true;
+  paused_for_ = victim.spec.scheduler_name;
+  return false;
 }
 
 // No pod evicts a member of its own gang. A gang that leaves whole must be evictable whole.
@@ -202,7 +220,7 @@ Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
   Victims victims =
       selectVictims(trial, std::move(pods), view_.preemption->budgets(), view_.cache.features());
   if (victims.outcome == Victims::Outcome::kNoneAllowed) {
-    ++reasons[std::string(kNoVictims)];
+    ++reasons[std::string(paused_for_.empty() ? kNoVictims : kVictimsReturn)];
   } else if (victims.outcome == Victims::Outcome::kDoesNotFit) {
     profile_.diagnosis().addReasons(attempt_, node, trial.last(), reasons);
   } else if (attempt_.gang != nullptr && attempt_.gang->awaits) {
@@ -213,6 +231,20 @@ Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
     victims.loss = gangs_.lossBy(victims.pods);
   }
   return victims;
+}
+
+// An eviction is of no use where a policy refuses the binding. The members of a gang may swap
+// nodes.
+std::set<Symbol> VictimSearch::refusedNodes() const {
+  std::set<Symbol> nodes;
+  if (view_.outcomes.workloads() == 0) return nodes;
+  view_.outcomes.addRefusedNodes(workloadOf(attempt_.pod), now_, nodes);
+  if (attempt_.gang == nullptr || attempt_.gang->gang == nullptr) return nodes;
+  for (const auto& [uid, member] : attempt_.gang->gang->members) {
+    if (member->meta.owners.empty() || member->meta.owners != attempt_.pod.meta.owners)
+      view_.outcomes.addRefusedNodes(workloadOf(*member), now_, nodes);
+  }
+  return nodes;
 }
 
 VictimSearch::Result VictimSearch::onEnoughNodes(std::span<const NodeFilterResult> blocked) {
@@ -233,25 +265,36 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
   std::vector<Candidate>& peaceful = result.candidates;
   std::vector<Candidate> overdrawing;
   bool any_harmless = false;
+  const std::set<Symbol> refused = refusedNodes();
   // Nodes that lack the same resources share one text.
   std::map<std::uint64_t, std::pair<NodeFilterResult, std::size_t>> too_small;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     const NodeFilterResult& now = nodes[(extent.offset + i) % nodes.size()];
     const NodeIndex node = now.node;
     view_.cache.steps().spend(4 * std::ssize(view_.cache.nodeAt(node).pods));
-    if (const auto unchanged = tooSmallAnyway(now)) {
+    if (refused.contains(view_.cache.nodeAt(node).name)) {
+      ++result.reasons[std::string(kBindingRefused)];
+      ++result.tried;
+      result.withheld = "Preemption is paused on nodes to which a binding was recently refused.";
+      continue;
+    }
+    paused_for_ = {};
+    const auto unchanged = tooSmallAnyway(now);
+    Victims victims = unchanged ? Victims() : tryNode(node, result.reasons);
+    if (!paused_for_.empty())
+      result.withheld = std::string(kPreemptionPausedFor) + paused_for_.str() + ".";
+    if (unchanged) {
       ++too_small.try_emplace(unchanged->reasons, NodeFilterResult{node, *unchanged}, 0)
             .first->second.second;
       ++result.tried;
       continue;
     }
-    Victims victims = tryNode(node, result.reasons);
     if (victims.outcome != Victims::Outcome::kFound) {
       // kNoneNeeded: only extenders reject the pod there, so there is no reason to count.
       if (victims.outcome != Victims::Outcome::kNoneNeeded) ++result.tried;
       continue;
     }
-    any_harmless |= victims.violations == 0 && victims.loss.broken == 0;
+    any_harmless |= victims.violations == 0 && victims.loss.broken == 0 && !victims.contested;
     (victims.violations == 0 ? peaceful : overdrawing).push_back({node, std::move(victims)});
     if (any_harmless && peaceful.size() + overdrawing.size() >= extent.wanted) break;
   }

@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -35,6 +36,7 @@ class VictimSearch {
     std::vector<Candidate> candidates;  // nodes where no budget is overdrawn come first
     ReasonCounts reasons;               // of the nodes that were tried in vain
     std::size_t tried = 0;              // the number of those nodes
+    std::string withheld;               // Unschedulable::withheld
   };
   // `blocked`: the nodes that nominations and extenders keep from the pod.
   // Ends with as many candidates as the profile asks for. Begins at a random node.
@@ -52,6 +54,7 @@ class VictimSearch {
   [[nodiscard]] std::vector<NodeFilterResult> worthTrying(
       std::span<const NodeFilterResult> blocked) const;
   [[nodiscard]] std::vector<kubeapi::PodPtr> evictable(const NodeInfo& node) const;
+  [[nodiscard]] std::set<Symbol> refusedNodes() const;
   Result dryRun(std::span<const NodeFilterResult> nodes, Extent extent);
   std::optional<placement::FilterResult> tooSmallAnyway(const NodeFilterResult& now);
   Victims tryNode(placement::NodeIndex node, ReasonCounts& reasons);
@@ -65,6 +68,7 @@ class VictimSearch {
   GangVictims gangs_;
   std::vector<placement::Amount> freed_;  // scratch
   mutable std::unordered_map<const Gang*, bool> evictable_gangs_;
+  mutable Symbol paused_for_;  // the scheduler of a pod on the present node that a loop has barred
 };
 
 }  // namespace stowage::scheduling
