@@ -16,6 +16,7 @@
 #include "scheduling/cycle/reconfiguration.h"
 #include "scheduling/cycle/scheduling_cycle.h"
 #include "scheduling/metrics/packing_metrics.h"
+#include "scheduling/metrics/reservation_metrics.h"
 #include "scheduling/outcomes/bad_nodes.h"
 #include "scheduling/plugins/packing/packing_args.h"
 #include "scheduling/report/inspect_pod.h"
@@ -61,6 +62,7 @@ class Scheduler::Impl {
         profiles(makeRunners(options, cache, clock)),
         metrics(sink, profiles, options.features),
         packing(sink),
+        reserved(sink),
         self_check(sink),
         bad_nodes(outcomes, sink),
         queue(queueOptions(options), clock,
@@ -75,7 +77,8 @@ class Scheduler::Impl {
                 ports.evictor == nullptr ? nullptr : &preemption,
                 rng,
                 clock,
-                &context.avoided_by_all},
+                &context.avoided_by_all,
+                &context.vacancies},
         reporter(this->ports, clock),
         failures(context, reporter),
         binding(context, reporter, failures, plugins, sink),
@@ -141,6 +144,7 @@ class Scheduler::Impl {
   std::vector<std::unique_ptr<ProfileRunner>> profiles;
   SchedulingMetrics metrics;
   PackingMetrics packing;
+  ReservationMetrics reserved;
   SelfCheck self_check;
   NodeOutcomes outcomes;
   BadNodes bad_nodes;
@@ -250,6 +254,7 @@ void Scheduler::reportPacking(bool leading) {
     if (!runner->retired()) profiles.push_back(runner->profile());
   }
   impl_->packing.show(leading ? packingOf(impl_->cache, priceArgsOf(profiles)) : PackingReport());
+  impl_->reserved.show(impl_->nominator, impl_->cache, leading);
   impl_->gangs.reportGauges(leading);
 }
 

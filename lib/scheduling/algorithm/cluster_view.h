@@ -12,6 +12,7 @@
 #include "scheduling/outcomes/avoided_nodes.h"
 #include "scheduling/outcomes/node_outcomes.h"
 #include "scheduling/queue/nominator.h"
+#include "scheduling/queue/vacancies.h"
 
 namespace stowage::scheduling {
 
@@ -25,6 +26,7 @@ struct ClusterView {
   base::Rng& rng;                     // picks the node at which a search for victims begins
   const base::Clock& clock;
   const AvoidedByAll* avoided_by_all = &kNoneAvoided;
+  const Vacancies* vacancies = nullptr;
   bool has_reservation = false;  // the pod has inherited the reservation of a move
 };
 

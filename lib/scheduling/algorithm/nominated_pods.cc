@@ -71,8 +71,10 @@ std::vector<const Reservation*> blockingReservations(const ClusterView& view,
                                                      const kubeapi::Pod& pod, const Gang* gang,
                                                      const Symbol& node) {
   const std::vector<Reservation>& on_node = view.nominator.on(node);
+  const bool returns = !view.nominator.holds().empty() && view.vacancies != nullptr &&
+                       view.vacancies->has(pod, node, view.clock.now());
   const bool has_own =
-      view.has_reservation ||
+      returns || view.has_reservation ||
       std::ranges::any_of(on_node, [&](const Reservation& each) { return each.isFor(pod); });
   std::vector<const Reservation*> blocking;
   for (const Reservation& other : on_node) {

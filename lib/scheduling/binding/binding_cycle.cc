@@ -164,6 +164,7 @@ bool BindingCycle::send(PendingBind& pending) {
     return false;
   }
   setState(pending, State::kBinding);
+  if (pending.repeated == 0) context_.vacancies.onPodPlaced(*pending.pod, pending.request.node);
   return true;
 }
 

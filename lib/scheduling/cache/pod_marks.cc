@@ -30,6 +30,10 @@ bool keepsReplicas(const kubeapi::OwnerReference& controller) {
          kind == "StatefulGroup";
 }
 
+bool isServiceReplica(const kubeapi::Pod& pod) {
+  return !pod.meta.deletion_time && std::ranges::any_of(pod.meta.owners, keepsReplicas);
+}
+
 bool isPinned(const kubeapi::Pod& pod) {
   if (conventions::belongsToNode(pod)) return false;
   const auto owner = std::ranges::find_if(pod.meta.owners, &kubeapi::OwnerReference::controller);

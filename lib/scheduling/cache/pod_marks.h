@@ -12,6 +12,8 @@ bool isGangMember(const kubeapi::Pod& pod);
 // It is known to replace an evicted pod by one that serves as well.
 bool keepsReplicas(const kubeapi::OwnerReference& controller);
 
+// The pod runs until somebody replaces it.
+bool isServiceReplica(const kubeapi::Pod& pod);
 // The pod has a lasting reason to stay, and so keeps its node. The pods of Jobs have none: they
 // end. Nor have those that belong to their node.
 bool isPinned(const kubeapi::Pod& pod);

@@ -229,6 +229,8 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
   if (left.node != nullptr && profileOf(*last_known))
     reserveForRestart(context_, last_known, left.node->name);
+  if (!left.was_assumed && !context_.cache.gangs().all().empty())
+    context_.vacancies.onPodLeft(*left.pod, context_.clock.now());
   if (left.node != nullptr && conventions::isDaemon(*last_known))
     context_.others.onDaemonLeft(*last_known, *left.node, context_.clock.now());
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);

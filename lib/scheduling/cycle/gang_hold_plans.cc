@@ -173,7 +173,14 @@ bool GangHolds::addMinResources(const Gang& gang, const Amounts& rest, const Sym
   }
   GangRoom sums(cluster_, gang, rest);
   if (!sums.lacking(nodes, GangRoom::Without::kWorkloads).empty()) return false;
-  sums.spread(nodes, room);
+  // Before the start, the pending pod is a driver, which says little about its executors.
+  std::vector<kubeapi::PodPtr> users;
+  std::set<ShapeId> shapes;
+  for (const auto& pod : waitingPods(gang)) {
+    if (gang.bound > 0 && shapes.insert(context_.queue.find(pod->meta.uid)->shape).second)
+      users.push_back(pod);
+  }
+  sums.spread(nodes, users, room);
   return true;
 }
 

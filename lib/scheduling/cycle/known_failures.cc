@@ -29,8 +29,10 @@ bool KnownFailures::isPlain(const QueuedPod& entry) const {
   const kubeapi::Pod& pod = *entry.pod;
   const auto& devices = context_.profiles[entry.profile]->shapes().at(entry.shape).spec.devices;
   if (devices && !devices->anonymous()) return false;
-  // A gang may use the room that is held for it.
-  if (!context_.nominator.holds().empty() && context_.cache.gangs().of(pod.meta.uid) != nullptr)
+  // A gang may use the room that is held for it, and a restarted pod that of its predecessor.
+  if (!context_.nominator.holds().empty() &&
+      (context_.cache.gangs().of(pod.meta.uid) != nullptr ||
+       context_.vacancies.has(pod, {}, context_.clock.now())))
     return false;
   const auto& extenders = context_.options.extenders;
   const bool replicas_differ =

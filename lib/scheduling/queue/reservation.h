@@ -23,7 +23,8 @@ enum class ReservationKind : std::uint8_t {
 struct ReservationPrecedence {
   const char* name;
   bool blocks_higher_priorities;
-  // A pod that owns a reservation of another kind on the same node may use this capacity.
+  // A pod that owns a reservation of another kind on the same node may use this capacity. So may
+  // the replacement of a pod that has just left the node (vacancies.h).
   bool yields_to_other_kinds;
 };
 // By kind. A move blocks every priority because even an important pod should take other capacity if

@@ -93,6 +93,7 @@ PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
   NodeOutcomes& outcomes = options.avoid_nodes ? cluster.outcomes : no_outcomes;
   ClusterView view{cluster.cache,      cluster.nominator, outcomes,     no_extenders,
                    cluster.preemption, cluster.rng,       cluster.clock};
+  view.vacancies = cluster.vacancies;
   if (options.avoid_nodes) view.avoided_by_all = cluster.avoided_by_all;
   const Gang* gang = view.cache.gangs().of(pod.meta.uid);
   if (gang == nullptr || view.cache.find(pod.meta.uid) != nullptr || isDecidedAlone(*gang, pod))

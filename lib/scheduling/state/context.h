@@ -16,6 +16,7 @@
 #include "scheduling/queue/nominator.h"
 #include "scheduling/queue/restart_reservations.h"
 #include "scheduling/queue/scheduling_queue.h"
+#include "scheduling/queue/vacancies.h"
 #include "scheduling/state/other_schedulers.h"
 #include "scheduling/state/scheduler_options.h"
 
@@ -45,6 +46,7 @@ struct Context {
   // end KnownFailures, as a change to the cache does.
   std::uint64_t rule_changes = 0;
   AvoidedByAll avoided_by_all = {};
+  Vacancies vacancies = {};
   OtherSchedulers others = {};
 };
 

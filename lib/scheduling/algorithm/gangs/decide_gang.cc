@@ -103,7 +103,10 @@ class GangSearch {
       return false;
     }
     domains_ = *std::move(found);
-    if (awaits_ && !gang_.spec.topology_key.empty()) std::ranges::reverse(domains_);
+    if (awaits_ && !gang_.spec.topology_key.empty()) {
+      std::ranges::stable_sort(domains_, {}, &TopologyDomain::room);
+      std::ranges::reverse(domains_);
+    }
     std::erase_if(domains_, [&](const TopologyDomain& domain) {
       return progress_.only_domain.value_or(domain.value) != domain.value;
     });

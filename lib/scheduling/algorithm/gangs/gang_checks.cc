@@ -41,8 +41,7 @@ bool needsMinimumPerTask(const Gang& gang) {
 // By default, these controllers create further pods only when the first ones are ready.
 std::string adviceOnMissingPods(const GangTable& table, const Gang& gang) {
   if (gang.members.empty()) return {};
-  Amounts next = requestsOf(*gang.members.begin()->second);
-  next["pods"] = 1;
+  const Amounts next = quotaUseOf(*gang.members.begin()->second);
   if (const std::string why = whyOverQuota(table, gang.key.ns, next); !why.empty())
     return "; " + why;
   for (const kubeapi::OwnerReference& owner : gang.members.begin()->second->meta.owners) {

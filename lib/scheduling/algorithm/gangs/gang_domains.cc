@@ -23,8 +23,16 @@ base::Result<std::vector<TopologyDomain>> domainsToTry(const ClusterCache& cache
                                                        std::span<const GangMember> members) {
   const placement::Requests& requests =
       profile.shapes().at(members.front().shape).requests->amounts();
-  if (!gang.spec.topology_key.empty())
-    return topologyDomains(cache, gang, gang.spec.topology_key, requests);
+  if (!gang.spec.topology_key.empty()) {
+    auto domains = topologyDomains(cache, gang, gang.spec.topology_key, requests);
+    // A Job creates its pods in growing batches, and the first batch fixes the domain for all.
+    if (domains && gang.expected > members.size()) {
+      std::ranges::stable_sort(*domains, std::greater(), [&](const TopologyDomain& domain) {
+        return std::min(domain.room, static_cast<std::int64_t>(gang.expected));
+      });
+    }
+    return domains;
+  }
   std::set<Symbol> keys;
   for (const GangMember& member : members) {
     for (const kubeapi::PodAffinityTerm& term : member.pod->spec.affinity.pod_affinity.required) {

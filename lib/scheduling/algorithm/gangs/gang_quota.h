@@ -8,6 +8,10 @@
 
 namespace stowage::scheduling {
 
+// The amounts in this file have requests under the name of the resource, and limits as
+// "limits.cpu".
+Amounts quotaUseOf(const kubeapi::Pod& pod);
+
 // What minResources and the minimum of pods ("pods") exceed the members that exist by.
 Amounts stillToCome(const Gang& gang);
 

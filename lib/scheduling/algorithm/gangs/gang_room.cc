@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "scheduling/algorithm/nominated_pods.h"
+#include "scheduling/cache/pod_marks.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -58,7 +59,10 @@ GangRoom::GangRoom(const ClusterView& view, const Gang& gang, const Amounts& wan
     : view_(view),
       gang_(gang),
       example_(std::ranges::min_element(gang.members, {}, [](const auto& member) {
-                 return member.second->spec.priority;
+                 const kubeapi::Pod& pod = *member.second;
+                 return std::pair(
+                     pod.spec.priority,
+                     -pod.meta.creation_time.value_or(base::WallTime()).time_since_epoch());
                })->second) {
   const placement::ClusterState& state = view.cache.state();
   for (const auto& [name, amount] : wanted) {
@@ -90,8 +94,10 @@ GangRoom::Vector GangRoom::roomOn(NodeIndex node, Without without) {
   const std::int32_t ceiling = without == Without::kWorkloads ? INT32_MAX : example_->spec.priority;
   if (without != Without::kNone && info.priorities.anyBelow(ceiling)) {
     for (const CachedPod* pod : info.pods) {
+      const bool stays = pod->role == PodRole::kDaemon ||
+                         (pod->priority >= example_->spec.priority && isServiceReplica(*pod->pod));
       if (pod->priority >= ceiling || gang_.members.contains(pod->pod->meta.uid) ||
-          (without == Without::kWorkloads && pod->role == PodRole::kDaemon))
+          (without == Without::kWorkloads && stays))
         continue;
       for (const placement::Amount& amount : pod->requests->amounts().amounts) {
         const auto at = std::ranges::find(columns_, amount.resource) - columns_.begin();
@@ -127,8 +133,13 @@ Symbol GangRoom::lacking(Nodes nodes, Without without) {
   return names_[static_cast<std::size_t>(first - rest.begin())];
 }
 
-void GangRoom::spread(Nodes nodes, AmountsByNode& held) {
-  const std::vector<NodeIndex> open = openNodes(nodes);
+void GangRoom::spread(Nodes nodes, std::span<const kubeapi::PodPtr> users, AmountsByNode& held) {
+  std::vector<NodeIndex> open = openNodes(nodes);
+  std::erase_if(open, [&](NodeIndex index) {
+    const kubeapi::Node& node = *view_.cache.nodeAt(index).node;
+    return !users.empty() &&
+           std::ranges::none_of(users, [&](const auto& pod) { return suits(node, *pod); });
+  });
   Vector rest = wanted_;
   for (const Without without : {Without::kNone, Without::kLowerPriorities, Without::kWorkloads}) {
     if (std::ranges::max(rest) > 0) spreadOver(open, without, rest, held);

@@ -18,7 +18,7 @@ bool suits(const kubeapi::Node& node, const kubeapi::Pod& pod);
 
 class GangRoom {
  public:
-  // Which pods count as gone.
+  // Which pods count as gone. kWorkloads are those that end by themselves or can be preempted.
   enum class Without : std::uint8_t { kNone, kLowerPriorities, kWorkloads };
   using Nodes = std::span<const placement::NodeIndex>;  // empty: all
 
@@ -30,8 +30,8 @@ class GangRoom {
   // A hold of another gang that lacking() has left out. Null: there is none.
   [[nodiscard]] const GangHold* otherHold() const { return other_hold_; }
   // Adds `wanted` to `held`: free room on few nodes, then room that is in use. It may be too
-  // little.
-  void spread(Nodes nodes, AmountsByNode& held);
+  // little. If there are `users`, it takes only nodes that suit one of them.
+  void spread(Nodes nodes, std::span<const kubeapi::PodPtr> users, AmountsByNode& held);
 
  private:
   using Vector = std::vector<std::int64_t>;  // in the order of `names_`
@@ -42,7 +42,7 @@ class GangRoom {
 
   const ClusterView& view_;
   const Gang& gang_;
-  kubeapi::PodPtr example_;  // a member of the lowest priority
+  kubeapi::PodPtr example_;  // the newest member of the lowest priority
   std::vector<Symbol> names_;
   std::vector<std::optional<placement::ResourceId>> columns_;
   Vector wanted_;

@@ -152,9 +152,14 @@ bool VictimSearch::mayEvict(const kubeapi::Pod& victim) const {
   const Gang* gang = gangs.of(victim.meta.uid);
   const Gang* own = attempt_.awaitsRoom() ? attempt_.gang->gang : gangs.of(attempt_.pod.meta.uid);
   if (gang != nullptr && own != nullptr && gang->key == own->key) return false;
-  // The copy of a lost member is in no table, and only the trial has put it there.
-  if (attempt_.awaitsRoom())
-    return roleOf(victim) != PodRole::kDaemon && view_.cache.find(victim.meta.uid) != nullptr;
+  if (attempt_.awaitsRoom()) {
+    // holdForFirstAfter exists to outwait long jobs. No gang can outwait a service.
+    const bool stays =
+        own->bound > 0 ? isLasting(victim, *attempt_.gang->awaits) : isServiceReplica(victim);
+    // The copy of a lost member is in no table, and only the trial has put it there.
+    return !stays && roleOf(victim) != PodRole::kDaemon &&
+           view_.cache.find(victim.meta.uid) != nullptr;
+  }
   if (gang == nullptr || !gang->spec.disrupted_as_a_whole) return mayEvictAlone(victim);
   const auto [known, is_new] = evictable_gangs_.try_emplace(gang, false);
   if (is_new) {

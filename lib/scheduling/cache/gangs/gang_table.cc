@@ -264,9 +264,14 @@ void GangTable::countCompleted(Gang& gang) const {
     if (found != gang.succeeded_runs.end()) pods += found->second;
   }
   JobProgress of_jobs;
+  gang.expected = 0;
   for (const auto& [name, instance] : gang.creators) {
     const auto found = jobs_.find(instance.id);
     if (found == jobs_.end()) continue;
+    const std::int64_t left = found->second.completions.value_or(INT32_MAX) -
+                              static_cast<std::int64_t>(found->second.succeeded);
+    gang.expected += static_cast<std::size_t>(std::max<std::int64_t>(
+        0, std::min<std::int64_t>(left, found->second.parallelism.value_or(0))));
     of_jobs.succeeded += found->second.succeeded;
     of_jobs.failed_indexes += found->second.failed_indexes;
   }
@@ -300,7 +305,7 @@ std::vector<GangKey> GangTable::setJob(
   if (change.after != nullptr)
     now = {static_cast<std::size_t>(std::max(change.after->job.succeeded, 0)),
            static_cast<std::size_t>(change.after->job.failed_indexes),
-           change.after->job.parallelism};
+           change.after->job.parallelism, change.after->job.completions};
   const JobProgress before = std::exchange(jobs_[meta.uid], now);
   if (now == JobProgress()) jobs_.erase(meta.uid);
   if (now == before) return {};

@@ -62,6 +62,7 @@ struct Gang {
   std::size_t completed = 0;
   std::size_t most_completed = 0;  // since it has members: such pods may have been deleted
   bool is_scaled_down = false;     // its only Job wants fewer pods than the minimum
+  std::size_t expected = 0;  // the pods that its Jobs will run at once, as far as they are known
 
   [[nodiscard]] bool known() const {
     return !key.superseded && (object != nullptr || key.api == GangApi::kNone);
@@ -111,6 +112,7 @@ class GangTable {
     std::size_t succeeded = 0;
     std::size_t failed_indexes = 0;
     std::optional<std::int32_t> parallelism = {};
+    std::optional<std::int32_t> completions = {};
     friend bool operator==(const JobProgress&, const JobProgress&) = default;
   };
 
