@@ -79,6 +79,11 @@ base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownK
   return {};
 }
 
+base::Status listFailedPods(k8sclient::ApiClient& api, snapshot::ClusterObjects& objects) {
+  input::ClusterReader reader(objects);
+  return listAll(api, {"", "pods", "Pod", "v1"}, "", reader, "status.phase=Failed");
+}
+
 bool isRefused(const base::Status& listed) {
   return listed.code() == base::Code::kForbidden || listed.code() == base::Code::kNotFound;
 }
@@ -265,6 +270,10 @@ base::Result<snapshot::Snapshot> ClusterInput::readObjects(Session& session) {
   auto snapshot = readCluster(**api, session.clock(), session.ns(), TerminalProgress().report());
   if (!snapshot) return snapshot;
   snapshot->input.source = nameOfCluster(session);
+  if (with_failed_pods_) {
+    if (base::Status listed = listFailedPods(**api, snapshot->objects); !listed.ok())
+      return base::fail(listed);
+  }
   if (!with_controllers_) return snapshot;
   if (base::Status listed = listControllers(**api, *snapshot); !listed.ok())
     return base::fail(listed);

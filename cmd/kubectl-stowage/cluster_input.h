@@ -25,6 +25,8 @@ class ClusterInput {
 
   // load() then also reads the controllers of pods.
   void wantControllers() { with_controllers_ = true; }
+  // load() then also reads the pods in phase Failed.
+  void wantFailedPods() { with_failed_pods_ = true; }
 
   // `session` is used only without files. An error says what is missing or wrong.
   base::Result<snapshot::Snapshot> load(Session& session);
@@ -36,6 +38,7 @@ class ClusterInput {
   std::string config_;
   config::SchedulerConfig loaded_;
   bool with_controllers_ = false;
+  bool with_failed_pods_ = false;
 };
 
 // Writes what the input lacks to standard error, a line each.

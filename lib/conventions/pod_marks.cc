@@ -87,6 +87,14 @@ const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod) {
   return found == owners.end() ? nullptr : &*found;
 }
 
+// Source of the reasons: Kubernetes pkg/kubelet/lifecycle/predicate.go.
+bool wasRejectedForCapacity(const kubeapi::Pod& pod) {
+  const std::string_view reason = pod.status.reason.view();
+  return pod.status.phase.view() == "Failed" &&
+         (reason.starts_with("OutOf") || reason == "NodePorts" ||
+          reason == "UnexpectedAdmissionError");
+}
+
 bool belongsToNode(const kubeapi::Pod& pod) {
   static const base::Symbol mirror(kubeapi::kMirrorPod);
   return isDaemon(pod) || pod.meta.annotations.find(mirror) != nullptr;

@@ -25,6 +25,8 @@ bool isMarkedMovable(const kubeapi::Pod& pod);
 
 // Of a DaemonSet, marked as such for Cluster Autoscaler, or owned by its node.
 bool isDaemon(const kubeapi::Pod& pod);
+// The kubelet has rejected the pod because its resources, devices or host ports were not free.
+bool wasRejectedForCapacity(const kubeapi::Pod& pod);
 // Returns null for a pod without a controller.
 const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
 // The same, or static.

@@ -11,6 +11,7 @@
 #include "explain/gang_notes.h"
 #include "explain/missing_input.h"
 #include "explain/object_text.h"
+#include "explain/other_schedulers.h"
 #include "explain/proposals.h"
 #include "explain/ranking.h"
 #include "explain/scheduler_traces.h"
@@ -325,6 +326,7 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     out.node = pod->spec.node_name;
     out.sentence = fmt::format("{} {}", podName(*pod),
                                kubeapi::isTerminal(*pod) ? "has finished" : "is being deleted");
+    explainFailedPod(facts, *pod, out);
     return out;
   }
   if (!pod->spec.node_name.empty()) {
@@ -337,6 +339,7 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     explainGated(*pod, out);
   } else {
     explainHeldBack(*pod, out);
+    explainOtherSchedulers(*pod, out);
     explainUnanswered(facts, *pod, options, out);
     explainAllocationOff(facts, *pod, out);
   }

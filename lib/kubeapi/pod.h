@@ -163,6 +163,7 @@ struct PodStatus {
   std::optional<ResourceList> pod_allocated_resources;  // status.allocatedResources
   std::vector<PodResourceClaim> resource_claims = {};
   Symbol extended_resource_claim = {};  // its name
+  Symbol reason = {};  // why the kubelet has ended the pod, such as OutOfcpu or Evicted
 };
 
 struct Pod {

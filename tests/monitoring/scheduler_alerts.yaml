@@ -27,6 +27,7 @@ tests:
       - {series: 'stowage_nodes_failing_pods{job="stowage-scheduler", instance="a", avoided_by="all"}', values: '0x60'}
       - {series: 'stowage_feature_degraded{job="stowage-scheduler", instance="a", feature="preemption"}', values: '0x40 1x13 0x10'}
       - {series: 'stowage_scheduler_pods_quarantined_total{job="stowage-scheduler", instance="a"}', values: '7x60'}
+      - {series: 'stowage_scheduler_rejected_pods_total{job="stowage-scheduler", instance="a", scheduler="other"}', values: '7x60'}
       - {series: 'stowage_cache_drifts_total{job="stowage-scheduler", instance="a"}', values: '7x60'}
       - {series: 'stowage_config_last_reload_successful{job="stowage-scheduler", instance="a"}', values: '1x50 0x4 1x6'}
     promql_expr_test:
@@ -39,6 +40,7 @@ tests:
       - {expr: 'ALERTS{alertname="StowageNodeFailsPods", alertstate="firing"}', eval_time: 55m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing"}', eval_time: 54m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowagePodsQuarantined", alertstate="firing"}', eval_time: 55m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="StowageSchedulersCollide", alertstate="firing"}', eval_time: 55m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageCacheDrift", alertstate="firing"}', eval_time: 55m, exp_samples: []}
       - {expr: 'ALERTS{alertname="StowageConfigRejected", alertstate="firing"}', eval_time: 54m, exp_samples: []}
       - expr: stowage:scheduler_pending_pods:max{queue="active"}
@@ -65,6 +67,7 @@ tests:
       - {series: 'stowage_nodes_failing_pods{job="stowage-scheduler", instance="a", avoided_by="controllers"}', values: '1x90'}
       - {series: 'stowage_feature_degraded{job="stowage-scheduler", instance="a", feature="preemption"}', values: '1x90'}
       - {series: 'stowage_scheduler_pods_quarantined_total{job="stowage-scheduler", instance="a"}', values: '0x80 1x10'}
+      - {series: 'stowage_scheduler_rejected_pods_total{job="stowage-scheduler", instance="a", scheduler="other"}', values: '0x80 1x10'}
       - {series: 'stowage_cache_drifts_total{job="stowage-scheduler", instance="a"}', values: '0x80 1x10'}
       # One replica of two has read the new file.
       - {series: 'stowage_config_last_reload_successful{job="stowage-scheduler", instance="a"}', values: '0x90'}
@@ -84,6 +87,7 @@ tests:
           - {labels: 'ALERTS{alertname="StowageNodeFailsPods", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing", feature="preemption", job="stowage-scheduler", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowagePodsQuarantined", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="StowageSchedulersCollide", alertstate="firing", job="stowage-scheduler", scheduler="other", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageCacheDrift", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageConfigRejected", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
 

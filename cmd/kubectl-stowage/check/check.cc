@@ -197,11 +197,14 @@ void checkSilence(const explain::SchedulerTrace& trace, base::WallTime now,
        "look whether that scheduler runs, and whether a queue of its own holds the pods"});
 }
 
-std::vector<CheckFinding> checkPodsAndNodes(const snapshot::Snapshot& snapshot) {
+std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
+                                            const snapshot::Snapshot& snapshot) {
   const snapshot::ClusterObjects& objects = snapshot.objects;
   std::vector<CheckFinding> findings;
   checkPods(snapshot, findings);
   checkNodes(snapshot, findings);
+  checkRejectedPods(snapshot, findings);
+  checkPreemption(input, snapshot, findings);
   if (findings.empty())
     findings.push_back({Severity::kGood, "objects",
                         fmt::format("nothing is wrong with {} and {}",
@@ -280,7 +283,7 @@ void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<Ch
 }
 
 std::vector<CheckFinding> checkObjects(const snapshot::Snapshot& snapshot) {
-  std::vector<CheckFinding> findings = checkPodsAndNodes(snapshot);
+  std::vector<CheckFinding> findings = checkPodsAndNodes({}, snapshot);
   checkProviders({}, snapshot, findings);
   checkReleases(nullptr, snapshot, findings);
   sortBySeverity(findings);
@@ -289,7 +292,7 @@ std::vector<CheckFinding> checkObjects(const snapshot::Snapshot& snapshot) {
 
 std::vector<CheckFinding> checkCluster(const CheckInput& input,
                                        const snapshot::Snapshot& snapshot) {
-  std::vector<CheckFinding> findings = checkPodsAndNodes(snapshot);
+  std::vector<CheckFinding> findings = checkPodsAndNodes(input, snapshot);
   checkProviders(input, snapshot, findings);
   checkPrograms(input, findings);
   checkRouting(input, snapshot, findings);
@@ -314,6 +317,8 @@ std::string checkText(const std::vector<CheckFinding>& findings, bool colours) {
     text += painted(name, kTints.at(static_cast<std::size_t>(finding.severity)), colours) + " " +
             base::oneLine(finding.text) + "\n";
     if (!finding.next.empty()) text += "       -> " + base::oneLine(finding.next) + "\n";
+    for (const std::string& command : finding.commands)
+      text += "          " + base::oneLine(command) + "\n";
   }
   return text;
 }
@@ -325,6 +330,7 @@ std::string checkJson(const std::vector<CheckFinding>& findings) {
     Json one = {
         {"severity", nameOf(finding.severity)}, {"check", finding.check}, {"text", finding.text}};
     if (!finding.next.empty()) one["next"] = finding.next;
+    if (!finding.commands.empty()) one["commands"] = finding.commands;
     list.push_back(std::move(one));
   }
   const Json out = {{"ok", !anyWrong(findings)}, {"findings", std::move(list)}};

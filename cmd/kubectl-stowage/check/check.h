@@ -27,7 +27,8 @@ struct CheckFinding {
   Severity severity = Severity::kNote;
   std::string check;  // "leader", "permissions", ...: stable
   std::string text;
-  std::string next;  // what to do; empty: nothing
+  std::string next;                        // what to do; empty: nothing
+  std::vector<std::string> commands = {};  // that do it
 };
 
 // One installation of a program of Stowage.
@@ -44,6 +45,7 @@ struct InstalledProgram {
   std::optional<config::RebalancingConfig> rebalancing = {};  // of a scheduler, if it could be read
   std::vector<stowage::rebalancing::Plan::Missing> missing = {};  // after its moves
   bool may_patch_pods = true;                                     // also if that is not known
+  std::vector<std::string> profiles = {};  // the names of a scheduler, if they could be read
 };
 
 // Something that the scheduler asks of the API server, and whether it may.
@@ -117,6 +119,9 @@ void checkProviders(const CheckInput& input, const snapshot::Snapshot& snapshot,
 // `input` is null for files.
 void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
                    std::vector<CheckFinding>& out);
+void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                     std::vector<CheckFinding>& out);
 void checkPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkNodes(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<CheckFinding>& out);

@@ -7,15 +7,17 @@
 namespace stowage::kubectl {
 
 CommandText CheckCommand::text() const {
-  return {"check", "find what is wrong with the schedulers of a cluster",
-          "  kubectl stowage check                       # the cluster of the current context\n"
-          "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
-          "Each finding is good, note or wrong, with what to do next. The cluster is only read.\n"
-          "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
-          "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
-          "overfull. It says which namespaces are routed to Stowage, and what does not work on\n"
-          "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler tends.\n"
-          "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
+  return {
+      "check", "find what is wrong with the schedulers of a cluster",
+      "  kubectl stowage check                       # the cluster of the current context\n"
+      "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
+      "Each finding is good, note or wrong, with what to do next. The cluster is only read.\n"
+      "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
+      "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
+      "overfull. It says which namespaces are routed to Stowage, and what does not work on\n"
+      "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler tends.\n"
+      "It finds pods that kubelets rejected, and workloads that Stowage cannot preempt reliably.\n"
+      "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
 }
 
 void CheckCommand::addFlags(CLI::App& app) {
@@ -27,6 +29,7 @@ void CheckCommand::addFlags(CLI::App& app) {
 }
 
 int CheckCommand::run(Session& session) {
+  input_.wantFailedPods();
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   std::vector<CheckFinding> findings;

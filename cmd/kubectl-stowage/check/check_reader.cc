@@ -299,7 +299,10 @@ void CheckReader::readLease(InstalledProgram& program) {
 void CheckReader::readPermissions(InstalledProgram& program, const Json& deployment) {
   ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
   const auto config = mountedConfig(api_, deployment);
-  if (config) program.rebalancing = config->rebalancing;
+  if (config) {
+    program.rebalancing = config->rebalancing;
+    for (const auto& profile : config->profiles) program.profiles.push_back(profile.scheduler_name);
+  }
   if (config && config->rebalancing.mode == config::RebalancingMode::kEnabled) {
     if (const auto history = storedHistory(api_, *config)) {
       program.missing = rebalancing::missingPods(*history);

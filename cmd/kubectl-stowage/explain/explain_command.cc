@@ -81,6 +81,7 @@ base::Result<snapshot::Snapshot> ExplainCommand::load(Session& session) {
 }
 
 base::Result<explain::Explanation> ExplainCommand::explainInMemory(Session& session) {
+  input_.wantFailedPods();
   const auto snapshot = load(session);
   if (!snapshot) return base::fail(snapshot.error());
   const auto selected =

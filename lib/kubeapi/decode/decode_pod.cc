@@ -64,6 +64,8 @@ void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "phase") {
       readValue(reading, value, out.phase);
+    } else if (key == "reason") {
+      readValue(reading, value, out.reason);
     } else if (key == "nominatedNodeName") {
       readValue(reading, value, out.nominated_node);
     } else if (key == "startTime") {

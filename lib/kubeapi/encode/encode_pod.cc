@@ -222,6 +222,7 @@ void encode(const Pod& object, JsonOut& out) {
   const PodStatus& status = object.status;
   out.object("status", [&] {
     out.text("phase", status.phase.view());
+    out.text("reason", status.reason.view());
     out.text("nominatedNodeName", status.nominated_node.view());
     encodeTime("startTime", status.start_time, out);
     encodeConditions(status.conditions, out);

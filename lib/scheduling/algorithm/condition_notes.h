@@ -1,6 +1,5 @@
-// The beginnings of the sentences about other schedulers in a pod's condition. A scheduler's name
-// follows each. kubectl stowage explain looks for them, because it cannot see the scheduler's
-// memory.
+// Sentences that Stowage adds to a pod's condition. A scheduler's name follows the first two.
+// kubectl stowage explain looks for them, because it cannot see the scheduler's memory.
 #pragma once
 
 #include <string_view>
@@ -10,5 +9,7 @@ namespace stowage::scheduling {
 inline constexpr std::string_view kYieldedTo = "Capacity that became free was taken by a pod of ";
 inline constexpr std::string_view kPreemptionPausedFor =
     "Preemption is paused because the freed capacity went to new pods of ";
+inline constexpr std::string_view kPreemptionPausedByRefusal =
+    "Preemption is paused on nodes to which a binding was recently refused";
 
 }  // namespace stowage::scheduling

@@ -227,6 +227,10 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
+  // A kubelet that restarts can reject running pods, which is no collision.
+  if (left.node != nullptr && left.pod->status.phase.view() != "Running" &&
+      conventions::wasRejectedForCapacity(*last_known))
+    onPodRejected(*last_known, *left.node);
   if (left.node != nullptr && profileOf(*last_known))
     reserveForRestart(context_, last_known, left.node->name);
   if (!left.was_assumed && !context_.cache.gangs().all().empty())
@@ -235,6 +239,16 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
     context_.others.onDaemonLeft(*last_known, *left.node, context_.clock.now());
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);
   if (left.node != nullptr) requeueNominated(context_, left.node->name);
+}
+
+void EventHandlers::onPodRejected(const kubeapi::Pod& pod, const NodeInfo& node) {
+  const bool is_foreign = preemption_.isForeign(pod);
+  const auto is_of_other_side = [&](const CachedPod* each) {
+    return preemption_.isForeign(*each->pod) != is_foreign;
+  };
+  if (std::ranges::none_of(node.pods, is_of_other_side)) return;
+  context_.metrics.podRejected(!is_foreign);
+  if (!is_foreign) preemption_.loops().lost(pod);
 }
 
 // ---- nodes ----

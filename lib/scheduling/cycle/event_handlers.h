@@ -91,6 +91,7 @@ class EventHandlers {
   void onAssignedPod(const kubeapi::PodPtr& pod);
   void onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t profile);
   void updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod);
+  void onPodRejected(const kubeapi::Pod& pod, const NodeInfo& node);
   void onNodeDelete(const NodeChange& change);
   void onBudgetAccess(bool readable);
   void onStorageAccess(const StorageOutage& outage);

@@ -53,6 +53,13 @@ SchedulingMetrics::SchedulingMetrics(base::MetricSink& sink,
       yielded_binds_(sink.counter(
           "stowage_scheduler_yielded_binds_total",
           "Delayed binds that were given up because another pod took the capacity.", {})) {
+  for (std::size_t i = 0; i < rejected_pods_.size(); ++i) {
+    rejected_pods_.at(i) = &sink.counter(
+        "stowage_scheduler_rejected_pods_total",
+        "Pods that a kubelet rejected for lack of capacity on a node that Stowage shares with "
+        "another scheduler, by the pod's scheduler: stowage or other. Every replica counts them.",
+        {{"scheduler", i == 0 ? "stowage" : "other"}});
+  }
   for (const auto& runner : runners) names_.push_back(runner->schedulerName());
   for (std::size_t p = 0; p < runners.size(); ++p) openProfile(p, *runners[p]);
   incoming(Place::kActive, podAddEvent(features));

@@ -50,6 +50,7 @@ class SchedulingMetrics {
   void preemptionLoopFound() { preemption_loops_.increment(); }
   void bindDelayed() { delayed_binds_.increment(); }
   void capacityYielded() { yielded_binds_.increment(); }
+  void podRejected(bool is_ours) { rejected_pods_.at(is_ours ? 0 : 1)->increment(); }
   void faulted();
   void quarantined();
   // `binding`: pods whose volumes or bind are under way.
@@ -93,6 +94,7 @@ class SchedulingMetrics {
   base::Counter& preemption_loops_;
   base::Counter& delayed_binds_;
   base::Counter& yielded_binds_;
+  std::array<base::Counter*, 2> rejected_pods_{};
   std::map<std::pair<int, std::string_view>, Incoming> incoming_;  // events are literals
   std::array<std::size_t, 8> last_{};
   bool sized_ = false;

@@ -114,6 +114,13 @@ groups:
           summary: Pods fail on a node but run on others.
           description: 'Pods fail on {{ $value }} nodes soon after they are bound. The events PodsFailOnNode name the nodes.'
           runbook_url: docs/runbooks/StowageNodeFailsPods.md
+      - alert: StowageSchedulersCollide
+        expr: max by (cluster, namespace, job, scheduler) (increase(stowage_scheduler_rejected_pods_total{job="stowage-scheduler"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Kubelets reject pods on nodes that two schedulers share.
+          description: Two schedulers have probably given away the same capacity. kubectl stowage check names the pods and the fix.
+          runbook_url: docs/runbooks/StowageSchedulersCollide.md
       - alert: StowageFeatureDegraded
         expr: max by (cluster, namespace, job, feature) (stowage_feature_degraded{job="stowage-scheduler"}) == 1
         for: 15m

@@ -280,7 +280,7 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
     if (refused.contains(view_.cache.nodeAt(node).name)) {
       ++result.reasons[std::string(kBindingRefused)];
       ++result.tried;
-      result.withheld = "Preemption is paused on nodes to which a binding was recently refused.";
+      result.withheld = std::string(kPreemptionPausedByRefusal) + ".";
       continue;
     }
     paused_for_ = {};

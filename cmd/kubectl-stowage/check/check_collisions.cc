@@ -1,0 +1,215 @@
+// Collisions between Stowage and other schedulers: those that have happened, and those that a
+// preemption would cause (docs/two-schedulers.md).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "conventions/pod_marks.h"
+#include "conventions/scheduler_names.h"
+#include "explain/object_text.h"
+#include "explain/other_schedulers.h"
+#include "explain/workload.h"
+#include "input/missing_input.h"
+#include "scheduling/algorithm/condition_notes.h"
+#include "scheduling/algorithm/gangs/gang_room.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// Failed pods can stay for months, so only recent ones make the check fail.
+constexpr base::Duration kRecentRejection = std::chrono::hours(1);
+constexpr std::size_t kMaxWorkloadsWithCommands = 20;
+
+bool isLive(const kubeapi::Pod& pod) {
+  return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
+}
+
+std::set<std::string_view> stowageNames(const CheckInput& input,
+                                        const snapshot::Snapshot& snapshot) {
+  std::set<std::string_view> names;
+  for (const auto& profile : snapshot.profiles) names.insert(profile.scheduler_name);
+  for (const InstalledProgram& program : input.programs)
+    names.insert(program.profiles.begin(), program.profiles.end());
+  if (names.empty()) names.insert("stowage-scheduler");
+  return names;
+}
+
+bool hasPausedPreemption(const kubeapi::Pod& pod) {
+  const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
+  return pod.spec.node_name.empty() && last != nullptr &&
+         last->message.find(scheduling::kPreemptionPausedFor) != std::string::npos;
+}
+
+// One pod of each workload, the highest priority first.
+std::vector<kubeapi::PodPtr> possiblePreemptors(const snapshot::ClusterObjects& objects,
+                                                const std::set<std::string_view>& ours) {
+  std::vector<kubeapi::PodPtr> pods;
+  std::set<base::Symbol> controllers;
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    if (!ours.contains(pod->spec.scheduler_name.view()) || pod->spec.preempt_never ||
+        !(isLive(*pod) || conventions::wasRejectedForCapacity(*pod)))
+      continue;
+    const kubeapi::OwnerReference* owner = conventions::controllerOf(*pod);
+    if (owner == nullptr || controllers.insert(owner->uid).second) pods.push_back(pod);
+  }
+  std::ranges::stable_sort(pods, std::greater(),
+                           [](const auto& pod) { return pod->spec.priority; });
+  return pods;
+}
+
+bool mayBePreempted(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects,
+                    const std::vector<kubeapi::PodPtr>& preemptors) {
+  // A placeholder exists to be preempted, also by pods that Stowage does not have yet.
+  if (pod.spec.priority < 0) return true;
+  const auto node = objects.find<kubeapi::Node>({}, pod.spec.node_name);
+  for (const kubeapi::PodPtr& preemptor : preemptors) {
+    if (node == nullptr || preemptor->spec.priority <= pod.spec.priority) break;
+    if (scheduling::suits(*node, *preemptor)) return true;
+  }
+  return false;
+}
+
+// The scheduler cannot place its own pods.
+bool isPartOfStowage(const kubeapi::Pod& pod) {
+  const base::Symbol* application = pod.meta.labels.find("app.kubernetes.io/part-of");
+  return application != nullptr && application->view() == "stowage";
+}
+
+bool canBeRouted(const CheckInput& input, const kubeapi::Pod& pod) {
+  kubeapi::Labels routed;
+  routed.set("stowage.dev/schedule", "true");
+  return input.routing && conventions::asksForRouting(pod, &routed) &&
+         std::ranges::any_of(input.routing->policies, [&](const RoutingPolicy& policy) {
+           return !policy.lacks_binding &&
+                  std::ranges::count(policy.excluded, pod.meta.ns.view()) == 0;
+         });
+}
+
+// Files do not show the policy, so then the label of the namespace is believed.
+bool isRouted(const CheckInput& input, const snapshot::ClusterObjects& objects,
+              const kubeapi::Pod& pod) {
+  const auto ns = objects.find<kubeapi::Namespace>({}, pod.meta.ns);
+  return ns != nullptr && conventions::asksForRouting(pod, &ns->meta.labels) &&
+         (!input.routing || canBeRouted(input, pod));
+}
+
+// The commands that hand the workload of these pods to Stowage. Lines with # are comments.
+std::vector<std::string> handOverCommands(const CheckInput& input,
+                                          const std::vector<kubeapi::PodPtr>& pods,
+                                          std::string_view scheduler) {
+  const kubeapi::Pod& pod = *pods.front();
+  const std::string_view ns = pod.meta.ns.view();
+  if (canBeRouted(input, pod))
+    return {explain::shellCommand(
+        "kubectl label --overwrite namespace {} stowage.dev/schedule=true", {ns})};
+  const explain::Workload workload = *explain::workloadOf(pod);
+  nlohmann::json patch;
+  patch["spec"]["template"]["spec"]["schedulerName"] = scheduler;
+  std::vector<std::string> commands;
+  if (explain::canBeSet(workload)) {
+    commands.push_back(explain::patchCommand(pod, patch.dump()));
+  } else if (workload.kind == "ReplicaSet") {
+    commands.push_back(explain::shellCommand("kubectl patch replicaset/{} -n {} -p {}",
+                                             {workload.name, ns, patch.dump()}));
+    commands.push_back(fmt::format(
+        "# A ReplicaSet keeps its pods. This deletes those of {}, one at a time:", workload.name));
+    for (const kubeapi::PodPtr& each : pods)
+      commands.push_back(
+          explain::shellCommand("kubectl delete pod {} -n {}", {each->meta.name.view(), ns}));
+  } else {
+    commands.push_back(fmt::format("# In the manifest of {} {}/{}, set schedulerName: {}",
+                                   workload.kind, ns, workload.name, scheduler));
+  }
+  // The default maxUnavailable of 25 % is rounded down.
+  if (workload.kind == "Deployment" && pods.size() < 4) {
+    commands.push_back(
+        fmt::format("# If no node has capacity for a new pod of {}, let it stop an old pod first:",
+                    workload.name));
+    commands.push_back(explain::patchCommand(
+        pod, R"({"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}})"));
+  }
+  return commands;
+}
+
+}  // namespace
+
+void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
+  const explain::ClusterFacts facts(snapshot.objects, snapshot.features);
+  std::vector<std::string> names;
+  std::set<std::string_view> schedulers;
+  bool has_recent_collision = false;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!conventions::wasRejectedForCapacity(*pod)) continue;
+    names.push_back(fmt::format("{} ({} on {})", explain::podName(*pod), pod->status.reason.view(),
+                                pod->spec.node_name.view()));
+    const kubeapi::PodPtr partner = explain::collisionPartnerOf(facts, *pod);
+    if (partner == nullptr) continue;
+    schedulers.insert({pod->spec.scheduler_name.view(), partner->spec.scheduler_name.view()});
+    const auto& time = pod->status.start_time ? pod->status.start_time : pod->meta.creation_time;
+    has_recent_collision |= time > snapshot.taken - kRecentRejection;
+  }
+  if (names.empty()) return;
+  out.push_back(
+      {has_recent_collision ? Severity::kWrong : Severity::kNote, "rejected-pods",
+       fmt::format("kubelets have rejected {} for lack of capacity: {}",
+                   explain::counted(names.size(), "pod"), input::firstFewNames(names)),
+       schedulers.empty()
+           ? "kubectl describe pod shows the kubelet's message"
+           : fmt::format("{} probably gave away the same capacity. Give competing workloads the "
+                         "same scheduler (docs/two-schedulers.md), and delete the failed pods",
+                         fmt::join(schedulers, " and "))});
+}
+
+void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                     std::vector<CheckFinding>& out) {
+  const snapshot::ClusterObjects& objects = snapshot.objects;
+  const std::set<std::string_view> ours = stowageNames(input, snapshot);
+  const std::vector<kubeapi::PodPtr> preemptors = possiblePreemptors(objects, ours);
+  // The lowest priority comes first, because it is preempted first.
+  std::map<std::pair<std::int32_t, std::string>, std::vector<kubeapi::PodPtr>> exposed;
+  std::set<std::string_view> schedulers;
+  bool is_paused = false;
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    is_paused |= hasPausedPreemption(*pod);
+    const auto workload = explain::workloadOf(*pod);
+    if (!workload || !isLive(*pod) || conventions::belongsToNode(*pod) ||
+        ours.contains(pod->spec.scheduler_name.view()) || isPartOfStowage(*pod) ||
+        isRouted(input, objects, *pod) || !mayBePreempted(*pod, objects, preemptors))
+      continue;
+    exposed[{pod->spec.priority,
+             fmt::format("{} {}/{}", workload->kind, pod->meta.ns.view(), workload->name)}]
+        .push_back(pod);
+    schedulers.insert(pod->spec.scheduler_name.view());
+  }
+  if (exposed.empty()) return;
+  const std::string_view scheduler =
+      preemptors.empty() ? *ours.begin() : preemptors.front()->spec.scheduler_name.view();
+  CheckFinding finding{is_paused ? Severity::kWrong : Severity::kNote, "cross-scheduler-preemption",
+                       "",
+                       fmt::format("once {} runs, let it schedule these workloads, too. Patching a "
+                                   "workload restarts its pods",
+                                   scheduler)};
+  std::vector<std::string> names;
+  for (const auto& [key, pods] : exposed) {
+    names.push_back(key.second);
+    if (names.size() > kMaxWorkloadsWithCommands) continue;
+    for (std::string& command : handOverCommands(input, pods, scheduler)) {
+      if (!command.empty() && std::ranges::count(finding.commands, command) == 0)
+        finding.commands.push_back(std::move(command));
+    }
+  }
+  if (names.size() > kMaxWorkloadsWithCommands)
+    finding.commands.emplace_back("# Then run the check again for the other workloads.");
+  finding.text = fmt::format(
+      "Stowage cannot reliably preempt {}, because {} gives the freed capacity to replacement "
+      "pods: {}",
+      explain::counted(names.size(), "workload"), fmt::join(schedulers, " or "),
+      input::firstFewNames(names));
+  out.push_back(std::move(finding));
+}
+
+}  // namespace stowage::kubectl

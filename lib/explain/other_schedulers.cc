@@ -1,0 +1,100 @@
+#include "explain/other_schedulers.h"
+
+#include <fmt/format.h>
+
+#include "base/one_line.h"
+#include "conventions/pod_marks.h"
+#include "conventions/scheduler_names.h"
+#include "explain/object_text.h"
+#include "scheduling/algorithm/condition_notes.h"
+
+namespace stowage::explain {
+namespace {
+
+// The binds of a busy kube-scheduler can wait this long for its rate limit.
+constexpr base::Duration kCollisionWindow = std::chrono::minutes(1);
+
+bool haveOneScheduler(const kubeapi::Pod& a, const kubeapi::Pod& b) {
+  return a.spec.scheduler_name == b.spec.scheduler_name ||
+         (conventions::isDefaultScheduler(a.spec.scheduler_name.view()) &&
+          conventions::isDefaultScheduler(b.spec.scheduler_name.view()));
+}
+
+// The scheduler's name that follows `note` in the message. Empty if the note is not there.
+std::string_view schedulerAfter(std::string_view note, std::string_view message) {
+  const std::size_t at = message.find(note);
+  if (at == std::string_view::npos) return {};
+  std::string_view name = message.substr(at + note.size());
+  name = name.substr(0, name.find_first_of(" ;"));
+  if (name.ends_with('.')) name.remove_suffix(1);
+  return name;
+}
+
+void showPausedPreemption(const kubeapi::Pod& pod, const std::string& why, Explanation& out) {
+  out.preemption = Help{false, why};
+  if (out.outcome != Outcome::kPreempts) return;
+  out.outcome = Outcome::kFitsNowhere;
+  out.node = {};
+  out.sentence = fmt::format("{} is pending, and its preemption is paused: {}", podName(pod), why);
+}
+
+}  // namespace
+
+kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod& rejected) {
+  const NodeFacts* node = facts.find(rejected.spec.node_name);
+  if (node == nullptr) return nullptr;
+  kubeapi::PodPtr partner;
+  base::Duration nearest = kCollisionWindow;
+  for (const kubeapi::PodPtr& pod : node->pods) {
+    const auto& theirs = pod->status.start_time;
+    const auto& ours = rejected.status.start_time;
+    const base::Duration apart =
+        theirs && ours ? std::chrono::abs(*theirs - *ours) : kCollisionWindow;
+    if (haveOneScheduler(*pod, rejected) || apart > nearest) continue;
+    partner = pod;
+    nearest = apart;
+  }
+  return partner;
+}
+
+void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explanation& out) {
+  if (pod.status.phase.view() != "Failed" || pod.status.reason.empty()) return;
+  const std::string reason = base::oneLine(pod.status.reason.view());
+  if (!conventions::wasRejectedForCapacity(pod)) {
+    out.sentence = fmt::format("{} has failed: {}", podName(pod), reason);
+    return;
+  }
+  out.sentence = fmt::format("{} was rejected by the kubelet of {}: {}", podName(pod),
+                             pod.spec.node_name.view(), reason);
+  if (const kubeapi::PodPtr partner = collisionPartnerOf(facts, pod)) {
+    out.notes.push_back(
+        fmt::format("{} also placed a pod on this node, so two schedulers probably gave away the "
+                    "same capacity. To find the cause, run: kubectl stowage check",
+                    partner->spec.scheduler_name.view()));
+  }
+  if (controllerOf(pod.meta) == nullptr)
+    out.notes.emplace_back("No controller replaces this pod. Delete it and create it again.");
+}
+
+void explainOtherSchedulers(const kubeapi::Pod& pod, Explanation& out) {
+  const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
+  if (last == nullptr || last->reason != "Unschedulable") return;
+  if (const auto other = schedulerAfter(scheduling::kYieldedTo, last->message); !other.empty()) {
+    out.notes.push_back(
+        fmt::format("Pending pods of {} take free capacity first. Add nodes, or give those pods "
+                    "the same scheduler as this one.",
+                    other));
+  }
+  if (const auto other = schedulerAfter(scheduling::kPreemptionPausedFor, last->message);
+      !other.empty()) {
+    showPausedPreemption(
+        pod, fmt::format("{} gives the freed capacity to the victims' replacements", other), out);
+    out.notes.emplace_back(
+        "Let Stowage schedule the pods of lower priority. For the commands, run: kubectl stowage "
+        "check");
+  } else if (last->message.find(scheduling::kPreemptionPausedByRefusal) != std::string::npos) {
+    showPausedPreemption(pod, "the API server has refused its binding; its events say why", out);
+  }
+}
+
+}  // namespace stowage::explain

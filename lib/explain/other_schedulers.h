@@ -1,0 +1,19 @@
+// What `explain` and `check` say about conflicts between schedulers. Pure functions.
+#pragma once
+
+#include "explain/cluster_facts.h"
+#include "explain/explanation.h"
+
+namespace stowage::explain {
+
+// The pod of another scheduler that reached the node at about the time when the kubelet rejected
+// `rejected`. Returns null if there is none.
+kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod& rejected);
+
+// Gives the kubelet's reason for a pod that it has rejected or ended.
+void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explanation& out);
+
+// Adds what only the running scheduler knows about a pending pod, from the pod's condition.
+void explainOtherSchedulers(const kubeapi::Pod& pod, Explanation& out);
+
+}  // namespace stowage::explain
