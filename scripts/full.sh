@@ -10,7 +10,7 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak shared nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -33,6 +33,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
+  shared   301 freed slots, 30 new nodes and 43 preemptions beside kube-scheduler, each with a control
   nodes    a bad node that moves around for ten minutes (STOWAGE_BAD_NODE_SECONDS), by a random seed
   warm     200 Deployments, restarted while a tenth of the nodes is replaced
   plans    a judge checks the promises of plans on 2,000 random clusters
@@ -121,6 +122,7 @@ part() {
       step "$1-former" tests/integration/recipes/faults_test.py "$BUILD" FormerValkey
       step "$1-statefulsets" tests/integration/recipes/faults_test.py "$BUILD" BesideStatefulSets ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
+    shared) step "$1" env STOWAGE_SLOTS=43 STOWAGE_NEW_NODES=30 STOWAGE_YIELD_PERIOD=2s tests/integration/two_schedulers/shared_nodes_test.py "$BUILD" ;;
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
       tests/integration/bad_nodes/bad_nodes_test.py "$BUILD" ;;
     warm) step "$1" env STOWAGE_WARM_DEPLOYMENTS=200 tests/integration/warm_nodes/warm_nodes_test.py "$BUILD" ;;

@@ -1,23 +1,20 @@
 """What the tests of installation and packages share: paths, and a control plane with a small cluster on it."""
 
-import contextlib
 import json
-import os
 import pathlib
 import sys
 import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path.insert(0, str(ROOT / "tests/integration"))
+sys.path.insert(0, str(ROOT / "tests"))
 
-from api_server import Api, run, wait_for
+from harness import ControlPlane, run, wait_for
 
 __all__ = ["PROGRAMS", "ROOT", "VERSION", "Cluster", "run", "temporary_folder", "wait_for"]
 
 VERSION = (ROOT / "VERSION").read_text().strip()
 PROGRAMS = ("kubectl-stowage", "stowage-agent", "stowage-etcd-agent", "stowage-operator", "stowage-scheduler")
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 
 
 def temporary_folder() -> pathlib.Path:
@@ -31,11 +28,9 @@ class Cluster:
     """Three nodes of 4 CPUs; web-0 to web-2 run on one each. Ends after the last test."""
 
     def __init__(self) -> None:
-        self.folder = temporary_folder()
-        unittest.addModuleCleanup(run, CONTROLPLANE, "stop", self.folder)
-        run(CONTROLPLANE, "start", self.folder, "--no-node-taints", "--owner-pid", os.getpid())
-        self.kubeconfig = self.folder / "admin.kubeconfig"
-        self.kubectl = pathlib.Path(run(CONTROLPLANE, "path", "kubectl"))
+        plane = unittest.enterModuleContext(ControlPlane("--no-node-taints"))
+        self.folder, self.kubeconfig, self.kubectl = plane.folder, plane.kubeconfig, plane.kubectl_path
+        self.api = plane.api.must
         room = {"cpu": "4", "memory": "8Gi", "pods": "110"}
         for i in range(3):
             self.api(
@@ -51,11 +46,6 @@ class Cluster:
                 },
             )
             self.add_pod(f"web-{i}", nodeName=f"node-{i}")
-
-    def api(self, method: str, path: str, body: object = None) -> dict:
-        api = Api(self.folder)
-        with contextlib.closing(api.line):
-            return api.must(method, path, body)
 
     def add_pod(self, name: str, **spec: str) -> None:
         container = {

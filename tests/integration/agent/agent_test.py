@@ -4,7 +4,6 @@
 tests/integration/agent/agent_test.py BUILD [unittest's arguments]
 """
 
-import os
 import pathlib
 import shutil
 import subprocess
@@ -13,11 +12,10 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-sys.path[:0] = [str(ROOT / "tests/integration"), str(ROOT / "tests/unit/agent")]
+sys.path[:0] = [str(ROOT / "tests"), str(ROOT / "tests/unit/agent")]
 from agent_process import Agent
-from api_server import MERGE, Api, run, wait_for
+from harness import MERGE, ControlPlane, wait_for
 
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
 CORE = "/api/v1/namespaces/tenant"
 GROUPS = "/apis/stowage.dev/v1alpha1/namespaces/tenant/statefulgroups"
@@ -48,20 +46,14 @@ SPEC = {
 class AgentOnAnApiServer(unittest.TestCase):
     def setUp(self):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.plane = self.folder / "plane"
-        self.addCleanup(run, CONTROLPLANE, "stop", self.plane)
-        run(CONTROLPLANE, "start", self.plane, "--with-service-accounts", "--owner-pid", os.getpid())
-        self.kubeconfig = run(CONTROLPLANE, "operator-identity", self.plane)
-        kubectl = ((self.plane / "kubectl.path").read_text().strip(), "--kubeconfig", self.plane / "admin.kubeconfig")
-        run(*kubectl, "apply", "-f", ROOT / "lib/statefulgroup/crd")
+        plane = self.enterContext(ControlPlane("--with-service-accounts"))
+        self.plane, self.api = plane.folder, plane.api
+        self.kubeconfig = plane.control("operator-identity")
+        plane.kubectl("apply", "-f", ROOT / "lib/statefulgroup/crd")
+        ask = [plane.kubectl_path, "--kubeconfig", plane.kubeconfig, "get", "--raw", GROUPS]
         wait_for(
-            "the definition is served",
-            lambda: (
-                subprocess.run([*kubectl, "get", "--raw", GROUPS], capture_output=True, check=False).returncode == 0
-            ),
+            "the definition is served", lambda: subprocess.run(ask, capture_output=True, check=False).returncode == 0
         )
-        self.api = Api(self.plane)
-        self.addCleanup(self.api.line.close)
         labels = {"pod-security.kubernetes.io/enforce": "restricted"}
         self.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": "tenant", "labels": labels}})
         self.api.must("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})

@@ -13,18 +13,13 @@ import collections
 import os
 import pathlib
 import random
-import shutil
-import subprocess
 import sys
-import tempfile
 import time
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from api_server import MERGE, Api, run, wait_for
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from harness import MERGE, ControlPlane, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 SECONDS = int(os.environ.get("STOWAGE_BAD_NODE_SECONDS") or 15)
 SEED = int(os.environ.get("STOWAGE_BAD_NODE_SEED") or 1)
@@ -114,35 +109,15 @@ class Kubelets:
 
 class BadNodes(unittest.TestCase):
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-bad-nodes."))
-        self.addCleanup(shutil.rmtree, self.folder)
-        cluster = self.folder / "cp"
-        self.addCleanup(run, CONTROLPLANE, "stop", cluster)
-        run(CONTROLPLANE, "start", cluster, "--no-node-taints", "--owner-pid", os.getpid())
-        run(CONTROLPLANE, "start-controller-manager", cluster, "replicaset-controller,statefulset-controller")
-        self.api = Api(cluster)
-        self.addCleanup(self.api.line.close)
+        plane = self.enterContext(ControlPlane("--no-node-taints"))
+        self.folder, self.api = plane.folder, plane.api
+        plane.start_controllers("replicaset", "statefulset")
         room = {"cpu": "32", "memory": "64Gi", "pods": "110"}
         for name in NODES:
             self.api.must(
                 "POST", "/api/v1/nodes", {"metadata": {"name": name}, "status": {"allocatable": room, "capacity": room}}
             )
-        identity = run(CONTROLPLANE, "scheduler-identity", cluster).splitlines()[-1]
-        with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen(
-                [
-                    BUILD / "cmd/scheduler/stowage-scheduler",
-                    "--kubeconfig",
-                    identity,
-                    "--leader-elect=false",
-                    "--bind-address=127.0.0.1",
-                    "--secure-port=0",
-                ],
-                stdout=log,
-                stderr=log,
-            )
-        self.addCleanup(scheduler.wait, 30)
-        self.addCleanup(scheduler.terminate)
+        plane.start_stowage(BUILD)
 
     def place(self, name):
         self.api.must("POST", PODS, {"metadata": {"name": name}, "spec": pod_spec()})

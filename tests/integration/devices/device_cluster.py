@@ -8,12 +8,12 @@ import subprocess
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
-sys.path[1:1] = [str(TESTS / folder) for folder in ("integration", "integration/pod_groups", "chart")]
+sys.path[1:1] = [str(TESTS / folder) for folder in (".", "integration/pod_groups", "chart")]
 import chart
-from api_server import MERGE, Api, run, wait_for
 from cluster import Cluster, policy_options
 from drivers import CLASSES, claim_spec
 from gang_cluster import OURS, RELEASE, condition, example
+from harness import MERGE, Api, run, wait_for
 
 DEFAULT = "default-scheduler"
 RESOURCE = "/apis/resource.k8s.io/v1"

@@ -22,10 +22,9 @@ import unittest
 
 import yaml
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from api_server import Api, run, wait_for
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from harness import ControlPlane, wait_for
 
-CONTROLPLANE = pathlib.Path(__file__).resolve().parents[3] / "tests/controlplane/controlplane.sh"
 PLUGIN = (
     pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
     / "cmd/kubectl-stowage/kubectl-stowage"
@@ -107,15 +106,12 @@ class RudeServer(unittest.TestCase):
 class Connection(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        plane = FOLDER / "plane"
-        cls.addClassCleanup(run, CONTROLPLANE, "stop", plane)
-        run(CONTROLPLANE, "start", plane, "--owner-pid", os.getpid())
-        api = Api(plane)
-        cls.addClassCleanup(api.line.close)
+        plane = cls.enterClassContext(ControlPlane())
+        api = plane.api
         wait_for("the namespace default", lambda: api("GET", "/api/v1/namespaces/default")[0] == 200)
         api.must("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": "robot"}})
-        cls.token = run(CONTROLPLANE, "token", plane, "default", "robot")
-        admin = yaml.safe_load((plane / "admin.kubeconfig").read_text())
+        cls.token = plane.control("token", "default", "robot")
+        admin = yaml.safe_load(plane.kubeconfig.read_text())
         cluster, user = admin["clusters"][0]["cluster"], admin["users"][0]["user"]
         cls.server = cluster["server"]
         cls.ca = written("ca.crt", base64.b64decode(cluster["certificate-authority-data"]))

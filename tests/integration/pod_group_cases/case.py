@@ -5,8 +5,8 @@ import json
 import re
 import unittest
 
-from api_server import MERGE, wait_for
-from side import CORES, DRIVER, HOSTNAME, PROFILE, ROOT
+from harness import MERGE, ROOT, wait_for
+from side import CORES, DRIVER, HOSTNAME, PROFILE
 
 APIS = {
     "podgroups": "/apis/scheduling.k8s.io/v1beta1",

@@ -1,7 +1,7 @@
 """Which pods belong to a group, and when the group is complete."""
 
-from api_server import MERGE
 from case import Case
+from harness import MERGE
 
 SAME = "all pods in a single pod group should have the same "
 GATE = [{"name": "example.test/hold"}]

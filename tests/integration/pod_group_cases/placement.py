@@ -1,7 +1,7 @@
 """Where the members of a complete group go, and how they are bound."""
 
-from api_server import MERGE
 from case import Case
+from harness import MERGE
 from side import DRIVER, GATES, HOSTNAME, RACKS, TOPOLOGY_GATES
 
 MEMBERS = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"app": "g"}}}

@@ -12,9 +12,9 @@ import subprocess
 import sys
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from api_server import run
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 from case import Case
+from harness import run
 from side import CONTROLPLANE, SCHEDULERS, Side
 
 CASES = ["membership", "placement", "preemption", "reports"]

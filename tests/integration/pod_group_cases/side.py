@@ -3,17 +3,12 @@
 import contextlib
 import http.client
 import json
-import os
-import pathlib
 import socket
 import ssl
 import subprocess
-import tempfile
 
-from api_server import Api, run, wait_for
+from harness import CONTROLPLANE, ControlPlane, run, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 SCHEDULERS = ("kube-scheduler", "stowage")
 GATES = "--feature-gates=GenericWorkload=true"
 TOPOLOGY_GATES = GATES + ",TopologyAwareWorkloadScheduling=true"
@@ -28,24 +23,14 @@ PRIORITIES = {"mid": 500, "high": 1000}
 class Side:
     def __init__(self, scheduler, build, cleanup):
         self.is_stowage = scheduler == "stowage"
-        self.folder = pathlib.Path(
-            cleanup.enter_context(tempfile.TemporaryDirectory(prefix="stowage-pod-group-cases."))
-        )
-        cleanup.callback(run, CONTROLPLANE, "stop", self.folder)
-        run(
-            CONTROLPLANE,
-            "start",
-            self.folder,
-            "--no-node-taints",
-            "--owner-pid",
-            os.getpid(),
+        options = (
             "--apiserver-arg",
             TOPOLOGY_GATES,
             "--apiserver-arg",
             "--runtime-config=scheduling.k8s.io/v1beta1=true",
         )
-        self.api = Api(self.folder)
-        cleanup.callback(self.api.line.close)
+        plane = cleanup.enter_context(ControlPlane("--no-node-taints", *options))
+        self.folder, self.api, self.kubectl = plane.folder, plane.api, plane.kubectl
         self._create_shared_objects()
         self.kubectl("create", "serviceaccount", "reader")
         self.kubectl(
@@ -65,16 +50,6 @@ class Side:
         if not self.is_stowage:
             self._running.close()
             self._start_scheduler(gates)
-
-    def kubectl(self, *words):
-        return run(
-            run(CONTROLPLANE, "path", "kubectl"),
-            "--kubeconfig",
-            self.folder / "admin.kubeconfig",
-            "--cache-dir",
-            self.folder / "kubectl-cache",
-            *words,
-        )
 
     def metric(self, name, *labels):
         """The sum of the scheduler's series that have one of these labels."""

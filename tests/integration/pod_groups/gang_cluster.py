@@ -5,11 +5,11 @@ import re
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
-sys.path[1:1] = [str(TESTS / "integration"), str(TESTS / "chart")]
+sys.path[1:1] = [str(TESTS), str(TESTS / "chart")]
 import chart
 import yaml
-from api_server import MERGE, Api, run
 from cluster import Cluster, policy_options, wait_for
+from harness import MERGE, Api, run
 
 OURS = "stowage-scheduler"
 RELEASE = ("stowage", "--namespace", "stowage-system")

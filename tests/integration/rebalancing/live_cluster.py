@@ -7,17 +7,16 @@ import http.client
 import json
 import os
 import pathlib
-import select
 import ssl
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[2]
-sys.path[1:1] = [str(TESTS / "integration"), str(TESTS / "chart")]
+sys.path[1:1] = [str(TESTS), str(TESTS / "chart")]
 import chart
 import objects
 import yaml
-from api_server import MERGE, Api, run
 from cluster import Cluster, policy_options, wait_for
+from harness import MERGE, Api, run
 from pod_watch import PodWatch
 
 SYSTEM = "stowage-system"
@@ -29,21 +28,12 @@ HISTORY = f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler-rebalancer"
 PATHS = {"Node": "/api/v1/nodes", "Pod": "/api/v1/namespaces/{}/pods"}
 
 
-class ReconnectingApi(Api):
-    """The API server closes a connection that was idle for 90 seconds."""
-
-    def __call__(self, *request):
-        if self.line.sock and select.select([self.line.sock], [], [], 0)[0]:
-            self.line.close()
-        return super().__call__(*request)
-
-
 class LiveCluster(Cluster):
     def __init__(self, build, more_controllers=()):
         super().__init__("--no-node-taints", *policy_options())
         self.build = build
         self.scheduler_build = pathlib.Path(os.environ.get("STOWAGE_SCHEDULER_BUILD") or build).resolve()
-        self.api = ReconnectingApi(self._dir)
+        self.api = Api(self._dir)
         self.config = self.folder / "scheduler.yaml"
         self.ports = {}
         self.controllers = ",".join(f"{name}-controller" for name in (*CONTROLLERS, *more_controllers))

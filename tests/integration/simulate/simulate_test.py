@@ -7,213 +7,19 @@ tests/integration/simulate/simulate_test.py BUILD [unittest's arguments]
 """
 
 import collections
-import http.client
 import json
 import os
 import pathlib
 import random
-import shutil
-import socket
-import ssl
 import subprocess
 import sys
-import tempfile
 import unittest
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from api_server import MERGE, Api, run, wait_for
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from harness import CONTROLPLANE, MERGE, run, wait_for
+from simulate_world import NODES, PODS, World, node, pod, random_pod
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
-BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 FORETOLD = int(os.environ.get("STOWAGE_SIMULATE_PODS") or 400)
-PODS = "/api/v1/namespaces/default/pods"
-NODES = "/api/v1/nodes"
-RBAC = "/apis/rbac.authorization.k8s.io/v1"
-# Not the defaults: the snapshot has to carry them.
-CONFIG = """apiVersion: kubescheduler.config.k8s.io/v1
-kind: KubeSchedulerConfiguration
-leaderElection: {leaderElect: false}
-profiles:
-- schedulerName: stowage-scheduler
-- schedulerName: dense
-  pluginConfig:
-  - {name: Packing, args: {mode: Pack, window: 100}}
-"""
-
-
-def node(name, cpu, memory, **labels):
-    room = {"cpu": str(cpu), "memory": f"{memory}Gi", "pods": "110"}
-    return {
-        "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name, **labels}},
-        "status": {"allocatable": room, "capacity": room},
-    }
-
-
-def pod(name, cpu, memory="256Mi", labels=None, **spec):
-    container = {
-        "name": "main",
-        "image": "example.test/app:1",
-        "env": [{"name": "PASSWORD", "value": "hunter2"}],
-        "resources": {"requests": {"cpu": cpu, "memory": memory}},
-    }
-    return {
-        "apiVersion": "v1",
-        "kind": "Pod",
-        "metadata": {"name": name, "labels": labels or {}, "annotations": {"note": "hunter2"}},
-        "spec": {
-            "schedulerName": "stowage-scheduler",
-            "terminationGracePeriodSeconds": 0,
-            "containers": [container],
-            **spec,
-        },
-    }
-
-
-def random_pod(name, chance):
-    app = {"app": f"a{chance.randrange(8)}"}
-    spec = {"schedulerName": chance.choice(["stowage-scheduler", "dense"])}
-    if chance.random() < 0.15:
-        spec["nodeSelector"] = {"disk": "ssd"}
-    if chance.random() < 0.15:
-        spec["topologySpreadConstraints"] = [
-            {
-                "maxSkew": 1,
-                "topologyKey": "zone",
-                "whenUnsatisfiable": "ScheduleAnyway",
-                "labelSelector": {"matchLabels": app},
-            }
-        ]
-    return pod(
-        name, f"{chance.choice([100, 250, 500, 1000, 2000])}m", f"{chance.choice([256, 1024, 4096])}Mi", app, **spec
-    )
-
-
-class World(unittest.TestCase):
-    def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-simulate."))
-        self.addCleanup(shutil.rmtree, self.folder)
-        self.cluster = self.folder / "cp"
-        self.addCleanup(run, CONTROLPLANE, "stop", self.cluster)
-        run(CONTROLPLANE, "start", self.cluster, "--no-node-taints", "--owner-pid", os.getpid())
-        self.api = Api(self.cluster)
-        self.addCleanup(self.api.line.close)
-        self.certificate = self.folder / "tls.crt"
-        run(
-            "openssl",
-            "req",
-            "-x509",
-            "-newkey",
-            "ec",
-            "-pkeyopt",
-            "ec_paramgen_curve:prime256v1",
-            "-nodes",
-            "-subj",
-            "/CN=scheduler",
-            "-addext",
-            "subjectAltName=IP:127.0.0.1",
-            "-keyout",
-            self.folder / "tls.key",
-            "-out",
-            self.certificate,
-        )
-        with socket.socket() as any_port:
-            any_port.bind(("127.0.0.1", 0))
-            self.port = any_port.getsockname()[1]
-        (self.folder / "scheduler.yaml").write_text(CONFIG)
-        identity = run(CONTROLPLANE, "scheduler-identity", self.cluster).splitlines()[-1]
-        with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen(
-                [
-                    BUILD / "cmd/scheduler/stowage-scheduler",
-                    "--kubeconfig",
-                    identity,
-                    "--bind-address=127.0.0.1",
-                    "--config",
-                    self.folder / "scheduler.yaml",
-                    f"--secure-port={self.port}",
-                    "--tls-cert-file",
-                    self.certificate,
-                    "--tls-private-key-file",
-                    self.folder / "tls.key",
-                ],
-                stdout=log,
-                stderr=log,
-            )
-        self.addCleanup(scheduler.wait, 30)
-        self.addCleanup(scheduler.terminate)
-
-    def token(self, name, *rules, in_namespace=()):
-        """Of a new service account with these permissions in the cluster, and in the namespace default."""
-        self.api.must("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": name}})
-        subjects = [{"kind": "ServiceAccount", "name": name, "namespace": "default"}]
-        for kind, path, granted in (
-            ("ClusterRole", f"{RBAC}/clusterrole", rules),
-            ("Role", f"{RBAC}/namespaces/default/role", in_namespace),
-        ):
-            self.api.must("POST", path + "s", {"metadata": {"name": name}, "rules": list(granted)})
-            self.api.must(
-                "POST",
-                path + "bindings",
-                {"metadata": {"name": name}, "subjects": subjects, "roleRef": {"kind": kind, "name": name}},
-            )
-        return self.api.must("POST", f"/api/v1/namespaces/default/serviceaccounts/{name}/token", {"spec": {}})[
-            "status"
-        ]["token"]
-
-    def get(self, path, token):
-        """Status and body of a page of the scheduler, once it has time for the question."""
-
-        def once():
-            line = http.client.HTTPSConnection(
-                "127.0.0.1", self.port, context=ssl.create_default_context(cafile=self.certificate), timeout=60
-            )
-            try:
-                line.request("GET", path, headers={"Authorization": f"Bearer {token}"})
-                answer = line.getresponse()
-                return None if answer.status in (429, 503) else (answer.status, answer.read().decode())
-            except ConnectionError:
-                return None
-            finally:
-                line.close()
-
-        return wait_for(f"an answer to {path}", once)
-
-    def plugin(self, *words, token=None):
-        kubeconfig = self.cluster / "admin.kubeconfig"
-        if token:
-            lines = [line for line in kubeconfig.read_text().splitlines() if "client-key-data" not in line]
-            kubeconfig = self.folder / "user.kubeconfig"
-            kubeconfig.write_text(
-                "\n".join(
-                    line.partition("client-")[0] + f"token: {token}" if "client-certificate-data" in line else line
-                    for line in lines
-                )
-            )
-        return subprocess.run(
-            [BUILD / "cmd/kubectl-stowage/kubectl-stowage", *words, "--kubeconfig", kubeconfig],
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-
-    def pods(self):
-        return self.api.must("GET", PODS)["items"]
-
-    def create_and_await(self, pods):
-        """The node of each pod, once the scheduler has tried all of them; "": none."""
-        for each in pods:
-            self.api.must("POST", PODS, each)
-        names = {each["metadata"]["name"] for each in pods}
-
-        def all_tried():
-            ours = [each for each in self.pods() if each["metadata"]["name"] in names]
-            return all(each["status"].get("conditions") for each in ours) and ours
-
-        return {
-            each["metadata"]["name"]: each["spec"].get("nodeName", "")
-            for each in wait_for("all pods are tried", all_tried, 300)
-        }
 
 
 def may_get(path):
@@ -396,7 +202,7 @@ class Plans(World):
         return [each for each in pods if each["status"]["phase"] == "Running"]
 
     def test_a_plan_that_is_carried_out_leaves_no_pod_pending_and_breaks_no_budget(self):
-        run(CONTROLPLANE, "start-controller-manager", self.cluster, "replicaset-controller,disruption-controller")
+        self.plane.start_controllers("replicaset", "disruption")
         chance, count = random.Random(2), 12
         for i in range(count):
             self.api.must("POST", NODES, node(f"n{i}", 8, 32, zone="ab"[i % 2]))
@@ -534,9 +340,9 @@ class Drains(World):
         for flags in [], ["--force"], ["--delete-emptydir-data"], ["--force", "--delete-emptydir-data"]:
             drain = subprocess.run(
                 [
-                    (self.cluster / "kubectl.path").read_text().strip(),
+                    self.plane.kubectl_path,
                     "--kubeconfig",
-                    self.cluster / "admin.kubeconfig",
+                    self.plane.kubeconfig,
                     "drain",
                     "old",
                     "--ignore-daemonsets",

@@ -11,19 +11,14 @@ tests/integration/warm_nodes/warm_nodes_test.py BUILD [unittest's arguments]
 import collections
 import os
 import pathlib
-import shutil
-import subprocess
 import sys
-import tempfile
 import unittest
 from collections.abc import Iterable
 from typing import Any
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
-from api_server import MERGE, Api, run, wait_for
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+from harness import MERGE, ControlPlane, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
 DEPLOYMENTS = int(os.environ.get("STOWAGE_WARM_DEPLOYMENTS") or 20)
 NODES = max(10, DEPLOYMENTS // 4)  # of each scheduler
@@ -87,40 +82,14 @@ def returned(before: Places, after: Places, lost: Iterable[str]) -> float:
 
 class WarmNodes(unittest.TestCase):
     def setUp(self) -> None:
-        self.folder = pathlib.Path(tempfile.mkdtemp(prefix="stowage-warm-nodes."))
-        self.addCleanup(shutil.rmtree, self.folder)
-        cluster = self.folder / "cp"
-        run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager", "kube-scheduler")
-        self.addCleanup(run, CONTROLPLANE, "stop", cluster)
-        run(CONTROLPLANE, "start", cluster, "--no-node-taints", "--owner-pid", os.getpid())
-        run(CONTROLPLANE, "start-controller-manager", cluster, "deployment-controller,replicaset-controller")
-        self.api = Api(cluster)
-        self.addCleanup(self.api.line.close)
+        plane = self.enterContext(ControlPlane("--no-node-taints"))
+        self.folder, self.api = plane.folder, plane.api
+        plane.start_controllers("deployment", "replicaset")
         for pool in SCHEDULERS:
             for number in range(NODES):
                 self.api.must("POST", NODES_PATH, node(pool, number))
-        run(CONTROLPLANE, "start-scheduler", cluster)
-        self.start_stowage(run(CONTROLPLANE, "scheduler-identity", cluster).splitlines()[-1])
-
-    def start_stowage(self, identity: str) -> None:
-        config = self.folder / "scheduler.yaml"
-        config.write_text(CONFIG)
-        with open(self.folder / "scheduler.log", "w") as log:
-            scheduler = subprocess.Popen(
-                [
-                    BUILD / "cmd/scheduler/stowage-scheduler",
-                    "--kubeconfig",
-                    identity,
-                    "--config",
-                    config,
-                    "--bind-address=127.0.0.1",
-                    "--secure-port=0",
-                ],
-                stdout=log,
-                stderr=log,
-            )
-        self.addCleanup(scheduler.wait, 30)
-        self.addCleanup(scheduler.terminate)
+        plane.start_kube_scheduler()
+        plane.start_stowage(BUILD, config=CONFIG)
 
     def play_kubelets(self) -> list[Object]:
         """Gives the pods that run."""

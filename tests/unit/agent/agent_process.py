@@ -9,8 +9,8 @@ import ssl
 import subprocess
 import sys
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "integration"))
-from api_server import wait_for
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2]))
+from harness import wait_for
 
 
 class Agent:

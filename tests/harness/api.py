@@ -1,0 +1,41 @@
+"""A client for the API server of a test."""
+
+import base64
+import http.client
+import json
+import pathlib
+import select
+import ssl
+from typing import Any
+
+MERGE = "application/merge-patch+json"
+
+
+class Api:
+    """JSON to the API server as its administrator, on one connection."""
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        config = (folder / "admin.kubeconfig").read_text()
+        value = {
+            key.strip(): text.strip().strip('"')
+            for key, _, text in (line.partition(": ") for line in config.splitlines())
+        }
+        pair = folder / "admin.pem"
+        pair.write_bytes(b"".join(base64.b64decode(value[f"client-{part}-data"]) for part in ("certificate", "key")))
+        tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())
+        tls.load_cert_chain(pair)
+        self.line = http.client.HTTPSConnection(value["server"].removeprefix("https://"), context=tls, timeout=60)
+
+    def __call__(self, method: str, path: str, body: object = None, kind: str = "application/json") -> tuple[int, Any]:
+        # The API server closes a connection that was idle for 90 seconds.
+        if self.line.sock and select.select([self.line.sock], [], [], 0)[0]:
+            self.line.close()
+        self.line.request(method, path, None if body is None else json.dumps(body), {"Content-Type": kind})
+        answer = self.line.getresponse()
+        return answer.status, json.loads(answer.read())
+
+    def must(self, method: str, path: str, body: object = None, kind: str = "application/json") -> Any:
+        status, answer = self(method, path, body, kind)
+        if status >= 300:
+            raise AssertionError(f"{method} {path}: {answer}")
+        return answer

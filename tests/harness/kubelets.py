@@ -1,0 +1,143 @@
+"""Simulated kubelets for all nodes. Like real ones, they admit pods in the order of their bindings, and reject a pod that does not fit."""
+
+import collections
+import contextlib
+import http.client
+import json
+import re
+import socket
+import threading
+import time
+
+from .control_plane import ControlPlane
+
+# A pod with this label ends at once, in the phase that the value names.
+ENDS_AS = "harness.stowage.dev/ends-as"
+UNITS = {"m": 1, "": 1000, "Ki": 1000 << 10, "Mi": 1000 << 20, "Gi": 1000 << 30}
+
+
+def milli(quantity: str) -> int:
+    number, unit = re.fullmatch(r"(\d+)(\D*)", quantity).groups()
+    return int(number) * UNITS[unit]
+
+
+def requests_of(pod: dict) -> collections.Counter:
+    total = collections.Counter(pods=1000)
+    for container in pod["spec"]["containers"]:
+        total.update({name: milli(value) for name, value in container["resources"].get("requests", {}).items()})
+    return total
+
+
+def host_ports_of(pod: dict) -> set[int]:
+    ports = (port for container in pod["spec"]["containers"] for port in container.get("ports", []))
+    return {port["hostPort"] for port in ports if "hostPort" in port}
+
+
+def has_ended(pod: dict) -> bool:
+    return pod["status"].get("phase") in ("Succeeded", "Failed")
+
+
+def condition(pod: dict, kind: str) -> dict:
+    return next((each for each in pod["status"].get("conditions", []) if each["type"] == kind), {})
+
+
+class Kubelets:
+    """Follows the pods of one namespace until close(). A deleted pod stops at the end of its grace period."""
+
+    def __init__(self, plane: ControlPlane, namespace: str) -> None:
+        self.allocatable: dict[str, dict[str, str]] = {}  # by node; the owner fills it
+        self.rejected: list[dict] = []
+        self.preempted: set[str] = set()
+        self.history: list[tuple[int, dict]] = []  # +1 when a pod is bound, and -1 when it has ended
+        self.seconds_to_bind: dict[str, float] = {}
+        self._pods: dict[str, dict] = {}  # by uid, like the next three
+        self._first_seen: dict[str, float] = {}
+        self._bound: dict[str, dict] = {}
+        self._timers: dict[str, threading.Timer] = {}
+        self._admitted = collections.defaultdict(dict)  # by node and uid
+        self._path = f"/api/v1/namespaces/{namespace}/pods"
+        self._api, self._lock, self._watch = plane.connect(), threading.Lock(), plane.connect().line
+        self._watch.timeout = None
+        self._watch.request("GET", f"{self._path}?watch=1&resourceVersion=0&timeoutSeconds=86400")
+        self._thread = threading.Thread(target=self._follow, args=[self._watch.getresponse()], daemon=True)
+        self._thread.start()
+
+    def close(self) -> None:
+        socket.socket.shutdown(self._watch.sock, socket.SHUT_RDWR)
+        self._thread.join()
+        for timer in self._timers.values():
+            timer.cancel()
+            timer.join()
+
+    def pods(self) -> list[dict]:
+        assert self._thread.is_alive(), "the watch of pods has ended"
+        return list(self._pods.values())
+
+    def report(self, pod: dict, phase: str, **status: object) -> None:
+        body = {"metadata": {"uid": pod["metadata"]["uid"]}, "status": {"phase": phase, **status}}
+        with self._lock:
+            self._api(
+                "PATCH",
+                f"{self._path}/{pod['metadata']['name']}/status",
+                body,
+                "application/strategic-merge-patch+json",
+            )
+
+    def _follow(self, events: http.client.HTTPResponse) -> None:
+        with contextlib.suppress(OSError, http.client.HTTPException, json.JSONDecodeError):
+            for event in map(json.loads, events):
+                self._observe(event["object"], event["type"] == "DELETED")
+
+    def _observe(self, pod: dict, is_gone: bool) -> None:
+        meta, node = pod["metadata"], pod["spec"].get("nodeName")
+        uid = meta["uid"]
+        self._first_seen.setdefault(uid, time.monotonic())
+        if condition(pod, "DisruptionTarget").get("reason") == "PreemptionByScheduler":
+            self.preempted.add(meta["name"])
+        if is_gone or has_ended(pod):
+            self._admitted[node].pop(uid, None)
+            if self._bound.pop(uid, None):
+                self.history.append((-1, pod))
+        elif phase := meta.get("labels", {}).get(ENDS_AS):
+            self.report(pod, phase, reason="Evicted" if phase == "Failed" else None)
+        elif node and uid not in self._bound:
+            self._bound[uid] = pod
+            self.history.append((1, pod))
+            self.seconds_to_bind[meta["name"]] = time.monotonic() - self._first_seen[uid]
+            self._admit(pod, node)
+        self._pods[uid] = pod
+        if is_gone:
+            del self._pods[uid]
+        elif meta.get("deletionGracePeriodSeconds") and uid not in self._timers:
+            self._timers[uid] = threading.Timer(meta["deletionGracePeriodSeconds"], self._remove, [meta])
+            self._timers[uid].start()
+
+    def _why_rejected(self, pod: dict, node: str) -> str:
+        others = self._admitted[node].values()
+        total = sum(map(requests_of, others), requests_of(pod))
+        for name in requests_of(pod):
+            if total[name] > milli(self.allocatable[node].get(name, "0")):
+                return "UnexpectedAdmissionError" if "/" in name else f"OutOf{name}"
+        return "NodePorts" if any(host_ports_of(pod) & host_ports_of(other) for other in others) else ""
+
+    def _admit(self, pod: dict, node: str) -> None:
+        now = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        if reason := self._why_rejected(pod, node):
+            self.rejected.append(pod)
+            self.report(pod, "Failed", reason=reason, startTime=now, conditions=None)
+        else:
+            self._admitted[node][pod["metadata"]["uid"]] = pod
+            self.report(
+                pod,
+                "Running",
+                startTime=now,
+                conditions=[{"type": "Ready", "status": "True", "lastTransitionTime": now}],
+            )
+
+    def _remove(self, meta: dict) -> None:
+        with self._lock:
+            self._api(
+                "DELETE",
+                f"{self._path}/{meta['name']}",
+                {"gracePeriodSeconds": 0, "preconditions": {"uid": meta["uid"]}},
+            )
