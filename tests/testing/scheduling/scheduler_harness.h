@@ -20,6 +20,9 @@
 
 namespace stowage::testing {
 
+// A bind may wait this long for other schedulers and DaemonSets.
+inline constexpr base::Duration kYieldPeriod = std::chrono::seconds(2);
+
 // Takes a plugin out of all extension points.
 inline void disable(scheduling::Profile& profile, std::string_view plugin) {
   for (auto& point : profile.plugins) {

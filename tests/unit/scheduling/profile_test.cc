@@ -75,6 +75,7 @@ TEST(Profiles, WakePodsWhenANodeComesToMatchTheAddedAffinity) {
   h.advance(std::chrono::seconds(11));
   h.scheduler->handle(scheduling::NodeChange{nullptr, roomy("n").label("pool", "batch")});
   h.settle();
+  h.advance(kYieldPeriod);
   EXPECT_EQ(h.boundTo("p"), "n") << "its own affinity matched before, the profile's did not";
 }
 
@@ -174,6 +175,8 @@ TEST(Profiles, SeveralServeTheirOwnPodsOnOneCluster) {
   scheduler.handle(scheduling::PodChange{nullptr, makePod("d").scheduler("three").cpu("1")});
   while (scheduler.scheduleOne()) {
   }
+  clock.advance(kYieldPeriod);
+  scheduler.runTimers();
   EXPECT_EQ(binder.requests.size(), 2U);
   ASSERT_EQ(events.events.size(), 1U);
   EXPECT_EQ(events.events[0].reporting_controller, "two");

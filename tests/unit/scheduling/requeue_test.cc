@@ -163,6 +163,7 @@ TEST_P(Requeue, HappensWhenTheEventMayHelp) {
   c.event(h);
   EXPECT_EQ(h.scheduler->queueCounts().unschedulable, c.queueingHint ? 0U : 1U) << c.what;
   h.settle();
+  h.advance(kYieldPeriod);
   EXPECT_EQ(h.boundTo("p").empty(), !c.queueingHint) << c.what << ": " << h.lastCondition();
 }
 
@@ -217,7 +218,7 @@ TEST(RequeueTimers, AnUnschedulablePodIsFlushedAfterFiveMinutes) {
 
 TEST(RequeueTimers, AWokenPodInBackoffYieldsToActiveOnesAndIsTakenEarlyWhenIdle) {
   SchedulerHarness h;
-  h.add(roomy("n").taint("k", "v"));
+  h.add(roomy("n").unschedulable());
   h.add(makePod("p").priority(5));
   h.settle();
   h.scheduler->handle(scheduling::NodeChange{nullptr, roomy("n")});

@@ -13,6 +13,7 @@
 
 #include "base/rng.h"
 #include "scheduling/plugins/balanced_allocation/balanced_allocation.h"
+#include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 #include "scheduling/plugins/node_affinity/node_affinity_args.h"
 #include "scheduling/plugins/node_resources_fit/node_resources_fit_args.h"
 #include "testing/builders/storage_builder.h"
@@ -31,6 +32,8 @@ using scheduling::BindOutcome;
 // score is compared with one computed anew.
 HarnessOptions optionsOf(std::uint64_t seed) {
   HarnessOptions options;
+  // The naive evaluator learns of a decision from its bind, so binds must not wait.
+  options.profile.args.edit<scheduling::DynamicResourcesArgs>().yield_period = {};
   if (seed % 2 == 0) return options;
   options.profile.at(scheduling::ExtensionPoint::kScore) = {{"NodeResourcesFit", 2},
                                                             {"NodeResourcesBalancedAllocation", 1},

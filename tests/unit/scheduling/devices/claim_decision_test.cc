@@ -173,7 +173,10 @@ TEST_F(Claims, EveryEventThatBringsADeviceEndsTheWait) {
   PodBuilder in_rack = makePod("any").requireNode("rack", kubeapi::SelectorOperator::kIn, {"1"});
   slice.nodes = {{}, in_rack.edit().spec.affinity.node_required};
   publish(slice);
-  endsWait("label", [&] { publish(node("a").label("rack", "1").edit()); });
+  endsWait("label", [&] {
+    publish(node("a").label("rack", "1").edit());
+    run(2s);
+  });
 
   for (const auto& each : driverClasses())
     h().lose(std::make_shared<const kubeapi::DeviceClass>(each));

@@ -22,11 +22,11 @@ class HeldForMinResources : public Gangs {
         .cpu("2")
         .annotation("scheduling.k8s.io/group-name", application);
   }
-  void setQuota(const char* hard, const char* used) {
+  void setQuota(const char* hard, const char* used, const char* key = "requests.cpu") {
     auto quota = std::make_shared<kubeapi::ResourceQuota>();
     quota->meta = makePod("team").build()->meta;
-    quota->hard = resources({{"requests.cpu", hard}});
-    quota->used = resources({{"requests.cpu", used}});
+    quota->hard = resources({{key, hard}});
+    quota->used = resources({{key, used}});
     h.scheduler->handle(scheduling::GangInput(scheduling::QuotaChange{nullptr, quota}));
   }
   // "a=Inqueue b=Pending"
@@ -120,6 +120,31 @@ TEST_F(HeldForMinResources, AQuotaMustAdmitTheExecutorsOfAllDrivers) {
   setQuota("12", "4");
   wait();
   EXPECT_EQ(sent(), "a-driver b-driver");
+}
+
+TEST_F(HeldForMinResources, AQuotaOnLimitsCountsLimitsOfBuiltInResources) {
+  h.add(node("n").allocatable(kGpu, "4"));
+  auto group = object<kubeapi::VolcanoPodGroup>(1);
+  group.min_resources = resources({{"cpu", "4"}, {"limits.cpu", "12"}, {kGpu, "4"}});
+  show(group);
+  setQuota("11", "4", "limits.cpu");
+  h.add(podOf("g", "driver").limit("cpu", "4"));
+  run();
+  EXPECT_THAT(told("g-driver"), HasSubstr("no room for 8 more of limits.cpu"));
+  setQuota("1", "0", "limits.nvidia.com/gpu");
+  wait();
+  EXPECT_EQ(sent(), "g-driver");
+}
+
+TEST_F(HeldForMinResources, NoNodeIsHeldThatThePendingPodsCannotUse) {
+  addRack("general", 2);
+  addApplication("a", "8");
+  h.add(podOf("a", "driver"));
+  run();
+  h.add(podOf("a", "1").nodeSelector("rack", "spot"));
+  h.add(wanting("plain", "4", 0));
+  wait();
+  EXPECT_EQ(sent(), "a-driver plain");
 }
 
 TEST_F(HeldForMinResources, AQuotaForOneGangAdmitsOneAtATime) {
@@ -233,7 +258,8 @@ TEST_F(HeldForLostMember, ADeletedJobHoldsNothing) {
 
 TEST_F(HeldForLostMember, IfItsNodeIsLostAnotherOneIsKeptAsItsPodsEnd) {
   addRack("b", 1);
-  for (const char* name : {"s0", "s1", "s2", "s3"}) h.add(running(name, "b0", "1"));
+  for (const char* name : {"s0", "s1", "s2", "s3"})
+    h.add(running(name, "b0", "1").started(h.clock.wallNow()));
   h.add(node("a1").unschedulable());
   end("g-1");
   for (const char* name : {"s0", "s1", "s2", "s3"}) {

@@ -54,6 +54,7 @@ TEST_F(PreemptionTest, AHigherPriorityTakesPromisedRoom) {
               ::testing::StartsWith("0/1 nodes are available: 1 Insufficient cpu."));
   h.add(wanting("high", "2", 20));
   h.settle();
+  h.advance(kYieldPeriod);
   EXPECT_EQ(h.boundTo("high"), "n");
 }
 
@@ -77,6 +78,7 @@ TEST_F(PreemptionTest, PromisesOfOtherSchedulersEnd) {
     if (way == "bound elsewhere") each.update(foreign("").node("m"));
     if (way == "moved") each.update(foreign("m"));
     each.settle();
+    each.advance(kYieldPeriod);
     EXPECT_EQ(each.boundTo("low"), "n") << how;
   }
 }

@@ -331,6 +331,7 @@ TEST(VolumeZone, ANewLabelOfVolumeOrNodeWakes) {
       h.add(makeNode("n").cpu("4").memory("8Gi").zone("a"));
     }
     h.settle();
+    h.advance(kYieldPeriod);
     EXPECT_EQ(h.boundTo("p"), "n") << on_volume;
   }
 }
@@ -363,6 +364,7 @@ TEST(VolumeBindingFilter, WordsAndWakesForBoundVolumes) {
   EXPECT_EQ(h.settle(), 0) << "a label that does not help";
   h.add(makeNode("b").cpu("4").memory("8Gi").label("disk", "y"));
   h.settle();
+  h.advance(kYieldPeriod);
   EXPECT_EQ(h.boundTo("p"), "b");
 }
 

@@ -1,0 +1,69 @@
+// Which workloads `kubectl stowage check` wants Stowage to schedule, and how.
+#include <gmock/gmock.h>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "testing/builders/node_builder.h"
+#include "testing/builders/pod_builder.h"
+
+namespace stowage::kubectl {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using testing::makePod;
+
+class CheckCollisions : public ::testing::Test {
+ protected:
+  CheckCollisions() {
+    snapshot_.objects.put(testing::makeNode("n").build());
+    add(makePod("db-0").scheduler("default-scheduler").owner("StatefulSet", "db").node("n"));
+    add(makePod("agent").scheduler("default-scheduler").owner("DaemonSet", "agent").node("n"));
+  }
+  void add(const kubeapi::PodPtr& pod) { snapshot_.objects.put(pod); }
+  [[nodiscard]] std::vector<std::string> commands() const {
+    std::vector<CheckFinding> found;
+    checkPreemption(input_, snapshot_, found);
+    return found.empty() ? std::vector<std::string>() : found.front().commands;
+  }
+
+  CheckInput input_;
+  snapshot::Snapshot snapshot_;
+};
+
+TEST_F(CheckCollisions, OnlyAPodThatCouldPreemptThereExposesAWorkload) {
+  add(makePod("equal"));
+  add(makePod("never").priority(1).preemptNever());
+  add(makePod("elsewhere").priority(1).nodeSelector("pool", "gpu"));
+  EXPECT_THAT(commands(), IsEmpty());
+  add(makePod("urgent").priority(1));
+  EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch statefulset/db -n default")));
+}
+
+TEST_F(CheckCollisions, WithRoutingALabelIsEnough) {
+  add(makePod("urgent").priority(1));
+  input_.routing = RoutingState{true, {{"policy", "stowage-scheduler", {}}}};
+  EXPECT_THAT(commands(), ElementsAre(HasSubstr("namespace default stowage.dev/schedule=true")));
+  auto ns = std::make_shared<kubeapi::Namespace>();
+  ns->meta.name = "default";
+  ns->meta.labels.set("stowage.dev/schedule", "true");
+  snapshot_.objects.put(kubeapi::NamespacePtr(ns));
+  EXPECT_THAT(commands(), IsEmpty());
+  input_.routing->policies.front().excluded = {"default"};
+  EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch")));
+}
+
+TEST_F(CheckCollisions, AnOldRejectionDoesNotFailTheCheck) {
+  snapshot_.taken = base::WallTime(std::chrono::hours(100));
+  auto pod =
+      makePod("old").node("n").phase("Failed").started(snapshot_.taken - std::chrono::hours(2));
+  pod.edit().status.reason = "NodePorts";
+  add(pod);
+  std::vector<CheckFinding> found;
+  checkRejectedPods(snapshot_, found);
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found.front().severity, Severity::kNote);
+}
+
+}  // namespace
+}  // namespace stowage::kubectl

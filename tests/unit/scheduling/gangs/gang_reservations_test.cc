@@ -1,0 +1,95 @@
+// What the reservations of a gang mean for services and for moves.
+#include "scheduling/cycle/move_reservations.h"
+#include "unit/scheduling/gangs/gang_fixture.h"
+
+namespace stowage::testing::gangs {
+namespace {
+
+class GangReservations : public Gangs {
+ protected:
+  // The gang runs on a0, and has lost a1. Only b0 could take the replacement.
+  void loseAMember() {
+    addRack("a", 2);
+    addRack("b", 1);
+    addRunning("g", "a", 2, 2, [](PodBuilder& pod) { pod.cpu("3"); });
+    h.add(running("rest", "a0", "1"));
+    run();
+    h.scheduler->handle(scheduling::NodeChange{node("a1"), nullptr});
+    end("g-1");
+    h.add(member("g", 2, 2).cpu("3"));
+    wait();
+  }
+  PodBuilder onSpareNode(const char* name, const char* cpu) {
+    return running(name, "b0", cpu).started(h.clock.wallNow());
+  }
+  static PodBuilder ofDeployment(PodBuilder pod, const std::string& hash) {
+    return pod.owner("ReplicaSet", "web-" + hash).label("pod-template-hash", hash);
+  }
+  double reservedCores() {
+    h.scheduler->reportPacking(true);
+    return h.metrics.value("stowage_scheduler_reserved_resources", "kind=gang,resource=cpu");
+  }
+};
+
+TEST_F(GangReservations, NoneWaitsForAService) {
+  h.add(ofDeployment(onSpareNode("web", "2"), "1"));
+  loseAMember();
+  EXPECT_EQ(reservedCores(), 0);
+}
+
+TEST_F(GangReservations, NoneWaitsForAPodThatIsOlderThanTheTimeout) {
+  h.add(onSpareNode("notebook", "2").started(h.clock.wallNow() - 1h));
+  loseAMember();
+  EXPECT_EQ(reservedCores(), 0);
+}
+
+TEST_F(GangReservations, ARestartedPodGetsItsPredecessorsCapacityAndNoMore) {
+  h.add(onSpareNode("batch", "2"));
+  h.add(ofDeployment(onSpareNode("old", "1"), "1"));
+  loseAMember();
+  ASSERT_EQ(reservedCores(), 3);
+  end("old");
+  h.add(wanting("plain", "1", 0));
+  for (const char* name : {"new", "one-more"}) h.add(ofDeployment(wanting(name, "1", 0), "2"));
+  run();
+  EXPECT_EQ(sent(), "new");
+}
+
+TEST_F(GangReservations, ReservedCapacityIsNotFreeForASurgePod) {
+  h.add(onSpareNode("batch", "2"));
+  loseAMember();
+  EXPECT_FALSE(h.scheduler->moves().hasRoomFor(*wanting("surge", "1", 0).build()));
+  EXPECT_TRUE(h.scheduler->moves().hasRoomFor(*wanting("surge", "1", 1).build()));
+}
+
+TEST_F(GangReservations, AGangEndsOnlyTheMovesToItsOwnNodes) {
+  for (const std::string rack : {"a", "b"}) {
+    addRack(rack, 2);
+    const PodPtr pod = running(rack, rack + "0", "4").owner("ReplicaSet", rack);
+    h.add(pod);
+    const std::vector<scheduling::PlannedMove> moves = {
+        {pod->meta.uid, rack + "1", "stowage-scheduler"}};
+    ASSERT_EQ(h.scheduler->moves().reserve(rack + "0", moves), "");
+  }
+  addGang("g", 2, 2, [](PodBuilder& pod) { pod.cpu("2").nodeSelector("rack", "a"); });
+  EXPECT_EQ(sent(), "g-0 g-1");
+  EXPECT_NE(h.scheduler->moves().renew("a0"), "");
+  EXPECT_EQ(h.scheduler->moves().renew("b0"), "");
+}
+
+TEST_F(GangReservations, TheFirstPodsOfAJobTakeADomainThatHoldsThemAll) {
+  addRack("a", 2);
+  addRack("b", 8);
+  addRack("c", 9);
+  auto job = std::make_shared<kubeapi::WorkloadController>();
+  job->meta = makePod("g").build()->meta;
+  job->meta.uid = member("g", 0, 2).build()->meta.owners[0].uid;
+  job->job.parallelism = 8;
+  h.scheduler->handle(
+      scheduling::GangInput(kubeapi::ObjectChange<kubeapi::WorkloadController>{nullptr, job}));
+  addGang("g", 2, 2, [](PodBuilder& pod) { pod.annotation("stowage.dev/topology-key", "rack"); });
+  EXPECT_THAT(h.boundTo("g-0"), ::testing::StartsWith("b"));
+}
+
+}  // namespace
+}  // namespace stowage::testing::gangs

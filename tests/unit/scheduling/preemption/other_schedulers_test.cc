@@ -1,0 +1,89 @@
+// Preemption where its result is not Stowage's alone to decide.
+#include "unit/scheduling/gangs/gang_fixture.h"
+
+namespace stowage::testing::gangs {
+namespace {
+
+class PreemptionBesideOthers : public Gangs {
+ protected:
+  PreemptionBesideOthers() { h.add(node("n")); }
+
+  // It is younger than other pods, so kube-scheduler would choose it.
+  static PodBuilder theirs(const char* name, const char* cpu) {
+    return running(name, "n", cpu)
+        .started(base::WallTime(2000s))
+        .scheduler("default-scheduler")
+        .owner("ReplicaSet", "web");
+  }
+  void preemptFor(const PodPtr& pod) {
+    h.add(pod);
+    h.settle();
+    nominationDone();
+    for (std::size_t i = 0; i < h.evictor.evictions.size(); ++i) evictionDone(i);
+  }
+  void loseTheCapacityOf(const PodPtr& pod) {
+    for (const char* name : {"a", "b"}) h.add(theirs(name, "2"));
+    preemptFor(pod);
+    for (const char* name : {"a", "b"}) leaving(name);
+    end("a");
+    h.add(theirs("c", "2"));
+    end("b");
+    h.add(theirs("d", "2"));
+    wait();
+  }
+  void routeTheNamespace() {
+    auto ns = std::make_shared<kubeapi::Namespace>();
+    ns->meta.name = "default";
+    ns->meta.labels = labels({{"stowage.dev/schedule", "true"}});
+    h.see(kubeapi::NamespacePtr(ns));
+  }
+};
+
+TEST_F(PreemptionBesideOthers, PrefersOwnVictimsOnANode) {
+  h.add(theirs("theirs", "2"));
+  h.add(running("ours", "n", "2"));
+  preemptFor(wanting("urgent", "2", 10));
+  expectVictims({"ours"});
+}
+
+TEST_F(PreemptionBesideOthers, PrefersANodeWithOwnVictims) {
+  h.add(node("m"));
+  h.add(theirs("theirs", "4"));
+  h.add(running("ours", "m", "4"));
+  preemptFor(wanting("urgent", "2", 10));
+  expectVictims({"ours"});
+}
+
+TEST_F(PreemptionBesideOthers, PriorityCountsMore) {
+  h.add(theirs("theirs", "2"));
+  h.add(running("ours", "n", "2", 1));
+  preemptFor(wanting("urgent", "2", 10));
+  expectVictims({"theirs"});
+}
+
+TEST_F(PreemptionBesideOthers, PausesAfterOneRoundUntilTheNamespaceIsRouted) {
+  loseTheCapacityOf(wanting("urgent", "3", 10));
+  EXPECT_EQ(h.evictor.nominations.size(), 1U);
+  EXPECT_THAT(told("urgent"), HasSubstr("went to new pods of default-scheduler."));
+  routeTheNamespace();
+  wait();
+  EXPECT_EQ(h.evictor.nominations.size(), 2U);
+}
+
+TEST_F(PreemptionBesideOthers, AGangNamesTheOtherSchedulerToo) {
+  loseTheCapacityOf(member("g", 0, 1).priority(10));
+  EXPECT_EQ(h.evictor.nominations.size(), 1U);
+  EXPECT_THAT(told("g-0"), HasSubstr("went to new pods of default-scheduler"));
+}
+
+TEST_F(PreemptionBesideOthers, AGangEvictsNoPodWhereItsBindingWasRefused) {
+  addGang("g", 2, 2, [](PodBuilder& pod) { pod.cpu("2").priority(10); });
+  for (std::size_t i = 0; i < 2; ++i) h.answerBind(i, BindOutcome::kRejected, "denied by a policy");
+  h.add(running("other", "n", "4"));
+  wait();
+  EXPECT_THAT(h.evictor.nominations, IsEmpty());
+  EXPECT_THAT(told("g-0"), HasSubstr("binding was recently refused"));
+}
+
+}  // namespace
+}  // namespace stowage::testing::gangs
