@@ -15,6 +15,8 @@ IT_TRIES ?= 1
 # More compilers than cores only take more memory.
 NINJA = ninja -j $(or $(JOBS),$$(nproc))
 TSAN := suppressions=$(CURDIR)/tests/tsan.supp history_size=4 second_deadlock_stack=1
+# In make test, the property tests take the same cases in every run. make unit and make full try new ones.
+FIXED_CASES := seed=20260101
 CONTROLPLANE := tests/controlplane/controlplane.sh
 # Objects are shared between clones: paths inside the checkout do not count for ccache.
 export CCACHE_BASEDIR := $(CURDIR)
@@ -53,6 +55,7 @@ test: check-dev-deps ## run all unit tests, and the main jobs on a real kube-api
 	tests/tools/tools.sh build helm helm4
 	cmake --preset dev >/dev/null
 	$(NINJA) -C $(BUILD) unit-tests main-tests
+	export RC_PARAMS=$${RC_PARAMS:-$(FIXED_CASES)}
 	$(CTEST) --test-dir $(BUILD) -L unit -j 2
 	rm -rf $(BUILD)/audit $(BUILD)/violations
 	$(call integration,-L main)
