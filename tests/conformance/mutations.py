@@ -72,11 +72,11 @@ MUTATIONS = [
      "return kubeapi::findDisrupted(budget, pod) != nullptr;",
      "return kubeapi::findDisrupted(budget, pod) != nullptr && budget.disrupted_pods.empty();"),
     ("choice-sum: the sum of priorities is not looked at", PREEMPTION + "choose_candidate.cc",
-     "!c.loss.idle, c.sum_of_priorities,", "!c.loss.idle, std::int64_t{0},"),
+     "c.contested, c.sum_of_priorities,", "c.contested, std::int64_t{0},"),
     ("choice-start: the earliest start wins", PREEMPTION + "choose_candidate.cc",
      "a.earliest_start > b.earliest_start", "a.earliest_start < b.earliest_start"),
     ("nominations: equal priorities do not count", "lib/scheduling/algorithm/nominated_pods.cc",
-     "other->spec.priority < pod.spec.priority", "other->spec.priority <= pod.spec.priority"),
+     "other.highestBlockedPriority() < pod.spec.priority", "other.highestBlockedPriority() <= pod.spec.priority"),
 ]
 
 
