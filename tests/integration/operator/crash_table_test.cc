@@ -240,12 +240,12 @@ TEST_F(CrashTableIt, AfterASwitchoverRequestTheSameRequestIsRepeated) {
       },
       kPatience))
       << sightOf("db");
-  EXPECT_EQ(uids("db").at("db-0-2"), leader["metadata"]["uid"]);
+  EXPECT_EQ(leader["metadata"]["uid"], uids("db").at("db-0-2"));
   EXPECT_EQ(annotation(pods("db").at("db-0-2"), "stowage.dev/request"), asked);
   annotate("db-0-1", "stowage.dev/role-term", "2");
   setLabel("db-0-1", "stowage.dev/role", "leader");
   await("db", "Ready", "True/AllReady");
-  EXPECT_NE(uids("db").at("db-0-2"), leader["metadata"]["uid"]);
+  EXPECT_NE(leader["metadata"]["uid"], uids("db").at("db-0-2"));
 }
 
 TEST_F(CrashTableIt, AfterAMemberWasRemovedItsClaimIsDeleted) {

@@ -134,7 +134,7 @@ TEST_F(OwnNodesIt, AMemberOfADeletedNodeIsRecreatedElsewhere) {
   const std::size_t mark = auditMark(cluster_);
   ASSERT_EQ(cluster_.kubectl({"delete", "node", node}).exit_code, 0);
   await("db", "Degraded", "True/NodeLost");
-  EXPECT_EQ(uids("db").at("db-0-1"), before.at("db-0-1")["metadata"]["uid"]);
+  EXPECT_EQ(before.at("db-0-1")["metadata"]["uid"], uids("db").at("db-0-1"));
   EXPECT_TRUE(waitFor(
       [&] {
         const auto now = pods("db");
@@ -150,7 +150,7 @@ TEST_F(OwnNodesIt, AMemberOfADeletedNodeIsRecreatedElsewhere) {
   // Once the collector has marked the pod as failed either of them may delete it.
   EXPECT_THAT(removals(mark), Each(Eq("db-0-1")));
   for (const char* pod : {"db-0-0", "db-0-2"})
-    EXPECT_EQ(uids("db").at(pod), before.at(pod)["metadata"]["uid"]) << pod;
+    EXPECT_EQ(before.at(pod)["metadata"]["uid"], uids("db").at(pod)) << pod;
 }
 
 }  // namespace

@@ -130,7 +130,7 @@ std::string unmetPlace(const Json& expected, const Json& pod) {
   }
   if (expected.contains("pending")) {
     const Json condition = pod["conditions"].value("PodScheduled", Json::object());
-    if (condition.value("message", "") != expected["pending"]) {
+    if (expected["pending"] != condition.value("message", "")) {
       return differs("the message", condition.value("message", ""), expected["pending"]);
     }
     if (condition["reason"] != expected.value("reason", "Unschedulable")) {

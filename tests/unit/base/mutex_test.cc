@@ -38,7 +38,7 @@ TEST(MutexLock, HoldsTheMutexWhileItIsInScope) {
 
 TEST(MutexLock, TakesOverAMutexThatWasLocked) {
   Mutex mutex;
-  ASSERT_TRUE(mutex.try_lock());
+  if (!mutex.try_lock()) FAIL() << "a new mutex is locked";
   {
     const MutexLock lock(mutex, std::adopt_lock);
     EXPECT_FALSE(isFree(mutex));

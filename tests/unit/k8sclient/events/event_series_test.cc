@@ -309,7 +309,7 @@ TEST_F(EventSeriesTest, NamesAreUniqueAndValid) {
   other.reason = "Other";
   observe(other);
   writes();
-  EXPECT_NE(first, nlohmann::json::parse(last_.body)["metadata"]["name"]);
+  EXPECT_NE(nlohmann::json::parse(last_.body)["metadata"]["name"], first);
   observe(failedScheduling("Not_A_DNS_Name"));
   writes();
   const std::string fallback = nlohmann::json::parse(last_.body)["metadata"]["name"];

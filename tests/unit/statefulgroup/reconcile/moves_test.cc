@@ -241,7 +241,7 @@ TEST_F(MemberMoves, AnUpdateTakesOverAMove) {
   after(1h);
   electAnother();
   EXPECT_THAT(takeRemovals(), Contains("db-0-1").Times(1));
-  EXPECT_EQ(revisionOf("db-0-1"), status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], revisionOf("db-0-1"));
 }
 
 TEST_F(MemberMoves, ARoutedPodIsNotOutdatedAndIsUpdatedInPlace) {

@@ -372,7 +372,7 @@ TEST_F(GroupRecovery, AnIncompleteGroupCanBeUpdated) {
   clock.advance(seconds(601));
   settle();
   for (const char* pod : {"db-1-0", "db-1-2"})
-    EXPECT_EQ(revisionOf(pod), status()["updateRevision"]) << pod;
+    EXPECT_EQ(status()["updateRevision"], revisionOf(pod)) << pod;
 }
 
 TEST_F(GroupRecovery, AnImmutablePodDelaysNoOtherMember) {

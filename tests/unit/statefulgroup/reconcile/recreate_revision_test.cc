@@ -109,7 +109,7 @@ TEST_F(RecreateRevision, AMemberThatIsBeingUpdatedGetsTheNewRevision) {
   cluster.putGroup("db", groupSpec(2, 3, withImage("example.test/db:2")));
   goOnSlowly();
   for (const char* pod : {"db-1-0", "db-1-1", "db-1-2"})
-    EXPECT_EQ(revisionOf(pod), status()["updateRevision"]) << pod;
+    EXPECT_EQ(status()["updateRevision"], revisionOf(pod)) << pod;
 }
 
 TEST_F(RecreateRevision, TheLastMemberIsUpdatedAlthoughTheOthersNeedItToBeReady) {
@@ -120,7 +120,7 @@ TEST_F(RecreateRevision, TheLastMemberIsUpdatedAlthoughTheOthersNeedItToBeReady)
     if (!cluster.serves("db-0-0")) unready = {"db-0-1", "db-0-2"};
   });
   for (const char* pod : {"db-0-0", "db-0-1", "db-0-2"})
-    EXPECT_EQ(revisionOf(pod), status()["updateRevision"]) << pod;
+    EXPECT_EQ(status()["updateRevision"], revisionOf(pod)) << pod;
   EXPECT_EQ(condition("Ready"), "True/AllReady");
 }
 
@@ -203,7 +203,7 @@ TEST_F(RecreateRevision, ACanaryDoesNotChangeTheRevisionsOfOtherShards) {
   loseForGood("db-0-1");
   put(3, 3, withImage("example.test/db:2"));
   const std::string second = revisionOf("db-1-0");
-  EXPECT_EQ(second, status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], second);
   put(3, 3, withRollout("example.test/db:3", {{"shardPartition", 2}}));
   EXPECT_EQ(revisionOf("db-1-0"), second);
   EXPECT_EQ(status()["updateRevision"], revisionOf("db-2-0"));

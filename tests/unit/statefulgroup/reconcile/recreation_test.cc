@@ -80,7 +80,7 @@ TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));
   finishDeletion("data-db-0-1");
   settle();
-  EXPECT_EQ(revisionOf("db-0-1"), status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], revisionOf("db-0-1"));
   EXPECT_THAT(takeRemovals(), IsEmpty());
 }
 

@@ -21,7 +21,7 @@ TEST_F(GroupRollout, UpdatesOneMemberAfterAnotherAndTheLeaderLast) {
   put(1, 3, withImage("example.test/db:2"));
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1", "db-0-0", "db-0-2"));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  EXPECT_EQ(revisionOf("db-0-0"), status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], revisionOf("db-0-0"));
   EXPECT_EQ(status()["currentRevision"], status()["updateRevision"]);
 }
 
@@ -43,7 +43,7 @@ TEST_F(GroupRollout, MetadataIsUpdatedInPlace) {
   put(2, 3, more);
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_EQ(uidOf("db-1-2"), uid);
-  EXPECT_EQ(revisionOf("db-1-2"), status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], revisionOf("db-1-2"));
   EXPECT_EQ((*cluster.find(Resource::kPods, "db-1-2"))["metadata"]["labels"]["tier"], "gold");
   EXPECT_EQ(condition("Ready"), "True/AllReady");
   EXPECT_THAT(cluster.names(Resource::kRevisions), SizeIs(2));
@@ -212,7 +212,7 @@ TEST_F(GroupRollout, AFailedRolloutIsRolledBackWithOnFailureRollback) {
   }
   put(2, 3, withImage("example.test/db:3"));
   EXPECT_EQ(condition("Ready"), "True/AllReady");
-  EXPECT_EQ(revisionOf("db-1-0"), status()["updateRevision"]);
+  EXPECT_EQ(status()["updateRevision"], revisionOf("db-1-0"));
 }
 
 // A disk that went before the rollout says nothing of it.
