@@ -5,8 +5,9 @@ set -euo pipefail
 
 # has_program PACKAGE: false if the package stands for a program that the build needs, and that program is not there.
 has_program() {
+  local compiler=${CXX:-c++}
   case $1 in
-    g++) command -v "${CXX:-c++}" ;;
+    g++) command -v "${compiler%% *}" ;;
     ninja-build) command -v ninja ;;
     cmake | git | python3 | openssl | clang-tidy-19 | clang-format-19 | shellcheck) command -v "$1" ;;
   esac >/dev/null 2>&1

@@ -39,7 +39,7 @@ planted_bugs() {
 }
 # clang_tidy.py makes its own batches, from the command that gcc has for each source.
 tidy() {
-  cmake --preset gcc -B "$build" -DSTOWAGE_BATCH=1 -DSTOWAGE_BUILD_BENCH=ON >/dev/null &&
+  cmake --fresh --preset gcc -B "$build" -DSTOWAGE_BATCH=1 -DSTOWAGE_BUILD_BENCH=ON >/dev/null &&
     ninja -C "$build" stowage_commit >/dev/null && python3 scripts/lint/clang_tidy.py "$build" "$@"
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks every changed C++ source with clang-tidy, and checks that gcc compiles it without a warning.
+"""Checks every changed C++ source with clang-tidy, and checks that gcc accepts it.
 
   clang_tidy.py BUILD_DIR [--all]       BUILD_DIR/compile_commands.json has gcc's command for each source
 
@@ -33,6 +33,7 @@ CLANG_FLAGS = (
     "-Wno-error",
     "-fshow-overloads=best",
     "-Wthread-safety",
+    "-Wimplicit-fallthrough",
     "-Wreserved-identifier",
 )
 BATCH_SIZE = 64
@@ -84,7 +85,9 @@ class Checker:
         self.lines = lines
         tools = (TIDY, next(iter(commands.values())).compiler)
         versions = [run(tool, "--version").stdout.splitlines()[0] for tool in tools]
-        self.settings = repr((versions, CLANG_FLAGS, (ROOT / ".clang-tidy").read_text()))
+        # A source that is clean in a batch may still lack an include.
+        alone = os.environ.get("STOWAGE_TIDY_BATCH") == "1"
+        self.settings = repr((alone, versions, CLANG_FLAGS, (ROOT / ".clang-tidy").read_text()))
 
     def line_filter(self, files: set[pathlib.Path]) -> str:
         ranges: list[dict[str, object]] = []
@@ -115,7 +118,8 @@ class Checker:
                 line_filter = self.line_filter({path for source in sources for path in files_of(source)})
                 options = ("--quiet", f"--config-file={ROOT}/.clang-tidy", f"--line-filter={line_filter}")
                 done = run(TIDY, *options, batch, "--", *command.flags, *CLANG_FLAGS)
-                compiles = "[clang-diagnostic-error]" not in done.stdout
+                # The second check takes the sources of a batch for headers.
+                compiles = not re.search(r"\[(clang-diagnostic-error|google-global-names-in-headers)", done.stdout)
         output = done.stdout or done.stderr or f"{done.args[0]} ended with {done.returncode}"
         return compiles, output.replace(folder, str(ROOT)) if done.returncode else ""
 

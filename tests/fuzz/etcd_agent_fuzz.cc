@@ -29,7 +29,7 @@ constexpr std::uint64_t kLag = 1000;
 
 void examine(const ClusterStatus& cluster, std::string_view input) {
   const int voters = cluster.list.voters();
-  for (const etcd_agent::Member& member : cluster.list.members) {
+  for (const Member& member : cluster.list.members) {
     const int others = caughtUpVoters(cluster, member.id, kLag);
     if (others > voters - (member.learner ? 0 : 1)) fuzz::broken("more follow than vote", input);
     if (mayBeRemoved(cluster, member, kLag).verdict == Verdict::kDone && !member.learner &&
@@ -38,10 +38,10 @@ void examine(const ClusterStatus& cluster, std::string_view input) {
     if (mayBeDown(cluster, member, kLag).verdict == Verdict::kDone && !member.learner &&
         voters > 1 && others < voters / 2 + 1)
       fuzz::broken("a member may be down that the quorum needs", input);
-    const etcd_agent::Member* next = transfereeOf(cluster, member.id, kLag);
+    const Member* next = transfereeOf(cluster, member.id, kLag);
     if (next != nullptr && (next->id == member.id || next->learner))
       fuzz::broken("somebody is to lead who cannot", input);
-    const etcd_agent::Member* found = memberOfPod(cluster.list, member.name);
+    const Member* found = memberOfPod(cluster.list, member.name);
     if (!member.name.empty() && (found == nullptr || found->name != member.name))
       fuzz::broken("a member is not found by its name", input);
   }
@@ -62,7 +62,7 @@ STOWAGE_FUZZ_TARGET(etcd_answers) {
   if (!list) return;
   // An input may be a list and a status: then all members say the same of themselves.
   ClusterStatus cluster{std::move(*list), {}};
-  for (const etcd_agent::Member& member : cluster.list.members) {
+  for (const Member& member : cluster.list.members) {
     if (!status) continue;
     cluster.statuses[member.id] = *status;
     cluster.statuses[member.id].member = member.id;
@@ -109,8 +109,8 @@ class GivenEtcd final : public EtcdApi {
   base::Result<MemberList> members(const std::string& url) override {
     return decodeMembers(lineFor(url, 2));
   }
-  base::Result<etcd_agent::Member> addLearner(const std::string& /*url*/,
-                                              const std::string& /*peer_url*/) override {
+  base::Result<Member> addLearner(const std::string& /*url*/,
+                                  const std::string& /*peer_url*/) override {
     fuzz::broken("a request adds a member", input_);
   }
   base::Status promote(const std::string& url, std::uint64_t id) override {

@@ -85,6 +85,15 @@ class ClangTidy(Repository):
             self.write(f"lib/{name}.cc", "int same() { return 1; }\n")
         self.lint(0)
 
+    def test_a_source_in_a_batch_is_not_taken_for_a_header(self) -> None:
+        for name in "ab":
+            self.write(f"lib/{name}.cc", "namespace n { struct A; }\nusing n::A;\n")
+        self.lint(0)
+
+    def test_a_fallthrough_that_would_break_the_gcc_build_fails(self) -> None:
+        self.write("lib/a.cc", "int f(int n) { switch (n) { case 0: ++n; default: return n; } }\n")
+        self.assertIn("fall-through", self.lint(1))
+
     def test_a_source_outside_the_build_is_checked(self) -> None:
         self.write("examples/main.cc", FINDING)
         self.assertIn("examples/main.cc:1:", self.lint(1))
