@@ -194,7 +194,10 @@ check-deps:
 
 # clang only shortens the build, so a machine that cannot install it goes on with gcc.
 check-dev-deps: check-deps
-	@if [[ -n $${CXX:-} || -e $(BUILD)/CMakeCache.txt ]] || command -v clang++-19 >/dev/null; then exit 0; fi
+	@if [[ -z $${CXX:-} ]] && command -v clang++-19 >/dev/null && grep -qs '^CMAKE_CXX_COMPILER:.*/c++$$' $(BUILD)/CMakeCache.txt; then
+	  echo "$(BUILD) uses the default compiler. To switch to clang, which is faster, run: make clean"
+	fi
+	if [[ -n $${CXX:-} || -e $(BUILD)/CMakeCache.txt ]] || command -v clang++-19 >/dev/null; then exit 0; fi
 	echo "Looking for the package clang-19, which shortens the build."
 	$(MAKE) --no-print-directory check-deps PACKAGES=clang-19 >/dev/null 2>&1 || true
 	command -v clang++-19 >/dev/null || echo "Building with gcc. For a faster build, install clang-19 and run: make clean"

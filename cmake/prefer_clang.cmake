@@ -1,5 +1,5 @@
 # Selects clang 19 if STOWAGE_PREFER_CLANG is set, because it compiles unoptimised code twice as fast as gcc.
-# A compiler that the user names always wins. Include this file before project().
+# An existing build folder keeps its compiler, and CXX selects that of a new one. Include this file before project().
 if(NOT STOWAGE_PREFER_CLANG OR CMAKE_CXX_COMPILER OR CMAKE_TOOLCHAIN_FILE OR NOT "$ENV{CXX}" STREQUAL "")
   return()
 endif()
