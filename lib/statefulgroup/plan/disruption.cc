@@ -33,10 +33,6 @@ bool countsFor(const Member& disrupted, const Member& other) {
   return disrupted.agent.behind ? other.available() : other.inSync();
 }
 
-int votersFor(const ShardView& shard, const Spec& spec) {
-  return std::max(shard.wanted ? wantedVoters(spec) : 0, shard.votersKnown());
-}
-
 }  // namespace
 
 std::vector<const Member*> inUpdateOrder(const ShardView& shard, const Spec& spec) {
@@ -65,6 +61,10 @@ int availableWithout(const ShardView& shard, const Member& member) {
         return !(other.replica == member.replica) && other.voter && countsFor(member, other) &&
                (!other.operation || other.operation->kind == OperationKind::kResize);
       }));
+}
+
+int votersFor(const ShardView& shard, const Spec& spec) {
+  return std::max(shard.wanted ? wantedVoters(spec) : 0, shard.votersKnown());
 }
 
 int minAvailableVoters(const ShardView& shard, const Spec& spec) {

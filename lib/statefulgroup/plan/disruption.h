@@ -21,7 +21,9 @@ std::vector<const Member*> inUpdateOrder(const ShardView& shard, const kubeapi::
 // count of invariant I1 (docs/statefulgroup.md). Voters that are behind count only if `member` is
 // behind, too: its update takes no copy of the data away, and may be what all of them need.
 int availableWithout(const ShardView& shard, const Member& member);
-// The shard's minAvailable: floorOf() (quorum.h) of the existing or desired voters, the larger.
+// The number of existing or of desired voters, whichever is larger.
+int votersFor(const ShardView& shard, const kubeapi::group::Spec& spec);
+// The shard's minAvailable: floorOf() (quorum.h) of votersFor().
 int minAvailableVoters(const ShardView& shard, const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for a while.
 bool maySpare(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);

@@ -57,6 +57,8 @@ void addShard(const ShardView& shard, const kubeapi::group::Spec& spec,
     missing = true;
     voluntary = false;
   }
+  // The operator starts no operation if the spec spares no voter, so the spec has changed since.
+  if (minAvailableVoters(shard, spec) >= votersFor(shard, spec)) voluntary = false;
   const int spare = shard.availableVoters() - minAvailableVoters(shard, spec);
   if (!missing || spare > 0) return;
   const auto at = voluntary ? MinAvailableTimes::kAtVoluntary : MinAvailableTimes::kAtInvoluntary;

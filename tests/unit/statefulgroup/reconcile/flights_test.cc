@@ -206,6 +206,20 @@ TEST_F(GroupMinAvailableTimes, AnUnavailableLeavingMemberCountsUntilItHasLeft) {
   EXPECT_TRUE(resized);
 }
 
+TEST_F(GroupMinAvailableTimes, AMinimumThatIsRaisedDuringAnUpdateIsInvoluntary) {
+  put(1, 3);
+  Json spec = groupSpec(1, 3, withImage("example.test/db:2"));
+  cluster.putGroup("db", spec);
+  for (int i = 0; i < 10; ++i) pass();
+  ASSERT_FALSE(cluster.serves("db-0-2"));
+  spec["consensus"]["minHealthy"] = 3;
+  cluster.putGroup("db", spec);
+  pass();
+  clock.advance(seconds(7));
+  EXPECT_EQ(times()[MinAvailableTimes::kBelowVoluntary], 0);
+  EXPECT_GE(times()[MinAvailableTimes::kBelowInvoluntary], 7);
+}
+
 // Another client deletes a pod during an in-place update, and one that was never asked to leave.
 TEST_F(GroupMinAvailableTimes, ADeletionByAnotherClientIsInvoluntary) {
   const auto spec = [](int replicas, const char* image) {
