@@ -50,8 +50,9 @@ std::optional<std::string> withoutRawFields(std::string_view object) {
   std::string text;
   const char* from = object.data();
   for (const auto& [part, replacement] : found) {
-    text.append(from, part.data()).append(replacement);
-    from = part.data() + part.size();
+    const char* begin = part.data();
+    text.append(from, begin).append(replacement);
+    from = begin + part.size();
   }
   return text.append(from, object.data() + object.size());
 }
@@ -59,7 +60,8 @@ std::optional<std::string> withoutRawFields(std::string_view object) {
 std::string rawParameters(std::string_view text) {
   std::string raw;
   for (unsigned char byte = 0; text.size() >= 2; text.remove_prefix(2)) {
-    if (std::from_chars(text.data(), text.data() + 2, byte, 16).ptr != text.data() + 2) return {};
+    const char* digits = text.data();
+    if (std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) return {};
     raw += static_cast<char>(byte);
   }
   return raw.starts_with('{') && JsonScan::lengthOfValue(raw) == raw.size() ? raw : "";

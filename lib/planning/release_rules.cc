@@ -81,7 +81,7 @@ void ReleaseRules::addSelector(const char* kind, const kubeapi::ObjectMeta& meta
 
 std::optional<ReleaseRefusal> ReleaseRules::whyNoSurge(const kubeapi::Pod& pod) const {
   using snapshot::ControllerKind;
-  const ReleaseRefusal other{"NoDeployment", "it belongs to no Deployment"};
+  ReleaseRefusal other{"NoDeployment", "it belongs to no Deployment"};
   if (!isOfDeployment(pod)) return other;
   const auto find = [&](ControllerKind kind, std::string_view name) {
     return snapshot_.controllers.of(kind).objects.find(pod.meta.ns, name);

@@ -116,7 +116,10 @@ class Checker:
             compiles = done.returncode == 0
             if compiles:
                 line_filter = self.line_filter({path for source in sources for path in files_of(source)})
-                options = ("--quiet", f"--config-file={ROOT}/.clang-tidy", f"--line-filter={line_filter}")
+                options = ["--quiet", f"--config-file={ROOT}/.clang-tidy", f"--line-filter={line_filter}"]
+                if len(sources) > 1:
+                    # This check would compare declarations that no single source sees together.
+                    options.append("--checks=-bugprone-forward-declaration-namespace")
                 done = run(TIDY, *options, batch, "--", *command.flags, *CLANG_FLAGS)
                 # The second check takes the sources of a batch for headers.
                 compiles = not re.search(r"\[(clang-diagnostic-error|google-global-names-in-headers)", done.stdout)

@@ -91,10 +91,11 @@ void addScores(const Profile& profile, const Handle& handle, ProfilePlugins& mad
 
 void addPodPlugins(const Handle& handle, ProfilePlugins& made) {
   const std::span<const PluginDefinition> known = knownPlugins();
+  const auto count = static_cast<PluginId>(known.size());
   PodPluginUse use;
-  for (PluginId id = 0; id < known.size(); ++id)
+  for (PluginId id = 0; id < count; ++id)
     use.packs_devices |= known[id].packs_devices && (made.enabled & bitOf(id)) != 0;
-  for (PluginId id = 0; id < known.size(); ++id) {
+  for (PluginId id = 0; id < count; ++id) {
     if (known[id].pod == nullptr) continue;
     use.filters = std::ranges::count(made.filters, id, &ProfilePlugins::Filter::id) > 0;
     made.of_pod.push_back({known[id].pod(handle, use), id});

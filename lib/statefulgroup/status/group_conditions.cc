@@ -119,7 +119,7 @@ class Conditions {
 
   // The agents may know why these shards do not serve, and what a person has to do.
   [[nodiscard]] std::string explained(const char* what, const std::vector<int>& shards) const {
-    const std::string text = what + listed(shards);
+    std::string text = what + listed(shards);
     for (const ShardView& shard : view_.shards) {
       if (!std::binary_search(shards.begin(), shards.end(), shard.index)) continue;
       if (const std::string problem = roleProblemOf(shard, group_.spec); !problem.empty())

@@ -11,7 +11,9 @@ void add(Amounts& sum, const Amounts& more) {
 void subtract(Amounts& sum, const Amounts& less) {
   for (const auto& [name, amount] : less) {
     const auto found = sum.find(name);
-    if (found != sum.end() && (found->second -= amount) <= 0) sum.erase(found);
+    if (found == sum.end()) continue;
+    found->second -= amount;
+    if (found->second <= 0) sum.erase(found);
   }
 }
 

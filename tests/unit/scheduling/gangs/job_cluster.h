@@ -125,7 +125,7 @@ class JobCluster {
   void failMember(const Job& job, std::size_t choice) {
     const auto running = podsWhere([&](const Pod& pod) { return pod.job == &job && pod.runs(); });
     if (running.empty()) return;
-    const Symbol uid = running[choice % running.size()];
+    const Symbol& uid = running[choice % running.size()];
     terminate(uid);
     remove(uid);
   }
