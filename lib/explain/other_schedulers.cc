@@ -43,6 +43,11 @@ void showPausedPreemption(const kubeapi::Pod& pod, const std::string& why, Expla
 kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod& rejected) {
   const NodeFacts* node = facts.find(rejected.spec.node_name);
   if (node == nullptr) return nullptr;
+  for (const auto& [name, amount] :
+       kubeapi::podRequests(rejected, kubeapi::RequestSource::kSpec).amounts) {
+    if (amount > node->allocatableOf(name))
+      return nullptr;  // it would not fit the empty node either
+  }
   kubeapi::PodPtr partner;
   base::Duration nearest = kCollisionWindow;
   for (const kubeapi::PodPtr& pod : node->pods) {

@@ -93,16 +93,35 @@ bool canBeRouted(const CheckInput& input, const kubeapi::Pod& pod) {
 bool isRouted(const CheckInput& input, const snapshot::ClusterObjects& objects,
               const kubeapi::Pod& pod) {
   const auto ns = objects.find<kubeapi::Namespace>({}, pod.meta.ns);
-  return ns != nullptr && conventions::asksForRouting(pod, &ns->meta.labels) &&
+  return ns != nullptr && !conventions::isDaemon(pod) &&
+         conventions::asksForRouting(pod, &ns->meta.labels) &&
          (!input.routing || canBeRouted(input, pod));
+}
+
+bool hasFreeCapacityFor(const explain::ClusterFacts& facts, const kubeapi::Pod& pod) {
+  const scheduling::Amounts requests = scheduling::requestsOf(pod);
+  return std::ranges::any_of(facts.nodes(), [&](const explain::NodeFacts& node) {
+    scheduling::Amounts total(node.requested.begin(), node.requested.end());
+    scheduling::add(total, requests);
+    return scheduling::suits(*node.node, pod) &&
+           std::ranges::all_of(requests, [&](const auto& each) {
+             return total[each.first] <= node.allocatableOf(each.first);
+           });
+  });
 }
 
 // The commands that hand the workload of these pods to Stowage. Lines with # are comments.
 std::vector<std::string> handOverCommands(const CheckInput& input,
+                                          const explain::ClusterFacts& facts,
                                           const std::vector<kubeapi::PodPtr>& pods,
                                           std::string_view scheduler) {
   const kubeapi::Pod& pod = *pods.front();
   const std::string_view ns = pod.meta.ns.view();
+  if (conventions::isDaemon(pod))
+    return {"# Give the DaemonSets a PriorityClass above that of your workloads."};
+  if (!conventions::isDefaultScheduler(pod.spec.scheduler_name.view()))
+    return {fmt::format("# Give {} its own nodes, or set spareOtherSchedulers: true.",
+                        pod.spec.scheduler_name.view())};
   if (canBeRouted(input, pod))
     return {explain::shellCommand(
         "kubectl label --overwrite namespace {} stowage.dev/schedule=true", {ns})};
@@ -125,9 +144,10 @@ std::vector<std::string> handOverCommands(const CheckInput& input,
                                    workload.kind, ns, workload.name, scheduler));
   }
   // The default maxUnavailable of 25 % is rounded down.
-  if (workload.kind == "Deployment" && pods.size() < 4) {
+  if (workload.kind == "Deployment" && pods.size() < 4 && !hasFreeCapacityFor(facts, pod)) {
     commands.push_back(
-        fmt::format("# If no node has capacity for a new pod of {}, let it stop an old pod first:",
+        fmt::format("# No node has capacity for a new pod of {}. Unless it uses the strategy "
+                    "Recreate, add a node or let it stop an old pod first:",
                     workload.name));
     commands.push_back(explain::patchCommand(
         pod, R"({"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":1}}}})"));
@@ -176,7 +196,7 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
     is_paused |= hasPausedPreemption(*pod);
     const auto workload = explain::workloadOf(*pod);
-    if (!workload || !isLive(*pod) || conventions::belongsToNode(*pod) ||
+    if (!workload || !isLive(*pod) || workload->kind == "Node" ||
         ours.contains(pod->spec.scheduler_name.view()) || isPartOfStowage(*pod) ||
         isRouted(input, objects, *pod) || !mayBePreempted(*pod, objects, preemptors))
       continue;
@@ -193,11 +213,12 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
                        fmt::format("once {} runs, let it schedule these workloads, too. Patching a "
                                    "workload restarts its pods",
                                    scheduler)};
+  const explain::ClusterFacts facts(objects, snapshot.features);
   std::vector<std::string> names;
   for (const auto& [key, pods] : exposed) {
     names.push_back(key.second);
     if (names.size() > kMaxWorkloadsWithCommands) continue;
-    for (std::string& command : handOverCommands(input, pods, scheduler)) {
+    for (std::string& command : handOverCommands(input, facts, pods, scheduler)) {
       if (!command.empty() && std::ranges::count(finding.commands, command) == 0)
         finding.commands.push_back(std::move(command));
     }

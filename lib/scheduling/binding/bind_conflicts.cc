@@ -38,6 +38,14 @@ void addRulesAbout(const kubeapi::Pod& owner, const kubeapi::Pod& other, const C
   }
 }
 
+ConflictReach reachOf(const kubeapi::Pod& ours, const kubeapi::Pod& theirs,
+                      const ClusterCache& cache) {
+  ConflictReach reach;
+  addRulesAbout(ours, theirs, cache, reach);
+  addRulesAbout(theirs, ours, cache, reach);
+  return reach;
+}
+
 bool dependsOnOtherNodes(const kubeapi::PodSpec& spec) {
   return !spec.volumes.empty() || !spec.affinity.pod_affinity.required.empty() ||
          !spec.affinity.pod_anti_affinity.required.empty() ||
@@ -141,12 +149,17 @@ std::vector<WokenPod> wokenPods(const Context& context, const CachedPod& assumed
   std::vector<WokenPod> pods;
   for (const auto& [uid, other] : context.others.pending()) {
     if (other.pod->spec.priority < min_priority || uid == assumed.pod->meta.uid) continue;
-    ConflictReach reach;
-    addRulesAbout(*assumed.pod, *other.pod, context.cache, reach);
-    addRulesAbout(*other.pod, *assumed.pod, context.cache, reach);
+    ConflictReach reach = reachOf(*assumed.pod, *other.pod, context.cache);
     const base::SteadyTime woken = context.others.wokenAt(
         other, times, !reach.isLocal() || dependsOnOtherNodes(other.pod->spec));
     if (woken > woken_after) pods.push_back({&other, woken, std::move(reach)});
+  }
+  for (const OtherSchedulers::ExpectedPod& other : context.others.expected()) {
+    if (other.since <= woken_after || other.pod->spec.priority < min_priority) continue;
+    ConflictReach reach = reachOf(*assumed.pod, *other.pod, context.cache);
+    // It may never come, so it counts only for the capacity that its predecessor has freed.
+    if (!reach.isLocal() || other.former_node == assumed.node->name)
+      pods.push_back({&other, other.since, std::move(reach)});
   }
   return pods;
 }

@@ -5,6 +5,7 @@
 
 #include "conventions/scheduler_names.h"
 #include "scheduling/algorithm/gangs/gang_room.h"
+#include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/plugins/dynamic_resources/dynamic_resources_args.h"
 
 namespace stowage::scheduling {
@@ -37,6 +38,16 @@ base::SteadyTime daemonsWokenAt(const Context& context, const QueuedPod& entry,
   return woken;
 }
 
+// If such a pod yielded to a lower priority, it would at once evict the pod that it has let in.
+bool wouldPreempt(const Context& context, const QueuedPod& entry) {
+  if (entry.unschedulable_count == 0 || entry.pod->spec.preempt_never ||
+      context.ports.evictor == nullptr)
+    return false;
+  const Profile& profile = context.profiles[entry.profile]->profile();
+  return preemptionOf(profile).enabled &&
+         !profile.args.get<DefaultPreemptionArgs>().spare_other_schedulers;
+}
+
 // Two installations of Stowage would wait for each other and then bind at the same moment.
 base::Duration periodTowards(const kubeapi::Pod& ours, const kubeapi::Pod& theirs,
                              base::Duration period) {
@@ -57,19 +68,22 @@ bool BindDelays::mustWait(const QueuedPod& entry, base::SteadyTime decided_at, b
   forget(uid);
   if (now >= decided_at + period || pod == nullptr || pod->node->node == nullptr) return false;
 
+  const std::int32_t min_priority = is_preemptor || wouldPreempt(context_, entry)
+                                        ? entry.pod->spec.priority
+                                        : std::numeric_limits<std::int32_t>::min();
+  // A preemptor may have evicted a DaemonSet pod, and would lose to its successor every time.
+  base::SteadyTime woken =
+      is_preemptor ? OtherSchedulers::kNever : daemonsWokenAt(context_, entry, *pod);
+  base::Duration wait = period;
   Delay delay;
-  // A preemptor does not wait for what may replace its victims: it would lose every time.
-  if (!is_preemptor)
-    delay.due = std::min(daemonsWokenAt(context_, entry, *pod), decided_at) + period;
-  const std::int32_t min_priority =
-      is_preemptor ? entry.pod->spec.priority : std::numeric_limits<std::int32_t>::min();
   for (const Competitor& each :
        findCompetitors(context_, entry, *pod, now - period, min_priority)) {
-    delay.due = std::max(
-        delay.due, std::min(each.woken, decided_at) + periodTowards(*entry.pod, *each.pod, period));
+    woken = std::max(woken, each.woken);
+    wait = std::min(wait, periodTowards(*entry.pod, *each.pod, period));
     delay.scheduler = each.pod->spec.scheduler_name;
     if (delay.competitors.size() < kMaxAwaitedPods) delay.competitors.push_back(each.pod->meta.uid);
   }
+  delay.due = std::min(woken, decided_at) + wait;
   if (delay.due <= now) return false;
   delay.rank = {-std::int64_t{entry.pod->spec.priority}, entry.sequence};
   delay.node = pod->node->name;

@@ -99,7 +99,8 @@ class BindingCycle final : private BindingHandle {
   void written(const ObjectWriteAnswer& answer);
   void onChange(const ResourceChange& change);
   void onOtherPod(const kubeapi::PodPtr& pod, bool waits);
-  void onDaemonPlaced(const kubeapi::Pod& daemon) { delays_.onPodSettled(daemon); }
+  // A pod that binds may be waiting for has been placed, or is no longer expected.
+  void onPodSettled(const kubeapi::Pod& pod) { delays_.onPodSettled(pod); }
   // A DaemonSet pod of ours has entered the queue. Pods that wait for it give their nodes back.
   void makeWayFor(const kubeapi::Pod& daemon);
 

@@ -122,6 +122,10 @@ void EventHandlers::onProfilesChange() {
 void EventHandlers::onChange(const PodChange& change) {
   gangs_.trackSucceeded(change.before, false);
   if (change.after == nullptr) return onPodDelete(change.before);
+  if (change.before == nullptr && !context_.others.expected().empty()) {
+    if (const auto expected = context_.others.takeExpected(*change.after, context_.clock.now()))
+      binding_.onPodSettled(*expected);
+  }
   onPodUpdate(change.after);
   gangs_.trackSucceeded(change.after, true);
 }
@@ -154,7 +158,7 @@ void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
   binding_.onAssignedPod(uid);
   if (change.what != ClusterCache::Placed::kUpdated && conventions::isDaemon(*pod)) {
     context_.others.onDaemonPlaced(*pod);
-    binding_.onDaemonPlaced(*pod);
+    binding_.onPodSettled(*pod);
   }
   evictions_.onAssignedPod(*pod);
   endNomination(context_, pod, pod->spec.node_name);
@@ -235,8 +239,11 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
     reserveForRestart(context_, last_known, left.node->name);
   if (!left.was_assumed && !context_.cache.gangs().all().empty())
     context_.vacancies.onPodLeft(*left.pod, context_.clock.now());
-  if (left.node != nullptr && conventions::isDaemon(*last_known))
+  if (left.node != nullptr && conventions::isDaemon(*last_known)) {
     context_.others.onDaemonLeft(*last_known, *left.node, context_.clock.now());
+  } else if (!context_.options.simulated && !profileOf(*last_known)) {
+    context_.others.expectReplacementOf(*left.pod, context_.clock.now());
+  }
   requeueAfterPodLeft(context_, left.node, *left.pod, left.ports, kAssignedDelete);
   if (left.node != nullptr) requeueNominated(context_, left.node->name);
 }

@@ -24,6 +24,16 @@ constexpr base::Duration kBudgetLag = std::chrono::seconds(5);
 // Without a backoff, each deleted pod can cost a patch for every waiting member.
 constexpr std::size_t kMostWithoutBackoff = 16;
 
+// Jobs are watched from the first gang on, so a Job can arrive after its pods.
+constexpr base::Duration kWaitForJob = std::chrono::seconds(2);
+
+// The size of the Job decides which topology domain the gang gets.
+bool lacksItsJob(const Gang& gang, const kubeapi::Pod& member) {
+  static const Symbol job_name("batch.kubernetes.io/job-name");
+  return !gang.spec.topology_key.empty() && gang.bound == 0 && gang.expected == 0 &&
+         member.meta.labels.find(job_name) != nullptr;
+}
+
 }  // namespace
 
 GangCycle::GangCycle(Context& context, const ClusterView& cluster, StatusReporter& reporter,
@@ -58,6 +68,11 @@ bool GangCycle::schedule(QueuedPod& popped, const Gang& gang) {
   // Without the backoff of the gang, each deleted pod would cost an attempt for every member.
   if (now < state.backoff_until) {
     context_.queue.delay(popped, state.backoff_until);
+    return true;
+  }
+  if (!context_.options.simulated && lacksItsJob(gang, *popped.pod) &&
+      now < *popped.first_attempt + kWaitForJob) {
+    context_.queue.delay(popped, now + kWaitForJob / 10);
     return true;
   }
   const bool busy =

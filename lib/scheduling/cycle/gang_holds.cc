@@ -7,6 +7,7 @@
 
 #include "scheduling/algorithm/gangs/gang_checks.h"
 #include "scheduling/cache/pod_marks.h"
+#include "scheduling/queue/replacements.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -36,19 +37,6 @@ base::Duration unschedulableFor(const Gang& gang, base::WallTime now) {
 bool anyClaimsIn(const std::vector<std::pair<kubeapi::PodPtr, Symbol>>& members) {
   return std::ranges::any_of(members,
                              [](const auto& each) { return hasResourceClaims(*each.first); });
-}
-
-// What the replacement of the member will be like.
-kubeapi::PodPtr replacementOf(const kubeapi::Pod& member, std::size_t number) {
-  auto pod = std::make_shared<kubeapi::Pod>(member);
-  pod->meta.uid = member.meta.uid.str() + "/replacement-" + std::to_string(number);
-  pod->meta.deletion_time.reset();
-  pod->spec.node_name = {};
-  pod->status = {};
-  std::erase_if(pod->spec.volumes, [](const kubeapi::PodVolume& volume) {
-    return volume.kind == kubeapi::PodVolume::Kind::kEphemeral;
-  });
-  return pod;
 }
 
 }  // namespace
@@ -248,11 +236,11 @@ bool GangHolds::holdForMissing(const Gang& gang, State& state,
     // Members that have not been tried yet are the next to be.
     const bool needs_plan = pods.size() < missing || state.lacks_room_since;
     for (const auto& pod : state.lost | std::views::reverse) {
-      if (pods.size() < missing) pods.push_back(replacementOf(*pod, pods.size()));
+      if (pods.size() < missing) pods.push_back(likelyReplacementOf(*pod, pods.size()));
     }
     // A new leader has not seen the loss. An annotation alone must not hold a whole cluster.
     for (const auto& pod : placed) {
-      if (pods.size() < missing) pods.push_back(replacementOf(*pod, pods.size()));
+      if (pods.size() < missing) pods.push_back(likelyReplacementOf(*pod, pods.size()));
     }
     if (needs_plan && pods.size() >= missing && !gang.creators.empty()) {
       pods.resize(missing);

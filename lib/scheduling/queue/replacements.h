@@ -18,4 +18,17 @@ inline bool mayReplace(const kubeapi::Pod& pod, const kubeapi::Pod& evicted) {
          (!by_name || pod.meta.name == evicted.meta.name);
 }
 
+// What the replacement of a pod will be like. `number` makes its uid unique.
+inline kubeapi::PodPtr likelyReplacementOf(const kubeapi::Pod& ended, std::size_t number) {
+  auto pod = std::make_shared<kubeapi::Pod>(ended);
+  pod->meta.uid = ended.meta.uid.str() + "/replacement-" + std::to_string(number);
+  pod->meta.deletion_time.reset();
+  pod->spec.node_name = {};
+  pod->status = {};
+  std::erase_if(pod->spec.volumes, [](const kubeapi::PodVolume& volume) {
+    return volume.kind == kubeapi::PodVolume::Kind::kEphemeral;
+  });
+  return pod;
+}
+
 }  // namespace stowage::scheduling

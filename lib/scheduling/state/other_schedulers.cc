@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "conventions/pod_marks.h"
+#include "scheduling/queue/replacements.h"
 
 namespace stowage::scheduling {
 
@@ -13,6 +14,7 @@ constexpr base::Duration kLongestBacklog = std::chrono::minutes(5);
 // For this long after a pod has passed up capacity, only new capacity on a node counts for it.
 constexpr base::Duration kPassedUpMemory = std::chrono::minutes(5);
 constexpr base::Duration kLongestYieldPeriod = std::chrono::minutes(1);
+constexpr std::size_t kMaxExpectedPods = 1024;
 
 bool hasFailedAttempt(const kubeapi::Pod& pod) {
   static const base::Symbol scheduled("PodScheduled");
@@ -50,6 +52,31 @@ bool OtherSchedulers::removePending(const kubeapi::Pod& pod, base::SteadyTime no
 void OtherSchedulers::passedUp(const base::Symbol& uid, base::SteadyTime now) {
   if (const auto known = pending_.find(uid); known != pending_.end())
     known->second.passed_up_at = now;
+}
+
+void OtherSchedulers::forgetOldExpected(base::SteadyTime now) {
+  while (expected_.size() > kMaxExpectedPods ||
+         (!expected_.empty() && expected_.front().since + kLongestYieldPeriod < now))
+    expected_.pop_front();
+}
+
+void OtherSchedulers::expectReplacementOf(const kubeapi::Pod& ended, base::SteadyTime now) {
+  if (conventions::controllerOf(ended) == nullptr) return;
+  kubeapi::PodPtr pod = likelyReplacementOf(ended, 0);
+  kubeapi::ResourceAmounts requests =
+      kubeapi::podRequests(*pod, kubeapi::RequestSource::kSpec).amounts;
+  expected_.push_back({{std::move(pod), std::move(requests), now}, ended.spec.node_name});
+  forgetOldExpected(now);
+}
+
+kubeapi::PodPtr OtherSchedulers::takeExpected(const kubeapi::Pod& created, base::SteadyTime now) {
+  forgetOldExpected(now);
+  const auto oldest = std::ranges::find_if(
+      expected_, [&](const ExpectedPod& each) { return mayReplace(created, *each.pod); });
+  if (oldest == expected_.end()) return nullptr;
+  kubeapi::PodPtr pod = oldest->pod;
+  expected_.erase(oldest);
+  return pod;
 }
 
 void OtherSchedulers::onEvent(const ClusterEvent& event, base::SteadyTime now) {

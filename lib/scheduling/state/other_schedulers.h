@@ -1,8 +1,9 @@
 // OtherSchedulers: the pending pods of other schedulers, and when each last got a reason to be
-// placed. It also knows the nodes on which DaemonSet pods are about to be created.
+// placed. It also knows which replacements and DaemonSet pods are about to be created.
 // Single-threaded. Memory follows the numbers of pending pods and nodes.
 #pragma once
 
+#include <deque>
 #include <unordered_map>
 
 #include "base/clock.h"
@@ -33,6 +34,17 @@ class OtherSchedulers {
   // The pod had the time to take capacity that it fits, and did not.
   void passedUp(const base::Symbol& uid, base::SteadyTime now);
 
+  // The end of a pod wakes our pods, and makes its controller create a replacement at the same
+  // moment.
+  struct ExpectedPod : PendingPod {
+    base::Symbol former_node;
+  };
+  [[nodiscard]] const std::deque<ExpectedPod>& expected() const { return expected_; }
+  void expectReplacementOf(const kubeapi::Pod& ended, base::SteadyTime now);
+  // Removes and returns the expected pod that the new pod stands for. Returns null if there is
+  // none.
+  kubeapi::PodPtr takeExpected(const kubeapi::Pod& created, base::SteadyTime now);
+
   // The events that requeue our pods wake the other schedulers, too.
   void onEvent(const ClusterEvent& event, base::SteadyTime now);
   void onNodeOpened(const base::Symbol& node, base::SteadyTime now) { nodes_[node].opened = now; }
@@ -51,7 +63,9 @@ class OtherSchedulers {
   // elsewhere may help the pod, as with volumes and rules between pods.
   [[nodiscard]] base::SteadyTime wokenAt(const PendingPod& pod, const NodeTimes& node,
                                          bool by_any_event) const;
-  [[nodiscard]] bool empty() const { return pending_.empty() && nodes_.empty(); }
+  [[nodiscard]] bool empty() const {
+    return pending_.empty() && expected_.empty() && nodes_.empty();
+  }
 
  private:
   struct Activity {
@@ -59,7 +73,10 @@ class OtherSchedulers {
     base::SteadyTime last = kNever;  // when it last bound a pod, or reported about one
   };
 
+  void forgetOldExpected(base::SteadyTime now);
+
   PendingPods pending_;
+  std::deque<ExpectedPod> expected_;                       // oldest first
   std::unordered_map<base::Symbol, Activity> schedulers_;  // by name; those with pending pods
   std::unordered_map<base::Symbol, NodeTimes> nodes_;
   base::SteadyTime last_event_ = kNever;

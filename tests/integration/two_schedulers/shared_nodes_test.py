@@ -125,6 +125,22 @@ class SharedNodes(unittest.TestCase):
             with self.subTest(constraint):
                 self.assertEqual(self.cluster.with_control(functools.partial(free_slots, constraint)), ((0, 1), (0, 1)))
 
+    def test_the_replacement_of_a_failed_pod_does_not_collide(self):
+        def play(scenario):
+            scenario.add_nodes(SLOTS)
+            scenario.add_workload("Deployment", "theirs", KUBE_SCHEDULER, SLOTS, cpu="3")
+            scenario.await_running(SLOTS, "theirs")
+            scenario.add_workload("Deployment", "ours", scenario.scheduler, SLOTS, cpu="3")
+            scenario.await_unschedulable(SLOTS, "ours")
+            for count, pod in enumerate(scenario.running("theirs"), 2 * SLOTS + 1):
+                scenario.kubelets.report(pod, "Failed", reason="Evicted")
+                wait_for("it is replaced", lambda count=count: len(scenario.pods(*APPS)) >= count)
+                scenario.await_running(SLOTS, *APPS)
+            scenario.await_unschedulable(SLOTS, *APPS)
+            return len(scenario.kubelets.rejected)
+
+        self.assertEqual(self.cluster.with_control(play), (0, 0))
+
     def test_daemonset_pods_go_first_on_new_nodes_and_in_a_rollout(self):
         def play(scenario):
             nodes = scenario.add_nodes(NEW_NODES, cores=2, taints=[NOT_READY])

@@ -16,9 +16,8 @@ using testing::makePod;
 class CheckCollisions : public ::testing::Test {
  protected:
   CheckCollisions() {
-    snapshot_.objects.put(testing::makeNode("n").build());
+    snapshot_.objects.put(testing::makeNode("n").cpu("4").build());
     add(makePod("db-0").scheduler("default-scheduler").owner("StatefulSet", "db").node("n"));
-    add(makePod("agent").scheduler("default-scheduler").owner("DaemonSet", "agent").node("n"));
   }
   void add(const kubeapi::PodPtr& pod) { snapshot_.objects.put(pod); }
   [[nodiscard]] std::vector<std::string> commands() const {
@@ -51,6 +50,34 @@ TEST_F(CheckCollisions, WithRoutingALabelIsEnough) {
   EXPECT_THAT(commands(), IsEmpty());
   input_.routing->policies.front().excluded = {"default"};
   EXPECT_THAT(commands(), ElementsAre(HasSubstr("kubectl patch")));
+}
+
+TEST_F(CheckCollisions, DaemonSetsAndThePodsOfThirdSchedulersAreNotHandedOver) {
+  add(makePod("agent").scheduler("default-scheduler").owner("DaemonSet", "agent").priority(-1));
+  add(makePod("batch").scheduler("volcano").owner("StatefulSet", "batch").priority(-1));
+  EXPECT_THAT(commands(), ElementsAre(HasSubstr("PriorityClass"), HasSubstr("# Give volcano")));
+}
+
+TEST_F(CheckCollisions, TheStrategyOfADeploymentChangesOnlyInAFullCluster) {
+  add(makePod("web")
+          .scheduler("default-scheduler")
+          .owner("ReplicaSet", "web-1")
+          .label("pod-template-hash", "1")
+          .priority(-1)
+          .cpu("2")
+          .node("n"));
+  EXPECT_THAT(commands(), ElementsAre(HasSubstr("schedulerName")));
+  add(makePod("filler").cpu("1").node("n"));
+  EXPECT_THAT(commands().back(), HasSubstr("maxUnavailable"));
+}
+
+TEST_F(CheckCollisions, APodThatIsLargerThanItsNodeIsNoCollision) {
+  auto pod = makePod("large").cpu("9").node("n").phase("Failed").started(snapshot_.taken);
+  pod.edit().status.reason = "OutOfcpu";
+  add(pod);
+  std::vector<CheckFinding> found;
+  checkRejectedPods(snapshot_, found);
+  EXPECT_EQ(found.at(0).severity, Severity::kNote);
 }
 
 TEST_F(CheckCollisions, AnOldRejectionDoesNotFailTheCheck) {

@@ -119,6 +119,35 @@ TEST_F(BindDelays, APreemptorDoesNotYieldToALowerPriority) {
   EXPECT_EQ(sent(), "ours");
 }
 
+TEST_F(BindDelays, APodThatWouldPreemptDoesNotLetALowerPriorityIn) {
+  h.add(running("old", "n", "3", 1));
+  h.add(theirs("theirs", "3"));
+  submit(wanting("ours", "3", 1));
+  end("old");
+  run();
+  EXPECT_EQ(sent(), "ours");
+}
+
+TEST_F(BindDelays, AReplacementThatDoesNotExistYetCounts) {
+  h.add(theirs("old", "3").owner("ReplicaSet", "web").node("n"));
+  submit(wanting("ours", "3", 0));
+  end("old");
+  pass(100ms);
+  h.add(theirs("new", "3").owner("ReplicaSet", "web"));
+  pass(100ms);
+  EXPECT_EQ(sent(), "");
+  placeTheirs("new", "another-node");
+  EXPECT_EQ(sent(), "ours");
+}
+
+TEST_F(BindDelays, OfTwoInstallationsOneGoesFirstOnANewNode) {
+  h.add(node("n").label("ready", "true"));
+  h.add(theirs("theirs", "3").scheduler("stowage-second"));
+  submit(wanting("ours", "3", 0));
+  pass(1500ms);
+  EXPECT_EQ(sent(), "ours");
+}
+
 TEST_F(BindDelays, AGangThatLosesANodeBindsNoMember) {
   h.add(node("m"));
   h.add(theirs("theirs", "3").requireNodeName("n"));

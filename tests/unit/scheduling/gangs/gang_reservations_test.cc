@@ -81,13 +81,16 @@ TEST_F(GangReservations, TheFirstPodsOfAJobTakeADomainThatHoldsThemAll) {
   addRack("a", 2);
   addRack("b", 8);
   addRack("c", 9);
+  addGang("g", 2, 2, [](PodBuilder& pod) {
+    pod.annotation("stowage.dev/topology-key", "rack").label("batch.kubernetes.io/job-name", "g");
+  });
   auto job = std::make_shared<kubeapi::WorkloadController>();
   job->meta = makePod("g").build()->meta;
   job->meta.uid = member("g", 0, 2).build()->meta.owners[0].uid;
   job->job.parallelism = 8;
   h.scheduler->handle(
       scheduling::GangInput(kubeapi::ObjectChange<kubeapi::WorkloadController>{nullptr, job}));
-  addGang("g", 2, 2, [](PodBuilder& pod) { pod.annotation("stowage.dev/topology-key", "rack"); });
+  pass(1s);
   EXPECT_THAT(h.boundTo("g-0"), ::testing::StartsWith("b"));
 }
 
