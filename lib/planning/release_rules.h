@@ -34,10 +34,10 @@ class ReleaseRules {
   // One that names the label pod-template-hash.
   struct HashSelector {
     std::string owner;  // "Service shop/web"
-    Symbol ns;          // of the pods; empty: any
+    base::Symbol ns;    // of the pods; empty: any
     kubeapi::LabelSelector selector;
   };
-  void addSelector(const char* kind, const kubeapi::ObjectMeta& meta, const Symbol& ns,
+  void addSelector(const char* kind, const kubeapi::ObjectMeta& meta, const base::Symbol& ns,
                    const kubeapi::LabelSelector& selector);
   [[nodiscard]] std::optional<ReleaseRefusal> whyNoSurge(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::optional<ReleaseRefusal> whyNotBeside(const kubeapi::Pod& pod) const;
