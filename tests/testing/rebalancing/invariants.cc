@@ -254,7 +254,8 @@ void Invariants::binding(const ModelPod& pod, const Symbol& node) {
   }
 }
 
-// Only the reservations of evicted pods may be in the way, and the evicted pods themselves may not.
+// Only delayed binds and the reservations of evicted pods may be in the way. The evicted pods
+// themselves may not.
 void Invariants::unschedulable(const ModelPod& pod) {
   ++unschedulable_pods;
   // A reservation does not give way while its pod may have been evicted.
@@ -262,7 +263,7 @@ void Invariants::unschedulable(const ModelPod& pod) {
   for (const auto& [name, node] : cluster_.nodes) {
     std::int64_t free = cluster_.freeCpu(name);
     bool beside_sibling = false;
-    for (const auto& held : cluster_.nominatedOn(name)) {
+    for (const auto& held : cluster_.waitingFor(name)) {
       const std::string_view uid = held->meta.uid.view();
       const bool begun = std::ranges::any_of(
           moves_, [&](const Move& move) { return uid == move.pod->meta.uid.str() + "/move"; });

@@ -215,6 +215,20 @@ std::vector<kubeapi::PodPtr> ModelCluster::nominatedOn(const Symbol& node) const
   return scheduler_->dump(request).shown_nodes.at(0).promised;
 }
 
+std::vector<kubeapi::PodPtr> ModelCluster::waitingFor(const Symbol& node) const {
+  scheduling::DumpRequest request;
+  request.what = scheduling::DumpRequest::What::kNodes;
+  request.name = node.str();
+  const scheduling::StateDump dump = scheduler_->dump(request);
+  std::vector<kubeapi::PodPtr> waiting = dump.shown_nodes.at(0).promised;
+  for (const auto& [pod, assumed] : dump.shown_nodes.at(0).pods) {
+    const auto known = pods.find(pod->meta.name);
+    if (assumed && known != pods.end() && known->second.object->spec.node_name.empty())
+      waiting.push_back(pod);
+  }
+  return waiting;
+}
+
 // ---- the other programs ----
 
 // It prefers the emptiest node, and knows only cpu, cordons and unreachable nodes.

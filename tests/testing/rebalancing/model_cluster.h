@@ -88,6 +88,8 @@ class ModelCluster final : private rebalancing::Cluster {
   // Without the pods of DaemonSets.
   [[nodiscard]] std::vector<const ModelPod*> podsOn(const Symbol& node) const;
   [[nodiscard]] std::vector<kubeapi::PodPtr> nominatedOn(const Symbol& node) const;
+  // The nominated pods, and those whose bind to the node is delayed.
+  [[nodiscard]] std::vector<kubeapi::PodPtr> waitingFor(const Symbol& node) const;
   [[nodiscard]] const rebalancing::Plan& plan() const { return rebalancer_->plan(); }
 
   // Works as a bool. While it is true, the rebalancer sees the objects of the moment it was set.

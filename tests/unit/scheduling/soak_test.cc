@@ -97,7 +97,8 @@ class Soak {
 
   // Lets everything come to rest, then checks what must hold at rest.
   void rest(int rounds = 12) {
-    for (int round = 0; round < rounds; ++round) {
+    // A pod whose backoff ends in the last round still needs the answer to its bind.
+    for (int round = 0; round < rounds || !unanswered_.empty(); ++round) {
       while (!unanswered_.empty()) answerBind(BindOutcome::kBound);
       while (!asked().empty()) answerRead();
       while (!unseen_.empty()) showBound();
