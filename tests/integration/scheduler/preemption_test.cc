@@ -230,7 +230,14 @@ TEST_F(PreemptionOnRealApi, AfterACrashDuringEvictionsTheNextSchedulerFinishesTh
   std::vector<Json> objects = {nodeManifest("n", "10100m", "64Gi")};
   for (int i = 0; i < 100; ++i) objects.push_back(placed("v" + std::to_string(i), "n", "100m"));
   createAll(cluster_, objects);
-  auto first = std::make_unique<SchedulerProcess>(cluster_, SchedulerFlags{});
+  // The rate limit spreads the evictions over seconds, so the kill hits them on a busy machine,
+  // too.
+  const ControlPlane::TempFile config(
+      "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
+      "clientConnection: {qps: 20, burst: 20}\n");
+  SchedulerFlags slow;
+  slow.extra = {"--config", config.path()};
+  auto first = std::make_unique<SchedulerProcess>(cluster_, slow);
   ASSERT_TRUE(first->waitReady()) << first->process().log();
   createAll(cluster_, {wanting("high", "9", "it-high")});
   ASSERT_TRUE(waitFor([&] { return !deleted().empty(); }, 20s, 1ms)) << first->process().log();
