@@ -68,9 +68,12 @@ Json randomSpec(bool with_claims) {
   addNumbers(more, shards, replicas);
   addTemplate(more);
   addHooks(more);
-  if (oneIn(2))
-    more["offlineReplicas"] = {*rc::gen::element<std::string>("*", "0") + "/" +
-                               std::to_string(*rc::gen::inRange(0, 4))};
+  if (oneIn(2)) {
+    // Separate statements draw the values in the same order with every compiler.
+    const std::string ordinal = std::to_string(*rc::gen::inRange(0, 4));
+    const std::string shard = *rc::gen::element<std::string>("*", "0");
+    more["offlineReplicas"] = {shard + "/" + ordinal};
+  }
   if (oneIn(8)) more["managementPolicy"] = "Paused";
   if (oneIn(8)) more["runPolicy"] = "Hibernated";
   return groupSpec(shards, replicas, more);
