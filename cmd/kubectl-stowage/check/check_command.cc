@@ -15,7 +15,7 @@ CommandText CheckCommand::text() const {
       "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
       "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
       "overfull. It says which namespaces are routed to Stowage, and what does not work on\n"
-      "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler tends.\n"
+      "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler manages.\n"
       "It finds pods that kubelets rejected, and workloads that Stowage cannot preempt reliably.\n"
       "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
 }
