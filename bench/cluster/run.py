@@ -31,8 +31,9 @@ import measure  # noqa: E402
 import pairs  # noqa: E402
 import table  # noqa: E402
 
-ROOT = Path(__file__).resolve().parents[2]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
+from harness import CONTROLPLANE, ROOT, ControlPlane  # noqa: E402
+
 SCHEDULER = ROOT / "build/release/cmd/scheduler/stowage-scheduler"
 LOAD = ROOT / "build/release/bench-load"
 WORKLOADS = ["plain", "spread", "anti-affinity", "mixed", "preemption"]
@@ -107,15 +108,18 @@ class Cluster:
         policy = self.dir / "no-audit.yaml"
         policy.write_text("apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n")
         # Priority and fairness knows kube-scheduler by name and would favour it.
-        tool(CONTROLPLANE, "start", self.dir / "cp", "--no-node-taints", "--audit-policy", policy, "--owner-pid",
-             os.getpid(), "--apiserver-arg", "--enable-priority-and-fairness=false", *self.options)
+        try:
+            self.plane = ControlPlane("--no-node-taints", "--audit-policy", policy, "--apiserver-arg",
+                                      "--enable-priority-and-fairness=false", *self.options, folder=self.dir / "cp")
+        except AssertionError as error:
+            raise RunFailed(str(error)) from error
         return self
 
     def __exit__(self, *unused):
         if self.started:
             self.started.terminate()
             self.started.wait()
-        tool(CONTROLPLANE, "stop", self.dir / "cp")
+        self.plane.close()
 
     def prepare(self, program):
         """All that is no part of the measurement; gives the function that starts the scheduler and gives its id.

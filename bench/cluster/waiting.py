@@ -27,7 +27,6 @@ import socket
 import ssl
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator
@@ -36,8 +35,11 @@ from pathlib import Path
 from statistics import median
 from typing import Any, Self
 
-ROOT = Path(__file__).resolve().parents[2]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
+import harness
+
+ROOT: Path = harness.ROOT
+CONTROLPLANE: Path = harness.CONTROLPLANE
 WRITERS = 8
 LIMIT = 120.0  # seconds after which a pod counts as not bound
 Json = dict[str, Any]
@@ -285,15 +287,8 @@ def run(api: Api, kubeconfig: str, log: Path) -> None:
 def main() -> None:
     if len(sys.argv) > 1:
         sys.exit(__doc__)
-    with tempfile.TemporaryDirectory(prefix="stowage-bench.") as directory:
-        plane = Path(directory) / "cp"
-        tool(CONTROLPLANE, "start", plane, "--no-node-taints", "--owner-pid", os.getpid())
-        try:
-            kubeconfig = tool(CONTROLPLANE, "scheduler-identity", plane)
-            with Api(tool(CONTROLPLANE, "path", "kubectl"), str(plane / "admin.kubeconfig")) as api:
-                run(api, kubeconfig, Path(directory) / "scheduler.log")
-        finally:
-            tool(CONTROLPLANE, "stop", plane)
+    with harness.ControlPlane("--no-node-taints") as plane, Api(str(plane.kubectl_path), str(plane.kubeconfig)) as api:
+        run(api, plane.control("scheduler-identity"), plane.folder / "scheduler.log")
 
 
 if __name__ == "__main__":

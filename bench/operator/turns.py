@@ -12,7 +12,6 @@ import base64
 import http.client
 import itertools
 import json
-import os
 import ssl
 import statistics
 import subprocess
@@ -27,20 +26,14 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[2]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
+sys.path.append(str(Path(__file__).resolve().parents[2] / "tests"))
+from harness import ROOT, ControlPlane
+
 GROUPS = "/apis/stowage.dev/v1alpha1/namespaces/{}/statefulgroups"
 PODS = "/api/v1/namespaces/{}/pods"
 MERGE_PATCH = "application/merge-patch+json"
 BUSY, CALM = "busy", "calm"  # the namespaces
 LONGEST_WAIT = 120.0  # seconds until a measurement is given up
-
-
-def tool(*arguments: str | Path) -> str:
-    done = subprocess.run([str(CONTROLPLANE), *map(str, arguments)], check=False, capture_output=True, text=True)
-    if done.returncode != 0:
-        raise RuntimeError(f"controlplane.sh {arguments[0]}: {done.stderr.strip()}")
-    return done.stdout
 
 
 class Api:
@@ -151,47 +144,23 @@ class Probe:
 @contextmanager
 def cluster(operator: Path, arguments: list[str]) -> Iterator[Api]:
     with tempfile.TemporaryDirectory(prefix="stowage-bench.") as directory:
-        folder = Path(directory) / "cp"
         policy = Path(directory) / "no-audit.yaml"
         policy.write_text("apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{level: None}]\n", encoding="utf-8")
-        tool("start", folder, "--audit-policy", policy, "--owner-pid", str(os.getpid()))
-        process: subprocess.Popen[bytes] | None = None
-        try:
-            identity = tool("operator-identity", folder).strip()
-            kubectl = Path(tool("path", "kubectl").strip())
-            admin = folder / "admin.kubeconfig"
-            definition = ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"
-            subprocess.run(
-                [kubectl, "--kubeconfig", admin, "apply", "--server-side", "-f", definition],
-                check=True,
-                stdout=subprocess.DEVNULL,
+        with ControlPlane("--audit-policy", policy) as plane:
+            plane.kubectl(
+                "apply", "--server-side", "-f", ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"
             )
-            api = Api(admin)
+            api = Api(plane.kubeconfig)
             wait("the definition is served", lambda: bool(api.call("GET", "/apis/stowage.dev/v1alpha1/statefulgroups")))
             for namespace in (BUSY, CALM):
                 api.call("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
-            with open(Path(directory) / "operator.log", "wb") as log:
-                process = subprocess.Popen(
-                    [
-                        operator,
-                        "--kubeconfig",
-                        identity,
-                        "--leader-elect=false",
-                        "--bind-address",
-                        "127.0.0.1",
-                        "--secure-port",
-                        "0",
-                        *arguments,
-                    ],
-                    stdout=log,
-                    stderr=log,
-                )
+            words = ["--kubeconfig", plane.control("operator-identity"), "--leader-elect=false"]
+            words += ["--bind-address=127.0.0.1", "--secure-port=0", *arguments]
+            with open(plane.folder / "operator.log", "wb") as log:
+                process = subprocess.Popen([operator, *words], stdout=log, stderr=log)
+            plane.callback(process.wait)
+            plane.callback(process.terminate)
             yield api
-        finally:
-            if process is not None:
-                process.terminate()
-                process.wait()
-            tool("stop", folder)
 
 
 def report(phase: str, times: list[float], whole: float) -> None:

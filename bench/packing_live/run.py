@@ -23,7 +23,9 @@ from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "bench/cluster"))
-from waiting import CONTROLPLANE, Api, Scheduler, pod, tool, until
+sys.path.append(str(ROOT / "tests"))
+from harness import ControlPlane
+from waiting import Api, Scheduler, pod, tool, until
 
 TOOLS = ROOT / "tests/tools/tools.sh"
 WORKLOAD = ROOT / "build/release/bench/packing_live_workload"
@@ -91,13 +93,13 @@ def allocated(workload: Json, places: Places) -> float:
 
 def place(workload: Json, mode: str, folder: Path) -> Places:
     plane = folder / mode
-    tool(CONTROLPLANE, "start", plane, "--no-node-taints", "--owner-pid", os.getpid())
+    control_plane = ControlPlane("--no-node-taints", folder=plane)
     try:
-        admin = str(plane / "admin.kubeconfig")
-        kubeconfig = tool(CONTROLPLANE, "scheduler-identity", plane)
+        admin = str(control_plane.kubeconfig)
+        kubeconfig = control_plane.control("scheduler-identity")
         config = folder / f"{mode}.yaml"
         config.write_text(CONFIG.format(kubeconfig, mode), encoding="utf-8")
-        with Api(tool(CONTROLPLANE, "path", "kubectl"), admin) as api:
+        with Api(str(control_plane.kubectl_path), admin) as api:
             api.all("POST", [("/api/v1/nodes", node_object(i, node)) for i, node in enumerate(workload["nodes"])])
             tool(TOOLS, "kubelets-start", plane / "kubelets", admin, os.getpid())
             # Waiting pods are tried by the time of their creation, to the second, then by name. Parallel requests overtake each
@@ -118,7 +120,7 @@ def place(workload: Json, mode: str, folder: Path) -> Places:
             return places_of(items())
     finally:
         subprocess.run([TOOLS, "kubelets-stop", str(plane / "kubelets")], check=False, capture_output=True)
-        tool(CONTROLPLANE, "stop", plane)
+        control_plane.close()
 
 
 def main() -> None:

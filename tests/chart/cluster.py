@@ -6,24 +6,22 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 import tempfile
-import time
 
 import yaml
 
 import chart
 
+sys.path.append(str(chart.ROOT / "tests"))
+import harness
+
 LIMIT = 120  # seconds that anything may take
 
 
 def wait_for(what, condition, limit=LIMIT):
-    end = time.monotonic() + limit
-    while time.monotonic() < end:
-        found = condition()
-        if found:
-            return found
-        time.sleep(0.2)  # between two looks
-    raise AssertionError(f"not within {limit} s: {what}")
+    """Looks less often than the harness does by default, because most conditions here start kubectl."""
+    return harness.wait_for(what, condition, limit, interval=0.2)
 
 
 def policy_options():
@@ -40,12 +38,13 @@ class Cluster:
         self.processes = {}
         self._kubelets = kubelets
         self._dir = self.folder / "cp"
+        self._plane = None
         try:
             chart.command(chart.CONTROLPLANE, "build", "all")
-            chart.command(chart.CONTROLPLANE, "start", self._dir, *options, "--owner-pid", os.getpid())
-            self.admin = str(self._dir / "admin.kubeconfig")
+            self._plane = harness.ControlPlane(*options, folder=self._dir)
+            self.admin = str(self._plane.kubeconfig)
             self.audit = self._dir / "audit.log"
-            self.kubectl = chart.command(chart.CONTROLPLANE, "path", "kubectl").stdout.strip()
+            self.kubectl = str(self._plane.kubectl_path)
             if kubelets:
                 self.k("create", "-f", "-", stdin=chart.command("python3", chart.ROOT / "demo/workload.py", "nodes").stdout)
                 chart.command(chart.TOOLS, "kubelets-start", self.folder / "kubelets", self.admin, os.getpid())
@@ -60,7 +59,8 @@ class Cluster:
             process.wait(30)
         if self._kubelets:
             chart.command(chart.TOOLS, "kubelets-stop", self.folder / "kubelets", check=False)
-        chart.command(chart.CONTROLPLANE, "stop", self._dir)
+        if self._plane:
+            self._plane.close()
         shutil.rmtree(self.folder)
 
     def k(self, *words, stdin=None, check=True):

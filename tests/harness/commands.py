@@ -13,10 +13,10 @@ def run(*words: object) -> str:
     return done.stdout.strip()
 
 
-def wait_for(what: str, condition: Callable[[], Any], limit: float = 60) -> Any:
+def wait_for(what: str, condition: Callable[[], Any], limit: float = 60, interval: float = 0.05) -> Any:
     end = time.monotonic() + limit
     while time.monotonic() < end:
         if found := condition():
             return found
-        time.sleep(0.05)  # between two looks
+        time.sleep(interval)
     raise AssertionError(f"not within {limit} s: {what}")

@@ -14,12 +14,17 @@ CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 
 
 class ControlPlane(contextlib.ExitStack):
-    """Use it as a context manager. The options are those of `controlplane.sh start`."""
+    """Use it as a context manager. The options are those of `controlplane.sh start`.
 
-    def __init__(self, *options: str) -> None:
+    If you name a `folder`, the files go there and you remove them.
+    """
+
+    def __init__(self, *options: object, folder: pathlib.Path | None = None) -> None:
         super().__init__()
         try:
-            self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="stowage-test.")))
+            self.folder = folder or pathlib.Path(
+                self.enter_context(tempfile.TemporaryDirectory(prefix="stowage-test."))
+            )
             self.kubeconfig = self.folder / "admin.kubeconfig"
             self.callback(self.control, "stop")
             self.control("start", *options, "--owner-pid", os.getpid())

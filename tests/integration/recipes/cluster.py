@@ -11,10 +11,8 @@ import threading
 import time
 from typing import Any
 
-from api_server import Api, run, wait_for
+from api_server import CONTROLPLANE, ROOT, Api, ControlPlane, run, wait_for
 
-ROOT = pathlib.Path(__file__).resolve().parents[3]
-CONTROLPLANE = ROOT / "tests/controlplane/controlplane.sh"
 CONTROLLERS = (
     "disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
     "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
@@ -48,22 +46,15 @@ class Cluster:
         self.leaders: dict[str, list[str]] = {}  # by namespace: the uids of the pods that it has matched, in order
         self.violations: list[str] = []
         run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager")
-        stack.callback(run, CONTROLPLANE, "stop", self.plane)
-        run(
-            CONTROLPLANE, "start", self.plane, "--no-node-taints", "--with-service-accounts", "--owner-pid", os.getpid()
-        )
+        plane = stack.enter_context(ControlPlane("--no-node-taints", "--with-service-accounts", folder=self.plane))
         controllers = [CONTROLLERS + LOST_NODES[0], LOST_NODES[1]] if loses_nodes else [CONTROLLERS]
-        run(CONTROLPLANE, "start-controller-manager", self.plane, *controllers)
-        self.kubectl_words = [run(CONTROLPLANE, "path", "kubectl"), "--kubeconfig", self.plane / "admin.kubeconfig"]
-        self.api, watching = Api(self.plane), Api(self.plane)
-        stack.callback(self.api.line.close)
+        plane.control("start-controller-manager", *controllers)
+        self.kubectl_words = [plane.kubectl_path, "--kubeconfig", plane.kubeconfig]
+        self.api, watching = plane.api, Api(self.plane)
         self.apply("default", [STORAGE])
         self.kubectl("apply", "--server-side", "-f", ROOT / "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml")
         wait_for("the definition is established", self.is_defined)
-        self.identity = {
-            name: run(CONTROLPLANE, f"{name}-identity", self.plane).splitlines()[-1]
-            for name in ("scheduler", "operator")
-        }
+        self.identity = {name: plane.control(f"{name}-identity") for name in ("scheduler", "operator")}
         self.start_ours("scheduler")
         self.start_operator()
         threading.Thread(target=self.watch_pods, args=[watching], daemon=True).start()
