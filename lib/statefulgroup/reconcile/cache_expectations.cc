@@ -60,6 +60,16 @@ void CacheExpectations::removed(const std::string& group, const ObjectName& obje
   groups_[group][{object.resource, object.name}] = {uid, {}, now};
 }
 
+void CacheExpectations::noteCached(const std::string& group, const Observed& observed) {
+  const base::MutexLock lock(mutex_);
+  const auto found = groups_.find(group);
+  if (found == groups_.end()) return;
+  for (auto& [key, entry] : found->second) {
+    const kubeapi::ObjectMeta* meta = find(observed, key.first, key.second);
+    entry.was_cached = meta != nullptr && meta->uid == entry.uid;
+  }
+}
+
 std::optional<CacheExpectations::Missing> CacheExpectations::behind(const std::string& group,
                                                                     const Observed& observed) {
   const base::MutexLock lock(mutex_);
@@ -69,6 +79,7 @@ std::optional<CacheExpectations::Missing> CacheExpectations::behind(const std::s
   std::erase_if(found->second, [&](const auto& item) {
     const auto& [key, entry] = item;
     const kubeapi::ObjectMeta* meta = find(observed, key.first, key.second);
+    if (meta == nullptr && entry.was_cached) return true;
     const bool other = meta != nullptr && !(meta->uid == entry.uid);
     const bool shown =
         entry.resource_version.empty()

@@ -26,6 +26,10 @@ class CacheExpectations {
   void removed(const std::string& group, const ObjectName& object, const Symbol& uid,
                base::SteadyTime now);
 
+  // Notes which of the written objects the caches already had. If such an object leaves the caches
+  // it has been deleted, so there is no write left to wait for.
+  void noteCached(const std::string& group, const Observed& observed);
+
   struct Missing {
     ObjectName object;
     bool removed = false;  // it should be deleted
@@ -45,6 +49,7 @@ class CacheExpectations {
     Symbol uid;
     std::string resource_version;  // empty: removed
     base::SteadyTime at;
+    bool was_cached = false;
   };
   using Key = std::pair<Resource, std::string>;  // of the group's namespace
   using Entries = std::map<Key, Entry>;

@@ -66,7 +66,9 @@ ReconcileResult Reconciler::reconcile(const std::string& request, const std::sto
   const Names names(*observed->group);
   GroupWrites writes(request, ns, ports_.api, expectations_, clock_, metrics_);
   const GroupContext context{*observed, *observed->group, names, writes, ports_, clock_.wallNow()};
-  return backoff_.after(request, reconcileGroup(context, stop), writes.count() > 0);
+  const ReconcileResult result = reconcileGroup(context, stop);
+  expectations_.noteCached(request, *observed);
+  return backoff_.after(request, result, writes.count() > 0);
 }
 
 // The group does not exist any more.

@@ -70,6 +70,18 @@ TEST_F(ShardLeaders, TheHighestTermAloneHasTheLabel) {
   EXPECT_THAT(labelled(), IsEmpty()) << "db-0-0 is still cut off";
 }
 
+TEST_F(ShardLeaders, TheLabelMovesAtOnceIfAPodIsDeletedBeforeTheCachesShowItsLastChange) {
+  cluster.drain("db-0-0");
+  cluster.reportRole("db-0-0", "follower", 2);
+  cluster.reportRole("db-0-1", "leader", 2);
+  pass();
+  ASSERT_THAT(labelled(), ::testing::Not(Contains("db-0-0")));
+  cluster.finish("db-0-0");
+  ASSERT_EQ(cluster.find(Resource::kPods, "db-0-0"), nullptr);
+  elect("db-0-2", 3);
+  EXPECT_THAT(labelled(), ElementsAre("db-0-2"));
+}
+
 TEST_F(ShardLeaders, InOneTermTheLabelStaysUntilItsPodStepsDown) {
   elect("db-0-2", 2);
   cluster.reportRole("db-0-0", "leader", 2);
