@@ -70,8 +70,9 @@ class Gateway final : public EtcdApi {
     auto answer = send(url, path, body, timeout, token);
     // Not before it is asked for: a login takes a leader, and most calls are about there being one.
     if (answer && wantsLogin(*answer) && !access_.user.empty()) {
-      if (const std::string fresh = login(url, token); !fresh.empty())
-        answer = send(url, path, std::move(body), timeout, fresh);
+      const auto fresh = login(url, token);
+      if (!fresh) return base::fail(fresh.error().withPrefix("the login to etcd has failed"));
+      answer = send(url, path, std::move(body), timeout, *fresh);
     }
     if (!answer) return base::fail(answer.error());
     if (answer->status / 100 == 2) return std::move(answer->body);
@@ -129,26 +130,33 @@ class Gateway final : public EtcdApi {
     return token_;
   }
 
-  // A token for the user, another one than `refused`; empty: no member issues one. A learner issues
-  // none, but accepts those of other members.
-  std::string login(const std::string& url, const std::string& refused) {
-    if (const std::string known = knownToken(); !known.empty() && known != refused) return known;
+  // Returns another token than `refused`. A learner issues none, but accepts those of other
+  // members.
+  base::Result<std::string> login(const std::string& url, const std::string& refused) {
+    if (std::string known = knownToken(); !known.empty() && known != refused) return known;
     std::string password;
-    if (!readInto(access_.password_file, password).ok()) return {};
+    if (base::Status read = readInto(access_.password_file, password); !read.ok())
+      return base::fail(read);
     while (password.ends_with('\n')) password.pop_back();
     std::vector<std::string> members = access_.members;
     members.insert(members.begin(), url);
+    std::string first_error;
     for (const std::string& member : members) {
+      // A login hashes the password and goes through the log, so it takes as long as a write.
       const auto answer = send(member, "/v3/auth/authenticate", encodeLogin(access_.user, password),
-                               kReadTimeout, {});
+                               kWriteTimeout, {});
       std::string token =
           answer && answer->status == 200 ? decodeToken(answer->body) : std::string();
-      if (token.empty()) continue;
-      const base::MutexLock lock(mutex_);
-      token_ = token;
-      return token;
+      if (!token.empty()) {
+        const base::MutexLock lock(mutex_);
+        token_ = token;
+        return token;
+      }
+      if (first_error.empty())
+        first_error =
+            answer ? decodeRefusal(answer->status, answer->body) : answer.error().message();
     }
-    return {};
+    return base::fail(base::Code::kConflict, first_error);
   }
 
   const EtcdAccess access_;

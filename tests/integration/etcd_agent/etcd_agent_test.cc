@@ -127,7 +127,7 @@ TEST_F(EtcdAgentIt, AfterALostVolumeANewMemberJoins) {
 
 TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
   const std::string password = ::testing::TempDir() + "etcd-password";
-  std::ofstream(password) << "secret\n";
+  std::ofstream(password) << "wrong\n";
   shard_.speakAs({"--etcd-user=root", "--etcd-password-file=" + password});
   found();
   if (HasFatalFailure()) return;
@@ -137,6 +137,12 @@ TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
   ASSERT_FALSE(
       shard_.etcd(0, "/v3/auth/user/grant", {{"user", "root"}, {"role", "root"}}).is_null());
   ASSERT_FALSE(shard_.etcd(0, "/v3/auth/enable", EtcdShard::Json::object()).is_null());
+  const auto names_the_cause = [&] {
+    return shard_.ask(0, "pre-disruption", nameOf(0)).body.find("invalid user ID or password") !=
+           std::string::npos;
+  };
+  EXPECT_TRUE(waitFor(names_the_cause, kPatience)) << shard_.ask(0, "pre-disruption", nameOf(0));
+  std::ofstream(password) << "secret\n";
   for (int i = 0; i < 3; ++i) {
     EXPECT_EQ(shard_.role(i).status, 200) << shard_.role(i);
     EXPECT_THAT(shard_.askUntilDone(i, "pre-disruption", nameOf(i)), kDone);
