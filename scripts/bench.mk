@@ -9,7 +9,7 @@ bench: check-deps ## build and run the benchmarks (release build)
 	$(NINJA) -C build/release
 	scripts/bench.sh build/release
 
-bench-packing: check-deps ## compare placement policies on the traces in DATA=folder and on generated workloads: OUT=file.json SEEDS
+bench-packing: check-deps ## compare placement policies on the real traces in DATA=folder and on generated clusters: OUT=file.json SEEDS
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release packing_quality
 	build/release/bench/packing_quality $(if $(DATA),--data $(DATA)) --seeds $(or $(SEEDS),10) --out $(or $(OUT),build/packing.json)

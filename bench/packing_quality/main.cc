@@ -1,9 +1,5 @@
 // packing_quality: replays workloads by every placement policy, and prints how much each of them
 // places, and at which cost. Progress goes to standard error.
-//   packing_quality [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]
-//                   [--policies NAME,NAME] [--parts
-//                   openb,gangs,compaction,dlrm,clusters,pinned,selection]
-//                   [--threads N]
 #include <algorithm>
 #include <cstdint>
 #include <cstdio>
@@ -17,11 +13,13 @@
 #include <thread>
 #include <vector>
 
+#include "base/parse_number.h"
 #include "packing_quality/clusters.h"
 #include "packing_quality/parallel.h"
 #include "packing_quality/pinned.h"
 #include "packing_quality/report.h"
 #include "packing_quality/selection.h"
+#include "packing_quality/traces.h"
 #include "replay/dlrm.h"
 #include "replay/gangs.h"
 #include "replay/measures.h"
@@ -31,6 +29,17 @@
 namespace stowage::packing_quality {
 namespace {
 
+constexpr const char* kUsage = R"(usage: packing_quality [OPTIONS]
+  --data FOLDER         the traces: it holds openb, dlrm2025 and azure2017
+  --parts NAME,NAME     of traces, openb, gangs, compaction, dlrm, clusters, pinned, selection (all)
+  --policies NAME,NAME  for the parts that replay a trace, such as Packing/Pack,FGD
+  --seeds N             the number of runs (10)
+  --first-seed S        (1)
+  --range FROM-TO       the per cents of their time in which traces count (50-100). Tune on 0-50.
+  --out FILE            the results of openb as JSON
+  --threads N           (all cores)
+)";
+
 struct Options {
   std::string data;
   std::string out;
@@ -39,7 +48,9 @@ struct Options {
   std::vector<const replay::PolicyEntry*> policies;
   // Each value takes dozens of replays.
   std::vector<const replay::PolicyEntry*> compacting;
-  std::string parts = "openb,gangs,compaction,dlrm,clusters,pinned,selection";
+  std::vector<const replay::PolicyEntry*> named;  // by --policies
+  replay::TimeRange range = {.from = 0.5, .to = 1};
+  std::string parts = "traces,openb,gangs,compaction,dlrm,clusters,pinned,selection";
   std::size_t threads = std::max(std::thread::hardware_concurrency(), 1U);
 
   [[nodiscard]] bool has(const std::string& part) const {
@@ -222,6 +233,22 @@ bool choosePolicies(const std::string& names, Options& options) {
   return true;
 }
 
+bool parseRange(const std::string& text, replay::TimeRange& range) {
+  const std::size_t dash = text.find('-');
+  if (dash == std::string::npos) return false;
+  const auto from = base::parseNumber<unsigned>(text.substr(0, dash));
+  const auto to = base::parseNumber<unsigned>(text.substr(dash + 1));
+  if (!from || !to || *from >= *to || *to > 100) return false;
+  range = {.from = *from / 100.0, .to = *to / 100.0};
+  return true;
+}
+
+bool runTraces(const Options& options) {
+  const base::Status status = printTraces({options.data, options.named, options.range,
+                                           options.first_seed, options.seeds, options.threads});
+  return status.ok() || failed(status);
+}
+
 bool parse(int argc, char** argv, Options& options) {
   for (int i = 1; i + 1 < argc; i += 2) {
     const std::string flag = argv[i];
@@ -236,13 +263,15 @@ bool parse(int argc, char** argv, Options& options) {
       options.out = value;
     } else if (flag == "--parts") {
       options.parts = value;
+    } else if (flag == "--range") {
+      if (!parseRange(value, options.range)) return false;
     } else if (flag == "--threads") {
       options.threads = std::max<std::size_t>(std::strtoull(value.c_str(), nullptr, 10), 1);
     } else if (flag != "--policies" || !choosePolicies(value, options)) {
       return false;
     }
   }
-  options.compacting = options.policies;
+  options.named = options.compacting = options.policies;
   if (options.policies.empty()) {
     options.compacting = {replay::findPolicy("Packing/Pack"), replay::findPolicy("FGD")};
     for (const replay::PolicyEntry& policy : replay::policies())
@@ -258,15 +287,17 @@ int main(int argc, char** argv) {
   using namespace stowage::packing_quality;
   Options options;
   if (!parse(argc, argv, options)) {
-    std::fprintf(stderr,
-                 "usage: %s [--data FOLDER] [--out FILE] [--seeds N] [--first-seed S]\n"
-                 "       [--policies NAME,NAME] "
-                 "[--parts openb,gangs,compaction,dlrm,clusters,pinned,selection]\n"
-                 "       [--threads N]\n",
-                 argv[0]);
+    std::fputs(kUsage, stderr);
     return 2;
   }
-  if (!options.data.empty() && !runOpenb(options)) return 1;
+  if (options.data.empty()) {
+    std::fputs("Without --data, the real traces are left out.\n", stderr);
+  } else if (options.has("traces") && !runTraces(options)) {
+    return 1;
+  }
+  const bool needs_openb = options.has("openb") || options.has("gangs") ||
+                           options.has("compaction") || !options.out.empty();
+  if (!options.data.empty() && needs_openb && !runOpenb(options)) return 1;
   if (!options.data.empty() && options.has("dlrm") && !runDlrm(options)) return 1;
   if (options.has("clusters")) printClusters(options.first_seed, options.seeds, options.threads);
   if (options.has("pinned")) printPinned(options.first_seed, options.seeds, options.threads);

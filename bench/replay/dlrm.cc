@@ -9,6 +9,7 @@
 
 #include "base/rng.h"
 #include "replay/csv.h"
+#include "replay/node_mix.h"
 
 namespace stowage::replay {
 namespace {
@@ -25,43 +26,14 @@ Workload::Amounts amountsOf(const Csv& table, std::size_t row, std::size_t first
   return amounts;
 }
 
-// Nodes for all instances at once, by their scarcest resource, and half as many again.
-std::size_t nodesFor(const Workload& workload, const Workload::Amounts& node) {
-  Workload::Amounts running(node.size());
-  double most = 1;
-  for (const Workload::Event& event : workload.events) {
-    const Workload::Amounts& asked = workload.shapes[workload.pods[event.pod].shape].amounts;
-    for (std::size_t r = 0; r < node.size(); ++r) {
-      running[r] += event.departure ? -asked[r] : asked[r];
-      if (node[r] > 0) {
-        most = std::max(most, static_cast<double>(running[r]) / static_cast<double>(node[r]));
-      }
-    }
-  }
-  return static_cast<std::size_t>(std::ceil(1.5 * most)) + 1;
-}
-
 }  // namespace
 
-base::Result<Workload> readDlrm(const std::string& folder, const std::string& role) {
-  const auto shapes = Csv::read(folder + "/node_shapes.csv",
-                                {"role", "cpu", "memory_gib", "disk_gib", "rdma_pct", "gpu"});
-  if (!shapes) return base::fail(shapes.error());
-  const auto instances =
-      Csv::read(folder + "/disaggregated_DLRM_trace.csv",
-                {"role", "app_name", "creation_time", "deletion_time", "max_instance_per_node",
-                 "cpu_request", "memory_request", "disk_request", "rdma_request", "gpu_request"});
+base::Result<Workload> readInstances(const std::string& file, const std::string& role) {
+  const auto instances = Csv::read(
+      file, {"role", "app_name", "creation_time", "deletion_time", "max_instance_per_node",
+             "cpu_request", "memory_request", "disk_request", "rdma_request", "gpu_request"});
   if (!instances) return base::fail(instances.error());
-  Workload::Amounts node;
-  for (std::size_t row = 0; row < shapes->rows(); ++row) {
-    if (shapes->text(row, 0) == role) node = amountsOf(*shapes, row, 1);
-  }
-  if (node.empty()) {
-    return base::fail(base::Code::kNotFound, folder + "/node_shapes.csv: no role " + role);
-  }
-
   Workload workload;
-  workload.name = "dlrm/" + role;
   workload.resources = {"cpu", "memory", "ephemeral-storage", "rdma", "gpu"};
   workload.weights = {kMilliCoreWeight, kByteWeight, 0, 0, kGpuWeight};
   std::map<std::string, std::uint32_t> groups;
@@ -75,7 +47,8 @@ base::Result<Workload> readDlrm(const std::string& folder, const std::string& ro
             .first->second;
     const Workload::Amounts amounts = amountsOf(*instances, row, 5);
     const std::int64_t limit = std::max<std::int64_t>(instances->integer(row, 4), 0);
-    const auto [found, added] = known.emplace(std::tuple(group, amounts, limit),
+    // Without a limit, the services share their shapes and so their cached scores.
+    const auto [found, added] = known.emplace(std::tuple(limit > 0 ? group : 0, amounts, limit),
                                               static_cast<std::uint32_t>(workload.shapes.size()));
     if (added) {
       workload.shapes.push_back({.amounts = amounts,
@@ -94,7 +67,24 @@ base::Result<Workload> readDlrm(const std::string& folder, const std::string& ro
   std::ranges::stable_sort(workload.events, [](const auto& a, const auto& b) {
     return std::pair(a.time, !a.departure) < std::pair(b.time, !b.departure);
   });
-  workload.nodes.assign(nodesFor(workload, node), {node, 0});
+  return workload;
+}
+
+base::Result<Workload> readDlrm(const std::string& folder, const std::string& role) {
+  const auto shapes = Csv::read(folder + "/node_shapes.csv",
+                                {"role", "cpu", "memory_gib", "disk_gib", "rdma_pct", "gpu"});
+  if (!shapes) return base::fail(shapes.error());
+  Workload::Amounts node;
+  for (std::size_t row = 0; row < shapes->rows(); ++row) {
+    if (shapes->text(row, 0) == role) node = amountsOf(*shapes, row, 1);
+  }
+  if (node.empty()) {
+    return base::fail(base::Code::kNotFound, folder + "/node_shapes.csv: no role " + role);
+  }
+  auto workload = readInstances(folder + "/disaggregated_DLRM_trace.csv", role);
+  if (!workload) return workload;
+  workload->name = "dlrm/" + role;
+  addNodes(*workload, {node});
   return workload;
 }
 

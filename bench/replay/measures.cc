@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "placement/packing/device_value.h"
@@ -134,6 +135,27 @@ NodeUse useNodes(const Workload& workload, const PolicyEntry& policy, std::uint6
           .bound_ratio = least_time > 0 ? node_time / least_time : 0,
           .placed = end.placed,
           .failed = end.failed};
+}
+
+Bill billOf(const Workload& workload, const PolicyEntry& policy, std::uint64_t seed,
+            TimeRange range) {
+  const double duration = workload.events.empty() ? 0 : workload.events.back().time;
+  const double from = range.from * duration;
+  const double to = range.to * duration;
+  if (to <= from) return {};
+  Bill mean;
+  Bill current;
+  double since = from;
+  const auto count = [&](const Workload::Event& event, const Progress& progress, const Cluster&) {
+    const double now = std::clamp(event.time, from, to);
+    const double share = (now - std::exchange(since, now)) / (to - from);
+    mean.cost += share * current.cost;
+    mean.requested += share * current.requested;
+    current = {.cost = progress.cost, .requested = workload.costOf(progress.allocated)};
+    return event.time < to;
+  };
+  mean.failed = replay(workload, policy, seed, count).failed;
+  return mean;
 }
 
 std::optional<double> compaction(const OpenbTrace& trace, const PolicyEntry& policy,

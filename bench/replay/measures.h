@@ -41,6 +41,20 @@ struct NodeUse {
 NodeUse useNodes(const Workload& workload, const PolicyEntry& policy, std::uint64_t seed,
                  double count_from = 0);
 
+// A part of a trace, in shares of its duration.
+struct TimeRange {
+  double from = 0;
+  double to = 1;
+};
+struct Bill {
+  double cost = 0;           // the mean price of the nodes in use
+  double requested = 0;      // the mean price of what the pods request
+  std::uint32_t failed = 0;  // pods that fitted nowhere
+};
+// Replays the workload from its start, and counts the cost within the range.
+Bill billOf(const Workload& workload, const PolicyEntry& policy, std::uint64_t seed,
+            TimeRange range = {});
+
 // How small the cluster could be (Verma et al., EuroSys'15): nodes leave in random order while at
 // most 0.2 % of the pods, which ask for 60 % of the GPUs, find no place. Returns the nodes that are
 // needed, as a multiple of a lower bound by devices, cpu and memory; nothing if more pods

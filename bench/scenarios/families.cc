@@ -16,6 +16,9 @@ std::vector<Family> allFamilies() {
   const Pools with_gpus = {{90, 8, 32}, {90, 16, 64}, {20, 48, 192, 4}};
   const Pools with_pool = {{60, 16, 64, 0, true}, {80, 8, 32}, {60, 16, 64}};
   const Pools with_small_pool = {{40, 16, 64, 0, true}, {100, 8, 32}, {80, 16, 64}};
+  const Pools sizes_with_pool = {{34, 4, 16},           {34, 8, 32},           {34, 16, 64},
+                                 {34, 32, 128},         {16, 4, 16, 0, true},  {16, 8, 32, 0, true},
+                                 {16, 16, 64, 0, true}, {16, 32, 128, 0, true}};
   Pools everything = four_sizes;
   everything.push_back({30, 16, 128, 0, true});
   everything.push_back({10, 96, 768, 8});
@@ -59,6 +62,7 @@ std::vector<Family> allFamilies() {
        .anti_affinity = 0.05,
        .selecting = 0.1,
        .restart = true},
+      {.name = "sizes-selected-pool", .pools = sizes_with_pool, .selecting = 0.3},
   };
 }
 
