@@ -44,6 +44,7 @@ class Promises {
 
   // What no scheduler knows, so that a plan has to keep the pod from the node. Cheap.
   [[nodiscard]] std::optional<Cause> closedFor(PodId pod, NodeId node) const;
+  [[nodiscard]] bool limitsFullness() const { return options_.max_fullness < 1; }
   // Cheap, too.
   [[nodiscard]] bool crowds(PodId pod, NodeId node) const;
   [[nodiscard]] std::optional<Cause> brokenBy(PodId pod, NodeId node) const;

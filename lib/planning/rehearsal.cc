@@ -184,7 +184,10 @@ Refusal Rehearsal::whyNoTarget(PodId id) {
       return {cause, node};
   }
   scheduling::ExtenderResults closed;
-  closed.reasons = {"", "node(s) are emptied by this plan or closed to moved pods"};
+  closed.reasons = {
+      "", promises_.limitsFullness()
+              ? "node(s) would be too full, are emptied by this plan or are closed to moved pods"
+              : "node(s) are emptied by this plan or closed to moved pods"};
   attempt.extender_results = &closed;
   return {
       .why =

@@ -53,6 +53,13 @@ snapshot::Snapshot snapshotToPlanOn(snapshot::Snapshot snapshot) {
   return snapshot;
 }
 
+// A plan must not fill the capacity that placement has left free.
+SavingOptions withSpareCapacity(SavingOptions options, const snapshot::Snapshot& snapshot) {
+  options.max_fullness =
+      std::min(options.max_fullness, scheduling::maxFullnessOf(snapshot.profiles));
+  return options;
+}
+
 DisruptionOptions disruptionOptionsOf(const SavingOptions& options) {
   if (options.rebalancer != nullptr) return *options.rebalancer;
   return {.node_selector = options.node_selector,
@@ -89,7 +96,7 @@ kubeapi::NodePtr cordoned(const kubeapi::Node& node) {
 
 SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions& options)
     : snapshot_(snapshotToPlanOn(snapshot)),
-      options_(options),
+      options_(withSpareCapacity(options, snapshot)),
       rules_(snapshot_, disruptionOptionsOf(options)),
       prices_(pricesFor(snapshot_, options)),
       objects_(snapshot_.objects) {
@@ -106,8 +113,8 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
     if (priced.isWorker()) today_.workers += priced.capacity;
     if (priced.stays && !takesPods(*priced.stays)) {
       objects_.put(cordoned(node));
-    } else if (options.max_fullness < 1) {
-      objects_.put(withShareOfRoom(node, options.max_fullness));
+    } else if (options_.max_fullness < 1) {
+      objects_.put(withShareOfRoom(node, options_.max_fullness));
     }
   }
   for (const auto& pod : snapshot_.objects.all<kubeapi::Pod>()) {
@@ -119,6 +126,11 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
   today_.after = today_.before;
   today_.freed = capacityOf(today_.nodes, today_.after, false);
   noteOnPrices();
+  if (options_.max_fullness < options.max_fullness) {
+    today_.notes.push_back(
+        fmt::format("nodes take pods up to {:.0f} % of their cpu and memory (spareCapacityPercent)",
+                    100 * options_.max_fullness));
+  }
   noteOnSpotPrices();
   noteOnRequests();
   noteOnWorkers();

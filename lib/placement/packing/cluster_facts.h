@@ -32,6 +32,7 @@ class ClusterFacts {
     std::int64_t workload_pods = 0;
     std::int64_t pinned_pods = 0;              // those of them that may never be moved
     std::vector<const Requests*> terminating;  // valid until the next call
+    bool has_evicted_pod = false;              // among the terminating ones
   };
   using VisitPod = std::function<void(const Requests&, const NodeSelection&)>;
   // A label that divides the nodes into pools: the number of each slot's value, below kMostPools.

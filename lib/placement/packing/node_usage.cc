@@ -36,10 +36,12 @@ void NodeUsage::read(NodeIndex index) {
   occupancy_.workload_pods = 0;
   occupancy_.pinned_pods = 0;
   occupancy_.terminating.clear();
+  occupancy_.has_evicted_pod = false;
   facts_.occupancyOf(index, occupancy_);
   node.present = true;
   node.workload_pods = occupancy_.workload_pods;
   node.in_use = node.workload_pods > 0;
+  node.has_evicted_pod = occupancy_.has_evicted_pod;
   if (node.in_use) {
     node.pinned_share =
         static_cast<double>(occupancy_.pinned_pods) / static_cast<double>(node.workload_pods);

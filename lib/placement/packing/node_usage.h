@@ -19,6 +19,7 @@ class NodeUsage {
     bool present = false;
     bool in_use = false;
     bool tainted = false;  // known of empty nodes only
+    bool has_evicted_pod = false;
     NodeClass node_class = kPlain;
     // Equal for empty nodes with the same amounts and price. kMostKinds: it has none.
     std::size_t empty_kind = kMostKinds;
@@ -46,7 +47,7 @@ class NodeUsage {
   // Reads the nodes that have changed. False: one has a resource that the scale does not know.
   bool update();
 
-  // As it is now. The node is present.
+  // As it is now. An absent node is not in use.
   const Node& at(NodeIndex node) {
     if (node >= nodes_.size() || nodes_[node].version != state_.nodeVersion(node)) read(node);
     return nodes_[node];

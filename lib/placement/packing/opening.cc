@@ -11,7 +11,7 @@ using Amounts = ResourceScale::Amounts;
 // opened in advance.
 constexpr double kExpectedGrowth = 0.1;
 // The share of the next pods that are like the one at hand, such as its replicas.
-constexpr double kShareAlike = 0.6;
+constexpr double kShareAlike = 0.4;
 // Of a node's worth: what a pod without requests counts for.
 constexpr double kLeastUse = 1e-4;
 constexpr double kMostRelativePrice = 1e6;
@@ -21,6 +21,9 @@ constexpr double kMostRelativePrice = 1e6;
 void Opening::renew(std::span<const NodeUsage::Node> nodes) {
   expected_ = {};
   cheapest_ = {};
+  double plain_room = 0;
+  double plain_requested = 0;
+  double most_room = 0;
   for (const NodeUsage::Node& node : nodes) {
     if (!node.present) continue;
     const NodeClass of = node.node_class;
@@ -28,11 +31,19 @@ void Opening::renew(std::span<const NodeUsage::Node> nodes) {
     if (node.in_use) {
       const double requested = scale_.worth(node.allocatable) - scale_.worth(node.free);
       expected_[of] += kExpectedGrowth * requested - room;
+      if (of == kPlain) {
+        plain_room += room;
+        plain_requested += requested;
+        most_room = std::max(most_room, room);
+      }
     } else if (!node.tainted && node.price > 0) {
       const double price = node.price / (room > 0 ? room : scale_.worth(node.allocatable));
       if (cheapest_[of] == 0 || price < cheapest_[of]) cheapest_[of] = price;
     }
   }
+  // A growing cluster fills two nodes at a time, because replicas do not share one.
+  const double gaps = std::max(plain_room - 2 * most_room, 0.0);
+  slack_ = plain_requested > 0 ? gaps / plain_requested : 0;
 }
 
 // The worth of as many such pods as fit, less half a pod for what the last one leaves over.

@@ -22,6 +22,10 @@ class Opening {
   [[nodiscard]] double relativePrice(const NodeUsage::Node& node,
                                      const ResourceScale::Amounts& pod) const;
 
+  // The free capacity that mean pods can use on plain nodes in use, as a share of the requests. It
+  // is large after many pods have left.
+  [[nodiscard]] double slack() const { return slack_; }
+
  private:
   [[nodiscard]] double usable(const ResourceScale::Amounts& free,
                               const ResourceScale::Amounts& pod) const;
@@ -29,6 +33,7 @@ class Opening {
   const ResourceScale& scale_;
   std::array<double, kNodeClasses> expected_{};  // worth of the next pods that need new nodes
   std::array<double, kNodeClasses> cheapest_{};  // price of a unit of worth
+  double slack_ = 0;
 };
 
 }  // namespace stowage::placement

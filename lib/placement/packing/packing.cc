@@ -15,6 +15,8 @@ constexpr double kBestFit = -600;
 constexpr double kWorstFit = 1400;
 static_assert(kWorstFit - kBestFit <= kNearMaxRange);
 // More than the other terms can add up to, in this order.
+constexpr double kTakesSpare = 50'000;
+constexpr double kTakesAllSpare = 75'000;
 constexpr double kOvercommitted = 100'000;
 constexpr double kStrandsScarceResource = 300'000;
 constexpr double kFallback = 10'000'000;
@@ -22,6 +24,13 @@ constexpr double kFallback = 10'000'000;
 // even if twice as many pods come for them.
 constexpr double kLeastDemand = 0.4;
 constexpr double kMostDemand = 2;
+// From this demand on, the nodes will be full before the rest of the cluster is.
+constexpr double kShortDemand = 1;
+// The share of the lower demand that counts on a node in use.
+constexpr double kDemandInUse = 0.1;
+// Between these values of Opening::slack(), stranding on plain nodes counts less and less.
+constexpr double kLittleSlack = 0.03;
+constexpr double kMuchSlack = 0.1;
 
 }  // namespace
 
@@ -111,6 +120,9 @@ PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool
     terms = fitOf(index, node, refusing);
   }
   terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
+  // Spare capacity is used up before a pool that runs short.
+  if (weights_.spare > 0 && demandAbove(kShortDemand, node, scarce) > 0)
+    terms.scarcity += kTakesAllSpare;
   terms.partitions = weights_.partitions * static_cast<double>(choice.blocked);
   terms.fallback = kFallback * static_cast<double>(choice.skipped);
   if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);
@@ -128,6 +140,7 @@ PackingTerms PackingScore::fitOf(NodeIndex index, const NodeUsage::Node& node,
   terms.fragmentation = fragmentationOf(index, node, refusing);
   terms.stranding = strandingOf(node);
   if (scarcity_.strands(node, pod_.amounts)) terms.scarcity = kStrandsScarceResource;
+  if (weights_.spare > 0) terms.spare = spareOf(node);
   if (weights_.mode == PackingMode::kPack) return terms;
   const double whole = scale_.worth(node.allocatable);
   if (!node.in_use) {
@@ -135,6 +148,11 @@ PackingTerms PackingScore::fitOf(NodeIndex index, const NodeUsage::Node& node,
     terms.opening = weights_.opening + weights_.price * doublings;
   } else if (whole > 0 && pod_.pod_class == node.node_class) {
     terms.fullness = -weights_.fullness * (1 - scale_.worth(node.free) / whole);
+    // The more pods a node has, the less likely it is to become empty.
+    if (node.node_class == kPlain) {
+      const auto pods = static_cast<double>(node.workload_pods);
+      terms.fullness -= weights_.many_pods * (1 - 1 / std::sqrt(pods));
+    }
   }
   // Stranded accelerators are worth opening a node.
   if (node.node_class == kPlain) {
@@ -163,20 +181,37 @@ double PackingScore::fragmentationOf(NodeIndex index, const NodeUsage::Node& nod
 double PackingScore::strandingOf(const NodeUsage::Node& node) const {
   constexpr double kSmallestPod = 0.1;  // of the mean pod
   const PackingWeights::Stranding& weights = weights_.stranding[node.node_class];
-  const double pods = strandedBy(scale_, node, pod_.amounts, weights.tolerance);
+  const double pods = strandedBy(scale_, node, pod_.amounts, weights);
   if (pods == 0) return 0;
   const ResourceScale::Amounts& mean = scale_.meanPod(node.node_class);
   if (weights_.mode == PackingMode::kPack)
     return weights.points * pods * scale_.capacity(mean, node.node_class);
   const double worth = scale_.worth(mean);
   if (worth <= 0) return 0;
-  return weights.points * pods / std::max(scale_.worth(pod_.amounts) / worth, kSmallestPod);
+  // Where pods leave gaps faster than others fill them, it is better to let nodes become empty.
+  const double urgency =
+      node.node_class == kPlain
+          ? std::clamp((kMuchSlack - opening_.slack()) / (kMuchSlack - kLittleSlack), 0.0, 1.0)
+          : 1;
+  return urgency * weights.points * pods /
+         std::max(scale_.worth(pod_.amounts) / worth, kSmallestPod);
 }
 
-// A pod without accelerators takes none of a node's.
+double PackingScore::demandAbove(double least, const NodeUsage::Node& node,
+                                 const Scarcity::Node& scarce) const {
+  // A pod without accelerators takes none of a node's.
+  if (scarce.demand <= least || pod_.pod_class != node.node_class) return 0;
+  return weights_.demand * (std::min(scarce.demand, kMostDemand) - least);
+}
+
+// A node in use is already paid for. Unless its pool runs short, filling it is better than opening
+// a large node of which little is needed.
 double PackingScore::demandOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
-  if (scarce.demand <= kLeastDemand || pod_.pod_class != node.node_class) return 0;
-  return weights_.demand * (std::min(scarce.demand, kMostDemand) - kLeastDemand);
+  const double points = demandAbove(kLeastDemand, node, scarce);
+  if (points == 0 || !node.in_use || node.node_class != kPlain ||
+      weights_.mode == PackingMode::kPack)
+    return points;
+  return kDemandInUse * points + (1 - kDemandInUse) * demandAbove(kShortDemand, node, scarce);
 }
 
 double PackingScore::lastOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
@@ -191,6 +226,19 @@ double PackingScore::lastOf(const NodeUsage::Node& node, const Scarcity::Node& s
 double PackingScore::pinningOf(const NodeUsage::Node& node, bool pinned) const {
   if (!node.in_use) return 0;
   return weights_.pinning * (pinned ? 1 - node.pinned_share : node.pinned_share);
+}
+
+// If the pod takes spare capacity on every node, the node that keeps most of it is best.
+double PackingScore::spareOf(const NodeUsage::Node& node) const {
+  // It would leave accelerators idle, or give a large pod a far larger node.
+  if (pod_.pod_class == kAccelerated || !node.in_use) return 0;
+  double taken = 0;  // the share of the spare capacity
+  for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
+    const double spare = std::floor(weights_.spare * node.allocatable[r]);
+    if (pod_.amounts[r] > 0 && spare > 0)
+      taken = std::max(taken, 1 - (node.free[r] - pod_.amounts[r]) / spare);
+  }
+  return taken > 0 ? kTakesSpare + (kTakesAllSpare - kTakesSpare) * std::min(taken, 1.0) : 0;
 }
 
 // By the count of kube-scheduler's scores: 100m and 200Mi for a container without requests. Of
@@ -221,19 +269,44 @@ std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool 
 
 bool PackingScore::isAlternative(const Requests& requests, NodeIndex best, NodeIndex other,
                                  bool may_open) {
-  const PackingTerms here = terms(best, requests);
+  PackingTerms here = terms(best, requests);
   const PackingTerms there = terms(other, requests);
+  const NodeUsage::Node& chosen = usage_.at(best);
   const NodeUsage::Node& node = usage_.at(other);
+  // An empty node of the same pool is no scarcer than the one in use.
+  if (!node.in_use) {
+    const Scarcity::Node& scarce = scarcity_.at(best);
+    here.scarcity += demandAbove(kLeastDemand, chosen, scarce) - demandOf(chosen, scarce);
+  }
   const double last = lastOf(node, scarcity_.at(other));
   const bool consolidates = weights_.mode == PackingMode::kConsolidate;
   // Demand that the pod itself is part of, since it has no other nodes, is on both.
   const double tolerated = weights_.demand / 10 + (consolidates ? last : 0);
   if (there.scarcity > here.scarcity + tolerated) return false;
   if (there.overcommitment > 0 && here.overcommitment == 0) return false;
+  if (there.spare > 0 && here.spare == 0 && !may_open) return false;
   if (node.in_use) return true;
   if (scarcity_.hasScarceResource(node) || (!consolidates && node.node_class == kAccelerated))
     return false;
   return may_open || there.sum() - here.scarcity <= kWorstFit;
+}
+
+bool PackingScore::isFullerAndAlike(NodeIndex node, NodeIndex other) {
+  const NodeUsage::Node here = usage_.at(node);
+  const NodeUsage::Node& there = usage_.at(other);
+  return here.node_class == there.node_class &&
+         scale_.worth(here.free) * scale_.worth(there.allocatable) <
+             scale_.worth(there.free) * scale_.worth(here.allocatable);
+}
+
+std::int64_t PackingScore::meanPodsThatFit(const NodeUsage::Node& node) const {
+  constexpr double kMostPods = 1e6;
+  const ResourceScale::Amounts& mean = scale_.meanPod(node.node_class);
+  double pods = std::min(node.free[ResourceScale::kPodsAt], kMostPods);
+  for (std::size_t r = 0; r < scale_.resources().size(); ++r) {
+    if (mean[r] > 0 && node.allocatable[r] > 0) pods = std::min(pods, node.free[r] / mean[r]);
+  }
+  return static_cast<std::int64_t>(pods);
 }
 
 }  // namespace stowage::placement

@@ -37,13 +37,14 @@ struct PackingTerms {
   double opening = 0;         // of an empty node (opening.h)
   double scarcity = 0;        // other pods will need the node (scarcity.h)
   double overcommitment = 0;  // a pod without requests, on a node that has enough of them
+  double spare = 0;           // the pod takes capacity that is to stay free
   double pinning = 0;         // pods that may never be moved would share a node with others
   double partitions = 0;      // DeviceChoice::blocked
   double fallback = 0;        // DeviceChoice::skipped
 
   [[nodiscard]] double sum() const {
-    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + pinning +
-           partitions + fallback;
+    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + spare +
+           pinning + partitions + fallback;
   }
 };
 
@@ -75,7 +76,10 @@ class PackingScore {
   // opens a node only if that is as good as a node in use, or if it `may_open` one.
   [[nodiscard]] bool isAlternative(const Requests& requests, NodeIndex best, NodeIndex other,
                                    bool may_open);
-  [[nodiscard]] bool isInUse(NodeIndex node) { return usage_.at(node).in_use; }
+  [[nodiscard]] bool isFullerAndAlike(NodeIndex node, NodeIndex other);
+  // Valid until the next call.
+  [[nodiscard]] const NodeUsage::Node& usageOf(NodeIndex node) { return usage_.at(node); }
+  [[nodiscard]] std::int64_t meanPodsThatFit(const NodeUsage::Node& node) const;
 
  private:
   // The pod of the last call.
@@ -105,9 +109,12 @@ class PackingScore {
   PackingTerms fitOf(NodeIndex index, const NodeUsage::Node& node, std::uint64_t refusing);
   double fragmentationOf(NodeIndex index, const NodeUsage::Node& node, std::uint64_t refusing);
   [[nodiscard]] double strandingOf(const NodeUsage::Node& node) const;
+  [[nodiscard]] double demandAbove(double least, const NodeUsage::Node& node,
+                                   const Scarcity::Node& scarce) const;
   [[nodiscard]] double demandOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const;
   [[nodiscard]] double lastOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const;
   [[nodiscard]] double pinningOf(const NodeUsage::Node& node, bool pinned) const;
+  [[nodiscard]] double spareOf(const NodeUsage::Node& node) const;
   [[nodiscard]] double overcommitmentOf(NodeIndex node) const;
 
   ClusterState& state_;

@@ -5,16 +5,18 @@ namespace stowage::placement {
 PackingWeights packingWeights(PackingMode mode) {
   if (mode == PackingMode::kConsolidate) {
     return {.mode = mode,
-            .stranding = {{{.points = 1000, .tolerance = 2}, {.points = 2000, .tolerance = 1.5}}},
+            .stranding = {{{.points = 1000, .tolerance = 2, .forgives_remainder = true},
+                           {.points = 2000, .tolerance = 1.5}}},
             .device_shares = 6,
             .partitions = 0.15,
             .fullness = 200,
-            .opening = 400,
+            .many_pods = 200,
+            .opening = 200,
             .price = 2000,
             .demand = 20'000,
             .last_of_size = 4000,
             .last_of_pool = 2000,
-            .pinning = 650,  // just above opening and fullness together
+            .pinning = 650,  // just above opening, fullness and many_pods together
             .quantum = 20};
   }
   return {.mode = mode,

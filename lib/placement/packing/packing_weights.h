@@ -18,6 +18,7 @@ struct PackingWeights {
   struct Stranding {
     double points = 0;     // Consolidate: as much stranded as the pod requests. Pack: a unit
     double tolerance = 1;  // stranding.h
+    bool forgives_remainder = false;  // likewise
   };
 
   PackingMode mode = PackingMode::kConsolidate;
@@ -26,12 +27,14 @@ struct PackingWeights {
   double device_shares = 0;              // a unit of capacity that a share spoils on its device
   double partitions = 0;                 // a thousandth of a device in DeviceChoice::blocked
   double fullness = 0;                   // a full node, in its favour
+  double many_pods = 0;                  // a plain node with very many pods, in its favour
   double opening = 0;  // the empty node that is cheapest for what pods will use of it
   double price = 0;    // each doubling of that price
   double demand = 0;   // Scarcity::Node
   double last_of_size = 0;
   double last_of_pool = 0;
   double pinning = 0;         // a pinned pod among only others, or the reverse
+  double spare = 0;           // not points, but the share of cpu and memory to leave free
   std::int64_t quantum = 1;   // costs within one such step are equal
   std::size_t window = 1024;  // the arrivals that count beside the running pods
 };

@@ -130,12 +130,21 @@ void Scarcity::rankBySize(Nodes nodes, NodeClass of) {
   const double common = largest_first[largest_first.size() / 3].first;
   const double few = std::max(kFewLarge * static_cast<double>(largest_first.size()),
                               of == kAccelerated ? kFewGpuNodes : 0);
-  double left = 0;
-  for (const auto& [size, n] : largest_first) {
-    if (left >= few || size <= kSameSize * largest_first.back().first) return;
-    if (nodes[n].in_use) continue;
-    nodes_[n].last_of_size = 1 - left++ / few;
-    nodes_[n].rare_size = size > kSameSize * common || left <= kFewGpuNodes;
+  // Nodes of one size get one value, so that their names do not decide which one is opened.
+  double left = 0;  // empty nodes that are at least as large
+  for (auto first = largest_first.begin(); first != largest_first.end() && left < few;) {
+    const double size = first->first;
+    if (size <= kSameSize * largest_first.back().first) return;
+    const std::span alike(first, std::find_if(first, largest_first.end(), [&](const auto& other) {
+                            return kSameSize * other.first < size;
+                          }));
+    first += std::ssize(alike);
+    for (const auto& [unused, n] : alike) left += nodes[n].in_use ? 0 : 1;
+    for (const auto& [unused, n] : alike) {
+      if (nodes[n].in_use) continue;
+      nodes_[n].last_of_size = std::max(1 - (left - 1) / few, 0.0);
+      nodes_[n].rare_size = size > kSameSize * common || left <= kFewGpuNodes;
+    }
   }
 }
 

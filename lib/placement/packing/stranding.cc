@@ -16,7 +16,7 @@ double shortageOf(double places, double fewest_places) {
 }  // namespace
 
 double strandedBy(const ResourceScale& scale, const NodeUsage::Node& node,
-                  const ResourceScale::Amounts& pod, double tolerance) {
+                  const ResourceScale::Amounts& pod, const PackingWeights::Stranding& weights) {
   // How many mean pods each resource has room for.
   struct Places {
     double empty, before, after;
@@ -38,15 +38,19 @@ double strandedBy(const ResourceScale& scale, const NodeUsage::Node& node,
     fewest.after = std::min(fewest.after, places.after);
   }
   double stranded = 0;
-  double weights = 0;
+  double total_weight = 0;
   for (const Places& places : std::span(all).first(count)) {
     double weight = places.accelerator ? 1 : 0;
     if (node.node_class == kPlain) weight = shortageOf(places.empty, fewest.empty);
-    stranded += weight * (std::max(places.after - tolerance * fewest.after, 0.0) -
-                          std::max(places.before - tolerance * fewest.before, 0.0));
-    weights += weight;
+    const double forgiven = weights.forgives_remainder ? places.empty - fewest.empty + 1 : 0;
+    const auto unusable = [&](double own, double scarcest) {
+      return std::max(own - weights.tolerance * scarcest - forgiven, 0.0);
+    };
+    stranded +=
+        weight * (unusable(places.after, fewest.after) - unusable(places.before, fewest.before));
+    total_weight += weight;
   }
-  return weights > 0 ? stranded / weights : 0;
+  return total_weight > 0 ? stranded / total_weight : 0;
 }
 
 }  // namespace stowage::placement

@@ -83,6 +83,9 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   } else if (const NodeIndex exposed = search_.exposedNode(); exposed != placement::kNoNode) {
     found.selection = "Packing: " + cache_.state().nodeName(exposed).str() +
                       " scores best, but it or its zone has too many replicas (spreadReplicas)";
+  } else if (const NodeIndex evicting = search_.evictingNode(); evicting != placement::kNoNode) {
+    found.selection = "Packing: " + cache_.state().nodeName(evicting).str() +
+                      " scores best, but pods are being evicted from it";
   }
   std::vector<NodeIndex> feasible;
   plugins_.inter_pod.prepare(attempt, shape);

@@ -100,6 +100,8 @@ class NodeSearch final : private placement::NodeRules {
   [[nodiscard]] placement::NodeIndex crowdedNode() const { return crowded_; }
   // The same if the pod would be exposed there (ReplicaSpreading).
   [[nodiscard]] placement::NodeIndex exposedNode() const { return exposed_; }
+  // The same if the node has an evicted pod.
+  [[nodiscard]] placement::NodeIndex evictingNode() const { return evicting_; }
 
   // How often each plugin was called. The caller may reset it.
   struct Evaluations {
@@ -131,6 +133,9 @@ class NodeSearch final : private placement::NodeRules {
   // The rules of ReplicaSpreading (node_search_spreading.cc).
   placement::Choice selectAndSpread(const Attempt& attempt);
   void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
+  void avoidEvictingNode(const Attempt& attempt, placement::Choice& choice);
+  void selectZone(const Attempt& attempt, placement::Choice& choice);
+  [[nodiscard]] std::size_t positionOf(placement::NodeIndex candidate) const;
   template <typename Rank>
   placement::NodeIndex passOver(const Attempt& attempt, ReplicaSpreading::Share share,
                                 placement::Choice& choice, const Rank& rank);
@@ -145,6 +150,7 @@ class NodeSearch final : private placement::NodeRules {
   CycleTimer timer_;
   placement::NodeIndex crowded_ = placement::kNoNode;
   placement::NodeIndex exposed_ = placement::kNoNode;
+  placement::NodeIndex evicting_ = placement::kNoNode;
   std::unordered_map<ShapeId, std::uint64_t> epochs_;        // of shapes whose filters have one
   std::unordered_map<ShapeId, std::uint64_t> score_epochs_;  // of shapes whose scores have one
   std::vector<placement::NodeIndex> candidates_;             // scratch

@@ -1,7 +1,8 @@
-// The part of NodeSearch that passes over a node or zone with too many replicas (ReplicaSpreading).
+// The part of NodeSearch that applies the rules of ReplicaSpreading to the node that scores best.
 // The members of a gang fail together wherever they are, so the rules do not apply to them.
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "placement/score_index.h"
 #include "placement/selection/first.h"
@@ -31,13 +32,16 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   Choice choice = cached_results_.choose(attempt.shape);
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || choice.feasible < 2)
     return choice;
-  const auto unless_exposed = [&] {
-    if (!plugins_.spreading->isExposedOn(attempt.pod, choice.node)) return choice;
+  const auto after_other_rules = [&] {
+    if (!plugins_.spreading->isExposedOn(attempt.pod, choice.node) &&
+        !plugins_.spreading->hasEvictedPod(choice.node) &&
+        !plugins_.spreading->hasChoiceOfZone(choice.node))
+      return choice;
     crowded_ = kNoNode;
     return decideAmongAll(attempt, {});
   };
   const Share share = plugins_.spreading->shareOf(attempt.pod, choice.node);
-  if (share == Share::kFair) return unless_exposed();
+  if (share == Share::kFair) return after_other_rules();
   const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
   const Choice second = index.best(choice.node);
   if (!isLikedAsMuch(index, second.node, choice.node)) return decideAmongAll(attempt, {});
@@ -45,10 +49,14 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
                                         second.node)) {
     crowded_ = std::exchange(choice.node, second.node);
     choice.score = second.score;
-    return unless_exposed();
+    return after_other_rules();
   }
   // Nodes in use that no other pods need come first: none of them has room.
-  return share == Share::kMost ? unless_exposed() : decideAmongAll(attempt, {});
+  return share == Share::kMost ? after_other_rules() : decideAmongAll(attempt, {});
+}
+
+std::size_t NodeSearch::positionOf(NodeIndex candidate) const {
+  return static_cast<std::size_t>(std::ranges::find(candidates_, candidate) - candidates_.begin());
 }
 
 // Selects the best alternative of the lowest rank, if that is below the rank of `choice`. Returns
@@ -58,8 +66,7 @@ NodeIndex NodeSearch::passOver(const Attempt& attempt, Share share, Choice& choi
                                const Rank& rank) {
   const placement::ScoreIndex& index = cached_results_.index(attempt.shape);
   const Shape& shape = shapes_.at(attempt.shape);
-  const auto chosen =
-      static_cast<std::size_t>(std::ranges::find(candidates_, choice.node) - candidates_.begin());
+  const std::size_t chosen = positionOf(choice.node);
   placement::FirstOfBest best;
   std::uint64_t lowest = rank(choice.node) - 1;
   for (std::size_t i = 0; i < totals_.size(); ++i) {
@@ -78,6 +85,33 @@ NodeIndex NodeSearch::passOver(const Attempt& attempt, Share share, Choice& choi
   return std::exchange(choice.node, best.selected().node);
 }
 
+// An eviction may also just restart a pod, as those of a vertical autoscaler do. So the pod takes
+// only a fuller node, which keeps no node in use for longer, and none that is worse for its
+// replicas.
+void NodeSearch::avoidEvictingNode(const Attempt& attempt, Choice& choice) {
+  ReplicaSpreading& spreading = *plugins_.spreading;
+  const NodeIndex first = choice.node;
+  const Share share = spreading.shareOf(attempt.pod, choice.node);
+  const bool is_exposed = spreading.isExposedOn(attempt.pod, choice.node);
+  evicting_ = passOver(attempt, Share::kFair, choice, [&](NodeIndex node) {
+    const bool is_better = !spreading.hasEvictedPod(node) &&
+                           spreading.isFullerAndAlike(node, first) &&
+                           spreading.shareOf(attempt.pod, node) <= share &&
+                           (is_exposed || !spreading.isExposedOn(attempt.pod, node));
+    return is_better ? 0 : std::uint64_t{1};
+  });
+}
+
+void NodeSearch::selectZone(const Attempt& attempt, Choice& choice) {
+  const placement::ScoredNode best = totals_[positionOf(choice.node)];
+  std::vector<placement::ScoredNode> equals;
+  for (const placement::ScoredNode& other : totals_) {
+    if (other.score == best.score) equals.push_back(other);
+  }
+  choice.node = plugins_.spreading->selectZone(attempt.pod, best, equals,
+                                               cached_results_.verdicts(attempt.shape));
+}
+
 void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || totals_.size() < 2) return;
   ReplicaSpreading& spreading = *plugins_.spreading;
@@ -90,6 +124,8 @@ void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
     exposed_ = passOver(attempt, Share::kFair, choice,
                         [&](NodeIndex node) { return spreading.exposureOn(node); });
   }
+  if (spreading.hasEvictedPod(choice.node)) avoidEvictingNode(attempt, choice);
+  if (spreading.hasChoiceOfZone(choice.node)) selectZone(attempt, choice);
 }
 
 }  // namespace stowage::scheduling

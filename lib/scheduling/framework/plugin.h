@@ -93,7 +93,8 @@ class FilterPlugin {
   }
 };
 
-// Keeps a score from giving one node or zone most of a workload. It is asked after the scores.
+// Keeps a score from giving one node or zone most of a workload, and from returning replacements to
+// a node that is being emptied. It is asked after the scores.
 class ReplicaSpreading {
  public:
   virtual ~ReplicaSpreading() = default;
@@ -111,6 +112,21 @@ class ReplicaSpreading {
   [[nodiscard]] virtual bool isExposedOn(const kubeapi::Pod& pod, placement::NodeIndex node) = 0;
   // Of that pod. Lower is better; 0: it is not exposed.
   [[nodiscard]] virtual std::uint64_t exposureOn(placement::NodeIndex node) const = 0;
+
+  // The third rule. An evicted pod is terminating on the node, so somebody may be emptying it.
+  [[nodiscard]] virtual bool hasEvictedPod(placement::NodeIndex node) = 0;
+  // Whether `node` is fuller than `other`, and has accelerators only if `other` has them.
+  [[nodiscard]] virtual bool isFullerAndAlike(placement::NodeIndex node,
+                                              placement::NodeIndex other) = 0;
+
+  // The last rule. The node is empty, and the cluster has several zones.
+  [[nodiscard]] virtual bool hasChoiceOfZone(placement::NodeIndex node) = 0;
+  // Returns `best` or one of the nodes with an equal sum of scores. `results` are those of the
+  // filters.
+  [[nodiscard]] virtual placement::NodeIndex selectZone(
+      const kubeapi::Pod& pod, const placement::ScoredNode& best,
+      std::span<const placement::ScoredNode> equals,
+      std::span<const placement::FilterResult> results) = 0;
 };
 
 class ScorePlugin {

@@ -70,6 +70,14 @@ TEST(PluginArgs, PackingTakesItsThreeSettings) {
   EXPECT_EQ(args.window, 99);
 }
 
+TEST(PluginArgs, SpareCapacityIsWrittenOnlyIfItIsSet) {
+  const auto set = loadArgs("Packing", "{spareCapacityPercent: 10}");
+  const auto unset = loadArgs("Packing", "{}");
+  ASSERT_TRUE(set.has_value() && unset.has_value());
+  EXPECT_THAT(schedulerConfigYaml(*set), HasSubstr("spareCapacityPercent: 10"));
+  EXPECT_THAT(schedulerConfigYaml(*unset), ::testing::Not(HasSubstr("spareCapacityPercent")));
+}
+
 TEST(PluginArgs, RandomTakesTheNumberOfNodesTheSeedAndWhatIsBest) {
   const auto config = loadArgs("Random", "{kind: RandomArgs, d: 16, seed: 7, best: Packing}");
   ASSERT_TRUE(config.has_value()) << config.error().message();
@@ -306,6 +314,7 @@ const BadArgs kBadArgs[] = {
     {"Packing", "{resourceWeights: {gpu: 1}}", "resourceWeights.gpu: is no resource of nodes"},
     {"Packing", "{resourceWeights: {cpu: 0}}", "resourceWeights.cpu: is 0"},
     {"Packing", "{instanceTypePrices: {a: -1}}", "instanceTypePrices.a: is -1; give 0 to"},
+    {"Packing", "{spareCapacityPercent: 90}", "args.spareCapacityPercent: is 90; give 0 to 50"},
     {"Packing", "{quantum: -1}", "args.quantum: is -1"},
     {"Packing", "{imbalanceWeight: -0.5}", "args.imbalanceWeight: is -0.5; give 0 to 1000"},
     {"Packing", "{imbalanceWeight: .inf}", "args.imbalanceWeight: is the text \".inf\""},

@@ -109,6 +109,15 @@ TEST_F(PackingTest, NodesInUseComeBeforeEmptyOnesAndFullerOnesBeforeOthers) {
   EXPECT_GT(score->score(fuller, requests), score->score(used, requests));
 }
 
+TEST_F(PackingTest, APodTakesTheExactFit) {
+  const NodeIndex emptier = addNode(16000, 64000);
+  const NodeIndex exact = addNode(16000, 64000);
+  const Requests requests = pod(4000, 15000);
+  for (const NodeIndex node : {emptier, emptier, exact, exact, exact}) state_.place(node, requests);
+  const auto score = scoreFor({requests});
+  EXPECT_GT(score->score(exact, requests), score->score(emptier, requests));
+}
+
 TEST_F(PackingTest, TheSmallestNodeIsOpenedUntilPodsWillFillALargerOne) {
   const Requests requests = pod(1000, 4000);
   for (int i = 0; i < 40; ++i) addNode(16000, 64000);

@@ -11,6 +11,7 @@
 
 #include "planning/compare.h"
 #include "planning/removal.h"
+#include "scheduling/plugins/packing/packing_args.h"
 #include "unit/simulation/small_cluster.h"
 
 namespace stowage::planning {
@@ -298,6 +299,16 @@ TEST(PlanRemovals, ReachesThePromiseOfTheComparisonAndMovesNoPodTwice) {
       EXPECT_EQ(load.in_use, load.pods > 0);
     }
   }
+}
+
+TEST(PlanRemovals, LeavesTheSpareCapacityOfTheProfileFree) {
+  snapshot::Snapshot snapshot = spreadStart(4).snapshot;
+  snapshot.profiles = {scheduling::defaultProfile("stowage-scheduler")};
+  snapshot.profiles[0].args.edit<scheduling::PackingArgs>().spare_capacity_percent = 20;
+  const RemovalPlan plan = planRemovals(snapshot, nullptr);
+  EXPECT_GT(plan.steps.size(), 5U);
+  for (std::size_t i = 0; i < plan.saving.after.size(); ++i)
+    EXPECT_LE(plan.saving.after[i].fullest, std::max(0.8, plan.saving.before[i].fullest));
 }
 
 TEST(PlanRemovals, FillsNoNodeBeyondTheLimit) {

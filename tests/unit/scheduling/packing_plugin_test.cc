@@ -148,6 +148,108 @@ TEST_F(PackingCluster, TerminatingPodsDoNotAttract) {
   EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"stays", 1}}));
 }
 
+kubeapi::PodPtr evicted(PodBuilder pod) {
+  return pod.condition("DisruptionTarget", "True", "EvictionByEvictionAPI").terminating().build();
+}
+
+TEST_F(PackingCluster, AReplacementAvoidsTheNodeFromWhichPodsAreEvicted) {
+  add(sized("emptied", 32));
+  for (const char* name : {"stays", "empty"}) add(sized(name, 8));
+  for (int i = 0; i < 6; ++i) run(1000, "emptied");
+  run(3000, "stays");
+  EXPECT_EQ(harness().scheduler->inspect(wanting(1000, "probe")).chosen.str(), "emptied");
+  harness().update(evicted(wanting(1000, "running-1").node("emptied")));
+  EXPECT_THAT(harness().scheduler->inspect(wanting(1000, "probe")).selection,
+              ::testing::HasSubstr("emptied scores best, but pods are being evicted"));
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"stays", 1}}));
+}
+
+TEST_F(PackingCluster, AnEvictionSendsNoPodToAnEmptierOrAGpuNode) {
+  for (const char* name : {"a", "idle", "empty"}) add(sized(name, 16));
+  add(sized("gpu", 32).allocatable(kGpu, "2"));
+  for (int i = 0; i < 6; ++i) run(1000, "a");
+  run(100, "idle");
+  harness().add(wanting(20000, "training").request(kGpu, "2").node("gpu"));
+  harness().update(evicted(wanting(1000, "running-1").node("a")));
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"a", 1}}));
+}
+
+TEST_F(PackingCluster, AnEvictionPutsNoReplicasTogether) {
+  for (const char* name : {"a", "b"}) add(sized(name, 16));
+  for (int i = 0; i < 6; ++i) run(1000, "a");
+  run(7000, "b");
+  harness().update(evicted(wanting(1000, "running-1").node("a")));
+  EXPECT_EQ(deploy(2, wanting(100)), (PodsByNode{{"a", 1}, {"b", 1}}));
+}
+
+TEST_P(PackingInBothModes, SpareCapacityStaysFreeUntilPodsFitNowhereElse) {
+  args().spare_capacity_percent = 25;
+  for (const char* name : {"a", "b"}) add(sized(name, 8));
+  EXPECT_EQ(place(12, wanting(1000)), (PodsByNode{{"a", 6}, {"b", 6}}));
+  EXPECT_EQ(place(2, wanting(1000)), (PodsByNode{{"a", 1}, {"b", 1}}));
+  EXPECT_EQ(place(3, wanting(1000)), (PodsByNode{{"", 1}, {"a", 1}, {"b", 1}}));
+}
+
+TEST_F(PackingCluster, SpareCapacityIsUsedBeforeAGpuNode) {
+  args().spare_capacity_percent = 25;
+  add(sized("gpu", 8).allocatable(kGpu, "1"));
+  add(sized("plain", 8));
+  EXPECT_EQ(place(8, wanting(1000)), (PodsByNode{{"plain", 8}}));
+}
+
+TEST_P(PackingInBothModes, SpareCapacityLeavesNoGpuIdle) {
+  args().spare_capacity_percent = 10;
+  for (const char* name : {"a", "b"}) add(sized(name, 16).allocatable(kGpu, "4"));
+  EXPECT_EQ(place(4, wanting(3800).request(kGpu, "1")), (PodsByNode{{"a", 4}}));
+}
+
+TEST_F(PackingCluster, SpareCapacityGivesALargePodNoLargerNode) {
+  args().spare_capacity_percent = 10;
+  add(sized("huge", 64));
+  add(sized("small", 4));
+  EXPECT_EQ(place(1, wanting(3700)), (PodsByNode{{"small", 1}}));
+}
+
+TEST_F(PackingCluster, SpareCapacityIsUsedBeforeAPoolThatRunsShort) {
+  args().spare_capacity_percent = 25;
+  add(sized("wanted", 32).label("pool", "a"));
+  add(sized("other", 32));
+  add(sized("dedicated", 32).taint("team", "", kubeapi::TaintEffect::kNoSchedule));
+  run(24000, "other");
+  harness().add(wanting(22000, "db").nodeSelector("pool", "a").node("wanted"));
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"other", 1}}));
+}
+
+TEST_F(PackingCluster, NodesThatReserveALittleMoreCostTheSameForTheChoiceOfAZone) {
+  for (const char* name : {"a1", "a2"}) add(makeNode(name).cpu("8").memory("32000Mi").zone("a"));
+  add(makeNode("b1").cpu("8").memory("32700Mi").zone("b"));
+  EXPECT_EQ(deploy(2, makePod("").cpu("1").memory("1Gi")), (PodsByNode{{"a1", 1}, {"b1", 1}}));
+}
+
+TEST_F(PackingCluster, ANodeThatIsOpenedAnywayIsInTheZoneThatLacksCapacity) {
+  for (const std::string name : {"a1", "a2", "a3", "b1", "b2", "b3"})
+    add(sized(name, 4).zone(name.substr(0, 1)));
+  EXPECT_EQ(deploy(2, wanting(1000)), (PodsByNode{{"a1", 1}, {"b1", 1}}));
+  run(1000, "a1");
+  run(3000, "b1");
+  EXPECT_EQ(place(1, wanting(3000)), (PodsByNode{{"b2", 1}}));
+}
+
+TEST_F(PackingCluster, TheLastLargeNodesAreAlsoOpenedInSeveralZones) {
+  for (int i = 0; i < 30; ++i) add(sized("small" + std::to_string(i), 2).zone(i < 15 ? "a" : "b"));
+  for (const std::string name : {"a1", "a2", "b1", "b2"})
+    add(sized(name, 16).zone(name.substr(0, 1)));
+  EXPECT_EQ(deploy(2, wanting(4000)), (PodsByNode{{"a1", 1}, {"b1", 1}}));
+}
+
+TEST_F(PackingCluster, NoDearerNodeIsOpenedForAZone) {
+  args().prices.instance_types = {{"cheap", 0.3}, {"dear", 0.4}};
+  const char* type = "node.kubernetes.io/instance-type";
+  for (const char* name : {"a1", "a2"}) add(sized(name, 4).zone("a").label(type, "cheap"));
+  add(sized("b1", 4).zone("b").label(type, "dear"));
+  EXPECT_EQ(deploy(2, wanting(1000)), (PodsByNode{{"a1", 1}, {"a2", 1}}));
+}
+
 TEST_F(PackingCluster, SoftSpreadingIsKeptAmongNodesInUse) {
   for (const char* zone : {"x", "y", "z"}) add(sized(zone, 16).zone(zone));
   run(6000, "x");

@@ -62,6 +62,13 @@ std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
   return rules == 0 || rules > kMostRules ? 0 : std::uint64_t{hash.value()} | 1U;
 }
 
+bool wasEvicted(const kubeapi::Pod& pod) {
+  static const Symbol type("DisruptionTarget");
+  const kubeapi::Condition* disruption = kubeapi::findCondition(pod.status.conditions, type);
+  return disruption != nullptr && disruption->status.view() == "True" &&
+         disruption->reason == "EvictionByEvictionAPI";
+}
+
 }  // namespace
 
 Prices pricesIn(const ClusterCache& cache, const PriceArgs& args) {
@@ -141,6 +148,7 @@ void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
       out.pinned_pods += pod->pinned ? 1 : 0;
     }
     if (pod->role != PodRole::kTerminating) continue;
+    out.has_evicted_pod |= wasEvicted(*pod->pod);
     out.terminating.push_back(devices_.anyDriver()
                                   ? &terminating_.emplace_back(devices_.ofRunning(*pod))
                                   : &pod->requests->amounts());

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <string>
 
 #include "config/plugin_args.h"
@@ -26,6 +27,7 @@ void PackingArgs::read(config::ObjectReader& reader) {
     }
   }
   reader.boolean("spreadReplicas", spread_replicas);
+  reader.integer("spareCapacityPercent", spare_capacity_percent, std::int64_t{0}, std::int64_t{50});
   prices.read(reader);
   // Above a million points every node would look alike; longer windows would never forget.
   reader.integer("quantum", quantum, std::int64_t{0}, std::int64_t{1'000'000});
@@ -44,6 +46,8 @@ void PackingArgs::write(config::YamlWriter& out) const {
   out.text(0, "apiVersion", config::kStowageArgsVersion);
   out.text(0, "mode", mode == placement::PackingMode::kPack ? kPack : kConsolidate);
   out.value(0, "spreadReplicas", spread_replicas);
+  // Earlier versions refuse unknown fields, and their plugin still reads this scheduler's snapshot.
+  if (spare_capacity_percent > 0) out.value(0, "spareCapacityPercent", spare_capacity_percent);
   prices.write(out);
   out.value(0, "quantum", quantum);
   out.value(0, "imbalanceWeight", imbalance_weight);
@@ -55,6 +59,7 @@ placement::PackingWeights PackingArgs::weights() const {
   if (quantum > 0) weights.quantum = quantum;
   for (auto& stranding : weights.stranding)
     stranding.points *= imbalance_weight / PackingArgs().imbalance_weight;
+  weights.spare = static_cast<double>(spare_capacity_percent) / 100;
   weights.window = static_cast<std::size_t>(window);
   return weights;
 }
@@ -65,6 +70,13 @@ PriceArgs priceArgsOf(std::span<const config::Profile> profiles) {
     if (!prices.resources.empty() || !prices.instance_types.empty()) return prices;
   }
   return {};
+}
+
+double maxFullnessOf(std::span<const config::Profile> profiles) {
+  std::int64_t percent = 0;
+  for (const config::Profile& profile : profiles)
+    percent = std::max(percent, profile.args.get<PackingArgs>().spare_capacity_percent);
+  return static_cast<double>(100 - percent) / 100;
 }
 
 }  // namespace stowage::scheduling

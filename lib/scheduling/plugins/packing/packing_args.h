@@ -15,6 +15,7 @@ namespace stowage::scheduling {
 struct PackingArgs {
   placement::PackingMode mode = placement::PackingMode::kConsolidate;
   bool spread_replicas = true;
+  std::int64_t spare_capacity_percent = 0;
   PriceArgs prices;
   std::int64_t quantum = 0;  // 0: that of the mode
   double imbalance_weight = 2.0;
@@ -27,5 +28,8 @@ struct PackingArgs {
 
 // The prices of a scheduler: those of its first profile that has any.
 PriceArgs priceArgsOf(std::span<const config::Profile> profiles);
+
+// The share of a node's cpu and memory that all of these profiles are willing to fill.
+double maxFullnessOf(std::span<const config::Profile> profiles);
 
 }  // namespace stowage::scheduling

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "scheduling/framework/registry.h"
+#include "scheduling/plugins/packing/zone_choice.h"
 
 namespace stowage::scheduling {
 
@@ -58,7 +59,7 @@ std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
 // A node is opened only for a workload that has no second node yet.
 bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
                                   NodeIndex other) {
-  if (share == Share::kFair && !score_->isInUse(other)) return false;
+  if (share == Share::kFair && !score_->usageOf(other).in_use) return false;
   placement::DeviceChoice here;
   placement::DeviceChoice there;
   devices_.on(shape, best, here);
@@ -85,6 +86,7 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
                                      {"opening", terms.opening},
                                      {"scarcity", terms.scarcity},
                                      {"overcommitment", terms.overcommitment},
+                                     {"spare capacity", terms.spare},
                                      {"pinning", terms.pinning},
                                      {"partitions", terms.partitions},
                                      {"fallback", terms.fallback}}) {
@@ -96,6 +98,7 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
 
 // A node with more than half of the replicas would have more than half, rounded up, with this pod.
 ReplicaSpreading::Share PackingPlugin::shareOf(const kubeapi::Pod& pod, NodeIndex node) const {
+  if (!spread_replicas_) return Share::kFair;
   const ReplicaCounts::Replicas* siblings = cache_.peers().replicas().siblingsOf(pod);
   if (siblings == nullptr) return Share::kFair;
   const std::uint32_t on_node = siblings->by_node.at(node);
@@ -104,8 +107,21 @@ ReplicaSpreading::Share PackingPlugin::shareOf(const kubeapi::Pod& pod, NodeInde
 }
 
 bool PackingPlugin::isExposedOn(const kubeapi::Pod& pod, NodeIndex node) {
-  return exposure_.prepare(cache_.peers(), pod, node) && exposure_.on(node) > 0 &&
-         !sharesSingleNodeClaim(pod);
+  return spread_replicas_ && exposure_.prepare(cache_.peers(), pod, node) &&
+         exposure_.on(node) > 0 && !sharesSingleNodeClaim(pod);
+}
+
+bool PackingPlugin::hasChoiceOfZone(NodeIndex node) {
+  return spread_replicas_ && !score_->usageOf(node).in_use &&
+         severalZones(cache_.peers()) != nullptr;
+}
+
+NodeIndex PackingPlugin::selectZone(const kubeapi::Pod& pod, const placement::ScoredNode& best,
+                                    std::span<const placement::ScoredNode> equals,
+                                    std::span<const placement::FilterResult> results) {
+  const bool has_replicas = exposure_.prepare(cache_.peers(), pod, placement::kNoNode);
+  return chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
+                    *severalZones(cache_.peers()), *score_);
 }
 
 // No filter keeps such pods together, but on a second node the volume would not attach.

@@ -37,9 +37,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   void setArrivals(std::span<const Shape* const> shapes) override;
   bool renewed() override;
   [[nodiscard]] std::string describe(const Shape& shape, const NodeView& node) override;
-  [[nodiscard]] ReplicaSpreading* replicaSpreading() override {
-    return spread_replicas_ ? this : nullptr;
-  }
+  [[nodiscard]] ReplicaSpreading* replicaSpreading() override { return this; }
 
  private:
   [[nodiscard]] Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const override;
@@ -49,6 +47,18 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   [[nodiscard]] std::uint64_t exposureOn(placement::NodeIndex node) const override {
     return exposure_.on(node);
   }
+  [[nodiscard]] bool hasEvictedPod(placement::NodeIndex node) override {
+    return score_->usageOf(node).has_evicted_pod;
+  }
+  [[nodiscard]] bool isFullerAndAlike(placement::NodeIndex node,
+                                      placement::NodeIndex other) override {
+    return score_->isFullerAndAlike(node, other);
+  }
+  [[nodiscard]] bool hasChoiceOfZone(placement::NodeIndex node) override;
+  [[nodiscard]] placement::NodeIndex selectZone(
+      const kubeapi::Pod& pod, const placement::ScoredNode& best,
+      std::span<const placement::ScoredNode> equals,
+      std::span<const placement::FilterResult> results) override;
   [[nodiscard]] bool sharesSingleNodeClaim(const kubeapi::Pod& pod) const;
 
   ClusterCache& cache_;

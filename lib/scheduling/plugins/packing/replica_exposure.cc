@@ -4,16 +4,22 @@
 
 namespace stowage::scheduling {
 
+const KeyDomains* severalZones(PeerIndex& peers) {
+  static const Symbol zone(conventions::kZoneLabel);
+  const KeyDomains* zones = peers.topology().domains(zone);
+  // One of the domains is kNoDomain.
+  return zones != nullptr && zones->size() > 2 ? zones : nullptr;
+}
+
 bool ReplicaExposure::prepare(PeerIndex& peers, const kubeapi::Pod& pod,
                               placement::NodeIndex best) {
-  static const Symbol zone(conventions::kZoneLabel);
   replicas_ = peers.replicas().siblingsOf(pod);
   if (replicas_ == nullptr) return false;
-  zones_ = peers.topology().domains(zone);
-  if (zones_ != nullptr && zones_->size() <= 2) zones_ = nullptr;  // one of them is kNoDomain
+  zones_ = severalZones(peers);
   if (zones_ == nullptr) return replicas_->of_stateful_set;
   in_zone_.assign(zones_->size(), 0);
   for (const auto& [node, count] : replicas_->by_node.items()) {
+    if (best == placement::kNoNode) best = node;
     // Most workloads show their second zone at once, however large they are.
     if (!replicas_->of_stateful_set && zones_->of()[node] != zones_->of()[best]) return false;
     in_zone_[zones_->of()[node]] += count;

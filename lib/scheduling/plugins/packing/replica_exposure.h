@@ -9,9 +9,13 @@
 
 namespace stowage::scheduling {
 
+// Null: the cluster has fewer than two zones.
+const KeyDomains* severalZones(PeerIndex& peers);
+
 class ReplicaExposure {
  public:
-  // False: the pod is exposed nowhere. Else on() may be called until the cluster changes.
+  // If this returns true, on() may be called until the cluster changes. Otherwise the pod is not
+  // exposed on `best`, or on any node if that is kNoNode.
   bool prepare(PeerIndex& peers, const kubeapi::Pod& pod, placement::NodeIndex best);
   // 0, unless the zone has all pods, or node or zone would have half of a StatefulSet. Then it
   // grows with their pods, and those of the node count first.

@@ -1,0 +1,27 @@
+// Chooses the zone of a node that is opened anyway, so that later replicas find capacity in several
+// zones, however the names of the nodes sort. Single-threaded.
+#pragma once
+
+#include <span>
+
+#include "placement/filter_result.h"
+#include "placement/packing/packing.h"
+#include "placement/selection/selection.h"
+#include "scheduling/cache/peers/node_topology.h"
+#include "scheduling/plugins/packing/replica_exposure.h"
+
+namespace stowage::scheduling {
+
+struct ZoneChoice {
+  placement::ScoredNode best;                        // the empty node that the scores selected
+  std::span<const placement::ScoredNode> equals;     // the nodes with its sum of scores
+  std::span<const placement::FilterResult> results;  // of the pod's filters, by slot
+  const ReplicaExposure* exposure = nullptr;         // null: the pod has no replicas to avoid
+};
+
+// Returns an empty node with the price of `best`. Its zone exposes the pod least. If several do, it
+// has the least free capacity on nodes in use, and then the fewest such nodes.
+placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
+                                placement::PackingScore& score);
+
+}  // namespace stowage::scheduling
