@@ -202,6 +202,7 @@ base::Result<snapshot::Snapshot> readCluster(k8sclient::ApiClient& api, base::Cl
   snapshot.input.missing = input::missingInput(snapshot.objects, report, input::Origin::kApiServer);
   snapshot.input.unread =
       input::unreadDeviceResources(snapshot.objects, report, input::Origin::kApiServer);
+  snapshot.input.full_node_signs = std::move(report.full_node_signs);
   return snapshot;
 }
 

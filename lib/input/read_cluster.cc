@@ -13,6 +13,7 @@
 #include "base/parse_number.h"
 #include "base/text.h"
 #include "input/missing_input.h"
+#include "input/read/full_node_signs.h"
 #include "input/read/input_files.h"
 #include "input/read/object_kinds.h"
 #include "input/scheduler_snapshot.h"
@@ -159,6 +160,7 @@ ClusterReader::ClusterReader(snapshot::ClusterObjects& into, TakeOther other,
 ClusterReader::~ClusterReader() = default;
 
 void ClusterReader::take(const ObjectText& found, const std::string& name) {
+  noteFullNodeSigns(found, report_.full_node_signs);
   ObjectText object = found;
   if (const KnownKind* known = knownKindOf(found, name)) {
     object.kind = known->kind;
@@ -313,7 +315,8 @@ base::Status readSnapshot(const std::vector<std::string>& paths, snapshot::Snaps
   std::vector<std::string> names(paths.size());
   std::ranges::transform(paths, names.begin(), nameOfFile);
   snapshot.input = {firstFewNames(names), missingInput(snapshot.objects, reader.report(), origin),
-                    unreadDeviceResources(snapshot.objects, reader.report(), origin)};
+                    unreadDeviceResources(snapshot.objects, reader.report(), origin),
+                    reader.report().full_node_signs};
   return {};
 }
 

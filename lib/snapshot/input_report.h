@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/symbols.h"
@@ -26,11 +27,19 @@ struct MissingInput {
   std::string resource = {};      // of PodGroups, as "plural.group", if these are missing
 };
 
+// What the input says about the side effects of full nodes, beyond the fields that are decoded.
+struct FullNodeSigns {
+  using DaemonSetName = std::pair<std::string, std::string>;  // with its namespace first
+  std::set<DaemonSetName> surging_daemon_sets;  // they start a new pod beside the old one
+  std::set<std::string> throttling_nodes;       // their kubelets have refused image pulls
+};
+
 struct InputReport {
   std::string source;  // "context prod", "cluster.json"
   std::vector<MissingInput> missing;
   // Resources of resource.k8s.io, as plurals, of which the cluster may have more than was read.
   std::set<std::string> unread = {};
+  FullNodeSigns full_node_signs = {};
 };
 
 }  // namespace stowage::snapshot

@@ -205,6 +205,7 @@ std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
   checkNodes(snapshot, findings);
   checkRejectedPods(snapshot, findings);
   checkPreemption(input, snapshot, findings);
+  checkFullNodes(input, snapshot, findings);
   if (findings.empty())
     findings.push_back({Severity::kGood, "objects",
                         fmt::format("nothing is wrong with {} and {}",

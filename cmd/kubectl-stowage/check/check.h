@@ -102,6 +102,7 @@ struct CheckInput {
   std::vector<kubeapi::EventPtr> scheduled;   // events with the reason Scheduled
   std::vector<std::string> unread;            // what could not be read, a sentence each
   PolicyEffect aks_policy = PolicyEffect::kAbsent;
+  snapshot::FullNodeSigns full_node_signs = {};  // from DaemonSets and events
 };
 
 // The worst first.
@@ -122,6 +123,8 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
                      std::vector<CheckFinding>& out);
+void checkFullNodes(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out);
 void checkPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkNodes(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<CheckFinding>& out);

@@ -17,6 +17,7 @@ CommandText CheckCommand::text() const {
       "overfull. It says which namespaces are routed to Stowage, and what does not work on\n"
       "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler manages.\n"
       "It finds pods that kubelets rejected, and workloads that Stowage cannot preempt reliably.\n"
+      "It names DaemonSets that could not roll out, and nodes that throttle image pulls.\n"
       "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/version.h"
 #include "cmd/kubectl-stowage/rebalance/installed.h"
+#include "input/read/full_node_signs.h"
 #include "kubeapi/decode.h"
 #include "rebalancing/history.h"
 #include "snapshot/controllers.h"
@@ -248,6 +249,7 @@ CheckInput CheckReader::read(base::WallTime now) {
   readRouting();
   input_.aks_policy = effectOfPolicy(kAksSchedulerPolicy);
   readEvents();
+  readFullNodeSigns();
   return std::move(input_);
 }
 
@@ -421,6 +423,17 @@ void CheckReader::readEvents() {
   if (list.empty()) return;
   if (auto events = kubeapi::Decoder<kubeapi::Event>().list(list))
     input_.scheduled = std::move(events->items);
+}
+
+void CheckReader::readFullNodeSigns() {
+  const auto note = [&](const char* kind, const std::string& list) {
+    for (const Json& item : listAt(parsed(list), "/items"))
+      input::noteFullNodeSigns({{}, kind, item.dump()}, input_.full_node_signs);
+  };
+  note("DaemonSet", get(resourcePath({"apps", "v1", "daemonsets"}, ""), "the DaemonSets"));
+  // A sample is enough, because a throttled node reports many pods at once.
+  note("Event", get(resourcePath({"events.k8s.io", "v1", "events"}, ""), "the failures of pods",
+                    {{"fieldSelector", "reason=Failed"}, {"limit", "5000"}}));
 }
 
 }  // namespace stowage::kubectl

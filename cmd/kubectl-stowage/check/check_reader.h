@@ -29,6 +29,7 @@ class CheckReader {
   void readRouting();
   PolicyEffect effectOfPolicy(const char* name);
   void readEvents();
+  void readFullNodeSigns();
 
   k8sclient::ApiClient& api_;
   CheckInput input_;

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "input/read/input_files.h"
+#include "snapshot/input_report.h"
 
 namespace stowage::input {
 
@@ -48,6 +49,7 @@ struct ReadReport {
 
   // By namespace and "kind/name": the ready pods that a controller or a budget counts.
   std::map<std::string, std::map<std::string, std::size_t>> ready_pods;
+  snapshot::FullNodeSigns full_node_signs;
 
   Refusals refusals;
 };

@@ -241,6 +241,28 @@ class SharedNodes(unittest.TestCase):
             for text in (json.dumps(finding), self.cluster.plugin("explain", f"{scenario.namespace}/ours")):
                 self.assertRegex(text, f"(?s)OutOfcpu.*{KUBE_SCHEDULER}")
 
+    def test_check_names_a_daemonset_that_cannot_roll_out_and_a_node_that_throttles_pulls(self):
+        with Scenario(self.cluster) as scenario:
+            (node,) = scenario.add_nodes(1)
+            scenario.add_workload("DaemonSet", "agent", KUBE_SCHEDULER, cpu="200m")
+            scenario.add_pod("web", STOWAGE, cpu="3700m")
+            scenario.await_running(2, "agent", "web")
+            self.assertEqual(self.findings("daemonset-rollout") + self.findings("throttled-image-pulls"), [])
+            surge = {"spec": {"updateStrategy": {"rollingUpdate": {"maxSurge": 1, "maxUnavailable": 0}}}}
+            scenario.api.must("PATCH", scenario.path("DaemonSet", "agent"), surge, MERGE)
+            (finding,) = self.findings("daemonset-rollout")
+            self.assertIn(f"maxSurge on full nodes: {scenario.namespace}/agent (1 node)", finding["text"])
+            scenario.restart("DaemonSet", "agent")
+            scenario.await_unschedulable(1, "agent")
+            event = {"metadata": {"name": "pull"}, "involvedObject": {"namespace": scenario.namespace}}
+            event |= {
+                "reason": "Failed",
+                "message": "Failed to pull image: pull QPS exceeded",
+                "source": {"host": node},
+            }
+            scenario.api.must("POST", scenario.path("Event"), event)
+            self.assertIn(node, self.findings("throttled-image-pulls")[0]["text"])
+
     def test_a_service_restarts_beside_a_gang_that_has_lost_a_node(self):
         def play(scenario):
             lost, _ = scenario.add_nodes(2, cores=8)

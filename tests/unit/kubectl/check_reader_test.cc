@@ -71,7 +71,10 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   EXPECT_THAT(refused, ::testing::ElementsAre("list persistentvolumes", "patch persistentvolumes"));
   ASSERT_TRUE(input.definition.has_value());
   EXPECT_TRUE(input.definition->established && input.definition->serves_version);
-  EXPECT_THAT(input.unread, ::testing::ElementsAre(HasSubstr("the events could not be read")));
+  EXPECT_THAT(input.unread,
+              ::testing::ElementsAre(HasSubstr("the events could not be read"),
+                                     HasSubstr("the DaemonSets could not be read"),
+                                     HasSubstr("the failures of pods could not be read")));
 }
 
 TEST(CheckReaderTest, ReviewsThePermissionsThatTheConfigurationNeeds) {
