@@ -278,10 +278,10 @@ class Team:
                 *(claim["metadata"].get(field) for field in ("finalizers", "annotations", "ownerReferences")),
             )
 
-    def waits(self, pod, text="cannot allocate all claims", reason="Unschedulable"):
+    def waits(self, pod, text="cannot allocate all claims", reason="Unschedulable", event_text=None):
         def says_so():
             found = condition(self.items("pods")[pod], "PodScheduled")
             return found.get("reason") == reason and text in found["message"] and found["message"]
 
         self._note(self.wait(f"{pod} is {reason}: {text}", says_so))
-        self.has_event(pod, "FailedScheduling", text)
+        self.has_event(pod, "FailedScheduling", text if event_text is None else event_text)

@@ -130,7 +130,8 @@ class Devices(unittest.TestCase):
         moves.gets("pod", "gpu-0", node=1)
         self.await_full(moves, pods=1, devices=1)
         (loser,) = {"pod", "rival"} - stays.wait("one pod is bound", stays.bound).keys()
-        stays.waits(loser)
+        # A series of events keeps its first message, which may be about the claim of the killed scheduler.
+        stays.waits(loser, event_text="0/")
         self.await_full(stays, pods=1, devices=1)
         stays.delete(f"pods/{loser}")
 
