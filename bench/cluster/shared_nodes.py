@@ -2,8 +2,11 @@
 """Measures Stowage beside the real kube-scheduler: the time to bind, and the pods that kubelets reject.
 
 bench/cluster/shared_nodes.py BUILD...      for example build/release, and the build of an earlier version
+
+ONLY=time_to_bind runs just the scenario of that name.
 """
 
+import os
 import pathlib
 import statistics
 import sys
@@ -60,6 +63,8 @@ def main() -> None:
         print(build)
         with SharedCluster(build) as cluster:
             for play in (time_to_bind, two_bursts, unrouted_placeholders):
+                if os.environ.get("ONLY", "") not in play.__name__:
+                    continue
                 result, control = cluster.with_control(play)
                 print(f"  {play.__name__}: {result}. kube-scheduler alone: {control}", flush=True)
 
