@@ -135,10 +135,12 @@ class StartFirst(unittest.TestCase):
         stage.set_pulls(False)
         cluster.start_scheduler()
         wait_for("a move is undone", lambda: cluster.metric('rebalancer_moves_total{result="undone"}') > 0)
+        releases = 'start_first_releases_total{purpose="rebalancing"}'
+        of_first_plan = cluster.metric(releases)
         stage.configure(moveTimeout="10m")
         wait_for(
             "the next plan releases a pod",
-            lambda: cluster.metric('start_first_releases_total{purpose="rebalancing"}') > 4 and self.released(),
+            lambda: cluster.metric(releases) > of_first_plan and self.released(),
         )
         cluster.kill()
         cluster.api.must("PATCH", LEASE, {"spec": {"holderIdentity": ""}}, MERGE)
