@@ -53,6 +53,7 @@ step include-direction python3 scripts/lint/include_direction.py
 step file-length scripts/lint/file_length.sh
 step docs python3 scripts/lint/docs.py
 step version scripts/version.py --check
+step recipes scripts/recipes.py --check
 step shellcheck shell
 step python scripts/lint/python.sh
 step go scripts/lint/go.sh
