@@ -1,0 +1,104 @@
+#!/usr/bin/env python3
+"""Tests examples/backup/dumps.sh, which names, keeps and chooses the dumps of the database recipes."""
+
+import concurrent.futures
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+
+SCRIPT = pathlib.Path(__file__).resolve().parents[2] / "examples/backup/dumps.sh"
+OLD = [f"2020010{day}T000000Z.db" for day in (1, 2, 3)]
+WRITE = 'echo new > "$1"'
+
+
+class Dumps(unittest.TestCase):
+    shell = ("sh", "-u")
+
+    def setUp(self) -> None:
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="my [dumps] ")))
+        self.add(*OLD)
+
+    def add(self, *names: str) -> None:
+        for name in names:
+            (self.folder / name).write_text("old\n")
+
+    def files(self) -> list[str]:
+        return sorted(file.name for file in self.folder.iterdir() if file.name != ".lock")
+
+    def call(self, command: str, **variables: str) -> subprocess.CompletedProcess[str]:
+        return subprocess.run(
+            [*self.shell, "-c", f'. "$0"; {command}', SCRIPT],
+            env={"PATH": os.environ["PATH"], "BACKUP_DIR": str(self.folder), **variables},
+            capture_output=True,
+            text=True,
+            check=False,
+            start_new_session=True,
+        )
+
+    def take(self, body: str = WRITE, keep: str = "2") -> subprocess.CompletedProcess[str]:
+        return self.call(f"dump() {{ {body}; }}; take_dump db dump", KEEP=keep)
+
+    def test_the_newest_dumps_are_kept(self) -> None:
+        self.assertEqual(self.take().returncode, 0)
+        older, new = self.files()
+        self.assertEqual(older, OLD[-1])
+        self.assertEqual((self.folder / new).read_text(), "new\n")
+
+    def test_other_files_are_neither_counted_nor_deleted(self) -> None:
+        others = ["20190101T000000Z.rdb", "20190101T000000Z.db.gz", "before-upgrade.db"]
+        self.add(*others)
+        self.take()
+        self.assertLess({*others, OLD[-1]}, set(self.files()))
+
+    def test_the_new_dump_is_kept_beside_one_from_the_future(self) -> None:
+        self.add("99990101T000000Z.db")
+        self.take(keep="1")
+        self.assertEqual([(self.folder / name).read_text() for name in self.files()], ["new\n"])
+
+    def test_a_failed_dump_fails_and_deletes_nothing(self) -> None:
+        for body in (f"{WRITE}; false; true", f"{WRITE}; return 3", f"{WRITE}; exit 1", ': > "$1"', "exit 0"):
+            with self.subTest(body):
+                self.assertNotEqual(self.take(body, keep="1").returncode, 0)
+                self.assertEqual(self.files(), OLD)
+
+    def test_the_file_of_a_killed_job_is_never_chosen_and_is_removed_later(self) -> None:
+        self.take(f"{WRITE}; kill -KILL 0")
+        self.assertEqual(self.files(), [".partial", *OLD])
+        self.assertEqual(self.call("chosen_dump db").stdout, f"{self.folder / OLD[-1]}\n")
+        self.take()
+        self.assertEqual(self.files()[:-1], OLD[-1:])
+
+    def test_two_jobs_at_once_write_two_dumps(self) -> None:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            self.assertEqual([done.returncode for done in pool.map(self.take, [WRITE, WRITE])], [0, 0])
+        self.assertEqual([(self.folder / name).read_text() for name in self.files()], ["new\n"] * 2)
+
+    def test_a_bad_number_to_keep_is_refused(self) -> None:
+        for keep in ("", "0", "00", "-1", "1.5", "seven", "1 2", "9" * 30):
+            with self.subTest(keep):
+                done = self.take(keep=keep)
+                self.assertEqual((done.returncode, self.files()), (1, OLD))
+                self.assertIn("KEEP must be a number", done.stderr)
+
+    def test_a_dump_is_chosen_by_its_name_or_path(self) -> None:
+        for wanted in (OLD[0], str(self.folder / OLD[0])):
+            self.assertEqual(self.call("chosen_dump db", DUMP=wanted).stdout, f"{self.folder / OLD[0]}\n")
+
+    def test_no_other_dump_replaces_a_missing_one(self) -> None:
+        for done, text in (
+            (self.call("chosen_dump db", DUMP="typo.db"), OLD[0]),
+            (self.call("chosen_dump rdb"), "has no dump"),
+        ):
+            self.assertEqual((done.returncode, done.stdout), (1, ""))
+            self.assertIn(text, done.stderr)
+
+
+class DumpsInBash(Dumps):
+    shell = ("bash", "--norc", "-euo", "pipefail")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=sys.argv[:1])
