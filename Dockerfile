@@ -1,5 +1,5 @@
 # The image `stowage`: the programs, the shared libraries that they load, and time zones. It has no shell, no package manager
-# and no CA certificates. docs/image.md describes how to build and test it.
+# and no CA certificates. docs/guides/image.md describes how to build and test it.
 #
 #   docker build -t stowage:TAG .          (or podman; make image also creates a base without a registry, and the SBOM)
 #

@@ -1,5 +1,5 @@
 // How many devices the real scheduler allocates through ResourceClaims with each policy.
-// docs/benchmarks-gangs-and-devices.md has the method.
+// docs/background/benchmarks-gangs-and-devices.md has the method.
 #include <fmt/format.h>
 
 #include <algorithm>

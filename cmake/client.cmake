@@ -1,4 +1,4 @@
-# The client library as other projects see it: Stowage::base, Stowage::kubeapi and Stowage::k8sclient (docs/client-library.md).
+# The client library as other projects see it: Stowage::base, Stowage::kubeapi and Stowage::k8sclient (docs/reference/client-library.md).
 set(STOWAGE_CLIENT_FOLDERS base kubeapi k8sclient)
 foreach(folder ${STOWAGE_CLIENT_FOLDERS})
   add_library(Stowage::${folder} ALIAS stowage_${folder})

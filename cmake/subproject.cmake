@@ -2,7 +2,7 @@
 # warnings, linker or hardening of our choice.
 include(${CMAKE_CURRENT_LIST_DIR}/batches.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/client_dependencies.cmake)
-stowage_report_missing("Stowage's docs/client-library.md names the packages to install.")
+stowage_report_missing("Stowage's docs/reference/client-library.md names the packages to install.")
 include(${CMAKE_CURRENT_LIST_DIR}/stowage_targets.cmake)
 include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
 

@@ -245,7 +245,7 @@ cat <<TEXT
   export KUBECONFIG=$dir/cp/admin.kubeconfig
   export PATH=$(dirname "$kubectl"):$(dirname "$verbs_bin"):\$PATH
   kubectl get pods -n shop -o wide                        # the node of each pod
-  kubectl get events -n shop --field-selector reason=Rebalanced   # each move; docs/savings.md is the guide
+  kubectl get events -n shop --field-selector reason=Rebalanced   # each move; docs/guides/savings.md is the guide
   kubectl get lease -n kube-system stowage-scheduler      # which replica leads
   kubectl run big --image=pause --overrides='{"spec":{"schedulerName":"stowage-scheduler","containers":[{"name":"c","image":"pause","resources":{"requests":{"cpu":"64"}}}]}}'
   kubectl describe pod big                                # FailedScheduling has the reasons
@@ -254,7 +254,7 @@ cat <<TEXT
   kubectl stowage status db -n shop --watch               # then, in another terminal: kubectl stowage restart db -n shop
   kubectl get events -n shop --field-selector involvedObject.kind=StatefulGroup   # what the operator did, and why
   kubectl stowage replace db-0-1 -n shop                  # a new pod for one member
-  kubectl explain statefulgroup.spec                      # every field; docs/statefulgroup.md is the guide
+  kubectl explain statefulgroup.spec                      # every field; docs/guides/statefulgroup.md is the guide
   less $dir/stowage.log $dir/operator.log
 TEXT
 if [[ -t 0 && -t 1 || $keep == yes ]]; then

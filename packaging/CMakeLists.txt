@@ -1,4 +1,4 @@
-# What `cmake --install` puts in place, in three components: plugin, servers and client (docs/packages.md).
+# What `cmake --install` puts in place, in three components: plugin, servers and client (docs/start/packages.md).
 include(GNUInstallDirs)
 include(CMakePackageConfigHelpers)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the table of alerts in docs/operations.md from the runbooks; scripts/lint/docs.py fails while the table is outdated."""
+"""Writes the table of alerts in docs/guides/operations.md from the runbooks; scripts/lint/docs.py fails while the table is outdated."""
 import pathlib
 import re
 
@@ -15,7 +15,7 @@ def row(page):
         raise SystemExit(f"{page}: the headings are {headings}; a runbook has {HEADINGS}")
     severity = re.search(r"^Severity: (\w+)\.", text, re.M).group(1)
     meaning = " ".join(re.search(r"^## Meaning\n\n((?:.+\n)+)", text, re.M).group(1).split())
-    return SEVERITIES.index(severity), page.stem, f"| [{page.stem}](runbooks/{page.name}) | {severity} | {meaning} |"
+    return SEVERITIES.index(severity), page.stem, f"| [{page.stem}](../runbooks/{page.name}) | {severity} | {meaning} |"
 
 
 def table(root):
@@ -30,5 +30,5 @@ def with_table(root, text):
 
 if __name__ == "__main__":
     ROOT = pathlib.Path(__file__).resolve().parent.parent
-    PAGE = ROOT / "docs/operations.md"
+    PAGE = ROOT / "docs/guides/operations.md"
     PAGE.write_text(with_table(ROOT, PAGE.read_text()))

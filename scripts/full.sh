@@ -42,7 +42,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   rebalance-tsan  the integration tests of rebalancing, with the scheduler under ThreadSanitizer
   gangs    20,000 random stories each of starts and of whole lives of gangs; the corner cases beside kube-scheduler
   claims   10,000 random stories of two schedulers on the same devices; 300 freed GPUs beside kube-scheduler
-  kueue    the real Kueue admits gangs, with the queues of docs/kueue.md
+  kueue    the real Kueue admits gangs, with the queues of docs/guides/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
   twice    the image built again from nothing: the same bytes

@@ -5,7 +5,7 @@
 PREFIX ?= /usr/local
 # Not every shell expands the ~ of PREFIX=~/.local.
 override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
-# CROSS=arm64 and RELEASE_FLAGS=-O0 come from the Dockerfile (docs/image.md).
+# CROSS=arm64 and RELEASE_FLAGS=-O0 come from the Dockerfile (docs/guides/image.md).
 CONFIGURE_RELEASE = cmake --preset release -DSTOWAGE_BUILD_BENCH=OFF $(if $(CROSS),--toolchain cmake/$(CROSS).cmake) \
   $(if $(RELEASE_FLAGS),"-DCMAKE_CXX_FLAGS_RELEASE=$(RELEASE_FLAGS) -DNDEBUG") >/dev/null
 
@@ -28,7 +28,7 @@ release: check-deps ## build the optimised programs of a release into build/rele
 	if grep -q STOWAGE_FAILPOINTS build/release/cmd/{operator/stowage-operator,etcd-agent/stowage-etcd-agent}; then echo "the release has failpoints in it"; exit 1; fi
 	source scripts/image/programs.sh; check_hardening build/release/cmd/*/stowage-* build/release/cmd/*/kubectl-stowage
 
-image: ## build the container image into build/image (docker, podman or buildah; docs/image.md)
+image: ## build the container image into build/image (docker, podman or buildah; docs/guides/image.md)
 	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	scripts/image/build.sh
 
@@ -36,12 +36,12 @@ manifests: ## write the chart as .tgz and as plain manifests into build/package;
 	@command -v "$${HELM:-helm}" >/dev/null || $(MAKE) --no-print-directory check-deps PACKAGES="$(HELM_PACKAGES)"
 	scripts/package/manifests.sh build/package
 
-package: ## build .deb files, plugin tarballs, krew manifest, chart and manifests into build/package (docs/packages.md)
+package: ## build .deb files, plugin tarballs, krew manifest, chart and manifests into build/package (docs/start/packages.md)
 	@[[ "$(TARGETS)" == host ]] || scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	command -v "$${HELM:-helm}" >/dev/null || $(MAKE) --no-print-directory check-deps PACKAGES="$(HELM_PACKAGES)"
 	scripts/package/build.sh $(TARGETS)
 
-publish: ## build the tagged release, push its image and chart to REGISTRY, and write build/publish (docs/releasing.md)
+publish: ## build the tagged release, push its image and chart to REGISTRY, and write build/publish (docs/background/releasing.md)
 	@scripts/image/build.sh builder >/dev/null 2>&1 || $(MAKE) --no-print-directory check-deps PACKAGES="$(IMAGE_PACKAGES)"
 	$(MAKE) --no-print-directory check-deps PACKAGES="$(PUBLISH_PACKAGES)"
 	scripts/package/publish.sh

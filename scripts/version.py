@@ -18,7 +18,10 @@ PREFIXES = {
     "charts/stowage/tests/*.yaml": IN_NAMES,
     "examples/*/*.yaml": IN_NAMES,
     "examples/*/README.md": IN_NAMES,
-    "docs/*.md": IN_NAMES,
+    "docs/start/*.md": IN_NAMES,
+    "docs/guides/*.md": IN_NAMES,
+    "docs/reference/*.md": IN_NAMES,
+    "docs/background/*.md": IN_NAMES,
     "README.md": IN_NAMES,
 }
 

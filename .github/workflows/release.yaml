@@ -1,4 +1,4 @@
-# docs/releasing.md describes it. It uses no cache, so that nothing of another run gets into a release.
+# docs/background/releasing.md describes it. It uses no cache, so that nothing of another run gets into a release.
 name: Release
 on:
   push:

@@ -9,7 +9,7 @@ Settings are environment variables:
   SIDES      of: kube-scheduler Consolidate Pack (default: kube-scheduler Pack)
   SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
   GENERATOR  the program that writes the objects (default build/release/bench/device_packing)
-docs/benchmarks-gangs-and-devices.md has the method.
+docs/background/benchmarks-gangs-and-devices.md has the method.
 """
 
 import json

@@ -16,7 +16,7 @@ Settings are environment variables:
   RELAX   promises that the plans give up, such as zones,headroom,preferences
   COMPARE 0 skips --compare
   PLUGIN  the program (default build/release/cmd/kubectl-stowage/kubectl-stowage)
-docs/benchmarks.md has the figures.
+docs/background/benchmarks.md has the figures.
 """
 
 from __future__ import annotations

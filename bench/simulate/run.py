@@ -9,7 +9,7 @@ Settings are environment variables:
   ONLY         only the commands that contain this text
   KEEP         a folder for the generated files, which then stay
   PLUGIN       the program (default build/release/cmd/kubectl-stowage/kubectl-stowage)
-docs/benchmarks.md has the figures.
+docs/background/benchmarks.md has the figures.
 """
 
 from __future__ import annotations

@@ -121,12 +121,12 @@ scheduler:
   # schedulerName: spec.schedulerName of the pods to place; each release needs its own.
   schedulerName: "stowage-scheduler"
   routing:
-    # enabled: Whether to send the new pods of namespaces with the label stowage.dev/schedule=true to this scheduler; needs the API MutatingAdmissionPolicy (docs/routing.md).
+    # enabled: Whether to send the new pods of namespaces with the label stowage.dev/schedule=true to this scheduler; needs the API MutatingAdmissionPolicy (docs/guides/routing.md).
     enabled: false
     # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
     excludedNamespaces: []
   podGroups:
-    # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/gangs.md).
+    # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/guides/gangs.md).
     enabled: true
     installCRDs:
       # volcano: Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it. Argo CD would replace Volcano's own CRD with it.
@@ -134,17 +134,17 @@ scheduler:
       # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it.
       schedulerPlugins: false
   resourceClaims:
-    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/devices.md says what holds beside kube-scheduler.
+    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md says what holds beside kube-scheduler.
     enabled: false
-  # config: Fields of the KubeSchedulerConfiguration (docs/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be missing because of moves.
+  # config: Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be missing because of moves.
   config: {}
-  # nodePrices: Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/prices.md).
+  # nodePrices: Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/reference/prices.md).
   nodePrices: []
   # existingConfigMap: Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName.
   existingConfigMap: ""
   # emulatedVersion: Version of kube-scheduler to emulate, such as "1.36"; empty: that of the API server, also after upgrades.
   emulatedVersion: ""
-  # featureGates: Feature gates of kube-scheduler (docs/versions.md), such as {StorageCapacityScoring: false}.
+  # featureGates: Feature gates of kube-scheduler (docs/reference/versions.md), such as {StorageCapacityScoring: false}.
   featureGates: {}
   tracing:
     # endpoint: URL of an OpenTelemetry collector for traces of scheduling attempts; empty: no traces.
@@ -252,7 +252,7 @@ operator:
     # retryPeriodSeconds: Time between attempts.
     retryPeriodSeconds: 2
   rbac:
-    # hooks: Permission to request tokens of its own account, for agents (docs/hooks.md).
+    # hooks: Permission to request tokens of its own account, for agents (docs/reference/hooks.md).
     hooks: true
 apf:
   # enabled: Whether to create FlowSchemas, so that Stowage's requests get through while other service accounts overload the API server.

@@ -13,7 +13,7 @@ namespace {
 constexpr const char* kDescription =
     "Answers the hooks of a StatefulGroup with the commands and HTTP requests of its "
     "spec.agent.\n\n"
-    "The operator adds the agent to the pods and passes these flags (docs/agent.md).";
+    "The operator adds the agent to the pods and passes these flags (docs/guides/agent.md).";
 
 constexpr const char* kFooter =
     "Examples:\n"

@@ -1,5 +1,5 @@
 // `stowage-agent pre-stop`: keeps the container of a leader running until the operator has moved
-// the role (docs/agent.md). It runs in the database's container, and asks the pod's agent.
+// the role (docs/guides/agent.md). It runs in the database's container, and asks the pod's agent.
 #pragma once
 
 #include "cmd/agent/options.h"

@@ -1,4 +1,4 @@
-// The variables of commands and requests (docs/agent.md).
+// The variables of commands and requests (docs/guides/agent.md).
 #pragma once
 
 #include <string>

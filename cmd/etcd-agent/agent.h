@@ -1,6 +1,6 @@
-// Agent: answers the operator's requests (docs/hooks.md) about an etcd member. It keeps no state:
-// each answer comes from what etcd reports at that moment, so a request may be repeated, also at
-// another agent or after a restart.
+// Agent: answers the operator's requests (docs/reference/hooks.md) about an etcd member. It keeps
+// no state: each answer comes from what etcd reports at that moment, so a request may be repeated,
+// also at another agent or after a restart.
 // Thread safety: all methods from any thread; what changes etcd happens one at a time. Ownership:
 // etcd, peers and clock outlive it.
 #pragma once

@@ -25,14 +25,14 @@ constexpr const char* kDescription =
 
 constexpr const char* kFooter =
     "What it answers, over HTTPS, to POSTs of {\"operationId\", \"pod\", \"podUID\"} "
-    "(docs/hooks.md):\n"
+    "(docs/reference/hooks.md):\n"
     "  GET /v1/role            leader, follower or learner, with the raft term\n"
     "  POST /v1/pre-disruption 200 when the other voters hold the quorum without the member\n"
     "  POST /v1/switchover     moves the leadership to a voter that has caught up\n"
     "  POST /v1/join           promotes this member, a learner, once it has caught up\n"
     "  POST /v1/leave          removes the member that is named, also one that is down\n"
     "  POST /v1/post-restart   200 when this member has caught up and nothing raises an alarm\n"
-    "  GET /v1/handover        for the pod's preStop hook, without a token (docs/agent.md)\n"
+    "  GET /v1/handover        for the pod's preStop hook, without a token (docs/guides/agent.md)\n"
     "  GET /livez, /readyz     without a token; all else needs the operator's\n\n"
     "and other agents, without a token: GET /v1/peer, whether etcd has run on this volume.\n\n"
     "Examples:\n"

@@ -68,7 +68,7 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
   options.agent_image = fmt::format("stowage:{}", base::version());
   app.add_option("--agent-image", options.agent_image,
                  "the image with stowage-agent for groups that name none; a group keeps its image "
-                 "until its next restart (docs/agent.md)")
+                 "until its next restart (docs/guides/agent.md)")
       ->type_name("IMAGE")
       ->check([](const std::string& text) {
         const bool plain = !text.empty() && text.size() <= 512 &&
@@ -87,7 +87,7 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
   app.add_option(
          "--hook-service-account", options.hook_service_account,
          "the service account whose tokens the operator shows to agents in pods (default: its "
-         "own, if it runs as one; docs/hooks.md)")
+         "own, if it runs as one; docs/reference/hooks.md)")
       ->type_name("NAMESPACE:NAME")
       ->check([](const std::string& text) {
         return kubeapi::hooks::parseServiceAccount(text) ? ""

@@ -6,7 +6,7 @@ A member becomes primary only if a majority confirms that no member has more lin
 of any minority.
 
 Between members: GET /status, POST /replicate. For clients: POST /append, GET /log. For the kubelet: GET /ready. For the
-operator, with its token: GET /v1/role, POST /v1/{switchover,pre-disruption,post-restart} (docs/hooks.md).
+operator, with its token: GET /v1/role, POST /v1/{switchover,pre-disruption,post-restart} (docs/reference/hooks.md).
 """
 import datetime
 import http.client

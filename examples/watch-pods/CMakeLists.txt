@@ -1,4 +1,4 @@
-# A project of its own: copy this folder anywhere. docs/client-library.md explains both ways to get the library.
+# A project of its own: copy this folder anywhere. docs/reference/client-library.md explains both ways to get the library.
 cmake_minimum_required(VERSION 3.25)
 project(watch_pods LANGUAGES C CXX)
 

@@ -1,4 +1,4 @@
-// The limits of a selector (docs/device-selectors.md), and the steps that are left for it.
+// The limits of a selector (docs/reference/device-selectors.md), and the steps that it has left.
 #pragma once
 
 #include <cstddef>

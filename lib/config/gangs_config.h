@@ -1,4 +1,4 @@
-// The field `gangs` of the configuration, which is Stowage's own: see docs/gangs.md. Value type.
+// Stowage's own field `gangs` of the configuration: see docs/guides/gangs.md. Value type.
 #pragma once
 
 #include "base/clock.h"

@@ -60,7 +60,7 @@ class PluginSetsReader {
         item.problem("name", "is missing", "name a plugin");
       } else if (plugin == nullptr && (enabled || entry.name != "*")) {
         item.problem("name", fmt::format("there is no plugin {}", config::quoted(entry.name)),
-                     "docs/configuration.md lists the names");
+                     "docs/reference/configuration.md lists the names");
       } else if (enabled && point != nullptr && !plugin->points.contains(*point)) {
         item.problem("name", fmt::format("{} does not extend {}", entry.name, fieldName(*point)),
                      "remove it here");
@@ -123,7 +123,7 @@ void readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue, P
       item.problem("name", "is missing", "name a plugin");
     } else if (plugin == nullptr) {
       item.problem("name", fmt::format("there is no plugin {}", config::quoted(name)),
-                   "docs/configuration.md lists the names");
+                   "docs/reference/configuration.md lists the names");
     } else if (!seen.insert(name).second) {
       item.problem("name", fmt::format("{} is configured twice", name), "remove one of them");
     } else if (values != nullptr) {

@@ -1,5 +1,5 @@
 // The fields `rebalancing`, `startFirst` and `hotNodes` of the configuration, which are Stowage's
-// own: see docs/rebalancing.md and docs/start-first.md. Value types.
+// own: see docs/guides/rebalancing.md and docs/guides/start-first.md. Value types.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,7 @@ class YamlWriter;
 enum class RebalancingMode : std::uint8_t { kDisabled, kDryRun, kEnabled };
 const char* modeName(RebalancingMode mode);
 
-// The promises that a plan may break: see docs/savings.md.
+// The promises that a plan may break: see docs/guides/savings.md.
 struct Relaxed {
   bool zones = false;
   bool headroom = false;

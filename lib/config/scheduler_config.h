@@ -1,7 +1,7 @@
 // SchedulerConfig: what stowage-scheduler runs with, read strictly from a
 // KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1) with upstream's defaults, merge rules
-// and validation, and with Stowage's documented differences (docs/deviations.md). Value types;
-// pure functions, no I/O.
+// and validation, and with Stowage's documented differences (docs/reference/deviations.md). Value
+// types; pure functions, no I/O.
 #pragma once
 
 #include <array>

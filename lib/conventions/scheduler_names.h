@@ -13,8 +13,8 @@ inline bool isDefaultScheduler(std::string_view name) {
   return name == "default-scheduler" || name == "gke.io/optimize-utilization-scheduler";
 }
 
-// The labels ask the chart's admission policy to send such a pod to Stowage (docs/routing.md).
-// `of_namespace` may be null.
+// The labels ask the chart's admission policy to send such a pod to Stowage
+// (docs/guides/routing.md). `of_namespace` may be null.
 inline bool asksForRouting(const kubeapi::Pod& pod, const kubeapi::Labels* of_namespace) {
   static const base::Symbol label("stowage.dev/schedule");
   const base::Symbol* for_all = of_namespace == nullptr ? nullptr : of_namespace->find(label);

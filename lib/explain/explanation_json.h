@@ -1,4 +1,4 @@
-// Explanation as JSON with stable fields (docs/explain.md lists them). Pure functions.
+// Explanation as JSON with stable fields (docs/guides/explain.md lists them). Pure functions.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // Access to an agent: for the operator's service account, by a token that was made for agents of
-// this namespace (docs/hooks.md, docs/decisions/0013). Thread safety: any thread.
+// this namespace (docs/reference/hooks.md, docs/decisions/0013). Thread safety: any thread.
 #pragma once
 
 #include <functional>

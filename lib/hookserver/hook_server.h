@@ -1,5 +1,5 @@
-// HookServer: the HTTPS endpoint of an agent (docs/hooks.md): GET /v1/role and POST /v1/<verb> for
-// the operator; /livez, /readyz and GET /v1/handover without a token.
+// HookServer: the HTTPS endpoint of an agent (docs/reference/hooks.md): GET /v1/role and POST
+// /v1/<verb> for the operator; /livez, /readyz and GET /v1/handover without a token.
 // Thread safety: all methods from the owner's thread; it calls the handlers from its own threads.
 // Ownership: reviewer and clock outlive it.
 #pragma once

@@ -1,4 +1,4 @@
-// Hourly prices of instance types, from CSV as spreadsheets save it. docs/prices.md has the format.
+// Hourly prices of instance types, from CSV as spreadsheets save it (docs/reference/prices.md).
 #pragma once
 
 #include <cstddef>

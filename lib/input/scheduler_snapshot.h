@@ -1,6 +1,6 @@
 // The snapshot of a running scheduler as a file: a List as kubectl prints it, whose first item is
 // of kind SchedulerState and holds what only the process knows. The order of the nodes in the list
-// is the scheduler's. docs/cluster-input.md describes the format. Pure functions.
+// is the scheduler's. docs/reference/cluster-input.md describes the format. Pure functions.
 #pragma once
 
 #include <string>

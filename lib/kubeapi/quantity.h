@@ -27,7 +27,7 @@ class Quantity {
   // Whole units, rounded away from zero, saturating at the limits of int64.
   [[nodiscard]] std::int64_t value() const;
   // Thousandths, rounded away from zero, saturating (upstream overflows silently;
-  // docs/deviations.md).
+  // docs/reference/deviations.md).
   [[nodiscard]] std::int64_t milliValue() const;
   [[nodiscard]] bool isZero() const;
   [[nodiscard]] bool isNegative() const;

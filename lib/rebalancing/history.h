@@ -86,7 +86,7 @@ struct History {
   void merge(History stored, base::WallTime now);
 };
 
-// docs/rebalancing.md describes the format. Of many backoffs and recent moves, the last are
+// docs/guides/rebalancing.md describes the format. Of many backoffs and recent moves, the last are
 // written.
 std::string historyJson(const History& history);
 base::Result<History> historyFromJson(std::string_view json);

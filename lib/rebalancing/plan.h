@@ -96,7 +96,7 @@ Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress = {},
 // would not.
 std::string whyHeadroomIsLost(const MoveRules& rules, const Plan& plan, const Plan::Step& next);
 
-// docs/rebalancing.md has the format.
+// docs/guides/rebalancing.md has the format.
 std::string planJson(const Plan& plan);
 base::Result<Plan> planFromJson(std::string_view json);
 

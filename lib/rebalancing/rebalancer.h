@@ -1,5 +1,5 @@
 // Rebalancer: makes a plan now and then, and empties its nodes within the promises, windows and
-// budgets of docs/rebalancing.md. It has no thread and no I/O of its own: the leading scheduler
+// budgets of docs/guides/rebalancing.md. It has no thread or I/O of its own: the leading scheduler
 // calls step() on a thread apart from the scheduling thread, and tests call it on a virtual clock.
 // Not thread safe. Ownership: cluster, clock and sinks outlive it.
 //

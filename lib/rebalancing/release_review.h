@@ -1,5 +1,5 @@
 // The rules that say which pods of cordoned nodes can be released, and when a released pod must be
-// given back. docs/start-first.md lists them. Pure functions, whose results refer to the snapshot.
+// given back (docs/guides/start-first.md). Pure functions, whose results refer to the snapshot.
 #pragma once
 
 #include <optional>

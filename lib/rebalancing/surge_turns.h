@@ -1,5 +1,5 @@
 // The timing of turns. A turn lasts from the release of a pod for a drain until the pod is evicted
-// or given back. docs/start-first.md has the resulting table. Pure functions.
+// or given back. docs/guides/start-first.md has the resulting table. Pure functions.
 #pragma once
 
 #include <optional>

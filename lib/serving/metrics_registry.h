@@ -71,7 +71,7 @@ class MetricsRegistry final : public base::MetricSink {
   [[nodiscard]] std::string render(Exposition form = Exposition::kText) const;
   static std::string_view contentType(Exposition form);
 
-  // All families in the order of their names; what docs/metrics.md is written from.
+  // All families in the order of their names; what docs/reference/metrics.md is written from.
   struct Described {
     base::MetricFamily family;
     bool lasting = false;  // has series from the start

@@ -1,5 +1,5 @@
 // Released pods: taken from their ReplicaSet, so that it creates the next pod while they still run.
-// docs/start-first.md has the format. Pure functions.
+// docs/guides/start-first.md has the format. Pure functions.
 //
 //   label pod-template-hash            ── releasePatch() ──►   no such label
 //   controller: the ReplicaSet         ◄─ giveBackPatch() ──   controller: the Deployment

@@ -82,7 +82,7 @@ class ObjectApi {
   virtual Answer evict(const ObjectName& pod, const Preconditions& preconditions) = 0;
 };
 
-// What an agent in a member's pod is asked to do; docs/hooks.md is the contract.
+// What an agent in a member's pod is asked to do; docs/reference/hooks.md is the contract.
 enum class HookVerb : std::uint8_t { kSwitchover, kJoin, kLeave, kPreDisruption, kPostRestart };
 std::string_view text(HookVerb verb);  // "switchover", as in the path
 

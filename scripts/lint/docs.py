@@ -9,7 +9,7 @@ A block of commands (```sh) has a mark in the line above it:
 or begins with a comment `# needs ...` that says to the reader what is missing. A target of make that it names is in the Makefile.
 
 Messages stand in tables after <!-- messages -->, in the first column; see quoted_messages.py. Names of values, metrics, fields
-and conditions are looked up, too: named_things.py.
+and conditions are looked up, too: named_things.py. So are the pages that sources and releases name: moved_pages.py.
 
 scripts/lint/docs.py [ROOT]
 """
@@ -20,12 +20,13 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 import alerts_table
+import moved_pages
 import named_things
 import quoted_messages
 
 FENCE = re.compile(r"^ {0,3}(```+|~~~+)\s*(\S*)")
 LINK = re.compile(r"!?\[(?:[^\]\[]|\[[^\]]*\])*\]\(\s*<?([^)\s>]+)>?(?:\s+\"[^\"]*\")?\s*\)")
-# A file that prose or a cell names from the root: docs/hooks.md, charts/stowage/values.yaml.
+# A file that prose or a cell names from the root: docs/reference/hooks.md, charts/stowage/values.yaml.
 NAMED = re.compile(r"(?<![\w./:-])((?:docs|charts|lib|cmd|demo|examples|bench|scripts|tests/controlplane|tests/integration)/[\w./-]+\.(?:md|yaml|h|cc|py|sh))\b")
 # A test that a cell names without its folder.
 TEST = re.compile(r"`(\w+_test\.(?:cc|py))`")
@@ -98,6 +99,8 @@ def links(root, pages):
                     faults.append((page.path, number, f"{target}: no such file"))
                     continue
                 targets.add(file)
+                if file in pages and moved_pages.forwards(file):
+                    faults.append((page.path, number, f"{target} has moved: link the page that it forwards to"))
                 if anchor and file in pages and anchor not in pages[file].anchors:
                     faults.append((page.path, number, f"{target}: no such heading"))
             for name in NAMED.findall(line):
@@ -120,7 +123,8 @@ def unreachable(root, pages, reached):
                 if page in pages and page not in seen:
                     seen.add(page)
                     open_pages.append(page)
-    return [(path, 1, "docs/README.md does not lead here") for path in pages if root / "docs" in path.parents and path not in seen]
+    return [(path, 1, "docs/README.md does not lead here") for path in pages
+            if root / "docs" in path.parents and path not in seen and not moved_pages.forwards(path)]
 
 
 def commands(lines):
@@ -179,6 +183,7 @@ def check(root):
     faults, reached = links(root, pages)
     faults += unreachable(root, pages, reached)
     faults += marks(root, pages)
+    faults += moved_pages.faults(root, pages)
     faults += [(page.path, 1, "the table of alerts is not what docs/runbooks say: make docs") for page in pages.values()
                if alerts_table.MARKS[0] in (text := page.path.read_text()) and alerts_table.with_table(root, text) != text]
     sources = quoted_messages.sources(root)

@@ -1,7 +1,7 @@
 """Names of ours in backticks on pages, held against where they are defined.
 
   values of the chart     `scheduler.rbac.volumes`, `operator.namespace=db`      charts/stowage/values.schema.json
-  metric families         `stowage_config_restart_needed`                       docs/metrics.md, which is generated
+  metric families         `stowage_config_restart_needed`                       docs/reference/metrics.md, which is generated
   fields of a group       `recovery.nodeLoss: ReplaceWhenFenced`, with its value  the definition's schema; on GROUP_PAGES
   flags of our programs   `stowage-operator --workers 8`, also in blocks of commands; all flags on FLAG_PAGES
   names that programs     after <!-- names -->: in the first column of a table, or in a paragraph; each word must be a
@@ -95,7 +95,7 @@ def flags(page):
 def load(root):
     schema = root / "charts/stowage/values.schema.json"
     definition = next((root / "lib/statefulgroup/crd").glob("*.yaml"), None)
-    metrics = root / "docs/metrics.md"
+    metrics = root / "docs/reference/metrics.md"
     return (json.loads(schema.read_text()) if schema.is_file() else None,
             yaml.safe_load(definition.read_text())["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]["spec"]
             if definition else None,
@@ -113,7 +113,7 @@ def faults(root, pages, sources):
                 found.append((page.path, number, f"the chart has no value {value.group(0)}"))
             family = FAMILY.fullmatch(text.split("{")[0].removesuffix("_*"))
             if families and on_docs and family and not any(f.startswith(family.group(0)) for f in families):
-                found.append((page.path, number, f"docs/metrics.md has no family {family.group(0)}"))
+                found.append((page.path, number, f"docs/reference/metrics.md has no family {family.group(0)}"))
             field = FIELD.fullmatch(text)
             if spec and page.path.name in GROUP_PAGES and not value and field and (field.group(2) or "." in text):
                 found += [(page.path, number, fault) for fault in field_faults(spec, *field.groups())]

@@ -7,7 +7,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 source scripts/lib/common.sh
 
 for name in GITHUB_SERVER_URL GITHUB_REPOSITORY GITHUB_REF_NAME GITHUB_ACTOR GH_TOKEN REGISTRY_HOST; do
-  [[ -n ${!name:-} ]] || die "$name is not set. This target is for GitHub Actions; elsewhere use make publish (docs/releasing.md)"
+  [[ -n ${!name:-} ]] || die "$name is not set. This target is for GitHub Actions; elsewhere use make publish (docs/background/releasing.md)"
 done
 version=$(<VERSION) home=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY
 [[ $GITHUB_REF_NAME == "v$version" ]] || die "the tag is $GITHUB_REF_NAME, but the file VERSION says $version"

@@ -24,7 +24,7 @@ HELP
 check_checkout() {
   [[ -z $(git status --porcelain) ]] || die "the checkout has changes. Commit or remove them"
   git tag --points-at HEAD | grep -qxF "v$version" ||
-    die "the file VERSION says $version, but this commit has no tag v$version (docs/releasing.md)"
+    die "the file VERSION says $version, but this commit has no tag v$version (docs/background/releasing.md)"
   grep -qxF "## $version" CHANGELOG.md || die "CHANGELOG.md has no section \"## $version\""
   scripts/version.py --check >&2
 }

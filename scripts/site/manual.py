@@ -5,6 +5,7 @@
 - markdown-it renders the pages, because it follows GitHub's rules for lists and tables and the parser of MkDocs does not.
 - The navigation is docs/README.md: a part for each heading, a group for each table's title, a page for each link of the first column.
 - Alerts link to docs/runbooks/NAME.md. On the site that is a folder whose index forwards to the page.
+- A page with the mark <!-- moved --> only keeps a released path working. It is on the site, but not in the navigation or the search.
 """
 
 import dataclasses
@@ -58,6 +59,10 @@ class Page:
 
 
 pages: dict[pathlib.Path, Page] = {}
+
+
+def moved_pages() -> list[pathlib.Path]:
+    return [path for path in sorted(INDEX.parent.glob("*.md")) if "<!-- moved -->" in path.read_text().splitlines()]
 
 
 def name_of(path: pathlib.Path) -> str:
@@ -193,7 +198,7 @@ def index_links() -> Iterator[tuple[str, str, str, pathlib.Path]]:
 
 def navigation() -> list[dict[str, Any]]:
     parts: dict[str, list[dict[str, Any]]] = {}
-    listed = {INDEX}
+    listed = {INDEX, *moved_pages()}
     for part, group, title, target in index_links():
         if target not in pages:
             continue
@@ -207,7 +212,7 @@ def navigation() -> list[dict[str, Any]]:
             {title: [{"Overview": source_of(target)}, *map(source_of, inside)] if inside else source_of(target)}
         )
         listed.update([target, *inside])
-    for path in sorted(set(INDEX.parent.glob("*.md")) - listed):
+    for path in sorted(set(INDEX.parent.rglob("*.md")) - listed):
         log.warning(
             "%s is not in the navigation: link it in the first column of a table of docs/README.md", name_of(path)
         )
@@ -220,7 +225,7 @@ def on_files(files: Any, config: Any) -> Any:
         files.append(File.generated(config, name, inclusion=InclusionLevel.INCLUDED, **content))
 
     pages.clear()
-    found = [ROOT / "README.md", INDEX]
+    found = [ROOT / "README.md", INDEX, *moved_pages()]
     for path in found:
         if path.is_file() and path.suffix != ".md":
             add(name_of(path), abs_src_path=str(path))
@@ -253,6 +258,6 @@ def on_page_content(_empty: str, page: Any, **_: Any) -> str:
     page.toc = get_toc(top["children"])
     if headings:
         page.meta["title"] = headings[0]["name"]
-    if path.suffix != ".md":
+    if path.suffix != ".md" or path in moved_pages():
         page.meta["search"] = {"exclude": True}
     return pages[path].body

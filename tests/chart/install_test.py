@@ -106,7 +106,7 @@ class Install(Rebalancer, Routing, unittest.TestCase):
         left = self.k("get", kinds, "-A", "-l", "app.kubernetes.io/part-of=stowage", "-o",
                       r"jsonpath={.items[*].metadata.annotations.meta\.helm\.sh/release-name}").split()
         self.assertEqual(set(left), {"batch"})
-        # Made by the programs, which may not delete them (docs/install.md).
+        # Made by the programs, which may not delete them (docs/start/install.md).
         leases = {"lease.coordination.k8s.io/stowage-operator", "lease.coordination.k8s.io/stowage-scheduler"}
         wait_for("all but the Leases is gone", lambda: self.objects("stowage-system") == leases)
         # The other helm applies on the server's side, and finds what the first one left.
@@ -118,10 +118,10 @@ class Install(Rebalancer, Routing, unittest.TestCase):
         self.let_go_of_groups()
 
     def let_go_of_groups(self):
-        """No operator is there any more: what docs/install.md says then."""
+        """No operator is there any more: what docs/start/install.md says then."""
         self.k("delete", "sfg", "db", "--wait=false")
         self.assertIn("db", self.k("get", "sfg", "-o", "name"))
-        page = (chart.ROOT / "docs/install.md").read_text()
+        page = (chart.ROOT / "docs/start/install.md").read_text()
         commands = re.search(r"### Groups that wait for an operator.*?```sh\n(.*?)```", page, re.DOTALL)[1]
         chart.command("bash", "-euo", "pipefail", "-c", commands, env={
             "KUBECONFIG": self.cluster.admin, "PATH": f"{pathlib.Path(self.cluster.kubectl).parent}:{os.environ['PATH']}"})

@@ -65,7 +65,7 @@ def right_of(event):
 
 
 def added_for_moves(events):
-    """What the chart grants in mode Enabled, if it has let the scheduler evict in this cluster, as in docs/savings.md.
+    """What the chart grants in mode Enabled, if it has let the scheduler evict in this cluster, as in docs/guides/savings.md.
     Helm adds and removes these roles while the scheduler runs."""
     if not any(right_of(event)[1] == "pods/eviction" and program_of(event) == "scheduler" and not forbidden(event) for event in events):
         return set()

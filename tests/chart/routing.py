@@ -1,4 +1,4 @@
-"""docs/routing.md on a real kube-apiserver, from the installation to the uninstall. install_test.py runs it on its cluster."""
+"""docs/guides/routing.md on a real kube-apiserver, from the installation to the uninstall. install_test.py runs it on its cluster."""
 
 import json
 import re
@@ -128,7 +128,7 @@ class Routing:
         command = re.search(r"kubectl delete pods .*", self.h("get", "notes", "route", "--namespace", "router").stdout)[
             0
         ]
-        self.assertIn(command.replace(OURS, "stowage-scheduler"), (chart.ROOT / "docs/routing.md").read_text())
+        self.assertIn(command.replace(OURS, "stowage-scheduler"), (chart.ROOT / "docs/guides/routing.md").read_text())
         self.h("uninstall", "route", *HELM)
         self.await_scheduler(DEFAULT)
         self.assertIn(": routing is off", self.report())

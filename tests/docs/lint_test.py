@@ -75,23 +75,26 @@ stowage-operator --workers 8 \\
 
 
 class Lint(unittest.TestCase):
-    def lint(self, page, index="# Index\n", runner="docs/page.md", name="page.md"):
+    def lint(self, page, index="# Index\n", runner="docs/page.md", name="page.md", files=()):
         with tempfile.TemporaryDirectory() as folder:
             root = pathlib.Path(folder)
-            (root / "docs").mkdir()
+            (root / "docs/reference").mkdir(parents=True)
             (root / "lib").mkdir()
             (root / "lib/a.cc").write_text(SOURCE)
             (root / "ci").write_text("make test\n")
             (root / "tests/docs").mkdir(parents=True)
             (root / "tests/docs/run.py").write_text(runner)
             (root / "Makefile").write_text("test: unit\n\tctest\n")
-            (root / "docs/README.md").write_text(f"{index}[{name}]({name}) [metrics](metrics.md)\n" if index else "[metrics](metrics.md)\n")
-            (root / "docs/metrics.md").write_text("`stowage_up_total`\n" if name != "page.md" else "nothing\n")
+            (root / "docs/README.md").write_text(f"{index}[{name}]({name}) [metrics](reference/metrics.md)\n" if index else "[metrics](reference/metrics.md)\n")
+            (root / "docs/reference/metrics.md").write_text("`stowage_up_total`\n" if name != "page.md" else "nothing\n")
             (root / "charts/stowage").mkdir(parents=True)
             (root / "charts/stowage/values.schema.json").write_text(json.dumps(SCHEMA))
             (root / "lib/statefulgroup/crd").mkdir(parents=True)
             (root / "lib/statefulgroup/crd/group.yaml").write_text(DEFINITION)
             (root / "docs" / name).write_text(page)
+            for file, text in dict(files).items():
+                (root / file).parent.mkdir(parents=True, exist_ok=True)
+                (root / file).write_text(text)
             return docs.check(root.resolve())[1]
 
     def finds(self, fault, old, new):
@@ -114,6 +117,20 @@ class Lint(unittest.TestCase):
 
     def test_a_page_that_nothing_leads_to(self):
         self.one("docs/page.md:1: docs/README.md does not lead here", self.lint(PAGE, index=""))
+
+    def test_released_paths_keep_working(self):
+        released = {"scripts/lint/released_pages.txt": "docs/old.md#upgrade\n"}
+        forward = "# Old\n<!-- moved -->\n## Upgrade\n[page](page.md)\n"
+        self.assertEqual(self.lint(PAGE, files=released | {"docs/old.md": forward}), [])
+        self.one("no such page", self.lint(PAGE, files=released))
+        self.one("no such heading", self.lint(PAGE, files=released | {"docs/old.md": forward.replace("Upgrade", "Other")}))
+        self.one("gone.md: no such file", self.lint(PAGE, files=released | {"docs/old.md": forward.replace("page.md", "gone.md")}))
+
+    def test_sources_and_links_name_current_pages(self):
+        moved = {"docs/old.md": "# Old\n<!-- moved -->\n[page](page.md)\n"}
+        self.one("lib/b.h:1: docs/old.md: no such page", self.lint(PAGE, files={"lib/b.h": "// See docs/old.md.\n"}))
+        self.one("has moved", self.lint(PAGE, files=moved | {"lib/b.h": "// See docs/old.md.\n"}))
+        self.one("has moved", self.lint(PAGE + "\n[old](old.md)\n", files=moved))
 
     def test_commands_say_whether_they_run(self):
         self.finds("commands without a mark", "<!-- run -->", "")
@@ -143,7 +160,7 @@ class Lint(unittest.TestCase):
         for fault, old, new in [
                 ("the chart has no value operator.worker", "`operator.workers=3`", "`operator.worker=3`"),
                 ("the chart has no value operator.workers.mine", "`operator.labels.mine`", "`operator.workers.mine`"),
-                ("docs/metrics.md has no family stowage_down_total", "`stowage_up_total{", "`stowage_down_total{"),
+                ("docs/reference/metrics.md has no family stowage_down_total", "`stowage_up_total{", "`stowage_down_total{"),
                 ("recovery.nodeLoss is never Waits", "nodeLoss: Wait`", "nodeLoss: Waits`"),
                 ("a StatefulGroup has no field domains.keys", "`domains.key`", "`domains.keys`"),
                 ("a StatefulGroup has no field any.thing", "nothing", "`any.thing`"),

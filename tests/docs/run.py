@@ -34,8 +34,8 @@ ARGUMENTS = [a for a in sys.argv[1:] if a != "--show"] if __name__ == "__main__"
 BUILD = pathlib.Path(ARGUMENTS[0] if ARGUMENTS else "build/dev").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 TOOLS = str(ROOT / "tests/tools/tools.sh")
-PAGES = ("docs/explain.md", "docs/quick-start.md", "docs/savings.md", "docs/operations.md", "docs/placement.md", "docs/migration.md",
-         "docs/metrics.md", "docs/configuration.md", "docs/versions.md")
+PAGES = ("docs/guides/explain.md", "docs/start/quick-start.md", "docs/guides/savings.md", "docs/guides/operations.md", "docs/guides/placement.md", "docs/guides/migration.md",
+         "docs/reference/metrics.md", "docs/reference/configuration.md", "docs/reference/versions.md")
 LIMIT = 300  # seconds that one block may take
 NAMESPACE = "stowage-system"
 
@@ -78,7 +78,7 @@ class Cluster:
         self.make_volumes()
 
     def make_volumes(self):
-        """Two storage classes, and volumes for the claims of docs/migration.md; the real binder binds them. Nobody reuses a volume."""
+        """Two storage classes, and volumes for the claims of docs/guides/migration.md; the real binder binds them. Nobody reuses a volume."""
         provisioner = {"provisioner": "kubernetes.io/no-provisioner", "volumeBindingMode": "Immediate"}
         default = {"storageclass.kubernetes.io/is-default-class": "true"}
         items = [{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass",

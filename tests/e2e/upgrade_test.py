@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """The earlier release, with routing, the rebalancer and a StatefulGroup, is upgraded and rolled back by the commands of
-docs/install.md on real nodes. Run by `make e2e`, inside the namespaces of e2e.sh."""
+docs/start/install.md on real nodes. Run by `make e2e`, inside the namespaces of e2e.sh."""
 
 import concurrent.futures
 import json
@@ -73,7 +73,7 @@ PROBE = {
 
 
 def command_of_the_manual(start: str) -> str:
-    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/install.md").read_text(), re.DOTALL)
+    blocks = re.findall(r"```sh\n(.*?)```", (node.ROOT / "docs/start/install.md").read_text(), re.DOTALL)
     return next(block for block in blocks if block.startswith(start)).replace("REVISION", "1")
 
 

@@ -27,7 +27,7 @@ ARCHIVE = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and sys.argv[1].endswith
                        else ROOT / f"build/image/stowage-{VERSION}.oci.tar").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 PROGRAMS = {"stowage-scheduler", "stowage-operator", "stowage-etcd-agent", "stowage-agent", "kubectl-stowage"}
-PACKED_LIMIT = 20_000_000  # bytes; docs/image.md has what it is
+PACKED_LIMIT = 20_000_000  # bytes; docs/guides/image.md has what it is
 IMAGE = archive.Image(ARCHIVE)
 
 
@@ -210,7 +210,7 @@ class Run(unittest.TestCase):
         self.assertIn("there is no StatefulGroup nobody in namespace default", shown.stderr)
 
     def test_kubectl_stowage_reads_a_piped_dump_as_the_manual_says(self):
-        words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/packages.md").read_text())[1].split()
+        words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/start/packages.md").read_text())[1].split()
         shown = self.container.run(*words, stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
         self.assertEqual((shown.returncode, shown.stderr), (0, ""))
         self.assertRegex(shown.stdout, r"^You can save \d+ % of the cost")

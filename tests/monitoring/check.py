@@ -25,7 +25,7 @@ def expect(condition, message):
 
 
 def documented():
-    page = (ROOT / "docs/metrics.md").read_text()
+    page = (ROOT / "docs/reference/metrics.md").read_text()
     return set(re.findall(r"^\| `([a-z0-9_]+)`", page, re.M))
 
 
@@ -45,7 +45,7 @@ def check_rules(known):
         for used in re.findall(r"\bstowage:[\w:]+", text):
             expect(used in recorded, f"{path.name}: {used} is used and not recorded there")
         for family in families_in(re.sub(r"^\s*(#|description|summary).*$", "", text, flags=re.M)):
-            expect(family in known, f"{path.name}: {family} is not in docs/metrics.md")
+            expect(family in known, f"{path.name}: {family} is not in docs/reference/metrics.md")
         for block in re.split(r"\n      - (?=alert:|record:)", text)[1:]:
             name = re.match(r"alert: (\S+)", block)
             if name is None:
@@ -82,7 +82,7 @@ def check_panel(where, panel, known):
         for window in re.findall(r"\[([^\]]*)\]", expr):
             expect(window == "$__rate_interval", f"{where}: a fixed window [{window}]")
         for family in families_in(re.sub(r"\{[^}]*\}", "", expr)):
-            expect(family in known, f"{where}: {family} is not in docs/metrics.md")
+            expect(family in known, f"{where}: {family} is not in docs/reference/metrics.md")
 
 
 def check_dashboards(known):

@@ -304,7 +304,7 @@ def value(text, series):
 
 
 def check_served(promtool, pages):
-    late = set(re.findall(r"^\| `([a-z0-9_]+)` †", (ROOT / "docs/metrics.md").read_text(), re.M))
+    late = set(re.findall(r"^\| `([a-z0-9_]+)` †", (ROOT / "docs/reference/metrics.md").read_text(), re.M))
     for name, text in pages.items():
         done = subprocess.run([promtool, "check", "metrics"], input=text, capture_output=True, text=True)
         if done.returncode != 0 or done.stderr.strip():
@@ -456,7 +456,7 @@ def main():
         alert = filled(queries.ALERTS["KubeSchedulerInstanceUnreachable"], "stowage-scheduler", ".+")
         wait_for("kubernetes-mixin's alert tells of a replica that is gone", lambda: has_answer(port, alert))
         for family in upstream.unmentioned():
-            faults.append(f"docs/metrics.md does not say what became of kube-scheduler's {family}")
+            faults.append(f"docs/reference/metrics.md does not say what became of kube-scheduler's {family}")
     finally:
         cluster.close()
     for fault in faults:

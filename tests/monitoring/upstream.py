@@ -1,4 +1,4 @@
-"""What docs/metrics.md says of kube-scheduler's families, held against kube-scheduler's sources: the Go module that the tests'
+"""What docs/reference/metrics.md says of kube-scheduler's families, held against kube-scheduler's sources: the Go module that the tests'
 control plane is built from."""
 import fnmatch
 import json
@@ -24,5 +24,5 @@ def families():
 
 def unmentioned():
     """Those that the page neither lists nor says to be without a counterpart."""
-    named = re.findall(r"`(scheduler_[a-z_*]+)`", (ROOT / "docs/metrics.md").read_text())
+    named = re.findall(r"`(scheduler_[a-z_*]+)`", (ROOT / "docs/reference/metrics.md").read_text())
     return sorted(family for family in families() if not any(fnmatch.fnmatchcase(family, name) for name in named))

@@ -26,8 +26,8 @@ PHONE, DESK = {"width": 360, "height": 800}, {"width": 1400, "height": 1000}
 PICTURED = {
     "index.html",
     "docs/index.html",
-    "docs/hooks.html",
-    "docs/rebalancing.html",
+    "docs/reference/hooks.html",
+    "docs/guides/rebalancing.html",
     "ARCHITECTURE.html",
     "docs/runbooks/index.html",
     "charts/stowage/index.html",
@@ -176,8 +176,11 @@ class Browser(unittest.TestCase):
         )
 
     def test_search_finds_a_page(self):
-        self.page.goto(self.base + "docs/concepts.html")
-        for words, name in ("Kueue", "docs/kueue.html"), ("StowageTwoLeaders", "docs/runbooks/StowageTwoLeaders.html"):
+        self.page.goto(self.base + "docs/start/concepts.html")
+        for words, name in (
+            ("Kueue", "docs/guides/kueue.html"),
+            ("StowageTwoLeaders", "docs/runbooks/StowageTwoLeaders.html"),
+        ):
             self.page.get_by_role("textbox", name="Search").click()
             self.page.keyboard.type(words)
             result = self.page.locator(f".md-search-result__link[href*='{name}']").first

@@ -218,7 +218,7 @@
 {{- end }}
 
 {{- define "stowage.hookRules" }}
-# Requests tokens of its own account for agents (docs/hooks.md).
+# Requests tokens of its own account for agents (docs/reference/hooks.md).
 - apiGroups: [""]
   resources: [serviceaccounts/token]
   resourceNames: [{{ include "stowage.serviceAccount" . }}]

@@ -43,7 +43,7 @@ spec:
   - name: few-device-claims
     expression: size(object.spec.?resourceClaims.orValue([])) <= 256
   {{- else }}
-  # A request such as nvidia.com/gpu does not show whether a DeviceClass serves it, so such pods are routed (docs/devices.md).
+  # A request such as nvidia.com/gpu does not show whether a DeviceClass serves it, so such pods are routed (docs/guides/devices.md).
   - name: no-device-claims
     expression: >-
       size(object.spec.?resourceClaims.orValue([])) == 0 &&

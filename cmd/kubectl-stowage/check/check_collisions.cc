@@ -1,5 +1,5 @@
 // Collisions between Stowage and other schedulers: those that have happened, and those that a
-// preemption would cause (docs/two-schedulers.md).
+// preemption would cause (docs/guides/two-schedulers.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -179,9 +179,10 @@ void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFind
                    explain::counted(names.size(), "pod"), input::firstFewNames(names)),
        schedulers.empty()
            ? "kubectl describe pod shows the kubelet's message"
-           : fmt::format("{} probably gave away the same capacity. Give competing workloads the "
-                         "same scheduler (docs/two-schedulers.md), and delete the failed pods",
-                         fmt::join(schedulers, " and "))});
+           : fmt::format(
+                 "{} probably gave away the same capacity. Give competing workloads the "
+                 "same scheduler (docs/guides/two-schedulers.md), and delete the failed pods",
+                 fmt::join(schedulers, " and "))});
 }
 
 void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,

@@ -1,5 +1,5 @@
 // The side effects of full nodes: DaemonSets that cannot roll out, and throttled image pulls
-// (docs/placement.md).
+// (docs/guides/placement.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -100,7 +100,7 @@ std::string remedyFor(Obstacle obstacle) {
     return "set maxSurge to 0, because two pods cannot share the port";
   return fmt::format(
       "{}give DaemonSets a PriorityClass above your workloads. To keep cpu and "
-      "memory free from now on, set spareCapacityPercent (docs/placement.md)",
+      "memory free from now on, set spareCapacityPercent (docs/guides/placement.md)",
       obstacle == Obstacle::kSurge ? "set maxSurge to 0, or " : "");
 }
 

@@ -171,7 +171,7 @@ void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
   checkServer(input, out);
   if (input.programs.empty() && !input.programs_unread)
     out.push_back({Severity::kNote, "leader", "no program of Stowage is installed by its chart",
-                   "docs/install.md shows how to install it"});
+                   "docs/start/install.md shows how to install it"});
   for (const InstalledProgram& program : input.programs) {
     checkLeader(input, program, out);
     checkVersion(input, program, out);

@@ -1,4 +1,4 @@
-// Managed clusters that keep Stowage, or a part of it, from working (docs/managed-clusters.md).
+// Managed clusters that keep all or part of Stowage from working (docs/start/managed-clusters.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -40,7 +40,7 @@ void checkAksAutomatic(const CheckInput& input, const snapshot::Snapshot& snapsh
       kAksSchedulerPolicy);
   const char* next =
       "use neither Stowage's scheduler nor routing here; simulate and explain work "
-      "(docs/managed-clusters.md)";
+      "(docs/start/managed-clusters.md)";
   if (input.aks_policy == PolicyEffect::kDenies) {
     const bool in_use = std::ranges::any_of(input.programs, [](const InstalledProgram& program) {
       return program.component == "scheduler";
@@ -49,7 +49,7 @@ void checkAksAutomatic(const CheckInput& input, const snapshot::Snapshot& snapsh
                    "AKS Automatic: " + effect, next});
   } else if (input.aks_policy == PolicyEffect::kNotEnforced) {
     out.push_back({Severity::kNote, kProviderCheck, "AKS Automatic: once it is enforced, " + effect,
-                   "read docs/managed-clusters.md before you route a namespace"});
+                   "read docs/start/managed-clusters.md before you route a namespace"});
   } else if (hosted || input.aks_policy == PolicyEffect::kMayDeny) {
     out.push_back({Severity::kNote, kProviderCheck,
                    "AKS Automatic: with managed system node pools, " + effect, next});
@@ -77,7 +77,7 @@ void checkEksAutoMode(const CheckInput& input, const snapshot::Snapshot& snapsho
   if (automatic == 0) return;
   const char* next =
       "rebalance only NodePools of your own with consolidationPolicy WhenEmpty, and select them "
-      "by rebalancing.nodeSelector (docs/managed-clusters.md)";
+      "by rebalancing.nodeSelector (docs/start/managed-clusters.md)";
   bool contested = false;
   for (const InstalledProgram& program : input.programs) {
     if (!program.rebalancing || program.rebalancing->mode != config::RebalancingMode::kEnabled)

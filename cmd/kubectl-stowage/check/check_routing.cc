@@ -1,5 +1,5 @@
-// Routing (docs/routing.md): which namespaces send their new pods to Stowage, and what keeps them
-// from it.
+// Routing (docs/guides/routing.md): which namespaces send their new pods to Stowage, and what keeps
+// them from it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,7 +16,8 @@ namespace {
 
 constexpr std::string_view kScheduleLabel = "stowage.dev/schedule";
 constexpr std::string_view kRoutedAnnotation = "stowage.dev/routed";
-constexpr const char* kTurnRoutingOn = "set scheduler.routing.enabled=true (docs/routing.md)";
+constexpr const char* kTurnRoutingOn =
+    "set scheduler.routing.enabled=true (docs/guides/routing.md)";
 
 bool selects(const RoutingPolicy& policy, const std::string& ns) {
   return std::ranges::count(policy.excluded, ns) == 0;
@@ -90,7 +91,7 @@ void checkLabelled(const RoutingState& routing, const std::vector<std::string>& 
                    next});
   };
   if (!routing.served) {
-    note("the API server does not serve MutatingAdmissionPolicy", "see docs/routing.md");
+    note("the API server does not serve MutatingAdmissionPolicy", "see docs/guides/routing.md");
   } else if (routing.policies.empty()) {
     note("routing is off", kTurnRoutingOn);
   } else {
@@ -116,7 +117,7 @@ void checkLeftPods(const CheckInput& input, const snapshot::ClusterObjects& obje
                    fmt::format("routed pods wait for {}, which does not run: {}", scheduler,
                                input::firstFewNames(pods)),
                    "start that scheduler, or delete these pods if they have a controller: "
-                   "docs/routing.md has the command"});
+                   "docs/guides/routing.md has the command"});
   }
 }
 

@@ -1,5 +1,5 @@
-// What a user can do about the state of a group. docs/statefulgroup-conditions.md has the same for
-// every condition.
+// What a user can do about the state of a group. docs/reference/statefulgroup-conditions.md has the
+// same for every condition.
 #include <fmt/format.h>
 
 #include <string_view>

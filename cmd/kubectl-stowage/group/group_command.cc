@@ -94,7 +94,7 @@ std::unique_ptr<Command> statusCommand() {
                   "  kubectl stowage status db --watch   # show it again after every change\n"
                   "MIN AVAILABLE: voters of the shard that must stay available.\n"
                   "ALLOWED DISRUPTIONS: pods that a drain or an update may evict now.\n"
-                  "RULE: of the operator, that acts or waits now (docs/planner-rules.md).\n"
+                  "RULE: the rule that the operator applies (docs/reference/planner-rules.md).\n"
                   "REVISION \"2 -> 3\": the pod is at revision 2 and will get revision 3."});
 }
 

@@ -37,7 +37,7 @@ struct ShardReport {
   std::string leader;
   std::string doing;      // what is being done to which member
   std::string waits_for;  // as the operator says
-  std::string rule;       // of the operator, that acts or waits (docs/planner-rules.md)
+  std::string rule;       // of the operator, that acts or waits (docs/reference/planner-rules.md)
   std::vector<MemberReport> members;
 };
 

@@ -159,7 +159,7 @@ std::vector<SavingAction> savingActionsOf(const Answer& answer) {
                                       ? "if you give it the same prices (--price-values)"
                                       : "which chooses the node of each moved pod";
     actions.push_back({.saves = automatic.freed.cost,
-                       .how = "with Stowage's rebalancer (docs/savings.md), " + condition,
+                       .how = "with Stowage's rebalancer (docs/guides/savings.md), " + condition,
                        .flags = "--consolidate",
                        .harm = 1,
                        .overloads_cpu = automatic.overloads_cpu});

@@ -1,4 +1,4 @@
-// Node sizes as JSON. docs/right-size.md describes the fields. Pure functions.
+// Node sizes as JSON. docs/reference/right-size.md describes the fields. Pure functions.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>

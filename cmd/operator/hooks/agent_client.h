@@ -1,6 +1,6 @@
 // AgentClient: calls the agents in members' pods over HTTP, at the addresses of the pods. Each call
-// has a token by which the agent recognises the operator (docs/hooks.md). Thread safety: any
-// thread. Each call blocks its caller for at most the hook's timeout, and while it waits for a
+// has a token by which the agent recognises the operator (docs/reference/hooks.md). Thread safety:
+// any thread. Each call blocks its caller for at most the hook's timeout, and while it waits for a
 // token. HookLimiter limits the number of concurrent calls; calls for roles have a limit of their
 // own. Ownership: tokens, clock and metrics outlive it.
 #pragma once

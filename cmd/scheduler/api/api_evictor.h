@@ -1,6 +1,6 @@
 // ApiEvictor: scheduling's Evictor port over the API server. A victim gets the condition
 // DisruptionTarget and is then deleted with its uid as a precondition, so that a successor of the
-// same name is left alone (upstream deletes by name; docs/deviations.md).
+// same name is left alone (upstream deletes by name; docs/reference/deviations.md).
 // Thread safety: nominate() and evict() from any thread, never block. Ownership: dispatcher and api
 // outlive it.
 #pragma once

@@ -1,7 +1,7 @@
 // ApiObjectWriter: scheduling's ObjectWriter port over the API server: a merge PATCH that carries
 // the resourceVersion of the decision as its precondition, so that it fails with 409 when anything
 // changed the object in between. A patch and not a PUT of the whole object, because only the fields
-// that decide are kept in memory (docs/deviations.md).
+// that decide are kept in memory (docs/reference/deviations.md).
 // Thread safety: write() from any thread, never blocks. Ownership: dispatcher and api outlive it.
 #pragma once
 

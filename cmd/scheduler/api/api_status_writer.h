@@ -1,6 +1,6 @@
 // ApiStatusWriter: scheduling's PodStatusWriter port over the API server: a strategic-merge PATCH
 // of pods/<name>/status that carries metadata.uid, so that it cannot land on a successor of the
-// same name (upstream's can; docs/deviations.md). Patches of one pod that still wait are merged.
+// same name (upstream's can; docs/reference/deviations.md). Waiting patches of one pod are merged.
 // Thread safety: patchStatus() from any thread, never blocks. Ownership: dispatcher, api and the
 // counter outlive it.
 #pragma once

@@ -24,7 +24,7 @@ constexpr const char* kFooter =
     "Examples:\n"
     "  # a single instance for the cluster of your kubeconfig\n"
     "  stowage-scheduler --kubeconfig ~/.kube/config --leader-elect=false\n"
-    "  # in a pod, with a configuration file (docs/configuration.md)\n"
+    "  # in a pod, with a configuration file (docs/reference/configuration.md)\n"
     "  stowage-scheduler --config /etc/stowage/scheduler.yaml\n"
     "  # create a first pod\n"
     "  kubectl run hello --image=nginx "
@@ -86,7 +86,7 @@ void addVersionFlags(CLI::App& app, Options& options, std::vector<std::string>& 
   app.add_option("--feature-gates", gates,
                  "feature gates of kube-scheduler, separated by commas; the flag can be repeated. "
                  "All gates are accepted, and those that change how pods are scheduled take "
-                 "effect (docs/versions.md)")
+                 "effect (docs/reference/versions.md)")
       ->type_name("NAME=true|false")
       ->allow_extra_args(false)
       ->delimiter(',')
@@ -109,15 +109,15 @@ std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv)
          "--config", options.config_file,
          "file with a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1); unknown fields "
          "are errors. The scheduler applies changes of the file while it runs. If the new file is "
-         "wrong, the old configuration stays in use (docs/configuration.md)")
+         "wrong, the old configuration stays in use (docs/reference/configuration.md)")
       ->type_name("FILE");
   program::addOptional(app, "--scheduler-name", options.scheduler_name,
                        "schedulerName of the pods to schedule, if there is a single profile "
                        "(default stowage-scheduler)");
-  app.add_flag(
-         "--resource-claims", options.resource_claims,
-         "allocate the devices of resource claims, if the permissions allow it; with =false "
-         "pods with claims wait, and only scores read the devices (default true; docs/devices.md)")
+  app.add_flag("--resource-claims", options.resource_claims,
+               "allocate the devices of resource claims, if the permissions allow it; with =false "
+               "pods with claims wait, and only scores read the devices (default true; "
+               "docs/guides/devices.md)")
       ->default_str("true")
       ->check(program::trueOrFalse());
   std::vector<std::string> gates;

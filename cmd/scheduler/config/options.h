@@ -1,4 +1,4 @@
-// Options: what was typed. Flags win over the configuration file (docs/flags.md); a flag
+// Options: what was typed. Flags win over the configuration file (docs/reference/flags.md); a flag
 // that was not typed is absent here. Value type.
 #pragma once
 

@@ -37,7 +37,7 @@ std::string topologyKeyOf(const JsonField& object) {
   return {};
 }
 
-// Their operators create one PodGroup for all pods (docs/gangs.md).
+// Their operators create one PodGroup for all pods (docs/guides/gangs.md).
 bool getsPodGroup(std::string_view kind) {
   constexpr std::array<std::string_view, 9> kKinds = {"RayCluster", "RayJob", "RayService",
                                                       "PyTorchJob", "TFJob",  "XGBoostJob",

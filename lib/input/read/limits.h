@@ -1,5 +1,5 @@
 // The limits of what is read. Below them, time and memory grow with the size of the input.
-// docs/cluster-input.md states them.
+// docs/reference/cluster-input.md states them.
 #pragma once
 
 #include <cstddef>

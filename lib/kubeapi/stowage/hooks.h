@@ -1,4 +1,4 @@
-// The words of the contract between the operator and the agent in a member's pod (docs/hooks.md):
+// The protocol between the operator and the agent in a member's pod (docs/reference/hooks.md):
 // GET /v1/role and POST /v1/<verb>, JSON both ways. Pure; answers are hostile input.
 #pragma once
 

@@ -1,6 +1,6 @@
 // BindDelays: decides whether an assumed pod lets another scheduler go first, and for how long.
-// kube-scheduler never waits, so only our side can avoid a collision. docs/two-schedulers.md has
-// the rules. Single-threaded; BindingCycle owns it.
+// kube-scheduler never waits, so only our side can avoid a collision. docs/guides/two-schedulers.md
+// has the rules. Single-threaded; BindingCycle owns it.
 #pragma once
 
 #include <unordered_map>

@@ -1,5 +1,5 @@
-// The lasting reasons for which a pod may not be evicted. The table is in docs/simulate.md. Pure
-// functions.
+// The lasting reasons for which a pod may not be evicted. The table is in docs/guides/simulate.md.
+// Pure functions.
 #pragma once
 
 #include "conventions/pod_marks.h"

@@ -9,7 +9,7 @@ namespace stowage::scheduling {
 namespace {
 
 // An etcd request ends at 1.5 MiB: a pod that names thousands of resources must still get its
-// condition. kube-scheduler does not cut (docs/deviations.md).
+// condition. kube-scheduler does not cut (docs/reference/deviations.md).
 constexpr std::size_t kLongestMessage = std::size_t{64} << 10;
 
 std::string head(std::size_t nodes) {

@@ -1,7 +1,7 @@
 // Nominator: all reservations (reservation.h), by node. A nomination of ours counts from the
 // decision on, and older states that the watch still shows do not end it. Single-threaded.
 // Source of the semantics: kube-scheduler backend/queue/nominator.go, v1.36.3, which ignores the
-// pods of other schedulers (docs/deviations.md).
+// pods of other schedulers (docs/reference/deviations.md).
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SurgePods recognises the extra pod that a ReplicaSet creates for a released pod
-// (docs/start-first.md). The workload has all its replicas without that pod, so the pod must not
-// preempt other workloads. Only the scheduling thread uses this class.
+// (docs/guides/start-first.md). The workload has all its replicas without that pod, so the pod must
+// not preempt other workloads. Only the scheduling thread uses this class.
 #pragma once
 
 #include <optional>

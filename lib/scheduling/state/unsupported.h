@@ -1,5 +1,5 @@
 // unsupportedFeature: what a pod uses that this version cannot honour. Such a pod is refused by
-// name and never placed by ignoring it. Pure. See docs/deviations.md.
+// name and never placed by ignoring it. Pure. See docs/reference/deviations.md.
 #pragma once
 
 #include <optional>

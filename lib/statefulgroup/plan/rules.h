@@ -1,6 +1,6 @@
 // The rules by which the operator plans a shard. planShard() applies all of them, from the first to
-// the last; docs/planner-rules.md shows the table. A new rule is a function in the file of its job
-// and a row in rules.cc.
+// the last; docs/reference/planner-rules.md shows the table. A new rule is a function in the file
+// of its job and a row in rules.cc.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // MemberHooks: asks the agents of members around a disruption, by HTTP or by annotation, and judges
-// their answers. Belongs to one reconcile; not thread safe. docs/hooks.md is the contract.
+// their answers. Belongs to one reconcile; not thread safe. See docs/reference/hooks.md.
 #pragma once
 
 #include <chrono>

@@ -1,4 +1,4 @@
-// Adds stowage-agent to a pod (docs/agent.md). Part of render version 2. Private to
+// Adds stowage-agent to a pod (docs/guides/agent.md). Part of render version 2. Private to
 // lib/statefulgroup. Pure.
 //
 //   init container  stowage-agent-install   the agent's image; copies the program to /stowage/bin

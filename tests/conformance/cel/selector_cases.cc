@@ -15,7 +15,7 @@ namespace {
 // `$x` is one of the alternatives of rule x, which semicolons separate. A capital letter may also
 // become its small one, and does so at the greatest depth.
 // Go walks a map in random order, so loops over maps have bodies that cannot fail.
-// The other differences in docs/device-selectors.md are left out as well.
+// The other differences in docs/reference/device-selectors.md are left out as well.
 const std::map<char, std::string_view> kGrammar = {
     // A selector gives only a bool, so `=` shows other values in the error about a missing key.
     {'^',

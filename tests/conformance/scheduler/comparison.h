@@ -22,7 +22,7 @@ struct Difference {
 std::optional<Difference> compareAnswers(const nlohmann::json& upstream, const nlohmann::json& ours,
                                          bool preemption = true);
 
-// A documented deviation (docs/deviations.md) that a question runs into.
+// A documented deviation (docs/reference/deviations.md) that a question runs into.
 struct Mask {
   std::string name;  // empty: none
   // What is not comparable.

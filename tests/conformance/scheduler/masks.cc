@@ -1,4 +1,4 @@
-// Documented deviations that make a case incomparable (docs/deviations.md).
+// Documented deviations that make a case incomparable (docs/reference/deviations.md).
 #include <set>
 
 #include "conformance/scheduler/comparison.h"

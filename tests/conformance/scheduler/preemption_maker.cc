@@ -12,8 +12,8 @@ namespace {
 
 using nlohmann::json;
 
-// No two pods started together: which of them stays is a deviation (docs/deviations.md). At most
-// one has not started: upstream takes the time of each look for such a pod.
+// No two pods started together: which of them stays is a deviation (docs/reference/deviations.md).
+// At most one has not started: upstream takes the time of each look for such a pod.
 void startApart(Dice& dice, json& placed) {
   for (std::size_t i = 0; i < placed.size(); ++i) {
     placed[i]["status"]["startTime"] =

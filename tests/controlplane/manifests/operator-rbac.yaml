@@ -137,7 +137,7 @@ metadata:
   name: stowage-operator-hooks
   namespace: stowage-system
 rules:
-# Requests tokens of its own account for agents (docs/hooks.md).
+# Requests tokens of its own account for agents (docs/reference/hooks.md).
 - apiGroups: [""]
   resources: [serviceaccounts/token]
   resourceNames: [stowage-operator]

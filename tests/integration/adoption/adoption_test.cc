@@ -1,4 +1,4 @@
-// What docs/statefulgroup.md tells people to do: taking over what others left, the example.
+// What docs/guides/statefulgroup.md tells people to do: taking over what others left, the example.
 #include <gmock/gmock.h>
 
 #include "integration/operator/operator_world.h"

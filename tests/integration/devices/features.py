@@ -101,7 +101,7 @@ def opaque_config(team):
     team.gets(team.pod("worker", want(), want(CHANNEL), config=config), "gpu-0 channel-0")
     team.gets(team.pod("guest", claims=team.items("resourceclaims")), "gpu-0 channel-0")
     if team.scheduler == DEFAULT:
-        # docs/deviations.md: Stowage's allocation lacks the keys whose value is null.
+        # docs/reference/deviations.md: Stowage's allocation lacks the keys whose value is null.
         parts = (text.partition('"allocation":') for text in team.seen)
         team.seen = [spec + key + re.sub(r' *"interval": null,\n', "", status) for spec, key, status in parts]
     team.delete("pods")
@@ -214,7 +214,7 @@ def binding_conditions(team):
 def class_comes_later(team):
     team.waits(team.pod("pod", want(team.name)), "does not exist")
     if team.scheduler == DEFAULT:
-        # docs/deviations.md: after a rejection in PreFilter, Stowage's message does not mention preemption.
+        # docs/reference/deviations.md: after a rejection in PreFilter, Stowage's message does not mention preemption.
         team.seen = [re.sub(r'(does not exist\.)[^"]*', r"\1", text) for text in team.seen]
     team.create(f"{RESOURCE}/deviceclasses", team.name, {})
     team.gets("pod", "gpu-0")

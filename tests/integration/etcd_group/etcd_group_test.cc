@@ -56,7 +56,7 @@ class EtcdGroupIt : public EtcdGroupWorld {
     awaitRest(kGroup);
   }
 
-  // The node is off, and somebody who knows says so (docs/statefulgroup-volumes.md, Lost nodes).
+  // The node is off, and its owner says so (docs/guides/statefulgroup-volumes.md, Lost nodes).
   void loseTheNodeOf(const std::string& member) {
     const std::string node = nodeOf(member);
     const std::string before = uids(kGroup).at(member);

@@ -26,7 +26,7 @@ class AgentWorld : public OperatorWorld {
   }
 
   // The answer of the pod's agent: "yes" (200), "" (none), "wait: reason" (202), or another reason
-  // (409). docs/hooks.md has the verbs. By default all answers are "yes".
+  // (409). docs/reference/hooks.md has the verbs. By default all answers are "yes".
   using Answers = std::function<std::string(const std::string& verb, const std::string& pod)>;
   void answer(Answers answers);
   // The requests to the agents since the last call, in order: "switchover db-0-2".

@@ -116,7 +116,7 @@ TEST_F(GroupLifeIt, WithoutChangesNothingIsWrittenNotEvenAfterARestart) {
   EXPECT_THAT(operator_->get("/flagz", token).body, HasSubstr("\nresync-period-seconds=1\n"));
   EXPECT_THAT(operator_->get("/statusz", token).body, HasSubstr("stowage-operator statusz"));
   // What is served is documented.
-  std::ifstream file(sourcePath("docs/metrics.md"));
+  std::ifstream file(sourcePath("docs/reference/metrics.md"));
   const std::string docs{std::istreambuf_iterator<char>(file), {}};
   std::istringstream lines(operator_->get("/metrics", token).body);
   int families = 0;
@@ -125,7 +125,7 @@ TEST_F(GroupLifeIt, WithoutChangesNothingIsWrittenNotEvenAfterARestart) {
     const std::string name = line.substr(7, line.find(' ', 7) - 7);
     ++families;
     EXPECT_NE(docs.find("`" + name + "`"), std::string::npos)
-        << name << " is not in docs/metrics.md";
+        << name << " is not in docs/reference/metrics.md";
   }
   EXPECT_GT(families, 30);
   EXPECT_EQ(operator_->metric("stowage_shard_headroom_min{group=\"db\",namespace=\"" + ns_ + "\"}",

@@ -13,7 +13,7 @@ APIS = {
     "poddisruptionbudgets": "/apis/policy/v1",
     "resourceclaims": "/apis/resource.k8s.io/v1",
 }
-DEVIATIONS = (ROOT / "docs/deviations.md").read_text()
+DEVIATIONS = (ROOT / "docs/reference/deviations.md").read_text()
 NUMBERS = itertools.count()
 
 
@@ -39,7 +39,7 @@ class Case(unittest.TestCase):
         self.enter_new_namespace()
 
     def differs(self, deviation, *, kube, stowage):
-        self.assertTrue(deviation in DEVIATIONS, f"docs/deviations.md lacks: {deviation}")
+        self.assertTrue(deviation in DEVIATIONS, f"docs/reference/deviations.md lacks: {deviation}")
         return stowage if self.side.is_stowage else kube
 
     def deviates(self, deviation):

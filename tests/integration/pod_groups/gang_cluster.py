@@ -20,7 +20,7 @@ SERVES_POD_GROUPS = chart.minor_version() >= 37
 
 def examples(page):
     """The documents of its YAML blocks."""
-    blocks = re.findall(r"```yaml\n(.*?)```", (chart.ROOT / "docs" / page).read_text(), re.DOTALL)
+    blocks = re.findall(r"```yaml\n(.*?)```", (chart.ROOT / "docs/guides" / page).read_text(), re.DOTALL)
     return [item for block in blocks for item in yaml.safe_load_all(block)]
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""docs/kueue.md with the real Kueue and its webhooks for Jobs. Needs Go, to build Kueue.
+"""docs/guides/kueue.md with the real Kueue and its webhooks for Jobs. Needs Go, to build Kueue.
 
 tests/integration/pod_groups/kueue_test.py BUILD
 """

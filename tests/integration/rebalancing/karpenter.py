@@ -106,7 +106,7 @@ def start(cluster, nodes, launch=True):
 
 
 def remove_empty_nodes(cluster):
-    """The command of docs/savings.md."""
+    """The command of docs/guides/savings.md."""
     disruption = {"consolidationPolicy": "WhenEmpty", "consolidateAfter": "30s"}
     run(
         cluster.kubectl,

@@ -10,7 +10,7 @@ tests/integration/recipes/faults_test.py BUILD [Faults | ValkeyAlone | FormerVal
   STOWAGE_RECIPES_SEED      of the schedule (default 1)
   STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
 
-docs/benchmarks.md says what the simulated nodes cannot show.
+docs/background/benchmarks.md says what the simulated nodes cannot show.
 """
 
 import contextlib

@@ -11,7 +11,7 @@ namespace stowage::testing {
 
 using Json = nlohmann::json;
 
-// A text that is another one on purpose: a line of docs/deviations.md.
+// A text that is another one on purpose: a line of docs/reference/deviations.md.
 struct Deviation {
   std::string line;  // words of that document
   std::string kube;  // what kube-scheduler's side says

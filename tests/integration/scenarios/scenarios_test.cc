@@ -2,7 +2,7 @@
 // kube-scheduler and, on another one, by the real stowage-scheduler with the same configuration.
 // Each side must come to what the scenario expects, and both to the same: nodes, conditions with
 // their messages, nominations, events, victims, claims and volumes. What differs on purpose is
-// named in the scenario with its line of docs/deviations.md; it must be found, and it is counted.
+// named in the scenario with its line of docs/reference/deviations.md; that line must exist.
 //
 // Between two steps a pod may be tried on what one watch tells and another does not yet, by either
 // scheduler and not by the other, and the event of that stays. So a difference in events, and in
@@ -93,7 +93,7 @@ const std::vector<Scenario>& scenarios() {
 }
 
 std::string deviationsDocument() {
-  std::ifstream file(sourcePath("docs/deviations.md"));
+  std::ifstream file(sourcePath("docs/reference/deviations.md"));
   std::stringstream text;
   text << file.rdbuf();
   return text.str();
@@ -178,7 +178,7 @@ void checkDeviations(const Scenario& scenario, const Side::Seen& upstream) {
   for (std::size_t i = 0; i < scenario.deviations.size(); ++i) {
     const Deviation& known = scenario.deviations[i];
     EXPECT_NE(document.find(known.line), std::string::npos)
-        << "docs/deviations.md does not say: " << known.line;
+        << "docs/reference/deviations.md does not say: " << known.line;
     EXPECT_TRUE(upstream.deviations[i] > 0 || known.kube.empty())
         << "kube-scheduler no longer says: " << known.kube;
     seen += upstream.deviations[i] > 0 ? 1 : 0;

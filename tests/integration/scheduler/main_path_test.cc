@@ -307,7 +307,7 @@ TEST_F(SchedulerOnRealApi, MetricsNeedATokenWithTheRight) {
   EXPECT_TRUE(waitFor([&] { return scheduler.get("/metrics", token).status == 200; }, 20s, 500ms));
   EXPECT_TRUE(scheduler.metric("scheduler_pending_pods{queue=\"active\"}", token).has_value());
 
-  std::ifstream file(sourcePath("docs/metrics.md"));
+  std::ifstream file(sourcePath("docs/reference/metrics.md"));
   const std::string docs((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
   std::istringstream lines(scheduler.get("/metrics", token).body);
   int families = 0;
@@ -315,7 +315,7 @@ TEST_F(SchedulerOnRealApi, MetricsNeedATokenWithTheRight) {
     std::istringstream words(rest);
     if (hash != "#" || !(words >> kind >> name) || kind != "TYPE") continue;
     ++families;
-    EXPECT_THAT(docs, HasSubstr("`" + name + "`")) << "not in docs/metrics.md";
+    EXPECT_THAT(docs, HasSubstr("`" + name + "`")) << "not in docs/reference/metrics.md";
   }
   EXPECT_GT(families, 30);
 }

@@ -1,6 +1,6 @@
 // The metrics of kube-scheduler itself, scraped after it has placed, refused and preempted, beside
 // those of stowage-scheduler after the same: families of one name have the same type, labels and
-// buckets, and what only kube-scheduler has is on docs/metrics.md.
+// buckets, and what only kube-scheduler has is on docs/reference/metrics.md.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -91,9 +91,9 @@ Families familiesIn(const std::string& page) {
   return families;
 }
 
-// What docs/metrics.md says that only kube-scheduler has: names, or beginnings of them with a star.
+// What docs/reference/metrics.md says that only kube-scheduler has: names, or prefixes and a star.
 bool isToldToBeMissing(const std::string& family) {
-  std::ifstream file(sourcePath("docs/metrics.md"));
+  std::ifstream file(sourcePath("docs/reference/metrics.md"));
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   const std::size_t begin = page.find("These metrics of kube-scheduler do not exist:");
   EXPECT_NE(begin, std::string::npos);
@@ -194,7 +194,8 @@ TEST_F(UpstreamMetrics, HaveTheSameTypesLabelsAndBucketsHere) {
     } else if (name == "rest_client_rate_limiter_duration_seconds") {
       continue;  // it begins here when a limit is set
     } else if (name.starts_with("scheduler_") || name.starts_with("rest_client_")) {
-      EXPECT_TRUE(isToldToBeMissing(name)) << name << " is neither here nor on docs/metrics.md";
+      EXPECT_TRUE(isToldToBeMissing(name))
+          << name << " is neither here nor on docs/reference/metrics.md";
     }
   }
   std::vector<std::string> not_compared;

@@ -7,7 +7,7 @@
 
 namespace stowage::testing {
 
-// "docs/metrics.md" in full.
+// "docs/reference/metrics.md" in full.
 std::string sourcePath(std::string_view file);
 // "cmd/operator/stowage-operator" in full.
 std::string builtPath(std::string_view file);

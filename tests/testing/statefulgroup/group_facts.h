@@ -17,7 +17,7 @@ bool hasEnded(const nlohmann::json& pod);
 bool isStopping(const nlohmann::json& group);
 
 // How many of the voters must stay available during voluntary disruptions: the table under "Quorum
-// and disruption budgets" in docs/statefulgroup.md.
+// and disruption budgets" in docs/guides/statefulgroup.md.
 int floorIn(const nlohmann::json& spec, int voters);
 
 // A pod of a shard as a judge sees it.

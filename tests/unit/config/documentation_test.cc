@@ -1,4 +1,4 @@
-// What docs/configuration.md says is what the code does.
+// What docs/reference/configuration.md says is what the code does.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -16,7 +16,7 @@ namespace {
 using ::testing::HasSubstr;
 
 std::string documentation() {
-  std::ifstream file(stowage::testing::sourcePath("docs/configuration.md"));
+  std::ifstream file(stowage::testing::sourcePath("docs/reference/configuration.md"));
   std::stringstream text;
   text << file.rdbuf();
   return text.str();

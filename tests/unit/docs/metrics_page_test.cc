@@ -1,5 +1,5 @@
-// docs/metrics.md: its tables are written from what both programs register when they are wired.
-// STOWAGE_WRITE_DOCS=1 (make docs) writes them anew; otherwise a difference fails.
+// docs/reference/metrics.md: its tables are written from what both programs register when they are
+// wired. STOWAGE_WRITE_DOCS=1 (make docs) writes them anew; otherwise a difference fails.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
@@ -23,7 +23,7 @@ namespace {
 using Described = serving::MetricsRegistry::Described;
 using Families = std::map<std::string, Described>;
 
-constexpr const char* kPage = "docs/metrics.md";
+constexpr const char* kPage = "docs/reference/metrics.md";
 
 std::string readAll(const std::string& path) {
   std::ifstream file(path);
@@ -171,7 +171,8 @@ TEST(MetricsPage, IsWhatTheProgramsRegister) {
     std::ofstream(path) << fresh;
     return;
   }
-  EXPECT_TRUE(fresh == page) << "docs/metrics.md is not current: make docs writes its tables anew";
+  EXPECT_TRUE(fresh == page)
+      << "docs/reference/metrics.md is not current: make docs writes its tables anew";
 }
 
 // What both have is one family in a cluster where both are scraped.

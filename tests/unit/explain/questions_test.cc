@@ -244,7 +244,7 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   EXPECT_EQ(found.ranking[0].node, "n2");
 }
 
-// docs/scores.md names the terms.
+// docs/reference/scores.md names the terms.
 TEST_F(Questions, WhichTermsOfPackingMadeTheCost) {
   const std::string lead = "The cost of n1 for Packing (lower is better): ";
   add(node("n1"));
@@ -330,7 +330,7 @@ TEST_F(Questions, NoFreeResourcesAreCountedIfNoNodeWasTried) {
   EXPECT_THAT(explainPod("db").sentence, ::testing::EndsWith("\"missing\" not found"));
 }
 
-// docs/explain.md promises them.
+// docs/guides/explain.md promises them.
 TEST_F(Questions, JsonKeepsItsFields) {
   add(node("n1"));
   add(makePod("placed").cpu("3").node("n1"));

@@ -1,5 +1,5 @@
 // selectByHash: how many keys move, and how even the load is. The figures are those of
-// docs/scores.md.
+// docs/reference/scores.md.
 #include "placement/consistent_hash/consistent_hash.h"
 
 #include <gtest/gtest.h>

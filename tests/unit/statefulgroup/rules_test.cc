@@ -19,7 +19,7 @@ using statefulgroup::shardRules;
 // With STOWAGE_UPDATE_GOLDEN=1 in the environment the page is written instead of compared.
 TEST(PlannerRules, AreDocumented) {
   const std::string begin = "<!-- rules: begin, written by stowage_statefulgroup_test -->\n";
-  const std::string path = sourcePath("docs/planner-rules.md");
+  const std::string path = sourcePath("docs/reference/planner-rules.md");
   std::ifstream file(path);
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   const std::size_t from = page.find(begin);

@@ -179,8 +179,8 @@ TEST_F(OtlpExporterTest, WantsTheConfiguredShare) {
   EXPECT_FALSE(exporter_->wants());
 }
 
-// Trust is what SSL_CERT_FILE names, as docs/logs-and-traces.md says of the image, which has no
-// authorities of its own.
+// Trust is what SSL_CERT_FILE names, as docs/guides/logs-and-traces.md says of the image, which has
+// no authorities of its own.
 class HttpsCollectorTest : public OtlpExporterTest {
  protected:
   // The environment is read once, before there are threads.

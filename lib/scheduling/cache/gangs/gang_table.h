@@ -17,7 +17,7 @@
 
 namespace stowage::scheduling {
 
-// What differs between the APIs. docs/gangs.md has the same table.
+// What differs between the APIs. docs/guides/gangs.md has the same table.
 struct GangRules {
   bool waits_for_every_gate = false;  // else a member with a scheduling gate does not count
   bool counts_completed = true;       // else new members always wait for the whole minimum

@@ -1,4 +1,4 @@
-// Which gang a pod belongs to, by the labels and annotations that docs/gangs.md lists. Pure.
+// Which gang a pod belongs to, by the labels and annotations that docs/guides/gangs.md lists. Pure.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@
 
 namespace stowage::scheduling {
 
-// See docs/configuration.md.
+// See docs/reference/configuration.md.
 struct ConsistentHashArgs {
   enum class Key : std::uint8_t { kOwner, kLabel, kImage };
 

@@ -82,7 +82,7 @@ bool NodeAffinity::queueingHint(const Shape& shape, const ClusterEvent& event) c
   if (check(shape, *event.node, 0).fit != placement::Fit::kFits) return false;
   if (event.old_node == nullptr) return true;
   // Upstream asks only about the pod's own affinity here, and sleeps through a label that the
-  // profile's affinity waits for (docs/deviations.md).
+  // profile's affinity waits for (docs/reference/deviations.md).
   const kubeapi::Labels& before = event.old_node->meta.labels;
   const Symbol& name = event.node->info.name;
   return !added_.matches(before, name) || !shape.required_nodes.matches(before, name);

@@ -171,7 +171,7 @@ bool NodeResourcesFit::queueingHint(const Shape& shape, const ClusterEvent& even
     return true;
   }
   // Upstream wakes every pod here; one that still does not fit this node would only fail again
-  // (docs/deviations.md).
+  // (docs/reference/deviations.md).
   return event.resource == EventResource::kAssignedPod &&
          check(shape, *event.node, 0).fit == placement::Fit::kFits;
 }

@@ -1,4 +1,4 @@
-// The arguments of Packing: see docs/configuration.md. Plain values.
+// The arguments of Packing: see docs/reference/configuration.md. Plain values.
 #pragma once
 
 #include <cstdint>

@@ -20,7 +20,7 @@ namespace stowage::scheduling {
 
 class PriceTable;
 
-// See docs/configuration.md.
+// See docs/reference/configuration.md.
 struct PriceArgs {
   using Table = std::map<std::string, double, std::less<>>;
   Table resources;  // for a core, a GiB or one of an extended resource; others have their default

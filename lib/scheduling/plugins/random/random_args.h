@@ -12,7 +12,7 @@ namespace stowage::scheduling {
 inline constexpr const char* kFewestPodsPerCapacity = "FewestPodsPerCapacity";
 inline constexpr const char* kFewestPods = "FewestPods";
 
-// See docs/configuration.md.
+// See docs/reference/configuration.md.
 struct RandomArgs {
   std::int64_t d = 2;                         // nodes drawn for each pod
   std::int64_t seed = 0;                      // another seed, other nodes

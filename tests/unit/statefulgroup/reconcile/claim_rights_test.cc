@@ -110,7 +110,7 @@ TEST_F(ClaimRights, AStatefulSetThatIsScaledToZeroKeepsItsClaims) {
   EXPECT_THAT(events.lines, Contains(HasSubstr("Warning NameConflict claim data-db-0")));
   EXPECT_THAT(pods(), IsEmpty());
   for (const std::string& name : claims()) EXPECT_FALSE(isOwned(name)) << name;
-  // The way that docs/migration.md shows.
+  // The way that docs/guides/migration.md shows.
   sets.remove("db", SimulatedStatefulSets::Cascade::kOrphan);
   again();
   EXPECT_EQ(condition("Ready"), "True/AllReady");

@@ -1,5 +1,5 @@
-// What docs/gitops.md promises. The health script of that page runs in Lua 5.1, the language of
-// Argo CD's interpreter, on groups as the operator leaves them.
+// What docs/guides/gitops.md promises. The health script of that page runs in Lua 5.1, the language
+// of Argo CD's interpreter, on groups as the operator leaves them.
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -27,7 +27,7 @@ std::string asLua(const Json& value) {
 }
 
 std::string healthScript() {
-  std::ifstream file(sourcePath("docs/gitops.md"));
+  std::ifstream file(sourcePath("docs/guides/gitops.md"));
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   const std::string key = "resource.customizations.health.stowage.dev_StatefulGroup: |\n";
   const std::size_t begin = page.find(key) + key.size();
