@@ -247,9 +247,10 @@ func runRoom(r *room, output *os.File) (command *exec.Cmd, ended chan struct{}, 
 	started := make(chan struct{})
 	ended = make(chan struct{})
 	go func() {
-		runtime.LockOSThread()
-		defer runtime.UnlockOSThread()
-		command, err = r.start(output)
+		runtime.LockOSThread() // The thread stays locked, because it may be in the pod's network.
+		if err = enterNetwork(r.network); err == nil {
+			command, err = r.start(output)
+		}
 		close(started)
 		if err == nil {
 			command.Wait()
@@ -270,7 +271,8 @@ func (c *container) room(spec *core.Container, words []string) (*room, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &room{Folder: filepath.Join(c.worker.dir, "roots", c.name), Image: files, Dir: "/", Env: env, User: c.user(spec)}
+	r := &room{Folder: filepath.Join(c.worker.dir, "roots", c.name), Image: files, Dir: "/", Env: env, User: c.user(spec),
+		network: c.worker.network}
 	if len(spec.Command) == 0 {
 		r.Words = []string{filepath.Base(files[0].Path)}
 	}

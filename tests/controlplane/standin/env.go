@@ -17,6 +17,9 @@ func (c *container) environment(spec *core.Container) ([]string, map[string]stri
 	if err != nil {
 		return nil, nil, err
 	}
+	if gateway := c.worker.fleet.gateway; gateway != "" {
+		host = gateway
+	}
 	values := map[string]string{}
 	all := []string{"PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin", "HOSTNAME=" + c.worker.name, "HOME=/",
 		"KUBERNETES_SERVICE_HOST=" + host, "KUBERNETES_SERVICE_PORT=" + port}

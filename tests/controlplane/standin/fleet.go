@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"log"
+	"maps"
 	"net"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -32,6 +34,7 @@ type fleet struct {
 	images  map[string][]mount
 	server  string // HOST:PORT of the API server
 	ipv6    string // the prefix of the pods' addresses; empty: they have IPv4
+	gateway string // if set, each pod has its own network namespace
 	names   *names
 	factory informers.SharedInformerFactory
 	// From a watch: nearly every pod has one, and looks at it each second.
@@ -99,6 +102,7 @@ func (f *fleet) control() http.Handler {
 	mux.HandleFunc("POST /nodes/{name}/restore", func(w http.ResponseWriter, r *http.Request) {
 		answer(w, f.restore(r.PathValue("name")))
 	})
+	mux.HandleFunc("GET /containers/{namespace}/{pod}/{name}", f.inspect)
 	return mux
 }
 
@@ -141,12 +145,13 @@ func (f *fleet) see(pod *core.Pod) {
 
 // start: with the mutex held.
 func (f *fleet) start(pod *core.Pod) {
-	w := newWorker(f, pod, f.address())
+	w := newWorker(f, pod, f.address(pod.Spec.NodeName))
 	f.workers[pod.UID] = w
 	f.wait.Add(1)
 	go func() {
 		defer f.wait.Done()
 		w.run()
+		w.network.Close()
 		f.mutex.Lock()
 		defer f.mutex.Unlock()
 		// One that ran to its end is remembered until the pod is gone: the watch may still tell of it as it was. One that
@@ -161,8 +166,12 @@ func (f *fleet) start(pod *core.Pod) {
 
 // address: of 127.64.0.0 and on, away from 127.0.0.1, where the control plane listens; where exactly depends on the
 // process, so that two of them do not meet.
-func (f *fleet) address() string {
+func (f *fleet) address(node string) string {
 	f.next++
+	if f.gateway != "" {
+		subnet := 128 + slices.Index(slices.Sorted(maps.Keys(f.nodes)), node)
+		return fmt.Sprintf("10.%d.%d.%d", subnet, f.next/250%250, f.next%250+1)
+	}
 	if f.ipv6 != "" {
 		return fmt.Sprintf("%s%x", f.ipv6, 0x100+f.next)
 	}

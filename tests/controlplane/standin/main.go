@@ -8,6 +8,8 @@
 //   - A pod has an address of its own in 127.0.0.0/8 (status.podIP), in the one network of the machine: what listens on all
 //     addresses collides with its neighbours. Services are names of their ready pods, without a proxy: their ports are
 //     those of the containers.
+//   - With -gateway, each pod has its own network namespace instead, and each node a /16 in 10.128.0.0/9 (network.go).
+//     This adds links and routes, so run the stand-in in a network namespace of its own.
 //   - An image is a set of programs of this machine (-image NAME=FILE,...); the first one is its entrypoint.
 //     PATH:FILE shows a file or folder at that path.
 //   - Claims of a class with provisioner standin.stowage.dev get a folder (provision.go). All nodes see it, as they see a
@@ -20,6 +22,7 @@
 //
 // POST /nodes/NAME/partition on -control: the node no longer talks to the API server. kill: its processes end as well.
 // freeze: they stop instead. restore brings it back. signals.go does the same to one container.
+// GET /containers/NAMESPACE/POD/CONTAINER describes a running container (inspect.go).
 // GET /readyz answers 200 when all nodes are registered.
 package main
 
@@ -40,8 +43,8 @@ import (
 )
 
 type options struct {
-	kubeconfig, root, control, ipv6 string
-	nodes, images                   list
+	kubeconfig, root, control, ipv6, gateway string
+	nodes, images                            list
 }
 
 // list is a flag that may be given many times.
@@ -59,6 +62,7 @@ func main() {
 	flag.StringVar(&o.root, "root", "", "folder of logs, of what pods see of /etc, and of volumes")
 	flag.StringVar(&o.control, "control", "127.0.0.1:0", "address to be told on which nodes to lose")
 	flag.StringVar(&o.ipv6, "ipv6", "", "a prefix such as fd00:: whose addresses are local: pods get those")
+	flag.StringVar(&o.gateway, "gateway", "", "a local IPv4 address of the API server: each pod gets a network namespace that is routed through it")
 	flag.Var(&o.nodes, "node", "NAME[,LABEL=VALUE...]: a node to play (repeatable)")
 	flag.Var(&o.images, "image", "NAME=[PATH:]FILE[,...]: the programs of an image, and its other files and folders (repeatable)")
 	flag.Parse()
@@ -104,7 +108,7 @@ func run(o options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	fleet := newFleet(ctx, client, root, images, serverOf(config))
-	fleet.ipv6 = o.ipv6
+	fleet.ipv6, fleet.gateway = o.ipv6, o.gateway
 	for _, entry := range o.nodes {
 		if err := fleet.addNode(entry); err != nil {
 			return err

@@ -103,23 +103,23 @@ func (n *names) run(ctx context.Context) {
 
 // write replaces the file as a whole: who reads it meanwhile sees the old or the new one.
 func (n *names) write(namespace string) error {
-	pods, err := n.pods.Pods(namespace).List(labels.Everything())
+	pods, err := n.pods.List(labels.Everything())
 	if err != nil {
 		return err
 	}
-	services, err := n.services.Services(namespace).List(labels.Everything())
+	services, err := n.services.List(labels.Everything())
 	if err != nil {
 		return err
 	}
 	file := filepath.Join(n.root, namespace, "hosts")
-	if err := os.WriteFile(file+".new", []byte(hosts(pods, services)), 0o644); err != nil {
+	if err := os.WriteFile(file+".new", []byte(hosts(namespace, pods, services)), 0o644); err != nil {
 		return err
 	}
 	return os.Rename(file+".new", file)
 }
 
-// hosts is the text of /etc/hosts for the pods and Services of one namespace.
-func hosts(pods []*core.Pod, services []*core.Service) string {
+// hosts is the text of /etc/hosts in one namespace. Only the names of that namespace have the shortest form.
+func hosts(namespace string, pods []*core.Pod, services []*core.Service) string {
 	lines := []string{"127.0.0.1 localhost"}
 	for _, s := range services {
 		if len(s.Spec.Selector) == 0 {
@@ -129,12 +129,12 @@ func hosts(pods []*core.Pod, services []*core.Service) string {
 		for _, p := range pods {
 			told := p.Status.PodIP != "" && (s.Spec.PublishNotReadyAddresses || isReady(p))
 			over := p.Status.Phase == core.PodSucceeded || p.Status.Phase == core.PodFailed
-			if !told || over || !selector.Matches(labels.Set(p.Labels)) {
+			if !told || over || p.Namespace != s.Namespace || !selector.Matches(labels.Set(p.Labels)) {
 				continue
 			}
-			lines = append(lines, fmt.Sprintf("%s %s", p.Status.PodIP, forms(s.Name, s.Namespace)))
+			lines = append(lines, fmt.Sprintf("%s %s", p.Status.PodIP, forms(s.Name, s.Namespace, namespace)))
 			if p.Spec.Hostname != "" && p.Spec.Subdomain == s.Name {
-				lines = append(lines, fmt.Sprintf("%s %s", p.Status.PodIP, forms(p.Spec.Hostname+"."+s.Name, s.Namespace)))
+				lines = append(lines, fmt.Sprintf("%s %s", p.Status.PodIP, forms(p.Spec.Hostname+"."+s.Name, s.Namespace, namespace)))
 			}
 		}
 	}
@@ -142,9 +142,13 @@ func hosts(pods []*core.Pod, services []*core.Service) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-func forms(name, namespace string) string {
+func forms(name, namespace, seenFrom string) string {
 	long := name + "." + namespace
-	return strings.Join([]string{long + ".svc.cluster.local", long + ".svc", long, name}, " ")
+	all := []string{long + ".svc.cluster.local", long + ".svc", long}
+	if namespace == seenFrom {
+		all = append(all, name)
+	}
+	return strings.Join(all, " ")
 }
 
 func isReady(pod *core.Pod) bool {

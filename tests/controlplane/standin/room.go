@@ -24,6 +24,8 @@ type room struct {
 	Dir    string
 	Words  []string
 	Env    []string
+
+	network *os.File
 }
 
 type mount struct {

@@ -60,14 +60,18 @@ func (f *fleet) containersThat(match func(*container) bool) (found []*container)
 	return found
 }
 
+func (f *fleet) containersNamed(namespace, pod, name string) []*container {
+	return f.containersThat(func(c *container) bool {
+		return c.worker.namespace == namespace && c.worker.name == pod && c.name == name
+	})
+}
+
 func (f *fleet) signalContainer(namespace, pod, name, verb string) error {
 	signal, known := signals[verb]
 	if !known {
 		return fmt.Errorf("no verb %q", verb)
 	}
-	for _, c := range f.containersThat(func(c *container) bool {
-		return c.worker.namespace == namespace && c.worker.name == pod && c.name == name
-	}) {
+	for _, c := range f.containersNamed(namespace, pod, name) {
 		c.signal(signal)
 	}
 	return nil

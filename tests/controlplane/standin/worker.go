@@ -29,6 +29,7 @@ type worker struct {
 	asked                 sync.Once
 	began                 meta.Time
 	volumes               *volumes
+	network               *os.File     // its network namespace, if it has one
 	containers            []*container // init containers first
 	secrets               sync.Map     // values of environment variables, by SECRET/KEY
 
@@ -174,6 +175,13 @@ func (w *worker) launch(ctx context.Context) {
 	if err := os.MkdirAll(w.dir, 0o755); err != nil {
 		w.fail(err.Error())
 		return
+	}
+	if w.fleet.gateway != "" {
+		var err error
+		if w.network, err = podNetwork(w.ip, w.fleet.gateway); err != nil {
+			w.fail(err.Error())
+			return
+		}
 	}
 	if !w.prepareVolumes(ctx) {
 		return

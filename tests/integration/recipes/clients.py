@@ -1,10 +1,14 @@
-"""For each system a connection that writes a number durably, and reads all numbers back. Failures are exceptions."""
+"""For each system a connection that writes a number durably, and reads all numbers back. Failures are exceptions.
+
+Valkey and PostgreSQL refuse to read from a replica, which may lag, unless the caller allows it.
+"""
 
 import base64
 import http.client
 import json
 import logging
 import sys
+from collections.abc import Callable
 
 import databases
 
@@ -35,7 +39,7 @@ class Etcd:
     def write(self, number: int) -> None:
         self.call("put", key=f"n{number}", value="x")
 
-    def read(self) -> set[int]:
+    def read(self, replica: bool = False) -> set[int]:
         return {
             int(base64.b64decode(pair["key"])[1:]) for pair in self.call("range", key="n", range_end="o").get("kvs", [])
         }
@@ -45,7 +49,10 @@ class Etcd:
 
 
 class Valkey:
-    def __init__(self, address: str, timeout: float, password: str = PASSWORD) -> None:
+    def __init__(
+        self, address: str, timeout: float, password: str = PASSWORD, members: Callable[[], int] = lambda: 3
+    ) -> None:
+        self.members = members
         self.line = valkey.Connection(
             host=address, password=password, socket_timeout=timeout, socket_connect_timeout=timeout
         )
@@ -59,11 +66,12 @@ class Valkey:
 
     def write(self, number: int) -> None:
         self.call("SADD", "numbers", number)
-        if self.call("WAIT", 1, 500) < 1:
-            raise OSError("no replica has the write")
+        needed = self.members() // 2
+        if self.call("WAIT", needed, 500) < needed:
+            raise OSError("too few replicas have the write")
 
-    def read(self) -> set[int]:
-        if self.call("ROLE")[0] != b"master":
+    def read(self, replica: bool = False) -> set[int]:
+        if not replica and self.call("ROLE")[0] != b"master":
             raise OSError("not the primary")
         return {int(number) for number in self.call("SMEMBERS", "numbers")}
 
@@ -83,8 +91,8 @@ class Postgresql:
     def write(self, number: int) -> None:
         self.line.run(f"INSERT INTO numbers VALUES ({number})")
 
-    def read(self) -> set[int]:
-        if self.line.run("SELECT pg_is_in_recovery()")[0][0]:
+    def read(self, replica: bool = False) -> set[int]:
+        if not replica and self.line.run("SELECT pg_is_in_recovery()")[0][0]:
             raise OSError("not the primary")
         return {row[0] for row in self.line.run("SELECT number FROM numbers")}
 
@@ -106,7 +114,7 @@ class Zookeeper:
     def write(self, number: int) -> None:
         self.line.create_async(f"/numbers/{number}").get(timeout=self.timeout)
 
-    def read(self) -> set[int]:
+    def read(self, replica: bool = False) -> set[int]:
         self.line.sync("/numbers")
         return {int(name) for name in self.line.get_children("/numbers")}
 

@@ -1,12 +1,14 @@
 """A control plane with Stowage's programs, and the stand-in's nodes, on which pods are real processes."""
 
 import contextlib
+import functools
 import http.client
 import json
 import os
 import pathlib
 import re
 import subprocess
+import tempfile
 import threading
 import time
 from typing import Any
@@ -16,7 +18,7 @@ from api_server import CONTROLPLANE, ROOT, Api, ControlPlane, run, wait_for
 CONTROLLERS = (
     "disruption-controller,garbage-collector-controller,persistentvolume-binder-controller,statefulset-controller,"
     "persistentvolume-protection-controller,persistentvolumeclaim-protection-controller,serviceaccount-controller,"
-    "root-ca-certificate-publisher-controller"
+    "root-ca-certificate-publisher-controller,job-controller"
 )
 LOST_NODES = (
     ",node-lifecycle-controller,taint-eviction-controller,pod-garbage-collector-controller",
@@ -31,24 +33,47 @@ STORAGE = {
 Object = dict[str, Any]
 
 
+@functools.cache
+def standin(build: pathlib.Path) -> pathlib.Path:
+    run("flock", build, "bash", ROOT / "tests/controlplane/standin/build.sh", build / "standin")
+    return build / "standin"
+
+
 class Cluster:
-    """Each pool is a namespace with nodes of its own, so that its drains meet no other pods."""
+    """Each pool has nodes of its own, so that its drains and faults meet no other pods.
+
+    With a gateway, each pod has its own network namespace. Otherwise all pods share the loopback device.
+    """
 
     def __init__(
-        self, stack: contextlib.ExitStack, folder: pathlib.Path, build: pathlib.Path, loses_nodes: bool = False
+        self,
+        stack: contextlib.ExitStack,
+        folder: pathlib.Path,
+        build: pathlib.Path,
+        loses_nodes: bool = False,
+        gateway: str = "",
     ) -> None:
         self.stack, self.folder, self.build = stack, folder, build
+        self.gateway = gateway
         self.pool_size = 6 if loses_nodes else 5
         self.plane = folder / "cp"
         self.lock = threading.Lock()
         self.known: dict[str, dict[str, Object]] = {}  # pods by namespace and name
-        self.exclusive: dict[str, dict[str, str]] = {}  # by namespace: a selector that must never match two pods
-        self.leaders: dict[str, list[str]] = {}  # by namespace: the uids of the pods that it has matched, in order
+        self.by_address: dict[str, Object] = {}  # also pods that are gone
+        # By namespace and group: a selector that must never match two pods, and the uids that it has matched, in order.
+        self.exclusive: dict[tuple[str, str], dict[str, str]] = {}
+        self.leaders: dict[tuple[str, str], list[str]] = {}
         self.violations: list[str] = []
         run(CONTROLPLANE, "build", "etcd", "kube-apiserver", "kubectl", "kube-controller-manager")
-        plane = stack.enter_context(ControlPlane("--no-node-taints", "--with-service-accounts", folder=self.plane))
+        address = ["--advertise-address", gateway] if gateway else []
+        plane = stack.enter_context(
+            ControlPlane("--no-node-taints", "--with-service-accounts", *address, folder=self.plane)
+        )
         controllers = [CONTROLLERS + LOST_NODES[0], LOST_NODES[1]] if loses_nodes else [CONTROLLERS]
         plane.control("start-controller-manager", *controllers)
+        self.start_kube_scheduler = plane.start_kube_scheduler  # Only the pods of Jobs need it.
+        (folder / "bin").mkdir()
+        (folder / "bin/kubectl").symlink_to(pathlib.Path(__file__).resolve().with_name("kubectl.py"))
         self.kubectl_words = [plane.kubectl_path, "--kubeconfig", plane.kubeconfig]
         self.api, watching = plane.api, Api(self.plane)
         self.apply("default", [STORAGE])
@@ -75,10 +100,10 @@ class Cluster:
         self.stack.callback(process.terminate)
         return process
 
-    def start_ours(self, name: str, *flags: str) -> subprocess.Popen[bytes]:
+    def start_ours(self, name: str, *flags: str, build: pathlib.Path | None = None) -> subprocess.Popen[bytes]:
         return self.start(
             name,
-            self.build / f"cmd/{name}/stowage-{name}",
+            (build or self.build) / f"cmd/{name}/stowage-{name}",
             "--kubeconfig",
             self.identity[name],
             "--leader-elect=false",
@@ -87,20 +112,23 @@ class Cluster:
             *flags,
         )
 
-    def start_operator(self) -> None:
-        self.operator = self.start_ours("operator", "--hook-service-account=stowage-system:stowage-operator")
+    def start_operator(self, *flags: str, build: pathlib.Path | None = None) -> None:
+        self.operator = self.start_ours(
+            "operator", "--hook-service-account=stowage-system:stowage-operator", *flags, build=build
+        )
 
     def kill_operator(self) -> None:
         self.operator.kill()
         self.operator.wait()
 
     def start_nodes(self, pools: list[str], images: dict[str, list[str]]) -> None:
-        run("bash", ROOT / "tests/controlplane/standin/build.sh", self.build / "standin")
         nodes = [f"-node={node},pool={pool}" for pool in pools for node in self.nodes(pool)]
-        network = [f"-ipv6={prefix}"] if (prefix := os.environ.get("STOWAGE_RECIPES_IPV6")) else []
+        network = (
+            [f"-ipv6={prefix}"] if (prefix := os.environ.get("STOWAGE_RECIPES_IPV6")) else [f"-gateway={self.gateway}"]
+        )
         process = self.start(
             "standin",
-            self.build / "standin",
+            standin(self.build),
             "-kubeconfig",
             self.plane / "admin.kubeconfig",
             "-root",
@@ -118,13 +146,15 @@ class Cluster:
     def nodes(self, pool: str) -> list[str]:
         return [f"{pool}-{number}" for number in range(self.pool_size)]
 
-    def tell_nodes(self, *path: str) -> None:
-        """tests/controlplane/standin/main.go has the paths."""
-        address = wait_for(
+    def nodes_address(self) -> str:
+        return wait_for(
             "the nodes listen",
             lambda: re.search(r"told what to do on (\S+)", (self.folder / "standin.log").read_text()),
         )[1]
-        with contextlib.closing(http.client.HTTPConnection(address, timeout=120)) as line:
+
+    def tell_nodes(self, *path: str) -> None:
+        """tests/controlplane/standin/main.go has the paths."""
+        with contextlib.closing(http.client.HTTPConnection(self.nodes_address(), timeout=120)) as line:
             line.request("POST", "/" + "/".join(path))
             if (answer := line.getresponse()).status != 200:
                 raise AssertionError(f"{path}: {answer.read()!r}")
@@ -136,10 +166,28 @@ class Cluster:
     def kubectl(self, *words: object) -> str:
         return run(*self.kubectl_words, *words)
 
+    def shell(self, script: str, folder: pathlib.Path = ROOT, **variables: str) -> str:
+        """Runs commands as a user types them, including kubectl exec and kubectl stowage."""
+        environment = {
+            "PATH": f"{self.folder}/bin:{self.build}/cmd/kubectl-stowage:{os.environ['PATH']}",
+            "KUBECTL": self.kubectl_words[0],
+            "KUBECONFIG": self.kubectl_words[2],
+            "STANDIN_ADDRESS": self.nodes_address(),
+            **variables,
+        }
+        assignments = [f"{name}={value}" for name, value in environment.items()]
+        return run("env", "--chdir", folder, *assignments, "bash", "--norc", "-euo", "pipefail", "-c", script)
+
     def apply(self, namespace: str, objects: list[Object]) -> None:
-        file = self.folder / f"{namespace}.json"
-        file.write_text(json.dumps({"apiVersion": "v1", "kind": "List", "items": objects}))
-        self.kubectl("apply", "--namespace", namespace, "-f", file)
+        with tempfile.NamedTemporaryFile("w", suffix=".json", dir=self.folder) as file:
+            json.dump({"apiVersion": "v1", "kind": "List", "items": objects}, file)
+            file.flush()
+            self.kubectl("apply", "--namespace", namespace, "-f", file.name)
+
+    def volume(self, namespace: str, claim: str) -> tuple[str, pathlib.Path]:
+        """The name and the folder of the claim's volume."""
+        name = self.get(f"/api/v1/namespaces/{namespace}/persistentvolumeclaims/{claim}")["spec"]["volumeName"]
+        return name, pathlib.Path(self.get(f"/api/v1/persistentvolumes/{name}")["spec"]["hostPath"]["path"])
 
     def get(self, path: str) -> Object:
         with self.lock:
@@ -194,17 +242,17 @@ class Cluster:
             pods.pop(name, None)
         else:
             pods[name] = pod
+            self.by_address[pod["status"].get("podIP", "")] = pod
         self.check_leaders(namespace)
 
     def check_leaders(self, namespace: str) -> None:
-        leaders = self.pods(namespace, self.exclusive[namespace]) if namespace in self.exclusive else []
-        if len(leaders) > 1:
-            self.violations.append(
-                f"{namespace}: the leader's Service selects {[one['metadata']['name'] for one in leaders]}"
-            )
-        so_far = self.leaders.setdefault(namespace, [])
-        if leaders and so_far[-1:] != [leaders[0]["metadata"]["uid"]]:
-            so_far.append(leaders[0]["metadata"]["uid"])
+        for group in [group for group in list(self.exclusive) if group[0] == namespace]:
+            leaders = [pod["metadata"] for pod in self.pods(namespace, self.exclusive[group])]
+            if len(leaders) > 1:
+                self.violations.append(f"{namespace}: the leader's Service selects {[one['name'] for one in leaders]}")
+            so_far = self.leaders.setdefault(group, [])
+            if leaders and so_far[-1:] != [leaders[0]["uid"]]:
+                so_far.append(leaders[0]["uid"])
 
 
 def is_ready(pod: Object) -> bool:

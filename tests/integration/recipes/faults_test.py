@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
 """The examples with their real programs in unplanned faults, by the method of Jepsen: clients write, a seeded schedule brings one fault
 after another, and everything is read back. No acknowledged write may be lost, the leader's Service never selects two pods, and the
-group becomes Ready, at most after the step that a condition names. All systems run at the same time.
+group becomes Ready, at most after the step that a condition names. If clients cannot write for two minutes, the condition Available must be
+False. All systems run at the same time.
 
-tests/integration/recipes/faults_test.py BUILD [Faults | ValkeyAlone | FormerValkey | BesideStatefulSets]
+tests/integration/recipes/faults_test.py BUILD [Faults | Partitions | ValkeyAlone | FormerValkey | BesideStatefulSets]
 
   STOWAGE_RECIPES           systems, of etcd valkey postgresql zookeeper (default: the first three)
   STOWAGE_FAULTS            the number of faults, or a schedule as a failed run prints it (default: SHORT below)
   STOWAGE_RECIPES_SEED      of the schedule (default 1)
+  STOWAGE_RECIPES_PATIENCE  the seconds that each step may take (default 600)
   STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
 
 docs/background/benchmarks.md says what the simulated nodes cannot show.
@@ -19,7 +21,6 @@ import pathlib
 import sys
 import time
 import unittest
-from collections.abc import Iterator
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
@@ -28,9 +29,11 @@ from api_server import wait_for
 from nemesis import Nemesis, Outage
 from workloads import (
     PATIENCE,
+    SYSTEMS,
     Group,
     StatefulSet,
     Workload,
+    clients_of,
     create_all,
     open_cluster,
     side_by_side,
@@ -38,36 +41,22 @@ from workloads import (
 from writer import Writer
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
-SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd valkey postgresql").split()
 POWER_LOSS = "power-loss/bfl/15/none/0"
 SHORT = f"{POWER_LOSS} freeze/leader/6/none/0 agents-unreachable/leader/30/none/0 volume-lost/leader/0/rollout/2"
 FAULTS = os.environ.get("STOWAGE_FAULTS") or SHORT
 SEED = int(os.environ.get("STOWAGE_RECIPES_SEED") or 1)
-PERIOD = 0.1
-
-
-@contextlib.contextmanager
-def clients_of(workload: Workload) -> Iterator[list[Writer]]:
-    """Beside the usual client, a patient one tries all members: its write is still there when a frozen leader wakes up."""
-
-    def addresses() -> list[str]:
-        return [pod["status"]["podIP"] for pod in workload.cluster.pods(workload.namespace) if "podIP" in pod["status"]]
-
-    workload.writer.period = PERIOD
-    patient = Writer(workload.client, addresses, PERIOD, timeout=40)
-    with workload.writer.writing(), patient.writing():
-        yield [workload.writer, patient]
 
 
 def suffer(nemesis: Nemesis, writers: list[Writer]) -> None:
     began = time.monotonic()
     nemesis.strike()
     seconds, pause = time.monotonic() - began, writers[0].longest_pause()
+    writers += nemesis.writers
     acknowledged = {number for writer in writers for number in list(writer.acknowledged)}
-    lost = sorted(acknowledged - writers[0].until_it_works(lambda connection: connection.read()))
+    lost = sorted(acknowledged - writers[0].read())
     print(
         f"{time.strftime('%T')} {nemesis.namespace}, {nemesis.fault}: whole after {seconds:.0f} s, longest pause {pause.seconds:.1f} s, "
-        f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}",
+        f"{len(lost)} of {len(acknowledged)} writes lost, by hand: {nemesis.steps}, reported: {nemesis.reported or 'no outage'}",
         flush=True,
     )
     if lost:
@@ -97,7 +86,7 @@ class Trial(unittest.TestCase):
             finally:
                 for outage in outages:
                     outage.leave(workload)
-                for node in self.cluster.nodes(workload.namespace):  # the others need the CPU
+                for node in self.cluster.nodes(workload.pool):  # the others need the CPU
                     self.cluster.tell_nodes("nodes", node, "kill")
 
         create_all(workloads)
@@ -110,6 +99,11 @@ class Faults(Trial):
             [Group(self.cluster, system) for system in SYSTEMS],
             schedule.generate(SEED, int(FAULTS)) if FAULTS.isdigit() else schedule.parse(FAULTS),
         )
+
+
+class Partitions(Trial):
+    def test_no_acknowledged_write_is_lost_and_outages_are_reported(self) -> None:
+        self.play([Group(self.cluster, system) for system in SYSTEMS], schedule.parse(schedule.PARTITIONS))
 
 
 class ValkeyAlone(Trial):

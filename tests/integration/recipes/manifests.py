@@ -12,6 +12,7 @@ from cluster import CONTROLPLANE, ROOT, Object
 
 EXAMPLES = ROOT / "examples"
 VERSION = (ROOT / "VERSION").read_text().strip()
+RELEASED = pathlib.Path(__file__).parent / "released"
 FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(__file__).parent / "former")
 
 
@@ -29,9 +30,13 @@ def example(system: str, folder: pathlib.Path = EXAMPLES) -> list[Object]:
     return objects
 
 
+def agents(build: pathlib.Path) -> list[str]:
+    return [f"{build}/cmd/agent/stowage-agent", f"{build}/cmd/etcd-agent/stowage-etcd-agent"]
+
+
 def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dict[str, list[str]]:
     """As the stand-in's flag -image takes them."""
-    found = {f"stowage:{VERSION}": [f"{build}/cmd/agent/stowage-agent", f"{build}/cmd/etcd-agent/stowage-etcd-agent"]}
+    found = {f"stowage:{VERSION}": agents(build)}
     for system in systems:
         pod = example(system)[-1]["spec"]["template"]["spec"]
         if system == "etcd":

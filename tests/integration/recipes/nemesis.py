@@ -13,10 +13,13 @@ from collections.abc import Callable, Iterator
 
 from api_server import run, wait_for
 from cluster import CONTROLPLANE, Cluster, Object
+from partitions import partitioned
 from schedule import Fault
 from workloads import PATIENCE, Group, Workload
+from writer import Writer
 
 OUT_OF_SERVICE = "node.kubernetes.io/out-of-service"
+UNREPORTED_OUTAGE = 120  # After this many seconds without a write, the group must not claim to be available.
 
 
 class Outage:
@@ -57,6 +60,8 @@ class Nemesis:
         self.cluster, self.namespace = workload.cluster, workload.namespace
         self.replaced: set[str] = set()  # uids of pods that must be gone in the end
         self.steps: list[str] = []  # that a person had to do
+        self.writers: list[Writer] = []  # that wrote only during this fault
+        self.reported = ""  # what the condition Available said while clients could not write
         self.lost = ""  # the node or the claim that will not return
         self.cleanup = contextlib.ExitStack()
 
@@ -69,7 +74,7 @@ class Nemesis:
             written = len(self.workload.writer.acknowledged)
             wait_for(
                 "a write after the fault",
-                lambda: self.help() or len(self.workload.writer.acknowledged) > written,
+                lambda: self.check_conditions() or self.help() or len(self.workload.writer.acknowledged) > written,
                 PATIENCE,
             )
             self.workload.await_rest(frozenset(self.replaced), self.help)
@@ -89,6 +94,8 @@ class Nemesis:
             drain = threading.Thread(target=self.drain, args=[leader["spec"]["nodeName"]], daemon=True)
             drain.start()
             self.cleanup.callback(drain.join, PATIENCE)
+        elif during.endswith("-members"):
+            self.workload.scale(int(during.removesuffix("-members")))
         elif during != "none":
             self.workload.replicas = 5 if during == "scale-out" else 3
             self.workload.kubectl("scale", f"--replicas={self.workload.replicas}")
@@ -114,7 +121,7 @@ class Nemesis:
     def kill(self) -> None:
         pod = self.member(self.fault.target)
         self.signal(pod, self.workload.system, "kill")
-        wait_for("the kubelet notices", lambda: pod not in self.cluster.pods(self.namespace), PATIENCE)
+        wait_for("the kubelet notices", lambda: pod not in self.workload.pods(), PATIENCE)
 
     def freeze(self) -> None:
         with self.node_down(self.member(self.fault.target), "freeze"):
@@ -171,7 +178,7 @@ class Nemesis:
         wait_for("writes that one member lacks", lambda: len(acknowledged) > before + 20 or time.monotonic() > end)
         nodes = {
             "b": [behind],
-            "f": [node for node in self.cluster.nodes(self.namespace) if node not in (behind, leader)],
+            "f": [node for node in self.cluster.nodes(self.workload.pool) if node not in (behind, leader)],
             "l": [leader],
         }
         for verb in ("freeze", "kill"):  # freezing is faster, so that all stop within a moment
@@ -199,7 +206,7 @@ class Nemesis:
 
     def agents_unreachable(self) -> None:
         """Calls of the agents hang, as they do when a NetworkPolicy drops them."""
-        leader, pods = self.member("leader"), self.cluster.pods(self.namespace)
+        leader, pods = self.member("leader"), self.workload.pods()
         agent = "agent" if self.workload.system == "etcd" else "stowage-agent"
         for pod in pods:
             self.signal(pod, agent, "freeze")
@@ -209,6 +216,38 @@ class Nemesis:
             self.signal(pod, agent, "thaw")
         if self.fault.during == "none" and (now is None or now["metadata"]["uid"] != leader["metadata"]["uid"]):
             raise AssertionError("the leader has lost its label while no agent could be reached")
+
+    def partition(self) -> None:
+        """Lasts beyond its time until clients can write or the group reports that they cannot."""
+        members, usual = self.workload.members(), self.workload.writer
+        # This client never learns of a failover, and keeps its connection to the former leader.
+        loyal = Writer(self.workload.client, lambda: [members[0]["status"]["podIP"]], usual.period, timeout=40)
+        self.writers.append(loyal)
+        with loyal.writing(), partitioned(self.cluster, self.fault.target, members):
+            end = time.monotonic() + self.fault.seconds
+
+            def over() -> bool:
+                self.check_conditions()
+                return time.monotonic() > end and bool(usual.last > end or self.reported)
+
+            wait_for("a write, or a condition", over, self.fault.seconds + PATIENCE, 0.5)
+
+    def check_conditions(self) -> None:
+        silence = self.workload.writer.silence()
+        if silence < 5 or not isinstance(self.workload, Group):
+            return
+        time.sleep(0.5)  # between two requests
+        available = self.workload.conditions()["Available"]
+        if available["status"] == "False":
+            self.reported = self.reported or f"{available['reason']} after {silence:.0f} s"
+        elif silence > UNREPORTED_OUTAGE and not self.writes_resume():
+            raise AssertionError(f"no write for {silence:.0f} s, but the group reports {self.workload.conditions()}")
+
+    def writes_resume(self) -> bool:
+        """After an outage that it has reported, the group may be available a moment before the client reconnects."""
+        with contextlib.suppress(AssertionError):
+            return bool(self.reported) and wait_for("a write", lambda: self.workload.writer.silence() < 5, 30)
+        return False
 
     # What a person does.
 
@@ -264,7 +303,7 @@ class Nemesis:
                 return leader
             followers = [
                 pod
-                for pod in self.cluster.pods(self.namespace)
+                for pod in self.workload.pods()
                 if pod["status"].get("phase") == "Running" and pod["metadata"]["uid"] != leader["metadata"]["uid"]
             ]
             return min(followers, key=lambda pod: pod["metadata"]["name"], default=None)
@@ -283,7 +322,7 @@ class Nemesis:
             address = pod["status"].get("podIP")
             wait_for(
                 "the kubelet reports",
-                lambda: all(one["status"].get("podIP") != address for one in self.cluster.pods(self.namespace)),
+                lambda: all(one["status"].get("podIP") != address for one in self.workload.pods()),
                 PATIENCE,
             )
 
@@ -291,5 +330,4 @@ class Nemesis:
         return self.cluster.get(f"/api/v1/namespaces/{self.namespace}/persistentvolumeclaims/{name}")
 
     def volume_of(self, pod: Object) -> tuple[str, pathlib.Path]:
-        name = self.claim(f"data-{pod['metadata']['name']}")["spec"]["volumeName"]
-        return name, pathlib.Path(self.cluster.get(f"/api/v1/persistentvolumes/{name}")["spec"]["hostPath"]["path"])
+        return self.cluster.volume(self.namespace, f"data-{pod['metadata']['name']}")

@@ -11,6 +11,7 @@ tests/integration/recipes/recipes_test.py BUILD [unittest's arguments]
   STOWAGE_RECIPES_SEED      of the times at which the operator is killed (default 1)
   STOWAGE_RECIPES_FORMER    a folder like examples/: groups start with its recipes, and are updated (default: former/)
   STOWAGE_RECIPES_IPV6      a prefix such as fd00:: whose addresses are local: pods get those
+  STOWAGE_RECIPES_PATIENCE  the seconds that each step may take (default 600)
   STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
 
 On a slow disk the client writes less often. TMPDIR=/dev/shm puts the volumes into memory.
@@ -33,6 +34,7 @@ sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for f
 import manifests
 from clients import CLIENTS
 from workloads import (
+    SYSTEMS,
     Group,
     StatefulSet,
     Workload,
@@ -43,7 +45,6 @@ from workloads import (
 from writer import Writer
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
-SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd valkey postgresql").split()
 RESTARTS = int(os.environ.get("STOWAGE_RECIPES_RESTARTS") or 1)
 DRAINS = int(os.environ.get("STOWAGE_RECIPES_DRAINS") or 1)
 COMPARE = os.environ.get("STOWAGE_RECIPES_COMPARE") == "1"
@@ -56,7 +57,7 @@ def measure(workload: Workload, situation: str, rounds: int, action: Callable[[A
         writers[" (all pods)"] = Writer(workload.client, lambda: workload.cluster.endpoints(workload.namespace))
     pauses: dict[str, list[float]] = {route: [] for route in writers}
     before = {route: len(writer.acknowledged) for route, writer in writers.items()}
-    leaders = workload.cluster.leaders.setdefault(workload.namespace, [])
+    leaders = workload.cluster.leaders.setdefault((workload.namespace, workload.name), [])
     began, leaders_before = time.monotonic(), len(leaders)
     with contextlib.ExitStack() as stack:
         for writer in writers.values():

@@ -17,14 +17,22 @@ KINDS = {
     "agents-unreachable": [30],
 }
 OPERATIONS = ["none", "rollout", "drain", "scale-out", "scale-in"]
+# partitions.py has the shapes. No client can write in "all", so it lasts beyond the two minutes after which a condition must say so.
+PARTITIONS = """
+    partition/leader/30/3-members/0 partition/followers/12/3-members/0 partition/bridge/15/3-members/0
+    partition/zone/35/3-members/0 partition/all/125/3-members/0
+    partition/minority/45/5-members/0 partition/followers/12/5-members/0 partition/bridge/15/5-members/0
+    partition/zone/35/5-members/0 partition/leader/7/5-members/0
+"""
 
 
 class Fault(NamedTuple):
     kind: str
     # leader or follower. For power-loss the order of return, such as bfl: the member that is behind, the followers, the leader.
+    # For partition its shape.
     target: str
     seconds: int  # for power-loss: between two returns
-    during: str
+    during: str  # one of OPERATIONS, or N-members: the group is at rest with that size
     delay: int  # seconds after that operation has begun
 
     def __str__(self) -> str:

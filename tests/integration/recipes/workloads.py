@@ -3,38 +3,65 @@
 import base64
 import concurrent.futures
 import contextlib
+import functools
 import json
 import os
 import pathlib
 import tempfile
 import time
-from collections.abc import Callable, Sequence
+import traceback
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+import databases
 import manifests
-from api_server import wait_for
+import network
+from api_server import CONTROLPLANE, run, wait_for
 from clients import CLIENTS, PASSWORD
-from cluster import Cluster, Object, is_ready
+from cluster import Cluster, Object, is_ready, standin
 from writer import Writer
 
-PATIENCE = 600
+PATIENCE = int(os.environ.get("STOWAGE_RECIPES_PATIENCE") or 600)
+SYSTEMS = (os.environ.get("STOWAGE_RECIPES") or "etcd valkey postgresql").split()
+PERIOD = 0.1  # seconds between two writes, in tests that do not measure pauses closely
+ROLE = "stowage.dev/role"
 
 
 class Workload:
     kind = ""
     api = ""
+    label = ""  # On each pod, its value is the workload's name.
 
-    def __init__(self, cluster: Cluster, system: str) -> None:
-        self.cluster, self.system = cluster, system
-        self.namespace = f"{system}-{self.kind.lower()}"
-        self.replicas = 3
-        self.selector: dict[str, str] = {}  # of the pods that the client connects to
+    def __init__(
+        self,
+        cluster: Cluster,
+        system: str,
+        name: str = "",
+        namespace: str = "",
+        replicas: int = 3,
+        change: Callable[[list[Object]], None] = lambda objects: None,
+    ) -> None:
+        """Workloads of one system and kind share a pool of nodes. `change` edits the objects before they are applied."""
+        self.cluster, self.system, self.replicas, self.change = cluster, system, replicas, change
+        self.pool = f"{system}-{self.kind.lower()}"
+        self.name, self.namespace = name or system, namespace or self.pool
+        self.labels = {self.label: self.name}
+        self.selector: dict[str, str] = {}  # of the members that the client connects to
         self.password = PASSWORD
         self.recipes = manifests.EXAMPLES
-        self.writer = Writer(self.client, lambda: cluster.endpoints(self.namespace, self.selector))
+        self.writer = Writer(self.client, lambda: cluster.endpoints(self.namespace, self.labels | self.selector))
 
     def client(self, address: str, timeout: float) -> Any:
-        return CLIENTS[self.system](address, timeout, self.password)
+        options = {"members": lambda: self.replicas} if self.system == "valkey" else {}
+        return CLIENTS[self.system](address, timeout, self.password, **options)
+
+    def pods(self) -> list[Object]:
+        return sorted(self.cluster.pods(self.namespace, self.labels), key=lambda pod: pod["metadata"]["name"])
+
+    def members(self) -> list[Object]:
+        """The pods, starting with the leader."""
+        leader = wait_for("a leader", self.leader, PATIENCE)["metadata"]["name"]
+        return sorted(self.pods(), key=lambda pod: pod["metadata"]["name"] != leader)
 
     def leader(self) -> Object | None:
         raise NotImplementedError
@@ -49,11 +76,14 @@ class Workload:
         raise NotImplementedError
 
     def kubectl(self, verb: str, *words: str) -> None:
-        self.cluster.kubectl(*verb.split(), f"{self.kind}/{self.system}", "--namespace", self.namespace, *words)
+        self.cluster.kubectl(*verb.split(), f"{self.kind}/{self.name}", "--namespace", self.namespace, *words)
+
+    def create_namespace(self) -> None:
+        self.cluster.apply("default", [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": self.namespace}}])
+        self.set_secret({"password": self.password})
 
     def create(self) -> None:
-        self.cluster.kubectl("create", "namespace", self.namespace)
-        self.set_secret({"password": PASSWORD})
+        self.create_namespace()
         self.apply()
 
     def set_secret(self, keys: dict[str, str]) -> None:
@@ -62,22 +92,31 @@ class Workload:
             self.namespace, [{"apiVersion": "v1", "kind": "Secret", "metadata": {"name": self.system}, "data": data}]
         )
 
-    def apply(self) -> None:
+    def manifest(self) -> list[Object]:
         objects = self.objects()
-        objects[-1]["spec"]["template"]["spec"]["nodeSelector"] = {"pool": self.namespace}
-        self.cluster.apply(self.namespace, objects)
+        objects[-1]["metadata"]["name"] = self.name
+        objects[-1]["spec"]["replicas"] = self.replicas
+        objects[-1]["spec"]["template"]["spec"]["nodeSelector"] = {"pool": self.pool}
+        self.change(objects)
+        return objects
+
+    def submit(self) -> None:
+        self.cluster.apply(self.namespace, self.manifest())
+
+    def apply(self) -> None:
+        self.submit()
         self.await_rest()
 
     def read(self) -> Object:
-        return self.cluster.get(f"/apis/{self.api}/namespaces/{self.namespace}/{self.kind.lower()}s/{self.system}")
+        return self.cluster.get(f"/apis/{self.api}/namespaces/{self.namespace}/{self.kind.lower()}s/{self.name}")
 
     def uids(self) -> set[str]:
-        return {pod["metadata"]["uid"] for pod in self.cluster.pods(self.namespace)}
+        return {pod["metadata"]["uid"] for pod in self.pods()}
 
     def await_rest(self, without: frozenset[str] = frozenset(), meanwhile: Callable[[], None] = lambda: None) -> None:
         def at_rest() -> bool:
             meanwhile()
-            pods = self.cluster.pods(self.namespace)
+            pods = self.pods()
             if (
                 len(pods) != self.replicas
                 or self.uids() & without
@@ -103,38 +142,53 @@ class Workload:
     def drain_all(self) -> None:
         """As in an upgrade of the nodes, the next drain starts at once: only the PDB holds it up."""
         before = frozenset(self.uids())
-        for node in self.cluster.nodes(self.namespace):
+        for node in self.cluster.nodes(self.pool):
             self.cluster.kubectl("drain", node, "--delete-emptydir-data", f"--timeout={PATIENCE}s")
             self.cluster.kubectl("uncordon", node)
         self.await_rest(without=before)
 
 
 class Group(Workload):
-    kind, api = "StatefulGroup", "stowage.dev/v1alpha1"
+    kind, api, label = "StatefulGroup", "stowage.dev/v1alpha1", "stowage.dev/group"
 
     def objects(self) -> list[Object]:
         return manifests.example(self.system, self.recipes)
 
     def leader(self) -> Object | None:
-        return next(iter(self.cluster.pods(self.namespace, self.cluster.exclusive[self.namespace])), None)
+        return next(iter(self.cluster.pods(self.namespace, self.labels | {ROLE: self.leader_role})), None)
+
+    @functools.cached_property
+    def leader_role(self) -> str:
+        roles = self.objects()[-1]["spec"].get("roles", [])
+        return next((role["name"] for role in roles if role.get("cardinality") == "One"), "leader")
+
+    def manifest(self) -> list[Object]:
+        """If the example has a Service for the leader, the client uses it. Otherwise the test adds one to watch."""
+        objects = super().manifest()
+        roles = objects[-1]["spec"]["services"]["client"].setdefault("roles", [])
+        if self.leader_role in roles:
+            self.selector = {ROLE: self.leader_role}
+        else:
+            roles.append(self.leader_role)
+        return objects
 
     def apply(self) -> None:
-        """If the example has a Service for the leader, the client uses it. Otherwise the test adds one to watch."""
         super().apply()
-        spec = self.read()["spec"]
-        leader = next(role["name"] for role in spec["roles"] if role["cardinality"] == "One")
-        used = leader in self.objects()[-1]["spec"]["services"]["client"].get("roles", [])
-        if not used:
-            self.kubectl(
-                "patch", "--type=merge", "-p", json.dumps({"spec": {"services": {"client": {"roles": [leader]}}}})
-            )
-            self.await_rest()
-        selector = self.cluster.get(f"/api/v1/namespaces/{self.namespace}/services/{self.system}-0-{leader}")["spec"][
-            "selector"
-        ]
-        self.cluster.exclusive[self.namespace] = selector
+        service = self.cluster.get(f"/api/v1/namespaces/{self.namespace}/services/{self.name}-0-{self.leader_role}")
+        self.cluster.exclusive[self.namespace, self.name] = service["spec"]["selector"]
         self.cluster.check_leaders(self.namespace)
-        self.selector = selector if used else {}
+
+    def conditions(self) -> dict[str, Object]:
+        return {one["type"]: one for one in self.read().get("status", {}).get("conditions", [])}
+
+    def delete(self) -> None:
+        """Also deletes the members' claims."""
+        self.kubectl("delete", "--ignore-not-found", f"--timeout={PATIENCE}s")
+        wait_for("the pods are gone", lambda: not self.pods(), PATIENCE)
+        claims = [f"data-{self.name}-0-{ordinal}" for ordinal in range(self.replicas)]
+        self.cluster.kubectl(
+            "delete", "pvc", "-n", self.namespace, "--ignore-not-found", f"--timeout={PATIENCE}s", *claims
+        )
 
     def complete(self, status: Object) -> bool:
         return any(one["type"] == "Ready" and one["reason"] == "AllReady" for one in status.get("conditions", []))
@@ -156,7 +210,7 @@ class Group(Workload):
 class StatefulSet(Workload):
     """It has no Service for the leader, so its client tries all ready pods."""
 
-    kind, api = "StatefulSet", "apps/v1"
+    kind, api, label = "StatefulSet", "apps/v1", "app"
 
     def objects(self) -> list[Object]:
         *others, group = manifests.example(self.system)
@@ -164,7 +218,7 @@ class StatefulSet(Workload):
 
     def leader(self) -> Object | None:
         """Valkey and PostgreSQL answer the client's read only on the primary."""
-        for pod in self.cluster.pods(self.namespace):
+        for pod in self.pods():
             with (
                 contextlib.suppress(Exception),
                 contextlib.closing(self.client(pod["status"]["podIP"], 10)) as connection,
@@ -180,28 +234,54 @@ class StatefulSet(Workload):
         self.kubectl("rollout restart")
 
 
+@contextlib.contextmanager
+def clients_of(workload: Workload) -> Iterator[list[Writer]]:
+    """Beside the usual client, a patient one tries all members: its write is still there when a frozen leader wakes up."""
+
+    def addresses() -> list[str]:
+        return [pod["status"]["podIP"] for pod in workload.pods() if "podIP" in pod["status"]]
+
+    workload.writer.period = PERIOD
+    patient = Writer(workload.client, addresses, PERIOD, timeout=40)
+    with workload.writer.writing(), patient.writing():
+        yield [workload.writer, patient]
+
+
 def side_by_side(workloads: Sequence[Workload], action: Callable[[Any], None]) -> None:
     cluster = workloads[0].cluster
     with concurrent.futures.ThreadPoolExecutor(len(workloads)) as pool:
-        results = {workload.namespace: pool.submit(action, workload) for workload in workloads}
+        results = [(workload.namespace, pool.submit(action, workload)) for workload in workloads]
     failures = [
-        f"{name}: {result.exception()!r:.40}: {result.exception()}\n{cluster.logs(name)}"
-        for name, result in results.items()
+        f"{name}: {''.join(traceback.format_exception(result.exception()))}{cluster.logs(name)}"
+        for name, result in results
         if result.exception()
     ]
     if failures or cluster.violations:
         raise AssertionError("\n".join(failures + cluster.violations))
 
 
-def open_cluster(stack: contextlib.ExitStack, build: pathlib.Path, loses_nodes: bool = False) -> Cluster:
+def open_cluster(
+    stack: contextlib.ExitStack, build: pathlib.Path, loses_nodes: bool = False, systems: Sequence[str] = SYSTEMS
+) -> Cluster:
+    """Installs the programs of the systems, and then leaves the machine's network unless the pods use its IPv6 prefix."""
+    run(CONTROLPLANE, "build", "all")
+    standin(build)
+    for system in set(systems) - {"etcd"}:
+        databases.provide(system)
+    if gateway := "" if os.environ.get("STOWAGE_RECIPES_IPV6") else network.GATEWAY:
+        network.isolate()
     keep = os.environ.get("STOWAGE_RECIPES_KEEP")
     folder = pathlib.Path(keep or stack.enter_context(tempfile.TemporaryDirectory(prefix="stowage-recipes."))).resolve()
     folder.mkdir(exist_ok=not keep)
-    return Cluster(stack, folder, build, loses_nodes)
+    return Cluster(stack, folder, build, loses_nodes, gateway)
+
+
+def start_nodes(workloads: Sequence[Workload], more_images: dict[str, list[str]] | None = None) -> None:
+    cluster = workloads[0].cluster
+    images = manifests.images(sorted({workload.system for workload in workloads}), cluster.build, cluster.folder)
+    cluster.start_nodes(sorted({workload.pool for workload in workloads}), images | (more_images or {}))
 
 
 def create_all(workloads: Sequence[Workload]) -> None:
-    cluster = workloads[0].cluster
-    images = manifests.images(sorted({workload.system for workload in workloads}), cluster.build, cluster.folder)
-    cluster.start_nodes([workload.namespace for workload in workloads], images)
+    start_nodes(workloads)
     side_by_side(workloads, lambda workload: workload.create())

@@ -36,6 +36,7 @@ class Writer:
         self.acknowledged: list[int] = []
         self.pauses: list[Pause] = []  # before each acknowledged write
         self.error = ""
+        self.last = time.monotonic()  # of the last acknowledged write
 
     def connect(self, timeout: float) -> Any:
         if not (addresses := sorted(self.addresses())):
@@ -52,23 +53,23 @@ class Writer:
                 return []
 
         try:
-            return wait_for("an answer", attempt, PATIENCE)[0]
+            return wait_for("an answer", attempt, PATIENCE, 0.2)[0]
         except AssertionError as error:
             raise AssertionError(f"{error}: {self.error}") from None
 
     def write(self, stop: threading.Event) -> None:
-        connection, last, errors = None, time.monotonic(), []
+        connection, self.last, errors = None, time.monotonic(), []
         while not stop.is_set():
             began, number = time.monotonic(), next(self.numbers)
             try:
                 connection = connection or self.connect(self.timeout)
                 connection.write(number)
                 self.acknowledged.append(number)
-                self.pauses.append(Pause(time.monotonic() - last, time.time(), errors))
-                last, errors = time.monotonic(), []
+                self.pauses.append(Pause(time.monotonic() - self.last, time.time(), errors))
+                self.last, errors = time.monotonic(), []
             except Exception as error:  # noqa: BLE001 - each client has its own
                 if not errors or repr(error) != self.error:
-                    errors.append(f"{time.monotonic() - last:.1f} s {error!r:.80}")
+                    errors.append(f"{time.monotonic() - self.last:.1f} s {error!r:.80}")
                 self.error = repr(error)
                 close(connection)
                 connection = None
@@ -95,8 +96,14 @@ class Writer:
         pauses, self.pauses = self.pauses, []
         return max(pauses)
 
+    def silence(self) -> float:
+        return time.monotonic() - self.last
+
     def lost(self) -> list[int]:
-        return sorted(set(self.acknowledged) - self.until_it_works(lambda connection: connection.read()))
+        return sorted(set(self.acknowledged) - self.read())
+
+    def read(self) -> set[int]:
+        return self.until_it_works(lambda connection: connection.read())
 
 
 def close(connection: Any) -> None:

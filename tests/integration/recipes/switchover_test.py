@@ -1,0 +1,53 @@
+#!/usr/bin/env python3
+"""Runs kubectl stowage switchover on each recipe while clients write. faults_test.py lists the variables.
+
+tests/integration/recipes/switchover_test.py BUILD
+"""
+
+import contextlib
+import pathlib
+import sys
+import unittest
+
+sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+from workloads import SYSTEMS, Group, clients_of, create_all, open_cluster, side_by_side
+
+BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+
+
+def names(group: Group) -> list[str]:
+    return [pod["metadata"]["name"] for pod in group.members()]
+
+
+def switch_over(group: Group, flags: str = "") -> str:
+    """Returns the name of the new leader."""
+    group.cluster.shell(f"kubectl stowage switchover {group.name} -n {group.namespace} {flags}")
+    group.await_rest()
+    print(f"{group.system}, switchover {flags}: longest pause {group.writer.longest_pause().seconds:.1f} s", flush=True)
+    return names(group)[0]
+
+
+class Switchover(unittest.TestCase):
+    def test_the_leader_moves_without_a_restart_or_a_lost_write(self) -> None:
+        cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD)
+        groups = [Group(cluster, system) for system in SYSTEMS]
+        create_all(groups)
+        side_by_side(groups, self.check)
+
+    def check(self, group: Group) -> None:
+        uids, first = group.uids(), names(group)[0]
+        with clients_of(group) as writers:
+            if group.system == "zookeeper":
+                with self.assertRaisesRegex(AssertionError, r"\n.*switchover"):
+                    switch_over(group)
+                self.assertEqual(names(group)[0], first)
+            else:
+                self.assertNotEqual(switch_over(group), first)
+                for wanted in reversed(names(group)[1:]):
+                    self.assertEqual(switch_over(group, f"--shard 0 --to {wanted}"), wanted)
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
+        self.assertEqual(group.uids(), uids)
+
+
+if __name__ == "__main__":
+    unittest.main()
