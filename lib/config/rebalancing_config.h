@@ -17,7 +17,7 @@ class YamlWriter;
 enum class RebalancingMode : std::uint8_t { kDisabled, kDryRun, kEnabled };
 const char* modeName(RebalancingMode mode);
 
-// The promises that a plan may break: see docs/guides/savings.md.
+// The guarantees that a plan may relax: see docs/reference/move-guarantees.md.
 struct Relaxed {
   bool zones = false;
   bool headroom = false;

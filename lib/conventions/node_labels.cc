@@ -53,7 +53,7 @@ bool isReady(const kubeapi::Node& node) {
   return condition == nullptr || condition->status.view() == "True";
 }
 
-// docs/guides/savings.md names the platform of each label.
+// docs/reference/simulation.md names the platform of each label.
 bool isSpot(const kubeapi::Node& node) {
   static constexpr auto kByValue = std::to_array<std::string_view>(
       {"karpenter.sh/capacity-type", "eks.amazonaws.com/capacityType",

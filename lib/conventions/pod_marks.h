@@ -1,5 +1,5 @@
 // What the owners of a pod tell Stowage, autoscalers and the descheduler about its eviction. The
-// table is in docs/guides/simulate.md. Pure functions.
+// table is in docs/reference/causes.md. Pure functions.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,5 @@
 // MoveRules: what the rebalancer may do with a cluster at one moment: the rules of `simulate`
-// (planning/rules/disruption_rules.h) and its own. The table is in docs/guides/rebalancing.md. Not
+// (planning/rules/disruption_rules.h) and its own. The table is in docs/reference/causes.md. Not
 // thread safe. Ownership: snapshot, configuration and history outlive it.
 #pragma once
 

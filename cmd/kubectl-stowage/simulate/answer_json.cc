@@ -1,4 +1,4 @@
-// Answers of simulations as JSON. docs/guides/simulate.md describes the fields; they stay.
+// Answers of simulations as JSON. docs/reference/simulation.md describes the fields; they stay.
 #include <algorithm>
 #include <nlohmann/json.hpp>
 

@@ -103,7 +103,7 @@ const planning::Saving* savingOf(const Answer& answer);
 // For people; `colours`: for a terminal that shows them.
 std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot,
                        bool colours = false);
-// Its fields are those of docs/guides/simulate.md.
+// Its fields are those of docs/reference/simulation.md.
 std::string answerJson(const Answer& answer, const snapshot::Snapshot& snapshot);
 // One page without any outside address.
 std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot);

@@ -1,5 +1,5 @@
 // DisruptionRules: whether a pod may move and whether a node may go, with the reason. The table is
-// in docs/guides/simulate.md. Never changes: thread safe. Ownership: the snapshot outlives it.
+// in docs/reference/causes.md. Never changes: thread safe. Ownership: the snapshot outlives it.
 #pragma once
 
 #include <cstddef>

@@ -1,5 +1,5 @@
 // ReleaseRules: whether the next pod of a Deployment may start before this one ends, by a release
-// (snapshot/released_pods.h). See docs/guides/start-first.md. Never changes: thread safe.
+// (snapshot/released_pods.h). See docs/reference/causes.md. Never changes: thread safe.
 // Ownership: snapshot and evictions outlive it.
 #pragma once
 
@@ -15,7 +15,7 @@
 
 namespace stowage::planning {
 
-// Why a pod is not released. docs/guides/start-first.md explains each cause.
+// Why a pod is not released. docs/reference/causes.md explains each cause.
 enum class ReleaseCause : std::uint8_t {
   kNotOptedIn,
   kOptOut,

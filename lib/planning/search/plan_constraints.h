@@ -1,5 +1,5 @@
 // PlanConstraints checks the guarantees that a plan keeps although no manifest asks for them. They
-// hold for both `simulate` and the rebalancer, and docs/guides/savings.md describes them.
+// hold for both `simulate` and the rebalancer (docs/reference/move-guarantees.md).
 //
 //   workloads survive the failure of a node or zone          brokenBy(), with workload_spread.h
 //   the preferences of pods stay satisfied                   check()

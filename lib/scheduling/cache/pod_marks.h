@@ -1,4 +1,4 @@
-// The lasting reasons for which a pod may not be evicted. The table is in docs/guides/simulate.md.
+// The lasting reasons for which a pod may not be evicted. See docs/reference/causes.md.
 // Pure functions.
 #pragma once
 

@@ -1,4 +1,4 @@
-// Invariants: judges a ModelCluster by R1 to R10 of docs/guides/rebalancing.md. It shares no rule
+// Invariants: checks R1 to R10 of docs/reference/move-guarantees.md. It shares no rule
 // and no arithmetic with the product, and so knows only what stories use: cpu, zones, and rules of
 // a pod about its own workload. Not thread safe.
 #pragma once

@@ -1,4 +1,4 @@
-// Promises: judges a ModelCluster by the four promises of docs/guides/rebalancing.md. It sees what
+// Promises: checks the rebalancer's guarantees in docs/reference/move-guarantees.md. It sees what
 // an observer of the API sees: pods, controllers, nodes, evictions, and the published plan and
 // metrics. From the model's switches it learns only what the leader cannot see or may not do. It
 // shares no code with the product. Not thread safe.

@@ -1,5 +1,5 @@
 // playStartFirstStory(): a random cluster with startFirst is rebalanced, cordoned and drained while
-// the troubles of all stories happen. It is judged by the promises of docs/guides/start-first.md,
+// the troubles of all stories happen. It is judged by docs/reference/move-guarantees.md,
 // from the pods alone. Then the trouble ends: a drain must end, and no pod may stay released.
 #pragma once
 

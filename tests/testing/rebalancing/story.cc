@@ -209,7 +209,7 @@ class Story final : public Invariants {
     }
   }
 
-  // If such a workload had one pod, that counts as missing for a week (docs/guides/rebalancing.md).
+  // If such a workload had one pod, that counts as missing for a week (docs/reference/causes.md).
   bool isDeletedUnseen(const rebalancing::Plan::Missing& missing) const {
     return std::ranges::any_of(world_.workloads, [&](const ModelWorkload& workload) {
       return workload.deleted && workload.replicas == 1 && !world_.mayRead(workload) &&

@@ -1,4 +1,4 @@
-// The promises of docs/guides/rebalancing.md, each in one kind of trouble.
+// The guarantees of docs/reference/move-guarantees.md, each in one kind of trouble.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
