@@ -284,7 +284,8 @@ def check_answers(port, scheduler_ports, operator_port):
                 continue
             if rule["state"] == "firing" and rule["labels"].get("severity") == "critical":
                 faults.append(f"{rule['name']} fires in a cluster that is well")
-            for selector in re.findall(r"\b[a-z_:0-9]+\{[^}]*\}", rule["query"]):
+            # kube-state-metrics does not run here.
+            for selector in re.findall(r"\b(?!kube_cronjob_)[a-z_:0-9]+\{[^}]*\}", rule["query"]):
                 # A result or code that has not come up yet has no series: its family has.
                 expect(f"alert {rule['name']}", re.sub(r', ?(code|result)="[^"]*"|\b(code|result)="[^"]*",? ?', "",
                                                        selector), "")

@@ -105,3 +105,27 @@ tests:
               summary: A shard of shop/db has lost its quorum.
               description: 2 more of its members must be available.
               runbook_url: docs/runbooks/StowageGroupQuorumLost.md
+
+  - name: writes fail although the members run
+    interval: 1m
+    input_series:
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="shop", group="full", type="Available"}', values: '0x5'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", namespace="shop", group="full"}', values: '0x5'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="shop", group="full"}', values: '0x5'}
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="shop", group="healthy", type="Available"}', values: '1x5'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", namespace="shop", group="healthy"}', values: '0x5'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="shop", group="healthy"}', values: '1x5'}
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="shop", group="leaderless", type="Available"}', values: '0x5'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", namespace="shop", group="leaderless"}', values: '1x5'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="shop", group="leaderless"}', values: '1x5'}
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="shop", group="no-quorum", type="Available"}', values: '0x5'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", namespace="shop", group="no-quorum"}', values: '0x5'}
+      - {series: 'stowage_shard_headroom_min{job="stowage-operator", namespace="shop", group="no-quorum"}', values: '-1x5'}
+      - {series: 'stowage_group_condition{job="stowage-operator", namespace="shop", group="hibernated", type="Available"}', values: '0x5'}
+      - {series: 'stowage_group_no_leader{job="stowage-operator", namespace="shop", group="hibernated"}', values: '0x5'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowageGroupUnavailable", alertstate="firing"}', eval_time: 1m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowageGroupUnavailable", alertstate="firing"}'
+        eval_time: 3m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowageGroupUnavailable", alertstate="firing", group="full", namespace="shop", severity="critical"}', value: 1}

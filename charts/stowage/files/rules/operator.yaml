@@ -62,13 +62,25 @@ groups:
           summary: A shard of {{ $labels.namespace }}/{{ $labels.group }} has no leader.
           description: Its members run, but the leader's Service has no endpoint. The condition Available names the shard.
           runbook_url: docs/runbooks/StowageGroupNoLeader.md
+      # This covers the outages that the two alerts above do not. New and hibernated groups have no headroom metric.
+      - alert: StowageGroupUnavailable
+        expr: |
+          max by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="Available"}) == 0
+          and min by (cluster, namespace, group) (stowage_shard_headroom_min{job="stowage-operator"}) >= 0
+          unless max by (cluster, namespace, group) (stowage_group_no_leader{job="stowage-operator"}) == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Clients cannot write to {{ $labels.namespace }}/{{ $labels.group }}.
+          description: Enough members are running, but a shard does not serve. The condition Available names the cause.
+          runbook_url: docs/runbooks/StowageGroupUnavailable.md
       - alert: StowageGroupDegraded
         expr: max by (cluster, namespace, group) (stowage_group_condition{job="stowage-operator", type="Degraded"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.namespace }}/{{ $labels.group }} is degraded.'
-          description: Members are unavailable for longer than a restart takes. The condition Degraded names them and the reason.
+          description: Members stay unavailable or behind, or report a problem. The condition Degraded names them and the reason.
           runbook_url: docs/runbooks/StowageGroupDegraded.md
       - alert: StowageGroupRolloutStuck
         expr: max by (cluster, namespace, group) (stowage_group_rollout_stuck{job="stowage-operator"}) == 1
@@ -102,3 +114,22 @@ groups:
           summary: Members do not report their roles.
           description: '{{ $value | humanize }} role probes a second get no usable answer. The operator may not know which members lead.'
           runbook_url: docs/runbooks/StowageRoleProbesFail.md
+      # The kube_cronjob metrics come from kube-state-metrics, which exports no labels of CronJobs by default. So the
+      # rule selects CronJobs by name: GROUP-backup, or a recipe's own name in a namespace that has a StatefulGroup.
+      - alert: StowageBackupOverdue
+        expr: |
+          time() - (
+            max by (cluster, namespace, cronjob) (kube_cronjob_status_last_successful_time)
+            or max by (cluster, namespace, cronjob) (kube_cronjob_created)
+          ) > 24 * 3600
+          and on (cluster, namespace, cronjob) (
+            label_replace(max_over_time(stowage_group_shards{job="stowage-operator"}[15m]), "cronjob", "$1-backup", "group", "(.+)")
+            or kube_cronjob_created{cronjob=~"(etcd|valkey|postgresql|zookeeper)-backup"}
+              and on (cluster, namespace) max_over_time(stowage_group_shards{job="stowage-operator"}[15m])
+          )
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: The backup {{ $labels.namespace }}/{{ $labels.cronjob }} is overdue.
+          description: The CronJob has not succeeded for {{ $value | humanizeDuration }}.
+          runbook_url: docs/runbooks/StowageBackupOverdue.md
