@@ -10,7 +10,8 @@ readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
 read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults soak shared nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
+readonly SYSTEMS='etcd valkey postgresql zookeeper' RECIPE_PACKAGES='zookeeper iproute2 nftables'
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm plans rebalance rebalance-tsan gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
@@ -29,7 +30,9 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   lives    fifty times as many random lives of groups as in make test
   groups   500 groups in one cluster          etcd   etcd itself, 3 shards of 3 members, while clients write
   recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets
-  faults   the same four in 45 unplanned faults, by a random seed; a lost node and a lost volume beside StatefulSets
+  faults   the same four in 45 unplanned faults, by a random seed, and in ten network partitions;
+           a lost node and a lost volume beside StatefulSets
+  restores  the same four: backups, restores and clones; the update from the released recipes; switchovers
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
@@ -90,6 +93,25 @@ scenarios_on() {
   K8S=$1 tests/controlplane/controlplane.sh build all && K8S=$1 "$BUILD/tests/integration/scenarios/stowage_scenarios_it"
 }
 
+# These tests mostly wait for timeouts, and each has its own network, so the shorter ones run beside the longest.
+faults() {
+  local test=tests/integration/recipes/faults_test.py longest
+  step faults env STOWAGE_RECIPES="$SYSTEMS" STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" "$test" "$BUILD" &
+  longest=$!
+  step faults-valkey "$test" "$BUILD" ValkeyAlone
+  step faults-former "$test" "$BUILD" FormerValkey
+  step faults-statefulsets "$test" "$BUILD" BesideStatefulSets
+  step faults-partitions env STOWAGE_RECIPES="$SYSTEMS" "$test" "$BUILD" Partitions
+  wait "$longest" || status=1
+}
+
+restores() {
+  local test
+  for test in restore update switchover; do
+    step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
+  done
+}
+
 end_to_end() {
   if tests/e2e/e2e.sh check; then step e2e tests/e2e/e2e.sh test; else echo "=== e2e: not run, for the reason above" | tee -a "$results/times"; fi
 }
@@ -109,18 +131,14 @@ part() {
     lives) step "$1" many_lives ;;
     groups) step "$1" env STOWAGE_GROUPS=500 "$it/operator/stowage_operator_it" --gtest_filter='ManyGroups*' ;;
     etcd) step "$1" env STOWAGE_ETCD_SHARDS=3 "$it/etcd_group/stowage_etcd_group_it" ;;
-    recipes) make --no-print-directory check-deps PACKAGES=zookeeper
+    recipes) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"
       # One after another: together they keep two cores busy, and the pauses would measure that.
-      for system in etcd valkey postgresql zookeeper; do
-        step "$1-$system" env STOWAGE_RECIPES=$system STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
+      for system in $SYSTEMS; do
+        step "$1-$system" env STOWAGE_RECIPES="$system" STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
           STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
       done ;;
-    faults) make --no-print-directory check-deps PACKAGES=zookeeper
-      step "$1" env STOWAGE_RECIPES='etcd valkey postgresql zookeeper' STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" \
-        tests/integration/recipes/faults_test.py "$BUILD"
-      step "$1-valkey" tests/integration/recipes/faults_test.py "$BUILD" ValkeyAlone
-      step "$1-former" tests/integration/recipes/faults_test.py "$BUILD" FormerValkey
-      step "$1-statefulsets" tests/integration/recipes/faults_test.py "$BUILD" BesideStatefulSets ;;
+    faults) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; faults ;;
+    restores) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; restores ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
     shared) step "$1" env STOWAGE_SLOTS=43 STOWAGE_NEW_NODES=30 STOWAGE_YIELD_PERIOD=2s tests/integration/two_schedulers/shared_nodes_test.py "$BUILD" ;;
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \

@@ -4,7 +4,7 @@ from docs/README.md, every block of commands says whether it is run, and every m
 
 A block of commands (```sh) has a mark in the line above it:
   <!-- run -->            tests/docs/run.py runs it on a real control plane
-  <!-- run by FILE -->    FILE runs these commands; their first two words must be in it
+  <!-- run by FILE -->    FILE runs these commands; their first two words must be in it, unless it reads them from its PAGE
   <!-- not run: WHY -->   nobody does
 or begins with a comment `# needs ...` that says to the reader what is missing. A target of make that it names is in the Makefile.
 
@@ -165,14 +165,16 @@ def marks(root, pages):
                 faults.append((page.path, number, "tests/docs/run.py does not have this page"))
             if found.group(2):
                 faults += [(page.path, number, f"{found.group(2)} does not run `{text}`")
-                           for text in not_run_by(root / found.group(2), lines)]
+                           for text in not_run_by(root / found.group(2), page.path.relative_to(root), lines)]
     return faults
 
 
-def not_run_by(file, lines):
+def not_run_by(file, page, lines):
     if not file.is_file():
         return [f"(no such file) {file.name}"]
     text = file.read_text()
+    if f'PAGE = ROOT / "{page}"' in text:
+        return []
     return [line for line in commands(lines)
             if not re.search(r"[\s\"',\[(\]]+".join(re.escape(w) for w in line.split("#")[0].split()[:2]), text)]
 
