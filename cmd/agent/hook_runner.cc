@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/one_line.h"
 #include "base/text.h"
+#include "kubeapi/stowage/member_problem.h"
 
 namespace stowage::agent {
 
@@ -20,6 +22,14 @@ constexpr base::Duration kWaitInCall = std::chrono::milliseconds(750);
 constexpr base::Duration kWaitInSwitchover = std::chrono::milliseconds(50);
 // The operator calls again after five seconds. An older result says nothing about the present.
 constexpr base::Duration kResultLifetime = std::chrono::seconds(15);
+
+// Other output of a successful hook stays in the pod, because it may contain anything.
+std::string reportedProblem(const StepOutput& output) {
+  constexpr std::size_t kLongest = 500;
+  const std::string_view text = base::trimmed(output.text);
+  const std::string_view last_line = text.substr(text.rfind('\n') + 1);
+  return kubeapi::hooks::problemIn(last_line) ? base::oneLine(last_line, kLongest) : std::string();
+}
 
 }  // namespace
 
@@ -89,8 +99,7 @@ hookserver::Reply HookRunner::answer(const Verb& verb, const kubeapi::hooks::Req
     return {Verdict::kWorking,
             failed ? "the hook is running again after " + run.last_failure : "the hook is running"};
   }
-  const base::Status result = *std::exchange(run.result, std::nullopt);
-  return {result.ok() ? Verdict::kDone : Verdict::kRefused, result.message()};
+  return *std::exchange(run.result, std::nullopt);
 }
 
 bool HookRunner::switchoverRuns() {
@@ -114,41 +123,42 @@ void HookRunner::start(const Verb& verb, const std::string& key, Hook hook, Vari
     });
     run.running = true;
   } catch (const std::system_error& error) {
-    run.result = base::Status(base::Code::kResourceExhausted,
-                              fmt::format("no thread for the hook: {}", error.what()));
+    run.result = hookserver::Reply{Verdict::kRefused,
+                                   fmt::format("no thread for the hook: {}", error.what())};
   }
 }
 
-base::Status HookRunner::execute(const Hook& hook, const Variables& variables,
-                                 const std::stop_token& stop) {
+base::Result<StepOutput> HookRunner::execute(const Hook& hook, const Variables& variables,
+                                             const std::stop_token& stop) {
   const base::SteadyTime deadline = clock_.now() + hook.timeout;
   if (hook.unless) {
     const auto done = steps_.run(*hook.unless, variables, deadline, stop);
-    if (done) return {};
+    if (done) return StepOutput();
     // A step that would be killed at once must not begin.
-    if (stop.stop_requested() || clock_.now() >= deadline) return done.error().withPrefix("unless");
+    if (stop.stop_requested() || clock_.now() >= deadline)
+      return base::fail(done.error().withPrefix("unless"));
   }
-  const auto output = steps_.run(hook.step, variables, deadline, stop);
-  return output ? base::Status() : output.error();
+  return steps_.run(hook.step, variables, deadline, stop);
 }
 
-void HookRunner::finish(const Verb& verb, base::Status result) {
+void HookRunner::finish(const Verb& verb, const base::Result<StepOutput>& result) {
   const base::MutexLock lock(mutex_);
   Run& run = runs_.at(verb.lane);
-  if (result.ok()) {
+  run.last_failure = result ? std::string() : result.error().message();
+  if (result) {
     base::log().info("a hook succeeded", {{"operation", run.key}});
   } else {
-    base::log().warn("a hook failed", {{"operation", run.key}, {"error", result.message()}});
+    base::log().warn("a hook failed", {{"operation", run.key}, {"error", run.last_failure}});
   }
-  if (result.ok() && verb.lane == Verb::kChange) {
+  if (result && verb.lane == Verb::kChange) {
     if (const base::Status saved = finished_.add(run.key); !saved.ok()) {
       base::log().error("the hook may run again after a restart of the agent",
                         {{"operation", run.key}, {"error", saved.message()}});
     }
   }
   run.running = false;
-  run.last_failure = result.message();
-  run.result = std::move(result);
+  run.result = result ? hookserver::Reply{Verdict::kDone, reportedProblem(*result)}
+                      : hookserver::Reply{Verdict::kRefused, run.last_failure};
   run.ended = clock_.now();
   ended_.notify_all();
 }

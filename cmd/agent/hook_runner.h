@@ -51,16 +51,17 @@ class HookRunner {
     std::string key;
     std::string hook;
     bool running = false;
-    std::optional<base::Status> result;  // until a call has taken it
-    std::string last_failure;            // of this key
+    std::optional<hookserver::Reply> result;  // until a call has taken it
+    std::string last_failure;                 // of this key
     base::SteadyTime ended;
     std::jthread thread;
   };
 
   void start(const Verb& verb, const std::string& key, Hook hook, Variables variables)
       REQUIRES(mutex_);
-  base::Status execute(const Hook& hook, const Variables& variables, const std::stop_token& stop);
-  void finish(const Verb& verb, base::Status result);
+  base::Result<StepOutput> execute(const Hook& hook, const Variables& variables,
+                                   const std::stop_token& stop);
+  void finish(const Verb& verb, const base::Result<StepOutput>& result);
 
   const PodFiles pod_;
   const Variables own_;

@@ -30,6 +30,7 @@ Manage a StatefulGroup (sfg), a replicated service that keeps its quorum through
   kubectl stowage pause db                    # the operator changes nothing
   kubectl stowage resume db                   # the operator goes on
   kubectl stowage replace db-0-2              # a new pod, once the shard can spare it
+  kubectl stowage switchover db               # move the leader to another member
 )";
 
 constexpr const char* kOtherFlags =

@@ -53,6 +53,14 @@ inline constexpr std::string_view kCaughtUpUnconfirmed = "unconfirmed";
 inline constexpr std::string_view kAgentPortAnnotation = "stowage.dev/agent-port";
 // The member was asked to give its role away (plan/switchover_record.h).
 inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchover";
+// A user asks this leader to switch over. The value is the successor's pod, or empty for any.
+inline constexpr std::string_view kSwitchoverToAnnotation = "stowage.dev/switchover-to";
+// The problem that the member's agent reports (kubeapi/stowage/member_problem.h).
+inline constexpr std::string_view kProblemAnnotation = "stowage.dev/problem";
+// The ordinals in the pod's shard whose claims may hold restored data, separated by spaces.
+inline constexpr std::string_view kOlderClaimsAnnotation = "stowage.dev/older-claims";
+// Annotation of claims that the group has adopted instead of creating them.
+inline constexpr std::string_view kAdoptedAnnotation = "stowage.dev/adopted";
 // Annotation of claims: the labels and annotations of their template that they were last given.
 inline constexpr std::string_view kTemplateMetadataAnnotation = "stowage.dev/template-metadata";
 // Annotation of a revision that is wanted again: since when.

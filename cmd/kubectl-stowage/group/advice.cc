@@ -52,6 +52,8 @@ std::string adviceFor(const GroupReport& report) {
         condition.message.find("kubectl ") != std::string::npos)
       return fmt::format("see the command in the condition {}", condition.type.view());
   }
+  if (says(report, "Available", "WritesFail"))
+    return "clients cannot write; the condition Available names the cause";
   if (says(report, "Ready", "RoleUnknown"))
     return "fix spec.agent.role, or its names; if no agent answers, check your NetworkPolicies";
   if (says(report, "Available", "NoLeader"))

@@ -50,6 +50,15 @@ void GroupCommand::addFlags(CLI::App& app) {
   if (verb == Verb::kStatus)
     app.add_flag("-w,--watch", options_.watch, "show the status again after every change")
         ->check(program::trueOrFalse());
+  if (verb == Verb::kSwitchover) {
+    app.add_option_function<int>(
+           "--shard", [this](const int& index) { options_.shard = index; },
+           "index of the shard, if the group has several")
+        ->check(program::wholeNumber(0, std::numeric_limits<int>::max()));
+    app.add_option("--to", options_.successor,
+                   "pod that should lead (default: any that is in sync)")
+        ->check(program::objectName());
+  }
   if (verb == Verb::kRollback) {
     app.add_option_function<std::int64_t>(
            "--to-revision", [this](const std::int64_t& n) { options_.to_revision = n; },
@@ -157,6 +166,18 @@ std::unique_ptr<Command> replaceCommand() {
                   "Sets an annotation on this pod. The operator replaces it as in an update, and "
                   "respects the\n"
                   "shard's PodDisruptionBudget. Refused if the shard cannot spare the member."});
+}
+
+std::unique_ptr<Command> switchoverCommand() {
+  return std::make_unique<GroupCommand>(
+      Verb::kSwitchover,
+      CommandText{
+          "switchover", "move a shard's leader to another member",
+          "  kubectl stowage switchover db\n"
+          "  kubectl stowage switchover db --to db-0-2\n"
+          "The operator checks that the other members are in sync, and then calls the\n"
+          "group's switchover hook. No pod is replaced. The command waits for the result,\n"
+          "and fails if the leader stays or if the database elects another pod than --to."});
 }
 
 }  // namespace stowage::kubectl

@@ -14,7 +14,8 @@ enum class Verb : std::uint8_t {
   kRestart,
   kPause,
   kResume,
-  kReplace
+  kReplace,
+  kSwitchover
 };
 
 struct Options {
@@ -24,6 +25,8 @@ struct Options {
   bool watch = false;
   bool colours = false;  // not typed: as standard output is
   std::optional<std::int64_t> to_revision;
+  std::optional<int> shard;
+  std::string successor;  // the pod that should lead; empty: any
 };
 
 }  // namespace stowage::kubectl

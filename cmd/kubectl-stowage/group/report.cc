@@ -58,7 +58,15 @@ std::string doingTo(const kubeapi::group::InFlight& flight, base::WallTime now) 
   return doing(statefulgroup::kindOf(flight), flight.start_time, now);
 }
 
-std::string noteOf(const Member& member, base::WallTime now) {
+// The operator passes on what the role hook of an unready member says.
+std::string hookMessageOf(const Member& member, const kubeapi::StatefulGroup& group) {
+  for (const auto& unhealthy : group.status.unhealthy_replicas) {
+    if (unhealthy.pod == member.pod->meta.name) return unhealthy.message;
+  }
+  return {};
+}
+
+std::string noteOf(const Member& member, const kubeapi::StatefulGroup& group, base::WallTime now) {
   if (!member.other_owner.empty()) return "the pod of that name belongs to " + member.other_owner;
   if (!member.hasPod()) return member.wanted ? "" : "only its claims are left";
   std::vector<std::string> parts;
@@ -67,7 +75,10 @@ std::string noteOf(const Member& member, base::WallTime now) {
   if (member.operation) parts.push_back(doingTo(member, now));
   if (member.orphan) parts.emplace_back("without an owner");
   if (member.available() && member.agent.behind) parts.emplace_back("has not caught up");
+  if (member.agent.problem) parts.push_back(member.agent.problem->text);
   if (!member.available()) {
+    if (std::string message = hookMessageOf(member, group); !message.empty())
+      parts.push_back(std::move(message));
     if (std::string trouble = troubleOf(*member.pod); !trouble.empty())
       parts.push_back(std::move(trouble));
   }
@@ -78,12 +89,12 @@ std::string noteOf(const Member& member, base::WallTime now) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-MemberReport memberReport(const Member& member, const statefulgroup::Names& names,
+MemberReport memberReport(const Member& member, const kubeapi::StatefulGroup& group,
                           base::WallTime now) {
   MemberReport report;
-  report.pod = names.pod(member.replica);
+  report.pod = statefulgroup::Names(group).pod(member.replica);
   report.ordinal = member.replica.ordinal;
-  report.state = text(member.phase);
+  report.state = member.available() && member.agent.behind ? "behind" : text(member.phase);
   report.target = member.revisions.target.str();
   if (member.hasPod()) {
     report.role = member.agent.role.role.str();
@@ -94,7 +105,7 @@ MemberReport memberReport(const Member& member, const statefulgroup::Names& name
     if (ready != nullptr && ready->status != "True" && ready->last_transition_time)
       report.unready = now - *ready->last_transition_time;
   }
-  report.note = noteOf(member, now);
+  report.note = noteOf(member, group, now);
   return report;
 }
 
@@ -116,7 +127,7 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
         member.hasPod() && member.revisions.pod == group.status.update_revision ? 1 : 0;
     if (member.hasPod() && member.operation && report.doing.empty())
       report.doing = fmt::format("{}: {}", names.pod(member.replica), doingTo(member, now));
-    report.members.push_back(memberReport(member, names, now));
+    report.members.push_back(memberReport(member, group, now));
   }
   for (const auto& status : group.status.shards) {
     if (status.index != shard.index) continue;

@@ -11,6 +11,7 @@
 #include "cmd/kubectl-stowage/group/report.h"
 #include "cmd/kubectl-stowage/group/revision_diff.h"
 #include "cmd/kubectl-stowage/group/rollback.h"
+#include "cmd/kubectl-stowage/group/switchover.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/desired.h"
 #include "statefulgroup/plan/ownership.h"
@@ -57,6 +58,8 @@ base::Result<std::string> Verbs::run(const Options& options) {
       return manage(options.name, options.verb == Verb::kPause);
     case Verb::kReplace:
       return replace(options.name);
+    case Verb::kSwitchover:
+      return switchOver(api_, clock_, ns_, options);
   }
   return base::fail(base::Code::kInternal, "no such verb");
 }

@@ -95,7 +95,7 @@ base::Result<AgentClient::Exchange> AgentClient::exchange(HookLimiter* turns,
   const auto turn = turns != nullptr ? turns->take(pod.meta.ns.str()) : std::nullopt;
   if (turns != nullptr && !turn)
     return base::fail(base::Code::kResourceExhausted,
-                      "agents are slow here: others are waited for before this one is asked");
+                      "the operator is still waiting for other slow agents");
   request.headers.push_back({"Authorization", "Bearer " + *token});
   if (!body.empty()) {
     request.content_type = "application/json";

@@ -306,6 +306,7 @@ void describe(V& v, UnhealthyReplica& u) {
   v.field("revision", u.revision);
   v.field("podGoneSince", u.pod_gone_since);
   v.field("endedPods", u.ended_pods);
+  v.field("message", u.message);
 }
 
 template <typename V>

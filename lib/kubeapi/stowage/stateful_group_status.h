@@ -44,6 +44,7 @@ struct UnhealthyReplica {
   Symbol revision;
   std::optional<WallTime> pod_gone_since;
   std::int32_t ended_pods = 0;
+  std::string message = {};  // why its role hook fails
 };
 
 // Members by the revision at which they were available last.

@@ -136,6 +136,13 @@ struct AskMember {
 // Asks a leader that is about to lose its pod to switch over.
 struct HandOver {
   Replica replica;
+  bool new_request = false;  // A user has asked for it instead, and the pod has no record yet.
+};
+
+// Removes a user's request for a switchover that cannot begin. The action's reason says why.
+struct RefuseSwitchover {
+  Replica replica;
+  kubeapi::MemberPodPtr pod;
 };
 
 // The switchover that is recorded on the pod has succeeded, or is not wanted any more.
@@ -168,7 +175,7 @@ struct SetCounts {
 using Step = std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, RemovePod,
                           ClearOperation, SetSlot, SetCounts, AskMember, SetRole, DropClaim,
                           QuarantineClaim, LeaveInAbsence, ChangeClaim, ReplaceVolumes, HandOver,
-                          EndSwitchover, SetCaughtUpRun, SetClaimMetadata>;
+                          RefuseSwitchover, EndSwitchover, SetCaughtUpRun, SetClaimMetadata>;
 
 struct Action {
   Step step;

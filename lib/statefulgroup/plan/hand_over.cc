@@ -1,10 +1,13 @@
 // Rules that move a role of cardinality One away from a member whose pod another client is about to
-// delete, or has deleted. Before its own disruptions the operator asks in
+// delete, or has deleted, and on request. Before its own disruptions the operator asks in
 // reconcile/member_hooks.cc.
 #include <algorithm>
+#include <utility>
 
+#include "statefulgroup/labels.h"
 #include "statefulgroup/plan/plan_draft.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/switchover_request.h"
 
 namespace stowage::statefulgroup {
 
@@ -37,13 +40,33 @@ bool hasComeToNothing(PlanDraft& draft, const Member& member) {
   return false;
 }
 
+// A request that cannot begin is refused. Carrying it out hours later would surprise its author.
+bool followsRequest(PlanDraft& draft, const Member& member) {
+  const Symbol* successor = member.pod->meta.annotations.find(kSwitchoverToAnnotation);
+  const ShardWork work =
+      draft.plan.work == ShardWork::kNone ? ShardWork::kHealing : draft.plan.work;
+  if (successor != nullptr) {
+    std::string obstacle = switchoverObstacle(draft.shard, member, successor->view(), draft.spec);
+    if (obstacle.empty()) {
+      draft.act(HandOver{member.replica, true}, "on request", work);
+      return true;
+    }
+    draft.note(RefuseSwitchover{member.replica, member.pod}, std::move(obstacle));
+  }
+  const bool in_progress = isSwitchingOver(member) && member.agent.switchover->requested &&
+                           claimsToLead(member, draft.spec) && !member.agent.deposed &&
+                           !hasComeToNothing(draft, member);
+  if (in_progress) draft.act(HandOver{member.replica}, "on request", work);
+  return in_progress;
+}
+
 }  // namespace
 
 Outcome handOverRoles(PlanDraft& draft) {
-  if (draft.spec.switchover.mode == kubeapi::group::HookMode::kNone || !draft.shard.wanted)
-    return Outcome::kNothing;
+  const bool has_hook = draft.spec.switchover.mode != kubeapi::group::HookMode::kNone;
   for (const Member& member : draft.shard.members) {
-    if (!mustHandOver(draft, member)) continue;
+    if (!member.hasPod() || followsRequest(draft, member)) continue;
+    if (!has_hook || !draft.shard.wanted || !mustHandOver(draft, member)) continue;
     draft.act(HandOver{member.replica},
               isTerminating(member) ? "before it stops"
                                     : "since node " + member.pod->node_name.str() + " is drained",

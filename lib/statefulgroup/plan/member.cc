@@ -39,6 +39,18 @@ bool hasFallenBehind(const kubeapi::MemberPod& pod) {
   return run != nullptr && run->view().starts_with(runOf(pod) + std::string(kFellBehindMark));
 }
 
+std::string roleErrorOf(const Member& member) {
+  const bool starts =
+      member.phase == MemberPhase::kPending || member.phase == MemberPhase::kStarting;
+  return starts && !member.agent.role.unreachable ? member.agent.role.error : std::string();
+}
+
+bool hasSyncCheck(const Spec& spec) {
+  const auto& gates = spec.health_gates;
+  return gates.mode != GateMode::kNone &&
+         !(gates.http && gates.http->of_agent && spec.agent->post_restart.empty());
+}
+
 bool owesAnswer(const Member& member, const Spec& spec) {
   return (spec.membership.mode != HookMode::kNone && !member.agent.joined) ||
          (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up);

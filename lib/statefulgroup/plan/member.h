@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "kubeapi/stowage/member_problem.h"
 #include "statefulgroup/names.h"
 #include "statefulgroup/observed.h"
 #include "statefulgroup/plan/in_place_progress.h"
@@ -103,8 +104,9 @@ struct MemberAgent {
   bool caught_up = false;  // it has answered `post-restart` for this run of the containers
   // The member is wanted, has an agent, and has not joined or caught up as the spec asks. Its pod
   // may be ready: budgets, disruptions of others and Ready count the member as unavailable all the
-  // same.
+  // same. A deposed leader is behind, too.
   bool behind = false;
+  std::optional<kubeapi::hooks::MemberProblem> problem;
 };
 
 // These combinations cannot occur:
@@ -180,6 +182,10 @@ inline bool isReady(const Member& member) {
 std::string runOf(const kubeapi::MemberPod& pod);
 // The member had caught up in this run, and its agent has denied that since.
 bool hasFallenBehind(const kubeapi::MemberPod& pod);
+// Returns why the role hook of an unready member fails, in the agent's own words, or nothing.
+std::string roleErrorOf(const Member& member);
+// Returns whether the spec has a `post-restart` hook.
+bool hasSyncCheck(const kubeapi::group::Spec& spec);
 // The spec asks for `join` or `post-restart`, and the agent has not answered it with 200.
 bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 

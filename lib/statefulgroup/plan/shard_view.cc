@@ -83,6 +83,19 @@ void findMembersBehind(ShardView& shard, const Spec& spec) {
   }
 }
 
+// A leader that does not know of its successor receives no writes. During a switchover, it is
+// normal for the successor to report the role first.
+void markDeposedAsBehind(ShardView& shard, const Spec& spec, WallTime now) {
+  if (spec.role_probe.source != kubeapi::group::RoleSource::kHttp) return;
+  const auto timeout = std::chrono::seconds(spec.switchover.timeout_seconds);
+  for (Member& member : shard.members) {
+    const auto& switchover = member.agent.switchover;
+    if (member.agent.deposed && member.agent.role_reported &&
+        !(switchover && switchover->start > now - timeout))
+      member.agent.behind = true;
+  }
+}
+
 bool observes(const Spec& spec, const Symbol& role) {
   return std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& known) {
     return known.name == role && known.quorum == RoleQuorum::kObserves;
@@ -218,6 +231,7 @@ class ShardObserver {
     }
     findMembersBehind(view, spec_);
     judgeRoles(view, spec_);
+    markDeposedAsBehind(view, spec_, now_);
     return view;
   }
 
@@ -300,6 +314,10 @@ class ShardObserver {
       member.phase = MemberPhase::kNodeGone;
     member.agent.joined = pod.meta.annotations.find(kJoinedAnnotation) != nullptr;
     member.agent.caught_up = hasCaughtUp(pod);
+    if (const Symbol* problem = pod.meta.annotations.find(kProblemAnnotation);
+        problem != nullptr && member.wanted && member.available() && member.agent.caught_up &&
+        hasSyncCheck(spec_))
+      member.agent.problem = kubeapi::hooks::problemIn(problem->view());
     fillRole(member, pod);
     member.replacement_asked = pod.meta.annotations.find(kReplaceAnnotation) != nullptr;
     if (observes(spec_, member.agent.role.role)) {

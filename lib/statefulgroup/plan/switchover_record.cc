@@ -6,11 +6,13 @@
 namespace stowage::statefulgroup {
 
 std::string encodeSwitchover(const SwitchoverRecord& record) {
-  return toText({{"id", record.id},
+  Json object = {{"id", record.id},
                  {"role", record.role.str()},
                  {"term", record.term},
                  {"start", base::formatTime(record.start)},
-                 {"done", record.done}});
+                 {"done", record.done}};
+  if (record.requested) object["requested"] = *record.requested;
+  return toText(object);
 }
 
 std::optional<SwitchoverRecord> decodeSwitchover(std::string_view annotation) {
@@ -23,6 +25,7 @@ std::optional<SwitchoverRecord> decodeSwitchover(std::string_view annotation) {
   SwitchoverRecord record{textOf(*object, "id"), textOf(*object, "role"), term->get<std::int64_t>(),
                           *start, done != nullptr && *done == true};
   if (record.id.empty() || record.role.empty()) return std::nullopt;
+  if (memberOf(*object, "requested") != nullptr) record.requested = textOf(*object, "requested");
   return record;
 }
 

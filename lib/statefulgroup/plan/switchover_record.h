@@ -19,6 +19,8 @@ struct SwitchoverRecord {
   std::int64_t term = 0;  // in which the member had the role; 0: it tells none
   base::WallTime start{};
   bool done = false;  // another member has reported the role
+  // Set if a user asked for it: the pod that should take over, or empty for any member.
+  std::optional<std::string> requested = {};
 };
 
 // The value of kSwitchoverAnnotation.

@@ -27,6 +27,16 @@ std::string describe(const Member& member) {
   return std::string(text(member.phase));
 }
 
+// Role hooks fail during every start, so their advice is shown only when a member stays unready.
+std::string lastingRoleError(PlanDraft& draft, const Member& member) {
+  const std::string error = roleErrorOf(member);
+  if (error.empty()) return {};
+  const WallTime shown_from = member.history.unavailable_since + std::chrono::minutes(1);
+  if (shown_from <= draft.context.now) return ": " + error;
+  draft.requeueAfter(shown_from - draft.context.now);
+  return {};
+}
+
 base::Duration untilAvailable(const PlanDraft& draft, const Member& member) {
   const kubeapi::Condition* ready = kubeapi::findCondition(member.pod->conditions, "Ready");
   const auto since = ready != nullptr && ready->last_transition_time ? *ready->last_transition_time
@@ -90,7 +100,8 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (!member.wanted && hangsTerminating(member) &&
       draft.any([](const Member& other) { return !other.wanted && hasUndeletedPod(other); }))
     return false;
-  draft.waitFor(fmt::format("{} is {}{}", draft.podOf(member), describe(member),
+  draft.waitFor(fmt::format("{} is {}{}{}", draft.podOf(member), describe(member),
+                            lastingRoleError(draft, member),
                             stepByHand(member, draft.context.group)));
   if (member.phase == MemberPhase::kReady) draft.requeueAfter(untilAvailable(draft, member));
   return true;

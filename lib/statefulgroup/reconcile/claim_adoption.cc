@@ -76,9 +76,10 @@ Answer adoptClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes, cons
       *metadata, [](const Json& owner) { return textOf(owner, "kind") == "StatefulGroup"; });
   if (group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete)
     owners.push_back(ownerReference(group.meta, Ownership::kDependent));
-  const Json patch = {
-      {"metadata",
-       {{"labels", identityLabels(group, replica)}, {"ownerReferences", std::move(owners)}}}};
+  const Json patch = {{"metadata",
+                       {{"labels", identityLabels(group, replica)},
+                        {"annotations", {{std::string(kAdoptedAnnotation), "true"}}},
+                        {"ownerReferences", std::move(owners)}}}};
   return writes.patch(Resource::kClaims, textOf(*metadata, "name"),
                       {textOf(*metadata, "uid"), textOf(*metadata, "resourceVersion")},
                       patch.dump());

@@ -27,6 +27,17 @@ bool HookStates::late(const std::string& text, bool goes) {
   return std::exchange(question(text).late, what) != what;
 }
 
+void HookStates::setLastAnswer(const std::string& text, const std::string& answer) {
+  const base::MutexLock lock(mutex_);
+  question(text).last_answer = answer;
+}
+
+std::string HookStates::lastAnswer(const std::string& text) const {
+  const base::MutexLock lock(mutex_);
+  const auto found = questions_.find(text);
+  return found == questions_.end() ? std::string() : found->second.last_answer;
+}
+
 bool HookStates::end(const std::string& text) {
   const base::MutexLock lock(mutex_);
   const auto found = questions_.find(text);

@@ -25,6 +25,9 @@ class HookStates {
   // The timeout has passed, and the member is disrupted all the same (`goes`) or stays: true the
   // first time for either.
   bool late(const std::string& question, bool goes);
+  // The status shows the agent's last answer while the operator has no time to ask again.
+  void setLastAnswer(const std::string& question, const std::string& answer);
+  [[nodiscard]] std::string lastAnswer(const std::string& question) const;
   // The question is answered, and forgotten: true if an event was recorded about it.
   bool end(const std::string& question);
 
@@ -49,6 +52,7 @@ class HookStates {
   enum class Recorded : std::uint8_t { kNothing, kStays, kGoes };
   struct Question {
     std::optional<base::WallTime> since;
+    std::string last_answer;
     bool begun = false;
     Recorded late = Recorded::kNothing;
   };

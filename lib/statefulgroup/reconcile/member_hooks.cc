@@ -8,6 +8,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/switchover_request.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/shard_facts.h"
 
@@ -125,9 +126,15 @@ MemberHooks::Found MemberHooks::find(Replica replica) const {
 kubeapi::hooks::Request MemberHooks::factsFor(HookVerb verb,
                                               const kubeapi::MemberPod& subject) const {
   const auto replica = context_.names.replicaOf(subject.meta.name.view());
-  const ShardView* shard = replica ? find(*replica).shard : nullptr;
+  const auto [shard, member] = replica ? find(*replica) : Found();
   if (shard == nullptr) return {};
-  return shardFacts(context_.group, *shard, *replica, verb);
+  kubeapi::hooks::Request facts = shardFacts(context_.group, *shard, *replica, verb);
+  const SwitchoverRecord* record = verb == HookVerb::kSwitchover ? recordOf(*member) : nullptr;
+  if (record != nullptr && record->requested) {
+    if (const Member* chosen = requestedCandidate(*shard, *member, *record->requested))
+      facts.candidate = chosen->pod->meta.name.str();
+  }
+  return facts;
 }
 
 HookAnswer MemberHooks::ask(const Question& question) {
@@ -180,11 +187,16 @@ ActionResult MemberHooks::judgeRefusal(HookVerb verb, const kubeapi::MemberPod& 
                                        const std::string& id, const HookAnswer& answer,
                                        Timeout timeout) {
   const std::string_view name = pod.meta.name.view();
-  const std::string words = answer.message.empty() ? "no answer yet" : answer.message;
+  const std::string key = keyOf(verb, id);
+  std::string words = answer.message.empty() ? "no answer yet" : answer.message;
+  if (answer.kind != HookAnswer::Kind::kNotAsked) {
+    context_.ports.hook_states.setLastAnswer(key, words);
+  } else if (std::string last = context_.ports.hook_states.lastAnswer(key); !last.empty()) {
+    words = std::move(last);
+  }
   const std::string reason = fmt::format("{} of {}: {}", text(verb), name, words);
   if (answer.kind == HookAnswer::Kind::kNotAsked)
     return {End::kDenied, reason, {}, kUntilOthersAnswered};
-  const std::string key = keyOf(verb, id);
   const bool late = context_.now - context_.ports.hook_states.since(key, context_.now) >=
                     std::chrono::seconds(timeout.seconds);
   const bool goes_on = late && timeout.policy == HookFailure::kProceed;
@@ -332,7 +344,8 @@ ActionResult MemberHooks::leaveInAbsence(const Disruption& disruption) {
   return leave(disruption, *member, *shard);
 }
 
-ActionResult MemberHooks::afterStart(const kubeapi::MemberPod& pod, HookVerb verb) {
+ActionResult MemberHooks::afterStart(Replica replica, const kubeapi::MemberPod& pod,
+                                     HookVerb verb) {
   may_ask_ = !isOutOfTime();
   const bool join = verb == HookVerb::kJoin;
   // After a restart of its containers a pod has to catch up again, and a learner to join again.
@@ -340,10 +353,18 @@ ActionResult MemberHooks::afterStart(const kubeapi::MemberPod& pod, HookVerb ver
   if (!join || annotation(pod, kJoinedAnnotation) != nullptr)
     id +=
         "/" + (hasFallenBehind(pod) ? annotation(pod, kCaughtUpRunAnnotation)->str() : runOf(pod));
-  const HookAnswer answer =
-      join ? ask({verb, context_.group.spec.membership.mode, context_.group.spec.membership.http,
-                  pod, pod, id})
-           : ask({verb, Mode::kHttp, context_.group.spec.health_gates.http, pod, pod, id});
+  const auto& membership = context_.group.spec.membership;
+  const Member* member = find(replica).member;
+  HookAnswer answer;
+  if (join) {
+    answer = ask({verb, membership.mode, membership.http, pod, pod, id});
+  } else if (member != nullptr && member->agent.deposed && member->agent.role_reported &&
+             hasSyncCheck(context_.group.spec)) {
+    // Its agent would confirm that it is in sync with itself.
+    answer = deposedAnswer();
+  } else {
+    answer = ask({verb, Mode::kHttp, context_.group.spec.health_gates.http, pod, pod, id});
+  }
   if (answer.kind == HookAnswer::Kind::kDone) return {};
   const auto& gates = context_.group.spec.health_gates;
   return judgeRefusal(

@@ -53,11 +53,13 @@ class MemberHooks {
   // the successor. kDenied until switchover.timeoutSeconds, so that no other member is disrupted
   // meanwhile, and kTaken afterwards. `reason`: "before it stops".
   ActionResult handOver(Replica replica, const std::string& reason);
+  // Turns a user's request into a recorded switchover, once the other members are in sync.
+  ActionResult beginRequestedSwitchover(Replica replica, const std::string& reason);
   // Marks the record of the member's switchover as done (`keep`), or removes it.
   ActionResult endSwitchover(Replica replica, bool keep);
   // After a member has started: has it joined, or has it caught up. Done with an error: it has not,
   // and failurePolicy is Proceed.
-  ActionResult afterStart(const kubeapi::MemberPod& pod, HookVerb verb);
+  ActionResult afterStart(Replica replica, const kubeapi::MemberPod& pod, HookVerb verb);
   // Asks members that have caught up whether they still are in sync, if that is due. Returns when
   // the next one is.
   std::optional<base::Duration> checkSync();
@@ -107,7 +109,8 @@ class MemberHooks {
                           const ShardView& shard, kubeapi::group::HookFailure policy);
   [[nodiscard]] const SwitchoverRecord* recordOf(const Member& member) const;
   // Writes the record, with that id, unless the pod refuses all changes.
-  ActionResult recordSwitchover(const Member& member, std::string id);
+  ActionResult recordSwitchover(const Member& member, std::string id,
+                                std::optional<std::string> requested = {});
   // `key`: under which HookStates knows the question.
   HookAnswer askToSwitchOver(const Member& member, const std::string& key,
                              const std::string& reason);
@@ -116,6 +119,8 @@ class MemberHooks {
   // member_sync.cc
   SyncRecord& syncRecordOf(const Member& member);
   HookAnswer askWhetherInSync(const Member& member);
+  void recordProblem(const Member& member, const std::string& message);
+  static HookAnswer deposedAnswer();
   ActionResult markAsBehind(const Member& member, const HookAnswer& answer);
   ActionResult confirmOthers(const Member& member, const ShardView& shard);
 

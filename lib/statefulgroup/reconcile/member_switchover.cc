@@ -47,12 +47,16 @@ const SwitchoverRecord* MemberHooks::recordOf(const Member& member) const {
   return member.agent.switchover ? &*member.agent.switchover : nullptr;
 }
 
-ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id) {
-  SwitchoverRecord record{std::move(id), member.agent.role.role, member.agent.role.term,
-                          context_.now};
+ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id,
+                                           std::optional<std::string> requested) {
+  SwitchoverRecord record{
+      std::move(id), member.agent.role.role, member.agent.role.term, context_.now,
+      false,         std::move(requested)};
   nlohmann::json patch;
   nlohmann::json& annotations = patch["metadata"]["annotations"];
   annotations[std::string(kSwitchoverAnnotation)] = encodeSwitchover(record);
+  // The same write removes the request, so that it is carried out only once.
+  if (record.requested) annotations[std::string(kSwitchoverToAnnotation)] = nullptr;
   // By annotation, one write both records and asks.
   if (context_.group.spec.switchover.mode == Mode::kPodAnnotation)
     annotations[std::string(kRequestAnnotation)] =
@@ -60,7 +64,7 @@ ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id)
   // Without the resourceVersion: the operation may just have been recorded on the pod.
   const Answer written = context_.writes.patch(Resource::kPods, member.pod->meta.name.str(),
                                                {member.pod->meta.uid, {}}, patch.dump());
-  if (!written.ok() && !isRefused(written)) return resultOf(written);
+  if (!written.ok() && (record.requested || !isRefused(written))) return resultOf(written);
   if (!written.ok()) {
     // The next reconcile has to come to the same request without the record.
     record.id = fmt::format("{}/Switchover/{}", member.pod->meta.uid.view(), record.term);
@@ -146,6 +150,7 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   const HookAnswer answer = askToSwitchOver(member, key, reason);
   const std::string name = member.pod->meta.name.str();
   const std::string words = answer.message.empty() ? "no answer yet" : answer.message;
+  context_.ports.hook_states.setLastAnswer(key, words);
   const std::string error = fmt::format("switchover of {}: {}", name, words);
   if (isWithinTimeout(record, context_))
     return {ActionResult::End::kDenied, error, {}, kHandOverAgain};
@@ -157,13 +162,35 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   return {ActionResult::End::kTaken, error + " (timed out)"};
 }
 
+ActionResult MemberHooks::beginRequestedSwitchover(Replica replica, const std::string& reason) {
+  may_ask_ = !isOutOfTime();
+  const auto [shard, member] = find(replica);
+  if (ActionResult others = confirmOthers(*member, *shard); !others.done()) return others;
+  const std::string successor = member->pod->meta.annotations.find(kSwitchoverToAnnotation)->str();
+  // Hooks that normally let the system choose can tell from the id that a user has chosen.
+  const std::string id =
+      fmt::format("{}/{}/{}", member->pod->meta.uid.view(),
+                  successor.empty() ? "Handover" : "SwitchoverTo", member->agent.role.term);
+  ActionResult recorded = recordSwitchover(*member, withTime(id, context_.now), successor);
+  return recorded.done() ? handOver(replica, reason) : recorded;
+}
+
 ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
   const auto [shard, member] = find(replica);
   // This reconcile has begun another one.
   if (recorded_.contains(replica)) return {};
   SwitchoverRecord record = *member->agent.switchover;
-  reportSuccessor(keyOf(HookVerb::kSwitchover, record.id), *member,
-                  successorOf(*shard, *member, context_.group.spec));
+  const std::string key = keyOf(HookVerb::kSwitchover, record.id);
+  const Member* successor = successorOf(*shard, *member, context_.group.spec);
+  if (record.requested && !record.done && successor == nullptr) {
+    const std::string answer = context_.ports.hook_states.lastAnswer(key);
+    context_.warningEvent(
+        "SwitchoverFailed", "SwitchingOver", member->pod->meta.name.str(),
+        fmt::format("{} has not switched over within {} s ({}), and remains the leader",
+                    member->pod->meta.name.view(), context_.group.spec.switchover.timeout_seconds,
+                    answer.empty() ? "no answer yet" : answer));
+  }
+  reportSuccessor(key, *member, successor);
   record.done = true;
   nlohmann::json patch;
   nlohmann::json& annotations = patch["metadata"]["annotations"];

@@ -16,6 +16,8 @@ namespace stowage::statefulgroup {
 namespace {
 
 constexpr base::Duration kSyncPeriod = std::chrono::seconds(20);
+// A problem is shown once it has lasted this long, and is checked this often.
+constexpr base::Duration kProblemPeriod = std::chrono::seconds(10);
 // A 202 means that the check runs, or that the member catches up. No check takes this long.
 constexpr base::Duration kLongestSyncCheck = std::chrono::seconds(30);
 constexpr base::Duration kSyncRetry = std::chrono::seconds(1);
@@ -29,12 +31,20 @@ std::int64_t inMillis(WallTime time) {
 }
 
 bool wasConfirmed(const Member& member, const kubeapi::group::Spec& spec) {
-  if (spec.health_gates.mode == kubeapi::group::GateMode::kNone ||
-      (spec.health_gates.http && spec.health_gates.http->of_agent &&
-       spec.agent->post_restart.empty()))
-    return false;
-  return member.wanted && member.inSync() && member.settled() && member.agent.caught_up &&
+  return hasSyncCheck(spec) && member.wanted && member.inSync() && member.settled() &&
+         member.agent.caught_up &&
          member.pod->meta.annotations.find(kCaughtUpAnnotation)->view() != kCaughtUpUnconfirmed;
+}
+
+// After its demotion, such a member must catch up like any other.
+bool isNewlyDeposed(const Member& member, const kubeapi::group::Spec& spec) {
+  return hasSyncCheck(spec) && member.wanted && member.available() && member.agent.deposed &&
+         member.agent.behind && member.agent.caught_up &&
+         member.pod->meta.annotations.find(kCaughtUpAnnotation)->view() != kCaughtUpUnconfirmed;
+}
+
+base::Duration periodOf(const SyncRecord& record) {
+  return record.problem_since ? kProblemPeriod : kSyncPeriod;
 }
 
 }  // namespace
@@ -61,8 +71,36 @@ HookAnswer MemberHooks::askWhetherInSync(const Member& member) {
     answer.kind = HookAnswer::Kind::kRefused;
   }
   const bool slowly = record.asked_since && answer.kind == HookAnswer::Kind::kDone;
-  record = {context_.now, member.agent.role.role, member.agent.role.term, {}, slowly};
+  record = {context_.now, member.agent.role.role, member.agent.role.term, {},
+            slowly,       record.problem_since};
+  if (answer.kind == HookAnswer::Kind::kDone) recordProblem(member, answer.message);
   return answer;
+}
+
+// The pod keeps the problem, so that the conditions survive a restart of the operator. The next
+// check repeats a write that fails.
+void MemberHooks::recordProblem(const Member& member, const std::string& message) {
+  std::optional<WallTime>& since = syncRecordOf(member).problem_since;
+  const Symbol* shown = member.pod->meta.annotations.find(kProblemAnnotation);
+  nlohmann::json value;
+  if (kubeapi::hooks::problemIn(message)) {
+    since = since.value_or(context_.now);
+    if (context_.now - *since < kProblemPeriod || (shown != nullptr && shown->view() == message))
+      return;
+    // This also limits the writes for a message that changes with every call.
+    since = context_.now;
+    value = message;
+  } else {
+    since.reset();
+    if (shown == nullptr) return;
+  }
+  context_.writes.patch(Resource::kPods, member.pod->meta.name.str(), {member.pod->meta.uid, {}},
+                        annotationPatch(kProblemAnnotation, value));
+}
+
+HookAnswer MemberHooks::deposedAnswer() {
+  return {HookAnswer::Kind::kRefused,
+          "it still acts as the leader, although another member has taken over"};
 }
 
 ActionResult MemberHooks::markAsBehind(const Member& member, const HookAnswer& answer) {
@@ -102,13 +140,20 @@ ActionResult MemberHooks::confirmOthers(const Member& member, const ShardView& s
 // Only a refusal counts: an operator that cannot reach the agents must not block all drains.
 std::optional<base::Duration> MemberHooks::checkSync() {
   const kubeapi::group::Spec& spec = context_.group.spec;
+  // A switchover that has timed out may never end, and must not suspend the checks forever.
+  const auto switches = [&](const Member& member) {
+    return isSwitchingOver(member) &&
+           member.agent.switchover->start >
+               context_.now - std::chrono::seconds(spec.switchover.timeout_seconds);
+  };
   SyncRecords::ByPod present;
   std::vector<std::pair<WallTime, const Member*>> due;
   for (const ShardView& shard : shards_) {
     // Between two leaders no member is in sync.
     const bool elects = lacksLeader(shard, spec) ||
-                        std::any_of(shard.members.begin(), shard.members.end(), isSwitchingOver);
+                        std::any_of(shard.members.begin(), shard.members.end(), switches);
     for (const Member& member : shard.members) {
+      if (!elects && isNewlyDeposed(member, spec)) markAsBehind(member, deposedAnswer());
       if (!wasConfirmed(member, spec)) continue;
       const SyncRecord& record = present[member.pod->meta.uid] = syncRecordOf(member);
       const ObservedRole& role = member.agent.role;
@@ -116,7 +161,8 @@ std::optional<base::Duration> MemberHooks::checkSync() {
       const bool at_once =
           record.asked_since || record.role != role.role || record.term != role.term;
       due.emplace_back(
-          at_once ? context_.now : std::min(record.checked, context_.now) + kSyncPeriod, &member);
+          at_once ? context_.now : std::min(record.checked, context_.now) + periodOf(record),
+          &member);
     }
   }
   sync_ = std::move(present);
@@ -131,7 +177,7 @@ std::optional<base::Duration> MemberHooks::checkSync() {
       const HookAnswer answer = askWhetherInSync(*member);
       if (answer.kind == HookAnswer::Kind::kRefused) markAsBehind(*member, answer);
       if (answer.kind != HookAnswer::Kind::kWorking && answer.kind != HookAnswer::Kind::kNotAsked)
-        wait = kSyncPeriod;
+        wait = periodOf(syncRecordOf(*member));
     }
     next = std::min(next.value_or(wait), wait);
   }

@@ -6,6 +6,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/reconcile/older_claims.h"
 
 namespace stowage::statefulgroup {
 
@@ -17,7 +18,7 @@ bool mayHaveJoined(const Member& member, const kubeapi::StatefulGroup& group) {
   return member.agent.joined || (member.outdated() && member.available()) ||
          std::any_of(member.claims.begin(), member.claims.end(), [&](const ObservedClaim& one) {
            return one.claim && (one.claim->meta.annotations.find(kJoinedAnnotation) != nullptr ||
-                                one.claim->meta.creation_time < group.meta.creation_time);
+                                predatesGroup(*one.claim, group));
          });
 }
 

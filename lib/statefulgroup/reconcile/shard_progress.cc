@@ -13,6 +13,7 @@ using End = ActionResult::End;
 bool isIndependent(const Action& action) {
   return std::holds_alternative<SetRole>(action.step) ||
          std::holds_alternative<HandOver>(action.step) ||
+         std::holds_alternative<RefuseSwitchover>(action.step) ||
          std::holds_alternative<EndSwitchover>(action.step) ||
          std::holds_alternative<AskMember>(action.step);
 }

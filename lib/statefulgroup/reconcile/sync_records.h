@@ -19,8 +19,9 @@ struct SyncRecord {
   // What the member reported then.
   base::Symbol role;
   std::int64_t term = 0;
-  std::optional<base::WallTime> asked_since = {};  // the agent works on the question
-  bool slowly_confirmed = false;                   // the last 200 came after a 202
+  std::optional<base::WallTime> asked_since = {};    // the agent works on the question
+  bool slowly_confirmed = false;                     // the last 200 came after a 202
+  std::optional<base::WallTime> problem_since = {};  // every 200 since then has named a problem
 };
 
 class SyncRecords {

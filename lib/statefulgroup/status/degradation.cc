@@ -8,6 +8,7 @@
 #include "statefulgroup/plan/recreation.h"
 #include "statefulgroup/plan/step_by_hand.h"
 #include "statefulgroup/plan/unavailable.h"
+#include "statefulgroup/status/member_health.h"
 
 namespace stowage::statefulgroup {
 
@@ -38,14 +39,19 @@ class Judge {
 
   Degradation judge() {
     for (const ShardView& shard : view_.shards) {
-      const int spare = shard.availableVoters() - minAvailableVoters(shard, group_.spec);
+      const int spare = workingVoters(shard, view_) - minAvailableVoters(shard, group_.spec);
       for (const Member& member : shard.members) {
         if (!member.wanted) continue;
         judgeClaims(member);
         if (!member.available()) judgeMember(member, member.voter && spare == 0);
+        judgeCatchingUp(member);
       }
     }
     if (overdue_.count > 0 || claims_.count > 0) return {true, reason(), message(), requeue_after_};
+    if (const Member* member = memberWithProblem(view_))
+      return {true, std::string(kMemberProblem), problemText(*member), requeue_after_};
+    if (behind_.count > 0)
+      return {true, std::string(kMemberBehind), behind_.text(), requeue_after_};
     if (unavailable_.count > 0) return {false, "WithinGrace", unavailable_.text(), requeue_after_};
     return {false, "AsWanted", {}, {}};
   }
@@ -78,10 +84,17 @@ class Judge {
     const bool on_lost_node = member.hasPod() && member.node.state != ObservedNode::State::kReady;
     const bool lost_volume = std::any_of(member.claims.begin(), member.claims.end(), isLost);
     if (!on_lost_node && !lost_volume && !isOverdue(member)) return;
-    overdue_.add(what);
+    const std::string cause = roleErrorOf(member);
+    overdue_.add(cause.empty() ? what : what + ": " + cause);
     if (step_.empty()) step_ = stepByHand(member, group_);
     node_lost_ = node_lost_ || on_lost_node;
     at_floor_ = at_floor_ || at_floor;
+  }
+
+  void judgeCatchingUp(const Member& member) {
+    const auto deadline = catchUpDeadline(member, view_);
+    if (!deadline) return;
+    (hasPassed(*deadline) ? behind_ : unavailable_).add(member.pod->meta.name.str() + " is behind");
   }
 
   bool isOverdue(const Member& member) {
@@ -93,7 +106,11 @@ class Judge {
     const Duration grace =
         managed_ && isComing(member, since) ? deadline_ : std::min(kGrace, deadline_);
     // Not by `now - since`: a user may have written any time into the status.
-    const WallTime end = since + grace;
+    return hasPassed(since + grace);
+  }
+
+  // Asks for a reconcile at that time if it has not passed yet.
+  bool hasPassed(WallTime end) {
     if (end <= view_.now) return true;
     const Duration left = end - view_.now;
     requeue_after_ = requeue_after_ ? std::min(*requeue_after_, left) : left;
@@ -119,6 +136,7 @@ class Judge {
   std::optional<WallTime> degraded_since_;  // by the last status; nullopt: the group was not
   Listed unavailable_;                      // all unavailable members
   Listed overdue_;                          // those that make the group degraded
+  Listed behind_;                           // ready, but out of sync for too long
   Listed claims_;                           // without a volume for the next pod of their member
   std::string step_;                        // for the first overdue member that needs a person
   bool node_lost_ = false;

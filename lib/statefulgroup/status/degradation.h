@@ -15,6 +15,10 @@ namespace stowage::statefulgroup {
 // The reason when claims of members are being deleted: their data is deleted with their pods.
 inline constexpr std::string_view kClaimTerminating = "ClaimTerminating";
 
+// The reasons when a ready member stays out of sync, and when its agent reports a problem.
+inline constexpr std::string_view kMemberBehind = "MemberBehind";
+inline constexpr std::string_view kMemberProblem = "MemberProblem";
+
 struct Degradation {
   bool now = false;
   std::string reason;
@@ -27,6 +31,7 @@ struct Degradation {
 // member has been unavailable for its grace period: progressDeadlineSeconds when the operator
 // deletes or creates its pod, a minute (at most progressDeadlineSeconds) when it stopped serving by
 // itself. The condition then stays until the members that were unavailable are available again.
+// Members that stay behind or report a problem degrade the group, too (member_health.h).
 Degradation judgeDegradation(const ObservedGroup& view);
 
 }  // namespace stowage::statefulgroup

@@ -12,6 +12,7 @@
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
+#include "statefulgroup/status/member_health.h"
 #include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/status/role_problems.h"
 
@@ -84,7 +85,7 @@ class Conditions {
   [[nodiscard]] std::vector<int> belowFloor() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
-      if (shard.wanted && shard.availableVoters() < neededVoters(shard, group_).healthy)
+      if (shard.wanted && workingVoters(shard, view_) < neededVoters(shard, group_).healthy)
         shards.push_back(shard.index);
     }
     return shards;
@@ -124,8 +125,21 @@ class Conditions {
       if (!std::binary_search(shards.begin(), shards.end(), shard.index)) continue;
       if (const std::string problem = roleProblemOf(shard, group_.spec); !problem.empty())
         return fmt::format("{}; {}", text, problem);
+      if (workingVoters(shard, view_) < shard.availableVoters())
+        return withCause(text, outage().empty() ? waitsFor() : outage());
     }
-    return text;
+    return withCause(text, outage());
+  }
+
+  static std::string withCause(const std::string& text, const std::string& cause) {
+    return cause.empty() ? text : text + "; " + cause;
+  }
+
+  // Why clients cannot write, if an agent reports that.
+  [[nodiscard]] std::string outage() const {
+    const Member* member = memberWithProblem(view_);
+    return member != nullptr && member->agent.problem->outage ? problemText(*member)
+                                                              : std::string();
   }
 
   // What the first shard waits for; errors come first. That a shard waits for another one explains
@@ -172,6 +186,7 @@ class Conditions {
       if (std::string conflict = roleConflictOf(shard, group_.spec); !conflict.empty())
         return {"False", "RoleConflict", std::move(conflict)};
     }
+    if (!outage().empty()) return {"False", std::string(kWritesFail), outage()};
     return {"True", "AllReady", ""};
   }
 
@@ -189,10 +204,7 @@ class Conditions {
   }
 
   // Which shard is stuck, and why.
-  [[nodiscard]] std::string stuck() const {
-    const std::string why = waitsFor();
-    return why.empty() ? input_.plan.halted : input_.plan.halted + "; " + why;
-  }
+  [[nodiscard]] std::string stuck() const { return withCause(input_.plan.halted, waitsFor()); }
 
   Finding available() {
     if (input_.plan.mode == GroupMode::kHibernated) return {"False", "Hibernated", ""};
@@ -206,6 +218,7 @@ class Conditions {
     if (const auto shards = leaderless(false); !shards.empty())
       return {"False", wasFormed(group_) ? std::string(kNoLeader) : "Forming",
               explained("shards without a leader: ", shards)};
+    if (!outage().empty()) return {"False", std::string(kWritesFail), outage()};
     return {"True", "QuorumHeld", ""};
   }
 
@@ -266,6 +279,7 @@ class Conditions {
     if (!found.now && !input_.headless_conflict.empty())
       return {"True", "NameConflict",
               input_.headless_conflict + ": members may not find each other by name"};
+    if (found.reason == kMemberBehind) found.message = withCause(found.message, waitsFor());
     return {found.now ? "True" : "False", std::move(found.reason), std::move(found.message)};
   }
 

@@ -16,6 +16,7 @@
 #include "statefulgroup/status/degradation.h"
 #include "statefulgroup/status/flights.h"
 #include "statefulgroup/status/group_conditions.h"
+#include "statefulgroup/status/member_health.h"
 #include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/status/role_problems.h"
 
@@ -102,6 +103,7 @@ void addUnhealthy(const StatusInput& input, const Names& names, GroupStatus& sta
       one.pod = names.pod(member.replica);
       one.shard = shard.index;
       one.reason = text(member.phase);
+      one.message = bounded(roleErrorOf(member));
       one.since = member.history.unavailable_since;
       one.pod_gone_since = member.history.pod_gone_since;
       one.ended_pods = member.history.ended_pods;
@@ -172,7 +174,8 @@ std::string selectorOf(const kubeapi::StatefulGroup& group) {
 bool wasFormed(const kubeapi::StatefulGroup& group) {
   const kubeapi::Condition* before = kubeapi::findCondition(group.status.conditions, "Available");
   return before != nullptr && (before->status == "True" || before->reason == "QuorumLost" ||
-                               before->reason == kNotServing || before->reason == kNoLeader);
+                               before->reason == kNotServing || before->reason == kNoLeader ||
+                               before->reason == kWritesFail);
 }
 
 bool rolledOut(const ObservedGroup& view) {
@@ -196,7 +199,10 @@ bool asWanted(const ObservedGroup& view) {
   return std::all_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
     return std::all_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
       if (!member.wanted) return !member.hasPod();
-      return member.inSync() && member.settled() && (on_delete || !member.outdated());
+      // Ready has a reason of its own for a deposed leader.
+      const bool serves = member.inSync() || (member.available() && member.agent.deposed &&
+                                              member.agent.role_reported);
+      return serves && member.settled() && (on_delete || !member.outdated());
     });
   });
 }
@@ -220,7 +226,8 @@ GroupStatus statusOf(const StatusInput& input) {
         std::all_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
           return !member.wanted || isAt(member, askedRevision(input.view));
         });
-    status.quorate_shards += shard.wanted && shard.availableVoters() >= one.min_healthy ? 1 : 0;
+    status.quorate_shards +=
+        shard.wanted && workingVoters(shard, input.view) >= one.min_healthy ? 1 : 0;
     status.available_shards += shard.wanted && shard.available() ? 1 : 0;
     status.updated_shards += shard.wanted && all_updated ? 1 : 0;
     status.shards.push_back(std::move(one));

@@ -57,6 +57,8 @@ bool asWanted(const ObservedGroup& view);
 
 // The reason of Available when no member serves a shard, and the user has allowed that.
 inline constexpr std::string_view kNotServing = "NotServing";
+// The reason of Ready and Available when an agent reports that clients cannot write.
+inline constexpr std::string_view kWritesFail = "WritesFail";
 // The reason of Ready and Available when no ready member leads a shard.
 inline constexpr std::string_view kNoLeader = "NoLeader";
 

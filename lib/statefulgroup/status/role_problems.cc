@@ -12,9 +12,16 @@ std::string roleProblemOf(const ShardView& shard, const kubeapi::group::Spec& sp
   if (spec.role_probe.source != kubeapi::group::RoleSource::kHttp || !shard.wanted ||
       leaderOf(shard, spec) != nullptr)
     return {};
+  // A command for the administrator matters more than the messages of members that wait for it.
+  for (const Member& member : shard.members) {
+    if (const std::string error = roleErrorOf(member); error.find("kubectl ") != std::string::npos)
+      return fmt::format("role of {}: {}", member.pod->meta.name.view(), error);
+  }
   std::string unreachable;
   for (const Member& member : shard.members) {
-    if (!member.available() && member.phase != MemberPhase::kStarting) continue;
+    if (!member.available() && member.phase != MemberPhase::kStarting &&
+        roleErrorOf(member).empty())
+      continue;
     const ObservedRole& role = member.agent.role;
     const std::string_view pod = member.pod->meta.name.view();
     if (!role.error.empty()) {

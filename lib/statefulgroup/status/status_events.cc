@@ -25,10 +25,12 @@ struct Turn {
   const char* event;
   const char* action;
 };
-constexpr std::array<Turn, 12> kTurns = {{
+constexpr std::array<Turn, 14> kTurns = {{
     {"Ready", kSpecInvalid, "SpecInvalid", "Reading"},
     {"Available", "QuorumLost", "QuorumLost", "Watching"},
     {"Available", kNoLeader, "LeaderLost", "Watching"},
+    {"Available", kWritesFail, "WritesFail", "Watching"},
+    {"Degraded", kMemberProblem, "MemberProblem", "Watching"},
     {"TemplateValid", "Rejected", "TemplateRejected", "Validating"},
     {"BudgetsSynced", "Conflict", "BudgetConflict", "Protecting"},
     {"Progressing", kDeadline, "RolloutStuck", "Updating"},
@@ -69,7 +71,8 @@ std::vector<GroupEvent> statusEvents(const GroupStatus& before, const GroupStatu
                                   waiting, after.total_replicas),
                       {}});
   if (has(before, "Available", "QuorumLost") &&
-      (has(after, "Available", "QuorumHeld") || has(after, "Available", kNoLeader)))
+      (has(after, "Available", "QuorumHeld") || has(after, "Available", kNoLeader) ||
+       has(after, "Available", kWritesFail)))
     events.push_back(
         {false, "QuorumRegained", "Watching", "all shards have enough available members", {}});
   return events;

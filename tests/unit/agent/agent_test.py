@@ -158,6 +158,17 @@ class Operations(AgentCase):
             self.assertEqual(self.result(verb)[0], 200 if verb == "leave" else 409)
         self.assertEqual(len(self.lines("runs")), 8)
 
+    def test_a_successful_gate_passes_on_only_a_problem_in_its_last_line(self):
+        for output, message in (
+            ("echo OK; echo 'outage: the disk is full'", "outage: the disk is full"),
+            ("echo 'problem: slow'", "problem: slow"),
+            ("echo 'problem: slow'; echo secret", ""),
+            ("true", ""),
+        ):
+            self.hooks(postRestart=sh(output))
+            status, body = self.result("post-restart")
+            self.assertEqual((status, body.get("message", "")), (200, message))
+
     def test_changes_run_in_the_background_one_at_a_time(self):
         os.mkfifo(self.folder / "go")
         self.hooks(role=sh("echo leader"), join=sh("echo join >>runs; cat go"), leave=sh("echo leave >>runs"))

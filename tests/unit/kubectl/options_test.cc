@@ -133,8 +133,9 @@ TEST(OptionsTest, ARequestTimeoutIsSecondsOrADurationAndZeroIsNone) {
 TEST(OptionsTest, HelpBeginsWithSimulateAndOnlyOptionsListsTheFlagsOfKubectl) {
   const std::string help = refused({"--help"}).text;
   std::size_t last = 0;
-  for (const std::string verb : {"simulate", "explain", "rebalance", "give-back", "check", "status",
-                                 "history", "rollback", "restart", "pause", "resume", "replace"}) {
+  for (const std::string verb :
+       {"simulate", "explain", "rebalance", "give-back", "check", "status", "history", "rollback",
+        "restart", "pause", "resume", "replace", "switchover"}) {
     const std::size_t example = help.find("  kubectl stowage " + verb + " ");
     ASSERT_NE(example, std::string::npos) << verb;
     EXPECT_GT(example, last) << verb;

@@ -66,6 +66,50 @@ TEST_F(VerbsTest, StatusReadsTheGroupAndWhatIsItsOwn) {
                                         EndsWith("/namespaces/ns/poddisruptionbudgets")));
 }
 
+TEST_F(VerbsTest, SwitchoverAnnotatesTheLeaderAndReportsTheResult) {
+  Json spec = testing::withImage("x:2");
+  spec["switchover"]["mode"] = "PodAnnotation";
+  harness_.putWithRoles({"leader", "follower", "follower"}, spec);
+  const auto answer_request = [&] {
+    answerEverything();
+    api_.answer(pod("db-0-0"));
+  };
+  answer_request();
+  answerEverything();
+  EXPECT_THAT(run(Verb::kSwitchover, "db"), HasSubstr("error: db-0-0 remains the leader"));
+  EXPECT_THAT(api_.calls().at(4).body, HasSubstr(R"("stowage.dev/switchover-to":"")"));
+  answer_request();
+  harness_.cluster.setRole("db-0-0", "follower");
+  harness_.cluster.setRole("db-0-1", "leader");
+  answerEverything();
+  EXPECT_EQ(run(Verb::kSwitchover, "db"), "db-0-1 now leads shard 0 instead of db-0-0\n");
+}
+
+TEST_F(VerbsTest, SwitchoverSaysWhyItCannotBegin) {
+  answerEverything();
+  EXPECT_THAT(run(Verb::kSwitchover, "db"), EndsWith("shard 0 has no leader"));
+  harness_.cluster.setRole("db-0-0", "leader");
+  answerEverything();
+  EXPECT_THAT(run(Verb::kSwitchover, "db"), EndsWith("the group has no switchover hook"));
+  harness_.put(2, 3);
+  answerEverything();
+  EXPECT_THAT(run(Verb::kSwitchover, "db"), EndsWith("choose one with --shard"));
+}
+
+TEST_F(VerbsTest, StatusShowsMembersThatAreBehindAndWhatHooksSay) {
+  harness_.hooks.is_out_of_sync = [](const std::string& name) { return name == "db-0-1"; };
+  harness_.unready = {"db-0-2"};
+  harness_.cluster.setReady("db-0-2", false);
+  harness_.view.roles[harness_.uidOf("db-0-2")].error = "the volume is full";
+  Json spec = testing::withImage("x:2");
+  spec["healthGates"] = {{"mode", "HTTP"}, {"http", {{"port", 7000}}}};
+  harness_.put(1, 3, spec);
+  answerEverything();
+  const std::string said = run(Verb::kStatus, "db");
+  EXPECT_THAT(said, HasSubstr("db-0-1  behind"));
+  EXPECT_THAT(said, ::testing::ContainsRegex("db-0-2  not ready.*the volume is full"));
+}
+
 TEST_F(VerbsTest, ErrorsAreOneLineAndExact) {
   api_.fail(testing::apiError(404, "NotFound", "statefulgroups.stowage.dev \"db\" not found"));
   EXPECT_EQ(run(Verb::kStatus, "db"), "error: there is no StatefulGroup db in namespace ns");

@@ -139,7 +139,7 @@ TEST_F(AgentClientTest, ASlowAgentDelaysNoOtherNamespace) {
   EXPECT_GE(slow.took, std::chrono::seconds(2));
   EXPECT_EQ(client_.ask(request).kind, HookAnswer::Kind::kDone);
   EXPECT_EQ(meanwhile.kind, HookAnswer::Kind::kNotAsked);
-  EXPECT_THAT(meanwhile.message, HasSubstr("agents are slow here"));
+  EXPECT_THAT(meanwhile.message, HasSubstr("waiting for other slow agents"));
   EXPECT_EQ(client_.ask(request).kind, HookAnswer::Kind::kDone);
   EXPECT_EQ(calls, 3);
   EXPECT_TRUE(client_.role(pod_, hook_).has_value());

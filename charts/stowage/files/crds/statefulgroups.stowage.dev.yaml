@@ -1355,6 +1355,7 @@ spec:
                     revision: {type: string, maxLength: 253, description: The revision that its pod has, or the one that its next pod gets.}
                     podGoneSince: {type: string, format: date-time, description: Since when the pod that it had before is gone.}
                     endedPods: {type: integer, format: int32, description: Pods in a row that ended before the replica was available.}
+                    message: {type: string, maxLength: 1024, description: The error that its role hook reports.}
               unhealthyReplicasOmitted:
                 type: integer
                 format: int32

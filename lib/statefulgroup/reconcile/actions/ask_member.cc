@@ -45,7 +45,7 @@ ActionResult markClaimAsJoined(const ActionContext& context, Replica replica) {
 
 ActionResult execute(const AskMember& action, const std::string& /*reason*/,
                      const ActionContext& context) {
-  ActionResult asked = context.hooks.afterStart(*action.pod, action.verb);
+  ActionResult asked = context.hooks.afterStart(action.replica, *action.pod, action.verb);
   if (!asked.done()) return asked;
   const std::string name = action.pod->meta.name.str();
   const bool join = action.verb == HookVerb::kJoin;
@@ -65,6 +65,8 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
       return {End::kStale, fmt::format("pod {} has changed", name)};
     preconditions = preconditionsOf(now->meta);
     annotations[std::string(kCaughtUpRunAnnotation)] = runOf(*now);
+    if (now->meta.annotations.find(kProblemAnnotation) != nullptr)
+      annotations[std::string(kProblemAnnotation)] = nullptr;
     if (!asked.error.empty()) annotations[std::string(kCaughtUpAnnotation)] = kCaughtUpUnconfirmed;
   }
   ActionResult result = resultOf(

@@ -6,6 +6,7 @@
 #include "statefulgroup/reconcile/actions/member_claims.h"
 #include "statefulgroup/reconcile/live_objects.h"
 #include "statefulgroup/reconcile/member_inputs.h"
+#include "statefulgroup/reconcile/older_claims.h"
 
 namespace stowage::statefulgroup {
 
@@ -30,8 +31,18 @@ ActionResult checkNotEvicted(const ActionContext& context, Replica replica) {
 ActionResult createPod(const ActionContext& context, const CreateMember& action,
                        const Revision& revision) {
   const std::string name = context.names.pod(action.replica);
-  const std::string pod =
+  std::string pod =
       renderPod(inputsOf(context.observed, context.names, revision, action.replica, action.slot));
+  // Only pods that read the annotation are worth the extra requests.
+  if (pod.find(kOlderClaimsAnnotation) != std::string::npos) {
+    const auto ordinals = ordinalsOfOlderClaims(context, action.replica.shard);
+    if (!ordinals) return resultOf(ordinals.error());
+    if (!ordinals->empty()) {
+      auto annotated = nlohmann::json::parse(pod);
+      annotated["metadata"]["annotations"][std::string(kOlderClaimsAnnotation)] = *ordinals;
+      pod = annotated.dump();
+    }
+  }
   const Answer answer = context.writes.create(Resource::kPods, name, pod);
   if (answer.code == base::Code::kAlreadyExists)
     return adoptExistingPod(context, name, action.replica);

@@ -42,6 +42,8 @@ ActionResult execute(const DropClaim& action, const std::string& reason,
 // In hand_over.cc.
 ActionResult execute(const HandOver& action, const std::string& reason,
                      const ActionContext& context);
+ActionResult execute(const RefuseSwitchover& action, const std::string& reason,
+                     const ActionContext& context);
 ActionResult execute(const EndSwitchover& action, const std::string& reason,
                      const ActionContext& context);
 // In set_pod_metadata.cc.

@@ -89,6 +89,8 @@ TEST_F(MemberHooksTest, AReconcileWaitsForOneHangingAgentAndTheNextForAnother) {
   hooks.asked.clear();
   pass();
   EXPECT_THAT(hooks.asked, ElementsAre("pre-disruption db-0-2"));
+  EXPECT_THAT(status()["shards"][1].value("reason", ""),
+              HasSubstr("the operator waits for other agents of the group first"));
   EXPECT_THAT(takeRemovals(), IsEmpty());
   hooks.asked.clear();
   pass();
@@ -100,8 +102,7 @@ TEST_F(MemberHooksTest, AReconcileWaitsForOneHangingAgentAndTheNextForAnother) {
                           "pre-disruption db-3-2", "post-restart db-3-0", "post-restart db-3-1",
                           "pre-disruption db-0-2"));
   EXPECT_THAT(takeRemovals(), ElementsAre("db-2-2", "db-3-2"));
-  EXPECT_THAT(status()["shards"][1].value("reason", ""),
-              HasSubstr("the operator waits for other agents of the group first"));
+  EXPECT_EQ(status()["shards"][1].value("reason", ""), "pre-disruption of db-1-2: no answer");
   // A failed member is replaced before the reconcile waits for agents.
   cluster.end("db-3-0", "Failed");
   std::string ended = "there";
