@@ -1,3 +1,4 @@
+# Generated from examples/postgresql/src/postgresql.yaml.in by scripts/recipes.py.
 # PostgreSQL with Patroni: one primary and two standbys. See README.md.
 apiVersion: v1
 kind: ServiceAccount
@@ -14,6 +15,8 @@ rules:
   resourceNames: [postgresql-config, postgresql-leader, postgresql-failover, postgresql-sync, postgresql-failsafe]
   verbs: [get, patch, update, delete]
 - {apiGroups: [""], resources: [pods], verbs: [get, list, watch, patch]}
+# start.py checks whether the group that used the ConfigMaps before still exists.
+- {apiGroups: [stowage.dev], resources: [statefulgroups], verbs: [get]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -27,6 +30,7 @@ kind: ConfigMap
 metadata: {name: postgresql}
 data:
   patroni.yaml: |
+    # Never change the scope or the labels of a running group. The pod's label cluster-name overrides this scope.
     scope: postgresql
     kubernetes:
       labels: {application: patroni}
@@ -59,6 +63,587 @@ data:
       - local all all trust
       - host all all all scram-sha-256
       - host replication standby all scram-sha-256
+  start.py: |
+    """Starts Patroni as soon as that is safe. With the argument "seed", makes this member's data that of the group."""
+
+    import http.client
+    import os
+    import pathlib
+    import subprocess
+    import sys
+    import time
+    from collections.abc import Callable
+
+    import volume
+    import yaml
+    from decision import Adopt, Reset, Wait, decide
+    from scope import Object, Scope, member, parsed
+
+    SETTINGS = "/recipe/patroni.yaml"
+    WAITING = pathlib.Path("/tmp/waiting")  # The role hook shows this file in the group's conditions.
+    SECONDS_FOR_OTHER_MEMBERS = 30
+    # No standby can connect before the passwords are set, so these commits must not wait for one.
+    SET_PASSWORDS = r"""
+    SET synchronous_commit = local;
+    SET default_transaction_read_only = off;
+    SET log_statement = none;
+    SET log_min_duration_statement = -1;
+    SET log_min_error_statement = panic;
+    \set superuser_password `printenv PATRONI_SUPERUSER_PASSWORD`
+    \set replication_password `printenv PATRONI_REPLICATION_PASSWORD`
+    SELECT format('CREATE ROLE %I', :'replication') WHERE to_regrole(quote_ident(:'replication')) IS NULL \gexec
+    ALTER ROLE CURRENT_USER PASSWORD :'superuser_password';
+    ALTER ROLE :"replication" LOGIN REPLICATION PASSWORD :'replication_password';
+    """
+
+
+    class Startup:
+        """The methods that return a string return what the member waits for, or "" when they are done."""
+
+        def __init__(self, settings: Object) -> None:
+            self.settings = settings
+            self.data = pathlib.Path(settings["postgresql"]["data_dir"])
+            self.began = time.monotonic()
+            self.is_candidate = False
+
+        def prepare(self) -> str:
+            scope = Scope(self.settings)
+            refusal = scope.refusal()
+            scope.report(volume.database(self.data), volume.timeline(self.data), bool(refusal))
+            if refusal:
+                return refusal
+            if scope.owned and (resetting := scope.record.get("resetBy")):
+                if resetting != scope.me:
+                    return f"waiting for {resetting} to reset Patroni's ConfigMaps"
+                scope.finish_reset()
+            if scope.owned and scope.me in scope.record.get("setAside", []):
+                volume.set_aside(self.data)
+                scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
+                return self.prepare()
+            facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
+            match decide(facts):
+                case Wait(reason):
+                    return reason
+                case Adopt():
+                    scope.write_record()
+                case Reset(candidates):
+                    self.reset(scope, candidates, set_aside=[])
+                case _:
+                    scope.forget_copied_addresses()
+                    volume.prepare(self.data)
+                    self.is_candidate = scope.me in facts.candidates
+                    return ""
+            return self.prepare()
+
+        def reset(self, scope: Scope, candidates: list[str], set_aside: list[str]) -> None:
+            settings = volume.saved_settings(self.data) or self.settings["bootstrap"]["dcs"]
+            scope.begin_reset(volume.database(self.data), settings, candidates, set_aside)
+
+        def finish_restore(self) -> str:
+            """The first primary takes its passwords from the Secret, which may differ from the one of the backup."""
+            scope = Scope(self.settings)
+            if not scope.record.get("candidates"):
+                return ""
+            if not member(scope.pods[scope.me]).leads:
+                return "waiting for Patroni to elect the first primary"
+            if parsed(scope.pods[scope.me], "status")["role"] != "standby_leader":
+                users = self.settings["postgresql"]["authentication"]
+                psql = ["psql", "-Xq", "-U", users["superuser"]["username"], "-d", "postgres", "-v", "ON_ERROR_STOP=1"]
+                psql += ["-v", f"replication={users['replication']['username']}"]
+                subprocess.run(psql, input=SET_PASSWORDS, text=True, check=True)
+            scope.write_record(candidates=None)
+            return ""
+
+        def seed(self) -> None:
+            scope = Scope(self.settings)
+            facts = scope.facts(waited=True)
+            if refusal := scope.refusal():
+                sys.exit(f"error: {refusal}")
+            for name, one in facts.members.items():
+                if one.leads:
+                    sys.exit(f"error: {name} is the primary. To restore a backup, create a new group")
+            if facts.members[scope.me].running:
+                os.execvp("patronictl", ["patronictl", "-c", SETTINGS, "failover", "--force", "--candidate", scope.me])
+            if scope.me not in facts.with_data():
+                sys.exit("error: this volume has no database")
+            for name, one in facts.members.items():
+                if one.running or (facts.owned and name in facts.candidates and one.database == facts.database):
+                    sys.exit(f"error: {name} is already starting with its data")
+            self.reset(scope, [scope.me], set_aside=[name for name in facts.wanted if name != scope.me])
+            print(f"{scope.me} will become the primary. The other members will set their data aside and clone it.")
+
+
+    def repeat(step: Callable[[], str], show: Callable[[str], object] = lambda _: None) -> None:
+        shown, pause = "", 0.25
+        while True:
+            try:
+                reason = step()
+            except (OSError, http.client.HTTPException, subprocess.CalledProcessError) as error:
+                reason = f"retrying after an error: {error}"
+            if not reason:
+                return
+            if reason != shown:
+                print(reason, flush=True)
+                show(reason)
+                shown, pause = reason, 0.25
+            time.sleep(pause)
+            pause = min(pause * 1.5, 3)
+
+
+    def main() -> None:
+        startup = Startup(yaml.safe_load(pathlib.Path(SETTINGS).read_text()))
+        if sys.argv[1:] == ["seed"]:
+            try:
+                startup.seed()
+            except OSError as error:
+                sys.exit(f"error: {error}")
+            return
+        # The checks rely on the labels of a StatefulGroup. Benchmarks also run these pods in a StatefulSet.
+        if "STOWAGE_GROUP" in os.environ:
+            repeat(startup.prepare, WAITING.write_text)
+            WAITING.unlink(missing_ok=True)
+        if startup.is_candidate and os.fork() == 0:
+            repeat(startup.finish_restore)
+        else:
+            os.execvp("patroni", ["patroni", SETTINGS])
+
+
+    if __name__ == "__main__":
+        main()
+  decision.py: |
+    """Decides whether a member may start Patroni. This module does no I/O.
+
+    Patroni trusts its ConfigMaps and the annotations of all pods in its scope. After a restore, these may describe a
+    deleted database or an original that is still running. So the members of a new group first report what is on their
+    volumes. Then they reset the ConfigMaps, and Patroni elects a primary among the members that have data.
+    """
+
+    from dataclasses import dataclass, field
+
+    DAMAGED = "damaged"
+    SEED = "sh /recipe/seed.sh"
+
+
+    @dataclass
+    class Member:
+        reported: bool = False
+        database: str = ""  # PostgreSQL's system identifier, DAMAGED, or "" for an empty volume.
+        timeline: int = 0
+        running: bool = False  # Patroni has started in this pod.
+        leads: bool = False
+
+
+    @dataclass
+    class Facts:
+        me: str
+        namespace: str
+        scope: str
+        members: dict[str, Member]  # The members that have a pod.
+        wanted: list[str]
+        older_claims: list[str] = field(default_factory=list)  # The members whose volumes may have come with data.
+        ordered_startup: bool = False
+        waited: bool = False  # The other members have had time to start.
+        restore_job: str = ""
+        # The remaining fields come from Patroni's ConfigMaps.
+        owned: bool = False  # This group wrote them. They are neither copied nor left over.
+        database: str = ""
+        candidates: list[str] = field(default_factory=list)  # They are electing the first primary of restored data.
+        last_primary: str = ""
+        last_standbys: list[str] = field(default_factory=list)
+        quorum: int = 0
+
+        def command(self, pod: str, words: str) -> str:
+            return f"kubectl exec {pod} -n {self.namespace} -c postgresql -- {words}"
+
+        def with_data(self) -> dict[str, Member]:
+            return {name: one for name, one in self.members.items() if one.database not in ("", DAMAGED)}
+
+
+    @dataclass
+    class Start:
+        """Start Patroni."""
+
+
+    @dataclass
+    class Adopt:
+        """Record that the ConfigMaps belong to this group, and keep their contents."""
+
+
+    @dataclass
+    class Reset:
+        """Reset the ConfigMaps, so that one of the candidates becomes the primary."""
+
+        candidates: list[str]
+
+
+    @dataclass
+    class Wait:
+        reason: str
+
+
+    Decision = Start | Adopt | Reset | Wait
+
+
+    def decide(facts: Facts) -> Decision:
+        running = any(one.running for one in facts.members.values())
+        if not facts.owned:
+            return Adopt() if running else first_start(facts)
+        data_remains = any(one.database == facts.database for one in facts.with_data().values())
+        return join(facts) if running or data_remains or not facts.database else first_start(facts)
+
+
+    def join(facts: Facts) -> Decision:
+        mine = facts.members[facts.me].database
+        if facts.candidates and facts.me not in facts.candidates:
+            return Wait(f"waiting for {' or '.join(facts.candidates)} to become the primary of the restored data")
+        if facts.database in ("", mine):
+            return Start()
+        if mine not in ("", DAMAGED):
+            return Wait(
+                "this volume has a different database than the group. Restore it into a new group, or set it aside and "
+                f"clone the primary: {facts.command(facts.me, f'mv /data/pgdata /data/pgdata.{mine}')}"
+            )
+        # An empty member waits here, because Patroni would run initdb if somebody deleted its ConfigMaps.
+        if any(one.leads for one in facts.members.values()):
+            return Start()
+        holders = list(facts.with_data())
+        if len(holders) == 1 and facts.waited and not unreported(facts):
+            return Wait(
+                f"only {holders[0]} still has data, and it may lack the latest commits. "
+                f"To make it the primary: {facts.command(holders[0], SEED)}"
+            )
+        return Wait("this volume has no database, and there is no primary to clone yet")
+
+
+    def first_start(facts: Facts) -> Decision:
+        holders = facts.with_data()
+        if not holders:
+            return start_without_data(facts)
+        # Patroni compares only WAL positions, and a deposed primary can be far ahead on an abandoned timeline.
+        newest = max(one.timeline for one in holders.values())
+        candidates = sorted(name for name, one in holders.items() if one.timeline == newest)
+        # Empty members name the command too, because a condition shows the message of only one member.
+        source = facts.me if facts.me in holders else candidates[0]
+        seed = f"To use the data of {source} and set all other data aside: {facts.command(source, SEED)}"
+        if len({one.database for one in holders.values()}) > 1:
+            return Wait(f"the members' volumes have different databases. {seed}")
+        missing = unreported(facts)
+        if missing and not can_start_without(missing, facts):
+            reason = f"waiting for {missing[0]} to start, because its volume may have newer data"
+            return Wait(f"{reason}. {seed}" if facts.waited else reason)
+        return Reset(candidates) if facts.me in candidates else Wait(f"waiting for {candidates[0]} to start with its data")
+
+
+    def can_start_without(missing: list[str], facts: Facts) -> bool:
+        holders = facts.with_data()
+        known = facts.last_primary in facts.wanted and all(one.database == facts.database for one in holders.values())
+        if all(is_held_back(name, facts) and not (known and name in facts.older_claims) for name in missing):
+            return True
+        # Patroni's rule: the last primary has every commit, and so does one of any quorum + 1 synchronous standbys.
+        complete = facts.last_primary in holders or len(holders.keys() & facts.last_standbys) > facts.quorum
+        return known and complete and facts.waited
+
+
+    def start_without_data(facts: Facts) -> Decision:
+        for name in unreported(facts):
+            held_back = is_held_back(name, facts)
+            if name in facts.older_claims and held_back and facts.me not in facts.older_claims:
+                return Wait(f"the volume of {name} may have data. Set startup.policy to Parallel, so that its pod starts")
+            if not held_back and (name in facts.older_claims or facts.database or not facts.waited):
+                return Wait(f"waiting for {name} to start, because its volume may have data")
+        for name, one in facts.members.items():
+            if one.database == DAMAGED:
+                return Wait(f"the data of {name} is incomplete: it has no global/pg_control. Restore its volume again")
+        if facts.restore_job:
+            return Wait(
+                f"waiting for the Job {facts.restore_job}. If its pod cannot mount the volume, hibernate the group until "
+                f"the Job is complete. To start without the dump, delete the Job and the ConfigMap {facts.restore_job}"
+            )
+        if facts.database:
+            return Wait(
+                "all volumes are empty, but Patroni remembers a database. Restore a backup, or start an empty database: "
+                f"kubectl delete configmap -n {facts.namespace} -l cluster-name={facts.scope}"
+            )
+        return Reset([])
+
+
+    def unreported(facts: Facts) -> list[str]:
+        return [name for name in facts.wanted if not facts.members.get(name, Member()).reported]
+
+
+    def is_held_back(name: str, facts: Facts) -> bool:
+        """With OrderedReady, the operator creates this pod only after the earlier members are serving."""
+        return facts.ordered_startup and name not in facts.members
+  scope.py: |
+    """Reads and changes a Patroni scope in the Kubernetes API: its ConfigMaps, and the annotations of its pods."""
+
+    import json
+    import os
+    import pathlib
+    import re
+    import ssl
+    import urllib.error
+    import urllib.request
+    from typing import Any
+
+    from decision import Facts, Member
+
+    Object = dict[str, Any]
+    ACCOUNT = pathlib.Path("/var/run/secrets/kubernetes.io/serviceaccount")
+    # Both annotations contain the UID of their object. A restored object has a new UID, which reveals it as a copy.
+    REPORT = "postgresql.stowage.dev/volume"  # On each pod.
+    RECORD = "postgresql.stowage.dev/owner"  # On the ConfigMap SCOPE-config.
+
+
+    def request(method: str, path: str, body: Object | None = None, api: str = "api/v1") -> Object:
+        """Returns an empty object if there is nothing to get or delete."""
+        host, port = os.environ["KUBERNETES_SERVICE_HOST"], os.environ["KUBERNETES_SERVICE_PORT"]
+        server = f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+        url = f"https://{server}/{api}/namespaces/{os.environ['STOWAGE_NAMESPACE']}/{path}"
+        headers = {
+            "Authorization": f"Bearer {(ACCOUNT / 'token').read_text().strip()}",
+            "Content-Type": "application/merge-patch+json" if method == "PATCH" else "application/json",
+        }
+        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=ACCOUNT / "ca.crt"))
+        call = urllib.request.Request(url, json.dumps(body).encode() if body else None, headers, method=method)
+        try:
+            with urllib.request.build_opener(urllib.request.ProxyHandler({}), tls).open(call, timeout=10) as response:
+                return dict(json.load(response))
+        except urllib.error.HTTPError as error:
+            if error.code == 404 and method in ("GET", "DELETE"):
+                return {}
+            if error.code == 403:
+                raise PermissionError(f"{method} {path} is forbidden. Allow it in the recipe's Role") from None
+            raise
+
+
+    def read_group(name: str) -> Object:
+        return request("GET", f"statefulgroups/{name}", api="apis/stowage.dev/v1alpha1")
+
+
+    def annotate(resource: str, item: Object, annotations: Object) -> Object:
+        """Fails with a conflict if the object has changed since it was read."""
+        metadata = {"resourceVersion": item["metadata"]["resourceVersion"], "annotations": annotations}
+        return request("PATCH", f"{resource}/{item['metadata']['name']}", {"metadata": metadata})
+
+
+    def annotation(item: Object, key: str) -> str:
+        return str(item.get("metadata", {}).get("annotations", {}).get(key, ""))
+
+
+    def parsed(item: Object, key: str) -> Object:
+        try:
+            return dict(json.loads(annotation(item, key)))
+        except (TypeError, ValueError):
+            return {}
+
+
+    def label(pod: Object, key: str) -> str:
+        return str(pod["metadata"]["labels"].get(key, ""))
+
+
+    def runs_patroni(pod: Object) -> bool:
+        """Tells whether Patroni's annotation was written in this pod, and not in the original of a restored pod."""
+        url, status = parsed(pod, "status").get("api_url"), pod["status"]
+        if not url or status.get("phase") in ("Failed", "Succeeded"):
+            return False
+        if report := parsed(pod, REPORT):
+            return bool(report["uid"] == pod["metadata"]["uid"])
+        # Pods of an earlier recipe have no report.
+        ready = any(one["type"] == "Ready" and one["status"] == "True" for one in status.get("conditions", []))
+        return ready or f"//{status.get('podIP')}:" in re.sub(r"[][]", "", url)
+
+
+    def member(pod: Object) -> Member:
+        report, running = parsed(pod, REPORT), runs_patroni(pod)
+        leads = running and parsed(pod, "status").get("role") in ("primary", "master", "standby_leader")
+        if report.get("uid") != pod["metadata"]["uid"]:
+            return Member(running=running, leads=leads)
+        return Member(True, report["database"], report["timeline"], running, leads)
+
+
+    class Scope:
+        """The scope as this member sees it at one moment."""
+
+        def __init__(self, settings: Object) -> None:
+            self.me, self.group = os.environ["PATRONI_NAME"], os.environ["STOWAGE_GROUP"]
+            self.name = os.environ.get("PATRONI_SCOPE") or settings["scope"]
+            self.scope_label = settings["kubernetes"].get("scope_label", "cluster-name")
+            self.labels = {**settings["kubernetes"]["labels"], self.scope_label: self.name}
+            self.config = request("GET", f"configmaps/{self.name}-config")
+            self.sync = request("GET", f"configmaps/{self.name}-sync")
+            pods = request("GET", f"pods?labelSelector={self.scope_label}")["items"]
+            self.pods = {pod["metadata"]["name"]: pod for pod in pods}
+            if self.me not in self.pods or not self.contains(self.pods[self.me]):
+                # If the label has changed, the restarted container gets the new value.
+                raise SystemExit(f"error: the pod needs the labels {self.labels}")
+            record = parsed(self.config, RECORD)
+            self.record = record if self.config and record.get("uid") == self.config["metadata"]["uid"] else {}
+            self.group_uid = label(self.pods[self.me], "stowage.dev/group-uid")
+            self.owned = self.record.get("groupUID") == self.group_uid
+
+        def contains(self, pod: Object) -> bool:
+            return bool(self.labels.items() <= pod["metadata"]["labels"].items())
+
+        def is_member(self, pod: Object) -> bool:
+            return label(pod, "stowage.dev/group") == self.group and label(pod, "stowage.dev/shard") == "0"
+
+        def refusal(self) -> str:
+            """Returns the reason why this member must stay out of the scope, if there is one."""
+            if not self.is_member(self.pods[self.me]):
+                return "the PostgreSQL recipe supports only one shard. Set spec.shards to 1, and create another group"
+            for name, pod in self.pods.items():
+                scope = parsed(pod, REPORT).get("scope") or label(pod, self.scope_label)
+                differs = scope != self.name or not self.contains(pod)
+                if differs and self.is_member(pod) and name != self.me and runs_patroni(pod):
+                    return (
+                        f"{name} runs in the Patroni scope {scope}, but this pod has another scope or other labels. "
+                        "That would give two primaries. Change them back"
+                    )
+            if user := self.other_user():
+                return (
+                    f"the Patroni scope {self.name} belongs to {user}. Create this group in another namespace, or change "
+                    f"its label {self.scope_label} and add the ConfigMaps of that scope to the recipe's Role"
+                )
+            return ""
+
+        def other_user(self) -> str:
+            # An earlier recipe left no record, but the name of the last primary begins with that of its group.
+            primary = re.fullmatch(r"(.+)-\d+-\d+", annotation(self.sync, "leader"))
+            owner = parsed(self.config, RECORD).get("group") or (primary[1] if primary else "")
+            if owner == self.group:
+                return ""
+            if owner and read_group(owner):
+                return f"the group {owner}"
+            for name, pod in self.pods.items():
+                if self.contains(pod) and not self.is_member(pod) and runs_patroni(pod):
+                    return f"the pod {name}"
+            return ""
+
+        def report(self, database: str, timeline: int, refused: bool) -> None:
+            """Tells the other members what is on this volume, and that Patroni is not running here."""
+            pod = self.pods[self.me]
+            uid, before = pod["metadata"]["uid"], parsed(pod, REPORT)
+            copied = before.get("copied", False) or before.get("uid", uid) != uid
+            report = {"uid": uid, "copied": copied, "scope": self.name, "database": database, "timeline": timeline}
+            # Without this tag, the scope's primary would keep WAL for a refused pod.
+            status = {"tags": {"nostream": True, "nofailover": True}} if refused else {}
+            if (before, parsed(pod, "status")) != (report, status):
+                changes = {REPORT: json.dumps(report), "status": json.dumps(status) if status else None}
+                self.pods[self.me] = annotate("pods", pod, changes)
+
+        def forget_copied_addresses(self) -> None:
+            for pod in self.pods.values():
+                if self.contains(pod) and "api_url" in parsed(pod, "status") and not runs_patroni(pod):
+                    annotate("pods", pod, {"status": None})
+
+        def facts(self, waited: bool) -> Facts:
+            pod = self.pods[self.me]
+            wanted = [f"{self.group}-0-{ordinal}" for ordinal in range(int(annotation(pod, "stowage.dev/replicas")))]
+            older = [f"{self.group}-0-{ordinal}" for ordinal in os.environ.get("OLDER_CLAIMS", "").split()]
+            facts = Facts(
+                me=self.me,
+                namespace=pod["metadata"]["namespace"],
+                scope=self.name,
+                members={name: member(one) for name, one in self.pods.items() if self.is_member(one)},
+                wanted=wanted,
+                # The variable of a restored pod describes the claims of the original.
+                older_claims=wanted if parsed(pod, REPORT).get("copied") else older,
+                waited=waited,
+                owned=self.owned,
+                database=annotation(self.config, "initialize"),
+                candidates=self.record.get("candidates", []),
+                last_primary=annotation(self.sync, "leader"),
+                last_standbys=annotation(self.sync, "sync_standby").split(","),
+                quorum=int(annotation(self.sync, "quorum") or 0),
+            )
+            if not any(one.running for one in facts.members.values()):
+                if set(wanted) - set(facts.members):
+                    startup = read_group(self.group).get("spec", {}).get("startup", {})
+                    facts.ordered_startup = startup.get("policy") == "OrderedReady"
+                for script in request("GET", f"configmaps?labelSelector=stowage.dev/restore-of={self.group}")["items"]:
+                    facts.restore_job = script["metadata"]["name"]
+            return facts
+
+        def create(self, suffix: str, annotations: Object) -> Object:
+            metadata = {"name": f"{self.name}-{suffix}", "labels": self.labels, "annotations": annotations}
+            return request("POST", "configmaps", {"metadata": metadata})
+
+        def write_record(self, annotations: Object | None = None, **changes: object) -> None:
+            """If several members write at the same time, only one of them succeeds."""
+            self.config = self.config or self.create("config", {})
+            self.record |= {"uid": self.config["metadata"]["uid"], "group": self.group, "groupUID": self.group_uid}
+            self.record = {key: value for key, value in (self.record | changes).items() if value}
+            self.config = annotate("configmaps", self.config, {**(annotations or {}), RECORD: json.dumps(self.record)})
+
+        def begin_reset(self, database: str, settings: Object, candidates: list[str], set_aside: list[str]) -> None:
+            """No member starts Patroni until this member has called finish_reset, if necessary after a restart."""
+            annotations = {"initialize": database or None, "history": None}
+            if database and not annotation(self.config, "config"):
+                annotations["config"] = json.dumps(settings)
+            self.write_record(annotations, resetBy=self.me, candidates=candidates, setAside=set_aside)
+
+        def finish_reset(self) -> None:
+            for suffix in ("leader", "failover", "sync"):
+                request("DELETE", f"configmaps/{self.name}-{suffix}")
+            if candidates := self.record.get("candidates"):
+                # To Patroni, this looks like a failed primary. It promotes a candidate only after comparing all of them.
+                quorum = str(len(candidates) - 1)
+                self.create("sync", {"leader": "restore", "sync_standby": ",".join(candidates), "quorum": quorum})
+            self.write_record(resetBy=None)
+  volume.py: |
+    """Inspects and prepares this member's data directory while PostgreSQL is stopped."""
+
+    import json
+    import pathlib
+    import re
+    import sys
+    import time
+    from typing import Any
+
+    from decision import DAMAGED
+
+
+    def database(data: pathlib.Path) -> str:
+        """Returns the system identifier, which is the first field of pg_control."""
+        control = data / "global/pg_control"
+        if control.exists() and (identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder)):
+            return str(identifier)
+        return DAMAGED if any(data.glob("*")) else ""
+
+
+    def timeline(data: pathlib.Path) -> int:
+        """Reads the names of the WAL segments, because pg_control learns of a failover only at a later checkpoint."""
+        return max((int(segment.name[:8], 16) for segment in data.glob("pg_wal/" + "[0-9A-F]" * 24)), default=0)
+
+
+    def saved_settings(data: pathlib.Path) -> Any:
+        """Returns Patroni's copy of the settings that patronictl edit-config changes."""
+        try:
+            return json.loads((data / "patroni.dynamic.json").read_text())
+        except (FileNotFoundError, ValueError):
+            return None
+
+
+    def prepare(data: pathlib.Path) -> None:
+        # A restored directory may be writable for the group, which PostgreSQL refuses.
+        if data.exists() and data.stat().st_mode & 0o027:
+            data.chmod(0o700)
+        # On a copy, this setting names the original's primary. Overwriting one byte also works on a full volume.
+        for settings in data.glob("postgresql*.conf*"):
+            for line in re.finditer(rb"(?im)^[ \t]*primary_conninfo\b", settings.read_bytes()):
+                with settings.open("r+b") as file:
+                    file.seek(line.start())
+                    file.write(b"#")
+
+
+    def set_aside(data: pathlib.Path) -> None:
+        if database(data):
+            target = data.rename(f"{data}.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
+            print(f"another member has seeded the group, so this member's data was moved to {target}", flush=True)
+  seed.sh: |
+    # Makes this member the primary of a group that has none, even if another volume may have newer data.
+    exec python3 /recipe/start.py seed
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -73,20 +658,47 @@ spec:
   # Patroni itself clones new members and forgets former ones, so there is no join and no leave.
   agent:
     role:
-      http: {url: "http://$(POD_IP):8008/patroni"}
-      rolePointer: /role
-      termPointer: /timeline
+      command:
+      - sh
+      - -ec
+      - |
+        # Prints the role and the timeline, or the reason why the member does not serve.
+        fail() { echo "$*"; exit 1; }
+
+        check_volume() {
+          stat -f -c '%a %S %c %d' /data | {
+            read -r blocks block_size inodes free_inodes
+            [ $((blocks * block_size >> 20)) -ge 16 ] && { [ "$inodes" = 0 ] || [ "$free_inodes" != 0 ]; }
+          } || fail "PostgreSQL is not running, and its volume is full. Expand the claim data-$PATRONI_NAME"
+        }
+
+        # This hook runs every second, and starting jq would cost more than all the rest.
+        field() {
+          case $status in *"\"$1\": "*) value=${status#*"\"$1\": "} ;; *) value= ;; esac
+          value=${value#\"}
+          value=${value%%[\",\}]*}
+        }
+
+        [ ! -s /tmp/waiting ] || fail "$(cat /tmp/waiting)"
+        case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+        status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; fail "Patroni does not answer"; }
+        field state
+        [ "$value" = running ] || check_volume
+        field role
+        role=$value
+        field timeline
+        echo "$role ${value#null}"
       names: {primary: primary, replica: replica, "*": ""}
-    # Commits need a primary and a synchronous standby among the other members.
     preDisruption:
       command:
       - sh
       - -ec
       - |
-        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
-        others=$(curl -fsS "$api/cluster" | jq --arg me "$PATRONI_NAME" \
-          '[.members[] | select(.name != $me and (.role == "leader" or .role == "quorum_standby" and .state == "streaming"))] | length')
-        [ "$others" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
+        # Commits need a primary and a synchronous standby among the other members.
+        case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+        others=$(curl -fsS "http://$api/cluster" | jq --arg me "$PATRONI_NAME" '[.members[] | select(.name != $me)
+          | select(.role == "leader" or .role == "quorum_standby" and .state == "streaming")] | length')
+        [ "${others:-0}" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
     switchover:
       unless:
         http: {url: "http://$(POD_IP):8008/replica"}
@@ -94,25 +706,114 @@ spec:
       - sh
       - -ec
       - |
-        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
-        # The new primary needs a standby at once. The old one takes seconds to become one.
-        standbys=$(curl -fsS "$api/patroni" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
-        [ "$standbys" -ge 2 ] || { echo "fewer than two standbys are in sync"; exit 1; }
-        # No candidate: the standby that loses the race follows the winner at once, and otherwise a loop later.
-        curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "$api/switchover" \
-          -d "{\"leader\": \"$PATRONI_NAME\"}"
+        fail() { echo "$*"; exit 1; }
+
+        # Patroni promotes a named candidate without comparing it with the other standbys.
+        wait_for_candidate() {
+          position=$(echo "$status" | jq .xlog.location)
+          for _ in 1 2 3 4 5; do
+            psql -XAtq -U postgres -d postgres -c "SELECT application_name FROM pg_stat_replication
+              WHERE sync_state = 'quorum' AND flush_lsn - '0/0' >= $position" | grep -qxF "$candidate" && return
+            sleep 1
+          done
+          fail "$candidate has not received all commits"
+        }
+
+        case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+        status=$(curl -fsS "http://$api/patroni")
+        # The new primary needs a standby at once, and the old primary takes seconds to become one.
+        standbys=$(echo "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
+        [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
+
+        # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
+        request="\"leader\": \"$PATRONI_NAME\""
+        case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
+          candidate=$STOWAGE_CANDIDATE
+          wait_for_candidate
+          request="$request, \"candidate\": \"$candidate\"" ;;
+        esac
+        curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$api/switchover" -d "{$request}"
         # Patroni can hang if it is stopped while it demotes the member. The preStop hook waits for this command.
-        until curl -fs "$api/replica" > /dev/null; do sleep 0.5; done
-    # The member is the primary, or a synchronous standby that streams.
+        until curl -fs "http://$api/replica" > /dev/null; do sleep 0.5; done
     postRestart:
       command:
       - sh
       - -ec
       - |
-        api=http://$(echo "$POD_IP" | sed '/:/s/.*/[&]/'):8008
-        by_hand="kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml reinit --force postgresql $PATRONI_NAME"
-        curl -fs "$api/read-only-quorum" | jq '.role == "primary" or .replication_state == "streaming"' |
-          grep -qx true || { echo "the standby is not in sync. After a change of the password, delete its pod. If its log says that WAL was removed or has diverged: $by_hand"; exit 1; }
+        # Succeeds on the primary and on a synchronous standby that streams. A last line that begins with "problem:" or
+        # "outage:" appears in the group's conditions, and does not block an update.
+        fail() { echo "$*"; exit 1; }
+        report() { echo "$*"; exit 0; }
+
+        has_free_mebibytes() {
+          stat -f -c '%a %S %c %d' /data | {
+            read -r blocks block_size inodes free_inodes
+            [ $((blocks * block_size >> 20)) -ge "$1" ] && { [ "$inodes" = 0 ] || [ "$free_inodes" != 0 ]; }
+          }
+        }
+
+        # Prints what keeps commits from returning. PostgreSQL still lists a standby for a minute after its link has failed,
+        # so this also looks for a commit that is waiting.
+        commit_obstacle() {
+          psql -XAtq -U postgres -d postgres -c "SELECT CASE
+            WHEN current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery()
+              AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE sync_state IN ('quorum', 'sync')) THEN 'no standby'
+            ELSE (SELECT min(query_start)::text FROM pg_stat_activity
+              WHERE wait_event = 'SyncRep' AND query_start < now() - interval '5 seconds') END" 2>&1
+        }
+
+        check_primary() {
+          has_free_mebibytes 1 || report "outage: the primary's volume is full. $expand"
+          if ! obstacle=$(commit_obstacle); then
+            case $status in *'"sync_state": "quorum"'* | *'"sync_state": "sync"'*) ;; *) report "outage: $commits_wait" ;; esac
+            case $obstacle in *"too many clients"*) report "problem: all connections are in use. Close some, or raise max_connections" ;; esac
+            report "problem: the primary does not answer a query: $(echo "$obstacle" | head -n 1)"
+          fi
+          if [ -n "$obstacle" ] && sleep 3 && [ "$(commit_obstacle)" = "$obstacle" ]; then report "outage: $commits_wait"; fi
+        }
+
+        check_link() {
+          primary=$(sed -n "s/^primary_conninfo.*[ ']host=\([^ ']*\).*/\1/p" /data/pgdata/postgresql.conf)
+          [ -z "$primary" ] || pg_isready -q -t 5 -U postgres -h "$primary" || [ $? != 2 ] ||
+            fail "the standby cannot reach the primary at $primary. Check the network between the members"
+        }
+
+        explain_standby() {
+          has_free_mebibytes 16 || fail "the standby's volume is full. $expand"
+          case $status in *'"cluster_unlocked": true'*)
+            fail "there is no primary. Patroni waits for the members that may have newer commits. If their data is lost for good:" \
+              "$patronictl failover --force --candidate $PATRONI_NAME" ;;
+          esac
+          check_link
+          [ -n "$primary" ] || fail "the standby does not follow the primary yet"
+          case $(PGPASSWORD=$PATRONI_REPLICATION_PASSWORD psql -Xw -h "$primary" -U standby -d replication=true -c IDENTIFY_SYSTEM 2>&1) in
+            *"password authentication failed"*)
+              fail "the primary refuses the standby's password. Give the role standby the password of the Secret. If the Secret has changed, delete this pod" ;;
+          esac
+          fail "the standby does not stream. If its log says that WAL was removed or has diverged:" \
+            "$patronictl reinit --force $(echo "$status" | jq -r .patroni.scope) $PATRONI_NAME"
+        }
+
+        export PGCONNECT_TIMEOUT=5
+        expand="Expand the claim data-$PATRONI_NAME"
+        commits_wait="commits wait, because no standby confirms them. Check the standbys and the network between the members"
+        patronictl="kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml"
+        case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+
+        in_quorum=true
+        status=$(curl -s --fail-with-body "http://$api/read-only-quorum") || in_quorum=false
+        [ -n "$status" ] || fail "Patroni does not answer"
+        case $in_quorum/$(echo "$status" | jq -r '"\(.role)/\(.replication_state)"') in
+          true/primary/*) check_primary ;;
+          true/*/streaming) check_link ;;
+          false/primary/*)
+            has_free_mebibytes 16 || fail "the primary's volume is full. $expand"
+            fail "the primary is not running, or has lost Patroni's leader lock" ;;
+          false/*/streaming) check_link; fail "the standby is catching up, and does not confirm commits yet" ;;
+          *) explain_standby ;;
+        esac
+        # PostgreSQL stops when it cannot create the next WAL segment of 16 MiB.
+        has_free_mebibytes 16 || report "problem: the volume is full. $expand"
   services:
     ports:
     - {name: postgresql, port: 5432}
@@ -143,11 +844,13 @@ spec:
       containers:
       - name: postgresql
         image: ghcr.io/zalando/spilo-17:4.0-p3
-        # As process 1, this Patroni can deadlock in its handler of SIGCHLD.
-        command: [dumb-init, --single-child, patroni, /recipe/patroni.yaml]
+        # start.py becomes Patroni, which as process 1 can deadlock in its handler of SIGCHLD.
+        command: [dumb-init, --single-child, python3, /recipe/start.py]
         env:
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         - {name: PGHOST, value: /tmp}
+        - {name: OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
+        - {name: PATRONI_SCOPE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['cluster-name']"}}}
         - {name: PATRONI_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: PATRONI_KUBERNETES_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         - {name: PATRONI_POSTGRESQL_LISTEN, value: "$(POD_IP):5432"}

@@ -1,0 +1,137 @@
+# Generated from examples/postgresql/src/backup/cronjob.yaml.in by scripts/recipes.py.
+# Optional: dumps the group every night. The claim has no owner, so the dumps outlive the group.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: postgresql-backups}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 20Gi}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: postgresql-backup}
+data:
+  dumps.sh: |
+    # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+
+    dump_error() {
+      printf 'error: %s\n' "$*" >&2
+      exit 1
+    }
+
+    # list_dumps SUFFIX prints the names of the complete dumps, newest first. Files with other names are left alone.
+    list_dumps() (
+      for path in "$BACKUP_DIR"/[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z."$1"; do
+        [ ! -f "$path" ] || echo "${path##*/}"
+      done | sort -r
+    )
+
+    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
+    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    take_dump() (
+      set -e
+      case ${KEEP:-} in
+        '' | 0* | *[!0-9]* | ??????*) dump_error "KEEP must be a number from 1 to 99999, but it is \"${KEEP:-}\"" ;;
+      esac
+      [ -d "${BACKUP_DIR:-}" ] || dump_error "BACKUP_DIR must be a directory, but it is \"${BACKUP_DIR:-}\""
+      # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+      exec 9>> "$BACKUP_DIR/.lock"
+      flock 9
+      partial=$BACKUP_DIR/.partial
+      rm -rf "$partial"
+      trap 'rm -rf "$partial"' EXIT
+      mkdir "$partial"
+
+      while name=$(date -u +%Y%m%dT%H%M%SZ).$1 && [ -e "$BACKUP_DIR/$name" ]; do sleep 1; done
+      ("$2" "$partial/$name") 9>&-
+      [ -s "$partial/$name" ] || dump_error "the dump is empty"
+      sync "$partial/$name"
+      mv "$partial/$name" "$BACKUP_DIR/$name"
+      sync "$BACKUP_DIR"
+      echo "wrote $name"
+
+      # The new dump is always kept, even if a wrong clock has given later names to older dumps.
+      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm "$BACKUP_DIR/$old"
+        echo "deleted $old"
+      done
+    )
+
+    # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
+    chosen_dump() (
+      name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
+      [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
+      path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
+      if [ ! -f "$path" ] || [ ! -s "$path" ]; then
+        dump_error "$path is missing or empty. The dumps are: $(list_dumps "$1" | tr '\n' ' ')"
+      fi
+      printf '%s\n' "$path"
+    )
+  backup.sh: |
+    # Dumps all databases and roles from the primary.
+    set -euo pipefail
+    . "$(dirname "$0")/dumps.sh"
+
+    dump() {
+      pg_dumpall --no-password --encoding=UTF8 --lock-wait-timeout=10min | gzip > "$1"
+      local summary
+      summary=$(gzip -dc "$1" | grep -aoE '^(CREATE (UNLOGGED )?TABLE|-- PostgreSQL database cluster dump complete)' | uniq)
+      [[ $summary == *complete ]] || dump_error "the dump is incomplete"
+      # Otherwise a group that was recreated without its data would gradually replace all good dumps.
+      [[ $summary == *TABLE* || -z $(list_dumps sql.gz) ]] || dump_error "the database has no tables, so the older dumps are kept"
+    }
+
+    export PGTARGETSESSIONATTRS=primary PGCONNECT_TIMEOUT=20
+    take_dump sql.gz dump
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: postgresql-backup
+  labels: {stowage.dev/backup-of: postgresql}
+spec:
+  schedule: "0 2 * * *"
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 43200
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: 14400
+      template:
+        metadata:
+          # network-policy.yaml admits clients with this label.
+          labels: {postgresql-client: "true"}
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 101
+            runAsGroup: 103
+            fsGroup: 103
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: {type: RuntimeDefault}
+          containers:
+          - name: backup
+            image: ghcr.io/zalando/spilo-17:4.0-p3
+            command: [dumb-init, bash, /scripts/backup.sh]
+            env:
+            # The number of dumps to keep.
+            - {name: KEEP, value: "7"}
+            - {name: PGHOST, value: postgresql-0-primary}
+            - {name: PGUSER, value: postgres}
+            - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: postgresql, key: password}}}
+            - {name: BACKUP_DIR, value: /backups}
+            resources:
+              requests: {cpu: 100m, memory: 256Mi}
+            terminationMessagePolicy: FallbackToLogsOnError
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities: {drop: [ALL]}
+            volumeMounts:
+            - {name: backups, mountPath: /backups}
+            - {name: scripts, mountPath: /scripts}
+          volumes:
+          - {name: backups, persistentVolumeClaim: {claimName: postgresql-backups}}
+          - {name: scripts, configMap: {name: postgresql-backup}}

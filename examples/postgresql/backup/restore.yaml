@@ -1,0 +1,159 @@
+# Generated from examples/postgresql/src/backup/restore.yaml.in by scripts/recipes.py.
+# Fills the claim of member 0 of a new group from a dump. Wait for the Job, then create the group.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-postgresql-0-0}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 10Gi}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: postgresql-restore
+  # While this ConfigMap exists, the group with this name does not start an empty database.
+  labels: {stowage.dev/restore-of: postgresql}
+data:
+  dumps.sh: |
+    # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+
+    dump_error() {
+      printf 'error: %s\n' "$*" >&2
+      exit 1
+    }
+
+    # list_dumps SUFFIX prints the names of the complete dumps, newest first. Files with other names are left alone.
+    list_dumps() (
+      for path in "$BACKUP_DIR"/[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z."$1"; do
+        [ ! -f "$path" ] || echo "${path##*/}"
+      done | sort -r
+    )
+
+    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
+    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    take_dump() (
+      set -e
+      case ${KEEP:-} in
+        '' | 0* | *[!0-9]* | ??????*) dump_error "KEEP must be a number from 1 to 99999, but it is \"${KEEP:-}\"" ;;
+      esac
+      [ -d "${BACKUP_DIR:-}" ] || dump_error "BACKUP_DIR must be a directory, but it is \"${BACKUP_DIR:-}\""
+      # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+      exec 9>> "$BACKUP_DIR/.lock"
+      flock 9
+      partial=$BACKUP_DIR/.partial
+      rm -rf "$partial"
+      trap 'rm -rf "$partial"' EXIT
+      mkdir "$partial"
+
+      while name=$(date -u +%Y%m%dT%H%M%SZ).$1 && [ -e "$BACKUP_DIR/$name" ]; do sleep 1; done
+      ("$2" "$partial/$name") 9>&-
+      [ -s "$partial/$name" ] || dump_error "the dump is empty"
+      sync "$partial/$name"
+      mv "$partial/$name" "$BACKUP_DIR/$name"
+      sync "$BACKUP_DIR"
+      echo "wrote $name"
+
+      # The new dump is always kept, even if a wrong clock has given later names to older dumps.
+      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm "$BACKUP_DIR/$old"
+        echo "deleted $old"
+      done
+    )
+
+    # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
+    chosen_dump() (
+      name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
+      [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
+      path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
+      if [ ! -f "$path" ] || [ ! -s "$path" ]; then
+        dump_error "$path is missing or empty. The dumps are: $(list_dumps "$1" | tr '\n' ' ')"
+      fi
+      printf '%s\n' "$path"
+    )
+  restore.sh: |
+    # Loads a dump of pg_dumpall into a new data directory, which gets its final name only when it is complete.
+    set -euo pipefail
+    . "$(dirname "$0")/dumps.sh"
+
+    data=$DATA_DIR/pgdata
+    export PGDATA=$DATA_DIR/restoring PGUSER=postgres PGDATABASE=postgres
+
+    refuse_existing_data() {
+      [[ ! -e $data || -z $(ls -A "$data") ]] || dump_error "$data already has data. Restore into the claim of a new group."
+    }
+
+    clean_up() {
+      pg_ctl stop --mode=immediate &> /dev/null || true
+      rm -rf "$PGDATA" "$PGHOST"
+    }
+
+    refuse_existing_data
+    dump=$(chosen_dump sql.gz)
+    # psql would accept a dump that ends early. With -f, gzip also passes an uncompressed dump through.
+    ending=$(gzip -dcf "$dump" | tail -n 10) || dump_error "$dump is damaged"
+    [[ $ending == *"-- PostgreSQL database cluster dump complete"* ]] || dump_error "$dump is not a complete dump of pg_dumpall"
+
+    exec 9< "$DATA_DIR"
+    flock -n 9 || dump_error "another Job is restoring into this volume"
+    PGHOST=$(mktemp -d)
+    export PGHOST
+    trap clean_up EXIT
+    rm -rf "$PGDATA"
+    initdb --username=postgres --auth=trust --data-checksums --encoding=UTF8 --locale=C.UTF-8 --no-sync --no-instructions
+    pg_ctl start --timeout=600 -o "-c listen_addresses= -c unix_socket_directories=$PGHOST -c fsync=off ${POSTGRES_OPTIONS:-}"
+    # initdb has created the role postgres. Roles come before the first \connect, so no row of a table is changed.
+    gzip -dcf "$dump" | LC_ALL=C sed -E '1,/^\\connect /{/^(CREATE|DROP) ROLE (IF EXISTS )?"?postgres"?;\r?$/d}' |
+      psql -Xq -v ON_ERROR_STOP=1 > /dev/null
+    PGOPTIONS='-c statement_timeout=0' vacuumdb --all --analyze-only --quiet
+    pg_ctl stop --timeout=3600
+    initdb --sync-only
+
+    refuse_existing_data
+    mv -T "$PGDATA" "$data"
+    sync "$DATA_DIR"
+    echo "restored ${dump##*/}"
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: postgresql-restore}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 101
+        runAsGroup: 103
+        fsGroup: 103
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+      - name: restore
+        image: ghcr.io/zalando/spilo-17:4.0-p3
+        command: [dumb-init, bash, /scripts/restore.sh]
+        env:
+        # The name of a dump, such as 20260131T020000Z.sql.gz. The default is the newest one.
+        - {name: DUMP, value: ""}
+        # Settings that the dump needs, such as "-c shared_preload_libraries=timescaledb".
+        - {name: POSTGRES_OPTIONS, value: ""}
+        - {name: DATA_DIR, value: /data}
+        - {name: BACKUP_DIR, value: /backups}
+        resources:
+          requests: {cpu: 100m, memory: 256Mi}
+        terminationMessagePolicy: FallbackToLogsOnError
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: data, mountPath: /data}
+        - {name: tmp, mountPath: /tmp}
+        - {name: backups, mountPath: /backups, readOnly: true}
+        - {name: scripts, mountPath: /scripts}
+      volumes:
+      - {name: data, persistentVolumeClaim: {claimName: data-postgresql-0-0}}
+      - {name: tmp, emptyDir: {}}
+      - {name: backups, persistentVolumeClaim: {claimName: postgresql-backups}}
+      - {name: scripts, configMap: {name: postgresql-restore}}

@@ -1,0 +1,17 @@
+#!/bin/bash
+# Dumps all databases and roles from the primary.
+set -euo pipefail
+# shellcheck source=examples/backup/dumps.sh
+. "$(dirname "$0")/dumps.sh"
+
+dump() {
+  pg_dumpall --no-password --encoding=UTF8 --lock-wait-timeout=10min | gzip > "$1"
+  local summary
+  summary=$(gzip -dc "$1" | grep -aoE '^(CREATE (UNLOGGED )?TABLE|-- PostgreSQL database cluster dump complete)' | uniq)
+  [[ $summary == *complete ]] || dump_error "the dump is incomplete"
+  # Otherwise a group that was recreated without its data would gradually replace all good dumps.
+  [[ $summary == *TABLE* || -z $(list_dumps sql.gz) ]] || dump_error "the database has no tables, so the older dumps are kept"
+}
+
+export PGTARGETSESSIONATTRS=primary PGCONNECT_TIMEOUT=20
+take_dump sql.gz dump

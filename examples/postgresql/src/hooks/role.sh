@@ -1,0 +1,27 @@
+#!/bin/sh
+# Prints the role and the timeline, or the reason why the member does not serve.
+fail() { echo "$*"; exit 1; }
+
+check_volume() {
+  stat -f -c '%a %S %c %d' /data | {
+    read -r blocks block_size inodes free_inodes
+    [ $((blocks * block_size >> 20)) -ge 16 ] && { [ "$inodes" = 0 ] || [ "$free_inodes" != 0 ]; }
+  } || fail "PostgreSQL is not running, and its volume is full. Expand the claim data-$PATRONI_NAME"
+}
+
+# This hook runs every second, and starting jq would cost more than all the rest.
+field() {
+  case $status in *"\"$1\": "*) value=${status#*"\"$1\": "} ;; *) value= ;; esac
+  value=${value#\"}
+  value=${value%%[\",\}]*}
+}
+
+[ ! -s /tmp/waiting ] || fail "$(cat /tmp/waiting)"
+case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; fail "Patroni does not answer"; }
+field state
+[ "$value" = running ] || check_volume
+field role
+role=$value
+field timeline
+echo "$role ${value#null}"

@@ -1,0 +1,30 @@
+#!/bin/sh
+fail() { echo "$*"; exit 1; }
+
+# Patroni promotes a named candidate without comparing it with the other standbys.
+wait_for_candidate() {
+  position=$(echo "$status" | jq .xlog.location)
+  for _ in 1 2 3 4 5; do
+    psql -XAtq -U postgres -d postgres -c "SELECT application_name FROM pg_stat_replication
+      WHERE sync_state = 'quorum' AND flush_lsn - '0/0' >= $position" | grep -qxF "$candidate" && return
+    sleep 1
+  done
+  fail "$candidate has not received all commits"
+}
+
+case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+status=$(curl -fsS "http://$api/patroni")
+# The new primary needs a standby at once, and the old primary takes seconds to become one.
+standbys=$(echo "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
+[ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
+
+# Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
+request="\"leader\": \"$PATRONI_NAME\""
+case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
+  candidate=$STOWAGE_CANDIDATE
+  wait_for_candidate
+  request="$request, \"candidate\": \"$candidate\"" ;;
+esac
+curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$api/switchover" -d "{$request}"
+# Patroni can hang if it is stopped while it demotes the member. The preStop hook waits for this command.
+until curl -fs "http://$api/replica" > /dev/null; do sleep 0.5; done

@@ -1,0 +1,49 @@
+"""Inspects and prepares this member's data directory while PostgreSQL is stopped."""
+
+import json
+import pathlib
+import re
+import sys
+import time
+from typing import Any
+
+from decision import DAMAGED
+
+
+def database(data: pathlib.Path) -> str:
+    """Returns the system identifier, which is the first field of pg_control."""
+    control = data / "global/pg_control"
+    if control.exists() and (identifier := int.from_bytes(control.read_bytes()[:8], sys.byteorder)):
+        return str(identifier)
+    return DAMAGED if any(data.glob("*")) else ""
+
+
+def timeline(data: pathlib.Path) -> int:
+    """Reads the names of the WAL segments, because pg_control learns of a failover only at a later checkpoint."""
+    return max((int(segment.name[:8], 16) for segment in data.glob("pg_wal/" + "[0-9A-F]" * 24)), default=0)
+
+
+def saved_settings(data: pathlib.Path) -> Any:
+    """Returns Patroni's copy of the settings that patronictl edit-config changes."""
+    try:
+        return json.loads((data / "patroni.dynamic.json").read_text())
+    except (FileNotFoundError, ValueError):
+        return None
+
+
+def prepare(data: pathlib.Path) -> None:
+    # A restored directory may be writable for the group, which PostgreSQL refuses.
+    if data.exists() and data.stat().st_mode & 0o027:
+        data.chmod(0o700)
+    # On a copy, this setting names the original's primary. Overwriting one byte also works on a full volume.
+    for settings in data.glob("postgresql*.conf*"):
+        for line in re.finditer(rb"(?im)^[ \t]*primary_conninfo\b", settings.read_bytes()):
+            with settings.open("r+b") as file:
+                file.seek(line.start())
+                file.write(b"#")
+
+
+def set_aside(data: pathlib.Path) -> None:
+    if database(data):
+        target = data.rename(f"{data}.{time.strftime('%Y%m%dT%H%M%SZ', time.gmtime())}")
+        print(f"another member has seeded the group, so this member's data was moved to {target}", flush=True)
