@@ -33,10 +33,14 @@ HELP
 
 # An image.digest that the release has from an earlier command would win over the tag.
 print_commands() {
-  local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com}
+  local archive=$1 tag=$2 registry=${REGISTRY:-registry.example.com} transport flags=''
+  transport=$(transport_of "$archive")
+  # Docker saves uncompressed layers or an image index. Without these flags, skopeo would change the digest, or look for
+  # the architecture of this machine.
+  [[ $transport != oci-archive ]] || flags='--all --preserve-digests '
   cat <<COMMANDS
 Push it, then install or upgrade Stowage$([[ -n ${REGISTRY:-} ]] || echo " (make image REGISTRY=... fills in your registry)"):
-  skopeo copy $(transport_of "$archive"):$(printf %q "$archive") docker://$registry/stowage:$tag
+  skopeo copy $flags$transport:$(printf %q "$archive") docker://$registry/stowage:$tag
   helm upgrade --install stowage charts/stowage --namespace stowage-system --create-namespace \\
     --reset-then-reuse-values --wait \\
     --set image.registry=$registry,image.tag=$tag,image.digest=
@@ -70,7 +74,8 @@ main() {
   id=$(sed 's/^sha256://' "$out/id")
   rm "$out/id"
   tag=$(<VERSION)-${id:0:12}$suffix
-  [[ $tool == buildah ]] || "$tool" tag "$id" "stowage:$tag"
+  # With the containerd store, Docker may not find an image by the ID that it reported (docker/buildx#3952).
+  [[ $tool == buildah ]] || "$tool" tag "localhost/stowage-build:$arch" "stowage:$tag"
   case "$tool" in
     docker) docker save --output "$archive" "stowage:$tag" ;;
     *) "${containers[@]}" push --quiet "$id" "oci-archive:$archive:docker.io/library/stowage:$tag" ;;

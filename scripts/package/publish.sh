@@ -43,7 +43,7 @@ build_images() {
   for arch in amd64 arm64; do
     ARCH=$arch OUT=$work/$arch scripts/image/build.sh >/dev/null
     archive=$work/$arch/stowage-$version.oci.tar
-    skopeo copy --quiet "$(transport_of "$archive"):$archive" "oci:$work/images:$arch"
+    skopeo --override-os linux --override-arch "$arch" copy --quiet "$(transport_of "$archive"):$archive" "oci:$work/images:$arch"
     cp "$work/$arch/stowage.spdx.json" "$work/files/stowage-image-$version-linux-$arch.spdx.json"
   done
 }

@@ -3,7 +3,10 @@
 
 import os
 import pathlib
+import shlex
+import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -20,8 +23,8 @@ case $1 in
     cp "${LABEL:-$label}.tar" built.tar
     for word; do [ "$before" != --iidfile ] || echo "sha256:$(sha256sum <built.tar | cut -c1-64)" >"$word"; before=$word; done
     ;;
-  tag) echo "$3" >>names ;;
-  save) cp built.tar "$3"; echo "$4" >>names ;;
+  tag) grep -qF -e "--tag $2 " command && echo "$3" >>names ;;
+  save) cp built.tar "$3"; [ ! -e after-save ] || ./after-save "$3"; echo "$4" >>names ;;
 esac
 """
 # As podman and buildah do, it passes on what a step prints, unless it is told to be quiet.
@@ -114,6 +117,19 @@ class Build(unittest.TestCase):
             self.assertIn(f"--set image.registry=registry.example.com/team,image.tag={tag},image.digest=\n", said)
             tags.add(tag)
         self.assertEqual(len(tags), 2)
+
+    def test_the_printed_push_keeps_the_digest_of_dockers_oci_archives(self) -> None:
+        for store in ("classic", "containerd"):
+            with self.subTest(store):
+                convert = f'"{sys.executable}" "{stand_in.ROOT}/tests/image/docker_archive.py" {store} "$1"'
+                done = self.build("arm64", programs="arm64", after_save=convert)
+                self.assertIn("skopeo copy --all --preserve-digests oci-archive:", done.stdout, done.stderr)
+                if not shutil.which("skopeo"):
+                    self.skipTest("skopeo is not installed")
+                push = next(shlex.split(line) for line in done.stdout.splitlines() if "skopeo copy" in line)
+                subprocess.run([*push[:-1], f"oci:{self.folder}/pushed:tag"], check=True, capture_output=True)
+                digest = (self.folder / "out/digest").read_text().strip()
+                self.assertTrue((self.folder / "pushed/blobs" / digest.replace(":", "/")).exists())
 
     def assert_refused(self, done: subprocess.CompletedProcess[str], reason: str) -> None:
         self.assertEqual(done.returncode, 1)
