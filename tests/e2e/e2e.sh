@@ -25,8 +25,8 @@ HELP
 
 out="$(cd "$here/../.." && pwd)/build/e2e"
 image="${E2E_IMAGE:-$here/../../build/image/stowage-$(<"$here/../../VERSION").oci.tar}"
-# The release from which upgrade_test.py upgrades: version 0.1.0, which has no tag.
-readonly EARLIER=cb8cfba2
+# The release from which upgrade_test.py upgrades: version 0.2.0, which has no tag.
+readonly EARLIER=5db5ce8d
 # what is called: the Debian package that has it
 readonly TOOLS=(containerd:containerd ctr:containerd runc:runc iptables:iptables ip:iproute2 unshare:util-linux setpriv:util-linux)
 
