@@ -16,7 +16,7 @@ IN_NAMES = r"stowage[:_-]|stowage/v|git (?:tag|push origin) v|image\.tag=|IMAGE_
 PREFIXES = {
     "charts/stowage/Chart.yaml": r"^version: |^appVersion: ",
     "charts/stowage/tests/*.yaml": IN_NAMES,
-    "examples/*/*.yaml": IN_NAMES,
+    "examples/**/*.yaml": IN_NAMES,
     "examples/*/README.md": IN_NAMES,
     "docs/start/*.md": IN_NAMES,
     "docs/guides/*.md": IN_NAMES,
