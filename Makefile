@@ -50,7 +50,7 @@ build: check-dev-deps ## build everything into build/dev
 	$(NINJA) -C $(BUILD)
 
 # The control plane comes first, so that you learn at once if it must be compiled.
-test: check-dev-deps ## run all unit tests, and the main jobs on a real kube-apiserver
+test: check-dev-deps ## run all unit tests, and the main integration tests on a real kube-apiserver
 	@assets=$$($(CONTROLPLANE) provide); eval "$$assets"
 	tests/tools/tools.sh build helm helm4
 	cmake --preset dev >/dev/null
@@ -167,10 +167,10 @@ conformance-mutations: check-deps check-go ## check that conformance finds plant
 operator-mutations: check-deps ## check that the operator's tests find planted bugs
 	@tests/unit/statefulgroup/mutations.py
 
-rebalancer-mutations: check-deps ## check that the rebalancer's random stories find planted bugs
+rebalancer-mutations: check-deps ## check that the rebalancer's randomized tests find planted bugs
 	@tests/unit/rebalancing/mutations.py
 
-plan-mutations: check-deps ## check that the judge of plans finds planted bugs
+plan-mutations: check-deps ## check that the independent plan checker finds planted bugs
 	@tests/plans/mutations.py
 
 ##@ Setup and maintenance

@@ -123,7 +123,7 @@ say "Starting a control plane: $("$controlplane" describe)"
 GOGC=300 "$controlplane" start "$dir/cp" --with-controller-manager --with-scheduler --owner-pid $$
 kubectl=$("$controlplane" path kubectl)
 
-say "Creating 20 nodes of three shapes in three zones (their kubelets are simulated)"
+say "Creating 20 nodes of three sizes in three zones (their kubelets are simulated)"
 python3 "$root/demo/workload.py" nodes >"$dir/nodes.list.json"
 k create -f "$dir/nodes.list.json" >/dev/null
 "$tools" kubelets-start "$dir/kubelets" "$dir/cp/admin.kubeconfig" $$
@@ -131,7 +131,7 @@ k wait --for=condition=Ready node --all --timeout=60s >/dev/null
 wait_for 120 "kube-controller-manager to remove the taints of the new nodes" prints_nothing k get nodes -o jsonpath='{.items[*].spec.taints}'
 k get nodes -L topology.kubernetes.io/zone -L node.kubernetes.io/instance-type | sed -n 1,4p
 
-say "12 platform pods and 300 shop pods go to kube-scheduler first, for comparison"
+say "For comparison, kube-scheduler first places 12 platform pods and 300 shop pods"
 k create namespace platform >/dev/null
 k create namespace shop >/dev/null
 for namespace in platform shop; do
@@ -189,7 +189,7 @@ configure "rebalancing: {mode: DryRun, $pace}"
 stowage rebalance --config "$dir/scheduler.yaml"
 stowage rebalance --config "$dir/scheduler.yaml" -o json >"$dir/plan.json"
 
-say "Mode Enabled: Stowage reserves a place for each pod of a node, and then evicts them"
+say "Mode Enabled: Stowage reserves capacity elsewhere for all pods of a node, and then evicts them"
 k get --raw /api/v1/namespaces/shop/pods >"$dir/shop.json"
 configure "rebalancing: {mode: Enabled, $pace}"
 within 360 python3 "$root/demo/emptying.py" "$dir/plan.json" "$dir/shop.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
@@ -202,7 +202,7 @@ k get pods -A -o json >"$dir/right.json"
 echo
 python3 "$root/demo/picture.py" "$dir/nodes.json" before "$dir/left.json" after "$dir/right.json"
 
-say "A single replica whose budget allows no eviction. With startFirst, kubectl drain ends without an outage"
+say "A single replica whose PodDisruptionBudget allows no eviction. With startFirst, kubectl drain finishes without an outage"
 k create -f "$root/demo/single-replica.yaml" >/dev/null
 wait_for 120 "a ready endpoint of Service shop/single" single_is_served
 drained=$(k get pods -n shop -l app=single -o 'jsonpath={.items[0].spec.nodeName}')
@@ -224,7 +224,7 @@ k create -f "$root/demo/group.yaml" >/dev/null
 wait_for 120 "StatefulGroup shop/db to become Ready" group_is_ready
 stowage status db -n shop
 
-say "Updating its image: in the running pods, one member of a shard at a time, so that each shard keeps its quorum"
+say "Updating its image in place, one member of a shard at a time, so that each shard keeps its quorum"
 echo '  A number is an available member at that revision, a dot is an unavailable member.'
 timeline "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig" patch sfg db -n shop --type=json \
   -p '[{"op":"replace","path":"/spec/template/spec/containers/0/image","value":"example.test/db:2"}]'

@@ -34,7 +34,7 @@ LEVEL = {"type": "integer", "minimum": 0, "maximum": 10}
 # bound on missing pods too: a mistyped lower bound must not pass for one that holds. It is in allOf, since
 # "properties" would make the tests and the lint of pages take the list for complete.
 CONFIG = {**FREE, "allOf": [{"properties": {"rebalancing": {"properties": {"maxUnavailable": {
-    "description": "How many pods of the whole cluster may be missing because of moves",
+    "description": "How many pods of the whole cluster may be unavailable because of moves",
     "type": ["integer", "null"], "minimum": 1, "maximum": 200, "default": 5}}}}}]}
 
 
@@ -98,7 +98,7 @@ def monitor(name, what, authorization):
 
 VALUES = [
     ("nameOverride", "", "Replaces the chart's name in names and labels", {"maxLength": 40}),
-    ("fullnameOverride", "", "Replaces the names of release and chart in names", {"maxLength": 40, "pattern": NAMESPACE}),
+    ("fullnameOverride", "", "Replaces the release and chart name in the names of objects", {"maxLength": 40, "pattern": NAMESPACE}),
     ("namespaceOverride", "", "Namespace to install into, instead of the release's; it must exist",
      {"maxLength": 63, "pattern": NAMESPACE}),
     ("commonLabels", {}, "Labels of every object", TEXTS),
@@ -111,10 +111,10 @@ VALUES = [
     ("imagePullSecrets", [], "Secrets for the registry: [{name: ...}]", OBJECTS),
     ("priorityClassName", "system-cluster-critical", "Priority class of the pods"),
     ("resourceQuota.enabled", True, "Whether to create a ResourceQuota for pods of a system- priority class; some clusters (GKE) require one outside of kube-system"),
-    ("resourceQuota.pods", 100, "How many such pods the namespace may have, including those of others", {"minimum": 1}),
+    ("resourceQuota.pods", 100, "How many such pods the namespace may have, including pods that do not belong to Stowage", {"minimum": 1}),
     ("terminationGracePeriodSeconds", 30, "Termination grace period of pods", {"minimum": 0}),
     ("podSecurityContext", {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}},
-     "Security context of pods; the user is the image's, 65532, or the one that OpenShift gives", FREE),
+     "Security context of pods; they run as the image's user 65532, or as the user that OpenShift assigns", FREE),
     ("containerSecurityContext", {"allowPrivilegeEscalation": False, "readOnlyRootFilesystem": True,
                                   "capabilities": {"drop": ["ALL"]}}, "Security context of containers", FREE),
     ("rbac.create", True, "Whether to create roles and bindings"),
@@ -129,8 +129,8 @@ VALUES = [
     ("scheduler.podGroups.enabled", True, "Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/guides/gangs.md)"),
     ("scheduler.podGroups.installCRDs.volcano", False, "Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it. Argo CD would replace Volcano's own CRD with it"),
     ("scheduler.podGroups.installCRDs.schedulerPlugins", False, "Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it"),
-    ("scheduler.resourceClaims.enabled", False, "Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md says what holds beside kube-scheduler"),
-    ("scheduler.config", {}, "Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be missing because of moves", CONFIG),
+    ("scheduler.resourceClaims.enabled", False, "Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md describes the limits when kube-scheduler also allocates devices"),
+    ("scheduler.config", {}, "Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves", CONFIG),
     ("scheduler.nodePrices", [], "Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/reference/prices.md)", OBJECTS),
     ("scheduler.existingConfigMap", "", "Your own ConfigMap with the key scheduler.yaml, instead of config; it must name the lease in leaderElection.resourceName"),
     ("scheduler.emulatedVersion", "", "Version of kube-scheduler to emulate, such as \"1.36\"; empty: that of the API server, also after upgrades", {"pattern": r"^(1\.[0-9]+)?$"}),
@@ -139,10 +139,10 @@ VALUES = [
     ("scheduler.tracing.samplingRatePerMillion", 1000000, "How many of a million traces to send", {"minimum": 0, "maximum": 1000000}),
     ("scheduler.rbac.preemption", True, "Permission to preempt: delete pods, read PodDisruptionBudgets"),
     ("scheduler.rbac.volumes", True, "Permissions for pods with persistent volumes; without them such pods stay pending"),
-    ("scheduler.rbac.devices", True, "Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices keep off GPU nodes"),
+    ("scheduler.rbac.devices", True, "Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices avoid GPU nodes"),
     ("scheduler.rbac.defaultSpreading", "auto", "Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap", one_of("auto", "on", "off")),
     ("scheduler.rbac.rebalancing", "auto", "Permissions of the rebalancer to read the controllers of pods, to evict pods and to write its history: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap", one_of("auto", "on", "off")),
-    ("scheduler.rbac.startFirst", "auto", "Permissions to release pods, with the policy that limits them: on, off or auto. auto is on if config.startFirst is present, also with enabled: false, and off if you use existingConfigMap", one_of("auto", "on", "off")),
+    ("scheduler.rbac.startFirst", "auto", "Permissions to release pods from their ReplicaSet, with the admission policy that limits them: on, off or auto. auto is on if config.startFirst is present, also with enabled: false, and off if you use existingConfigMap", one_of("auto", "on", "off")),
     ("scheduler.rbac.hotNodes", "auto", "Permission to read the usage of nodes from metrics.k8s.io: on, off or auto. auto follows config.hotNodes.enabled, and is off if you use existingConfigMap", one_of("auto", "on", "off")),
     *program("operator", 8443, "the operator"),
     ("operator.namespace", "", "Manage only the groups of this namespace, with permissions for this namespace only; empty: all namespaces",

@@ -2,7 +2,7 @@
 
 # nameOverride: Replaces the chart's name in names and labels.
 nameOverride: ""
-# fullnameOverride: Replaces the names of release and chart in names.
+# fullnameOverride: Replaces the release and chart name in the names of objects.
 fullnameOverride: ""
 # namespaceOverride: Namespace to install into, instead of the release's; it must exist.
 namespaceOverride: ""
@@ -28,11 +28,11 @@ priorityClassName: "system-cluster-critical"
 resourceQuota:
   # enabled: Whether to create a ResourceQuota for pods of a system- priority class; some clusters (GKE) require one outside of kube-system.
   enabled: true
-  # pods: How many such pods the namespace may have, including those of others.
+  # pods: How many such pods the namespace may have, including pods that do not belong to Stowage.
   pods: 100
 # terminationGracePeriodSeconds: Termination grace period of pods.
 terminationGracePeriodSeconds: 30
-# podSecurityContext: Security context of pods; the user is the image's, 65532, or the one that OpenShift gives.
+# podSecurityContext: Security context of pods; they run as the image's user 65532, or as the user that OpenShift assigns.
 podSecurityContext: {"runAsNonRoot": true, "seccompProfile": {"type": "RuntimeDefault"}}
 # containerSecurityContext: Security context of containers.
 containerSecurityContext: {"allowPrivilegeEscalation": false, "readOnlyRootFilesystem": true, "capabilities": {"drop": ["ALL"]}}
@@ -134,9 +134,9 @@ scheduler:
       # schedulerPlugins: Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it.
       schedulerPlugins: false
   resourceClaims:
-    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md says what holds beside kube-scheduler.
+    # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md describes the limits when kube-scheduler also allocates devices.
     enabled: false
-  # config: Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be missing because of moves.
+  # config: Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves.
   config: {}
   # nodePrices: Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/reference/prices.md).
   nodePrices: []
@@ -156,13 +156,13 @@ scheduler:
     preemption: true
     # volumes: Permissions for pods with persistent volumes; without them such pods stay pending.
     volumes: true
-    # devices: Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices keep off GPU nodes.
+    # devices: Permission to read devices and resource claims while resourceClaims.enabled is false, so that pods without devices avoid GPU nodes.
     devices: true
     # defaultSpreading: Permission to read Services and workloads, for default spreading: on, off or auto. auto is on if a profile has plugins or args of PodTopologySpread, or if you use existingConfigMap.
     defaultSpreading: "auto"
     # rebalancing: Permissions of the rebalancer to read the controllers of pods, to evict pods and to write its history: on, off or auto. auto grants what config.rebalancing.mode needs, and nothing if you use existingConfigMap.
     rebalancing: "auto"
-    # startFirst: Permissions to release pods, with the policy that limits them: on, off or auto. auto is on if config.startFirst is present, also with enabled: false, and off if you use existingConfigMap.
+    # startFirst: Permissions to release pods from their ReplicaSet, with the admission policy that limits them: on, off or auto. auto is on if config.startFirst is present, also with enabled: false, and off if you use existingConfigMap.
     startFirst: "auto"
     # hotNodes: Permission to read the usage of nodes from metrics.k8s.io: on, off or auto. auto follows config.hotNodes.enabled, and is off if you use existingConfigMap.
     hotNodes: "auto"

@@ -45,8 +45,9 @@ void addServe(CLI::App& app, Options& options) {
   serve->add_option("--listen", options.listen, "where to serve HTTPS")
       ->type_name("ADDRESS:PORT")
       ->capture_default_str();
-  addFolder(*serve, "--api-dir", options.api_dir,
-            "has token and ca.crt, with which the agent reads the cluster's public keys");
+  addFolder(
+      *serve, "--api-dir", options.api_dir,
+      "directory with token and ca.crt, with which the agent reads the cluster's public keys");
   addFolder(*serve, "--state-dir", options.state_dir,
             "where the agent records the operations that have succeeded");
 }
@@ -54,8 +55,8 @@ void addServe(CLI::App& app, Options& options) {
 void addPreStop(CLI::App& app, Options& options) {
   CLI::App* pre_stop =
       addMode(app, options, Options::Mode::kPreStop, "pre-stop",
-              "Waits until a leader has given its role away. Then it runs the command after --.");
-  pre_stop->add_option("--timeout-seconds", options.timeout_seconds, "the longest wait")
+              "Waits until a leader has handed over its role. Then it runs the command after --.");
+  pre_stop->add_option("--timeout-seconds", options.timeout_seconds, "maximum time to wait")
       ->check(program::wholeNumber(0, 86400))
       ->capture_default_str();
   pre_stop->add_option("--then-sleep-seconds", options.then_sleep_seconds, "sleep after the wait")
@@ -74,7 +75,8 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
   app.footer(kFooter);
   app.set_version_flag("--version", base::versionLine(kProgram), "print version and commit");
   addFolder(app, "--pod-dir", options.pod_dir,
-            "has the files agent, operator-account, replicas, role and stopping (downward API)");
+            "directory with the files agent, operator-account, replicas, role and stopping "
+            "(downward API)");
   app.add_option("--logging-format", options.logging_format, "text or json")
       ->check(CLI::IsMember({"text", "json"}))
       ->capture_default_str();

@@ -104,7 +104,7 @@ base::Result<RoleWords> roleWordsIn(const StepOutput& output, const Hook& hook) 
   words.role = std::to_string(output.http_status);
   const auto body = k8sclient::parseBoundedJson(output.text);
   if (body.is_discarded() && !(hook.role_pointer.empty() && hook.term_pointer.empty()))
-    return stepFailure("the response is no JSON", base::utf8Prefix(output.text, kShownOutput));
+    return stepFailure("the response is not JSON", base::utf8Prefix(output.text, kShownOutput));
   // A member between two roles may report neither role nor term.
   if (!hook.role_pointer.empty()) words.role = textAtPointer(body, hook.role_pointer).value_or("");
   if (!hook.term_pointer.empty()) words.term = textAtPointer(body, hook.term_pointer).value_or("");
@@ -142,7 +142,7 @@ base::Result<kubeapi::hooks::Role> roleIn(const StepOutput& output, const Hook& 
   if (!words) return base::fail(words.error());
   const std::string role = nameOfRole(words->role, hook.names, variables);
   if (!kubeapi::isLabelValue(role))
-    return stepFailure("this is no name of a role; map it in agent.role.names", role);
+    return stepFailure("this is not a valid role name; map it in agent.role.names", role);
   const auto term = base::parseNumber<std::int64_t>(words->term.empty() ? "0" : words->term);
   if (!term || *term < 0)
     return stepFailure("the term must be a whole number, not below zero", words->term);

@@ -12,10 +12,10 @@ namespace {
 constexpr const char* kDescription =
     R"(Simulates and explains scheduling, and manages StatefulGroups.
 
-Ask any cluster. These verbs only read, and work without Stowage in the cluster:
-  kubectl stowage simulate --compare          # what would the nodes in use cost?
-  kubectl stowage simulate --consolidate      # which nodes can go, in which order?
-  kubectl stowage simulate --remove-node n1   # where do the pods of n1 go?
+Inspect any cluster, even without Stowage installed. Only give-back changes anything:
+  kubectl stowage simulate --compare          # what would Stowage save?
+  kubectl stowage simulate --consolidate      # which nodes can be removed, in which order?
+  kubectl stowage simulate --remove-node n1   # where would the pods of n1 move?
   kubectl stowage simulate -f job.yaml        # does it fit?
   kubectl stowage explain web-0               # why is this pod pending, and what would help?
   kubectl stowage rebalance                   # which nodes are being emptied, and which stay?
@@ -26,10 +26,10 @@ Manage a StatefulGroup (sfg), a replicated service that keeps its quorum through
   kubectl stowage status db                   # shards, members, what the group waits for
   kubectl stowage history db                  # what each revision changed
   kubectl stowage rollback db                 # return to the previous revision
-  kubectl stowage restart db                  # new pods, one after another
-  kubectl stowage pause db                    # the operator changes nothing
-  kubectl stowage resume db                   # the operator goes on
-  kubectl stowage replace db-0-2              # a new pod, once the shard can spare it
+  kubectl stowage restart db                  # replace all pods, one after another
+  kubectl stowage pause db                    # stop the operator from changing the group
+  kubectl stowage resume db                   # let the operator manage the group again
+  kubectl stowage replace db-0-2              # replace one pod as soon as that is safe
   kubectl stowage switchover db               # move the leader to another member
 )";
 
@@ -41,7 +41,7 @@ constexpr const char* kExitCodes =
     "configuration.";
 
 constexpr const char* kAboutOptions =
-    "They stand before or after the verb, and mean what they mean in kubectl.\n"
+    "Put these flags before or after the verb. They have the same meaning as in kubectl.\n"
     "  kubectl stowage simulate --compare --context staging --as auditor\n"
     "Without --kubeconfig: $KUBECONFIG, then ~/.kube/config, then the service account of the pod.\n"
     "A kubeconfig without proxy-url uses HTTPS_PROXY and NO_PROXY.\n"

@@ -37,14 +37,14 @@ void addClusterFlags(CLI::App& app, Connection& connection) {
                  "cluster of the kubeconfig (default: that of the context)");
   app.add_option("-s,--server", connection.server, "address of the API server")->type_name("URL");
   app.add_option("--certificate-authority", connection.ca_file,
-                 "authority of the API server's certificate")
+                 "CA certificate file for verifying the API server")
       ->type_name("FILE");
   app.add_option("--tls-server-name", connection.tls_server_name,
                  "name in the API server's certificate (default: the host of its address)");
   app.add_flag("--insecure-skip-tls-verify", connection.insecure,
                "send your credentials without checking the API server's certificate")
       ->check(program::trueOrFalse());
-  app.add_option("--proxy-url", connection.proxy_url, "proxy on the way to the API server")
+  app.add_option("--proxy-url", connection.proxy_url, "proxy for connections to the API server")
       ->type_name("URL");
 }
 
@@ -85,7 +85,7 @@ void addRequestFlags(CLI::App& app, Connection& connection) {
          [&connection](const std::string& text) {
            connection.request_timeout = parseRequestTimeout(text);
          },
-         "limit for each request, such as 10s or 2m; 0: none (default: 30s, for lists 60s)")
+         "timeout of each request, such as 10s or 2m; 0: none (default: 30s, for lists 60s)")
       ->type_name("DURATION")
       ->check([](const std::string& text) {
         return text.empty() || parseRequestTimeout(text)

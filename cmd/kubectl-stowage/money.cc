@@ -36,9 +36,9 @@ std::string PriceUnit::text(double cost) const {
 
 void PriceInput::addFlags(CLI::App& app) {
   app.add_option("--prices", path_,
-                 "CSV with hourly prices: instanceType, price, and maybe capacityType, region")
+                 "CSV with hourly prices: instanceType, price, and optionally capacityType, region")
       ->type_name("FILE");
-  app.add_option("--currency", currency_, "the unit of your prices, such as USD/h")
+  app.add_option("--currency", currency_, "the currency and period of your prices, such as USD/h")
       ->type_name("UNIT");
 }
 

@@ -42,7 +42,7 @@ std::string adviceAboutScheduler(const k8sclient::ApiError& error, const std::st
   if (error.http_status == 403 && error.message.find("this pod") == std::string::npos)
     return "; you need the permission to get the non-resource URL " + path;
   if (error.http_status == 0 && error.message.find("certificate") != std::string::npos)
-    return "; name the authority of its certificate with --scheduler-ca";
+    return "; specify its CA certificate with --scheduler-ca";
   return {};
 }
 
@@ -68,7 +68,7 @@ void SchedulerEndpoint::addFlags(CLI::App& app) {
       ->type_name("URL")
       ->envname("STOWAGE_SCHEDULER_URL");
   app.add_option("--scheduler-ca", ca_file_,
-                 "authority of that scheduler's certificate; default: those of the system")
+                 "CA certificate file for verifying that scheduler (default: the system's CAs)")
       ->type_name("FILE")
       ->envname("STOWAGE_SCHEDULER_CA");
   app.add_flag("--scheduler-insecure", insecure_,

@@ -62,7 +62,7 @@ void readManaged(ObjectReader& reader, Problems& problems, std::set<std::string>
     resource.finish();
     if (!isExtendedResourceName(one.name)) {
       resource.problem(
-          "name", fmt::format("is {}, which is no extended resource", config::quoted(one.name)),
+          "name", fmt::format("is {}, which is not an extended resource", config::quoted(one.name)),
           "name one like example.com/gpu");
     } else if (!managed.insert(one.name).second) {
       resource.problem("name", fmt::format("{} is managed by an extender already", one.name),

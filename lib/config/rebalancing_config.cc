@@ -39,14 +39,14 @@ void readRebalancingMode(ObjectReader& reader, RebalancingMode& mode) {
 
 void readNodeSelector(ObjectReader& reader, std::string_view field, std::string& selector) {
   constexpr std::string_view kAdvice =
-      R"(give labels, as in {pool: batch}, or a text as for kubectl -l: "pool in (a,b),!gpu")";
+      R"(give labels, as in {pool: batch}, or a selector as for kubectl -l: "pool in (a,b),!gpu")";
   const YamlNode* node = reader.any(field);
   if (node == nullptr) return;
   if (node->kind == YamlNode::Kind::kSequence) reader.problem(field, "is a list", kAdvice);
   selector = node->kind == YamlNode::Kind::kScalar ? node->text : "";
   for (const YamlMember& label : node->members) {
     if (label.value->kind != YamlNode::Kind::kScalar)
-      reader.problem(field, config::quoted(label.key) + " is no label", kAdvice);
+      reader.problem(field, config::quoted(label.key) + " is not a valid label", kAdvice);
     selector += (selector.empty() ? "" : ",") + label.key + "=" + label.value->text;
   }
   if (const auto parsed = kubeapi::parseLabelSelector(selector); !parsed)

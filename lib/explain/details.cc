@@ -25,7 +25,7 @@ std::string ofRoom(const FilterFacts& found) {
   std::vector<std::string> parts;
   for (const Shortage& lack : shortagesOf(found)) {
     if (lack.resource.view() == "pods") {
-      parts.push_back(fmt::format("all {} places for pods are taken", lack.allocatable));
+      parts.push_back(fmt::format("the limit of {} pods is reached", lack.allocatable));
     } else {
       parts.push_back(fmt::format("{} of {} {} free", amountText(lack.resource, lack.free),
                                   amountText(lack.resource, lack.allocatable),

@@ -66,7 +66,7 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
 }
 
 Help autoscalerHelp(const Pod& pod, const Advice& advice) {
-  if (advice.autoscaler.text.empty()) return {false, "no kind of node that is here would take it"};
+  if (advice.autoscaler.text.empty()) return {false, "it fits on none of the cluster's node types"};
   if (!advice.autoscaler.helps) return advice.autoscaler;
   if (pod.spec.priority < kExpendable)
     return {false, fmt::format("cluster-autoscaler adds no node for a priority below {} by default",
@@ -94,7 +94,7 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   if (out.preemption->helps) {
     out.outcome = Outcome::kPreempts;
     out.node = found.preemption->chosen;
-    out.sentence = fmt::format("{} waits for room: {}", podName(*pod), out.preemption->text);
+    out.sentence = fmt::format("{} waits for capacity: {}", podName(*pod), out.preemption->text);
   }
   const StuckPod stuck{cluster, facts, pod, found, out.sentence, depth == Depth::kSentence};
   const Cause cause = out.preemption->helps ? Cause() : causeOf(stuck);
@@ -105,7 +105,7 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   if (advice.changes_template) noteRestarts(facts, *pod, out);
   out.proposals = std::move(advice.proposals);
   out.autoscaler = autoscalerHelp(*pod, advice);
-  out.quota = Help{false, "quotas act when a pod is created, and this one exists"};
+  out.quota = Help{false, "quotas apply when a pod is created, and this pod already exists"};
   const bool about_room =
       std::any_of(out.groups.begin(), out.groups.end(),
                   [](const ReasonGroup& group) { return group.code == ReasonCode::kResources; });
@@ -130,7 +130,7 @@ void explainGangPreempts(const Pod& pod, const scheduling::PreemptionFinding& fo
   out.outcome = Outcome::kPreempts;
   out.node = found.chosen;
   out.preemption = Help{true, text};
-  out.sentence = fmt::format("{} waits for room: {}", podName(pod), text);
+  out.sentence = fmt::format("{} waits for capacity: {}", podName(pod), text);
 }
 
 // No member was tried on a node.
@@ -162,7 +162,7 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   const std::size_t with_room = gang.placed + gang.fitting;
   const std::string state = with_room >= gang.min_count
                                 ? "is beyond the minimum of its gang"
-                                : fmt::format("waits with its gang, which needs room for {}",
+                                : fmt::format("waits with its gang, which needs capacity for {}",
                                               counted(gang.min_count, "pod"));
   out.sentence = fmt::format(
       "{} {}{}: {}{}", podName(*pod), state, gang.domain.empty() ? "" : " in " + gang.domain,
@@ -185,11 +185,13 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   out.proposals = std::move(advice.proposals);
   out.autoscaler = autoscalerHelp(*pod, advice);
   if (out.proposals.empty())
-    out.autoscaler->text = "no number of new nodes of one kind that is here places the gang";
+    out.autoscaler->text =
+        "the gang would not fit on new nodes of any one of the cluster's node types";
   if (const auto blind = whyNoAutoscalerForGang(gang); blind && !gang.fits) out.autoscaler = blind;
   if (out.autoscaler->helps)
     out.notes.emplace_back(
-        "An autoscaler knows no gang. If its pool has a lower maximum, the new nodes stay idle.");
+        "Autoscalers are not aware of gangs. If the pool has a lower maximum, the new nodes stay "
+        "idle.");
 }
 
 void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::string> why,
@@ -200,7 +202,7 @@ void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::strin
   for (std::size_t i = 0; i < std::min(nodes.size(), kNamed); ++i) names.push_back(nodes[i].str());
   if (nodes.size() > kNamed) names.push_back(fmt::format("{} more", nodes.size() - kNamed));
   out.notes.push_back(fmt::format(why, listed(names)) +
-                      ", so other nodes go first, whatever the scores are.");
+                      ", so other nodes are preferred regardless of their scores.");
 }
 
 void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
@@ -252,7 +254,7 @@ void explainUnanswered(const ClusterFacts& facts, const Pod& pod, const ExplainO
   if (trace == traces.end() || (trace->answers() && !isOverdue(pod, options.now)) ||
       std::find(known.begin(), known.end(), pod.spec.scheduler_name.view()) != known.end())
     return;
-  out.notes.insert(out.notes.begin(), fmt::format("If one did: {}.", out.sentence));
+  out.notes.insert(out.notes.begin(), fmt::format("If a scheduler handled it: {}.", out.sentence));
   out.outcome = Outcome::kNoScheduler;
   if (trace->answers()) {
     out.sentence = fmt::format(
@@ -274,7 +276,8 @@ void explainAllocationOff(const ClusterFacts& facts, const Pod& pod, Explanation
   const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
   if (last == nullptr || out.outcome != Outcome::kFits) return;
   if (last->message.find(kValue) != std::string::npos) {
-    out.notes.insert(out.notes.begin(), fmt::format("If it could: {}.", out.sentence));
+    out.notes.insert(out.notes.begin(),
+                     fmt::format("If the scheduler could allocate them: {}.", out.sentence));
     out.outcome = Outcome::kNoScheduler;
     out.sentence = fmt::format("{} needs devices that {} cannot allocate: {}", podName(pod),
                                pod.spec.scheduler_name.view(), last->message);

@@ -168,7 +168,7 @@ base::Result<Explanation> explanationFromJson(std::string_view json) {
   try {
     return explanationFrom(Ordered::parse(json, shallow));
   } catch (const nlohmann::json::exception&) {
-    return base::fail(base::invalid("the answer is no explanation"));
+    return base::fail(base::invalid("the response is not a valid explanation"));
   }
 }
 

@@ -11,13 +11,13 @@
 namespace stowage::explain {
 
 std::optional<Help> whyNoAutoscalerForGang(const scheduling::GangFinding& gang) {
-  if (!gang.complete) return Help{false, "the gang waits for pods or objects, and not for room"};
+  if (!gang.complete) return Help{false, "the gang waits for pods or objects, not for capacity"};
   if (gang.inspected.empty())
-    return Help{false, "it sees only the pods that exist, and knows no minResources"};
+    return Help{false, "it sees only the pods that exist, and ignores minResources"};
   const std::size_t needed = gang.min_count - std::min(gang.min_count, gang.placed);
   if (gang.fitting_anywhere <= gang.fitting) return std::nullopt;
-  return Help{false, fmt::format("it knows no topology key, and sees room for {} of the {} in "
-                                 "other domains; give the pods a nodeSelector for one domain",
+  return Help{false, fmt::format("it ignores the topology key, and sees capacity for {} of the {} "
+                                 "in other domains; give the pods a nodeSelector for one domain",
                                  std::min(gang.fitting_anywhere, needed), counted(needed, "pod"))};
 }
 
@@ -48,7 +48,7 @@ void explainHeldBack(const kubeapi::Pod& pod, Explanation& out) {
   std::string why;
   if (held != std::string_view::npos) {
     const std::string_view rest = message.substr(held + scheduling::kRoomIsHeld.size());
-    why = "its scheduler holds room for gang " +
+    why = "its scheduler reserves capacity for gang " +
           std::string(rest.substr(0, rest.find('.', rest.find(", "))));
   } else if (quota != std::string_view::npos) {
     why = message.substr(quota);
@@ -68,8 +68,8 @@ void explainHeldBack(const kubeapi::Pod& pod, Explanation& out) {
   }
   if (held != std::string_view::npos)
     out.notes.emplace_back(
-        "A hold ends when the gang has its pods, or after gangs.holdTimeout. Pods of a higher "
-        "priority pass.");
+        "The reservation ends when the gang has its pods, or after gangs.holdTimeout. Pods of a "
+        "higher priority can use the reserved capacity.");
 }
 
 }  // namespace stowage::explain

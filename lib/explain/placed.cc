@@ -59,13 +59,12 @@ std::string whyThere(const Explanation& out, const Pod& pod) {
     return fmt::format("{} runs on {}, which scores as high as {}: any of them would do", name,
                        node, other.node.view());
   if (own->total > other.total)
-    return fmt::format(
-        "{} runs on {}, which scores highest: {} points before {}, most of them by {}", name, node,
-        own->total - other.total, other.node.view(), mainDifference(out, *own, other));
+    return fmt::format("{} runs on {}, which scores highest: {} points ahead of {}, mostly from {}",
+                       name, node, own->total - other.total, other.node.view(),
+                       mainDifference(out, *own, other));
   return fmt::format(
-      "{} runs on {}; as the cluster is today, {} would score {} points more, most of "
-      "them by {}",
-      name, node, other.node.view(), other.total - own->total, mainDifference(out, other, *own));
+      "{} runs on {}; as the cluster is today, {} would score {} points more, mostly from {}", name,
+      node, other.node.view(), other.total - own->total, mainDifference(out, other, *own));
 }
 
 }  // namespace

@@ -26,12 +26,12 @@ constexpr Phrase kPhrases[] = {
     {ReasonCode::kNoTopologyLabel, "lack the label that it is spread over",
      "lacks the label that it is spread over"},
     {ReasonCode::kSkew, "would break its spread constraints", "would break its spread constraints"},
-    {ReasonCode::kExistingAntiAffinity, "run pods that keep it away",
-     "runs pods that keep it away"},
-    {ReasonCode::kPodAntiAffinity, "run pods that it keeps away from",
-     "runs pods that it keeps away from"},
-    {ReasonCode::kPodAffinity, "are not near the pods that it must be near",
-     "is not near the pods that it must be near"},
+    {ReasonCode::kExistingAntiAffinity, "run pods whose anti-affinity excludes it",
+     "runs pods whose anti-affinity excludes it"},
+    {ReasonCode::kPodAntiAffinity, "run pods that its anti-affinity excludes",
+     "runs pods that its anti-affinity excludes"},
+    {ReasonCode::kPodAffinity, "do not satisfy its pod affinity",
+     "does not satisfy its pod affinity"},
     {ReasonCode::kVolumeAffinity, "cannot use its volume", "cannot use its volume"},
     {ReasonCode::kVolumeZone, "are not in the zone of its volume",
      "is not in the zone of its volume"},
@@ -39,8 +39,8 @@ constexpr Phrase kPhrases[] = {
     {ReasonCode::kNoStorage, "have too little storage for its claim",
      "has too little storage for its claim"},
     {ReasonCode::kVolumeLimit, "cannot attach more volumes", "cannot attach more volumes"},
-    {ReasonCode::kClaimInUse, "are out, since another pod uses its claim",
-     "is out, since another pod uses its claim"},
+    {ReasonCode::kClaimInUse, "are ruled out because another pod uses its claim",
+     "is ruled out because another pod uses its claim"},
     {ReasonCode::kDiskInUse, "run pods that use its disk", "runs a pod that uses its disk"},
     {ReasonCode::kClaimElsewhere, "cannot reach the devices of its claim",
      "cannot reach the devices of its claim"},
@@ -54,7 +54,7 @@ std::string phraseOfShortage(const ReasonGroup& group) {
   std::vector<std::string> parts;
   for (const Shortage& lack : group.nearest.front().lacks) {
     if (lack.resource.view() == "pods") {
-      parts.emplace_back(one ? "has as many pods as it may" : "have as many pods as they may");
+      parts.emplace_back(one ? "has reached its pod limit" : "have reached their pod limit");
     } else {
       lacking.push_back(lack.resource.str());
     }
@@ -68,7 +68,7 @@ std::string phraseOfShortage(const ReasonGroup& group) {
 std::string phraseOf(const ReasonGroup& group) {
   if (group.code == ReasonCode::kResources) return phraseOfShortage(group);
   if (group.code == ReasonCode::kDevices)
-    return fmt::format("cannot give it its devices (on {}, {})", group.nearest.front().node.view(),
+    return fmt::format("cannot allocate its devices (on {}, {})", group.nearest.front().node.view(),
                        group.nearest.front().detail);
   for (const Phrase& phrase : kPhrases) {
     if (phrase.code == group.code) return std::string(group.nodes == 1 ? phrase.one : phrase.many);

@@ -62,7 +62,7 @@ base::Result<ListenOptions> parseListenAddress(const std::string& text) {
     address = address.substr(1, address.size() - 2);
   const auto port = base::parseNumber<std::uint16_t>(text.substr(colon + 1));
   if (!port)
-    return base::fail(base::invalid("--listen " + text + ": the port is no number up to 65535"));
+    return base::fail(base::invalid("--listen " + text + ": the port is not a number up to 65535"));
   return ListenOptions{address.empty() ? "0.0.0.0" : address, *port};
 }
 

@@ -158,7 +158,8 @@ base::Result<std::vector<SigningKey>> parseKeySet(std::string_view json) {
 
 base::Result<std::string> verifyToken(std::string_view token, const std::vector<SigningKey>& keys,
                                       std::string_view audience, base::WallTime now) {
-  if (std::count(token.begin(), token.end(), '.') != 2) return badToken("it is no JSON Web Token");
+  if (std::count(token.begin(), token.end(), '.') != 2)
+    return badToken("it is not a JSON Web Token");
   const std::size_t first = token.find('.');
   const std::size_t last = token.rfind('.');
   const Json header = k8sclient::parseBoundedJson(fromBase64Url(token.substr(0, first)));

@@ -204,9 +204,9 @@ class PriceListParser {
     const std::string words = lettersOf(title_ + names.front());
     if (hasOneOf(words, {"monthlyprice", "monthlycost", "permonth"}) &&
         !hasOneOf(words, {"hour"})) {
-      return wrong(header_.line,
-                   "the title speaks of a month; give prices for an hour, under the header "
-                   "\"Hourly price\"");
+      return wrong(
+          header_.line,
+          "the title mentions a month; give prices for an hour, under the header \"Hourly price\"");
     }
     if (columns_.has_other_prices)
       list_.columns_read = fmt::format("{}", fmt::join(names, " and "));
@@ -249,8 +249,8 @@ class PriceListParser {
     }
     const std::string name = record.field(columns_.capacity_type);
     if (const auto type = parseCapacityType(name)) return *type;
-    return base::fail(
-        wrong(record.line, shown(name) + " is no capacity type; give on-demand, spot or reserved"));
+    return base::fail(wrong(
+        record.line, shown(name) + " is not a capacity type; give on-demand, spot or reserved"));
   }
 
   [[nodiscard]] std::string regionOf(const CsvRecord& record) const {
@@ -286,7 +286,7 @@ class PriceListParser {
                                                     : written->decimal_mark)
                 : std::nullopt;
     if (!written || !value)
-      return skip(record, shown(price) + " is no hourly price above 0, such as 0.192");
+      return skip(record, shown(price) + " is not an hourly price above 0, such as 0.192");
     const auto capacity_type = of_spot ? CapacityType::kSpot : capacityTypeOf(record);
     if (!capacity_type) return capacity_type.error();
     if (written->decimal_mark != 0) decimal_marks_.insert(written->decimal_mark);
@@ -308,9 +308,11 @@ class PriceListParser {
       if (decimal_marks_ == std::set{mark}) continue;
       std::string whole = number;
       std::erase(whole, mark);
-      return wrong(line, fmt::format("the mark in {} may be a decimal one, or group thousands; "
-                                     "write {}0 or {}",
-                                     number, number, whole));
+      return wrong(
+          line,
+          fmt::format(
+              "the separator in {} could be a decimal or a thousands separator; write {}0 or {}",
+              number, number, whole));
     }
     return {};
   }

@@ -71,10 +71,10 @@ std::string surplus(const CLI::App& app, const std::vector<std::string>& words) 
   }
   if (word == "true" || word == "false")
     return fmt::format(
-        "{} belongs to no flag; those that are on or off take it after '=', as in "
+        "{} is an unexpected argument; boolean flags take their value after '=', as in "
         "--leader-elect={}",
         word, word);
-  return fmt::format("{} is one word too many", shown(word));
+  return fmt::format("{} is an unexpected argument", shown(word));
 }
 
 // What is there and belongs to nothing explains what is missing.

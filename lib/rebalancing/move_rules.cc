@@ -39,7 +39,7 @@ std::optional<kubeapi::LabelSelector> removableNodesOf(const config::Rebalancing
 
 Reason backoffReason(const Backoff& backoff) {
   return {Cause::kBackoff,
-          fmt::format("left alone until {}: {}", base::formatTime(backoff.until), backoff.why)};
+          fmt::format("not retried until {}: {}", base::formatTime(backoff.until), backoff.why)};
 }
 
 }  // namespace
@@ -197,8 +197,9 @@ std::optional<Reason> MoveRules::whyNotEligible(const kubeapi::Pod& pod) const {
   const Symbol& named = pod.spec.scheduler_name;
   if (!isDefaultScheduler(named.view()) && !isOwnScheduler(named))
     return Reason{Cause::kNotRouted, "it names the scheduler " + named.str()};
-  return Reason{Cause::kNotRouted,
-                "its replacement would not come to Stowage; route it, or set its schedulerName"};
+  return Reason{
+      Cause::kNotRouted,
+      "its replacement would not be scheduled by Stowage; route it, or set its schedulerName"};
 }
 
 std::optional<Reason> MoveRules::podRule(const kubeapi::Pod& pod) const {

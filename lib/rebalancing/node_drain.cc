@@ -264,7 +264,7 @@ std::optional<Obstacle> NodeDrain::evictAll(const MoveRules& rules) {
     if (evictor_.waitsToRetry()) break;
     if (now > context_.fresh_until) {
       if (last || !running_.empty() || context_.fresh_until == base::SteadyTime()) break;
-      return evictor_.reportError(Error::kScheduler, "a look at the cluster takes too long");
+      return evictor_.reportError(Error::kScheduler, "reading the cluster's state takes too long");
     }
     if (auto found = evictor_.startMove(rules, move, *reserved_for_.at(move.pod->meta.uid)))
       last = std::move(found);

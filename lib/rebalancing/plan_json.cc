@@ -135,7 +135,8 @@ base::Result<Plan> planFromJson(std::string_view json) {
     plan.notes = all.value("notes", std::vector<std::string>());
     return plan;
   } catch (const Json::exception& error) {
-    return base::fail(base::invalid(std::string("the answer is no plan: ") + error.what()));
+    return base::fail(
+        base::invalid(std::string("the response is not a valid plan: ") + error.what()));
   }
 }
 

@@ -169,7 +169,7 @@ void Rebalancer::configure(config::SchedulerConfig config) {
 
 std::string Rebalancer::stateText() const {
   if (state_ == State::kDisabled) return "no plan is made in this mode";
-  if (!snapshot_error_.empty()) return "waiting for a look at the cluster: " + snapshot_error_;
+  if (!snapshot_error_.empty()) return "waiting to read the cluster's state: " + snapshot_error_;
   if (state_ == State::kPlanning) return "making a plan";
   std::string text = wait_.why.text;
   if (state_ == State::kMoving) {

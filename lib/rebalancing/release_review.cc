@@ -26,10 +26,10 @@ std::optional<GiveBack> whyDrainIsOver(const MoveRules& rules, const ReleasedPod
     return GiveBack{"its node is no longer cordoned"};
   const Workloads& workloads = rules.workloads();
   const std::size_t wanted = workloads.desiredReplicas(released.workload).value_or(0);
-  if (wanted == 0) return GiveBack{"its Deployment wants no pod"};
+  if (wanted == 0) return GiveBack{"its Deployment is scaled to zero"};
   if (workloads.isSuperseded(released.workload)) return GiveBack{"its Deployment has a rollout"};
   const auto budgets = rules.disruption().evictions().budgetsOf(released.owned);
-  if (budgets.empty()) return GiveBack{"no PodDisruptionBudget holds it"};
+  if (budgets.empty()) return GiveBack{"no PodDisruptionBudget blocks its eviction"};
   if (std::cmp_greater(budgets.front()->desired_healthy, wanted))
     return GiveBack{"its PodDisruptionBudget wants more pods than its Deployment"};
   return std::nullopt;
@@ -80,8 +80,8 @@ BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
   if (pause <= now || pause > now + kMaxPause || signs.isDraining(pod->spec.node_name))
     return {pod, std::nullopt};
   return {pod, ReleaseRefusal{ReleaseCause::kGivenBack,
-                              fmt::format("its node shows no sign of a drain, so its next turn is "
-                                          "at {}; to start it now, remove its annotation {}",
+                              fmt::format("its node shows no sign of a drain, so its next attempt "
+                                          "is at {}; to start it now, remove its annotation {}",
                                           base::formatTime(pause), snapshot::kNoReleaseBefore)}};
 }
 
@@ -191,8 +191,8 @@ Plan::Released statusOf(const MoveRules& rules, const ReleasedPod& released) {
 }
 
 Plan::Kept statusOf(const BlockingPod& blocking) {
-  const ReleaseRefusal refusal = blocking.refusal.value_or(ReleaseRefusal{
-      ReleaseCause::kWaiting, "other pods use all turns of startFirst.maxStartingPods"});
+  const ReleaseRefusal refusal = blocking.refusal.value_or(
+      ReleaseRefusal{ReleaseCause::kWaiting, "the limit startFirst.maxStartingPods is reached"});
   return {blocking.pod->spec.node_name.str(), planning::causeName(refusal.cause),
           kubeapi::objectKey(blocking.pod->meta), refusal.why};
 }

@@ -271,7 +271,7 @@ std::optional<GiveBack> SurgeController::whyEnds(const MoveRules& rules,
       shortage != nullptr && !frees_quota && !pods_.at(released.pod->meta.uid).has_yielded_enough)
     return GiveBack{shortage->controller + " lacks a pod, and may need the quota", kTurnOver};
   if (queue.of_drains > 0 && !turn.is_draining && !turn.ready_for)
-    return GiveBack{"a node that is being drained goes first", kTurnOver};
+    return GiveBack{"a node that is being drained takes priority", kTurnOver};
   return whyTurnEnds(turn, rules.config().start_first);
 }
 
@@ -321,7 +321,7 @@ Plan::Released SurgeController::review(const MoveRules& rules, const ReleasedPod
   // Signs of a drain override the annotation, so the pause of a draining node is kept here.
   if (pauses && turn.is_draining) {
     state.refusal = {ReleaseCause::kGivenBack,
-                     reason->why + "; its next turn is at " + base::formatTime(next_turn)};
+                     reason->why + "; its next attempt is at " + base::formatTime(next_turn)};
     state.refused_until = next_turn;
   }
   return status;

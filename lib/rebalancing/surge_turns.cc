@@ -45,9 +45,8 @@ std::optional<GiveBack> whyTurnEnds(const Turn& turn, const config::StartFirstCo
                            ? *turn.ready_for >= kDrainRetry
                            : *turn.ready_for >= kLaterTurn && turn.cordon_age >= kFirstTurn;
   if (turn.is_draining || !is_over) return std::nullopt;
-  return GiveBack{
-      "no drain has evicted it; it gets further turns until its node is drained or uncordoned",
-      kTurnOver};
+  return GiveBack{"no drain has evicted it; it is retried until its node is drained or uncordoned",
+                  kTurnOver};
 }
 
 base::Duration pauseAfter(const Turn& turn, GiveBack::Cause cause,

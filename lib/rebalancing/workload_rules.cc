@@ -13,7 +13,7 @@
 namespace stowage::rebalancing {
 namespace {
 
-constexpr const char* kRollsOut = "has a rollout that runs or is held";
+constexpr const char* kRollsOut = "has an unfinished rollout";
 
 // "app:1" of "mirror.example/team/app:1@sha256:...": admission may change registry and digest.
 std::string_view nameAndTagOf(std::string_view image) {

@@ -13,7 +13,7 @@ spec:
   shortDescription: Explain and simulate pod scheduling
   description: |
     Says why a pod is pending and what would place it. Simulates on how many
-    nodes your pods would fit, whether a job fits and which nodes can go.
+    nodes your pods would fit, whether a job fits and which nodes to remove.
     This needs nothing installed in the cluster. The plugin also manages the
     StatefulGroups of the Stowage operator.
   caveats: |

@@ -80,7 +80,7 @@ class Prices(unittest.TestCase):
     def test_a_wrong_line_matters_only_if_it_concerns_a_node(self):
         self.save(objects.node("a", 4, 16, labels={TYPE: "box"}))
         self.assertIn("skipped 1 line", str(self.plan(prices="instanceType,price\nbox,0.2\nother,0")["notes"]))
-        with self.assertRaisesRegex(AssertionError, "line 2: .* is no hourly price above 0"):
+        with self.assertRaisesRegex(AssertionError, "line 2: .* is not an hourly price above 0"):
             self.plan(prices="instanceType,price\nbox,0\nother,0.2")
 
     def test_the_highest_price_of_the_zones_counts(self):

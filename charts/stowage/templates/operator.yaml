@@ -3,7 +3,7 @@
 {{- $args := list (printf "--workers=%d" (int .Values.operator.workers)) (printf "--leader-elect-resource-name=%s" (include "stowage.name" $me)) (printf "--leader-elect-resource-namespace=%s" (include "stowage.namespace" .)) }}
 {{- with .Values.operator.leaderElection }}
 {{- if or (le (int .leaseDurationSeconds) (int .renewDeadlineSeconds)) (le (mul 5 (int .renewDeadlineSeconds)) (mul 6 (int .retryPeriodSeconds))) }}
-{{- fail "operator.leaderElection: leaseDurationSeconds must be greater than renewDeadlineSeconds, and that greater than 1.2 times retryPeriodSeconds" }}
+{{- fail "operator.leaderElection: leaseDurationSeconds must be greater than renewDeadlineSeconds, which must be greater than 1.2 times retryPeriodSeconds" }}
 {{- end }}
 {{- $args = concat $args (list (printf "--leader-elect-lease-duration-seconds=%d" (int .leaseDurationSeconds)) (printf "--leader-elect-renew-deadline-seconds=%d" (int .renewDeadlineSeconds)) (printf "--leader-elect-retry-period-seconds=%d" (int .retryPeriodSeconds))) }}
 {{- end }}

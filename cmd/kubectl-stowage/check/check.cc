@@ -63,14 +63,13 @@ void checkShared(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
     names.insert(here.begin(), here.end());
   }
   if (shared.empty()) return;
-  out.push_back(
-      {Severity::kNote, "shared-nodes",
-       fmt::format("{} {} pods of several schedulers ({}): {}",
-                   explain::counted(shared.size(), "node"), shared.size() == 1 ? "has" : "have",
-                   fmt::join(names, ", "),
-                   someOf(shared, [](const std::string& name) { return name; })),
-       "if they give the last room of a node away at the same moment, the kubelet refuses "
-       "one pod; taints or a nodeSelector keep their nodes apart"});
+  out.push_back({Severity::kNote, "shared-nodes",
+                 fmt::format("{} {} pods of several schedulers ({}): {}",
+                             explain::counted(shared.size(), "node"),
+                             shared.size() == 1 ? "has" : "have", fmt::join(names, ", "),
+                             someOf(shared, [](const std::string& name) { return name; })),
+                 "if they assign the same free capacity at the same moment, the kubelet rejects "
+                 "one pod; use taints or a nodeSelector to give each scheduler its own nodes"});
 }
 
 // DaemonSets are left out: theirs are mostly claims for monitoring, or for devices of their own.
@@ -176,7 +175,7 @@ void checkPlaces(const explain::ClusterFacts& facts, std::vector<CheckFinding>& 
   }
   if (full.empty()) return;
   out.push_back({Severity::kNote, "pod-places",
-                 fmt::format("{} will run out of places for pods before cpu: {}",
+                 fmt::format("{} will reach the pod limit before running out of cpu: {}",
                              explain::counted(full.size(), "node"),
                              someOf(full, [](const std::string& name) { return name; })),
                  "raise the kubelet's maxPods and the addresses per node, or use smaller nodes"});
@@ -194,7 +193,7 @@ void checkSilence(const explain::SchedulerTrace& trace, base::WallTime now,
                    trace.name.view(), explain::counted(pods.size(), "pod"),
                    explain::kLongestSilence.count(),
                    someOf(pods, [](const auto& pod) { return explain::podName(*pod); })),
-       "look whether that scheduler runs, and whether a queue of its own holds the pods"});
+       "check whether that scheduler is running, and whether it holds the pods in its own queue"});
 }
 
 std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
@@ -276,10 +275,11 @@ void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<Ch
       instances.insert(events[i]->reporting_instance);
     }
     if (changes <= instances.size()) continue;
-    out.push_back({Severity::kWrong, "rival-schedulers",
-                   fmt::format("{} schedulers place pods of the name {} at the same time: {}",
-                               instances.size(), name.view(), fmt::join(instances, ", ")),
-                   "give each of them its own schedulerName, or let them share one Lease"});
+    out.push_back(
+        {Severity::kWrong, "rival-schedulers",
+         fmt::format("{} schedulers place pods with the schedulerName {} at the same time: {}",
+                     instances.size(), name.view(), fmt::join(instances, ", ")),
+         "give each of them its own schedulerName, or let them share one Lease"});
   }
 }
 

@@ -11,14 +11,17 @@ CommandText CheckCommand::text() const {
       "check", "find what is wrong with the schedulers of a cluster",
       "  kubectl stowage check                       # the cluster of the current context\n"
       "  kubectl stowage check --from cluster.json   # only the pods and nodes of a file\n"
-      "Each finding is good, note or wrong, with what to do next. The cluster is only read.\n"
-      "It finds programs of Stowage that its chart has installed, pods whose scheduler does\n"
-      "not exist, schedulers that answer to one name, and nodes that are not ready, shared or\n"
-      "overfull. It says which namespaces are routed to Stowage, and what does not work on\n"
-      "AKS Automatic and EKS Auto Mode. It names released pods that no scheduler manages.\n"
-      "It finds pods that kubelets rejected, and workloads that Stowage cannot preempt reliably.\n"
-      "It names DaemonSets that could not roll out, and nodes that throttle image pulls.\n"
-      "Exit codes: 0 nothing is wrong; 1 something is; 2 there is no answer."};
+      "Each finding is rated good, note or wrong, and says what to do next. The command changes\n"
+      "nothing in the cluster. It reports:\n"
+      "  - the health of the Stowage components that the Helm chart has installed\n"
+      "  - pods whose scheduler does not exist, and schedulers that share a name\n"
+      "  - nodes that are not ready, overcommitted or shared by several schedulers\n"
+      "  - which namespaces are routed to Stowage\n"
+      "  - what does not work on AKS Automatic and EKS Auto Mode\n"
+      "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
+      "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
+      "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
+      "Exit codes: 0 no problem was found; 1 a problem was found; 2 the check could not run."};
 }
 
 void CheckCommand::addFlags(CLI::App& app) {

@@ -27,8 +27,8 @@ void checkServer(const CheckInput& input, std::vector<CheckFinding>& out) {
   } else if (input.server_minor > kubeapi::kNewestSchedulerMinor) {
     out.push_back(
         {Severity::kNote, "version",
-         fmt::format("{} is newer than this version of Stowage, which decides as 1.{} does", server,
-                     kubeapi::kNewestSchedulerMinor),
+         fmt::format("{} is newer than this version of Stowage, which emulates kube-scheduler 1.{}",
+                     server, kubeapi::kNewestSchedulerMinor),
          "look for a newer release of Stowage"});
   } else {
     out.push_back({Severity::kGood, "version", server, ""});
@@ -153,12 +153,11 @@ void checkDefinition(const CheckInput& input, std::vector<CheckFinding>& out) {
   const std::string apply = "apply statefulgroups.stowage.dev.yaml of the operator's version";
   if (!definition.exists) {
     out.push_back({Severity::kWrong, "definition",
-                   "the operator runs, but the cluster does not know StatefulGroups", apply});
+                   "the operator is running, but the StatefulGroup CRD is not installed", apply});
   } else if (!definition.established || !definition.serves_version) {
     out.push_back({Severity::kWrong, "definition",
-                   definition.established
-                       ? "the definition of StatefulGroups does not serve v1alpha1"
-                       : "the definition of StatefulGroups is not established",
+                   definition.established ? "the StatefulGroup CRD does not serve v1alpha1"
+                                          : "the StatefulGroup CRD is not established",
                    apply});
   } else {
     out.push_back({Severity::kGood, "definition", "StatefulGroups are defined", ""});
@@ -170,7 +169,7 @@ void checkDefinition(const CheckInput& input, std::vector<CheckFinding>& out) {
 void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
   checkServer(input, out);
   if (input.programs.empty() && !input.programs_unread)
-    out.push_back({Severity::kNote, "leader", "no program of Stowage is installed by its chart",
+    out.push_back({Severity::kNote, "leader", "no installation of Stowage's Helm chart was found",
                    "docs/start/install.md shows how to install it"});
   for (const InstalledProgram& program : input.programs) {
     checkLeader(input, program, out);

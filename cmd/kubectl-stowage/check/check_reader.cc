@@ -212,8 +212,7 @@ void CheckReader::readDefinition() {
     if (answer.error().code == base::Code::kNotFound) {
       input_.definition.emplace();
     } else {
-      input_.unread.push_back("the definition of StatefulGroups could not be read: " +
-                              answer.error().message);
+      input_.unread.push_back("the StatefulGroup CRD could not be read: " + answer.error().message);
     }
     return;
   }

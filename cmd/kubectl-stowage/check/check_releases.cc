@@ -63,7 +63,7 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
   if (!restored.empty()) {
     out.push_back({Severity::kWrong, "released",
                    "these pods were restored from a backup of released pods, so no rollout or "
-                   "scale-down ends them: " +
+                   "scale-down deletes them: " +
                        input::firstFewNames(restored),
                    "kubectl stowage give-back -A"});
   }
@@ -71,9 +71,9 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
     out.push_back(
         {Severity::kWrong, "released",
          fmt::format(
-             "{} that no scheduler gives back: {}; {}. No rollout or scale-down ends such a pod",
+             "{} that no scheduler gives back: {}; {}. No rollout or scale-down deletes such a pod",
              explain::counted(left.size(), "released pod"), input::firstFewNames(left),
-             nobody.empty() ? "the time of the release is over" : nobody),
+             nobody.empty() ? "the release has expired" : nobody),
          "kubectl stowage give-back -A"});
   }
   if (!managed.empty()) {

@@ -30,15 +30,14 @@ CommandText ExplainCommand::text() const {
       "  kubectl stowage explain -A             # those of all namespaces\n"
       "  kubectl stowage explain web-0          # why is it pending, and what would help?\n"
       "  kubectl stowage explain shop/web-0     # in namespace shop\n"
-      "  kubectl stowage explain deploy/web     # a pod of it; also sts, ds, job, rs and sfg\n"
+      "  kubectl stowage explain deploy/web     # one of its pods; also sts, ds, job, rs and sfg\n"
       "  kubectl stowage explain web-0 --from cluster.json -o json\n\n"
-      "The scheduler of Stowage decides about the pod once more, in memory, on the cluster as "
-      "it is.\n"
-      "Each proposed change has been tried there. The cluster is only read.\n"
-      "Pods of default-scheduler are judged by kube-scheduler's default profile.\n"
+      "The command simulates scheduling the pod on a copy of the cluster's current state, and\n"
+      "tests each proposed change in that simulation. It changes nothing in the cluster.\n"
+      "Pods of default-scheduler are evaluated with kube-scheduler's default profile.\n"
       "If you may not list nodes, --scheduler-url asks the running scheduler instead.\n"
-      "Exit codes: 0 the pod has a node, or a node takes it; 1 no node takes it now;\n"
-      "2 there is no answer."};
+      "Exit codes: 0 the pod is scheduled or fits on a node; 1 it fits on no node now;\n"
+      "2 the command failed."};
 }
 
 void ExplainCommand::addFlags(CLI::App& app) {
@@ -48,7 +47,7 @@ void ExplainCommand::addFlags(CLI::App& app) {
       ->check(program::trueOrFalse());
   app.add_option_function<std::string>(
          "--scheduler", [this](const std::string& which) { as_kube_ = which == "kube"; },
-         "kube: judge the pod by kube-scheduler's default profile, whatever its schedulerName")
+         "kube: evaluate the pod with kube-scheduler's default profile, whatever its schedulerName")
       ->check(CLI::IsMember({"kube"}));
   input_.addFlags(app);
   input_.addConfigFlag(app);

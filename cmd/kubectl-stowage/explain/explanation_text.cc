@@ -40,7 +40,8 @@ std::string head(std::string_view text, bool colours) {
 // Each proposal is a paragraph: what to change, the command, and where the pod then runs.
 std::string proposals(const Explanation& explanation, bool colours) {
   if (explanation.proposals.empty()) return {};
-  std::string text = head("Any of these changes places the pod (tried in memory):", colours);
+  std::string text =
+      head("Any of these changes makes the pod schedulable (tested in a simulation):", colours);
   std::size_t number = 0;
   for (const explain::Proposal& proposal : explanation.proposals) {
     std::string lead = fmt::format("{}{}. ", kIndent, ++number);
@@ -64,7 +65,7 @@ std::string gangTable(const Explanation& explanation, bool colours) {
              tried ? std::to_string(gang.fitting) : "", gang.domain});
   std::string text = "\n" + table.text("", colours);
   if (!gang.inspected.empty() && !explanation.groups.empty())
-    text += fmt::format("\nThe nodes for {}, once the members before it have theirs:\n",
+    text += fmt::format("\nThe nodes for {}, after the earlier members of its gang are placed:\n",
                         base::oneLine(gang.inspected.view()));
   return text;
 }

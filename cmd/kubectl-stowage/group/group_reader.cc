@@ -57,7 +57,7 @@ base::Result<ReadGroup> GroupReader::group(const std::string& name) {
         error.message.find("could not find the requested resource") != std::string::npos;
     return base::fail(error.code,
                       no_kind
-                          ? std::string("the cluster does not know StatefulGroups: apply "
+                          ? std::string("the StatefulGroup CRD is not installed: apply "
                                         "statefulgroups.stowage.dev.yaml first")
                           : fmt::format("there is no StatefulGroup {} in namespace {}", name, ns_));
   }

@@ -199,7 +199,7 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   const kubeapi::OwnerReference* owner = statefulgroup::controllerOf(meta);
   if (label == nullptr || owner == nullptr || owner->kind.view() != "StatefulGroup")
     return base::fail(base::Code::kInvalidArgument,
-                      fmt::format("pod {} is no member of a StatefulGroup", name));
+                      fmt::format("pod {} is not a member of a StatefulGroup", name));
   const auto read = reader_.everything(owner->name.str());
   if (!read) return base::fail(read.error());
   if (!statefulgroup::isOwnedBy(meta, *read->observed.group))

@@ -31,8 +31,8 @@ class GiveBackCommand final : public Command {
             "With startFirst, the scheduler releases a pod from its ReplicaSet, so that a new pod\n"
             "starts first. The ReplicaSet that gets it back deletes the new pod.\n"
             "The command also finds released pods that were restored from a backup.\n"
-            "A scheduler that runs does this by itself, and may release the pod again.\n"
-            "Exit codes: 0 no such pod is left; 1 some pod stays released; 2 there is no answer."};
+            "A running scheduler gives pods back automatically, and may release the pod again.\n"
+            "Exit codes: 0 no such pod is left; 1 some pod stays released; 2 the command failed."};
   }
 
   void addFlags(CLI::App& app) override {
@@ -45,8 +45,7 @@ class GiveBackCommand final : public Command {
 
   std::string settle() override {
     for (std::string& name : names_) name.erase(0, name.find('/') + 1);  // "pod/"
-    return everywhere_ && !names_.empty() ? "names of pods need their namespace: give -n, not -A"
-                                          : "";
+    return everywhere_ && !names_.empty() ? "pod names need a namespace: give -n, not -A" : "";
   }
 
   int run(Session& session) override {
@@ -65,9 +64,9 @@ class GiveBackCommand final : public Command {
         return Session::complain(fmt::format("namespace {} has no released pod {}", ns, name), 2);
     }
     if (pods.empty()) {
-      return Session::print(everywhere_
-                                ? "No pod is released.\n"
-                                : "No pod is released in namespace " + ns + "; -A looks in all.\n");
+      return Session::print(everywhere_ ? "No pod is released.\n"
+                                        : "No pod is released in namespace " + ns +
+                                              "; -A searches all namespaces.\n");
     }
     int code = 0;
     for (const kubeapi::PodPtr& pod : pods) {

@@ -128,8 +128,8 @@ std::string releaseSections(const Plan& plan, const PlanStyle& style) {
     blocking.push_back({each.node, each.cause, each.pod, each.message});
   return planSection("Released pods", {"AGE", "POD", "NODE", "FOR", "MESSAGE"}, std::move(released),
                      style) +
-         planSection("Pods whose budget holds up a drain", {"NODE", "CAUSE", "POD", "MESSAGE"},
-                     std::move(blocking), style);
+         planSection("Pods whose PodDisruptionBudget blocks a drain",
+                     {"NODE", "CAUSE", "POD", "MESSAGE"}, std::move(blocking), style);
 }
 
 }  // namespace

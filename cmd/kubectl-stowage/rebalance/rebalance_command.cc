@@ -29,7 +29,7 @@ std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::Mov
   const auto empty =
       std::ranges::count_if(plan.steps, [](const auto& step) { return step.moves.empty(); });
   if (empty < settings.max_empty_nodes)
-    return "a plan from now on; --scheduler-url shows the one under way";
+    return "this is a new plan; --scheduler-url shows the one in progress";
   return fmt::format("waiting for the removal of empty nodes: maxEmptyNodes is {}",
                      settings.max_empty_nodes);
 }
@@ -44,8 +44,8 @@ void noteAbsentControllers(const rebalancing::MoveRules& rules) {
   });
   if (unjudged == 0) return;
   Session::complain(
-      fmt::format("note: the files lack the controllers of {} pods, so the plan knows no replica "
-                  "counts, rollouts or retries of them; add: kubectl get "
+      fmt::format("note: the files lack the controllers of {} pods, so the plan ignores their "
+                  "replica counts, rollouts and retries; add: kubectl get "
                   "deployments,replicasets,statefulsets,jobs -A -o json > controllers.json",
                   unjudged),
       0);
@@ -55,21 +55,20 @@ class RebalanceCommand final : public Command {
  public:
   [[nodiscard]] CommandText text() const override {
     return {
-        "rebalance", "show which nodes the rebalancer empties, and what keeps the others",
+        "rebalance", "show which nodes the rebalancer empties, and why the others stay",
         "Examples:\n"
         "  kubectl stowage rebalance                    # plan with the installed configuration\n"
         "  kubectl stowage rebalance -o wide            # with each pod and its target\n"
         "  kubectl stowage rebalance --config new.yaml  # try other settings\n"
-        "  kubectl stowage rebalance --prices p.csv     # in money for a month\n"
+        "  kubectl stowage rebalance --prices p.csv     # show the monthly saving in money\n"
         "  kubectl stowage rebalance --scheduler-url https://127.0.0.1:10259 "
         "--scheduler-insecure\n\n"
-        "The cluster is only read. Pods move if the scheduler has rebalancing.mode: Enabled,\n"
+        "This command changes nothing. Pods move if the scheduler has rebalancing.mode: Enabled,\n"
         "and their namespace has the label stowage.dev/rebalance=true.\n"
-        "With startFirst, it also lists the released pods, and why other pods hold up a drain.\n"
-        "The plan is made here, by the scheduler's own planner. With --scheduler-url it is that "
-        "of\n"
-        "the leading scheduler, which also knows hot nodes and the progress of each move.\n"
-        "Exit codes: 0 there is an answer; 2 there is none."};
+        "With startFirst, it also lists the released pods, and why other pods block a drain.\n"
+        "The plan is computed locally with the scheduler's planner. --scheduler-url shows the\n"
+        "leader's plan instead, which also reflects hot nodes and the progress of each move.\n"
+        "Exit codes: 0 success; 2 the command failed."};
   }
 
   void addFlags(CLI::App& app) override {
@@ -83,7 +82,7 @@ class RebalanceCommand final : public Command {
   }
 
   std::string settle() override {
-    if (prices_.given() && !prices_.hasFile()) return "--currency belongs to --prices";
+    if (prices_.given() && !prices_.hasFile()) return "--currency needs --prices";
     return scheduler_.settle();
   }
 

@@ -104,7 +104,7 @@ struct TileStyle {
 TileStyle styleOf(NodeTile::Look look) {
   constexpr std::array<TileStyle, 5> kStyles = {{{"", "in use"},
                                                  {" e", "empty"},
-                                                 {" g", "can go"},
+                                                 {" g", "can be removed"},
                                                  {" p", "is drained"},
                                                  {" p", "gets new pods"}}};
   return kStyles.at(static_cast<std::size_t>(look));

@@ -60,7 +60,7 @@ Outline outlineOf(const planning::Fit& fit, const Answer& /*answer*/) {
                               fit.pods.size(), counted(by_node.size(), "node"))};
   if (fit.counted_more) outline.headline += " " + moreText(fit);
   if (fit.unplaced > 0) {
-    Section waiting{"Pods that wait"};
+    Section waiting{"Pods that stay pending"};
     for (const auto& [reason, pods] : by_reason) {
       waiting.lines.push_back(fmt::format(
           "{} wait{} {}: {}", counted(pods.size(), "pod"), pods.size() == 1 ? "s," : ", such as",
@@ -105,8 +105,8 @@ Outline outlineOf(const planning::Removal& removal, const Answer& answer) {
                       exitCodeOf(answer) == 0 ? "can" : "cannot",
                       removal.obstacles.empty() ? "" : "a drain would stop, and ",
                       moves.size() - removal.unplaced, moves.size()),
-          {obstacleSection("A drain would stop at", removal.obstacles),
-           obstacleSection("The drain harms", removal.losses), std::move(moving)},
+          {obstacleSection("Pods that would block a drain", removal.obstacles),
+           obstacleSection("Pods that a drain would harm", removal.losses), std::move(moving)},
           {"The rules are those of kubectl drain --ignore-daemonsets."}};
 }
 

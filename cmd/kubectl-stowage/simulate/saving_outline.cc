@@ -116,7 +116,7 @@ Section blockerSection(const Saving& saving) {
     nodes.insert(each.node);
   }
   if (blockers.empty()) return {};
-  Section section{"What keeps nodes",
+  Section section{"What blocks node removal",
                   {fmt::format("{} may not be emptied.", counted(nodes.size(), "node"))}};
   addBlockerRows(blockers, blockers.size() > kMostBlockerRows, section);
   return section;
@@ -163,10 +163,10 @@ Section policySection(const planning::Comparison& comparison, const PriceUnit& u
                                            [](const auto& each) { return each.waiting > 0; });
   Section section{
       "Policies",
-      {fmt::format("Each policy places all {} again, also those that may not move, and keeps no "
-                   "spare node. At risk are workloads with several pods that have all of them on "
-                   "one node{}.",
-                   counted(comparison.rescheduled, "pod"), zones ? ", or in one zone" : "")},
+      {fmt::format(
+          "Each policy places all {} again, including those that may not move, and keeps no spare "
+          "node. At risk are workloads with several pods that have all of them on one node{}.",
+          counted(comparison.rescheduled, "pod"), zones ? ", or in one zone" : "")},
       {"Policy", "Nodes", costColumn("Cost", saving, unit), "Saves", "Node risk"}};
   section.draws_policies = true;
   if (zones) section.columns.emplace_back("Zone risk");
@@ -200,8 +200,9 @@ Section commandSection(const planning::RemovalPlan& plan) {
     section.lines.back() += " They drain no node with a pod that has to start first.";
   section.commands = drainCommandsOf(plan);
   if (section.commands.size() > kMostCommands) {
-    section.lines.push_back(fmt::format("There are {}: -o json has them in the field commands.",
-                                        section.commands.size()));
+    section.lines.push_back(
+        fmt::format("There are {} commands. Use -o json and read the field commands.",
+                    section.commands.size()));
     section.commands.clear();
   }
   return section;
@@ -217,7 +218,7 @@ Section startFirstSection(const planning::RemovalPlan& plan) {
   return {.heading = "Pods that start first",
           .lines = {"Then restart these Deployments. That causes no outage if their maxUnavailable "
                     "rounds down to 0, as it does by default for one replica. When the rollouts "
-                    "have finished, ask again for the remaining drains."},
+                    "have finished, run this command again for the remaining drains."},
           .commands = {commands.begin(), commands.end()}};
 }
 

@@ -35,8 +35,9 @@ constexpr auto kShortAnswerLimits = std::to_array<ShortAnswerLimits>({{10, 5, 8}
                                                                       {1, 1, 0}});
 
 Section firstObstacles(const std::vector<planning::SavingObstacle>& obstacles, std::size_t count) {
-  Section section{
-      .heading = "What keeps nodes", .lines = obstacleSentences(obstacles), .has_title = true};
+  Section section{.heading = "What blocks node removal",
+                  .lines = obstacleSentences(obstacles),
+                  .has_title = true};
   section.lines.resize(std::min(section.lines.size(), count));
   return section;
 }

@@ -55,35 +55,38 @@ std::optional<std::pair<std::string, double>> parseInstancePrice(const std::stri
 
 CommandText SimulateCommand::text() const {
   return {
-      "simulate", "show what Stowage would save, which nodes can go, and whether a manifest fits",
+      "simulate",
+      "show what Stowage would save, which nodes can be removed, and whether a manifest fits",
       "Examples:\n"
       "  kubectl stowage simulate --compare              # what would Stowage save?\n"
       "  kubectl stowage simulate --price-template > prices.csv   # then fill in hourly prices\n"
       "  kubectl stowage simulate --compare --prices prices.csv --html report.html\n"
-      "  kubectl stowage simulate --consolidate          # which nodes can go, in which order?\n"
+      "  kubectl stowage simulate --consolidate          # which nodes can be removed?\n"
       "  kubectl stowage simulate --consolidate -l pool=web --max-fullness 80\n"
-      "  kubectl stowage simulate --consolidate --relax headroom   # keep no room for a lost node\n"
+      "  kubectl stowage simulate --consolidate --relax headroom   # keep no spare capacity\n"
       "  kubectl stowage simulate --compare --start-first   # single replicas move, too\n"
       "  kubectl stowage simulate --right-size           # would other node sizes cost less?\n"
-      "  kubectl stowage simulate -f job.yaml            # does it fit, and how many more of it?\n"
+      "  kubectl stowage simulate -f job.yaml            # does it fit, and how many more would?\n"
       "  kubectl stowage simulate --remove-node n1       # would kubectl drain succeed?\n\n"
-      "Ask one question. The cluster is only read: --from reads it from files instead.\n"
-      "A saving keeps what the cluster has: workloads survive the loss of a node or a zone as\n"
-      "before, the pods of a lost node find room, and preferences are met as well.\n"
-      "The scheduler of Stowage decides, in memory. With -f and --remove-node, pods of\n"
-      "default-scheduler are placed as by kube-scheduler.\n"
-      "Exit codes: 0 yes; 1 some pod fits nowhere, or a drain would stop at it;\n"
-      "2 there is no answer, also if the input lacks what it would depend on."};
+      "Ask one question at a time. The command changes nothing in the cluster, and --from reads\n"
+      "saved files instead. By default, a plan keeps these guarantees:\n"
+      "  - Workloads that survive a node or zone failure today still do so afterwards.\n"
+      "  - Spare capacity for the pods of a failed node is kept.\n"
+      "  - Scheduling preferences are met as well as they are today.\n"
+      "The simulation runs Stowage's scheduler. With -f and --remove-node, pods of\n"
+      "default-scheduler are placed as kube-scheduler would place them.\n"
+      "Exit codes: 0 success; 1 a pod fits on no node, or would block a drain;\n"
+      "2 the command failed, or the input lacks objects that the answer depends on."};
 }
 
 void SimulateCommand::addFlags(CLI::App& app) {
   app.add_flag("--compare", compare_, "show the saving, the utilization and what to do next")
       ->check(program::trueOrFalse());
-  app.add_flag("--consolidate", consolidate_, "plan which nodes go, so that the others cost least")
+  app.add_flag("--consolidate", consolidate_, "plan which nodes to remove for the lowest cost")
       ->check(program::trueOrFalse());
   addSizingFlags(app);
   manifests_.addFlags(app);
-  app.add_option("--remove-node", nodes_, "nodes that are drained and removed")
+  app.add_option("--remove-node", nodes_, "simulate draining and removing these nodes")
       ->type_name("NODE")
       ->delimiter(',');
   app.add_flag("--force", drain_.force, "as for kubectl drain: delete pods without a controller")
@@ -92,13 +95,12 @@ void SimulateCommand::addFlags(CLI::App& app) {
                "as for kubectl drain: evict pods that have an emptyDir")
       ->check(program::trueOrFalse());
   app.add_option("-l,--selector", selector_,
-                 "only nodes with these labels may go or take pods, such as pool=web")
+                 "only nodes with these labels may be removed or receive pods, such as pool=web")
       ->type_name("LABELS");
   app.add_option("--max-fullness", max_fullness_,
                  "fill nodes only up to this share of their cpu and memory (default: 100)")
       ->type_name("PERCENT");
-  app.add_option("--relax", relaxed_,
-                 "let a saving give up guarantees: zones, headroom, preferences")
+  app.add_option("--relax", relaxed_, "let a plan give up guarantees: zones, headroom, preferences")
       ->type_name("GUARANTEE,...")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -107,8 +109,8 @@ void SimulateCommand::addFlags(CLI::App& app) {
                "startFirst.enabled")
       ->check(program::trueOrFalse());
   app.add_option("--removable", removable_,
-                 "only nodes with these labels may go, and the others still take pods (default: "
-                 "those of Karpenter if there are any, else all)")
+                 "only nodes with these labels may be removed; the others can still receive pods "
+                 "(default: Karpenter's nodes if there are any, otherwise all)")
       ->type_name("LABELS");
   app.add_option("--price", prices_, "what a node of an instance type costs; repeatable")
       ->type_name("TYPE=PRICE")
@@ -130,7 +132,7 @@ void SimulateCommand::addFlags(CLI::App& app) {
          "-o,--output", [this](const std::string& form) { json_ = form == "json"; },
          "output format: json")
       ->check(CLI::IsMember({"json"}));
-  app.add_option("--html", html_, "also write a report with drawings to this file")
+  app.add_option("--html", html_, "also write an HTML report with charts to this file")
       ->type_name("FILE");
   addAdviceFlags(app);
 }
@@ -189,7 +191,7 @@ void SimulateCommand::addAdviceFlags(CLI::App& app) {
 std::string SimulateCommand::settleAdviceFlags() {
   if ((invocation_.details || !allowed_.empty() || !outage_namespaces_.empty()) &&
       (manifests_.given() || !nodes_.empty() || price_template_))
-    return "--details, --allow and --allow-brief-outage belong to --compare and --consolidate";
+    return "--details, --allow and --allow-brief-outage apply only to --compare and --consolidate";
   for (const std::string& name : allowed_) {
     const auto loss = allowedLossNamed(name);
     if (!loss)
@@ -234,10 +236,10 @@ std::string SimulateCommand::settleSavingFlags() {
                      price_input_.given() || !relaxed_.empty() || !removable_.empty();
   const bool is_about_cost = compare_ || consolidate_ || right_size_ || price_values_;
   if (given && !is_about_cost)
-    return "-l, --removable, --relax, --max-fullness, --price, --prices and --currency belong to "
-           "--compare and --consolidate, or to --right-size";
+    return "-l, --removable, --relax, --max-fullness, --price, --prices and --currency apply only "
+           "to --compare and --consolidate, or to --right-size";
   if (saving_.start_first && !is_about_cost)
-    return "--start-first belongs to --compare and --consolidate";
+    return "--start-first applies only to --compare and --consolidate";
   auto selector = kubeapi::parseLabelSelector(selector_);
   if (!selector) return "-l: " + selector.error().message() + "; write it as for kubectl get -l";
   saving_.node_selector = std::move(*selector);
@@ -258,7 +260,7 @@ std::string SimulateCommand::settleSavingFlags() {
     const char* last = max_fullness_.data() + max_fullness_.size();
     if (std::from_chars(max_fullness_.data(), last, percent).ptr != last || percent < 1 ||
         percent > 100)
-      return "--max-fullness: give whole percent from 1 to 100, such as 80";
+      return "--max-fullness: give a whole percentage from 1 to 100, such as 80";
     saving_.max_fullness = percent / 100.0;
   }
   for (const std::string& text : prices_) {
@@ -285,7 +287,7 @@ std::string SimulateCommand::settle() {
     return "--price-template prints CSV; leave out -o and --html";
   if (compare_ && !policy_.empty()) return "--compare tries all policies; leave out --policy";
   if ((drain_.force || drain_.delete_emptydir_data) && nodes_.empty())
-    return "--force and --delete-emptydir-data belong to --remove-node";
+    return "--force and --delete-emptydir-data apply only to --remove-node";
   for (std::string& node : nodes_) {
     for (const std::string_view type : {"node/", "nodes/", "no/"}) {
       if (node.starts_with(type)) node.erase(0, type.size());
@@ -388,7 +390,7 @@ int SimulateCommand::run(Session& session) {
     found->notes.emplace_back("-n has no effect: the pods of all namespaces share the nodes");
   if (saving_.max_fullness < 1) {
     found->notes.push_back(
-        fmt::format("nodes take pods up to {} % of their cpu and memory", max_fullness_));
+        fmt::format("nodes are filled up to {} % of their cpu and memory", max_fullness_));
   }
   return show(*found, *snapshot);
 }

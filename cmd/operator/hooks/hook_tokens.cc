@@ -91,7 +91,7 @@ base::Result<ServiceAccount> HookTokens::account() {
   if (!account)
     return base::fail(base::Code::kInvalidArgument,
                       "the operator runs as " + base::jsonString(user) +
-                          ", no service account: name one with --hook-service-account");
+                          ", which is not a service account: name one with --hook-service-account");
   const base::MutexLock lock(mutex_);
   account_ = account;
   return *account;

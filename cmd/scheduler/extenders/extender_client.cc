@@ -23,7 +23,7 @@ base::Status load(const std::string& field, const std::string& data, const std::
                   std::string& pem) {
   if (!data.empty()) {
     auto decoded = k8sclient::decodeBase64(data);
-    if (!decoded) return {base::Code::kInvalidArgument, field + "Data: is no base64"};
+    if (!decoded) return {base::Code::kInvalidArgument, field + "Data: is not valid base64"};
     pem = std::move(*decoded);
     return {};
   }

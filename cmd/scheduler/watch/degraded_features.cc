@@ -41,7 +41,8 @@ DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& 
   by_resource_[kControllers] = {"rebalancing-controllers",
                                 "one pod moves at a time, and those of StatefulSets and Jobs stay"};
   by_resource_[kRebalancerHistory] = {
-      "rebalancing-history", "one pod moves at a time, and a new leader knows no earlier move"};
+      "rebalancing-history",
+      "one pod moves at a time, and a new leader does not know about earlier moves"};
   by_resource_[kPodSelectors] = {"start-first", "no new pod starts first"};
   for (auto& [resource, feature] : by_resource_) {
     feature.degraded = &metrics.gauge(

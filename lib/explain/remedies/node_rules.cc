@@ -63,11 +63,11 @@ Remedy tolerate(const Obstacle& obstacle, const Taint& taint) {
   const bool reserved = reservesForOthers(obstacle, taint);
   Remedy remedy;
   if (reserved) remedy.harm = Harm::kReservedNodes;
-  remedy.step.text = fmt::format("add a toleration for {}{}", taintText(taint),
-                                 conventions::isControlPlane(node)
-                                     ? ", which lets the pod run on the control plane"
-                                 : reserved ? ", which takes room that is reserved for other pods"
-                                            : "");
+  remedy.step.text = fmt::format(
+      "add a toleration for {}{}", taintText(taint),
+      conventions::isControlPlane(node) ? ", which lets the pod run on the control plane"
+      : reserved                        ? ", which uses capacity that is reserved for other pods"
+                                        : "");
   remedy.cost = 4;
   remedy.pod = [taint](Pod& pod) {
     kubeapi::Toleration toleration;

@@ -74,8 +74,8 @@ std::string invalidResources(const kubeapi::PodSpec& spec, const kubeapi::Resour
         if (name.view().find('/') == std::string_view::npos &&
             !kubeapi::isCountedResource(name.view()))
           return fmt::format(
-              "{} asks for {}, which is no resource; write cpu, memory or a name "
-              "such as nvidia.com/gpu",
+              "{} asks for {}, which is not a resource name; write cpu, memory or a name such as "
+              "nvidia.com/gpu",
               whose, name.view());
       }
       std::string excess = firstExcess(container.requests, container.limits, whose, "its limit");

@@ -236,7 +236,7 @@ class ManifestApplier {
                        object.kind, object.servedVersion()));
     const JsonField fields = object.fields();
     if (object.generated_name && fields["metadata"]["name"].given())
-      return base::invalid("metadata.name is no name");
+      return base::invalid("metadata.name is not a valid name");
     if (object.kind == "Pod") {
       Workload workload;
       workload.name = object.title();
@@ -254,7 +254,7 @@ class ManifestApplier {
     if (base::Status fits = checkLimits(*count, 0, options_); !fits.ok()) return fits;
     if (!spec["template"].isObject()) return base::invalid("spec.template: required");
     if (const auto unknown = unknownControllerFields(spec); !unknown.empty())
-      note(fmt::format("{} has unknown fields, which count as nothing: {}", object.title(),
+      note(fmt::format("{} has unknown fields, which are ignored: {}", object.title(),
                        fmt::join(unknown, ", ")));
     PodTemplate from{spec["template"], spec, *count, "spec.template"};
     if (object.servedVersion() != "batch/v1" && object.kind != "DaemonSet")
@@ -336,14 +336,14 @@ class ManifestApplier {
     if (!from.parent["replicas"].given()) from.count = std::max(from.count, running);
     if (const auto rollout = rollouts_.find(object.title()); rollout != rollouts_.end()) {
       from.count += rollout->second;
-      note(fmt::format("{} counts with the {} replicas of its Rollout", object.title(),
+      note(fmt::format("{} is simulated with the {} replicas of its Rollout", object.title(),
                        rollout->second));
     }
     const auto least = least_.find(object.title());
     if (least == least_.end() || from.count == 0 || least->second <= from.count) return;
     from.count = least->second;
-    note(fmt::format("{} counts with {} replicas, the minimum of its autoscaler", object.title(),
-                     from.count));
+    note(fmt::format("{} is simulated with {} replicas, the minimum of its autoscaler",
+                     object.title(), from.count));
   }
 
   void replace(std::vector<kubeapi::PodPtr> running, Workload& workload) {
@@ -389,7 +389,8 @@ class ManifestApplier {
   }
 
   [[nodiscard]] std::string idleHooks() const {
-    return "left out, as Helm creates them at no install or upgrade: " + firstFewNames(idle_hooks_);
+    return "left out, as Helm does not create them during an install or upgrade: " +
+           firstFewNames(idle_hooks_);
   }
 
   [[nodiscard]] std::vector<std::string> allNotes() const {

@@ -75,7 +75,7 @@ base::Result<std::size_t> podCountOf(const JsonField& object) {
       std::max(number("replicas", number("count", instances)), number("minReplicas", 0));
   const std::size_t count = countProduct(countProduct(replicas, number("numOfHosts", 1)), of_job);
   if (wrong == nullptr) return count;
-  return base::fail(base::invalid(fmt::format("its number of pods ({}) is no number", wrong)));
+  return base::fail(base::invalid(fmt::format("its number of pods ({}) is not a number", wrong)));
 }
 
 base::Result<std::vector<PodTemplate>> findPodTemplates(const JsonField& spec) {

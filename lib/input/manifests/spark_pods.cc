@@ -40,7 +40,7 @@ class SparkSettings {
     const bool is_valid = value >= 0 && value <= kLargestSparkNumber;
     if (is_valid && (unit.empty() || (is_size && power != std::string_view::npos)))
       return value * std::pow(1024.0, static_cast<double>(power) - 1);
-    wrong_ = fmt::format("\"{}\" is no value for {}", base::oneLine(given, 40), key);
+    wrong_ = fmt::format("\"{}\" is not a valid value for {}", base::oneLine(given, 40), key);
     return otherwise;
   }
 
@@ -145,7 +145,8 @@ base::Result<std::string> sparkPodsOf(const ManifestObject& object) {
     if (settings.wrong().empty()) return pods.dump();
     return base::fail(base::invalid(settings.wrong()));
   } catch (const nlohmann::json::exception&) {
-    return base::fail(base::invalid("the template of its driver or executors is no pod template"));
+    return base::fail(
+        base::invalid("the template of its driver or executors is not a pod template"));
   }
 }
 

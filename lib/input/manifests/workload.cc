@@ -99,9 +99,8 @@ base::Result<kubeapi::Pod> admittedPod(const JsonField& pod, const std::string& 
   Admission::Verdict verdict = options.admission.admit(*made, spec);
   if (workload.refusal.empty()) workload.refusal = std::move(verdict.refusal);
   if (const auto unknown = unknownPodFields(spec); !unknown.empty()) {
-    verdict.notes.push_back(
-        fmt::format("{}: the pod has unknown fields, which count as nothing: {}", workload.name,
-                    fmt::join(unknown, ", ")));
+    verdict.notes.push_back(fmt::format("{}: the pod has unknown fields, which are ignored: {}",
+                                        workload.name, fmt::join(unknown, ", ")));
   }
   for (std::string& note : verdict.notes) {
     if (std::ranges::count(workload.notes, note) == 0) workload.notes.push_back(std::move(note));

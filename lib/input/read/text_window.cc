@@ -61,7 +61,8 @@ bool TextWindow::more() {
   const std::size_t known = text_.size();
   if (known > 2 * limits::kObjectBytes) {
     status_ = base::invalid(
-        fmt::format("more than {} MiB of it hold no end of an object", limits::kObjectBytes >> 20));
+        fmt::format("more than {} MiB were read without reaching the end of an object",
+                    limits::kObjectBytes >> 20));
     source_ = nullptr;
     return false;
   }

@@ -54,7 +54,7 @@ base::Result<ExecCredential> parseExecCredential(std::string_view output,
       expiry != status->end() && !expiry->is_null()) {
     if (expiry->is_string()) credential.expires = base::parseTime(expiry->get<std::string>());
     if (!credential.expires)
-      return base::fail(base::invalid("expirationTimestamp is no RFC 3339 time"));
+      return base::fail(base::invalid("expirationTimestamp is not an RFC 3339 time"));
   }
   return credential;
 }

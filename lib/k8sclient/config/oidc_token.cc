@@ -37,17 +37,16 @@ std::optional<double> expiryClaim(std::string_view token) {
 
 base::Status checkIdToken(const std::string& id_token, const OidcProvider& provider,
                           base::WallTime now) {
-  const std::string advice =
-      provider.has_refresh_token
-          ? "type any kubectl command that asks the API server, such as kubectl version: it gets a "
-            "new one"
-          : "log in again, as with kubectl oidc-login";
+  const std::string advice = provider.has_refresh_token
+                                 ? "run any kubectl command that contacts the API server, such as "
+                                   "kubectl version: it gets a new one"
+                                 : "log in again, as with kubectl oidc-login";
   const auto bad = [&](std::string_view what) {
     return base::invalid(fmt::format("auth-provider oidc: {}; {}", what, advice));
   };
   if (id_token.empty()) return bad("there is no id-token");
   const std::optional<double> expiry = expiryClaim(id_token);
-  if (!expiry) return bad("the id-token is no JSON Web Token with an expiry");
+  if (!expiry) return bad("the id-token is not a JSON Web Token with an expiry");
   const std::chrono::duration<double> since_epoch = now.time_since_epoch();
   return since_epoch.count() < *expiry ? base::Status() : bad("the id-token has expired");
 }

@@ -28,7 +28,7 @@ std::string foreignAnswer(const HttpResponse& response) {
       header == nullptr ? "" : base::lowerCase(base::trimmed(header->substr(0, header->find(';'))));
   if (!redirect && isOfApiServer(type, response.status / 100 == 2)) return {};
   std::string text =
-      fmt::format("this is no Kubernetes API server: it answers with HTTP {}", response.status);
+      fmt::format("this is not a Kubernetes API server: it answers with HTTP {}", response.status);
   if (!type.empty()) text += fmt::format(", {}", base::utf8Prefix(type, kShownText));
   const auto add = [&](const char* name, const char* words) {
     const std::string* value = response.header(name);

@@ -121,7 +121,8 @@ ApiError errorOfAnswer(Method method, const HttpResponse& response) {
   error.retry_after_seconds = status.retry_after_seconds;
   if (const auto seconds = retryAfter(response)) error.retry_after_seconds = *seconds;
   error.code = codeOfStatus(response.status, status.reason);
-  if (error.message.empty()) error.message = fmt::format("HTTP {} without a word", response.status);
+  if (error.message.empty())
+    error.message = fmt::format("HTTP {} without a message", response.status);
   // A timeout or failure behind the server (etcd, a proxy) may come after the write.
   error.outcome_unknown = isWrite(method) && response.status >= 500;
   return error;
@@ -199,7 +200,7 @@ void RestApiClient::observe(const HttpResponse& response, base::SteadyTime start
   if (response.status == 401) sessions_->unauthorized(started);
   if (response.status == 429) {
     const std::string* schema = response.header("x-kubernetes-pf-flowschema-uid");
-    base::log().debug("API server asks for patience",
+    base::log().debug("API server asks to retry later",
                       {{"flowSchema", schema == nullptr ? "" : *schema}});
   }
 }

@@ -263,7 +263,7 @@ void ReflectorLoop::commit() {
 void ReflectorLoop::noteRefusal(const ApiError& error) {
   const bool refusal = error.code == base::Code::kForbidden || error.code == base::Code::kNotFound;
   if (!refusal || !options_.on_refusal || refused_ == error.message) return;
-  refused_ = error.message.empty() ? "refused without a word" : error.message;
+  refused_ = error.message.empty() ? "refused without a message" : error.message;
   options_.on_refusal(refused_);
 }
 

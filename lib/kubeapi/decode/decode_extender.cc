@@ -26,7 +26,7 @@ base::Status parsed(std::string_view json, const Read& read) {
   JsonElement root;
   if (const auto error = parser.parse(json.data(), json.size()).get(root)) {
     return {base::Code::kInvalidArgument,
-            std::string("the answer is no JSON: ") + simdjson::error_message(error)};
+            std::string("the answer is not JSON: ") + simdjson::error_message(error)};
   }
   JsonReading reading;
   read(reading, root);

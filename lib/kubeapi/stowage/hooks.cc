@@ -130,20 +130,20 @@ base::Result<Request> decodeRequest(std::string_view body) {
                           : scan.key() == "podUID"    ? &request.pod_uid
                                                       : nullptr;
     if (!readHookText(scan.value(), target))
-      return base::fail(wrong("operationId, pod and podUID must be texts"));
+      return base::fail(wrong("operationId, pod and podUID must be strings"));
     if (scan.key() == "bootstrap") request.bootstrap = scan.value() == "true";
     if (scan.key() == "peers" && !readPeers(scan.value(), request.peers))
       return base::fail(
-          wrong("peers must be a list of objects with the texts pod, host, ip and role"));
+          wrong("peers must be a list of objects with the strings pod, host, ip and role"));
     target = scan.key() == "leader"       ? &request.leader
              : scan.key() == "leaderHost" ? &request.leader_host
              : scan.key() == "leaderIP"   ? &request.leader_ip
              : scan.key() == "candidate"  ? &request.candidate
                                           : nullptr;
     if (!readHookText(scan.value(), target))
-      return base::fail(wrong("leader, leaderHost, leaderIP and candidate must be texts"));
+      return base::fail(wrong("leader, leaderHost, leaderIP and candidate must be strings"));
   }
-  if (!scan.ok() || !scan.isObject()) return base::fail(wrong("the body is no JSON object"));
+  if (!scan.ok() || !scan.isObject()) return base::fail(wrong("the body is not a JSON object"));
   if (request.operation_id.empty()) return base::fail(wrong("operationId is missing"));
   // Without a uid: the pod was deleted, and the agent of another member is asked.
   if (request.pod.empty()) return base::fail(wrong("pod is missing"));
@@ -188,7 +188,7 @@ base::Result<Role> decodeRole(std::string_view body) {
     const std::string_view value = scan.value();
     if (scan.key() == "role") {
       auto text = boundedText(value);
-      if (!text) return base::fail(wrong("role must be a text"));
+      if (!text) return base::fail(wrong("role must be a string"));
       role.role = std::move(*text);
     } else if (scan.key() == "term") {
       const auto term = base::parseNumber<std::int64_t>(value);
@@ -197,9 +197,9 @@ base::Result<Role> decodeRole(std::string_view body) {
       role.term = *term;
     }
   }
-  if (!scan.ok() || !scan.isObject()) return base::fail(wrong("the answer is no JSON object"));
+  if (!scan.ok() || !scan.isObject()) return base::fail(wrong("the answer is not a JSON object"));
   // It becomes the value of a label.
-  if (!isLabelValue(role.role)) return base::fail(wrong("role is no label value"));
+  if (!isLabelValue(role.role)) return base::fail(wrong("role is not a valid label value"));
   return role;
 }
 

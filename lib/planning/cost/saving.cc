@@ -137,9 +137,9 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
   noteOnSpotPrices();
   price_notes_ = today_.notes;
   if (options_.max_fullness < options.max_fullness) {
-    today_.notes.push_back(
-        fmt::format("nodes take pods up to {:.0f} % of their cpu and memory (spareCapacityPercent)",
-                    100 * options_.max_fullness));
+    today_.notes.push_back(fmt::format(
+        "nodes are filled up to {:.0f} % of their cpu and memory (spareCapacityPercent)",
+        100 * options_.max_fullness));
   }
   noteOnRequests();
   noteOnWorkers();
@@ -186,10 +186,10 @@ void SavingScope::noteOnSpotPrices() {
       names.push_back(node.name.str());
   }
   if (names.empty()) return;
-  today_.notes.push_back(fmt::format(
-      "no price is marked as that of the spot nodes {}: if they cost less, so does what they save. "
-      "--prices takes lines with capacityType spot",
-      input::firstFewNames(names)));
+  today_.notes.push_back(
+      fmt::format("no spot price is given for the spot nodes {}: if they cost less, removing them "
+                  "saves less. --prices takes lines with capacityType spot",
+                  input::firstFewNames(names)));
 }
 
 void SavingScope::noteOnRequests() {
@@ -239,7 +239,7 @@ void SavingScope::noteOnWorkers() {
   if (fixed == 0 || removable) return;
   today_.notes.push_back(fmt::format(
       "Karpenter removes only its own nodes, so the other workers stay ({}); if something else "
-      "removes them, select all that can go by {}, such as kubernetes.io/os=linux",
+      "removes them, select all removable nodes with {}, such as kubernetes.io/os=linux",
       fixed, of_rebalancer ? "rebalancing.removableNodes" : "--removable"));
 }
 

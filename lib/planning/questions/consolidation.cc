@@ -27,7 +27,7 @@ BlockersByNode neededForWaitingPods(const Layout& layout) {
   BlockersByNode needed;
   for (const Move& move : layout.waiting()) {
     const char* why = move.from.empty()
-                          ? "it waits, and fits there"
+                          ? "it is pending, and fits there"
                           : "it must leave a node that is not ready or is drained, and fits there";
     if (!move.to.empty())
       needed.emplace(move.to, Blocker{Cause::kWaitingPod, move.to, move.pod, why});
@@ -49,11 +49,11 @@ void noteWaitingPods(const Layout& layout, std::vector<std::string>& notes) {
   const auto is_unplaced = [](const Move& move) { return move.to.empty(); };
   const auto first = std::ranges::find_if(layout.waiting(), is_unplaced);
   if (first == layout.waiting().end()) return;
-  notes.push_back(fmt::format(
-      "pods that wait or have lost their node, and fit on no worker, for which the plan keeps no "
-      "room: {}, such as {}: {}",
-      std::ranges::count_if(layout.waiting(), is_unplaced), kubeapi::objectKey(first->pod->meta),
-      first->why));
+  notes.push_back(
+      fmt::format("the plan keeps no capacity for pods that are pending or have lost their node, "
+                  "and fit on no worker: {}, such as {}: {}",
+                  std::ranges::count_if(layout.waiting(), is_unplaced),
+                  kubeapi::objectKey(first->pod->meta), first->why));
 }
 
 void noteDaemonSets(const SavingScope& scope, const std::unordered_set<Symbol>& gone,
@@ -96,21 +96,21 @@ void addCordons(const Layout& layout, const CandidatePlan& outcome,
         layout.nodes()[outcome.skipped_targets.at(Cause::kPlatform)].place.node.view()));
   }
   if (job_nodes.empty()) return;
-  plan.drain_notes.push_back(fmt::format(
-      "while you drain, also cordon the nodes that only Jobs keep, so that they can go later: {}",
-      input::firstFewNames(job_nodes)));
+  plan.drain_notes.push_back(
+      fmt::format("while you drain, also cordon the nodes that are needed only for Jobs, so that "
+                  "they can be removed later: {}",
+                  input::firstFewNames(job_nodes)));
 }
 
 void noteIdleNodes(const SavingScope& scope, const CandidatePlan& outcome,
                    std::vector<std::string>& notes) {
   if (outcome.idle_nodes == 0) return;
-  notes.push_back(fmt::format(
-      "empty nodes that stay as room for the pods of a lost node: {}, with {:.0f} % of the cost. "
-      "An "
-      "autoscaler would remove them{}",
-      outcome.idle_nodes,
-      100 * outcome.idle_nodes_cost / std::max(scope.today().workers.cost, 1e-9),
-      howToRelax(Cause::kHeadroom, scope.options().rebalancer != nullptr)));
+  notes.push_back(
+      fmt::format("empty nodes that stay as spare capacity for a node failure: {}, with {:.0f} % "
+                  "of the cost. An autoscaler would remove them{}",
+                  outcome.idle_nodes,
+                  100 * outcome.idle_nodes_cost / std::max(scope.today().workers.cost, 1e-9),
+                  howToRelax(Cause::kHeadroom, scope.options().rebalancer != nullptr)));
 }
 
 // The rebalancer releases these pods itself.
@@ -126,11 +126,11 @@ void noteReleases(const SavingScope& scope, RemovalPlan& plan) {
     }
   }
   if (names.empty()) return;
-  plan.saving.notes.push_back(fmt::format(
-      "pods that move only because their replacement starts first: {}, such as {}. The rebalancer "
-      "does that with startFirst.enabled; kubectl drain waits for it only if a PodDisruptionBudget "
-      "holds the pod",
-      names.size(), names.front()));
+  plan.saving.notes.push_back(
+      fmt::format("pods that move only because their replacement starts first: {}, such as {}. The "
+                  "rebalancer does that with startFirst.enabled; kubectl drain waits for it only "
+                  "if a PodDisruptionBudget blocks the eviction",
+                  names.size(), names.front()));
 }
 
 void noteCpuUsage(const SavingScope& scope, RemovalPlan& plan) {

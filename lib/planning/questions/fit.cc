@@ -366,7 +366,7 @@ Fit fit(const snapshot::Snapshot& snapshot, const std::vector<input::Workload>& 
     if (policy == nullptr) noteUnknownSchedulers(snapshot, fit);
     if (fit.unplaced > 0 && trial.earlier() > 0)
       fit.notes.push_back(
-          fmt::format("pods that are pending today took their room first: {}", trial.earlier()));
+          fmt::format("pods that are pending today were placed first: {}", trial.earlier()));
     if (fit.unplaced == 0) {
       trial.countMore(unitOf(std::move(scalable)), progress, fit);
       return fit;

@@ -63,7 +63,7 @@ CauseText causeText(Cause cause) {
     case Cause::kMemoryUsage:
       return {"MemoryUsage", "memory usage"};
     case Cause::kNotRemovable:
-      return {"NotRemovable", "nobody would remove it"};
+      return {"NotRemovable", "no autoscaler would remove it"};
     case Cause::kFixedNode:
       return {"FixedNode", "a template with nodeName"};
     case Cause::kLocalVolume:
@@ -85,7 +85,7 @@ CauseText causeText(Cause cause) {
     case Cause::kGang:
       return {"Gang", "member of a gang"};
     case Cause::kResourceClaims:
-      return {"ResourceClaims", "has devices by a ResourceClaim"};
+      return {"ResourceClaims", "uses devices through a ResourceClaim"};
     case Cause::kNotSimulated:
       return {"NotSimulated", "cannot be simulated"};
     case Cause::kSharedVolume:
@@ -95,7 +95,7 @@ CauseText causeText(Cause cause) {
     case Cause::kNotReady:
       return {"NotReady", "not ready"};
     case Cause::kRollout:
-      return {"Rollout", "a rollout runs or is held"};
+      return {"Rollout", "an unfinished rollout"};
     case Cause::kJobMayFail:
       return {"JobMayFail", "an eviction could fail a Job"};
     case Cause::kUnknownController:
@@ -111,7 +111,7 @@ CauseText causeText(Cause cause) {
     case Cause::kWaitingPod:
       return {"WaitingPod", "a pending pod needs the node"};
     case Cause::kNoRoom:
-      return {"NoRoom", "no other node takes a pod"};
+      return {"NoRoom", "a pod fits on no other node"};
     case Cause::kReplicasTogether:
       return {"ReplicasTogether", "too many replicas would share a node"};
     case Cause::kZones:
@@ -119,11 +119,11 @@ CauseText causeText(Cause cause) {
     case Cause::kHeadroom:
       return {"Headroom", "spare capacity for a node failure"};
     case Cause::kPlatform:
-      return {"Platform", "only other kinds of nodes have room"};
+      return {"Platform", "only other kinds of nodes have capacity"};
     case Cause::kCrowding:
       return {"Crowding", "a pod would crowd its target"};
     case Cause::kJobNode:
-      return {"JobNode", "only the nodes of Jobs have room"};
+      return {"JobNode", "only the nodes of Jobs have capacity"};
     case Cause::kPreference:
       return {"Preference", "a pod prefers its node"};
   }
@@ -220,7 +220,7 @@ std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod, Or
     return Reason{Cause::kFixedNode, "its controller creates it with nodeName " + node.str()};
   if (scheduling::isGangMember(pod)) return Reason{Cause::kGang, "it is a member of a gang"};
   if (scheduling::hasResourceClaims(pod))
-    return Reason{Cause::kResourceClaims, "it has devices by a ResourceClaim"};
+    return Reason{Cause::kResourceClaims, "it uses devices through a ResourceClaim"};
   if (std::string why = snapshot::whyNotSimulated(pod, snapshot_.objects); !why.empty())
     return Reason{Cause::kNotSimulated, std::move(why)};
   if (const Symbol claim = sharedClaimOf(pod); !claim.empty())

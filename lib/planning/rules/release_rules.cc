@@ -248,7 +248,7 @@ std::optional<ReleaseRefusal> ReleaseRules::whyBudgetHolds(const kubeapi::Pod& p
     if (replicaSetOf(*other) != replicaSetOf(pod))
       return because(ReleaseCause::kSharedBudget, also + ", which could then be evicted instead");
     if (conventions::optOutOf(*other, snapshot_.taken))
-      return because(ReleaseCause::kOptOut, also + ", which is marked against disruption");
+      return because(ReleaseCause::kOptOut, also + ", which has an annotation against disruption");
     if (budget.forbids_disruptions && !isMarkedForStowage(*other))
       return because(ReleaseCause::kStrictBudget,
                      "has maxUnavailable: 0 or minAvailable: 100%; stowage.dev/movable=true on its "

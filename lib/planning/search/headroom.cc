@@ -188,7 +188,7 @@ NodeId Headroom::bestToKeep(const Shortage& shortage, std::span<const NodeId> go
 }
 
 std::string Headroom::why(const Shortage& shortage) const {
-  return fmt::format("if {} were lost then, its pod {} would find no room",
+  return fmt::format("if {} then failed, its pod {} would fit nowhere",
                      layout_.nodes()[shortage.lost].place.node.view(),
                      kubeapi::objectKey(layout_.pods()[shortage.pod].read->meta));
 }

@@ -190,11 +190,12 @@ std::string PlanConstraints::why(PodId id, const Refusal& refusal) const {
     case Cause::kMemoryUsage:
       return fmt::format("it fits on {} by requests, but not by memory usage", name);
     case Cause::kJobNode:
-      return fmt::format("it would keep {}, which can go when its Jobs have ended", name);
+      return fmt::format("it would block the removal of {} after that node's Jobs have finished",
+                         name);
     case Cause::kCrowding:
       return overcommits(pod, refusal.target)
                  ? fmt::format("{} is full if pods without requests count 100m and 200Mi", name)
-                 : fmt::format("it would take what the free GPUs of {} need", name);
+                 : fmt::format("it would use capacity that the free GPUs of {} need", name);
     default:
       return pod.spread->why(refusal.cause, *pod.read, target.place);
   }

@@ -376,10 +376,11 @@ void GangCycle::warnOfStarvation(const Gang& gang, const kubeapi::Pod& member) {
   base::SteadyTime& due = states_[gang.key].warn_of_starvation_after;
   if (context_.options.simulated || now < due || !holds_.mayStarve(gang)) return;
   due = now + kRemindAfter;
-  reporter_.gangWarning(member, "PodGroupMayStarve",
-                        "the pod group has long waited for room that other pods use. If smaller "
-                        "pods take each piece that becomes free, give the group a higher priority, "
-                        "or set gangs.holdForFirstAfter in the scheduler's configuration");
+  reporter_.gangWarning(
+      member, "PodGroupMayStarve",
+      "the pod group has waited a long time for capacity that other pods use. If smaller pods keep "
+      "taking the capacity that becomes free, give the group a higher priority, or set "
+      "gangs.holdForFirstAfter in the scheduler's configuration");
 }
 
 }  // namespace stowage::scheduling

@@ -134,7 +134,7 @@ std::string IdleGangs::whyKept(const std::vector<kubeapi::PodPtr>& members) cons
     if (budgets.overdraws(*pod))
       return "a PodDisruptionBudget protects pod " + pod->meta.name.str();
     if (const auto mark = conventions::optOutOf(*pod, context_.clock.wallNow()))
-      return fmt::format("pod {} has the mark {}", pod->meta.name.view(), mark->name);
+      return fmt::format("pod {} is protected by {}", pod->meta.name.view(), mark->name);
   }
   return {};
 }

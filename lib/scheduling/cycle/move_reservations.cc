@@ -110,7 +110,7 @@ std::string MoveReservations::renew(const Symbol& source) {
   expiry->second = context_.clock.now() + kLifetime;
   for (const Move& move : moves_) {
     if (move.source == source && !move.begun && !move.held)
-      return "another pod needed the room on " + move.planned.to.str();
+      return "another pod needed the capacity on " + move.planned.to.str();
   }
   return {};
 }

@@ -145,7 +145,7 @@ std::string whyRecreated(const Member& member, const Spec& spec, WallTime now) {
   if (resizeFailed(member, spec, now))
     return "not resized in place: " + member.in_place_progress.what;
   if (untilRestart(member, spec, now) == base::Duration::zero())
-    return "a file system grows with a new pod only";
+    return "expanding the file system needs a new pod";
   return {};
 }
 

@@ -47,7 +47,7 @@ ClaimChanges changeClaims(PlanDraft& draft, const Member& member, bool refused,
     if (!claim.claim || claim.terminating() || wanted == nullptr) continue;
     const ChangeClaim step{member.replica, claim.claim_template, claim.claim};
     if (asksTooMuch(*claim.claim, *wanted)) {
-      draft.act(step, "the template was taken back", ShardWork::kExpanding);
+      draft.act(step, "the template was reverted", ShardWork::kExpanding);
       found.acted = true;
     } else if (lacks(*claim.claim, *wanted) && refused) {
       if (&claim == tried) draft.note(step, "the template has changed");

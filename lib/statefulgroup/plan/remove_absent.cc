@@ -49,7 +49,7 @@ Outcome removeOne(PlanDraft& draft, bool late) {
   // Late ones take turns: one that cannot be removed does not hold up the others.
   const auto turn = static_cast<std::size_t>(draft.context.now.time_since_epoch() / patience);
   draft.act(std::move(late ? steps[turn % steps.size()] : steps.back()),
-            "it went without leaving its shard's membership", ShardWork::kScalingIn);
+            "it disappeared without leaving its shard's membership", ShardWork::kScalingIn);
   return Outcome::kActs;
 }
 

@@ -60,8 +60,7 @@ std::string admissionObstacle(const AdmissionVerdict& verdict, const Member& mem
     // Labels and annotations are what webhooks usually act on.
     const bool doubtful =
         change.users_metadata || (change.images && !hasImagesOfTemplate(*member.pod, from));
-    return doubtful ? "a dry run does not show what admission makes of them: " + verdict.unknown
-                    : "";
+    return doubtful ? "a dry run does not show how admission changes them: " + verdict.unknown : "";
   }
   if (!verdict.difference.empty())
     return "admission changes " + verdict.difference + " in new pods";

@@ -79,10 +79,10 @@ Lateness latenessOf(HookVerb verb) {
   switch (verb) {
     case HookVerb::kSwitchover:
       return {"SwitchoverFailed", "SwitchingOver", "has not switched over", "keeps running",
-              "is stopped all the same"};
+              "is stopped anyway"};
     case HookVerb::kPreDisruption:
       return {"HealthGateFailed", "AskingHealthGate", "has not passed its health gate",
-              "keeps running", "is stopped all the same"};
+              "keeps running", "is stopped anyway"};
     case HookVerb::kPostRestart:
       return {"HealthGateFailed", "AskingHealthGate", "has not caught up",
               "the operator waits before it stops another member", "the operator waits no longer"};

@@ -133,7 +133,7 @@ TEST_F(KubectlStowageIt, ReplaceGivesOneMemberANewPodWhenItCanBeSpared) {
   EXPECT_THAT(refused({"replace", "db-0-2"}),
               HasSubstr("shard 0 cannot spare it: 2 voters must stay available, and only 1 would"));
   ASSERT_EQ(cluster_.kubectl({"run", "plain", "--image=x", "-n", ns_}).exit_code, 0);
-  EXPECT_THAT(refused({"replace", "plain"}), HasSubstr("no member of a StatefulGroup"));
+  EXPECT_THAT(refused({"replace", "plain"}), HasSubstr("not a member of a StatefulGroup"));
   EXPECT_THAT(refused({"replace", "nobody"}), HasSubstr("there is no pod nobody"));
 }
 

@@ -73,7 +73,7 @@ TEST_F(AgentsIt, ALeaderThatCannotSwitchOverKeepsItsPodUnlessThePolicyIsProceed)
   changeGroup("db", switchover(2, "Proceed"));
   awaitRest("db");
   EXPECT_THAT(removals(mark), ElementsAre("db-0-1", "db-0-0", "db-0-2"));
-  awaitEvent("SwitchoverFailed", "is stopped all the same");
+  awaitEvent("SwitchoverFailed", "is stopped anyway");
   EXPECT_THAT(eventsOf("db", "SwitchoverSucceeded"), IsEmpty());
 }
 

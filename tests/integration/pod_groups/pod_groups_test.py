@@ -238,7 +238,8 @@ class PodGroups(unittest.TestCase):
         team.await_phase(first, "Inqueue")
         team.await_phase(second, "Pending")
         self.assertIn(
-            "ResourceQuota team has no room for 3 more of pods", condition(team.get(second), "Unschedulable")["message"]
+            "ResourceQuota team has no capacity for 3 more of pods",
+            condition(team.get(second), "Unschedulable")["message"],
         )
         team.create(*members(first, WORKERS))
         team.await_bound(3)

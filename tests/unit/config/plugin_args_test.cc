@@ -103,8 +103,9 @@ TEST(PluginArgs, RandomNamesTheScoresThatItTakes) {
   EXPECT_THAT(unknown.error().message(), HasSubstr("best: is \"Pack\"; give one of FewestPods, "));
   const auto preference = loadArgs("Random", "{best: NodeAffinity}");
   ASSERT_FALSE(preference.has_value());
-  EXPECT_THAT(preference.error().message(),
-              HasSubstr("best: NodeAffinity counts before nodes are drawn"));
+  EXPECT_THAT(
+      preference.error().message(),
+      HasSubstr("best: NodeAffinity is already applied before the random nodes are chosen"));
 }
 
 TEST(PluginArgs, ConsistentHashTakesItsKeyAndTheCap) {
@@ -311,7 +312,7 @@ struct BadArgs {
 const BadArgs kBadArgs[] = {
     {"Packing", "{window: 0}", "args.window: is 0; give 1 to 65536"},
     {"Packing", "{mode: pack}", "args.mode: is \"pack\"; give Consolidate or Pack"},
-    {"Packing", "{resourceWeights: {gpu: 1}}", "resourceWeights.gpu: is no resource of nodes"},
+    {"Packing", "{resourceWeights: {gpu: 1}}", "resourceWeights.gpu: is not a node resource"},
     {"Packing", "{resourceWeights: {cpu: 0}}", "resourceWeights.cpu: is 0"},
     {"Packing", "{instanceTypePrices: {a: -1}}", "instanceTypePrices.a: is -1; give 0 to"},
     {"Packing", "{nodePrices: [{instanceType: a}]}", "price: is missing or 0"},
@@ -356,8 +357,8 @@ const BadArgs kBadArgs[] = {
      "{scoringStrategy: {type: LeastAllocated, requestedToCapacityRatio: {shape: "
      "[{utilization: 1, score: 1}]}}}",
      "requestedToCapacityRatio: is given; leave it out when type is not RequestedToCapacityRatio"},
-    {"NodeResourcesFit", "{ignoredResources: [a b]}", "\"a b\" is no resource name"},
-    {"NodeResourcesFit", "{ignoredResourceGroups: [-a]}", "\"-a\" is no name of a group"},
+    {"NodeResourcesFit", "{ignoredResources: [a b]}", "\"a b\" is not a resource name"},
+    {"NodeResourcesFit", "{ignoredResourceGroups: [-a]}", "\"-a\" is not a resource group name"},
     {"NodeResourcesFit", "{scoringStrategy: {resources: [{name: cpu, weight: 101}]}}",
      "weight: is 101; give 0 to 100"},
     {"NodeResourcesBalancedAllocation", "{resources: [{name: cpu}, {name: cpu}]}",

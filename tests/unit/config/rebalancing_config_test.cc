@@ -78,7 +78,7 @@ TEST(RebalancingConfigTest, NamesWhatIsWrong) {
        {std::pair("mode: enabled", "give Disabled, DryRun or Enabled"),
         {"interval: 0s", "give 1s to 8760h"},
         {"maxMovesPerHour: 0", "maxMovesPerHour"},
-        {"nodeSelector: {matchLabels: {a: b}}", "is no label"},
+        {"nodeSelector: {matchLabels: {a: b}}", "is not a valid label"},
         {"nodeSelector: 'a in b'", "kubectl -l"},
         {"removableNodes: 'a in b'", "kubectl -l"},
         {"spotNodes: 'a in b'", "kubectl -l"},

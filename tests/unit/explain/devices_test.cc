@@ -65,7 +65,8 @@ TEST_F(ExplainDevicesTest, NodesWithoutAMatchingDeviceComeLast) {
   for (const char* name : {"small-1", "small-2"})
     cluster_.add("Node", name, "status: {allocatable: {cpu: 100m, memory: 1Gi, pods: 9}}");
   cluster_.node("n1", 1).running("a", "n1", 0).waiting("p");
-  EXPECT_THAT(about("p").sentence, ::testing::ContainsRegex(": 1 cannot give it its devices.*cpu"));
+  EXPECT_THAT(about("p").sentence,
+              ::testing::ContainsRegex(": 1 cannot allocate its devices.*cpu"));
 }
 
 TEST_F(ExplainDevicesTest, SaysWhichPartOfARequestNoDeviceMatches) {

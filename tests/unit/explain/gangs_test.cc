@@ -60,7 +60,7 @@ TEST_F(ExplainGangTest, ShowsTheFirstRejectedMemberAndHowManyNodesAreMissing) {
   const Explanation found = about("p0");
   EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
   EXPECT_THAT(found.sentence,
-              HasSubstr("room for 7 pods: beside 2 members, default/p2 asks for 2 cpu"));
+              HasSubstr("capacity for 7 pods: beside 2 members, default/p2 asks for 2 cpu"));
   EXPECT_EQ(gangOf(found).fitting, 2U);
   ASSERT_THAT(found.proposals, SizeIs(1));
   EXPECT_THAT(found.proposals[0].steps.at(0).text, HasSubstr("add 3 nodes like n0"));
@@ -139,7 +139,7 @@ TEST_F(ExplainGangTest, AnAutoscalerDoesNotHelpIfTheMembersFitAcrossDomains) {
           [](kubeapi::Pod& pod) { pod.meta.labels.set("stowage.dev/topology-key", "rack"); });
   const Help help = about("p0").autoscaler.value_or(Help{true, ""});
   EXPECT_FALSE(help.helps);
-  EXPECT_THAT(help.text, HasSubstr("it knows no topology key"));
+  EXPECT_THAT(help.text, HasSubstr("it ignores the topology key"));
 }
 
 TEST_F(ExplainGangTest, APodThatFitsIsToldForWhomTheRoomIsHeld) {
@@ -154,7 +154,7 @@ TEST_F(ExplainGangTest, APodThatFitsIsToldForWhomTheRoomIsHeld) {
   const Explanation found = about("web");
   EXPECT_EQ(found.outcome, Outcome::kFitsNowhere);
   EXPECT_THAT(found.sentence,
-              ::testing::EndsWith("holds room for gang ml/a.b, which is below its minimum"));
+              ::testing::EndsWith("reserves capacity for gang ml/a.b, which is below its minimum"));
 }
 
 TEST_F(ExplainGangTest, MarksAndFieldsWithoutEffectGetANote) {

@@ -60,7 +60,7 @@ TEST_F(Questions, WhyNotWhenNoNodeOffersTheResource) {
   const Explanation found = explainPod("train");
   EXPECT_EQ(found.sentence, "default/train asks for 1 nvidia.com/gpu, and no node offers any");
   EXPECT_FALSE(found.autoscaler->helps);
-  EXPECT_EQ(found.autoscaler->text, "no kind of node that is here would take it");
+  EXPECT_EQ(found.autoscaler->text, "it fits on none of the cluster's node types");
   EXPECT_THAT(textsOf(found), ElementsAre(HasSubstr("add a node like n1")));
 }
 
@@ -80,13 +80,14 @@ TEST_F(Questions, WhichNodeFailedByWhichRule) {
   EXPECT_EQ(found.sentence,
             "none of 3 nodes takes default/web: 1 has too little cpu free, 1 is cordoned, 1 has "
             "taints that it does not tolerate");
-  EXPECT_THAT(textsOf(found),
-              ElementsAre("lower the cpu request of container main from 2 to 1",
-                          "add a node like closed (4 cpu, 16Gi memory)",
-                          "add a toleration for dedicated=db:NoSchedule, which takes room that is "
-                          "reserved for other pods",
-                          "uncordon node closed",
-                          "remove the taint dedicated=db:NoSchedule from node tainted"));
+  EXPECT_THAT(
+      textsOf(found),
+      ElementsAre("lower the cpu request of container main from 2 to 1",
+                  "add a node like closed (4 cpu, 16Gi memory)",
+                  "add a toleration for dedicated=db:NoSchedule, which uses capacity that is "
+                  "reserved for other pods",
+                  "uncordon node closed",
+                  "remove the taint dedicated=db:NoSchedule from node tainted"));
 }
 
 // kubernetes#81020, karpenter-provider-aws#2971: which volume, in which zone.
@@ -194,7 +195,7 @@ TEST_F(Questions, WhetherANewNodeIsNeeded) {
   const Explanation found = explainPod("urgent");
   EXPECT_EQ(found.outcome, Outcome::kPreempts);
   EXPECT_EQ(found.sentence,
-            "default/urgent waits for room: evicting default/batch makes room on n1");
+            "default/urgent waits for capacity: evicting default/batch makes room on n1");
   add(node("n2"));
   const Explanation fits = explainPod("urgent");
   EXPECT_EQ(fits.outcome, Outcome::kFits);
@@ -239,7 +240,7 @@ TEST_F(Questions, WhichScoreMadeThisNodeWin) {
   const Explanation found = explainPod("web");
   EXPECT_EQ(found.outcome, Outcome::kPlaced);
   EXPECT_THAT(found.sentence, AllOf(HasSubstr("default/web runs on n2, which scores highest: "),
-                                    HasSubstr("most of them by NodeAffinity (+200)")));
+                                    HasSubstr("mostly from NodeAffinity (+200)")));
   ASSERT_THAT(found.ranking, SizeIs(2));
   EXPECT_EQ(found.ranking[0].node, "n2");
 }

@@ -133,7 +133,8 @@ TEST_F(Applied, ASparkApplicationHasItsExecutorsWithTheirSizes) {
                        "spec: {server: {cores: 2}, executor: {instances: 20}}"))
                 .pods.size(),
             21U);
-  EXPECT_THAT(refusal(spark("memory: much")), HasSubstr("is no value for spark.executor.memory"));
+  EXPECT_THAT(refusal(spark("memory: much")),
+              HasSubstr("is not a valid value for spark.executor.memory"));
 }
 
 TEST_F(Applied, HooksThatNoInstallCreatesAreLeftOut) {
@@ -142,7 +143,8 @@ TEST_F(Applied, HooksThatNoInstallCreatesAreLeftOut) {
                   "spec: {" + containers() + "}");
   };
   EXPECT_EQ(ask(deployment(1) + hook("test") + hook("pre-install")).pods.size(), 2U);
-  EXPECT_THAT(manifest.notes, Contains(HasSubstr("at no install or upgrade: Pod default/test")));
+  EXPECT_THAT(manifest.notes,
+              Contains(HasSubstr("during an install or upgrade: Pod default/test")));
 }
 
 TEST_F(Applied, LimitRangesGiveDefaults) {
@@ -313,7 +315,7 @@ TEST_F(Applied, MistakesAreNamed) {
   EXPECT_THAT(manifest.notes,
               ElementsAre(HasSubstr("only with apiVersion apps/v1"), HasSubstr("spec.replica")));
   EXPECT_THAT(whyNot(podWith(containers("requests: {CPU: 9}"))),
-              HasSubstr("CPU, which is no resource"));
+              HasSubstr("CPU, which is not a resource name"));
   EXPECT_THAT(refusal(podWith("container: [{name: c}]")),
               HasSubstr("Pod: the pod has no containers"));
 }

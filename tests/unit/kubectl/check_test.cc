@@ -91,7 +91,8 @@ TEST_F(CheckTest, TellsWhichPermissionIsMissingAndWhatItIsFor) {
 
 TEST_F(CheckTest, TellsWhenStatefulGroupsAreNotDefined) {
   input_.definition = DefinitionState{};
-  EXPECT_EQ(run().front().text, "the operator runs, but the cluster does not know StatefulGroups");
+  EXPECT_EQ(run().front().text,
+            "the operator is running, but the StatefulGroup CRD is not installed");
   input_.programs.pop_back();
   EXPECT_FALSE(anyWrong(run()));
 }
@@ -105,8 +106,8 @@ TEST_F(CheckTest, TellsVersionsThatDoNotMatch) {
   EXPECT_FALSE(anyWrong(findings));
   EXPECT_THAT(textsOf(findings),
               ::testing::IsSupersetOf(
-                  {"note: Kubernetes 1.40 is newer than this version of Stowage, which decides as "
-                   "1.37 does",
+                  {"note: Kubernetes 1.40 is newer than this version of Stowage, which emulates "
+                   "kube-scheduler 1.37",
                    "note: stowage-system/stowage-scheduler has version 0.1.0, this plugin has "
                    "0.2.0"}));
 }
@@ -139,7 +140,7 @@ TEST_F(CheckTest, WhatCouldNotBeReadIsNotWrong) {
   EXPECT_FALSE(anyWrong(run()));
   input_.programs.clear();
   input_.programs_unread = true;
-  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("no program of Stowage")));
+  EXPECT_THAT(checkText(run()), ::testing::Not(HasSubstr("no installation of Stowage")));
 }
 
 // The containers are resized in opposite directions: 1.36 counts 4 cpu, and 1.37 counts 3.
@@ -211,7 +212,7 @@ TEST_F(CheckTest, TellsNodesThatRunOutOfPlacesBeforeCpu) {
   for (const char* name : {"a", "b", "c", "d"})
     objects_.put(makePod(name).cpu("100m").node("n1").build());
   const auto noted =
-      ::testing::Contains("note: 1 node will run out of places for pods before cpu: n1");
+      ::testing::Contains("note: 1 node will reach the pod limit before running out of cpu: n1");
   EXPECT_THAT(textsOf(run()), noted);
   objects_.put(makeNode("n1").cpu("4").pods("7").build());
   EXPECT_THAT(textsOf(run()), noted) << "long before the node is full";
@@ -269,8 +270,9 @@ TEST_F(CheckTest, TellsTwoSchedulersThatAnswerToOneName) {
   EXPECT_FALSE(anyWrong(run()));
   input_.scheduled.push_back(scheduledBy("a", 4));
   input_.scheduled.push_back(scheduledBy("b", 5));
-  EXPECT_EQ(run().front().text,
-            "2 schedulers place pods of the name stowage-scheduler at the same time: a, b");
+  EXPECT_EQ(
+      run().front().text,
+      "2 schedulers place pods with the schedulerName stowage-scheduler at the same time: a, b");
 }
 
 TEST_F(CheckTest, JsonSaysWhetherAllIsWell) {

@@ -62,7 +62,7 @@ TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
   EXPECT_EQ(explanationText(explanation),
             "default/web does not fit.\n"
             "\n"
-            "Any of these changes places the pod (tried in memory):\n"
+            "Any of these changes makes the pod schedulable (tested in a simulation):\n"
             "  1. uncordon node n1\n"
             "       kubectl uncordon n1\n"
             "     -> n1\n"

@@ -113,9 +113,9 @@ TEST_F(Savings, TheMostSpecificLineGivesThePriceAndOtherNodesAreNamed) {
   EXPECT_EQ(saving.nodes[0].capacity.cost, 0.2);
   EXPECT_EQ(saving.nodes[1].capacity.cost, 0.05);
   EXPECT_THAT(compared(), AllOf(HasSubstr("no price is given for new.type (c)"),
-                                Not(HasSubstr("no price is marked"))));
+                                Not(HasSubstr("no spot price is given"))));
   ASSERT_TRUE(setPrices("m5.xlarge,on-demand,,0.2").ok());
-  EXPECT_THAT(compared(), HasSubstr("no price is marked as that of the spot nodes b"));
+  EXPECT_THAT(compared(), HasSubstr("no spot price is given for the spot nodes b"));
   ASSERT_TRUE(setPrices("m5.xlarge,,,146").ok());
   EXPECT_THAT(compared(), HasSubstr("are they for an hour"));
   EXPECT_THAT(setPrices("m5.xlarge,,,1\nm5.xlarge,,,2").message(),

@@ -44,8 +44,8 @@ TEST(SimulateCommand, FlagsBelongToTheirQuestions) {
                 .code,
             -1);
   EXPECT_EQ(refused({"--remove-node", "node/a,b", "--force", "--delete-emptydir-data"}).code, -1);
-  EXPECT_THAT(refused({"--consolidate", "--force"}).text, HasSubstr("belong to --remove-node"));
-  EXPECT_THAT(refused({"--remove-node=a", "-l", "a=b"}).text, HasSubstr("belong to --compare"));
+  EXPECT_THAT(refused({"--consolidate", "--force"}).text, HasSubstr("apply only to --remove-node"));
+  EXPECT_THAT(refused({"--remove-node=a", "-l", "a=b"}).text, HasSubstr("apply only to --compare"));
   EXPECT_THAT(refused({"--compare", "-l", "a in b"}).text, HasSubstr("as for kubectl get -l"));
   EXPECT_THAT(refused({"--compare", "--max-fullness", "0.8"}).text, HasSubstr("such as 80"));
   EXPECT_THAT(refused({"--compare", "--price", "a=$1"}).text, HasSubstr("m5.xlarge=0.192"));

@@ -114,7 +114,7 @@ TEST_F(VerbsTest, ErrorsAreOneLineAndExact) {
   api_.fail(testing::apiError(404, "NotFound", "statefulgroups.stowage.dev \"db\" not found"));
   EXPECT_EQ(run(Verb::kStatus, "db"), "error: there is no StatefulGroup db in namespace ns");
   api_.fail(testing::apiError(404, "", "404 page not found"));
-  EXPECT_THAT(run(Verb::kStatus, "db"), HasSubstr("does not know StatefulGroups"));
+  EXPECT_THAT(run(Verb::kStatus, "db"), HasSubstr("the StatefulGroup CRD is not installed"));
   api_.fail(testing::apiError(403, "Forbidden", "no"));
   EXPECT_EQ(run(Verb::kPause, "db"), "error: reading group db: no");
 }
@@ -195,7 +195,7 @@ TEST_F(VerbsTest, ReplaceRefusesWithoutAWrite) {
   Json foreign = Json::parse(pod("db-0-1"));
   foreign["metadata"].erase("ownerReferences");
   api_.answer(foreign.dump());
-  EXPECT_EQ(run(Verb::kReplace, "db-0-1"), "error: pod db-0-1 is no member of a StatefulGroup");
+  EXPECT_EQ(run(Verb::kReplace, "db-0-1"), "error: pod db-0-1 is not a member of a StatefulGroup");
   foreign = Json::parse(pod("db-0-1"));
   foreign["metadata"]["ownerReferences"][0]["uid"] = "another";
   api_.answer(foreign.dump());

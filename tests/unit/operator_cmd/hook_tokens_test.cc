@@ -111,8 +111,10 @@ TEST_F(HookTokensTest, TheOperatorsOwnAccountIsAskedOnce) {
 TEST_F(HookTokensTest, WithoutAServiceAccountTheErrorSaysWhatToDo) {
   HookTokens own(api_, std::nullopt, clock_, {});
   api_.answer(R"({"status":{"userInfo":{"username":"admin"}}})");
-  EXPECT_THAT(own.tokenFor("one").error().message(),
-              HasSubstr(R"(runs as "admin", no service account: name one with --hook-service)"));
+  EXPECT_THAT(
+      own.tokenFor("one").error().message(),
+      HasSubstr(
+          R"(runs as "admin", which is not a service account: name one with --hook-service)"));
 }
 
 TEST_F(HookTokensTest, MalformedAnswersAreErrors) {

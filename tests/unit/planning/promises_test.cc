@@ -142,7 +142,7 @@ TEST_P(Plans, SayWhatEmptyNodesCostThatStayAsHeadroom) {
   add({"n1", "n2", "n3", "n4"}, 4);
   run("web", {"n1", "n2"}, wanting("3"));
   EXPECT_THAT(plan(), SizeIs(1));
-  EXPECT_THAT(plan_.saving.notes, Contains(HasSubstr("a lost node: 1, with 25 % of the cost")));
+  EXPECT_THAT(plan_.saving.notes, Contains(HasSubstr("a node failure: 1, with 25 % of the cost")));
 }
 
 TEST_P(Plans, KeepTwoZonesUnlessThatIsRelaxed) {
@@ -299,7 +299,7 @@ TEST_P(Plans, LeaveFreeGpusTheirShareOfTheNode) {
   run("keep", {"gpu"}, wanting("1m"));
   run("web", {"n1", "n1", "n1", "n2", "n2", "n2"}, wanting("1"));
   EXPECT_THAT(plan(), IsEmpty());
-  EXPECT_THAT(reasons(), Contains(HasSubstr("what the free GPUs of gpu need")));
+  EXPECT_THAT(reasons(), Contains(HasSubstr("capacity that the free GPUs of gpu need")));
 }
 
 TEST_P(Plans, NameADaemonSetThatLosesItsLastPod) {

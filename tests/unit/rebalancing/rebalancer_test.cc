@@ -292,7 +292,7 @@ TEST_F(RebalancerTest, NewPodsAvoidTheSourceAndHotNodesWhileOthersHaveRoom) {
   EXPECT_EQ(order, "bbaaacb") << "the last one takes the reserved room";
   cluster.run(10s);
   EXPECT_EQ(cluster.evictions, 0U);
-  EXPECT_THAT(lastNote(), HasSubstr("another pod needed the room on b"));
+  EXPECT_THAT(lastNote(), HasSubstr("another pod needed the capacity on b"));
 }
 
 TEST_F(RebalancerTest, StartsNoNodeIfNewPodsHaveTakenTheHeadroom) {

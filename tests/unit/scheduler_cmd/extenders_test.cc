@@ -235,7 +235,7 @@ TEST_F(ExtenderCallsTest, EveryFailureOfAFilterIsTheAnswerUnlessItIsIgnorable) {
       {"its own error", answerJson(200, R"({"Error":"database is down"})"), "database is down"},
       {"a status", answerJson(503, "{}"), "failed filter with extender at URL "},
       {"a redirect", answerJson(307, "{}", {{"Location", "http://elsewhere/"}}), "code 307"},
-      {"no JSON", answerJson(200, "<html>"), "the answer is no JSON"},
+      {"no JSON", answerJson(200, "<html>"), "the answer is not JSON"},
       {"a wrong type", answerJson(200, R"({"NodeNames":{}})"), "expected an array"},
       {"a node it was not asked about", answerJson(200, R"({"NodeNames":["evil"]})"),
        "claims a filtered node \"evil\" which is not found in the input node list"},

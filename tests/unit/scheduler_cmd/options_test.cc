@@ -180,7 +180,7 @@ TEST(Options, WrongCommandLinesEndWithTwoAndSayWhatToDo) {
       {{"--logging-format", "xml"}, "--logging-format"},
       {{"--tls-cert-file", "/a"}, "--tls-private-key-file"},
       {{"--tls-min-version", "VersionTLS11"}, "--tls-min-version"},
-      {{"surplus"}, "\"surplus\" is one word too many"},
+      {{"surplus"}, "\"surplus\" is an unexpected argument"},
       {{"--leader-elect=maybe"}, "--leader-elect: \"maybe\": give true or false"},
       {{"--leader-elect", "false"}, "--leader-elect=false"},
       {{"--leader-elect="}, "--leader-elect= is empty; give true or false"},

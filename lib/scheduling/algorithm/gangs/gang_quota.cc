@@ -88,9 +88,9 @@ std::string whyOverQuota(const GangTable& table, const Symbol& ns, const Amounts
                                 (used == nullptr ? 0 : kubeapi::amountOf(resource, *used));
       if (kubeapi::saturatingAdd(amount, amountIn(promised, charged)) <= left) continue;
       return fmt::format(
-          "ResourceQuota {} has no room for {} more of {}{}", name.view(),
+          "ResourceQuota {} has no capacity for {} more of {}{}", name.view(),
           quantityOf(resource, amount).toString(), base::oneLine(key.view(), 317),
-          amount <= left ? " beside the pods of other gangs that are still to come" : "");
+          amount <= left ? " in addition to the pods that other gangs have yet to create" : "");
     }
   }
   return {};

@@ -34,7 +34,8 @@ void readIgnored(ObjectReader& reader, NodeResourcesFitArgs& args) {
   reader.texts("ignoredResources", args.ignored_resources);
   for (const std::string& name : args.ignored_resources) {
     if (kubeapi::isLabelKey(name)) continue;
-    reader.problem("ignoredResources", fmt::format("{} is no resource name", config::quoted(name)),
+    reader.problem("ignoredResources",
+                   fmt::format("{} is not a resource name", config::quoted(name)),
                    "give names such as example.com/device");
   }
   reader.texts("ignoredResourceGroups", args.ignored_resource_groups);
@@ -45,7 +46,7 @@ void readIgnored(ObjectReader& reader, NodeResourcesFitArgs& args) {
                      "give the part before the slash");
     } else if (!kubeapi::isLabelKey(group)) {
       reader.problem("ignoredResourceGroups",
-                     fmt::format("{} is no name of a group", config::quoted(group)),
+                     fmt::format("{} is not a resource group name", config::quoted(group)),
                      "give names such as example.com");
     }
   }

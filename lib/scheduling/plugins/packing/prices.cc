@@ -89,11 +89,12 @@ void PriceArgs::read(config::ObjectReader& reader) {
   readPriceTable(reader, "resourceWeights", resources,
                  [](ObjectReader& entries, const std::string& name, double weight) {
                    if (!kubeapi::isCountedResource(name)) {
-                     entries.problem(name, "is no resource of nodes",
+                     entries.problem(name, "is not a node resource",
                                      "give cpu, memory, ephemeral-storage or an extended resource "
                                      "such as nvidia.com/gpu");
                    } else if (name == "cpu" && weight == 0) {
-                     entries.problem(name, "is 0", "give more: nodes would cost nothing");
+                     entries.problem(name, "is 0",
+                                     "give a higher price, or nodes would cost nothing");
                    }
                  });
   readPriceTable(reader, "instanceTypePrices", instance_types,

@@ -32,8 +32,9 @@ void RandomArgs::read(config::ObjectReader& reader) {
   if (id && ratesNodes(knownPlugins()[*id])) return;
   const bool preference = id && knownPlugins()[*id].score_role == config::ScoreRole::kPreference;
   reader.problem("best",
-                 preference ? fmt::format("{} counts before nodes are drawn", best)
-                            : fmt::format("is {}", config::quoted(best)),
+                 preference
+                     ? fmt::format("{} is already applied before the random nodes are chosen", best)
+                     : fmt::format("is {}", config::quoted(best)),
                  "give one of " + choices());
 }
 

@@ -37,7 +37,7 @@ ClaimChange changeTowards(const kubeapi::group::ClaimTemplate& wanted,
   }
   if (!wanted.attributes_class.empty()) {
     change.patch["spec"]["volumeAttributesClassName"] = wanted.attributes_class.str();
-    parts.push_back("be of attributes class " + wanted.attributes_class.str());
+    parts.push_back("use the attributes class " + wanted.attributes_class.str());
   }
   change.text = fmt::format("{}", fmt::join(parts, " and "));
   return change;
@@ -56,7 +56,7 @@ ActionResult patchClaim(const ChangeClaim& action, const kubeapi::PersistentVolu
                                              change.patch.dump());
   if (answer.ok()) {
     context.normalEvent("SuccessfulUpdate", "Expanding", pod,
-                        fmt::format("claim {} is to {}: {}", name, change.text, reason));
+                        fmt::format("claim {} was changed to {}: {}", name, change.text, reason));
     return {};
   }
   std::string failure = fmt::format("claim {} cannot {}: {}", name, change.text, answer.message);

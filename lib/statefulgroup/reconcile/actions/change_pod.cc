@@ -116,7 +116,7 @@ ActionResult patchPod(const ActionContext& context, const ChangePod& action,
     // The patch is made from the live pod and names its uid: that has to be the planned one.
     const auto identity = identityOf(live.body);
     if (!identity || !(identity->uid == action.pod->meta.uid))
-      return {End::kStale, fmt::format("pod {} is another one", name)};
+      return {End::kStale, fmt::format("pod {} has been recreated", name)};
     const auto patch = nextInPlacePatch(inputs, *to, live.body);
     if (!patch) return {End::kFailed, patch.error().message()};
     if (!*patch) {

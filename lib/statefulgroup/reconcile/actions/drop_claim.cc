@@ -36,7 +36,7 @@ ActionResult execute(const DropClaim& action, const std::string& reason,
   const auto claim =
       decode<kubeapi::PersistentVolumeClaim>(context.writes.get(Resource::kClaims, name));
   if (claim == nullptr || !(claim->meta.uid == action.claim->meta.uid))
-    return {End::kStale, fmt::format("claim {} is another one", name)};
+    return {End::kStale, fmt::format("claim {} has been recreated", name)};
   if (ActionResult may = checkClaimDeletable(context, *claim, action.replica); !may.done())
     return may;
   const bool shard_dropped = action.replica.shard >= (*live)->spec.shards;

@@ -51,14 +51,14 @@ TEST_F(OidcTest, AValidIdTokenIsSent) {
 TEST_F(OidcTest, AnExpiredIdTokenSaysHowToGetAnother) {
   const std::string token = idToken(now_ - 1);
   const std::string renewable = authorizationFor("id-token: " + token + ", refresh-token: SECRET");
-  EXPECT_THAT(renewable, HasSubstr("the id-token has expired; type any kubectl command"));
+  EXPECT_THAT(renewable, HasSubstr("the id-token has expired; run any kubectl command"));
   EXPECT_THAT(renewable, Not(HasSubstr("SECRET")));
   EXPECT_THAT(renewable, Not(HasSubstr(token)));
   EXPECT_THAT(authorizationFor("id-token: " + token),
               HasSubstr("the id-token has expired; log in again, as with kubectl oidc-login"));
   EXPECT_THAT(authorizationFor("refresh-token: r"), HasSubstr("there is no id-token; type any"));
   for (const std::string bad : {"x", "a.b.c", "e30.e30.x", "'e30.!!.x'"}) {
-    EXPECT_THAT(authorizationFor("id-token: " + bad), HasSubstr("no JSON Web Token")) << bad;
+    EXPECT_THAT(authorizationFor("id-token: " + bad), HasSubstr("not a JSON Web Token")) << bad;
   }
 }
 

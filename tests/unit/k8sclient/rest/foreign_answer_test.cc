@@ -18,7 +18,7 @@ TEST_F(RestApiClientTest, ALoginPageIsNoKubernetesApiServer) {
   EXPECT_EQ(page.error().code, base::Code::kUnavailable);
   EXPECT_EQ(
       page.error().message,
-      "h:1: this is no Kubernetes API server: it answers with HTTP 200, text/html, from nginx");
+      "h:1: this is not a Kubernetes API server: it answers with HTTP 200, text/html, from nginx");
 
   calls_->answers.push_back(answer(200, "<html>", kLoginPage));
   const auto write = rest->create("/a", "{}", {}, {});
@@ -67,7 +67,7 @@ TEST_F(RestApiClientTest, AWatchOfALoginPageIsRefused) {
     return true;
   });
   ASSERT_FALSE(end);
-  EXPECT_THAT(end.error().message, HasSubstr("h:1: this is no Kubernetes API server"));
+  EXPECT_THAT(end.error().message, HasSubstr("h:1: this is not a Kubernetes API server"));
 }
 
 TEST_F(RestApiClientTest, RetryAfterIsLeftToCallersThatWantIt) {

@@ -46,7 +46,7 @@ TEST_F(RestApiClientTest, OutagesAreLoggedOnlyWhenConfigured) {
 TEST_F(RestApiClientTest, AnErrorWithoutWordsHasItsStatus) {
   const auto rest = client();
   calls_->answers.push_back(answer(502, ""));
-  EXPECT_EQ(rest->get("/a", {}, {}).error().message, "HTTP 502 without a word");
+  EXPECT_EQ(rest->get("/a", {}, {}).error().message, "HTTP 502 without a message");
 }
 
 }  // namespace

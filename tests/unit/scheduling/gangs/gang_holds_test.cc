@@ -115,8 +115,9 @@ TEST_F(HeldForMinResources, AQuotaMustAdmitTheExecutorsOfAllDrivers) {
   }
   run();
   EXPECT_EQ(sent(), "a-driver");
-  EXPECT_THAT(told("b-driver"),
-              HasSubstr("ResourceQuota team has no room for 4 more of requests.cpu beside"));
+  EXPECT_THAT(
+      told("b-driver"),
+      HasSubstr("ResourceQuota team has no capacity for 4 more of requests.cpu in addition"));
   setQuota("12", "4");
   wait();
   EXPECT_EQ(sent(), "a-driver b-driver");
@@ -130,7 +131,7 @@ TEST_F(HeldForMinResources, AQuotaOnLimitsCountsLimitsOfBuiltInResources) {
   setQuota("11", "4", "limits.cpu");
   h.add(podOf("g", "driver").limit("cpu", "4"));
   run();
-  EXPECT_THAT(told("g-driver"), HasSubstr("no room for 8 more of limits.cpu"));
+  EXPECT_THAT(told("g-driver"), HasSubstr("no capacity for 8 more of limits.cpu"));
   setQuota("1", "0", "limits.nvidia.com/gpu");
   wait();
   EXPECT_EQ(sent(), "g-driver");
@@ -186,7 +187,7 @@ TEST_F(HeldForMinResources, AnIncompleteGangNamesTheQuota) {
   setQuota("24", "24");
   wait();
   EXPECT_THAT(told("g-0"),
-              HasSubstr("3 of its 5 pods exist; ResourceQuota team has no room for 4 more"));
+              HasSubstr("3 of its 5 pods exist; ResourceQuota team has no capacity for 4 more"));
 }
 
 class HeldForLostMember : public Gangs {

@@ -75,7 +75,7 @@ TEST_F(IdleGangsTest, AMarkKeepsTheWholeGang) {
   pass(5min);
   EXPECT_THAT(victims(), IsEmpty());
   EXPECT_THAT(h.notes("PodGroupBelowMinimum"),
-              Contains(HasSubstr("It is not evicted: pod g-2 has the mark")));
+              Contains(HasSubstr("It is not evicted: pod g-2 is protected by")));
 }
 
 TEST_F(IdleGangsTest, SoDoesABudget) {

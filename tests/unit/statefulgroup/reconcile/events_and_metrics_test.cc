@@ -70,8 +70,7 @@ TEST_F(GroupEventsAndMetrics, ALateSwitchoverHasOneEventThatNamesTheConsequence)
   // Recorded again, because the consequence is another one.
   put(1, 3, switchover(withImage("example.test/db:2"), "Proceed"));
   EXPECT_EQ(count("SwitchoverFailed"), 2U);
-  EXPECT_THAT(last("SwitchoverFailed"),
-              HasSubstr("connection refused), and is stopped all the same"));
+  EXPECT_THAT(last("SwitchoverFailed"), HasSubstr("connection refused), and is stopped anyway"));
 }
 
 TEST_F(GroupEventsAndMetrics, AMemberThatLeavesHasAnEvent) {
