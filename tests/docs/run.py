@@ -259,7 +259,7 @@ def check_yaml(cluster):
     count = 0
     for page in docs.pages_of(ROOT).values():
         for number, language, above, lines in page.blocks:
-            if language != "yaml" or above.startswith("<!-- run by "):  # that test has the APIs that this cluster lacks
+            if language != "yaml" or above.startswith(("<!-- run by ", "<!-- not run: ")):  # these need APIs that this cluster lacks
                 continue
             for item in yaml.safe_load_all("\n".join(lines)):
                 if not isinstance(item, dict) or not {"apiVersion", "kind"} <= set(item):
