@@ -558,7 +558,7 @@ data:
                 quorum=int(annotation(self.sync, "quorum") or 0),
             )
             if not any(one.running for one in facts.members.values()):
-                if set(wanted) - set(facts.members):
+                if not self.owned and set(wanted) - set(facts.members):
                     startup = read_group(self.group).get("spec", {}).get("startup", {})
                     facts.ordered_startup = startup.get("policy") == "OrderedReady"
                 for script in request("GET", f"configmaps?labelSelector=stowage.dev/restore-of={self.group}")["items"]:
@@ -744,6 +744,7 @@ spec:
         # "outage:" appears in the group's conditions, and does not block an update.
         fail() { echo "$*"; exit 1; }
         report() { echo "$*"; exit 0; }
+        field() { echo "$status" | grep -o "\"$1\": \"[^\"]*" | cut -d '"' -f 4; }
 
         has_free_mebibytes() {
           stat -f -c '%a %S %c %d' /data | {
@@ -791,7 +792,7 @@ spec:
               fail "the primary refuses the standby's password. Give the role standby the password of the Secret. If the Secret has changed, delete this pod" ;;
           esac
           fail "the standby does not stream. If its log says that WAL was removed or has diverged:" \
-            "$patronictl reinit --force $(echo "$status" | jq -r .patroni.scope) $PATRONI_NAME"
+            "$patronictl reinit --force $(field scope) $PATRONI_NAME"
         }
 
         export PGCONNECT_TIMEOUT=5
@@ -803,7 +804,7 @@ spec:
         in_quorum=true
         status=$(curl -s --fail-with-body "http://$api/read-only-quorum") || in_quorum=false
         [ -n "$status" ] || fail "Patroni does not answer"
-        case $in_quorum/$(echo "$status" | jq -r '"\(.role)/\(.replication_state)"') in
+        case $in_quorum/$(field role)/$(field replication_state) in
           true/primary/*) check_primary ;;
           true/*/streaming) check_link ;;
           false/primary/*)

@@ -3,6 +3,7 @@
 # "outage:" appears in the group's conditions, and does not block an update.
 fail() { echo "$*"; exit 1; }
 report() { echo "$*"; exit 0; }
+field() { echo "$status" | grep -o "\"$1\": \"[^\"]*" | cut -d '"' -f 4; }
 
 has_free_mebibytes() {
   stat -f -c '%a %S %c %d' /data | {
@@ -50,7 +51,7 @@ explain_standby() {
       fail "the primary refuses the standby's password. Give the role standby the password of the Secret. If the Secret has changed, delete this pod" ;;
   esac
   fail "the standby does not stream. If its log says that WAL was removed or has diverged:" \
-    "$patronictl reinit --force $(echo "$status" | jq -r .patroni.scope) $PATRONI_NAME"
+    "$patronictl reinit --force $(field scope) $PATRONI_NAME"
 }
 
 export PGCONNECT_TIMEOUT=5
@@ -62,7 +63,7 @@ case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
 in_quorum=true
 status=$(curl -s --fail-with-body "http://$api/read-only-quorum") || in_quorum=false
 [ -n "$status" ] || fail "Patroni does not answer"
-case $in_quorum/$(echo "$status" | jq -r '"\(.role)/\(.replication_state)"') in
+case $in_quorum/$(field role)/$(field replication_state) in
   true/primary/*) check_primary ;;
   true/*/streaming) check_link ;;
   false/primary/*)

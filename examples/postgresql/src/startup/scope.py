@@ -181,7 +181,7 @@ class Scope:
             quorum=int(annotation(self.sync, "quorum") or 0),
         )
         if not any(one.running for one in facts.members.values()):
-            if set(wanted) - set(facts.members):
+            if not self.owned and set(wanted) - set(facts.members):
                 startup = read_group(self.group).get("spec", {}).get("startup", {})
                 facts.ordered_startup = startup.get("policy") == "OrderedReady"
             for script in request("GET", f"configmaps?labelSelector=stowage.dev/restore-of={self.group}")["items"]:

@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+"""Tests the start decisions and the hooks of examples/postgresql without a database."""
+
+import dataclasses
+import json
+import os
+import pathlib
+import subprocess
+import sys
+import tempfile
+import unittest
+from unittest import mock
+
+SOURCES = pathlib.Path(__file__).resolve().parents[3] / "examples/postgresql/src"
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(SOURCES / "startup"))
+import scope
+import volume
+from decision import DAMAGED, Adopt, Decision, Facts, Member, Reset, Start, decide
+
+NAMES = A, B, C = ["db-0-0", "db-0-1", "db-0-2"]
+PENDING, EMPTY, DATA, OTHER = Member(), Member(True), Member(True, "7", 1), Member(True, "8", 1)
+PRIMARY = dataclasses.replace(DATA, running=True, leads=True)
+LEFT_OVER = {"database": "7", "last_primary": C, "last_standbys": [A, B], "quorum": 1}
+
+
+def first_of(*members: Member, **facts: object) -> Decision:
+    return decide(Facts(A, "shop", "postgresql", dict(zip(NAMES, members)), NAMES, **{"waited": True, **facts}))
+
+
+class Decisions(unittest.TestCase):
+    def test_a_new_group_starts_empty(self) -> None:
+        self.assertEqual(first_of(EMPTY, EMPTY, EMPTY, older_claims=NAMES, waited=False), Reset([]))
+        self.assertEqual(first_of(EMPTY, EMPTY, PENDING), Reset([]))
+
+    def test_no_empty_database_starts_where_there_may_be_data(self) -> None:
+        self.assertIn(C, first_of(EMPTY, EMPTY, PENDING, older_claims=[C]).reason)
+        self.assertIn(C, first_of(EMPTY, EMPTY, DATA).reason)
+        self.assertIn("incomplete", first_of(EMPTY, EMPTY, Member(True, DAMAGED)).reason)
+        self.assertIn("the Job restore", first_of(EMPTY, EMPTY, EMPTY, restore_job="restore").reason)
+        self.assertIn("delete configmap", first_of(EMPTY, EMPTY, EMPTY, **LEFT_OVER).reason)
+
+    def test_the_only_data_replaces_what_patroni_remembers(self) -> None:
+        self.assertEqual(first_of(DATA, EMPTY, EMPTY, **LEFT_OVER), Reset([A]))
+        self.assertEqual(first_of(OTHER, EMPTY, EMPTY, **LEFT_OVER, owned=True), Reset([A]))
+
+    def test_an_abandoned_timeline_is_no_candidate(self) -> None:
+        newer = dataclasses.replace(DATA, timeline=2)
+        self.assertEqual(first_of(newer, DATA, newer), Reset([A, C]))
+        self.assertIn(B, first_of(DATA, newer, newer, owned=True, database="7", candidates=[B, C]).reason)
+
+    def test_a_member_may_be_missing_only_if_the_others_have_all_commits(self) -> None:
+        self.assertEqual(first_of(DATA, DATA, PENDING, **LEFT_OVER), Reset([A, B]))
+        self.assertIn("seed.sh", first_of(DATA, EMPTY, PENDING, **LEFT_OVER).reason)
+        self.assertIn("seed.sh", first_of(DATA, DATA, PENDING).reason)
+
+    def test_different_databases_need_a_decision(self) -> None:
+        self.assertIn(f"kubectl exec {B} -n shop", first_of(EMPTY, DATA, OTHER).reason)
+        self.assertIn("different database", first_of(OTHER, DATA, PRIMARY, **LEFT_OVER, owned=True).reason)
+
+    def test_restarts_and_updates_reset_nothing(self) -> None:
+        self.assertEqual(first_of(DATA, PENDING, PRIMARY, **LEFT_OVER), Adopt())
+        self.assertEqual(first_of(DATA, EMPTY, EMPTY, **LEFT_OVER, owned=True), Start())
+        self.assertEqual(first_of(EMPTY, DATA, PRIMARY, **LEFT_OVER, owned=True), Start())
+
+    def test_an_ordered_startup_does_not_wait_for_later_members(self) -> None:
+        self.assertEqual(first_of(DATA, ordered_startup=True, older_claims=NAMES), Reset([A]))
+        self.assertEqual(first_of(EMPTY, ordered_startup=True, older_claims=NAMES), Reset([]))
+        self.assertIn("Parallel", first_of(EMPTY, ordered_startup=True, older_claims=[B]).reason)
+        self.assertIn("seed.sh", first_of(DATA, ordered_startup=True, older_claims=NAMES, **LEFT_OVER).reason)
+
+
+def pod(name: str, scope_name: str = "postgresql", address: str = "10.0.0.2") -> scope.Object:
+    group, shard, _ = name.split("-")
+    labels = {"cluster-name": scope_name, "stowage.dev/group": group, "stowage.dev/shard": shard}
+    annotations = {"status": json.dumps({"api_url": "http://10.0.0.2:8008/patroni"})}
+    metadata = {"name": name, "uid": name, "labels": labels, "annotations": annotations}
+    return {"metadata": metadata, "status": {"podIP": address}}
+
+
+def refusal(*pods: scope.Object, last_primary: str = "", groups: tuple[str, ...] = ()) -> str:
+    objects = {
+        "pods?labelSelector=cluster-name": {"items": pods},
+        "configmaps/postgresql-sync": {"metadata": {"annotations": {"leader": last_primary}}},
+        **{f"statefulgroups/{name}": {"spec": {}} for name in groups},
+    }
+    with (
+        mock.patch.dict(os.environ, PATRONI_NAME=pods[0]["metadata"]["name"], STOWAGE_GROUP="db"),
+        mock.patch("scope.request", lambda _, path, **__: objects.get(path, {})),
+    ):
+        return scope.Scope({"scope": "postgresql", "kubernetes": {"labels": {}}}).refusal()
+
+
+class Identity(unittest.TestCase):
+    def test_a_scope_belongs_to_one_shard_until_its_group_is_deleted(self) -> None:
+        self.assertIn("one shard", refusal(pod("db-1-0")))
+        self.assertIn("the pod first-0-0", refusal(pod(A), pod("first-0-0")))
+        self.assertIn("the group first", refusal(pod(A), last_primary="first-0-1", groups=("first",)))
+        self.assertEqual(refusal(pod(A), last_primary="first-0-1"), "")
+        self.assertEqual(refusal(pod(A), pod("first-0-0", "other")), "")
+
+    def test_a_member_does_not_start_in_another_scope_than_its_peers(self) -> None:
+        self.assertIn("two primaries", refusal(pod(A), pod(B, "former")))
+
+    def test_the_annotation_of_a_restored_pod_does_not_count(self) -> None:
+        self.assertFalse(scope.runs_patroni(pod(A, address="10.0.0.3")))
+        same_address = pod(A)
+        same_address["metadata"]["annotations"][scope.REPORT] = '{"uid": "original"}'
+        self.assertFalse(scope.runs_patroni(same_address))
+
+    def test_a_volume_forgets_its_primary(self) -> None:
+        data = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        settings = data / "postgresql.auto.conf"
+        settings.write_text("port = 1\n PRIMARY_CONNINFO='host=original'\n")
+        volume.prepare(data)
+        self.assertEqual(settings.read_text(), "port = 1\n#PRIMARY_CONNINFO='host=original'\n")
+
+
+PROGRAMS = """
+curl() { echo "$STATUS"; }
+stat() { echo "${SPACE:-99999 4096 0 0}"; }
+psql() { echo "$PSQL"; }
+pg_isready() { return "${LINK:-0}"; }
+sed() { echo 10.0.0.9; }
+sleep() { :; }
+"""
+FULL, NO_INODES = "0 4096 9 9", "99999 4096 9 0"
+LEADING, DETACHED = {"role": "primary"}, {"role": "replica"}
+STREAMING = {"role": "replica", "replication_state": "streaming"}
+
+
+def hook(name: str, status: scope.Object, **variables: str) -> str:
+    """Returns the exit code and the output."""
+    script = PROGRAMS + (SOURCES / f"hooks/{name}.sh").read_text()
+    variables |= {"STATUS": json.dumps({"state": "running", **status}), "PATRONI_NAME": A, "PATH": os.environ["PATH"]}
+    done = subprocess.run(["sh", "-ec", script], env=variables, capture_output=True, text=True, check=False, timeout=60)
+    return f"{done.returncode} {done.stdout}{done.stderr}".strip()
+
+
+class Hooks(unittest.TestCase):
+    def test_role(self) -> None:
+        self.assertEqual(hook("role", LEADING | {"timeline": 12}, SPACE=FULL), "0 primary 12")
+        self.assertEqual(hook("role", DETACHED | {"timeline": None}), "0 replica")
+        self.assertRegex(hook("role", DETACHED | {"state": "stopped"}, SPACE=FULL), "^1 .*volume is full")
+
+    def test_the_primary_reports_outages_without_failing(self) -> None:
+        self.assertEqual(hook("post-restart", LEADING), "0")
+        self.assertRegex(hook("post-restart", LEADING, PSQL="no standby"), "^0 outage: commits wait")
+        for space in (FULL, NO_INODES):
+            self.assertRegex(hook("post-restart", LEADING, SPACE=space), "^0 outage: .*volume is full")
+
+    def test_a_standby_names_the_cause(self) -> None:
+        self.assertEqual(hook("post-restart", STREAMING), "0")
+        self.assertRegex(hook("post-restart", STREAMING, SPACE=FULL), "^0 problem: .*full")
+        self.assertRegex(hook("post-restart", STREAMING, LINK="2"), "^1 .*cannot reach the primary")
+        self.assertRegex(hook("post-restart", DETACHED, SPACE=FULL), "^1 .*volume is full")
+        self.assertRegex(hook("post-restart", DETACHED, PSQL="password authentication failed"), "^1 .*password")
+        self.assertRegex(hook("post-restart", DETACHED | {"cluster_unlocked": True}), "^1 there is no primary")
+        self.assertRegex(hook("post-restart", DETACHED | {"patroni": {"scope": "own"}}), f"reinit --force own {A}$")
+
+
+if __name__ == "__main__":
+    unittest.main(argv=["postgresql_scripts_test"])

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+"""Tests how examples/postgresql treats Patroni's scope and ConfigMaps. restore_test.py has the restores of all recipes.
+
+tests/integration/recipes/postgresql_test.py BUILD [-k WORD]...
+
+faults_test.py lists the variables.
+"""
+
+import contextlib
+import json
+import pathlib
+import re
+import sys
+import unittest
+
+sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+import manifests
+import network
+import volumes
+from api_server import wait_for
+from cluster import Object
+from workloads import PATIENCE, Group, clients_of, open_cluster, start_nodes
+
+BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+SEED = r"kubectl exec (\S+) [^;]*? sh /recipe/seed.sh"
+
+
+def await_message(group: Group, pattern: str) -> re.Match[str]:
+    try:
+        return wait_for(pattern, lambda: re.search(pattern, json.dumps(group.conditions())), PATIENCE, 1)
+    except AssertionError as error:
+        raise AssertionError(f"{error}\n{group.conditions()}") from None
+
+
+def query(group: Group, statement: str) -> list[str]:
+    with contextlib.closing(group.client(group.members()[0]["status"]["podIP"], 60)) as connection:
+        return [row[0] for row in connection.line.run(statement)]
+
+
+def write_some(group: Group) -> set[int]:
+    count = len(group.writer.acknowledged)
+    with clients_of(group):
+        wait_for("some writes", lambda: len(group.writer.acknowledged) > count + 5, PATIENCE)
+    return group.writer.read()
+
+
+def use_scope_staging(objects: list[Object]) -> None:
+    """The steps of the recipe's page."""
+    objects[-1]["spec"]["template"]["metadata"]["labels"]["cluster-name"] = "staging"
+    role = next(one for one in objects if one["kind"] == "Role")
+    role["rules"][1]["resourceNames"] += [f"staging-{key}" for key in ("config", "leader", "failover", "sync")]
+
+
+class Postgresql(unittest.TestCase):
+    """The group has another name than its scope. Each test leaves it running for the next one."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = open_cluster(cls.enterClassContext(contextlib.ExitStack()), BUILD, systems=["postgresql"])
+        cls.group = Group(cls.cluster, "postgresql", "orders")
+        start_nodes([cls.group])
+        cls.group.create_namespace()
+
+    def test_a_renamed_group_keeps_its_scope_in_an_update(self) -> None:
+        """This test runs first, because it starts from the released recipe."""
+        group = self.group
+        group.recipes = manifests.RELEASED
+        group.apply()
+        before = frozenset(group.uids())
+        with clients_of(group) as writers:
+            group.recipes = manifests.EXAMPLES
+            group.submit()
+            group.await_rest(without=before)
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
+        self.assertEqual(query(group, "SHOW cluster_name"), ["postgresql"])
+        self.assertEqual({pod["metadata"]["labels"]["cluster-name"] for pod in group.pods()}, {"postgresql"})
+        self.assertEqual(self.cluster.violations, [])
+        print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
+
+    def test_restored_pods_and_config_maps_leave_the_original_alone(self) -> None:
+        group, copy = self.group, Group(self.cluster, "postgresql", "orders", "drill")
+        group.apply()
+        numbers = write_some(group)
+        folders = [volumes.snapshot(group, pod) for pod in group.pods()]
+        kinds = "configmaps,serviceaccounts,roles,rolebindings,pods"
+        items = json.loads(self.cluster.kubectl("get", kinds, "-n", group.namespace, "-o", "json"))["items"]
+        items = [item for item in items if item["metadata"]["name"] not in ("default", "kube-root-ca.crt")]
+        for item in items:
+            item.pop("status", None)
+            item.get("spec", {}).pop("nodeName", None)
+            item["metadata"] = {key: item["metadata"].get(key, {}) for key in ("name", "labels", "annotations")}
+        copy.password = "a new 'password'"
+        copy.create_namespace()
+        claims = [one for ordinal, folder in enumerate(folders) for one in volumes.restored(copy, ordinal, folder)]
+        self.cluster.apply(copy.namespace, claims + items)
+        copy.apply()
+        self.assertLess(numbers, write_some(copy))
+        for pair in network.contacts():
+            pods = [self.cluster.by_address[address] for address in pair if address in self.cluster.by_address]
+            self.assertLessEqual(len({pod["metadata"]["namespace"] for pod in pods}), 1, pair)
+        self.assertEqual(group.writer.read(), numbers)
+        copy.delete()
+
+    def test_second_group_needs_its_own_scope_and_mixed_volumes_need_a_seed(self) -> None:
+        group, second = self.group, Group(self.cluster, "postgresql", "staging", replicas=1)
+        group.apply()
+        numbers = write_some(group)
+        second.submit()
+        await_message(second, "the Patroni scope postgresql belongs to the group orders")
+        self.assertNotIn("staging-0-0", query(group, "SELECT application_name FROM pg_stat_replication"))
+        second.change = use_scope_staging
+        second.submit()
+        await_message(second, "commits wait, because no standby confirms them")
+        self.assertEqual(query(second, "SELECT to_regclass('numbers')"), [None])
+
+        ours, theirs = (volumes.snapshot(one, one.members()[0]) for one in (group, second))
+        second.delete()
+        group.delete()
+        self.cluster.apply(group.namespace, volumes.restored(group, 0, ours) + volumes.restored(group, 2, theirs))
+        group.submit()
+        await_message(group, f"different databases.*{SEED}")
+        command = f"kubectl exec orders-0-0 -n {group.namespace} -c postgresql -- sh /recipe/seed.sh"
+        self.cluster.shell(command)
+        group.await_rest()
+        self.assertLess(numbers, write_some(group))
+        _, folder = self.cluster.volume(group.namespace, "data-orders-0-2")
+        self.assertEqual(len(list(folder.glob("pgdata.*/PG_VERSION"))), 1)
+        with self.assertRaisesRegex(AssertionError, "orders-0-0 is the primary"):
+            self.cluster.shell(command)
+
+    def test_the_last_standby_is_promoted_only_on_request(self) -> None:
+        group = self.group
+        group.apply()
+        numbers = write_some(group)
+        *lost, survivor = members = group.members()
+        with contextlib.closing(group.client(survivor["status"]["podIP"], 60)) as connection:
+            wait_for("the standby has all writes", lambda: numbers <= connection.read(replica=True), PATIENCE)
+        for verb in ("freeze", "kill"):
+            for pod in members:
+                self.cluster.tell_nodes("nodes", pod["spec"]["nodeName"], verb)
+        for pod in lost:
+            _, folder = self.cluster.volume(group.namespace, f"data-{pod['metadata']['name']}")
+            (folder / "pgdata").rename(folder / "lost")
+        for pod in members:
+            self.cluster.tell_nodes("nodes", pod["spec"]["nodeName"], "restore")
+        command = await_message(group, SEED)
+        self.assertEqual(command[1], survivor["metadata"]["name"])
+        self.cluster.shell(command[0])
+        group.await_rest()
+        self.assertLess(numbers, write_some(group))
+
+
+if __name__ == "__main__":
+    unittest.main(failfast=True)
