@@ -6,6 +6,8 @@ set -euo pipefail
 
 data=$DATA_DIR/pgdata
 export PGDATA=$DATA_DIR/restoring PGUSER=postgres PGDATABASE=postgres
+# These override settings that the dump gives to a role or a database.
+export PGOPTIONS='-c default_transaction_read_only=off -c statement_timeout=0'
 
 refuse_existing_data() {
   [[ ! -e $data || -z $(ls -A "$data") ]] || dump_error "$data already has data. Restore into the claim of a new group."
@@ -33,7 +35,7 @@ pg_ctl start --timeout=600 -o "-c listen_addresses= -c unix_socket_directories=$
 # initdb has created the role postgres. Roles come before the first \connect, so no row of a table is changed.
 gzip -dcf "$dump" | LC_ALL=C sed -E '1,/^\\connect /{/^(CREATE|DROP) ROLE (IF EXISTS )?"?postgres"?;\r?$/d}' |
   psql -Xq -v ON_ERROR_STOP=1 > /dev/null
-PGOPTIONS='-c statement_timeout=0' vacuumdb --all --analyze-only --quiet
+vacuumdb --all --analyze-only --quiet
 pg_ctl stop --timeout=3600
 initdb --sync-only
 
