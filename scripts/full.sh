@@ -110,6 +110,7 @@ restores() {
   for test in restore update switchover; do
     step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
+  step restores-postgresql tests/integration/recipes/postgresql_test.py "$BUILD"
 }
 
 end_to_end() {
