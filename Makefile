@@ -86,6 +86,7 @@ unit: check-dev-deps ## run unit tests
 # Tools are built first, so that their build neither counts towards a test's timeout nor runs twice.
 it: build controlplane ## run all integration tests on a real kube-apiserver and etcd (IT_JOBS programs at a time; K8S=...)
 	@tests/tools/tools.sh build helm helm4 helm-unittest kube-score
+	@$(MAKE) --no-print-directory check-deps PACKAGES="iproute2 nftables"
 	tests/tools/databases.py valkey postgresql clients >/dev/null
 	rm -rf $(BUILD)/audit $(BUILD)/violations
 	$(call integration,-L integration)

@@ -51,8 +51,8 @@ func (w *worker) valueFrom(source *core.EnvVarSource) (string, error) {
 		return "", unlessOptional(err, wanted.Optional)
 	}
 	value, known := secret.Data[wanted.Key]
-	if !known {
-		return "", unlessOptional(fmt.Errorf("secret %s has no key %s", wanted.Name, wanted.Key), wanted.Optional)
+	if !known && (wanted.Optional == nil || !*wanted.Optional) {
+		return "", fmt.Errorf("secret %s has no key %s", wanted.Name, wanted.Key)
 	}
 	w.secrets.Store(name, string(value))
 	return string(value), nil

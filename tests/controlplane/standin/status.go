@@ -1,6 +1,8 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"log"
 	"strings"
@@ -154,16 +156,17 @@ func (w *worker) report() bool {
 	if w.ctx.Err() != nil || w.fleet.silent(w.node) {
 		return false
 	}
+	// If the watch is behind, its next event causes another report.
+	if seen := w.pod(); sameJSON(seen.Status, w.statusFor(seen)) {
+		return true
+	}
 	api := w.fleet.client.CoreV1().Pods(w.namespace)
 	pod, err := api.Get(w.ctx, w.name, meta.GetOptions{})
 	if errors.IsNotFound(err) || (err == nil && pod.UID != w.uid) {
 		return true
 	}
 	if err == nil {
-		status := w.status()
-		status.QOSClass = pod.Status.QOSClass
-		status.Conditions = merged(status.Conditions, pod.Status.Conditions)
-		pod.Status = status
+		pod.Status = w.statusFor(pod)
 		_, err = api.UpdateStatus(w.ctx, pod, meta.UpdateOptions{})
 	}
 	if err != nil && !errors.IsConflict(err) && w.ctx.Err() == nil {
@@ -173,6 +176,20 @@ func (w *worker) report() bool {
 		return w.report()
 	}
 	return err == nil
+}
+
+func (w *worker) statusFor(pod *core.Pod) core.PodStatus {
+	status := w.status()
+	status.QOSClass = pod.Status.QOSClass
+	status.Conditions = merged(status.Conditions, pod.Status.Conditions)
+	return status
+}
+
+// sameJSON ignores fractions of a second, which the API server does not store.
+func sameJSON(one, other core.PodStatus) bool {
+	first, _ := json.Marshal(one)
+	second, _ := json.Marshal(other)
+	return bytes.Equal(first, second)
 }
 
 func merged(ours, before []core.PodCondition) []core.PodCondition {

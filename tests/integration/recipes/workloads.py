@@ -270,6 +270,7 @@ def open_cluster(
         databases.provide(system)
     if gateway := "" if os.environ.get("STOWAGE_RECIPES_IPV6") else network.GATEWAY:
         network.isolate()
+    os.environ.setdefault("GOGC", "300")  # The control plane leaves more CPU to the databases.
     keep = os.environ.get("STOWAGE_RECIPES_KEEP")
     folder = pathlib.Path(keep or stack.enter_context(tempfile.TemporaryDirectory(prefix="stowage-recipes."))).resolve()
     folder.mkdir(exist_ok=not keep)
