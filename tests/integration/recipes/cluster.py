@@ -30,6 +30,7 @@ STORAGE = {
     "provisioner": "standin.stowage.dev",
     "metadata": {"name": "folders", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}},
 }
+IMAGE = "stowage:" + (ROOT / "VERSION").read_text().strip()
 Object = dict[str, Any]
 
 
@@ -112,9 +113,9 @@ class Cluster:
             *flags,
         )
 
-    def start_operator(self, *flags: str, build: pathlib.Path | None = None) -> None:
+    def start_operator(self, image: str = IMAGE, build: pathlib.Path | None = None) -> None:
         self.operator = self.start_ours(
-            "operator", "--hook-service-account=stowage-system:stowage-operator", *flags, build=build
+            "operator", "--hook-service-account=stowage-system:stowage-operator", f"--agent-image={image}", build=build
         )
 
     def kill_operator(self) -> None:

@@ -8,10 +8,9 @@ import pathlib
 import databases
 import yaml
 from api_server import run
-from cluster import CONTROLPLANE, ROOT, Object
+from cluster import CONTROLPLANE, IMAGE, ROOT, Object
 
 EXAMPLES = ROOT / "examples"
-VERSION = (ROOT / "VERSION").read_text().strip()
 RELEASED = pathlib.Path(__file__).parent / "released"
 FORMER = pathlib.Path(os.environ.get("STOWAGE_RECIPES_FORMER") or pathlib.Path(__file__).parent / "former")
 
@@ -36,7 +35,7 @@ def agents(build: pathlib.Path) -> list[str]:
 
 def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dict[str, list[str]]:
     """As the stand-in's flag -image takes them."""
-    found = {f"stowage:{VERSION}": agents(build)}
+    found = {IMAGE: agents(build)}
     for system in systems:
         pod = example(system)[-1]["spec"]["template"]["spec"]
         if system == "etcd":

@@ -35,7 +35,7 @@ class Update(unittest.TestCase):
     def test_groups_keep_their_data(self) -> None:
         cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD)
         cluster.kill_operator()
-        cluster.start_operator(f"--agent-image={RELEASED_IMAGE}", build=RELEASED_BUILD)
+        cluster.start_operator(RELEASED_IMAGE, build=RELEASED_BUILD)
         groups = [Group(cluster, system, change=use_released_image) for system in SYSTEMS]
         for group in groups:
             group.recipes = manifests.RELEASED
