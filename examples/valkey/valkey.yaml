@@ -1,10 +1,11 @@
+# Generated from examples/valkey/src/valkey.yaml.in by scripts/recipes.py.
 # Valkey with Sentinel: one primary and two replicas. See README.md.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: valkey}
 data:
   valkey.conf: |
-    # Every write is on disk before the reply. A primary without a replica refuses writes.
+    # Every write is on disk before the reply. guard.sh raises min-replicas-to-write as the group grows.
     appendonly yes
     appendfsync always
     save ""
@@ -15,161 +16,604 @@ data:
     # A replica that restarts from its AOF needs a full copy. The others continue from this backlog.
     repl-backlog-size 16mb
   functions.sh: |
+    # Queries of the servers and Sentinels of this shard. The hooks of earlier releases use these functions, too.
     domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
     me=$POD_NAME.$domain
-    by_hand="If the primary's data cannot return and no failover follows, choose the replica with the most data:"
-    by_hand="$by_hand kubectl exec REPLICA -n $STOWAGE_NAMESPACE -c valkey -- sh /recipe/promote.sh"
+
     server() { at=$1; shift; timeout 2 valkey-cli -e -h "$at" "$@"; }
     sentinel() { at=$1; shift; server "$at" -p 26379 sentinel "$@"; }
     field() { sed -n "/^$1\$/{n;p;}"; }
     role() { server "$1" role | head -n 1; }
+    leads() { timeout 1 valkey-cli -h "$1" role 2>/dev/null | grep -qx master; }
+    is_me() { [ "$1" = "$me" ]; }
     addresses() { getent ahosts "$domain" | cut -d' ' -f1 | sort -u; }
-    # "EPOCH OTHER-SENTINELS PRIMARY" from each Sentinel that knows a primary, and "none" from each other one that answers.
-    opinions() {
-      for address in $(addresses); do
-        # During a failover only the second command names the new primary.
-        state=$(printf 'sentinel primary db\nsentinel get-primary-addr-by-name db\n' | server "$address" -p 26379 2>/dev/null) || true
-        case $state in
-          *config-epoch*) echo "$state" | sed -n '/^config-epoch$/{n;h;};/^num-other-sentinels$/{n;H;};${x;p;}' | tr '\n' ' '
-            echo "$state" | tail -n 2 | head -n 1 ;;
-          *'No such'*) echo none ;;
+    wanted_members() { grep -s . /stowage/pod/replicas || addresses | wc -l; }
+    # count PATTERN TEXT prints the number of matching lines.
+    count() { echo "$2" | grep -cE "$1" || true; }
+    seed_command() { echo "kubectl exec ${POD_NAME%-*}-$1 -n $STOWAGE_NAMESPACE -c valkey -- sh /recipe/seed.sh"; }
+
+    # Calls a function with each member's address. The calls run in parallel, so that their timeouts do not add up.
+    ask_all() (
+      for address in $(addresses); do "$1" "$address" & done
+      wait
+    )
+
+    # opinion ADDRESS [TIMEOUT] prints "EPOCH OTHER-SENTINELS PRIMARY HEALTH QUORUM" if that Sentinel knows a primary.
+    # Otherwise it prints "none", "denied" for a wrong password, or "silent".
+    opinion() (
+      # During a failover only the last command names the new primary. PING puts a label before that name.
+      reply=$(printf 'sentinel primary db\nping named\nsentinel get-primary-addr-by-name db\n' |
+        timeout "${2:-2}" valkey-cli -h "$1" -p 26379 2>&1) || true
+      case $reply in
+        *config-epoch*named*6379) ;;
+        *'No such'*) echo none; return ;;
+        *WRONGPASS*) echo denied; return ;;
+        *) echo silent; return ;;
+      esac
+      key='' down_ms=0
+      for word in $reply; do
+        case $key in
+          ip) monitored=$word ;;
+          named) named=$word ;;
+          flags) flags=$word ;;
+          s-down-time) down_ms=$word ;;
+          config-epoch) epoch=$word ;;
+          num-other-sentinels) known=$word ;;
+          quorum) quorum=$word ;;
         esac
+        key=$word
       done
-    }
-    # The primary of the newest epoch. Empty if no Sentinel knows one.
-    primary() { opinions | grep -v 'none$' | sort -n | tail -n 1 | cut -d' ' -f3; }
+      case $flags in
+        *o_down* | *failover*) health=doubted ;;
+        # If the others have not agreed for so long, only this Sentinel's link is broken.
+        *s_down*) if [ "$down_ms" -gt 15000 ]; then health=unreachable; else health=doubted; fi ;;
+        *) health=healthy ;;
+      esac
+      [ "$monitored" = "$named" ] || health=healthy
+      echo "$epoch $known $named $health $quorum"
+    )
+    # Filters the opinion with the newest epoch.
+    newest() { grep '^[0-9]' | sort -n | tail -n 1; }
+    # Prints nothing if no Sentinel knows a primary.
+    primary() { ask_all opinion | newest | cut -d' ' -f3; }
+
+    priority_of() { server "$1" info replication 2>/dev/null | grep '^slave_priority:' || true; }
+    promotable_replicas() { count ':[1-9]' "$(ask_all priority_of)"; }
+
+    # Members exchange notes before their servers run. Sentinel stores no keys, so a note is the key pattern of a disabled user.
+    # start-sentinel.sh discards the notes, so they never take effect in a copy of the volume.
+    set_note() { server "$POD_IP" -p 26379 acl setuser "note-$1" reset "~$2" > /dev/null; }
+    get_note() { server "$1" -p 26379 acl getuser "note-$2" 2>/dev/null | sed -n '/^~/{s/^~//;s/,/ /g;p;}'; }
+    volume_note() { get_note "$1" volume; }
+
+    # The role hook reports this file, so the group's conditions show it.
+    report_waiting() { [ "$(cat waiting 2>/dev/null)" = "waiting for $*" ] || echo "waiting for $*" | tee waiting || true; }
+
     # The passwords that a server or a Sentinel accepts.
     passwords() {
       echo "requirepass $VALKEYCLI_AUTH"
       [ -z "${OTHER_PASSWORD:-}" ] || echo "user default on >$VALKEYCLI_AUTH >$OTHER_PASSWORD ~* &* +@all"
     }
+  volume.sh: |
+    # What the volume in the working directory holds. The host name in sentinel.conf tells whose volume it is.
+    # On a copy that file is renamed to copied-from, until the member has adopted the data or set it aside.
+
+    # setting FILE NAME prints the first value of a Sentinel setting.
+    setting() { sed -n "s/^sentinel $2 \"\{0,1\}\([^\" ]*\).*/\1/p" "$1" 2>/dev/null || true; }
+    has_log() { [ -s appendonlydir/appendonly.aof.manifest ] || [ -s appendonly.aof ]; }
+
+    volume_kind() {
+      if [ -e restoring ]; then echo restoring
+      elif [ -e dump.rdb ] && ! has_log; then echo dump
+      elif [ -e copied-from ] && has_log; then echo copy
+      elif [ ! -e copied-from ] && [ -d appendonlydir ]; then echo own
+      else echo empty
+      fi
+    }
+
+    # Copies of one snapshot have the same fingerprint. Logs only grow, and dumps end with their checksum.
+    fingerprint() {
+      for file in dump.rdb appendonly.aof appendonlydir/*; do
+        [ ! -f "$file" ] || { wc -c "$file"; tail -c 65536 "$file"; }
+      done | sha1sum | cut -c1-16
+    }
+
+    # Prints "FINGERPRINT,ORIGINAL-SHARD,EPOCH,FORMER-ROLE".
+    volume_history() (
+      owner=$(setting copied-from announce-ip) epoch=$(setting copied-from 'config-epoch db') former=replica
+      [ "${owner:=unknown}" != "$(setting copied-from 'monitor db')" ] || former=primary
+      echo "$(fingerprint),${owner#*.},${epoch:-0},$former"
+    )
+
+    # With appendonly, Valkey ignores dump.rdb. So the dump becomes the base of a new log.
+    convert_dump() {
+      base=appendonly.aof.1.base.rdb
+      rm -rf converting && mkdir converting &&
+        { ln dump.rdb "converting/$base" 2>/dev/null || cp dump.rdb "converting/$base"; } &&
+        echo "file $base seq 1 type b" > converting/appendonly.aof.manifest &&
+        sync converting/* converting && mv -T converting appendonlydir && sync . && rm dump.rdb
+    }
+
+    adopt_data() {
+      [ "$(volume_kind)" != dump ] || convert_dump || return
+      mkdir -p appendonlydir && rm -f copied-from && sync .
+    }
+
+    set_data_aside() {
+      aside=set-aside/$(date -u +%Y%m%dT%H%M%SZ)
+      for file in dump.rdb appendonly.aof appendonlydir copied-from; do
+        [ ! -e "$file" ] || { mkdir -p "$aside" && mv -v "$file" "$aside"; } || return
+      done
+    }
   start-sentinel.sh: |
+    # Starts Sentinel, which keeps its state in sentinel.conf.
     . /recipe/functions.sh
-    # Sentinel keeps its state in this file. The passwords and the namespace may have changed since the last start.
-    [ -s sentinel.conf ] || cat > sentinel.conf <<END
-    sentinel myid $(echo "$me" | sha1sum | cut -c1-40)
-    sentinel resolve-hostnames yes
-    sentinel announce-hostnames yes
-    sentinel announce-ip $me
-    END
-    {
-      sed -E "/^(requirepass|user default|sentinel auth-pass) /d; s/\.[^ .]+\.[^ .]+\.svc/.$domain/" sentinel.conf
-      ! grep -q '^sentinel monitor' sentinel.conf || echo "sentinel auth-pass db $VALKEYCLI_AUTH"
+    . /recipe/volume.sh
+
+    # A copied volume must not contact the original's members, or use the id of one of them.
+    drop_foreign_identity() {
+      case $(setting sentinel.conf announce-ip) in
+        # The name of the Service may change in a migration from a StatefulSet.
+        "$POD_NAME".*."$STOWAGE_NAMESPACE".svc) return ;;
+      esac
+      rm -f waiting
+      if [ -e copied-from ]; then rm -f sentinel.conf
+      elif [ -e sentinel.conf ]; then mv sentinel.conf copied-from
+      elif has_log; then touch copied-from
+      fi
+    }
+
+    configuration() {
+      if [ -s sentinel.conf ]; then
+        # The passwords may have changed since the last start.
+        sed -E "/^(requirepass|user default|user note-[a-z]+|sentinel auth-pass) /d; s/\.[^ .]+\.[^ .]+\.svc/.$domain/" sentinel.conf
+        ! grep -q '^sentinel monitor' sentinel.conf || echo "sentinel auth-pass db $VALKEYCLI_AUTH"
+      else
+        echo "sentinel myid $(echo "$me" | sha1sum | cut -c1-40)"
+        echo "sentinel resolve-hostnames yes"
+        echo "sentinel announce-hostnames yes"
+        echo "sentinel announce-ip $me"
+      fi
       passwords
-    } > sentinel.next
+    }
+
+    # A sidecar that exits would keep the agent from starting, and so from reporting a full volume.
+    trap 'exit 0' TERM
+    until drop_foreign_identity && configuration | cat > sentinel.next; do sleep 5; done
     sync sentinel.next
     mv sentinel.next sentinel.conf
     exec valkey-server sentinel.conf --sentinel --bind "$POD_IP"
   start-valkey.sh: |
+    # Finds out which member is the primary, and starts the server when that cannot destroy data.
     . /recipe/functions.sh
-    # The role hook reports this file, so the group's conditions show it.
-    wait_for() { echo "waiting for $*" | tee waiting; return 1; }
-    promotable() { for address in $(addresses); do server "$address" info replication 2>/dev/null || true; done | grep -c '^slave_priority:[1-9]'; }
-    patience=$(($(date +%s) + 45)) configured=''
-    trap 'exit 0' TERM
-    find_primary() {
-      opinions > opinions
-      answers=$(grep -c . opinions) informed=$(grep -vc 'none$' opinions)
-      others=$(grep -v 'none$' opinions | cut -d' ' -f2 | sort -n | tail -n 1)
-      primary=$(grep -v 'none$' opinions | sort -n | tail -n 1 | cut -d' ' -f3)
-      if [ -z "$primary" ]; then
-        # Member 0 may have lost its volume. It starts an empty primary only if no other member has ever had one.
-        [ "$STOWAGE_ORDINAL" = 0 ] && [ "$answers" -ge 2 ] && [ "$answers" = "$(addresses | wc -l)" ] ||
-          wait_for "a Sentinel that knows the primary and accepts the password" || return
-        primary=$me
-        mkdir -p appendonlydir
-      else
-        # A minority may have missed the last failover.
-        [ $((2 * informed)) -gt $((others + 1)) ] || [ "$answers" -gt "$others" ] ||
-          wait_for "a majority of the Sentinels: start the other members, or check that they accept this pod's password" || return
+    . /recipe/volume.sh
+    . /recipe/seeding.sh
+    started=$(date +%s) kind='' history='' configured='' damaged=''
+
+    waited() { echo $(($(date +%s) - started)); }
+    wait_for() { report_waiting "$@"; return 1; }
+    announce() { set_note volume "$STOWAGE_ORDINAL,$1,$history" 2>/dev/null; }
+    has_consent() { [ "$(get_note "$POD_IP" consent)" = given ]; }
+
+    wait_for_members() {
+      [ "$(count denied "$opinions")" = 0 ] ||
+        set -- "the other members, which reject this pod's password. Put the previous password back into the Secret," \
+          "delete this pod, and then change the password in the steps of the recipe's README"
+      wait_for "$@"
+    }
+
+    inspect_volume() {
+      # Sentinel's start script must first have checked whose volume this is.
+      case $(opinion "$POD_IP") in
+        silent) wait_for "this pod's Sentinel" || return ;;
+        denied) wait_for "this pod's Sentinel, which has another password. Put the previous password back into the Secret, and delete this pod" || return ;;
+      esac
+      if [ "$kind" != "$(volume_kind)" ] || { [ "$damaged" ] && [ "$history" != "$(volume_history)" ]; }; then
+        kind=$(volume_kind) history=$(volume_history) damaged=''
+        [ "$kind" != dump ] || valkey-check-rdb dump.rdb || damaged=yes
       fi
+      announce "$kind" || return
+      [ "$kind" != restoring ] || wait_for "the restore Job to fill this volume. If the Job has failed, its log says why"
+    }
+
+    take_volume() {
+      [ -z "$damaged" ] || wait_for "a valid /data/dump.rdb. This one is damaged, or comes from an incompatible version" || return
+      [ "$kind" = "$(volume_kind)" ] || return
+      adopt_data || wait_for "a writable volume" || return
+      kind=own
+    }
+
+    # No Sentinel knows a primary, so the shard is new.
+    seed_shard() {
+      notes=$(ask_all volume_note)
+      if has_consent; then seed=$STOWAGE_ORDINAL; else seed=$(automatic_seed "$notes"); fi
+      [ -n "$seed" ] || wait_for_members "$(why_no_seed "$notes" "$(waited)")" || return
+      [ "$seed" = "$STOWAGE_ORDINAL" ] || wait_for "${POD_NAME%-*}-$seed to start as the first primary" || return
+      # If two members announce this at the same time, at least one of them sees the other.
+      announce seeding && [ "$(count ' seeding ' "$(ask_all volume_note)")" = 1 ] && [ -z "$(primary)" ] || return
+      take_volume && primary=$me
+    }
+
+    # A minority may have missed the last failover.
+    require_majority() {
+      [ $((2 * $(count '^[0-9]' "$opinions"))) -gt $((others + 1)) ] || [ "$(count '^([0-9]|none)' "$opinions")" -gt "$others" ] ||
+        has_consent || wait_for_members "a majority of the $((others + 1)) Sentinels. Start the other members, and check the network between them"
+    }
+
+    monitor_primary() {
       # With the quorum 99 a Sentinel votes, but starts no failover: it knows no replica yet.
       sentinel "$POD_IP" primary db > /dev/null 2>&1 || { configured=''; sentinel "$POD_IP" monitor db "$primary" 6379 99; } || return
-      # Only once: auth-pass drops the Sentinel's connections, and it could then lead no failover.
+      # This is done only once, because auth-pass drops the Sentinel's connections, and it could then lead no failover.
       [ "$configured" ] ||
         sentinel "$POD_IP" set db auth-pass "$VALKEYCLI_AUTH" down-after-milliseconds 5000 failover-timeout 15000 parallel-syncs 5 || return
       configured=yes
-      [ "$primary" = "$me" ] || return 0
-      # A primary without its data would empty the replicas.
-      [ -d appendonlydir ] || wait_for "a failover, because this primary has lost its data. $by_hand" || return
-      # Its volume may also have lost the last writes. While all replicas are in sync, one of them has these.
-      [ "${others:-0}" = 0 ] || [ "$(promotable)" -lt "$others" ] || [ "$(date +%s)" -gt $patience ] || wait_for "a failover after this primary's restart"
     }
-    until find_primary; do sleep 0.5; done
-    [ "$(sentinel "$POD_IP" primary db | field quorum)" != 99 ] || sentinel "$POD_IP" set db quorum 2
-    rm -f waiting opinions
-    {
-      cat /recipe/valkey.conf
-      passwords
-      # guard.sh raises the priority and sets primaryauth.
-      echo "replica-priority 0"
-      [ "$primary" = "$me" ] || echo "replicaof $primary 6379"
-    } > valkey.conf
+
+    # Only a person can give up the writes that the lost volume had.
+    wait_for_lost_primary() {
+      [ "$(promotable_replicas)" = 0 ] || wait_for "a failover, because the primary ${primary%%.*} has lost its data" || return
+      survivor=$(best_member "$(echo "$notes" | grep ' own ')")
+      wait_for "your choice, because the primary ${primary%%.*} has lost its data. If that data cannot return," \
+        "run this in the member with the most data: $(seed_command "${survivor:-$(primary_ordinal)}")"
+    }
+    primary_ordinal() { echo "${primary%%.*}" | sed 's/.*-//'; }
+
+    prepare_primary() {
+      if [ "$kind" = own ]; then
+        # The volume may have lost the last writes. While all replicas are in sync, one of them has these.
+        [ "$others" = 0 ] || [ "$(promotable_replicas)" -lt "$others" ] || [ "$(waited)" -gt 45 ] ||
+          wait_for "a failover after this primary's restart"
+        return
+      fi
+      # A primary without its own data would overwrite the replicas, which is harmless only if they have the same data.
+      notes=$(ask_all volume_note)
+      if has_consent || { [ "$kind" != empty ] && same_data "$notes" && [ -z "$(missing_members "$notes" "$(all_ordinals)")" ]; }; then
+        [ "$(promotable_replicas)" != 0 ] || { take_volume; return; }
+      fi
+      wait_for_lost_primary
+    }
+
+    # Until the primary runs, the volume stays as it is, so that the other members know what it holds.
+    prepare_replica() {
+      [ "$kind" != own ] || return 0
+      if leads "$primary"; then set_data_aside && kind=empty; return; fi
+      notes=$(ask_all volume_note)
+      if echo "$notes" | grep -qE "^$(primary_ordinal) (empty|copy|dump) "; then
+        wait_for_lost_primary
+      else
+        wait_for_members "the primary ${primary%%.*}, which does not answer"
+      fi
+    }
+
+    find_primary() {
+      inspect_volume || return
+      opinions=$(ask_all opinion)
+      primary=$(echo "$opinions" | newest | cut -d' ' -f3)
+      others=$({ echo 0; echo "$opinions" | cut -s -d' ' -f2; } | sort -n | tail -n 1)
+      if [ -z "$primary" ]; then seed_shard; else require_majority; fi || return
+      monitor_primary || return
+      if is_me "$primary"; then prepare_primary; else prepare_replica; fi
+    }
+
+    write_configuration() {
+      quorum=$(sentinel "$POD_IP" primary db | field quorum)
+      if [ "$quorum" = 99 ]; then
+        quorum=$((others < 3 ? 2 : (others + 1) / 2 + 1))
+        sentinel "$POD_IP" set db quorum $quorum || return
+      fi
+      [ -n "$quorum" ] || return
+      {
+        cat /recipe/valkey.conf
+        passwords
+        [ "$quorum" -le 2 ] || echo "min-replicas-to-write $((quorum - 1))"
+        # guard.sh raises the priority and sets primaryauth.
+        echo "replica-priority 0"
+        is_me "$primary" || echo "replicaof $primary 6379"
+      } | cat > valkey.conf
+    }
+
+    trap 'exit 0' TERM
+    until find_primary && write_configuration && announce "$kind" && set_note consent none; do sleep 0.5; done
+    rm -f waiting
     sh /recipe/guard.sh "$primary" &
     exec valkey-server valkey.conf --bind "$POD_IP" --replica-announce-ip "$me"
-  promote.sh: |
-    # Lets the Sentinels promote this replica, and so gives up the writes that it lacks.
-    valkey-cli -e -h "$POD_IP" config set replica-priority 100
+  seeding.sh: |
+    # Chooses the seed: the member whose volume a new shard starts from. Each function takes the members' volume notes,
+    # which are lines of "ORDINAL KIND FINGERPRINT ORIGINAL-SHARD EPOCH FORMER-ROLE".
+
+    # The newest epoch comes first, and within it the former primary.
+    with_data() { echo "$1" | grep -E '^[0-9]+ (own|copy|dump) ' | sort -k5,5nr -k6,6 -k1,1n; }
+    best_member() { with_data "$1" | head -n 1 | cut -d' ' -f1; }
+    agree_in_column() { [ "$(with_data "$1" | cut -d' ' -f"$2" | sort -u | wc -l)" = 1 ]; }
+    same_data() { agree_in_column "$1" 3; }
+    has_last_primary() { agree_in_column "$1" 4 && with_data "$1" | head -n 1 | grep -q ' primary$'; }
+    # Without Sentinel, member 0 of a StatefulSet is its primary.
+    from_plain_stateful_set() { agree_in_column "$1" 4 && echo "$1" | grep -q '^0 copy [^ ]* unknown '; }
+
+    # missing_members NOTES ORDINALS prints those of the ordinals whose volumes are not known yet.
+    missing_members() (
+      size=$(wanted_members)
+      for ordinal in $2; do
+        [ "$ordinal" -ge "$size" ] || echo "$1" | grep -qE "^$ordinal (empty|own|copy|dump) " || printf ' %s' "$ordinal"
+      done
+    )
+    all_ordinals() { seq 0 $(($(wanted_members) - 1)); }
+
+    awaits_restore() { [ -e /restore/restore.sh ] && [ -n "${OLDER_CLAIMS:-}" ]; }
+
+    # Member 0 may have lost its volume, so it needs the answers of all running members and of all older claims.
+    may_start_empty() {
+      empty=$(count '^[0-9]+ empty ' "$1")
+      [ "$empty" -ge 2 ] && [ "$empty" = "$(addresses | wc -l)" ] && [ -z "$(missing_members "$1" "${OLDER_CLAIMS:-}")" ]
+    }
+
+    # Prints the ordinal of the seed, or nothing if no choice is safe.
+    automatic_seed() {
+      if [ -z "$(with_data "$1")" ]; then
+        if may_start_empty "$1" && ! awaits_restore; then echo 0; fi
+      elif [ -n "$(missing_members "$1" "$(all_ordinals)")" ]; then
+        # A majority cannot have missed a failover.
+        if has_last_primary "$1" && [ $((2 * $(count ' copy ' "$1"))) -gt "$(wanted_members)" ]; then best_member "$1"; fi
+      elif same_data "$1" || has_last_primary "$1" || from_plain_stateful_set "$1"; then
+        best_member "$1"
+      fi
+    }
+
+    # why_no_seed NOTES SECONDS-WAITED
+    why_no_seed() (
+      missing=$(missing_members "$1" "$(all_ordinals)") best=$(best_member "$1")
+      if [ -z "$missing" ] && [ -n "$best" ]; then
+        echo "your choice, because the volumes hold different data. Run this in the member whose data you want: $(seed_command "$best")"
+      elif [ -n "$best" ] && [ "$2" -ge 60 ]; then
+        echo "these members, whose volumes may hold newer data:$missing. To start without them: $(seed_command "$best")"
+      elif [ -z "$missing" ] && awaits_restore && [ "$2" -ge 60 ]; then
+        echo "the restore Job, because all volumes are empty. To start an empty database instead: $(seed_command 0)"
+      elif [ -z "$best" ] && awaits_restore; then
+        echo "the restore Job to fill a volume, and for that volume's member"
+      else
+        echo "the other members, whose volumes may hold data.${missing:+ These have not answered:$missing}"
+      fi
+    )
   guard.sh: |
-    # Runs beside the server, and closes two gaps of Sentinel:
+    # Runs beside the server, keeps the quorums up to date, and closes two gaps of Sentinel:
     # - Sentinel promotes replicas that have missed writes. Such a replica gets the priority 0, which means "never".
     # - A primary that returns during its failover gets writes acknowledged by the replicas that still follow it.
     #   So a replica detaches from a silent primary, and stays away until the Sentinels have decided.
     . /recipe/functions.sh
-    following=$1 priority=0 attached=no uptime=0
-    # Only changes are sent, so that the hook leave or a person can overrule the guard.
-    prioritize() { [ $priority = "$1" ] || { server "$POD_IP" config set replica-priority "$1" > /dev/null && priority=$1; }; }
-    attach() { [ $attached = yes ] || { server "$POD_IP" config set primaryauth "$VALKEYCLI_AUTH" > /dev/null && attached=yes; }; }
+    . /recipe/quorums.sh
+    following=$1 state=starting priority=0 attached=no uptime=0
+    endorsed='' disagreements=0 vote=0 settled_vote=0 preferred_since='' announced=''
+    carriage_return=$(printf '\r')
+
+    # Observations.
+
+    read_server() {
+      info=$(server "$POD_IP" info server replication 2>/dev/null) || return
+      host='' link=down silent=0 copying=0 online=0 actual_priority='' last_uptime=$uptime
+      for line in $info; do
+        line=${line%"$carriage_return"}
+        case $line in
+          master_host:*) host=${line#*:} ;;
+          master_link_status:*) link=${line#*:} ;;
+          master_last_io_seconds_ago:*) silent=${line#*:} ;;
+          master_sync_in_progress:*) copying=${line#*:} ;;
+          slave_priority:*) actual_priority=${line#*:} ;;
+          slave*state=online*) online=$((online + 1)) ;;
+          uptime_in_seconds:*) uptime=${line#*:} ;;
+        esac
+      done
+    }
+
+    # The timeout is short, because a Sentinel that hangs must not delay the fencing.
+    read_sentinel() {
+      read -r _ other_sentinels sentinel_primary primary_health sentinel_quorum <<END
+    $(opinion "$POD_IP" 0.5)
+    END
+      # No command shows the epoch of the last election in which this Sentinel has voted.
+      while read -r _ name _ value; do [ "$name" != leader-epoch ] || vote=$value; done < sentinel.conf
+      case $sentinel_primary in
+        "$following") endorsed=$following disagreements=0 ;;
+        "$me") disagreements=0 ;;
+        ?*) disagreements=$((disagreements + 1)) ;;
+      esac
+    }
+
+    sentinel_doubts() { [ "$sentinel_primary" = "$1" ] && [ "$primary_health" != healthy ]; }
+
+    # Succeeds if that member is the primary, and no failover is about to replace it.
+    confirmed() {
+      ! sentinel_doubts "$1" && leads "$1" || return
+      opinions=$(ask_all opinion)
+      latest=$(echo "$opinions" | newest)
+      case $opinions in *" $1 doubted "*) return 1 ;; esac
+      case $latest in *" $1 "*) ;; *) return 1 ;; esac
+      # A Sentinel that cannot be reached may have won this member's vote, and promoted a replica.
+      [ "$priority" = 0 ] || [ "$vote" = "$settled_vote" ] || [ "$vote" -le "${latest%% *}" ] || [ "$(count silent "$opinions")" = 0 ]
+    }
+
+    # Until then this replica may be the only one with an acknowledged write, so it must remain a candidate.
+    primary_writes_without_me() {
+      [ "$(server "$following" info replication | grep -vF "ip=$me," | grep -cE 'state=online.*lag=[01][^0-9]')" -ge "$write_quorum" ]
+    }
+
+    classify() {
+      if [ -z "$host" ]; then state=primary
+      elif [ "$host" != "$following" ]; then state=redirected
+      elif [ "$endorsed" = "$following" ] && [ $disagreements -ge 2 ]; then state=superseded
+      elif [ "$link" = up ]; then
+        if [ $state = in_sync ] && [ $((uptime - last_uptime)) -gt 10 ]; then state=thawed
+        elif [ "$silent" -lt 2 ] || leads "$following"; then state=in_sync
+        else state=primary_silent
+        fi
+      elif ! confirmed "$following"; then state=fenced
+      elif [ "$priority" = 0 ] || [ "$copying" = 1 ] || primary_writes_without_me; then state=behind
+      else state=reconnecting
+      fi
+    }
+
+    # Actions. Only changes are sent, so that the leave hook or a person can overrule the guard.
+
+    configure() { server "$POD_IP" config set "$@" > /dev/null; }
+    prioritize() { [ "$priority" = "$1" ] || { configure replica-priority "$1" && priority=$1; }; }
+    attach() { [ $attached = yes ] || { configure primaryauth "$VALKEYCLI_AUTH" && attached=yes; }; }
     detach() {
-      [ $attached = no ] || { server "$POD_IP" config set primaryauth "" > /dev/null && attached=no; }
+      [ $attached = no ] || { configure primaryauth "" && attached=no; }
       [ "$link" = down ] || server "$POD_IP" client kill type primary > /dev/null
     }
-    leads() { timeout 1 valkey-cli -h "$1" role 2>/dev/null | grep -qx master; }
-    # doubts SENTINEL PRIMARY
-    doubts() { sentinel "$1" primary db 2>/dev/null | field '\(ip\|flags\)' | grep -A1 -xF "$2" | grep -qE '_down|failover'; }
-    confirmed() {
-      ! doubts "$POD_IP" "$1" && leads "$1" || return
-      for address in $(addresses); do ! doubts "$address" "$1" || return; done
-      [ "$(primary)" = "$1" ]
-    }
-    # A failover moves only the replicas that Sentinel knew by then.
-    follow_sentinel() {
-      named=$(sentinel "$POD_IP" get-primary-addr-by-name db 2>/dev/null | head -n 1)
-      [ -n "$named" ] && [ "$named" != "$following" ] && [ "$named" != "$me" ] && confirmed "$named" || return
-      prioritize 0
-      server "$POD_IP" replicaof "$named" 6379
-    }
-    while :; do
-      pause=0.2 host='' link=down silent=0 before=$uptime
-      info=$(server "$POD_IP" info server replication 2>/dev/null) || { sleep $pause; continue; }
-      eval "$(echo "$info" | sed -nE 's/^master_host:([-.:[:alnum:]]+).*/host=\1/p; s/^master_link_status:up.*/link=up/p
-        s/^master_last_io_seconds_ago:([0-9]+).*/silent=\1/p; s/^uptime_in_seconds:([0-9]+).*/uptime=\1/p')"
-      if [ -z "$host" ]; then
-        # When a primary is demoted, its data may have diverged.
-        following=$me pause=1
-        attach; prioritize 0
-      elif [ "$host" != "$following" ]; then
-        following=$host
-        attach
-      elif [ $link = up ] && [ $priority != 0 ] && [ $((uptime - before)) -gt 10 ] && [ "${settled:-}" ]; then
+
+    act() {
+      case $state in
+        # When a primary is demoted, its data may have diverged. A person may have raised its priority before.
+        primary) is_me "$following" || priority=unknown; following=$me; attach; prioritize 0 ;;
+        # Sentinel has given this replica a new primary.
+        redirected) following=$host endorsed='' disagreements=0 settled_vote=$vote; attach ;;
+        # This replica has missed a failover, so its offset cannot be compared with those of the others.
+        superseded) prioritize 0; detach ;;
         # The node was frozen, and the link only seems to be up.
-        prioritize 0; detach
-      elif [ $link = up ]; then
-        if [ $silent -lt 2 ] || leads "$following"; then attach; prioritize 100; pause=1; else detach; fi
-      elif confirmed "$following"; then
-        prioritize 0; attach
-      else
-        detach
-      fi
-      [ -z "$host" ] || [ $((uptime / 5)) = $((before / 5)) ] || follow_sentinel
-      [ $pause = 1 ] && settled=yes || settled=''
-      if [ -n "$host" ] && [ $link = down ] && [ $priority = 0 ] && doubts "$POD_IP" "$following"; then
-        echo "waiting for the primary ${following%%.*}, which may have writes that this member lacks. $by_hand" > waiting
+        thawed) prioritize 0; detach ;;
+        in_sync) settled_vote=$vote; attach; prioritize 100 ;;
+        # A replica that has caught up since the last look may already have acknowledged writes.
+        primary_silent) detach; [ "$last_state" != behind ] || [ "$silent" -gt 5 ] || prioritize 100 ;;
+        fenced) detach ;;
+        behind) prioritize 0; attach ;;
+        reconnecting) attach ;;
+      esac
+    }
+
+    # A failover moves only the replicas that Sentinel knew and reached.
+    follow_sentinel() {
+      [ -n "$host" ] && [ $disagreements -ge 2 ] && [ -n "$sentinel_primary" ] && confirmed "$sentinel_primary" || return
+      prioritize 0
+      server "$POD_IP" replicaof "$sentinel_primary" 6379
+    }
+
+    # The switchover hook gives its candidate the priority 1. After a crash, only the offsets may decide.
+    end_preference() {
+      [ "$actual_priority" = 1 ] || { preferred_since=''; return; }
+      if [ $state != in_sync ] || [ $((uptime - ${preferred_since:=$uptime})) -ge 20 ]; then configure replica-priority "$priority"; fi
+    }
+
+    adjust_quorums() {
+      [ -n "$sentinel_quorum" ] || return 0
+      adjust_sentinel_quorum $((other_sentinels + 1)) "$sentinel_quorum" "$uptime"
+      if [ $state = primary ]; then adjust_write_quorum "$sentinel_quorum" "$online"; else adjust_write_quorum "$sentinel_quorum"; fi
+    }
+
+    report() {
+      [ $state = "$last_state" ] || echo "guard: $state"
+      if [ $state = fenced ] && [ "$actual_priority" = 0 ] && sentinel_doubts "$following"; then
+        report_waiting "the primary ${following%%.*}, which may have writes that this member lacks. If its data cannot return" \
+          "and no failover follows, run this in the member with the most data: $(seed_command "$STOWAGE_ORDINAL")"
       elif [ -e waiting ]; then
         rm waiting
       fi
-      sleep $pause
+      # The volume is no longer what the start script has announced. A restarted Sentinel has lost the note.
+      [ -n "$sentinel_primary" ] || { announced=''; return; }
+      case $state in
+        primary | in_sync) [ "$announced" ] || { set_note volume "$STOWAGE_ORDINAL,own,$POD_NAME,unknown,0,replica" && announced=yes; } ;;
+      esac
+    }
+
+    while :; do
+      last_state=$state
+      read_sentinel
+      read_server || { sleep 0.2; continue; }
+      classify
+      act
+      end_preference
+      follow_sentinel
+      adjust_quorums
+      report
+      case $state in
+        primary | in_sync) sleep 1 ;;
+        *) sleep 0.2 ;;
+      esac
     done
+  quorums.sh: |
+    # A failover needs a majority of the members, and so does a write: the primary and half of the members as replicas.
+    # Only members that have joined count, so that a pending pod blocks neither writes nor failovers.
+    write_quorum=0 lower_since=''
+
+    # wanted_quorum KNOWN-SENTINELS PRESENT-QUORUM
+    wanted_quorum() (
+      wanted=$(wanted_members) pods=$(addresses | wc -l)
+      # Sentinel also remembers members that were removed while the group was stopped.
+      limit=$((wanted > pods ? wanted : pods))
+      joined=$((($1 < limit ? $1 : limit) / 2 + 1))
+      # A Sentinel that was reset knows too few members, so only scaling in lowers the quorum.
+      kept=$(($2 < wanted / 2 + 1 ? $2 : wanted / 2 + 1))
+      majority=$((joined > kept ? joined : kept))
+      echo $((majority > 2 ? majority : 2))
+    )
+
+    # adjust_sentinel_quorum KNOWN-SENTINELS PRESENT-QUORUM NOW
+    adjust_sentinel_quorum() {
+      target=2
+      [ "$1" -le 3 ] && [ "$2" = 2 ] || target=$(wanted_quorum "$1" "$2")
+      if [ "$target" -lt "$2" ]; then
+        # While the group scales in, a reset Sentinel needs a few seconds to find the remaining members.
+        [ $(($3 - ${lower_since:=$3})) -ge 4 ] || return 0
+      fi
+      lower_since=''
+      [ "$target" = "$2" ] || sentinel "$POD_IP" set db quorum "$target" > /dev/null
+    }
+
+    # adjust_write_quorum SENTINEL-QUORUM [ONLINE-REPLICAS-OF-THIS-PRIMARY]
+    adjust_write_quorum() {
+      target=$(($1 > configured_minimum ? $1 - 1 : configured_minimum))
+      [ "$target" != "$write_quorum" ] || return 0
+      write_quorum=$(server "$POD_IP" config get min-replicas-to-write | field min-replicas-to-write)
+      # Writes continue while new members fetch their first copy.
+      if [ "$target" -gt "${write_quorum:=0}" ] && [ "${2:-$target}" -lt "$target" ]; then
+        [ "$2" -gt "$write_quorum" ] || return 0
+        target=$2
+      fi
+      server "$POD_IP" config set min-replicas-to-write "$target" > /dev/null && write_quorum=$target
+    }
+    configured_minimum=$(sed -n 's/^min-replicas-to-write  *//p' /recipe/valkey.conf | tail -n 1)
+    configured_minimum=${configured_minimum:-1}
+  diagnose.sh: |
+    # Prints the cause and its remedy if this member's volume or password keeps it from working.
+    . /recipe/functions.sh
+    if [ $(($(stat -f -c '%a * %S' .))) -lt 4194304 ]; then
+      echo "the volume of $POD_NAME is full. Raise the storage request in the group's volumeClaimTemplates"
+    elif printf '%s\n' "$VALKEYCLI_AUTH" "${OTHER_PASSWORD:-}" | grep -q "[[:blank:]\"']"; then
+      echo "the password contains a blank or a quote. Change the Secret, and delete the pod $POD_NAME"
+    elif server "$POD_IP" ping 2>&1 | grep -q WRONGPASS; then
+      echo "the containers of $POD_NAME have different passwords, because the Secret has changed. Delete the pod"
+    fi
+  seed.sh: |
+    # Makes this member the primary of a shard that waits for your choice. The shard loses the writes that this member lacks.
+    set -e
+    cd /data
+    . /recipe/functions.sh
+    . /recipe/volume.sh
+    . /recipe/seeding.sh
+    refuse() { echo "refused: $*" >&2; exit 1; }
+    other_consent() { [ "$1" = "$POD_IP" ] || get_note "$1" consent; }
+
+    notes=$(ask_all volume_note) primary=$(primary)
+    [ "$(count master "$(ask_all role 2>/dev/null)")" = 0 ] || refuse "the shard has a primary"
+    [ "$(count denied "$(ask_all opinion)")" = 0 ] || refuse "other members reject this pod's password, so the shard may have a primary"
+    [ "$(count ' seeding |^given' "$notes
+    $(ask_all other_consent)")" = 0 ] || refuse "a member is already seeding the shard"
+    [ "$(promotable_replicas)" = 0 ] || refuse "the Sentinels can already promote a replica"
+    case $(volume_kind) in
+      restoring) refuse "the restore Job has not finished" ;;
+      empty) [ -z "$(with_data "$notes")" ] || refuse "this volume is empty, and that of member $(best_member "$notes") has data" ;;
+    esac
+
+    if [ "$(role "$POD_IP" 2>/dev/null)" = slave ]; then
+      sh /recipe/promote.sh > /dev/null
+    elif [ -z "$primary" ] || is_me "$primary"; then
+      set_note consent given
+    else
+      refuse "the Sentinels can promote only a running replica. This member is $(cat waiting)"
+    fi
+    echo "$POD_NAME will become the primary"
+  promote.sh: |
+    # Lets the Sentinels promote this replica, and so gives up the writes that it lacks. Unlike seed.sh, it checks nothing.
+    valkey-cli -e -h "$POD_IP" config set replica-priority 100
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -181,6 +625,7 @@ spec:
   - {name: primary, updatePriority: 2, cardinality: One}
   - {name: replica, updatePriority: 1}
   roleProbe: {periodSeconds: 1}
+  # During an update these commands also run with the previous release's ConfigMap.
   agent:
     role:
       names: {master: primary, slave: replica}
@@ -189,12 +634,16 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
-        [ ! -s waiting ] || { cat waiting; exit 1; }
-        role=$(role "$POD_IP" | grep .)
-        set -- $(sentinel "$POD_IP" primary db | field '\(ip\|config-epoch\)')
-        # A primary that Sentinel has replaced must not report the epoch of its successor.
-        if [ "$role" = master ] && [ "${1:-}" != "$me" ]; then echo "$role"; else echo "$role ${2:-}"; fi
-    # Writes need a primary and a replica among the other members. The primary is asked, because the operator asks
+        fail() { sh /recipe/diagnose.sh 2>/dev/null | grep . || echo "$*"; exit 1; }
+        [ ! -s waiting ] || fail "$(cat waiting)"
+        role=$(role "$POD_IP" 2>/dev/null)
+        [ -n "$role" ] || fail "the server does not answer. See the log of the container valkey"
+        sentinel "$POD_IP" primary db | field '\(ip\|config-epoch\)' | {
+          read -r monitored && read -r term || term=''
+          # A primary that Sentinel has replaced must not report the epoch of its successor.
+          if [ "$role" = master ] && [ "$monitored" != "$me" ]; then echo "$role"; else echo "$role $term"; fi
+        }
+    # Writes need a primary and its write quorum among the other members. The primary is asked, because the operator asks
     # again after leave, when this member's Sentinel monitors nothing.
     preDisruption:
       command:
@@ -203,11 +652,15 @@ spec:
       - |
         . /recipe/functions.sh
         sentinel "${STOWAGE_LEADER_HOST:?no member is the primary}" ckquorum db
-        others=$(server "$STOWAGE_LEADER_HOST" info replication | grep -vF "ip=$me," | grep -cE 'state=online.*lag=[0-3][^0-9]' || true)
-        [ "$STOWAGE_LEADER_HOST" = "$me" ] || others=$((others + 1))
-        set -- $STOWAGE_PEERS
-        [ $# -ge 2 ] || [ "$STOWAGE_LEAVING" != true ] || { echo "a primary without a replica refuses writes: keep at least two members"; exit 1; }
-        [ "$others" -ge 2 ] || [ "$others" -ge $# ] || { echo "fewer than two other members are in sync"; exit 1; }
+        peers=$(echo "$STOWAGE_PEERS" | wc -w)
+        [ "$peers" -ge 2 ] || [ "$STOWAGE_LEAVING" != true ] || { echo "a primary without a replica refuses writes: keep at least two members"; exit 1; }
+        in_sync=$(server "$STOWAGE_LEADER_HOST" info replication | grep -vF "ip=$me," | grep -cE 'state=online.*lag=[0-3][^0-9]' || true)
+        [ "$STOWAGE_LEADER_HOST" = "$me" ] || in_sync=$((in_sync + 1))
+        write_quorum=$(server "$STOWAGE_LEADER_HOST" config get min-replicas-to-write | grep -x '[0-9]*')
+        needed=$((write_quorum > 1 ? write_quorum + 1 : 2))
+        # If writes need every member, as in a group of two, an update has to interrupt them.
+        [ "$STOWAGE_LEAVING" = true ] || [ "$needed" -le "$peers" ] || needed=$peers
+        [ "$in_sync" -ge "$needed" ] || { echo "fewer than $needed other members are in sync"; exit 1; }
     # COORDINATED pauses writes until the replica has them all. Another pod's Sentinel leads the failover,
     # because this pod is about to stop.
     switchover:
@@ -216,8 +669,24 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
+
+        # Sentinel promotes the replica with the lowest priority. The candidate's guard takes that priority back if the primary fails.
+        prefer_candidate() {
+          # The guard of an earlier release would not. It has left no note.
+          server "$1" -p 26379 acl getuser note-volume | grep -q ',own,' || return 0
+          ! server "$1" config get replica-priority | grep -qx 0 || { echo "${1%%.*} is not in sync"; exit 1; }
+          server "$1" config set replica-priority 1
+          # Sentinel reads the priorities every ten seconds.
+          until sentinel "$1" replicas db | field '\(ip\|slave-priority\)' | grep -A1 -xF "$1" | grep -qx 1; do
+            server "$1" config get replica-priority | grep -qx 1 || { echo "Sentinel cannot promote ${1%%.*}"; exit 1; }
+            sleep 0.5
+          done
+        }
+
         [ "$(role "$POD_IP")" = master ] || exit 0
-        sentinel "${STOWAGE_CANDIDATE_HOST:?no replica can take over}" failover db coordinated
+        : "${STOWAGE_CANDIDATE_HOST:?no replica can take over}"
+        case ${STOWAGE_OPERATION_ID:-} in */SwitchoverTo/*) prefer_candidate "$STOWAGE_CANDIDATE_HOST" ;; esac
+        sentinel "$STOWAGE_CANDIDATE_HOST" failover db coordinated
         addresses=$(addresses) resumed=''
         while sentinel "$STOWAGE_CANDIDATE_HOST" primary db | grep -q failover_in_progress; do
           case $resumed$(server "$POD_IP" info replication) in
@@ -239,17 +708,48 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
-        primary=$(primary)
-        [ "$primary" = "$me" ] && expected=master || expected="slave $primary 6379 connected"
-        server "$POD_IP" role | tr '\n' ' ' | grep -q "^$expected " || { echo "the member is not in sync with $primary"; exit 1; }
-        [ "$primary" = "$me" ] || ! server "$POD_IP" config get replica-priority | grep -qx 0 || { echo "the member cannot be promoted"; exit 1; }
-        sentinel "$POD_IP" ckquorum db
-        for address in $(addresses); do
-          known=$(for kind in primary replicas sentinels; do sentinel "$address" $kind db; done) || continue
-          # The flag master_down can outlast the outage by far.
-          usable=$(echo "$known" | field '\(ip\|flags\)' | grep -A1 -xF "$me" | grep -cxE 'master|slave|sentinel(,master_down)?' || true)
-          [ "$address" = "$POD_IP" ] || [ "$usable" = 2 ] || { echo "the Sentinel at $address does not see $me"; exit 1; }
-        done
+        cause=$(sh /recipe/diagnose.sh 2>/dev/null) || true
+        fail() { echo "${cause:-$*}"; exit 1; }
+
+        check_replica() {
+          if ! server "$POD_IP" role | tr '\n' ' ' | grep -q "^slave $primary 6379 connected "; then
+            case $(server "$primary" ping 2>&1) in
+              *WRONGPASS*) fail "the primary ${primary%%.*} rejects this member's password. Put the previous password back into the Secret" ;;
+              *PONG* | *LOADING*) fail "the member is not in sync with ${primary%%.*}" ;;
+              *) fail "the member cannot reach the primary ${primary%%.*}. Check that pod, and the network between the two" ;;
+            esac
+          fi
+          ! server "$POD_IP" config get replica-priority | grep -qx 0 || fail "the member cannot be promoted"
+        }
+
+        check_sentinels() {
+          sentinel "$POD_IP" ckquorum db > /dev/null 2>&1 || fail "the member reaches too few Sentinels for a failover. Check the network between the members"
+          for peer in $(addresses | grep -vxF "$POD_IP"); do
+            known=$(printf 'sentinel %s db\n' primary replicas sentinels | server "$peer" -p 26379 2>/dev/null) || continue
+            case $known in *config-epoch*) ;; *) continue ;; esac
+            # The flag master_down can outlast the outage by far.
+            usable=$(echo "$known" | field '\(ip\|flags\)' | grep -A1 -xF "$me" | grep -cxE 'master|slave|sentinel(,master_down)?' || true)
+            [ "$usable" = 2 ] || fail "the Sentinel at $peer does not see $me"
+          done
+        }
+
+        primary=$(primary) refusal=''
+        [ -n "$primary" ] || fail "no Sentinel knows a primary"
+        if [ "$primary" = "$me" ]; then
+          [ "$(role "$POD_IP")" = master ] || fail "the Sentinels name this member as the primary, but its server does not have that role"
+          # The server checks this command like any write, but an empty value changes nothing.
+          refusal=$(server "$POD_IP" setrange stowage:write-check 0 '' 2>&1) || true
+        else
+          check_replica
+        fi
+        # A primary that is cut off reaches no Sentinels either, but the outage is what matters to clients.
+        case $refusal in *NOREPLICAS*) ;; *) check_sentinels ;; esac
+        case $refusal in
+          *NOREPLICAS*) echo "outage: the primary refuses writes, because it reaches too few replicas. Check their pods, and the network between the members" ;;
+          *OOM*) echo "outage: the primary refuses writes, because it has reached maxmemory. Delete keys, or raise maxmemory" ;;
+          *MISCONF*) echo "outage: ${cause:-the primary cannot write to its volume. See the log of the container valkey}" ;;
+          *) [ -z "$cause" ] || echo "problem: $cause" ;;
+        esac
     # Sentinels count every member that they have ever seen. Silence the member, then reset them one by one.
     leave:
       timeoutSeconds: 120
@@ -267,14 +767,14 @@ spec:
         }
         detach
         knows() { { sentinel "$1" replicas db; sentinel "$1" sentinels db; } | grep -qxF "$STOWAGE_SUBJECT_HOST"; }
-        set -- $STOWAGE_AVAILABLE_PEER_HOSTS
+        available=$(echo "$STOWAGE_AVAILABLE_PEER_HOSTS" | wc -w)
         for peer in $STOWAGE_PEER_HOSTS; do
           while knows "$peer"; do
             # Its guard attaches the member again if the primary restarts.
             detach
             sentinel "$peer" reset db
             for count in num-other-sentinels num-slaves; do
-              until [ "$(sentinel "$peer" primary db | field $count)" -ge $(($# - 1)) ]; do sleep 0.5; done
+              until [ "$(sentinel "$peer" primary db | field $count)" -ge $((available - 1)) ]; do sleep 0.5; done
             done
           done
         done
@@ -308,6 +808,8 @@ spec:
         env: &env
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        # The members whose volumes may hold restored data.
+        - {name: OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
         - {name: VALKEYCLI_AUTH, valueFrom: {secretKeyRef: {name: valkey, key: password}}}
         # Accepted, too, while you change the password.
         - {name: OTHER_PASSWORD, valueFrom: {secretKeyRef: {name: valkey, key: other-password, optional: true}}}
@@ -322,6 +824,7 @@ spec:
         volumeMounts: &mounts
         - {name: data, mountPath: /data}
         - {name: recipe, mountPath: /recipe}
+        - {name: restore, mountPath: /restore}
       containers:
       - name: valkey
         image: *image
@@ -346,3 +849,5 @@ spec:
         volumeMounts: *mounts
       volumes:
       - {name: recipe, configMap: {name: valkey}}
+      # While the ConfigMap of backup/restore.yaml exists, an older claim that is still empty waits for the Job.
+      - {name: restore, configMap: {name: valkey-restore, optional: true}}

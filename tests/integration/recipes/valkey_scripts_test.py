@@ -1,30 +1,224 @@
 #!/usr/bin/env python3
 """The scripts of examples/valkey with scripted servers, for orders of events that a real run seldom has."""
 
-import os
-import pathlib
-import subprocess
-import tempfile
+import shlex
 import unittest
 
-import yaml
+from scripted import FULL_VOLUME, RELEASED, ScriptTest, host
 
-CONFIG_MAP, GROUP = yaml.safe_load_all(
-    (pathlib.Path(__file__).resolve().parents[3] / "examples/valkey/valkey.yaml").read_text()
-)
-# The guard has read that its server follows "old". By now $NAMED leads. The first sleep ends the guard.
-AFTER_A_FAILOVER = """
-me=self
-server() { shift; case $1 in info) printf 'uptime_in_seconds:7\\nmaster_host:old\\n' ;; replicaof) echo "$*" ;; esac; }
-sentinel() { [ "$2" != get-primary-addr-by-name ] || echo "$NAMED"; }
-timeout() { [ "$4" != "$NAMED" ] || echo master; }
-primary() { echo "$NAMED"; }
-field() { cat; }
-addresses() { :; }
-sleep() { exit 0; }
+OLD, ME, NEW = host(0), host(1), host(2)
+NO_HISTORY = " none unknown 0 replica"
+Replies = dict[str, str]  # by shell pattern for "HOST COMMAND"; the last pattern that matches wins
+
+
+def servers(*steps: Replies, members: int = 3) -> str:
+    """Each sleep of the script begins the next step, and the last one ends the script. "vote" is the epoch of a vote."""
+    cases = "".join(
+        f"{'*'.join(map(shlex.quote, f'{number} {pattern}'.split('*')))}) printf %s {shlex.quote(reply)} ;;\n"
+        for number, replies in enumerate(steps)
+        for pattern, reply in reversed(replies.items())
+    )
+    return f"""
+step=0
+reply() {{ case "$step $*" in {cases} esac; }}
+timeout() {{
+  while [ "$1" != -h ]; do shift; done; shift
+  case $* in *' set '* | *replicaof* | *client*) (shift; echo "$step $*") >> /tmp/changes ;; esac
+  reply "$@"
+}}
+addresses() {{ seq -f db-0-%g.db-0-peers.shop.svc 0 {members - 1}; }}
+sleep() {{
+  step=$((step + 1))
+  [ $step -lt {len(steps)} ] || exit 0
+  [ -z "$(reply vote)" ] || echo "sentinel leader-epoch db $(reply vote)" > sentinel.conf
+}}
 """
-# The failover has ended before the hook looks again, and has left this server with the role $ROLE.
-QUICK_FAILOVER = """
+
+
+def sentinels(primary: str, flags: str = "master", known: int = 3, quorum: int = 2, at: str = "*") -> Replies:
+    words = (
+        f"ip {primary} flags {flags} config-epoch {int(primary != OLD)} num-other-sentinels {known - 1} "
+        f"quorum {quorum} named {primary} 6379 "
+    )
+    return {f"{at} -p 26379": words.replace(" ", "\n")}
+
+
+def info(*lines: str, uptime: int = 1) -> Replies:
+    return {f"{ME} info *": "".join(f"{line}\r\n" for line in (f"uptime_in_seconds:{uptime}", *lines))}
+
+
+def replica(link: str = "up", silent: int = 0, uptime: int = 1, priority: int = 100) -> Replies:
+    link_state = f"master_link_status:{link}", f"master_last_io_seconds_ago:{silent}"
+    return sentinels(OLD) | info(f"master_host:{OLD}", *link_state, f"slave_priority:{priority}", uptime=uptime)
+
+
+def leading(primary: str, online: int = 1) -> Replies:
+    replicas = "slave0:ip=another,state=online,offset=1,lag=0,type=replica\r\n" * online
+    return {f"{primary} role": "master\n", f"{primary} info *": replicas}
+
+
+class ValkeyTest(ScriptTest):
+    system, shell = "valkey", "sh"
+
+    def guard(self, *steps: Replies, members: int = 3) -> list[str]:
+        """Returns what the guard changes in the last step."""
+        self.write("tmp/changes", "")
+        self.write("data/sentinel.conf", "")
+        self.log = self.run_script(f"sh /recipe/guard.sh {OLD}", servers(*steps, members=members))
+        changes = [line.split(" ", 1) for line in (self.root / "tmp/changes").read_text().splitlines()]
+        return [change.removeprefix("config set ").strip() for step, change in changes if int(step) == len(steps) - 1]
+
+
+class Guard(ValkeyTest):
+    def test_a_replica_that_the_failover_has_missed_follows_the_new_primary(self) -> None:
+        missed = replica("down") | sentinels(NEW) | leading(NEW)
+        self.assertEqual(self.guard(missed, missed), [f"replicaof {NEW} 6379"])
+
+    def test_a_replica_that_was_just_promoted_does_not_follow_itself(self) -> None:
+        promoted = replica("down") | sentinels(ME) | {f"{ME} role": "master\n"}
+        self.assertEqual(self.guard(promoted, promoted, promoted), [])
+
+    def test_a_replica_detaches_from_a_silent_primary_and_remains_a_candidate(self) -> None:
+        self.assertEqual(self.guard(replica(), replica(silent=2)), ["primaryauth", "client kill type primary"])
+        self.assertEqual(self.log, "guard: in_sync\nguard: primary_silent")
+
+    def test_a_replica_that_was_frozen_is_not_promoted(self) -> None:
+        self.assertIn("replica-priority 0", self.guard(replica(), replica(uptime=30)))
+
+    def test_a_replica_of_a_deposed_primary_is_not_promoted(self) -> None:
+        stale = replica() | sentinels(NEW)
+        self.assertIn("replica-priority 0", self.guard(replica(), stale, stale))
+
+    def test_a_returning_replica_remains_a_candidate_until_the_primary_writes_without_it(self) -> None:
+        cut = replica("down")
+        self.assertEqual(self.guard(replica(), cut, cut | leading(OLD, online=0)), ["primaryauth secret"])
+        self.assertEqual(self.guard(replica(), cut, cut | leading(OLD)), ["replica-priority 0", "primaryauth secret"])
+
+    def test_a_replica_stays_away_during_a_failover(self) -> None:
+        back = replica("down") | leading(OLD) | sentinels(OLD, "master,failover_in_progress", at=NEW)
+        self.assertEqual(self.guard(replica(), replica("down"), back), [])
+
+    def test_a_replica_that_has_voted_stays_away_until_it_knows_the_result(self) -> None:
+        cut, winner_lost = replica("down"), {f"{NEW} -p 26379": ""}
+        voted, back = cut | {"vote": "1"}, cut | leading(OLD)
+        self.assertEqual(self.guard(replica(), voted, back | winner_lost), [])
+        self.assertIn("primaryauth secret", self.guard(replica(), voted, back))
+        self.assertIn("primaryauth secret", self.guard(replica(), cut, back | winner_lost))
+
+    def test_the_candidate_of_a_switchover_is_not_preferred_after_a_crash(self) -> None:
+        self.assertEqual(self.guard(replica(), replica(priority=1)), [])
+        self.assertIn("replica-priority 100", self.guard(replica(), replica("down", priority=1)))
+
+
+class Quorums(ValkeyTest):
+    def test_sentinels_quorum_is_a_majority_of_the_members_that_have_joined(self) -> None:
+        for situation, wanted, pods, known, present, expected in (
+            ("new pods are pending", 5, 3, 3, 2, 2),
+            ("a fourth member has joined", 5, 4, 4, 2, 3),
+            ("a Sentinel was reset", 5, 5, 1, 3, 3),
+            ("pods are lost", 5, 2, 5, 3, 3),
+            ("no member has left yet", 3, 5, 5, 3, 3),
+            ("two members have left", 3, 4, 3, 3, 2),
+            ("a Sentinel remembers former members", 3, 3, 5, 2, 2),
+        ):
+            with self.subTest(situation):
+                self.write("pod/replicas", str(wanted))
+                script = f". /recipe/functions.sh; . /recipe/quorums.sh; wanted_quorum {known} {present}"
+                self.assertEqual(self.run_script(script, servers({}, members=pods)), str(expected))
+
+    def test_the_write_quorum_rises_as_the_new_replicas_come_online(self) -> None:
+        self.write("pod/replicas", "7")
+        for online, expected in ((0, []), (2, ["min-replicas-to-write 2"]), (6, ["min-replicas-to-write 3"])):
+            state = sentinels(ME, known=7, quorum=4) | leading(ME, online)
+            changes = self.guard(state | {"* config get *": "min-replicas-to-write\n1\n"}, members=7)
+            self.assertEqual([change for change in changes if "min-replicas" in change], expected)
+
+    def test_a_disruption_must_leave_the_write_quorum(self) -> None:
+        self.variables |= {"STOWAGE_LEADER_HOST": OLD, "STOWAGE_PEERS": "a b c d", "STOWAGE_LEAVING": "false"}
+        for online, status in ((1, 1), (2, 0)):
+            state = leading(OLD, online) | {"* config get *": "min-replicas-to-write\n2\n"}
+            self.run_script(self.hook("preDisruption"), servers(state), status)
+
+
+class Seeding(ValkeyTest):
+    def seed(self, *notes: str, **variables: str) -> str:
+        lines = "\n".join(f"{at} {note if ' ' in note else note + NO_HISTORY}" for at, note in enumerate(notes))
+        script = f". /recipe/functions.sh; . /recipe/seeding.sh; automatic_seed '{lines}'"
+        return self.run_script(script, servers({}, members=len(notes)), **variables)
+
+    def test_an_empty_database_starts_only_if_no_volume_can_have_data(self) -> None:
+        self.assertEqual(self.seed("empty", "empty"), "0")
+        self.assertEqual(self.seed("empty", "empty", "empty", OLDER_CLAIMS="0 2"), "0")
+        self.assertEqual(self.seed("empty", "empty", OLDER_CLAIMS="2"), "")
+        self.assertEqual(self.seed("empty", "empty", "restoring"), "")
+        self.write("restore/restore.sh", "")
+        self.assertEqual(self.seed("empty", "empty", "empty", OLDER_CLAIMS="0"), "")
+
+    def test_a_copy_starts_by_itself_only_if_the_choice_is_safe(self) -> None:
+        for expected, *notes in (
+            ("2", "empty", "empty", "dump a unknown 0 replica"),
+            ("", "empty", "copy a x 1 primary"),
+            ("0", "copy a x 1 replica", "copy a x 1 replica", "copy a x 1 replica"),
+            ("2", "copy a x 9 primary", "copy b x 10 replica", "copy c x 10 primary"),
+            ("1", "copy a x 1 replica", "copy b x 1 primary"),
+            ("", "copy a x 1 primary", "copy b x 2 replica", "empty"),
+            ("", "copy a x 1 primary", "copy b y 1 replica", "empty"),
+            ("", "dump a unknown 0 replica", "dump b unknown 0 replica", "empty"),
+            ("0", "copy a unknown 0 replica", "copy b unknown 0 replica", "empty"),
+        ):
+            with self.subTest(notes):
+                self.assertEqual(self.seed(*notes), expected)
+
+    def test_only_a_members_own_sentinel_state_is_used(self) -> None:
+        start = "set -e\n" + self.scripts["start-sentinel.sh"].replace("exec valkey-server", ":")
+        for owner, kept in ((ME, True), ("db-0-1.old.shop.svc", True), (host(1, "prod"), False), (OLD, False)):
+            with self.subTest(owner):
+                state = f'sentinel announce-ip "{owner}"\nsentinel monitor db {owner} 6379 2\n'
+                self.write("data/sentinel.conf", state + "user note-consent off ~given\n")
+                self.run_script(start)
+                configuration = (self.data / "sentinel.conf").read_text()
+                self.assertEqual("sentinel monitor" in configuration, kept)
+                self.assertNotIn("consent", configuration)
+
+    def test_consent_is_refused_where_it_would_lose_data(self) -> None:
+        for state, reason in (
+            (leading(NEW), "has a primary"),
+            ({f"{NEW} * note-consent": "~given\n"}, "already seeding"),
+            ({f"{NEW} * note-volume": "~2,dump,a,unknown,0,replica\n"}, "that of member 2 has data"),
+        ):
+            self.assertIn(reason, self.run_script("sh /recipe/seed.sh", servers(state), status=1))
+
+
+class Reports(ValkeyTest):
+    PRIMARY = sentinels(ME, at=ME) | leading(ME)
+
+    def test_refused_writes_are_an_outage(self) -> None:
+        for error, expected in (("0", "^$"), ("NOREPLICAS", "^outage: .*replicas"), ("OOM", "^outage: .*maxmemory")):
+            state = self.PRIMARY | {"* setrange *": error}
+            self.assertRegex(self.run_script(self.hook("postRestart"), servers(state)), expected)
+
+    def test_a_full_volume_is_named(self) -> None:
+        self.assertIn("db-0-1 is full", self.run_script(self.hook("role"), servers({}) + FULL_VOLUME, status=1))
+        output = self.run_script(self.hook("postRestart"), servers(self.PRIMARY) + FULL_VOLUME)
+        self.assertRegex(output, "^problem: .* is full")
+
+    def test_a_wrong_password_is_named(self) -> None:
+        state = {"* -p 26379": "WRONGPASS", f"{ME} -p 26379": "ERR No such master"}
+        self.run_script("sh -e /recipe/start-valkey.sh", servers(state))
+        self.assertIn("reject this pod's password", self.run_script(self.hook("role"), servers({}), status=1))
+
+    def test_hooks_and_scripts_of_different_releases_work_together(self) -> None:
+        config_map, group = self.recipe(RELEASED)
+        state = servers(self.PRIMARY | {f"{ME} * primary db": f"ip\n{ME}\nconfig-epoch\n1\n"})
+        for scripts, agent in ((config_map["data"], self.agent), (self.scripts, group["spec"]["agent"])):
+            self.scripts, self.agent = scripts, agent
+            self.assertEqual(self.run_script(self.hook("role"), state), "master 1")
+            self.assertEqual(self.run_script(self.hook("postRestart"), f"{state}addresses() {{ echo {ME}; }}\n"), "")
+
+
+class Switchover(ValkeyTest):
+    # The failover has ended before the hook looks again, and has left this server with the role $ROLE.
+    QUICK_FAILOVER = """
 now=master
 role() { echo $now; }
 sentinel() { [ "$2" != failover ] || now=$ROLE; }
@@ -32,46 +226,16 @@ server() { shift; echo "$*"; }
 addresses() { :; }
 """
 
+    def switchover_that_leaves(self, role: str, status: int) -> str:
+        return self.run_script(
+            self.hook("switchover"), self.QUICK_FAILOVER, status, STOWAGE_CANDIDATE_HOST=NEW, ROLE=role
+        )
 
-def output(script: str, servers: str, **variables: str) -> str:
-    with tempfile.TemporaryDirectory() as folder:
-        return subprocess.run(
-            ["sh", "-c", script.replace(". /recipe/functions.sh", servers), "-", "old"],
-            env=os.environ | variables,
-            cwd=folder,
-            text=True,
-            capture_output=True,
-            check=True,
-            timeout=60,
-        ).stdout
-
-
-def commands_if_sentinels_name(primary: str) -> str:
-    return output(CONFIG_MAP["data"]["guard.sh"], AFTER_A_FAILOVER, NAMED=primary)
-
-
-def switchover_that_leaves(role: str) -> str:
-    return output(
-        GROUP["spec"]["agent"]["switchover"]["command"][-1], QUICK_FAILOVER, STOWAGE_CANDIDATE_HOST="new", ROLE=role
-    )
-
-
-class Guard(unittest.TestCase):
-    def test_a_replica_that_the_failover_has_missed_follows_the_new_primary(self) -> None:
-        self.assertEqual(commands_if_sentinels_name("new"), "replicaof new 6379\n")
-
-    def test_a_replica_that_was_just_promoted_does_not_follow_itself(self) -> None:
-        self.assertEqual(commands_if_sentinels_name("self"), "")
-
-
-class Switchover(unittest.TestCase):
     def test_the_old_primary_does_not_stay_paused(self) -> None:
-        self.assertEqual(switchover_that_leaves("slave"), "client unpause\n")
+        self.assertEqual(self.switchover_that_leaves("slave", 0), "client unpause")
 
     def test_a_primary_that_has_not_stepped_down_keeps_its_pause(self) -> None:
-        with self.assertRaises(subprocess.CalledProcessError) as failure:
-            switchover_that_leaves("master")
-        self.assertEqual(failure.exception.stdout, "Sentinel gave up the failover\n")
+        self.assertEqual(self.switchover_that_leaves("master", 1), "Sentinel gave up the failover")
 
 
 if __name__ == "__main__":

@@ -1,0 +1,154 @@
+# Generated from examples/valkey/src/backup/cronjob.yaml.in by scripts/recipes.py.
+# Optional: dumps the group every night. The claim has no owner, so the dumps outlive the group.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: valkey-backups}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 10Gi}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: valkey-backup}
+data:
+  dumps.sh: |
+    # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+
+    dump_error() {
+      printf 'error: %s\n' "$*" >&2
+      exit 1
+    }
+
+    # list_dumps SUFFIX prints the names of the complete dumps, newest first. Files with other names are left alone.
+    list_dumps() (
+      for path in "$BACKUP_DIR"/[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z."$1"; do
+        [ ! -f "$path" ] || echo "${path##*/}"
+      done | sort -r
+    )
+
+    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
+    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    take_dump() (
+      set -e
+      case ${KEEP:-} in
+        '' | 0* | *[!0-9]* | ??????*) dump_error "KEEP must be a number from 1 to 99999, but it is \"${KEEP:-}\"" ;;
+      esac
+      [ -d "${BACKUP_DIR:-}" ] || dump_error "BACKUP_DIR must be a directory, but it is \"${BACKUP_DIR:-}\""
+      # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+      exec 9>> "$BACKUP_DIR/.lock"
+      flock 9
+      partial=$BACKUP_DIR/.partial
+      rm -rf "$partial"
+      trap 'rm -rf "$partial"' EXIT
+      mkdir "$partial"
+
+      while name=$(date -u +%Y%m%dT%H%M%SZ).$1 && [ -e "$BACKUP_DIR/$name" ]; do sleep 1; done
+      ("$2" "$partial/$name") 9>&-
+      [ -s "$partial/$name" ] || dump_error "the dump is empty"
+      sync "$partial/$name"
+      mv "$partial/$name" "$BACKUP_DIR/$name"
+      sync "$BACKUP_DIR"
+      echo "wrote $name"
+
+      # The new dump is always kept, even if a wrong clock has given later names to older dumps.
+      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm "$BACKUP_DIR/$old"
+        echo "deleted $old"
+      done
+    )
+
+    # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
+    chosen_dump() (
+      name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
+      [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
+      path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
+      if [ ! -f "$path" ] || [ ! -s "$path" ]; then
+        dump_error "$path is missing or empty. The dumps are: $(list_dumps "$1" | tr '\n' ' ')"
+      fi
+      printf '%s\n' "$path"
+    )
+  backup.sh: |
+    # Writes a dump that has every write which the primary had when the Job started.
+    set -e
+    . /scripts/dumps.sh
+
+    ask() { timeout 10 valkey-cli -h "$@" 2>&1 | tr -d '\r'; }
+    value() { echo "$2" | sed -n "s/^$1://p"; }
+
+    has_caught_up() {
+      state=$(ask "$1" info replication)
+      [ "$(value master_link_status "$state")" = up ] && [ "$(value master_replid "$state")" = "$(value master_replid "$primary")" ] &&
+        [ "$(value slave_repl_offset "$state")" -ge "$(value master_repl_offset "$primary")" ]
+    }
+
+    # A replica is preferred, because the Sentinels would remember a client that copies from the primary as a replica.
+    choose_source() {
+      for replica in $(echo "$primary" | sed -n 's/^slave[0-9]*:ip=\([^,]*\),port=6379,state=online.*/\1/p'); do
+        if has_caught_up "$replica"; then echo "$replica"; return; fi
+      done
+      echo "$PRIMARY_SERVICE"
+    }
+
+    dump() {
+      primary=$(ask "$PRIMARY_SERVICE" info replication keyspace)
+      [ "$(value role "$primary")" = master ] || dump_error "$PRIMARY_SERVICE does not answer as the primary: $(echo "$primary" | head -n 2)"
+      ask "$PRIMARY_SERVICE" -p 26379 sentinel ckquorum db | grep -q '^OK' ||
+        dump_error "the primary reaches too few members, so another one may have replaced it"
+      # The dumps of a group that was recreated without its data must not displace the good ones.
+      [ -n "$(value 'db[0-9]*' "$primary")" ] || [ -z "$(list_dumps rdb)" ] || dump_error "the database is empty, so the older dumps are kept"
+      valkey-cli -e -h "$(choose_source)" --rdb "$1"
+      valkey-check-rdb "$1"
+    }
+
+    take_dump rdb dump
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: valkey-backup
+  labels: {stowage.dev/backup-of: valkey}
+spec:
+  schedule: "0 2 * * *"
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 43200
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: 3600
+      template:
+        metadata:
+          # network-policy.yaml admits clients with this label.
+          labels: {valkey-client: "true"}
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 999
+            runAsGroup: 999
+            fsGroup: 999
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: {type: RuntimeDefault}
+          containers:
+          - name: backup
+            image: valkey/valkey:9.1.0
+            command: [sh, /scripts/backup.sh]
+            env:
+            # The number of dumps to keep.
+            - {name: KEEP, value: "7"}
+            - {name: PRIMARY_SERVICE, value: valkey-0-primary}
+            - {name: VALKEYCLI_AUTH, valueFrom: {secretKeyRef: {name: valkey, key: password}}}
+            - {name: BACKUP_DIR, value: /backups}
+            resources:
+              requests: {cpu: 100m, memory: 256Mi}
+            terminationMessagePolicy: FallbackToLogsOnError
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities: {drop: [ALL]}
+            volumeMounts:
+            - {name: backups, mountPath: /backups}
+            - {name: scripts, mountPath: /scripts}
+          volumes:
+          - {name: backups, persistentVolumeClaim: {claimName: valkey-backups}}
+          - {name: scripts, configMap: {name: valkey-backup}}

@@ -1,0 +1,40 @@
+#!/bin/sh
+# Starts Sentinel, which keeps its state in sentinel.conf.
+# shellcheck source=examples/valkey/src/functions.sh
+. /recipe/functions.sh
+# shellcheck source=examples/valkey/src/volume.sh
+. /recipe/volume.sh
+
+# A copied volume must not contact the original's members, or use the id of one of them.
+drop_foreign_identity() {
+  case $(setting sentinel.conf announce-ip) in
+    # The name of the Service may change in a migration from a StatefulSet.
+    "$POD_NAME".*."$STOWAGE_NAMESPACE".svc) return ;;
+  esac
+  rm -f waiting
+  if [ -e copied-from ]; then rm -f sentinel.conf
+  elif [ -e sentinel.conf ]; then mv sentinel.conf copied-from
+  elif has_log; then touch copied-from
+  fi
+}
+
+configuration() {
+  if [ -s sentinel.conf ]; then
+    # The passwords may have changed since the last start.
+    sed -E "/^(requirepass|user default|user note-[a-z]+|sentinel auth-pass) /d; s/\.[^ .]+\.[^ .]+\.svc/.$domain/" sentinel.conf
+    ! grep -q '^sentinel monitor' sentinel.conf || echo "sentinel auth-pass db $VALKEYCLI_AUTH"
+  else
+    echo "sentinel myid $(echo "$me" | sha1sum | cut -c1-40)"
+    echo "sentinel resolve-hostnames yes"
+    echo "sentinel announce-hostnames yes"
+    echo "sentinel announce-ip $me"
+  fi
+  passwords
+}
+
+# A sidecar that exits would keep the agent from starting, and so from reporting a full volume.
+trap 'exit 0' TERM
+until drop_foreign_identity && configuration | cat > sentinel.next; do sleep 5; done
+sync sentinel.next
+mv sentinel.next sentinel.conf
+exec valkey-server sentinel.conf --sentinel --bind "$POD_IP"

@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""What only the Valkey recipe does, with real servers.
+
+tests/integration/recipes/valkey_test.py BUILD [unittest's arguments]
+"""
+
+import contextlib
+import json
+import pathlib
+import re
+import sys
+import tempfile
+import unittest
+
+sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
+import volumes
+from api_server import wait_for
+from cluster import Object
+from workloads import PATIENCE, Group, clients_of, create_all, open_cluster
+
+BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
+
+
+def call(group: Group, pod: Object, *words: object, port: int = 6379) -> list:
+    with contextlib.closing(group.client(pod["status"]["podIP"], 60)) as connection:
+        connection.line.port = port
+        return connection.call(*words)
+
+
+def quorums(group: Group, pod: Object) -> tuple[int, int]:
+    state = call(group, pod, "SENTINEL", "PRIMARY", "db", port=26379)
+    return int(call(group, pod, "CONFIG", "GET", "min-replicas-to-write")[1]), int(state[state.index(b"quorum") + 1])
+
+
+def await_status(group: Group, pattern: str) -> str:
+    return wait_for(pattern, lambda: re.search(pattern, json.dumps(group.read().get("status"))), PATIENCE, 1)[0]
+
+
+class Valkey(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.cluster = open_cluster(cls.enterClassContext(contextlib.ExitStack()), BUILD, systems=["valkey"])
+        cls.group = Group(cls.cluster, "valkey")
+        create_all([cls.group])
+
+    def dump_with(self, number: int) -> pathlib.Path:
+        primary, folder = self.group.members()[0], pathlib.Path(tempfile.mkdtemp(dir=self.cluster.folder))
+        call(self.group, primary, "SADD", "numbers", number)
+        call(self.group, primary, "SAVE")
+        _, volume = self.cluster.volume(self.group.namespace, f"data-{primary['metadata']['name']}")
+        (volume / "dump.rdb").rename(folder / "dump.rdb")
+        return folder
+
+    def restore(self, group: Group, folders: list[pathlib.Path]) -> None:
+        for ordinal, folder in enumerate(folders):
+            self.cluster.apply(group.namespace, volumes.restored(group, ordinal, folder))
+        group.submit()
+
+    def test_a_second_group_in_the_namespace_serves_the_dump_that_a_person_chooses(self) -> None:
+        second = Group(self.cluster, "valkey", "staging")
+        older, newer = self.dump_with(-10), self.dump_with(-11)
+        self.restore(second, [newer, older])
+        command = await_status(second, r"kubectl exec staging-0-0 .*?seed\.sh").replace("-0-0", "-0-1")
+        self.cluster.shell(command)
+        second.await_rest()
+        self.assertEqual(second.writer.read() & {-10, -11}, {-10})
+        self.assertEqual(self.group.writer.read() & {-10, -11}, {-10, -11})
+        _, volume = self.cluster.volume(second.namespace, "data-staging-0-0")
+        self.assertEqual(next(volume.glob("set-aside/*/dump.rdb")).read_bytes(), (newer / "dump.rdb").read_bytes())
+        with self.assertRaisesRegex(AssertionError, "the shard has a primary"):
+            self.cluster.shell(command)
+        second.delete()
+
+    def test_one_snapshot_of_a_replica_in_all_volumes(self) -> None:
+        primary, replica, _ = self.group.members()
+        call(self.group, primary, "SADD", "numbers", -20)
+        wait_for("the replica has the write", lambda: call(self.group, replica, "SISMEMBER", "numbers", -20))
+        snapshot = volumes.snapshot(self.group, replica)
+        self.group.delete()
+        self.restore(self.group, [snapshot] * 3)
+        self.group.await_rest()
+        self.assertIn(-20, self.group.writer.read())
+
+    def test_quorums_follow_the_number_of_members(self) -> None:
+        def await_quorums(*expected: int) -> None:
+            wait_for(str(expected), lambda: {quorums(self.group, pod) for pod in self.group.pods()} == {expected})
+
+        with clients_of(self.group) as writers:
+            self.group.scale(5)
+            await_quorums(2, 3)
+            self.group.scale(3)
+            await_quorums(1, 2)
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
+
+    def test_reaching_maxmemory_is_an_outage(self) -> None:
+        primary = self.group.members()[0]
+        call(self.group, primary, "CONFIG", "SET", "maxmemory", 1)
+        await_status(self.group, "has reached maxmemory")
+        self.assertEqual(self.group.conditions()["Available"]["reason"], "WritesFail")
+        call(self.group, primary, "CONFIG", "SET", "maxmemory", 0)
+        wait_for("the outage ends", lambda: self.group.conditions()["Available"]["status"] == "True", PATIENCE, 1)
+
+    def test_the_status_names_a_changed_password(self) -> None:
+        delete = "delete", "pod", self.group.members()[-1]["metadata"]["name"], "-n", self.group.namespace
+        self.group.set_secret({"password": "changed"})
+        self.cluster.kubectl(*delete)
+        await_status(self.group, "reject this pod's password")
+        self.group.set_secret({"password": self.group.password})
+        self.cluster.kubectl(*delete)
+        self.group.await_rest()
+
+
+if __name__ == "__main__":
+    unittest.main(failfast=True)
