@@ -12,10 +12,12 @@ spec:
     - podSelector:
         matchLabels: {zookeeper-client: "true"}
     ports: [{port: 2181}]
-  # The other members.
+  # The other members, and the backup Job, which follows the leader without a vote.
   - from:
     - podSelector:
         matchLabels: {stowage.dev/group: zookeeper}
+    - podSelector:
+        matchLabels: {zookeeper-backup: "true"}
     ports: [{port: 2181}, {port: 2888}, {port: 3888}]
   # The operator calls the agents. Change the namespace if you installed Stowage elsewhere.
   - from:

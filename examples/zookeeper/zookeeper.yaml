@@ -1,3 +1,4 @@
+# Generated from examples/zookeeper/src/zookeeper.yaml.in by scripts/recipes.py.
 # A ZooKeeper ensemble of three members that can grow and shrink. See README.md.
 apiVersion: v1
 kind: ConfigMap
@@ -14,50 +15,361 @@ data:
     admin.enableServer=false
     4lw.commands.whitelist=conf,mntr,srvr
   functions.sh: |
+    # Queries of the members of this shard. The hooks of earlier releases use these functions, too.
     domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
-    # entry ORDINAL: the member's line in the configuration.
-    entry() { local host=${POD_NAME%-*}-$1.$domain; echo "server.$(($1 + 1))=$host:2888:3888:participant;$host:2181"; }
+    my_id=$((STOWAGE_ORDINAL + 1))
+
+    host_of() { echo "${POD_NAME%-*}-$1.$domain"; }
+    # entry ORDINAL prints the member's line in the configuration.
+    entry() { local host; host=$(host_of "$1"); echo "server.$(($1 + 1))=$host:2888:3888:participant;$host:2181"; }
+    lists_me() { grep -q "^server\.$my_id=" <<< "$1"; }
+    # Pods of earlier releases lack the file.
+    wanted_members() { grep -s . /pod/replicas || echo 3; }
+    # count PATTERN TEXT prints the number of matching lines.
+    count() { grep -cE "$1" <<< "$2" || true; }
+
     ask() { timeout 2 bash -c 'exec 3<>"/dev/tcp/$0/2181" && echo "$1" >&3 && cat <&3' "$1" "$2" 2>/dev/null; }
     in_sync() { ask "$1" mntr | grep -q '^zk_peer_state.*broadcast$'; }
     leader() {
+      local address
       for address in $(getent ahosts "$domain" | cut -d' ' -f1 | sort -u); do
         if ask "$address" srvr | grep -qx 'Mode: leader'; then echo "$address"; return; fi
       done
       echo "no member leads" >&2; return 1
     }
-    # Ask the leader: a member that has not joined yet also lists itself.
+    # The leader is asked, because a member that has not joined yet also lists itself.
     voters() { local at; at=$(leader) && ask "$at" conf | grep '^server\..*:participant'; }
+
     # zkCli.sh reports no failure of a command from its input, so callers check the result.
     reconfig() {
-      local at; at=$(leader)
+      local at output
+      at=$(leader) || return
       [[ $at != *:* ]] || at=[$at]:2181
-      printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | zkCli.sh -server "$at" 2>&1 | grep -vE 'INFO|Watch|WATCH|Exiting|^$' | tail -n 5
+      output=$(printf 'addauth digest super:%s\nreconfig %s\nquit\n' "$PASSWORD" "$*" | zkCli.sh -server "$at" 2>&1) || true
+      if grep -qE 'Insufficient permission|Authentication is not valid' <<< "$output"; then
+        echo "the leader rejects this pod's password. After a change of the Secret, restart the group"
+      else
+        grep -vE 'INFO|Watch|WATCH|Exiting|^$' <<< "$output" | tail -n 5
+      fi
+    }
+
+    # Prints a line for each member: "ORDINAL KIND ORIGIN POSITION CONSENT" if it waits in its start script,
+    # and otherwise "ORDINAL serving", "ORDINAL electing" or "ORDINAL silent".
+    survey() (
+      for ordinal in $(seq 0 $(($(wanted_members) - 1))); do
+        {
+          reply=$(ask "$(host_of "$ordinal")" srvr) || true
+          case $reply in
+            'Waiting: '*) echo "$ordinal ${reply#* }" ;;
+            *'Mode: '*) echo "$ordinal serving" ;;
+            '') echo "$ordinal silent" ;;
+            *) echo "$ordinal electing" ;;
+          esac
+        } &
+      done | sort -n
+    )
+
+    # Prints the cause and its remedy, or fails if the volume has free space.
+    full_volume() {
+      (($(stat -f -c '%a * %S' /data) < 4194304)) &&
+        echo "the volume of $POD_NAME is full. Raise the storage request in the group's volumeClaimTemplates"
+    }
+  tools.sh: |
+    # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
+    zookeeper_tool() (
+      set +eu
+      ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
+      . "$ZOOBINDIR/zkEnv.sh"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+    )
+
+    # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
+    count_nodes() (
+      set -o pipefail
+      zookeeper_tool SnapshotFormatter "$1" | sed -nE '\,^/zookeeper(/|$),d; \,^/.,p' | wc -l
+    )
+  volume.sh: |
+    # What the volume holds. The host names in its configuration tell whose volume it is.
+
+    # ZooKeeper keeps the members in a file that it names in zoo.cfg.
+    members_file() { grep -s '^dynamicConfigFile=' /data/conf/zoo.cfg | cut -d= -f2; }
+    # configured_host ID-PATTERN
+    configured_host() { grep -s -m1 "^server\.$1=" "$(members_file)" | cut -d= -f2 | cut -d: -f1; }
+    resolves_to_me() { getent ahosts "$1" | grep -q "^$POD_IP "; }
+
+    is_own_volume() {
+      local host
+      host=$(configured_host $((STOWAGE_ORDINAL + 1)))
+      # After a migration from a StatefulSet, the configuration may have another name of this pod.
+      [[ $host == "$(host_of "$STOWAGE_ORDINAL")" ]] || { [[ $host == "$POD_NAME".* ]] && resolves_to_me "$host"; }
+    }
+
+    volume_kind() {
+      if [[ -e /data/restoring ]]; then echo restoring
+      elif compgen -G '/data/version-2/snapshot.*' > /dev/null || compgen -G '/data/version-2/log.*' > /dev/null; then echo data
+      else echo empty
+      fi
+    }
+
+    # Pads hexadecimal numbers, so that they can be sorted as text.
+    padded() { sed -E 's/^/0000000000000000/; s/.*(.{16})$/\1/'; }
+    # The names of snapshots and logs contain a transaction id.
+    file_ids() { compgen -G "/data/version-2/$1.*" | cut -d. -f2 | grep -xE '[0-9a-f]+' | padded | sort; }
+
+    # The newest log may still be empty, and then the one before it counts.
+    last_logged_id() {
+      local id
+      for id in $(file_ids log | tac); do
+        zookeeper_tool persistence.TxnLogToolkit "/data/version-2/log.$(printf %x "0x$id")" 2>/dev/null |
+          grep -aoE '^[^x]* session 0x[0-9a-f]+ cxid 0x[0-9a-f]+ zxid 0x[0-9a-f]+' | tail -n 1 | sed 's/.*0x//' | padded | grep . && return
+      done
+    }
+
+    # Prints "ORIGIN POSITION". Of two volumes with the same origin, ZooKeeper would elect the one with the higher position.
+    volume_history() {
+      local host epoch last
+      host=$(configured_host '[0-9]*')
+      epoch=$(grep -sx '[0-9]*' /data/version-2/currentEpoch) || true
+      last=$({ file_ids snapshot; last_logged_id; } | sort | tail -n 1)
+      # Two dumps may come from different ensembles.
+      [[ -n $host ]] || { [[ -e /data/myid ]] && host=unknown; } || host=dump-$last
+      printf '%s %08x-%s\n' "${host#*.}" "${epoch:-0}" "$last"
+    }
+
+    # set_aside NAME... moves files of /data out of ZooKeeper's sight.
+    set_aside() {
+      local aside name
+      aside=/data/set-aside/$(date -u +%Y%m%dT%H%M%SZ)
+      for name; do
+        [[ -e /data/$name ]] || continue
+        rmdir "/data/$name" 2>/dev/null || { mkdir -p "$aside" && mv -v "/data/$name" "$aside"; }
+      done
     }
   start.sh: |
+    # Starts ZooKeeper. A member without data of its own must not vote before a leader is elected, because it could elect
+    # one that lacks writes. So it waits until it can join a leader, seed an ensemble, or bootstrap an empty one.
     . /recipe/functions.sh
+    . /recipe/tools.sh
+    . /recipe/volume.sh
+    . /recipe/seeding.sh
+    kind='' history='' seeding='' data_seen='' waiting_since=$SECONDS
+
+    # The role hook reports this file, so the group's conditions show it.
+    report_waiting() { [[ $(cat /tmp/waiting 2>/dev/null) == "waiting for $*" ]] || echo "waiting for $*" | tee /tmp/waiting; }
+
+    announce() {
+      local consent=-
+      if [[ $kind != "$(volume_kind)" ]]; then kind=$(volume_kind) history=$(volume_history) seeding=''; fi
+      [[ ! -e /tmp/consent ]] || consent=consent
+      echo "Waiting: ${seeding:-$kind} $history $consent" > /tmp/announcement.next
+      mv /tmp/announcement.next /tmp/announcement
+    }
+
+    # The join hook writes /data/bootstrap if the ensemble has never served.
+    may_bootstrap() {
+      [[ -e /data/bootstrap && $kind == empty && -z $data_seen ]] && ((STOWAGE_ORDINAL < 3)) && older_claims_have_answered "$1"
+    }
+
+    # The seed first announces itself. It starts when the others have seen that, and none of them can choose another seed.
+    may_seed() {
+      local seed
+      seed=$(choose_seed "$1")
+      if [[ -n $(ordinals seeding "$1") ]]; then rm -f /tmp/consent; waiting_since=$SECONDS; fi
+      [[ $seed == "$STOWAGE_ORDINAL" ]] || { seeding=''; return 1; }
+      seeding=seeding
+      [[ $(ordinals seeding "$1") == "$STOWAGE_ORDINAL" && $(count ' consent$' "$1") == 0 ]]
+    }
+
+    # Sets $way to join, seed or bootstrap, and $known to the voters that the member starts with.
+    choose_way() {
+      local members
+      announce
+      if [[ $kind != restoring ]] && known=$(voters 2>/dev/null); then way='join'; return; fi
+      members=$(survey)
+      [[ -z $(ordinals 'data|seeding|restoring' "$members") ]] || data_seen=yes
+      if may_seed "$members"; then way=seed known=''; return; fi
+      if [[ -z $seeding ]] && may_bootstrap "$members"; then way=bootstrap known=$(entry 0; entry 1; entry 2); return; fi
+      report_waiting "$(why_no_seed "$members" $((SECONDS - waiting_since)))"
+      return 1
+    }
+
+    # A member that was migrated from a StatefulSet is a voter with data, but lacks this recipe's configuration.
+    is_migrated() { [[ -z $(members_file) ]] && grep -qsx "$my_id" /data/myid && lists_me "$known"; }
+
+    configure_new_member() {
+      rm -f /tmp/announcement
+      perl /recipe/announce.pl &
+      local announcer=$!
+      until choose_way; do sleep 1; done
+      kill "$announcer" || true
+      echo "this member will $way the ensemble"
+      [[ $way != join ]] || is_migrated || set_aside version-2
+      set_aside conf
+      mkdir -p /data/conf /data/version-2
+      [[ $way != join ]] || lists_me "$known" || echo "the member is not a voter yet" > /data/conf/joining
+      { grep -v "^server\.$my_id=" <<< "$known" || true; entry "$STOWAGE_ORDINAL"; } > /data/conf/first.dynamic
+    }
+
+    # The member has left, or the ensemble was seeded again without it. In both cases its log may have diverged.
+    is_excluded() { known=$(voters 2>/dev/null) && ! lists_me "$known"; }
+
+    trap 'exit 0' TERM
     # ZooKeeper listens on the address of its name.
-    until getent ahosts "$POD_NAME.$domain" | grep -q "^$POD_IP "; do echo "waiting for DNS"; sleep 1; done
-    mkdir -p /data/conf
-    echo $((STOWAGE_ORDINAL + 1)) > /data/myid
-    # ZooKeeper keeps the members in a file that it names in zoo.cfg.
-    if ! members=$(grep -s '^dynamicConfigFile=' /data/conf/zoo.cfg); then
-      # A member that has lost its volume must not vote before a leader is elected: it could elect one that lacks writes.
-      # The hook join writes /data/bootstrap if the ensemble has never served.
-      until known=$(voters); do
-        if [ "$STOWAGE_ORDINAL" -lt 3 ] && [ -e /data/bootstrap ]; then known=$(entry 0; entry 1; entry 2); break; fi
-        sleep 1
-      done
-      { echo "$known" | grep -v "^server\.$((STOWAGE_ORDINAL + 1))="; entry "$STOWAGE_ORDINAL"; } > /data/conf/first.dynamic
-      members=dynamicConfigFile=/data/conf/first.dynamic
+    until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do report_waiting "the DNS record of this pod"; sleep 1; done
+    while full_volume; do sleep 5; done
+    if is_own_volume && [[ ! -e /tmp/reseed ]] && ! is_excluded; then
+      dynamic=$(members_file)
+      grep -qsx "$my_id" /data/myid || touch /data/conf/copied
+    else
+      configure_new_member
+      dynamic=/data/conf/first.dynamic
     fi
-    { cat /recipe/zoo.cfg; echo "$members"; } > /data/conf/next.cfg
+    grep -qsx "$my_id" /data/myid || echo "$my_id" > /data/myid
+    { cat /recipe/zoo.cfg; echo "dynamicConfigFile=$dynamic"; } > /data/conf/next.cfg
     sync /data/myid /data/conf/*
     mv /data/conf/next.cfg /data/conf/zoo.cfg
+    rm -f /tmp/waiting /tmp/consent /tmp/reseed /data/bootstrap
+
     digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
     # A new pod has a new address, so Java must not cache names for long.
     export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest
       -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1"
+    bash /recipe/watch.sh $$ &
     exec zkServer.sh start-foreground /data/conf/zoo.cfg
+  seeding.sh: |
+    # Chooses the seed: the member that starts a new ensemble alone, from its volume. Each function takes the output of survey.
+
+    ordinals() { grep -E "^[0-9]+ ($1)" <<< "$2" | cut -d' ' -f1 | paste -sd' '; }
+    with_data() { grep -E '^[0-9]+ data ' <<< "$1" | LC_ALL=C sort -k4,4r -k1,1n; }
+    best_member() { with_data "$1" | head -n 1 | cut -d' ' -f1; }
+    seed_command() { echo "kubectl exec ${POD_NAME%-*}-$1 -n $STOWAGE_NAMESPACE -c zookeeper -- bash /recipe/seed.sh"; }
+
+    # Prints the ordinal of the seed, or nothing if no choice is safe.
+    choose_seed() {
+      local chosen origin
+      read -r chosen _ origin _ <<< "$(grep ' consent$' <<< "$1")"
+      if [[ -n $(ordinals 'serving|electing|restoring' "$1") ]]; then
+        return
+      elif [[ -n $(ordinals seeding "$1") ]]; then
+        ordinals seeding "$1" | cut -d' ' -f1
+      elif [[ -n $chosen ]]; then
+        # A person cannot easily tell which volume of an ensemble is the newest.
+        best_member "$(grep -F " $origin " <<< "$1")" | grep . || echo "$chosen"
+      elif [[ -z $(ordinals silent "$1") ]]; then
+        case $(with_data "$1" | cut -d' ' -f3 | sort -u | wc -l) in
+          # The operator allows no bootstrap beside claims that were created in advance, but these have turned out to be empty.
+          0) [[ -z ${OLDER_CLAIMS:-} || -e /restore/restore.sh ]] || echo 0 ;;
+          1) best_member "$1" ;;
+        esac
+      fi
+    }
+
+    older_claims_have_answered() {
+      local ordinal
+      for ordinal in ${OLDER_CLAIMS:-}; do
+        ! grep -qx "$ordinal silent" <<< "$1" || return
+      done
+    }
+
+    # why_no_seed SURVEY SECONDS-WAITED
+    why_no_seed() {
+      local electing silent best
+      electing=$(ordinals electing "$1") silent=$(ordinals silent "$1") best=$(best_member "$1")
+      if [[ -n $(ordinals restoring "$1") ]]; then
+        echo "the restore Job to fill the volume of member $(ordinals restoring "$1"). If the Job has failed, its log says why"
+      elif (($2 < 20 || $(count ' (serving|seeding|consent$)' "$1") > 0 || 2 * $(wc -w <<< "$electing") > $(wanted_members))); then
+        echo "a leader, because this member has no data of its own"
+      elif [[ -n $silent ]] && { (($2 < 60)) || [[ -z $electing$best ]]; }; then
+        echo "these members, whose volumes may hold data: $silent"
+      elif [[ -n $electing ]]; then
+        echo "a leader, but too few members have their data. If the other volumes cannot return, continue with the remaining data," \
+          "which may lack the last writes: $(seed_command "${electing%% *}")"
+      elif [[ -n $silent ]]; then
+        echo "these members, whose volumes may hold newer data: $silent. To start without them: $(seed_command "$best")"
+      elif [[ -n $best ]]; then
+        echo "your choice, because the volumes come from different ensembles or dumps. Run this in the member whose data you want: $(seed_command "$best")"
+      elif (($2 < 60)); then
+        echo "a restore, because all volumes are empty"
+      else
+        echo "a restore, because all volumes are empty. To start an empty ensemble instead: $(seed_command 0)"
+      fi
+    }
+  announce.pl: |
+    # Until ZooKeeper runs, this answers on its port with /tmp/announcement, which tells the other members what the volume holds.
+    # Bash cannot listen on a port. The module belongs to perl-base, which every Debian and Ubuntu image has.
+    use strict;
+    use warnings;
+    use IO::Socket::IP;
+
+    $SIG{PIPE} = 'IGNORE';
+    $SIG{ALRM} = sub { };  # interrupts the read from a client that sends nothing
+    my $listener = IO::Socket::IP->new(
+        LocalHost => $ENV{POD_IP}, LocalPort => 2181, Listen => 64, ReuseAddr => 1, GetAddrInfoFlags => 0
+    ) or die "cannot listen on port 2181: $@\n";
+    while (1) {
+        my $client = $listener->accept or next;
+        alarm 1;
+        sysread $client, my $request, 64;
+        alarm 0;
+        next unless ($request // '') =~ /^srvr/;
+        open my $announcement, '<', '/tmp/announcement' or next;
+        print {$client} <$announcement>;
+    }
+  watch.sh: |
+    # Runs beside the server, whose process id is the argument, and takes this member through the seeding of an ensemble.
+    . /recipe/functions.sh
+    server=$1 synced_at=''
+
+    # The operator calls no join hook for a restored claim that says its member has joined.
+    become_voter() {
+      local known output
+      known=$(voters) || return
+      if lists_me "$known"; then rm /data/conf/joining; return; fi
+      ((STOWAGE_ORDINAL < $(wanted_members))) || return
+      # Fewer than three voters survive no failure. Otherwise the operator gets time to add the members in its own order.
+      (($(count . "$known") < 3 || SECONDS - synced_at > 30)) || return
+      output=$(reconfig -add "$(entry "$STOWAGE_ORDINAL")")
+      echo "the member is not a voter yet: ${output: -300}" > /data/conf/joining
+    }
+
+    must_reseed() {
+      local members
+      members=$(survey)
+      [[ $(count ' serving' "$members") == 0 ]] || return
+      [[ -e /tmp/consent || $(count ' (seeding |consent$)' "$members") != 0 ]] && return
+      # Another member's volume was copied to this member, and is the only one with data.
+      [[ -e /data/conf/copied ]] && (($(count ' empty ' "$members") == $(wanted_members) - 1))
+    }
+
+    while sleep 3; do
+      if in_sync "$POD_IP"; then
+        : "${synced_at:=$SECONDS}"
+        [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
+        [[ ! -e /data/conf/joining ]] || become_voter
+      elif must_reseed; then
+        echo "restarting, because the ensemble is seeded again"
+        touch /tmp/reseed
+        kill "$server"
+        exit
+      fi
+    done
+  seed.sh: |
+    # Lets a shard without a leader start again from this member's data, or from a newer volume of the same ensemble.
+    # The consent is a file in the pod's /tmp, so no snapshot of the volume contains it.
+    set -e
+    . /recipe/functions.sh
+    . /recipe/volume.sh
+    . /recipe/seeding.sh
+    refuse() { echo "refused: $*" >&2; exit 1; }
+
+    members=$(survey)
+    [[ -z $(ordinals serving "$members") ]] || refuse "the shard has a leader"
+    [[ $(count ' (seeding |consent$)' "$members") == 0 ]] || refuse "a member is already seeding the shard"
+    [[ -z $(ordinals restoring "$members") ]] || refuse "the restore Job has not finished"
+    holders=$(ordinals 'data|electing' "$members")
+    [[ $(volume_kind) == data || -z $holders ]] || refuse "this volume is empty, and these members have data: $holders"
+    touch /tmp/consent
+    echo "the shard will start from the data of $POD_NAME, or from a newer volume of the same ensemble"
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -66,6 +378,7 @@ spec:
   replicas: 3
   roleProbe: {periodSeconds: 2}
   # ZooKeeper has no command for a switchover. The leader is still updated last.
+  # During an update these commands also run with the previous release's ConfigMap.
   agent:
     resources:
       requests: {cpu: 10m, memory: 32Mi}
@@ -77,13 +390,12 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
-        [ -e /data/conf/zoo.cfg ] || {
-          echo "this member has no data, and waits for a leader. Only if no majority has data any more:" \
-            "kubectl exec $POD_NAME -n $STOWAGE_NAMESPACE -c zookeeper -- touch /data/bootstrap"
-          exit 1
-        }
         mode=$(ask "$POD_IP" srvr | sed -n 's/^Mode: //p')
-        echo "${mode:-none} $(cat /data/version-2/currentEpoch)"
+        if [[ -z $mode ]]; then
+          if full_volume 2>/dev/null || grep -s . /tmp/waiting; then exit 1; fi
+          [[ -e /data/conf/zoo.cfg ]] || { echo "this member has no data, and waits for a leader"; exit 1; }
+        fi
+        echo "${mode:-none} $(cat /data/version-2/currentEpoch 2>/dev/null)"
     # The other voters must form a quorum without this member.
     preDisruption:
       command:
@@ -99,7 +411,15 @@ spec:
         done
         [ "$others" -gt $((size / 2)) ] || { echo "only $others other voters of $size are in sync"; exit 1; }
     postRestart:
-      command: [bash, -ec, '. /recipe/functions.sh; in_sync "$POD_IP" || { echo "the member is not in sync"; exit 1; }']
+      command:
+      - bash
+      - -ec
+      - |
+        . /recipe/functions.sh
+        cause=$(full_volume 2>/dev/null) || true
+        in_sync "$POD_IP" || { echo "${cause:-the member is not in sync with a leader. Check the network between the members}"; exit 1; }
+        if grep -s . /data/conf/joining; then exit 1; fi
+        [[ -z $cause ]] || echo "problem: $cause"
     join:
       command:
       - bash
@@ -147,6 +467,8 @@ spec:
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        # The members whose volumes may hold restored data.
+        - {name: OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
         - {name: PASSWORD, valueFrom: {secretKeyRef: {name: zookeeper, key: password}}}
         ports:
         - {name: client, containerPort: 2181}
@@ -165,7 +487,15 @@ spec:
         volumeMounts:
         - {name: data, mountPath: /data}
         - {name: recipe, mountPath: /recipe}
+        - {name: restore, mountPath: /restore}
         - {name: tmp, mountPath: /tmp}
+        - {name: pod, mountPath: /pod}
       volumes:
       - {name: recipe, configMap: {name: zookeeper}}
       - {name: tmp, emptyDir: {}}
+      - name: pod
+        downwardAPI:
+          items:
+          - {path: replicas, fieldRef: {fieldPath: "metadata.annotations['stowage.dev/replicas']"}}
+      # While the ConfigMap of backup/restore.yaml exists, an older claim that is still empty waits for the Job.
+      - {name: restore, configMap: {name: zookeeper-restore, optional: true}}

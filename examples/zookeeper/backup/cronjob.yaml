@@ -1,0 +1,197 @@
+# Generated from examples/zookeeper/src/backup/cronjob.yaml.in by scripts/recipes.py.
+# Optional: dumps the group every night. The claim has no owner, so the dumps outlive the group.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: zookeeper-backups}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 10Gi}}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: zookeeper-backup}
+data:
+  dumps.sh: |
+    # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+
+    dump_error() {
+      printf 'error: %s\n' "$*" >&2
+      exit 1
+    }
+
+    # list_dumps SUFFIX prints the names of the complete dumps, newest first. Files with other names are left alone.
+    list_dumps() (
+      for path in "$BACKUP_DIR"/[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z."$1"; do
+        [ ! -f "$path" ] || echo "${path##*/}"
+      done | sort -r
+    )
+
+    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
+    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    take_dump() (
+      set -e
+      case ${KEEP:-} in
+        '' | 0* | *[!0-9]* | ??????*) dump_error "KEEP must be a number from 1 to 99999, but it is \"${KEEP:-}\"" ;;
+      esac
+      [ -d "${BACKUP_DIR:-}" ] || dump_error "BACKUP_DIR must be a directory, but it is \"${BACKUP_DIR:-}\""
+      # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+      exec 9>> "$BACKUP_DIR/.lock"
+      flock 9
+      partial=$BACKUP_DIR/.partial
+      rm -rf "$partial"
+      trap 'rm -rf "$partial"' EXIT
+      mkdir "$partial"
+
+      while name=$(date -u +%Y%m%dT%H%M%SZ).$1 && [ -e "$BACKUP_DIR/$name" ]; do sleep 1; done
+      ("$2" "$partial/$name") 9>&-
+      [ -s "$partial/$name" ] || dump_error "the dump is empty"
+      sync "$partial/$name"
+      mv "$partial/$name" "$BACKUP_DIR/$name"
+      sync "$BACKUP_DIR"
+      echo "wrote $name"
+
+      # The new dump is always kept, even if a wrong clock has given later names to older dumps.
+      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm "$BACKUP_DIR/$old"
+        echo "deleted $old"
+      done
+    )
+
+    # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
+    chosen_dump() (
+      name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
+      [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
+      path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
+      if [ ! -f "$path" ] || [ ! -s "$path" ]; then
+        dump_error "$path is missing or empty. The dumps are: $(list_dumps "$1" | tr '\n' ' ')"
+      fi
+      printf '%s\n' "$path"
+    )
+  tools.sh: |
+    # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
+    zookeeper_tool() (
+      set +eu
+      ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
+      . "$ZOOBINDIR/zkEnv.sh"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+    )
+
+    # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
+    count_nodes() (
+      set -o pipefail
+      zookeeper_tool SnapshotFormatter "$1" | sed -nE '\,^/zookeeper(/|$),d; \,^/.,p' | wc -l
+    )
+  backup.sh: |
+    # ZooKeeper 3.8 has no command that exports its data. So this starts a temporary server, which gets a snapshot from the leader.
+    # It is not in the ensemble's configuration, so it follows the leader without a vote.
+    set -e
+    . /scripts/dumps.sh
+    . /scripts/tools.sh
+    # Members accept connections for elections only from servers with a higher id.
+    follower_id=250
+
+    ask() { timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/2181" && echo "$1" >&3 && cat <&3' "$1" "$2" 2>/dev/null; }
+
+    voters() {
+      local address
+      for address in $(getent ahosts "$PEERS_SERVICE" | cut -d' ' -f1 | sort -u); do
+        if ask "$address" srvr | grep -qx 'Mode: leader'; then ask "$address" conf | grep '^server\..*:participant'; return; fi
+      done
+      dump_error "no member of $PEERS_SERVICE leads"
+    }
+
+    configure_follower() {
+      local host=$POD_IP
+      [[ $host != *:* ]] || host=[$host]
+      echo $follower_id > "$1/myid"
+      {
+        printf '%s\n' "dataDir=$1" tickTime=2000 initLimit=300 syncLimit=5 reconfigEnabled=true standaloneEnabled=false \
+          admin.enableServer=false "server.$follower_id=$host:2888:3888:participant;$host:2181"
+        voters
+      } > "$1/zoo.cfg"
+    }
+
+    fetch_snapshot() {
+      local follower deadline=$((SECONDS + 600))
+      zkServer.sh start-foreground "$1/zoo.cfg" > /tmp/follower.log 2>&1 &
+      follower=$!
+      until ask "$POD_IP" srvr | grep -qx 'Mode: follower'; do
+        if ! kill -0 $follower || ((SECONDS > deadline)); then
+          tail -n 20 /tmp/follower.log
+          dump_error "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
+        fi
+        sleep 1
+      done
+      kill $follower
+      wait $follower || true
+    }
+
+    dump() {
+      local work=${1%/*}/follower snapshot nodes
+      mkdir "$work"
+      configure_follower "$work"
+      # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
+      SERVER_JVMFLAGS=-Dzookeeper.snapCount=2000000000 fetch_snapshot "$work"
+      snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
+      nodes=$(count_nodes "$work/version-2/$snapshot")
+      # The dumps of a group that was recreated without its data must not displace the good ones.
+      [[ $nodes != 0 || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
+      # The archive preserves the snapshot's name, which contains its transaction id.
+      tar -czf "$1" -C "$work/version-2" "$snapshot"
+      gzip -t "$1"
+    }
+
+    take_dump tar.gz dump
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: zookeeper-backup
+  labels: {stowage.dev/backup-of: zookeeper}
+spec:
+  schedule: "0 2 * * *"
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 43200
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: 3600
+      template:
+        metadata:
+          # network-policy.yaml lets pods with this label follow the leader.
+          labels: {zookeeper-backup: "true"}
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile: {type: RuntimeDefault}
+          containers:
+          - name: backup
+            image: zookeeper:3.8.6
+            command: [bash, /scripts/backup.sh]
+            env:
+            # The number of dumps to keep.
+            - {name: KEEP, value: "7"}
+            - {name: PEERS_SERVICE, value: zookeeper-0-peers}
+            - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+            - {name: BACKUP_DIR, value: /backups}
+            resources:
+              requests: {cpu: 100m, memory: 512Mi}
+            terminationMessagePolicy: FallbackToLogsOnError
+            securityContext:
+              allowPrivilegeEscalation: false
+              readOnlyRootFilesystem: true
+              capabilities: {drop: [ALL]}
+            volumeMounts:
+            - {name: backups, mountPath: /backups}
+            - {name: scripts, mountPath: /scripts}
+            - {name: tmp, mountPath: /tmp}
+          volumes:
+          - {name: backups, persistentVolumeClaim: {claimName: zookeeper-backups}}
+          - {name: scripts, configMap: {name: zookeeper-backup}}
+          - {name: tmp, emptyDir: {}}

@@ -1,0 +1,153 @@
+# Generated from examples/zookeeper/src/backup/restore.yaml.in by scripts/recipes.py.
+# Fills the claim of member 0 of a new group from a dump. Wait for the Job, then create the group.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-zookeeper-0-0}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 5Gi}}
+---
+# While this ConfigMap exists, the new group does not start an empty database.
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: zookeeper-restore}
+data:
+  dumps.sh: |
+    # Manages the dumps in $BACKUP_DIR. A dump gets its name, such as 20260131T020000Z.rdb, only when it is complete.
+
+    dump_error() {
+      printf 'error: %s\n' "$*" >&2
+      exit 1
+    }
+
+    # list_dumps SUFFIX prints the names of the complete dumps, newest first. Files with other names are left alone.
+    list_dumps() (
+      for path in "$BACKUP_DIR"/[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z."$1"; do
+        [ ! -f "$path" ] || echo "${path##*/}"
+      done | sort -r
+    )
+
+    # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
+    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    take_dump() (
+      set -e
+      case ${KEEP:-} in
+        '' | 0* | *[!0-9]* | ??????*) dump_error "KEEP must be a number from 1 to 99999, but it is \"${KEEP:-}\"" ;;
+      esac
+      [ -d "${BACKUP_DIR:-}" ] || dump_error "BACKUP_DIR must be a directory, but it is \"${BACKUP_DIR:-}\""
+      # The CronJob's concurrencyPolicy does not apply to Jobs that are created by hand.
+      exec 9>> "$BACKUP_DIR/.lock"
+      flock 9
+      partial=$BACKUP_DIR/.partial
+      rm -rf "$partial"
+      trap 'rm -rf "$partial"' EXIT
+      mkdir "$partial"
+
+      while name=$(date -u +%Y%m%dT%H%M%SZ).$1 && [ -e "$BACKUP_DIR/$name" ]; do sleep 1; done
+      ("$2" "$partial/$name") 9>&-
+      [ -s "$partial/$name" ] || dump_error "the dump is empty"
+      sync "$partial/$name"
+      mv "$partial/$name" "$BACKUP_DIR/$name"
+      sync "$BACKUP_DIR"
+      echo "wrote $name"
+
+      # The new dump is always kept, even if a wrong clock has given later names to older dumps.
+      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm "$BACKUP_DIR/$old"
+        echo "deleted $old"
+      done
+    )
+
+    # chosen_dump SUFFIX prints the path of the dump that $DUMP names, or else of the newest one.
+    chosen_dump() (
+      name=${DUMP:-$(list_dumps "$1" | sed -n 1p)}
+      [ -n "$name" ] || dump_error "$BACKUP_DIR has no dump named TIME.$1. To restore a file with another name, set DUMP."
+      path=$BACKUP_DIR/${name#"$BACKUP_DIR"/}
+      if [ ! -f "$path" ] || [ ! -s "$path" ]; then
+        dump_error "$path is missing or empty. The dumps are: $(list_dumps "$1" | tr '\n' ' ')"
+      fi
+      printf '%s\n' "$path"
+    )
+  tools.sh: |
+    # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
+    zookeeper_tool() (
+      set +eu
+      ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
+      . "$ZOOBINDIR/zkEnv.sh"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+    )
+
+    # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
+    count_nodes() (
+      set -o pipefail
+      zookeeper_tool SnapshotFormatter "$1" | sed -nE '\,^/zookeeper(/|$),d; \,^/.,p' | wc -l
+    )
+  restore.sh: |
+    # Puts a dump on an empty volume. Its member then seeds the ensemble.
+    set -e
+    . /scripts/dumps.sh
+    . /scripts/tools.sh
+    cd "$DATA_DIR"
+
+    require_empty_volume() {
+      [[ -e version-2 || -e conf/zoo.cfg ]] || return 0
+      rm -rf restoring
+      dump_error "the volume already has data. Restore into the claim of a new group."
+    }
+
+    require_empty_volume
+    # The group waits while this directory exists, also after this Job has failed.
+    mkdir -p restoring
+    find restoring -mindepth 1 -delete
+    dump=$(chosen_dump tar.gz)
+    if ! tar -xzf "$dump" --no-same-owner -C restoring || ! nodes=$(count_nodes restoring/snapshot.*); then
+      dump_error "$dump is damaged. Set DUMP to the name of another one."
+    fi
+    sync restoring/* restoring
+    require_empty_volume
+    mv -T restoring version-2
+    sync .
+    echo "restored ${dump##*/} with $nodes nodes"
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: zookeeper-restore}
+spec:
+  backoffLimit: 0
+  template:
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
+        fsGroup: 1000
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+      - name: restore
+        image: zookeeper:3.8.6
+        command: [bash, /scripts/restore.sh]
+        env:
+        # The name of a dump, such as 20260131T020000Z.tar.gz. The default is the newest one.
+        - {name: DUMP, value: ""}
+        - {name: DATA_DIR, value: /data}
+        - {name: BACKUP_DIR, value: /backups}
+        resources:
+          requests: {cpu: 100m, memory: 512Mi}
+        terminationMessagePolicy: FallbackToLogsOnError
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: data, mountPath: /data}
+        - {name: tmp, mountPath: /tmp}
+        - {name: backups, mountPath: /backups, readOnly: true}
+        - {name: scripts, mountPath: /scripts}
+      volumes:
+      - {name: data, persistentVolumeClaim: {claimName: data-zookeeper-0-0}}
+      - {name: tmp, emptyDir: {}}
+      - {name: backups, persistentVolumeClaim: {claimName: zookeeper-backups}}
+      - {name: scripts, configMap: {name: zookeeper-restore}}

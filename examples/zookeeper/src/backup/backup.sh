@@ -1,0 +1,64 @@
+#!/bin/bash
+# ZooKeeper 3.8 has no command that exports its data. So this starts a temporary server, which gets a snapshot from the leader.
+# It is not in the ensemble's configuration, so it follows the leader without a vote.
+set -e
+# shellcheck source=examples/backup/dumps.sh
+. /scripts/dumps.sh
+# shellcheck source=examples/zookeeper/src/tools.sh
+. /scripts/tools.sh
+# Members accept connections for elections only from servers with a higher id.
+follower_id=250
+
+# shellcheck disable=SC2016 # The inner shell expands its arguments.
+ask() { timeout 5 bash -c 'exec 3<>"/dev/tcp/$0/2181" && echo "$1" >&3 && cat <&3' "$1" "$2" 2>/dev/null; }
+
+voters() {
+  local address
+  for address in $(getent ahosts "$PEERS_SERVICE" | cut -d' ' -f1 | sort -u); do
+    if ask "$address" srvr | grep -qx 'Mode: leader'; then ask "$address" conf | grep '^server\..*:participant'; return; fi
+  done
+  dump_error "no member of $PEERS_SERVICE leads"
+}
+
+configure_follower() {
+  local host=$POD_IP
+  [[ $host != *:* ]] || host=[$host]
+  echo $follower_id > "$1/myid"
+  {
+    printf '%s\n' "dataDir=$1" tickTime=2000 initLimit=300 syncLimit=5 reconfigEnabled=true standaloneEnabled=false \
+      admin.enableServer=false "server.$follower_id=$host:2888:3888:participant;$host:2181"
+    voters
+  } > "$1/zoo.cfg"
+}
+
+fetch_snapshot() {
+  local follower deadline=$((SECONDS + 600))
+  zkServer.sh start-foreground "$1/zoo.cfg" > /tmp/follower.log 2>&1 &
+  follower=$!
+  until ask "$POD_IP" srvr | grep -qx 'Mode: follower'; do
+    if ! kill -0 $follower || ((SECONDS > deadline)); then
+      tail -n 20 /tmp/follower.log
+      dump_error "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
+    fi
+    sleep 1
+  done
+  kill $follower
+  wait $follower || true
+}
+
+dump() {
+  local work=${1%/*}/follower snapshot nodes
+  mkdir "$work"
+  configure_follower "$work"
+  # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
+  SERVER_JVMFLAGS=-Dzookeeper.snapCount=2000000000 fetch_snapshot "$work"
+  snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
+  nodes=$(count_nodes "$work/version-2/$snapshot")
+  # The dumps of a group that was recreated without its data must not displace the good ones.
+  [[ $nodes != 0 || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
+  # The archive preserves the snapshot's name, which contains its transaction id.
+  tar -czf "$1" -C "$work/version-2" "$snapshot"
+  gzip -t "$1"
+}
+
+take_dump tar.gz dump

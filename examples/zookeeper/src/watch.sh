@@ -1,0 +1,39 @@
+#!/bin/bash
+# Runs beside the server, whose process id is the argument, and takes this member through the seeding of an ensemble.
+# shellcheck source=examples/zookeeper/src/functions.sh
+. /recipe/functions.sh
+server=$1 synced_at=''
+
+# The operator calls no join hook for a restored claim that says its member has joined.
+become_voter() {
+  local known output
+  known=$(voters) || return
+  if lists_me "$known"; then rm /data/conf/joining; return; fi
+  ((STOWAGE_ORDINAL < $(wanted_members))) || return
+  # Fewer than three voters survive no failure. Otherwise the operator gets time to add the members in its own order.
+  (($(count . "$known") < 3 || SECONDS - synced_at > 30)) || return
+  output=$(reconfig -add "$(entry "$STOWAGE_ORDINAL")")
+  echo "the member is not a voter yet: ${output: -300}" > /data/conf/joining
+}
+
+must_reseed() {
+  local members
+  members=$(survey)
+  [[ $(count ' serving' "$members") == 0 ]] || return
+  [[ -e /tmp/consent || $(count ' (seeding |consent$)' "$members") != 0 ]] && return
+  # Another member's volume was copied to this member, and is the only one with data.
+  [[ -e /data/conf/copied ]] && (($(count ' empty ' "$members") == $(wanted_members) - 1))
+}
+
+while sleep 3; do
+  if in_sync "$POD_IP"; then
+    : "${synced_at:=$SECONDS}"
+    [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
+    [[ ! -e /data/conf/joining ]] || become_voter
+  elif must_reseed; then
+    echo "restarting, because the ensemble is seeded again"
+    touch /tmp/reseed
+    kill "$server"
+    exit
+  fi
+done
