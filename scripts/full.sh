@@ -110,7 +110,9 @@ restores() {
   for test in restore update switchover; do
     step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
-  step restores-postgresql tests/integration/recipes/postgresql_test.py "$BUILD"
+  for test in valkey postgresql zookeeper; do
+    step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
+  done
 }
 
 end_to_end() {

@@ -6,3 +6,4 @@ stowage_script_test(stowage_recipes_faults_it faults_test.py LABEL integration T
 set_tests_properties(stowage_recipes_it stowage_recipes_faults_it PROPERTIES RESOURCE_LOCK standin)
 stowage_script_test(stowage_valkey_scripts_it valkey_scripts_test.py LABEL integration TIMEOUT 120 SECONDS 1)
 stowage_script_test(stowage_postgresql_scripts_it postgresql_scripts_test.py LABEL integration TIMEOUT 120 SECONDS 1)
+stowage_script_test(stowage_zookeeper_scripts_it zookeeper_scripts_test.py LABEL integration TIMEOUT 120 SECONDS 1)

@@ -15,7 +15,7 @@ IMAGES = {"busybox:1.37": [shutil.which("sleep")]}
 
 class Guide:
     def __init__(self, group: Group) -> None:
-        """Copies the example files, and edits them as a user would: one shard, two dumps to keep, and no retries."""
+        """Copies the example files, and edits them as a user would: its nodes, one shard, two dumps to keep, and no retries."""
         self.group = group
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="guide.", dir=group.cluster.folder))
         for path in ("backup", f"{group.system}/backup"):
@@ -24,7 +24,6 @@ class Guide:
             text = file.read_text()
             for setting, value in (('SHARDS, value: "', 1), ('KEEP, value: "', 2), ("backoffLimit: ", 0)):
                 text = re.sub(rf"{setting}\d+", f"{setting}{value}", text)
-            # Tests freeze the nodes of other pools.
             text = re.sub(r"( +)restartPolicy: ", rf"\1nodeSelector: {{pool: {group.pool}}}\n\g<0>", text)
             file.write_text(text)
 

@@ -198,8 +198,15 @@ class Restores(unittest.TestCase):
             with self.clone(original, "staging", "from-dump") as copy:
                 target = Guide(copy)
                 shutil.move(source.folder / "dumps.tar", target.folder)
-                target.follow("Schedule backups", "Suspend backups", "Copy dumps into a cluster", "Restore a dump")
+                target.follow("Schedule backups", "Suspend backups", "Copy dumps into a cluster")
+                archive = target.folder / "dumps.tar"
+                archive.write_bytes(archive.read_bytes()[:520])  # The upload ends inside the first dump.
+                with self.assertRaisesRegex(AssertionError, "tar: "):
+                    target.follow("Copy dumps into a cluster")
+                self.assertTrue(dumps(copy) == dumps(original), "the interrupted upload has changed the dumps")
+                target.follow("Restore a dump")
                 self.check_restored(copy, numbers)
+                target.follow("Resume backups", "Take a backup now")
 
     @for_each_system
     def test_clone_from_a_volume_that_arrives_last(self, original: Group) -> None:
@@ -244,12 +251,11 @@ class Restores(unittest.TestCase):
         self.assertEqual(group.writer.lost(), [])
         kept = dumps(group)
         self.assertEqual(sorted(kept), sorted(seen)[-2:])
-        group.delete()
+        guide.follow("Delete a damaged group")
         guide.follow("Take a backup now", outcome="Failed")
         self.assertTrue(dumps(group) == kept, "the failed backup has changed the dumps")
         guide.follow("Suspend backups", "Restore a dump")
         self.check_restored(group, numbers)
-        guide.follow("Resume backups", "Take a backup now")
 
     @for_each_system
     def test_deleted_group_returns_from_a_volume(self, group: Group) -> None:
