@@ -29,6 +29,15 @@ Agent::Agent(AgentOptions options, EtcdApi& etcd, const Peers& peers, base::Cloc
 
 base::Result<kubeapi::hooks::Role> Agent::role() {
   const auto status = etcd_.status(options_.self_url);
+  if (Advisor* advisor = options_.advisor) {
+    if (status && status->leader != 0) {
+      advisor->sawLeader();
+    } else {
+      std::string advice = status ? std::string() : advisor->fullVolume();
+      if (advice.empty()) advice = advisor->withoutLeader();
+      if (!advice.empty()) return base::fail(base::Code::kUnavailable, advice);
+    }
+  }
   if (!status) return base::fail(status.error());
   return roleOf(*status);
 }
@@ -36,38 +45,25 @@ base::Result<kubeapi::hooks::Role> Agent::role() {
 base::Result<std::string> Agent::subjectOf(const Request& request) const {
   if (request.pod.empty()) return peers_.self();
   if (!peers_.sameShard(request.pod))
-    return base::fail(base::Code::kInvalidArgument,
-                      fmt::format("this is the agent of {}, of another shard", peers_.self()));
+    return base::fail(
+        base::Code::kInvalidArgument,
+        fmt::format("this agent belongs to {}, which is in another shard", peers_.self()));
   return request.pod;
 }
 
 Answer Agent::exclusively(const std::function<Answer()>& work) {
-  if (!changing_.try_lock()) return working("another request is under way");
+  if (!changing_.try_lock()) return working("another request is in progress");
   const base::MutexLock lock(changing_, std::adopt_lock);
   return work();
-}
-
-bool Agent::isOurs(const MemberList& list) const {
-  std::vector<std::string> hosts = peers_.namedHosts();
-  for (const Member& member : list.members) hosts.push_back(peers_.hostOf(member.name));
-  return std::any_of(list.members.begin(), list.members.end(),
-                     [&](const Member& member) { return isAtOneOf(member, hosts); });
 }
 
 base::Result<MemberSource> Agent::currentMembers() {
   auto own = etcd_.members(options_.self_url);
   if (own) return MemberSource{options_.self_url, std::move(*own)};
-  std::vector<std::string> urls;
-  for (const std::string& host : peers_.namedHosts()) urls.push_back(peers_.clientUrl(host));
-  if (const auto more = peers_.addresses(stop_)) {
-    for (const std::string& address : *more) urls.push_back(peers_.clientUrl(address));
-  }
-  // The address of a former peer may belong to another cluster by now, with members of the same
-  // names.
-  auto found = findMembers(etcd_, urls, [this](const MemberList& list) { return isOurs(list); });
+  auto found = findShardMembers(etcd_, peers_, stop_);
   if (found) return std::move(*found);
   return base::fail(
-      own.error().withPrefix("no member of this shard that knows the leader answers"));
+      own.error().withPrefix("cannot reach any member of this shard that has a leader"));
 }
 
 Answer Agent::switchover(const Request& request) {
@@ -77,17 +73,20 @@ Answer Agent::switchover(const Request& request) {
   const auto own = etcd_.status(options_.self_url);
   if (!own) return etcdError(own.error());
   if (own->leader == 0) return working("there is no leader now");
-  if (own->leader != own->member) return done("another member leads");
-  return exclusively([&] { return transferLeadership(*own); });
+  if (own->leader != own->member) return done("another member is the leader");
+  return exclusively([&] { return transferLeadership(*own, request); });
 }
 
-Answer Agent::transferLeadership(const MemberStatus& own) {
+Answer Agent::transferLeadership(const MemberStatus& own, const Request& request) {
   auto list = etcd_.members(options_.self_url);
   if (!list) return etcdError(list.error());
   const ClusterStatus cluster = clusterStatusOf(etcd_, std::move(*list));
-  const Member* to = transfereeOf(cluster, own.member, options_.max_lag);
+  const Member* to = transfereeOf(cluster, own.member, options_.max_lag, request.candidate);
   if (to == nullptr) return refused("no other voter is up and has caught up");
-  base::log().info("handing the leadership over", {{"to", to->name}, {"term", own.term}});
+  if (request.operation_id.find("/SwitchoverTo/") != std::string::npos &&
+      to->name != request.candidate)
+    return refused(request.candidate + " is down or has not caught up");
+  base::log().info("transferring the leadership", {{"to", to->name}, {"term", own.term}});
   if (base::Status moved = etcd_.transferLeadership(options_.self_url, to->id); !moved.ok())
     return working("the leadership was not moved: " + moved.message());
   const base::SteadyTime until = clock_.now() + kConfirm;
@@ -101,15 +100,15 @@ Answer Agent::transferLeadership(const MemberStatus& own) {
 Answer Agent::join(const Request& request) {
   const auto subject = subjectOf(request);
   if (!subject) return refused(subject.error().message());
-  if (*subject != peers_.self()) return refused("a member joins by its own agent");
+  if (*subject != peers_.self()) return refused("only the member's own agent can let it join");
   const auto own = etcd_.status(options_.self_url);
   if (!own) return working("etcd does not answer yet: " + own.error().message());
-  if (!own->learner) return own->leader == 0 ? working("it follows no leader yet") : done();
+  if (!own->learner) return own->leader == 0 ? working("the member has no leader yet") : done();
   return exclusively([&] {
     const auto source = currentMembers();
     if (!source) return etcdError(source.error());
     const Member* member = source->list.byId(own->member);
-    if (member == nullptr) return refused("it is no member of the cluster any more");
+    if (member == nullptr) return refused("the member was removed from the cluster");
     if (!member->learner) return done();
     // Only the leader knows how far a learner is. Followers forward the request, before 3.6.6
     // without its token, so that it times out (etcd-io/etcd#20757).
@@ -117,7 +116,7 @@ Answer Agent::join(const Request& request) {
     if (leader == nullptr || leader->client_urls.empty())
       return working("the leader's address is not known yet");
     const base::Status promoted = etcd_.promote(leader->client_urls.front(), own->member);
-    if (!promoted.ok()) return working("not promoted yet: " + promoted.message());
+    if (!promoted.ok()) return working("the learner cannot be promoted yet: " + promoted.message());
     base::log().info("a learner was promoted", {{"member", peers_.self()}});
     return done();
   });
@@ -140,7 +139,7 @@ Answer Agent::removeMember(const std::string& pod) {
     return may;
   const base::Status removed = etcd_.remove(source->url, member->id);
   if (!removed.ok() && removed.code() != base::Code::kNotFound)
-    return working("not removed: " + removed.message());
+    return working("cannot remove the member: " + removed.message());
   base::log().info("a member was removed", {{"member", pod}, {"id", member->id}});
   return done();
 }
@@ -154,7 +153,7 @@ Answer Agent::preDisruption(const Request& request) {
   const std::string host = peers_.hostOf(*subject);
   if (!request.leaving) {
     const Member* member = memberAt(cluster.list, *subject, host);
-    return member == nullptr ? done("it is no member")
+    return member == nullptr ? done("the pod is not a member of the cluster")
                              : mayBeDown(cluster, *member, options_.max_lag);
   }
   // A member that leaves for good lowers the quorum: of two voters, one may leave.
@@ -169,16 +168,23 @@ Answer Agent::postRestart(const Request& request) {
   if (*subject != peers_.self()) return refused("ask the member's own agent");
   const auto own = etcd_.status(options_.self_url);
   if (!own) return working("etcd does not answer yet: " + own.error().message());
-  if (own->leader == 0 || own->leader == own->member || own->learner)
-    return hasCaughtUp(*own, *own, options_.max_lag);
+  Answer answer = compareWithLeader(*own);
+  if (answer.verdict == kubeapi::hooks::Verdict::kDone && options_.advisor != nullptr)
+    answer.message = options_.advisor->problem(*own);
+  return answer;
+}
+
+Answer Agent::compareWithLeader(const MemberStatus& own) {
+  if (own.leader == 0 || own.leader == own.member || own.learner)
+    return hasCaughtUp(own, own, options_.max_lag);
   const auto list = etcd_.members(options_.self_url);
   if (!list) return etcdError(list.error());
-  const Member* leader = list->byId(own->leader);
+  const Member* leader = list->byId(own.leader);
   if (leader == nullptr || leader->client_urls.empty())
     return working("the leader's address is not known yet");
   const auto theirs = etcd_.status(leader->client_urls.front());
   if (!theirs) return working("the leader does not answer: " + theirs.error().message());
-  return hasCaughtUp(*own, *theirs, options_.max_lag);
+  return hasCaughtUp(own, *theirs, options_.max_lag);
 }
 
 }  // namespace stowage::etcd_agent

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "base/status.h"
+#include "cmd/etcd-agent/advisor.h"
 #include "cmd/etcd-agent/cluster_status.h"
 #include "cmd/etcd-agent/etcd_api.h"
 #include "cmd/etcd-agent/peers.h"
@@ -23,6 +24,7 @@ namespace stowage::etcd_agent {
 struct AgentOptions {
   std::string self_url;          // the own etcd's client URL
   std::uint64_t max_lag = 1000;  // entries that a member may be behind and count as caught up
+  Advisor* advisor = nullptr;    // optional; it outlives the agent
 };
 
 class Agent {
@@ -44,9 +46,8 @@ class Agent {
   base::Result<std::string> subjectOf(const Request& request) const;
   // The members as the leader knows them: from the own etcd, else from a peer.
   base::Result<MemberSource> currentMembers();
-  // Whether any member of the list has an address of this shard.
-  [[nodiscard]] bool isOurs(const MemberList& list) const;
-  Answer transferLeadership(const MemberStatus& own);
+  Answer transferLeadership(const MemberStatus& own, const Request& request);
+  Answer compareWithLeader(const MemberStatus& own);
   Answer removeMember(const std::string& pod);
   // Runs `work`, which changes etcd; answers "working" while another request does so.
   Answer exclusively(const std::function<Answer()>& work);

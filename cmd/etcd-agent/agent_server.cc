@@ -46,21 +46,22 @@ AgentServer::AgentServer(const hookserver::ListenOptions& options, Agent& agent,
 
 void AgentServer::servePeerStatus(const DataDir& data_dir, const PeerStatus& self) {
   static_assert(kPeerReaders <= hookserver::HookServer::kWorkers / 2);
-  server_.serveOpen(std::string(kPeerPath), [this, &data_dir, self](const HttpCall&) {
-    return peerStatus(data_dir, self);
+  server_.serveOpen(std::string(kPeerPath), [this, &data_dir, self](const HttpCall& call) {
+    return peerStatus(data_dir, self,
+                      call.query.contains("position") ? Detail::kPosition : Detail::kState);
   });
 }
 
-HttpReply AgentServer::peerStatus(const DataDir& data_dir, PeerStatus status) {
+HttpReply AgentServer::peerStatus(const DataDir& data_dir, PeerStatus status, Detail detail) {
   const ScopedCount readers(peer_readers_);
   if (readers.value() > kPeerReaders)
     return jsonReply(503, hooks::encodeMessage("too many requests at once: try again"));
-  const auto read = data_dir.read();
+  const auto read = data_dir.read(detail);
   if (!read) {
     base::log().warn("the data directory cannot be read", {{"error", read.error().message()}});
     return jsonReply(503, hooks::encodeMessage("the data directory cannot be read"));
   }
-  status.state = read->state;
+  status.volume = *read;
   return jsonReply(200, encodePeerStatus(status));
 }
 

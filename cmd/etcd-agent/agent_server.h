@@ -26,7 +26,7 @@ class AgentServer {
  private:
   // Requests that may read the data directory at a time: the disk may hang.
   static constexpr int kPeerReaders = 2;
-  serving::HttpReply peerStatus(const DataDir& data_dir, PeerStatus status);
+  serving::HttpReply peerStatus(const DataDir& data_dir, PeerStatus status, Detail detail);
 
   std::atomic<int> peer_readers_ = 0;
   hookserver::HookServer server_;

@@ -11,8 +11,8 @@
 #include "cmd/etcd-agent/failpoints.h"
 #endif
 #include "cmd/etcd-agent/init.h"
+#include "cmd/etcd-agent/survey.h"
 #include "hookserver/hook_access.h"
-#include "k8sclient/transport/tls_identity.h"
 #include "kubeapi/stowage/hooks.h"
 #include "program/cluster.h"
 
@@ -23,12 +23,7 @@ namespace {
 // `prefix` is that of failpoints.
 base::Result<std::unique_ptr<EtcdApi>> etcdApi(const Options& options, const Peers& peers,
                                                const char* prefix, std::stop_token stop) {
-  EtcdAccess access{options.etcd_ca_file, options.etcd_cert_file,     options.etcd_key_file,
-                    options.etcd_user,    options.etcd_password_file, {}};
-  for (const std::string& host : peers.namedHosts())
-    access.members.push_back(peers.clientUrl(host));
-  if (const std::string host = peers.hostOf(peers.self()); !k8sclient::isIpAddress(host))
-    access.server_name = host;
+  EtcdAccess access = etcdAccess(options, peers);
   if (base::Status checked = check(access); !checked.ok()) return base::fail(checked);
   auto etcd = makeEtcdApi(std::move(access), std::move(stop));
 #ifdef STOWAGE_FAILPOINTS
@@ -54,12 +49,14 @@ class App::Impl {
     if (!etcd) return etcd.error();
     if (base::Status status = prepareAccess(options, ns); !status.ok()) return status;
     etcd_ = std::move(*etcd);
-    agent_ = std::make_unique<Agent>(AgentOptions{options.etcd_url, options.max_lag}, *etcd_,
-                                     *peers_, clock_, stop_.get_token());
+    data_dir_ = std::make_unique<DataDir>(options.data_dir,
+                                          Owner{ns, options.name, peers_->hostOf(options.name)});
+    prepareAdvisor(options, ns);
+    agent_ =
+        std::make_unique<Agent>(AgentOptions{options.etcd_url, options.max_lag, advisor_.get()},
+                                *etcd_, *peers_, clock_, stop_.get_token());
     server_ = std::make_unique<AgentServer>(*listen, *agent_, *access_, clock_);
-    data_dir_ = std::make_unique<DataDir>(options.data_dir);
-    server_->servePeerStatus(*data_dir_,
-                             {clusterToken(options, ns), options.name, DataDirState::kEmpty});
+    server_->servePeerStatus(*data_dir_, {clusterToken(options, ns), options.name});
     return {};
   }
 
@@ -75,6 +72,26 @@ class App::Impl {
   }
 
  private:
+  void prepareAdvisor(const Options& options, const std::string& ns) {
+    peer_client_ = makePeerClient(options.agent_port, stop_.get_token());
+    const Commands commands = commandsOf(options, ns);
+    const auto diagnose = [this, commands, token = clusterToken(options, ns)]() -> std::string {
+      const auto own = data_dir_->read(Detail::kPosition);
+      if (!own) return own.error().message();
+      // The members of a healthy cluster should not have to read their logs.
+      if (const auto serving = findShardMembers(*etcd_, *peers_, stop_.get_token())) {
+        const bool left_out = own->state == DataDirState::kSnapshot ||
+                              (own->state == DataDirState::kMember &&
+                               serving->list.cluster != data_dir_->clusterId());
+        if (!left_out) return {};
+      }
+      const Survey survey =
+          surveyPeers(*peers_, *peer_client_, token, Detail::kPosition, stop_.get_token());
+      return adviceFor(survey.states.volumes(peers_->self(), *own), peers_->self(), commands);
+    };
+    advisor_ = std::make_unique<Advisor>(options.name, commands, *data_dir_, diagnose, clock_);
+  }
+
   base::Status prepareAccess(const Options& options, const std::string& ns) {
     if (options.any_token) {
       base::log().warn(
@@ -85,7 +102,7 @@ class App::Impl {
     const auto config =
         k8sclient::loadClientConfig(options.kubeconfig, k8sclient::processEnvironment());
     if (!config)
-      return config.error().withPrefix("there is no API server to ask about the operator's tokens");
+      return config.error().withPrefix("cannot find an API server to verify the operator's tokens");
     k8sclient::RestOptions rest;
     rest.user_agent = k8sclient::userAgent("stowage-etcd-agent");
     auto api = program::connect(*config, rest, clock_, base::nullMetricSink());
@@ -123,8 +140,10 @@ class App::Impl {
   std::unique_ptr<serving::AccessReviewer> access_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<EtcdApi> etcd_;
-  std::unique_ptr<Agent> agent_;
   std::unique_ptr<DataDir> data_dir_;
+  std::unique_ptr<PeerClient> peer_client_;
+  std::unique_ptr<Advisor> advisor_;
+  std::unique_ptr<Agent> agent_;
   std::unique_ptr<AgentServer> server_;
 };
 
@@ -152,6 +171,7 @@ base::Status runInit(const Options& options, const std::stop_token& stop) {
     init.base_config += part + "\n";
   }
   init.config_file = options.etcd_config;
+  init.older_claims = options.older_claims;
   init.max_lag = options.max_lag;
   init.patience = std::chrono::seconds(options.patience_seconds);
   const std::string& self = options.name;
@@ -166,7 +186,7 @@ base::Status runInit(const Options& options, const std::stop_token& stop) {
                  false};
   if (options.metrics_port != 0)
     init.config.metrics_url = urlOf("http", options.etcd_listen, options.metrics_port);
-  DataDir data_dir(options.data_dir);
+  DataDir data_dir(options.data_dir, {ns, self, peers.hostOf(self)});
   const auto peer_client = makePeerClient(options.agent_port, stop);
   return Init(std::move(init), data_dir, **etcd, *peer_client, peers, clock).run(stop);
 }

@@ -1,8 +1,10 @@
 #include "cmd/etcd-agent/cluster_status.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "cmd/etcd-agent/parallel.h"
+#include "etcdagent/decisions.h"
 
 namespace stowage::etcd_agent {
 
@@ -17,6 +19,23 @@ std::optional<MemberSource> findMembers(EtcdApi& etcd, const std::vector<std::st
       return MemberSource{urls[i], std::move(*lists[i])};
   }
   return std::nullopt;
+}
+
+std::optional<MemberSource> findShardMembers(EtcdApi& etcd, const Peers& peers,
+                                             const std::stop_token& stop) {
+  std::vector<std::string> urls = {peers.clientUrl(peers.hostOf(peers.self()))};
+  for (const std::string& host : peers.namedHosts()) urls.push_back(peers.clientUrl(host));
+  if (const auto more = peers.addresses(stop)) {
+    for (const std::string& address : *more) urls.push_back(peers.clientUrl(address));
+  }
+  // The address of a former peer may belong to another cluster by now, with members of the same
+  // names.
+  return findMembers(etcd, urls, [&](const MemberList& list) {
+    std::vector<std::string> hosts = peers.namedHosts();
+    for (const Member& member : list.members) hosts.push_back(peers.hostOf(member.name));
+    return std::any_of(list.members.begin(), list.members.end(),
+                       [&](const Member& member) { return isAtOneOf(member, hosts); });
+  });
 }
 
 ClusterStatus clusterStatusOf(EtcdApi& etcd, MemberList list) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cmd/etcd-agent/etcd_api.h"
+#include "cmd/etcd-agent/peers.h"
 
 namespace stowage::etcd_agent {
 
@@ -19,6 +20,10 @@ struct MemberSource {
 // The list of the first of `urls` that answers, and that `accept` returns true for; nullopt: none.
 std::optional<MemberSource> findMembers(EtcdApi& etcd, const std::vector<std::string>& urls,
                                         const std::function<bool(const MemberList&)>& accept = {});
+
+// Asks all members of the shard, by their names and by the addresses of their Service.
+std::optional<MemberSource> findShardMembers(EtcdApi& etcd, const Peers& peers,
+                                             const std::stop_token& stop);
 
 // With the status of each member that answers at its first client URL.
 ClusterStatus clusterStatusOf(EtcdApi& etcd, MemberList list);

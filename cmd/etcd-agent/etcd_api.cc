@@ -7,11 +7,12 @@
 
 #include "base/log.h"
 #include "base/mutex.h"
-#include "cmd/etcd-agent/data_dir.h"
 #include "cmd/etcd-agent/etcd_json.h"
+#include "cmd/etcd-agent/files.h"
 #include "k8sclient/transport/beast_transport.h"
 #include "k8sclient/transport/server_url.h"
 #include "k8sclient/transport/tls_identity.h"
+#include "k8sclient/watch/line_splitter.h"
 
 namespace stowage::etcd_agent {
 
@@ -58,6 +59,36 @@ class Gateway final : public EtcdApi {
     return write(url, "/v3/maintenance/transfer-leadership", encodeTransferRequest(to));
   }
 
+  base::Status snapshot(const std::string& url, File& file) {
+    constexpr auto kSilence = std::chrono::minutes(1);
+    // The login fails while authentication is disabled, and the snapshot then needs no token.
+    const auto token = access_.user.empty() ? base::Result<std::string>() : login(url, {});
+    const auto transport = connect(url);
+    if (!transport) return transport.error();
+    base::Status written;
+    const auto on_line = [&](std::string_view line) {
+      const auto bytes = decodeSnapshotChunk(line);
+      written = bytes ? file.append(*bytes) : bytes.error();
+      return written.ok();
+    };
+    k8sclient::LineSplitter lines(kMaxEtcdAnswer);
+    const k8sclient::StreamHandlers handlers{[](const k8sclient::HttpResponse&) { return true; },
+                                             [&](std::string_view piece) {
+                                               return lines.feed(piece, on_line) ==
+                                                      k8sclient::LineSplitter::Verdict::kContinue;
+                                             }};
+    const auto end = (*transport)
+                         ->stream(requestFor("/v3/maintenance/snapshot", "{}", token.value_or("")),
+                                  kSilence, kSilence, stop_, handlers);
+    if (!end) return {base::Code::kUnavailable, url + ": " + end.error().message};
+    if (written.ok() && end->reason != k8sclient::StreamEnd::Reason::kComplete)
+      return {base::Code::kUnavailable, url + ": the download was interrupted"};
+    if (written.ok()) lines.feed("\n", on_line);
+    if (written.code() == base::Code::kConflict && !token)
+      return token.error().withPrefix("cannot log in to etcd");
+    return written;
+  }
+
  private:
   base::Status write(const std::string& url, const char* path, std::string body) {
     const auto answer = post(url, path, std::move(body), kWriteTimeout);
@@ -71,7 +102,7 @@ class Gateway final : public EtcdApi {
     // Not before it is asked for: a login takes a leader, and most calls are about there being one.
     if (answer && wantsLogin(*answer) && !access_.user.empty()) {
       const auto fresh = login(url, token);
-      if (!fresh) return base::fail(fresh.error().withPrefix("the login to etcd has failed"));
+      if (!fresh) return base::fail(fresh.error().withPrefix("cannot log in to etcd"));
       answer = send(url, path, std::move(body), timeout, *fresh);
     }
     if (!answer) return base::fail(answer.error());
@@ -90,9 +121,7 @@ class Gateway final : public EtcdApi {
   }
 
   // A connection each: members come and go, and calls are rare.
-  base::Result<k8sclient::HttpResponse> send(const std::string& url, const char* path,
-                                             std::string body, base::Duration timeout,
-                                             const std::string& token) {
+  base::Result<std::unique_ptr<k8sclient::HttpTransport>> connect(const std::string& url) {
     k8sclient::Endpoint endpoint;
     if (base::Status parsed = k8sclient::parseServerUrl(url, false, endpoint); !parsed.ok())
       return base::fail(parsed.withPrefix("an address of etcd"));
@@ -104,15 +133,26 @@ class Gateway final : public EtcdApi {
     }
     k8sclient::TransportOptions options;
     options.max_body = kMaxEtcdAnswer;
-    auto transport = k8sclient::makeBeastTransport(endpoint, options);
-    if (!transport) return base::fail(transport.error());
+    return k8sclient::makeBeastTransport(endpoint, options);
+  }
+
+  static k8sclient::HttpRequest requestFor(const char* path, std::string body,
+                                           const std::string& token) {
     k8sclient::HttpRequest request;
     request.method = k8sclient::Method::kPost;
     request.target = path;
     request.content_type = "application/json";
     request.body = std::move(body);
     if (!token.empty()) request.headers.push_back({"Authorization", token});
-    auto answer = (*transport)->send(request, timeout, stop_);
+    return request;
+  }
+
+  base::Result<k8sclient::HttpResponse> send(const std::string& url, const char* path,
+                                             std::string body, base::Duration timeout,
+                                             const std::string& token) {
+    auto transport = connect(url);
+    if (!transport) return base::fail(transport.error());
+    auto answer = (*transport)->send(requestFor(path, std::move(body), token), timeout, stop_);
     if (!answer) return base::fail(base::Code::kUnavailable, url + ": " + answer.error().message);
     return std::move(*answer);
   }
@@ -175,6 +215,11 @@ base::Status check(const EtcdAccess& access) {
     if (base::Status read = readInto(file, text); !read.ok()) return read;
   }
   return {};
+}
+
+base::Status downloadSnapshot(EtcdAccess access, const std::string& url, File& file,
+                              std::stop_token stop) {
+  return Gateway(std::move(access), std::move(stop)).snapshot(url, file);
 }
 
 std::unique_ptr<EtcdApi> makeEtcdApi(EtcdAccess access, std::stop_token stop) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "cmd/etcd-agent/files.h"
 #include "etcdagent/etcd_types.h"
 
 namespace stowage::etcd_agent {
@@ -48,5 +49,10 @@ base::Status check(const EtcdAccess& access);
 
 // Over etcd's JSON gateway. `stop` ends calls that are under way.
 std::unique_ptr<EtcdApi> makeEtcdApi(EtcdAccess access, std::stop_token stop);
+
+// Appends a snapshot of the member at `url` to `file`, by the call that `etcdctl snapshot save`
+// uses.
+base::Status downloadSnapshot(EtcdAccess access, const std::string& url, File& file,
+                              std::stop_token stop);
 
 }  // namespace stowage::etcd_agent

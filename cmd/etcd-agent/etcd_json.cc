@@ -8,6 +8,7 @@
 
 #include "base/parse_number.h"
 #include "base/text.h"
+#include "k8sclient/config/base64.h"
 
 namespace stowage::etcd_agent {
 
@@ -20,13 +21,13 @@ constexpr std::size_t kMaxTexts = 32;
 constexpr std::size_t kMaxMessage = 256;
 
 base::Status nonsense(std::string_view what) {
-  return {base::Code::kInternal, fmt::format("etcd's answer makes no sense: {}", what)};
+  return {base::Code::kInternal, fmt::format("etcd's response is invalid: {}", what)};
 }
 
 base::Result<Json> parse(std::string_view body) {
   if (body.size() > kMaxEtcdAnswer) return base::fail(nonsense("it is too long"));
   Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_object()) return base::fail(nonsense("it is no JSON object"));
+  if (!json.is_object()) return base::fail(nonsense("it is not a JSON object"));
   return json;
 }
 
@@ -72,9 +73,9 @@ std::optional<bool> flag(const Json& object, const char* name) {
   return value->is_boolean() ? std::optional(value->get<bool>()) : std::nullopt;
 }
 
-std::optional<Member> memberFrom(const Json& json) {
+std::optional<Member> memberFrom(const Json& json, const char* id_field = "ID") {
   if (!json.is_object()) return std::nullopt;
-  const auto id = number(json, "ID");
+  const auto id = number(json, id_field);
   auto name = text(json, "name");
   auto peers = texts(json, "peerURLs");
   auto clients = texts(json, "clientURLs");
@@ -116,7 +117,7 @@ base::Result<MemberList> decodeMembers(std::string_view body) {
   for (const Json& one : *members) {
     auto member = memberFrom(one);
     if (!member) return base::fail(nonsense("a member is malformed"));
-    if (list.byId(member->id) != nullptr) return base::fail(nonsense("a member is there twice"));
+    if (list.byId(member->id) != nullptr) return base::fail(nonsense("a member is listed twice"));
     list.members.push_back(std::move(*member));
   }
   return list;
@@ -129,6 +130,26 @@ base::Result<Member> decodeAdded(std::string_view body) {
   auto member = added == nullptr ? std::nullopt : memberFrom(*added);
   if (!member) return base::fail(nonsense("the added member is malformed"));
   return std::move(*member);
+}
+
+std::optional<Member> decodeStoredMember(std::string_view body) {
+  const auto json = parse(body);
+  return json ? memberFrom(*json, "id") : std::nullopt;
+}
+
+base::Result<std::string> decodeSnapshotChunk(std::string_view line) {
+  const auto json = parse(line);
+  if (!json) return base::fail(json.error());
+  const Json* result = memberOf(*json, "result");
+  if (result == nullptr)
+    return base::fail(base::Code::kConflict, fmt::format("etcd refuses the snapshot: {}",
+                                                         base::utf8Prefix(line, kMaxMessage)));
+  const Json* blob = memberOf(*result, "blob");
+  if (blob == nullptr) return std::string();
+  auto bytes = blob->is_string() ? k8sclient::decodeBase64(blob->get_ref<const std::string&>())
+                                 : std::nullopt;
+  if (!bytes) return base::fail(nonsense("a part of the snapshot is not base64"));
+  return std::move(*bytes);
 }
 
 std::string decodeRefusal(int http_status, std::string_view body) {

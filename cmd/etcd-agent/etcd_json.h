@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,10 @@ base::Result<MemberStatus> decodeStatus(std::string_view body);
 base::Result<MemberList> decodeMembers(std::string_view body);
 // The member that was added, out of the answer to add.
 base::Result<Member> decodeAdded(std::string_view body);
+// A value in the bucket "members" of etcd's database.
+std::optional<Member> decodeStoredMember(std::string_view body);
+// The bytes in one line of the answer to snapshot.
+base::Result<std::string> decodeSnapshotChunk(std::string_view line);
 // What a refusal says: {"code": 9, "message": "etcdserver: not leader"}; else its HTTP status.
 std::string decodeRefusal(int http_status, std::string_view body);
 // Whether the gateway says that etcd refused its TLS connection.

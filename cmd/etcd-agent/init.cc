@@ -9,7 +9,7 @@
 
 #include "base/log.h"
 #include "cmd/etcd-agent/cluster_status.h"
-#include "cmd/etcd-agent/parallel.h"
+#include "cmd/etcd-agent/survey.h"
 #include "etcdagent/decisions.h"
 
 namespace stowage::etcd_agent {
@@ -19,6 +19,7 @@ namespace {
 constexpr auto kEvery = std::chrono::milliseconds(250);
 // Until the same reason to wait is logged again.
 constexpr auto kLogAgain = std::chrono::seconds(10);
+constexpr auto kWaitForCopies = std::chrono::minutes(1);
 
 template <typename Next>
 base::Result<Next> after(base::Status status, Next next) {
@@ -40,11 +41,20 @@ Init::Init(InitOptions options, DataDir& data_dir, EtcdApi& etcd, PeerClient& pe
 
 base::Status Init::run(const std::stop_token& stop) {
   const base::SteadyTime until = clock_.now() + options_.patience;
+  const base::SteadyTime copies_until = clock_.now() + kWaitForCopies;
   std::string waits = "no step was taken yet";
   while (!stop.stop_requested()) {
-    const auto own = data_dir_.read();
+    if (base::Status finished = data_dir_.finishSeeding(); !finished.ok()) return finished;
+    auto own = data_dir_.read();
     if (!own) return own.error();
-    const PeerStates peers = peerStates(stop);
+    const bool seeds = own->seeds;
+    const PeerStates peers = peerStates(seeds ? Detail::kPosition : Detail::kState, stop);
+    if (!peers.cluster) own = data_dir_.read(Detail::kPosition);
+    if (!own) return own.error();
+    // A consent counts only with answers that the other members gave after it.
+    if (own->seeds != seeds) continue;
+    self_.cluster = data_dir_.clusterId();
+    self_.expects_copies = options_.older_claims && clock_.now() < copies_until;
     const Step step = nextStep(*own, peers, self_, options_.max_lag);
     const auto next = std::visit([&](const auto& one) { return take(one, peers); }, step);
     if (next && *next == Next::kStartEtcd) return {};
@@ -60,42 +70,13 @@ base::Status Init::run(const std::stop_token& stop) {
   return {base::Code::kCancelled, "stopped; " + waits};
 }
 
-PeerStates Init::peerStates(const std::stop_token& stop) {
-  const std::vector<std::string> expected = peers_.expected();
-  std::vector<std::string> hosts;
-  for (const std::string& name : expected) hosts.push_back(peers_.hostOf(name));
-  PeerStates peers;
-  if (const auto more = peers_.addresses(stop)) {
-    hosts.insert(hosts.end(), more->begin(), more->end());
-  } else {
-    peers.unreachable.push_back(more.error().message());
-  }
-  std::vector<std::optional<PeerStatus>> statuses(hosts.size());
-  forEachAtOnce(hosts.size(), [&](std::size_t i) {
-    if (auto status = peer_client_.ask(hosts[i])) statuses[i] = std::move(*status);
-  });
-  std::vector<std::string> members;
-  for (std::size_t i = 0; i < hosts.size(); ++i) {
-    const bool named = i < expected.size();
-    // DNS and the Service may lag: a host can belong to a pod of another shard.
-    const bool ours = statuses[i] && statuses[i]->cluster == options_.config.token &&
-                      (!named || statuses[i]->member == expected[i]);
-    if (named) peers.expected[expected[i]] = std::nullopt;
-    if (!statuses[i] && !named) peers.unreachable.push_back(hosts[i]);
-    if (!ours || statuses[i]->member == peers_.self()) continue;
-    if (named)
-      peers.expected[expected[i]] = statuses[i]->state;
-    else
-      peers.others[statuses[i]->member] = statuses[i]->state;
-    if (!peers_.isInitialMember(statuses[i]->member))
-      peers.joining_later.insert(statuses[i]->member);
-    if (statuses[i]->state == DataDirState::kMember) members.push_back(peers_.clientUrl(hosts[i]));
-  }
-  if (auto found = findMembers(etcd_, members)) {
+PeerStates Init::peerStates(Detail detail, const std::stop_token& stop) {
+  Survey survey = surveyPeers(peers_, peer_client_, options_.config.token, detail, stop);
+  if (auto found = findMembers(etcd_, survey.member_urls)) {
     source_ = found->url;
-    peers.cluster = clusterStatusOf(etcd_, std::move(found->list));
+    survey.states.cluster = clusterStatusOf(etcd_, std::move(found->list));
   }
-  return peers;
+  return std::move(survey.states);
 }
 
 base::Result<Init::Next> Init::take(const step::Start& /*step*/, const PeerStates& /*peers*/) {
@@ -125,12 +106,12 @@ base::Result<Init::Next> Init::take(const step::Remove& step, const PeerStates& 
   base::log().warn("removing the member that lost its data", {{"id", step.id}});
   const base::Status removed = etcd_.remove(source_, step.id);
   if (removed.code() == base::Code::kNotFound) return Next::kRepeat;
-  return after(removed.withPrefix("not removed"), Next::kRepeat);
+  return after(removed.withPrefix("cannot remove the member"), Next::kRepeat);
 }
 
 base::Result<Init::Next> Init::take(const step::AddLearner& /*step*/, const PeerStates& /*peers*/) {
   const auto added = etcd_.addLearner(source_, peers_.peerUrlOf(self_.name));
-  if (!added) return base::fail(added.error().withPrefix("not added as a learner"));
+  if (!added) return base::fail(added.error().withPrefix("cannot add this member as a learner"));
   base::log().info("added as a learner", {{"id", added->id}});
   return after(data_dir_.markJoining(added->id), Next::kRepeat);
 }
@@ -145,12 +126,38 @@ base::Result<Init::Next> Init::take(const step::Wait& step, const PeerStates& /*
   return base::fail(base::Code::kUnavailable, "waiting " + step.reason);
 }
 
+base::Result<Init::Next> Init::take(const step::Seed& /*step*/, const PeerStates& /*peers*/) {
+  base::log().warn("starting a new cluster from the data on this volume");
+  return after(data_dir_.seed(peers_.peerUrlOf(self_.name)), Next::kRepeat);
+}
+
+base::Result<Init::Next> Init::take(const step::Archive& /*step*/, const PeerStates& /*peers*/) {
+  base::log().warn(
+      "the shard already has a cluster: the data on this volume is moved to "
+      "member.before-restore.N");
+  return after(data_dir_.archive(), Next::kRepeat);
+}
+
+base::Result<Init::Next> Init::take(const step::MarkEmpty& /*step*/, const PeerStates& /*peers*/) {
+  return after(data_dir_.markEmpty(), Next::kRepeat);
+}
+
+base::Result<Init::Next> Init::take(const step::WithdrawConsent& step,
+                                    const PeerStates& /*peers*/) {
+  base::log().warn("the seed command is cancelled", {{"why", step.reason}});
+  return after(data_dir_.withdrawConsent(), Next::kRepeat);
+}
+
 base::Status Init::writeConfig(std::vector<InitialMember> members, bool new_cluster) {
   EtcdConfig config = options_.config;
   config.members = std::move(members);
   config.new_cluster = new_cluster;
   const auto rendered = renderEtcdConfig(options_.base_config, config);
   if (!rendered) return rendered.error().withPrefix("--etcd-base-config");
+  // A full volume must not keep etcd from starting. Without the record, etcd's own data tells the
+  // owner.
+  if (const base::Status recorded = data_dir_.recordOwner(); !recorded.ok())
+    base::log().warn("cannot record the owner of the volume", {{"error", recorded.message()}});
   return writeDurably(options_.config_file, *rendered);
 }
 

@@ -27,6 +27,7 @@ struct InitOptions {
   std::string config_file;  // to write
   std::uint64_t max_lag = 1000;
   base::Duration patience = std::chrono::minutes(10);
+  bool older_claims = false;  // the shard has claims that the group did not create empty
 };
 
 class Init {
@@ -39,7 +40,7 @@ class Init {
 
  private:
   // Asks the other members' agents and etcd.
-  PeerStates peerStates(const std::stop_token& stop);
+  PeerStates peerStates(Detail detail, const std::stop_token& stop);
   enum class Next : std::uint8_t { kRepeat, kStartEtcd };
   // Executes one step. An error is logged and the step is repeated, except after kInvalidArgument.
   base::Result<Next> take(const step::Start& step, const PeerStates& peers);
@@ -50,6 +51,10 @@ class Init {
   base::Result<Next> take(const step::AddLearner& step, const PeerStates& peers);
   base::Result<Next> take(const step::Join& step, const PeerStates& peers);
   base::Result<Next> take(const step::Wait& step, const PeerStates& peers);
+  base::Result<Next> take(const step::Seed& step, const PeerStates& peers);
+  base::Result<Next> take(const step::Archive& step, const PeerStates& peers);
+  base::Result<Next> take(const step::MarkEmpty& step, const PeerStates& peers);
+  base::Result<Next> take(const step::WithdrawConsent& step, const PeerStates& peers);
   base::Status writeConfig(std::vector<InitialMember> members, bool new_cluster);
   void logWait(const std::string& reason);
 
@@ -59,7 +64,7 @@ class Init {
   PeerClient& peer_client_;
   const Peers& peers_;
   base::Clock& clock_;
-  const Self self_;
+  Self self_;
   std::string source_;  // URL of the member that reported PeerStates::cluster
   std::string logged_;
   base::SteadyTime logged_at_;

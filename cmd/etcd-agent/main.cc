@@ -9,6 +9,7 @@
 #include "base/version.h"
 #include "cmd/etcd-agent/app.h"
 #include "cmd/etcd-agent/options.h"
+#include "cmd/etcd-agent/subcommands.h"
 #include "k8sclient/transport/cpprest_transport.h"
 #include "program/process.h"
 
@@ -18,15 +19,26 @@ using namespace stowage;  // one file, nothing includes it
 
 constexpr const char* kProgram = "stowage-etcd-agent";
 
-// A signal ends it early, in order.
-int runInit(const etcd_agent::Options& options, const sigset_t& signals) {
+using Mode = etcd_agent::Options::Mode;
+
+base::Status dispatch(const etcd_agent::Options& options, const std::stop_token& stop) {
+  if (options.mode == Mode::kSeed) return etcd_agent::runSeed(options, stop);
+  if (options.mode == Mode::kDeleteOldData) return etcd_agent::runDeleteOldData(options);
+  if (options.mode == Mode::kBackup) return etcd_agent::runBackup(options, stop);
+  if (options.mode == Mode::kRestore) return etcd_agent::runRestore(options);
+  return etcd_agent::runInit(options, stop);
+}
+
+// A signal cancels the subcommand.
+int runSubcommand(const etcd_agent::Options& options, const sigset_t& signals) {
   std::stop_source stop;
   std::thread([signals, stop]() mutable {
     int received = 0;
     sigwait(&signals, &received);
     stop.request_stop();
   }).detach();
-  const base::Status ended = etcd_agent::runInit(options, stop.get_token());
+  const base::Status ended = dispatch(options, stop.get_token());
+  std::fflush(stdout);
   if (ended.ok()) return 0;
   return program::complain(kProgram, ended.message(),
                            ended.code() == base::Code::kInvalidArgument ? 2 : 1);
@@ -36,8 +48,9 @@ int run(const etcd_agent::Options& options) {
   program::setUpLogging(options);
   const sigset_t signals = program::blockSignals();
   k8sclient::initializeCpprest(1, k8sclient::DefaultCertificates::kHideFromProcess);
-  base::log().info("starting", {{"version", base::version()}, {"commit", base::commit()}});
-  if (options.mode == etcd_agent::Options::Mode::kInit) return runInit(options, signals);
+  if (options.mode == Mode::kServe || options.mode == Mode::kInit)
+    base::log().info("starting", {{"version", base::version()}, {"commit", base::commit()}});
+  if (options.mode != Mode::kServe) return runSubcommand(options, signals);
   auto app = etcd_agent::App::create(options);
   if (!app) return program::complain(kProgram, app.error().message(), 2);
   return program::serve(kProgram, **app, signals);

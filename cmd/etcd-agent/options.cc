@@ -8,6 +8,7 @@
 
 #include "base/version.h"
 #include "k8sclient/config/client_config.h"
+#include "k8sclient/transport/tls_identity.h"
 #include "kubeapi/stowage/hooks.h"
 
 namespace stowage::etcd_agent {
@@ -18,33 +19,33 @@ constexpr const char* kProgram = "stowage-etcd-agent";
 constexpr int kMaxReplicas = 32;
 
 constexpr const char* kDescription =
-    "Runs beside an etcd member in a StatefulGroup and answers the operator: which role the "
-    "member\n"
-    "has, whether it may stop and whether it has caught up. It moves the leadership and lets\n"
-    "members join and leave. It talks to etcd over its JSON gateway and keeps no state.";
+    "Runs beside an etcd member in a StatefulGroup. It tells the operator which role the member\n"
+    "has, whether it can be stopped and whether it has caught up. It also transfers the\n"
+    "leadership, and adds and removes members. It uses etcd's JSON gateway.";
 
 constexpr const char* kFooter =
-    "What it answers, over HTTPS, to POSTs of {\"operationId\", \"pod\", \"podUID\"} "
-    "(docs/reference/hooks.md):\n"
-    "  GET /v1/role            leader, follower or learner, with the raft term\n"
-    "  POST /v1/pre-disruption 200 when the other voters hold the quorum without the member\n"
-    "  POST /v1/switchover     moves the leadership to a voter that has caught up\n"
-    "  POST /v1/join           promotes this member, a learner, once it has caught up\n"
-    "  POST /v1/leave          removes the member that is named, also one that is down\n"
-    "  POST /v1/post-restart   200 when this member has caught up and nothing raises an alarm\n"
-    "  GET /v1/handover        for the pod's preStop hook, without a token (docs/guides/agent.md)\n"
-    "  GET /livez, /readyz     without a token; all else needs the operator's\n\n"
-    "and other agents, without a token: GET /v1/peer, whether etcd has run on this volume.\n\n"
+    "HTTPS endpoints that require the operator's token:\n"
+    "  GET /v1/role             returns leader, follower or learner, and the raft term\n"
+    "  POST /v1/pre-disruption  succeeds if the other voters have a quorum without the member\n"
+    "  POST /v1/switchover      transfers the leadership to a voter that has caught up\n"
+    "  POST /v1/join            promotes this member from learner to voter\n"
+    "  POST /v1/leave           removes the named member, even if it is down\n"
+    "  POST /v1/post-restart    succeeds if this member has caught up\n"
+    "The body of a POST is {\"operationId\", \"pod\", \"podUID\"}.\n\n"
+    "HTTPS endpoints that require no token:\n"
+    "  GET /v1/peer             tells other agents which data this member has\n"
+    "  GET /v1/handover         tells the pod's preStop hook whether the leadership has moved\n"
+    "  GET /livez, /readyz      health checks\n\n"
     "Examples:\n"
-    "  # before etcd, in an init container after the agent's own (a sidecar)\n"
-    "  stowage-etcd-agent init --etcd-config /etc/etcd/etcd.yaml\n"
-    "  # in a pod of a StatefulGroup; the rest comes from the environment\n"
+    "  # Run as a sidecar in a pod of a StatefulGroup\n"
     "  stowage-etcd-agent --operator-account stowage-system:stowage-operator\n"
-    "  # by hand, beside an etcd on this machine\n"
+    "  # Prepare the start of etcd, in an init container that follows the sidecar\n"
+    "  stowage-etcd-agent init --etcd-config /etc/etcd/etcd.yaml\n"
+    "  # Try the agent with an etcd on this machine\n"
     "  stowage-etcd-agent --name etcd-0 --listen 127.0.0.1:7070 --insecure-any-token\n"
     "  curl -k -H 'Authorization: Bearer x' https://127.0.0.1:7070/v1/role\n\n"
-    "Environment: POD_NAME, POD_NAMESPACE, STOWAGE_PEERS_SERVICE (set in pods of StatefulGroups).\n"
-    "Exit codes: 0 stopped by a signal, 1 failed, 2 wrong command line or configuration.";
+    "Environment: POD_NAME, POD_NAMESPACE, STOWAGE_PEERS_SERVICE, STOWAGE_OLDER_CLAIMS.\n"
+    "Exit codes: 0 success or orderly shutdown, 1 failure, 2 invalid flags or configuration.";
 
 std::string environment(const char* name) {
   const char* value = std::getenv(name);
@@ -60,20 +61,29 @@ std::string withBrackets(std::string url) {
   return url.insert(port, "]").insert(host, "[");
 }
 
+std::string shellWord(const std::string& text) {
+  if (text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789/._-") == std::string::npos)
+    return text;
+  std::string quoted = "'";
+  for (const char letter : text) quoted += letter == '\'' ? "'\\''" : std::string(1, letter);
+  return quoted + "'";
+}
+
 void addMemberFlags(CLI::App& app, Options& options) {
   app.add_option("--name", options.name,
-                 "this member's name in etcd: its pod's (default: $POD_NAME)");
+                 "name of this member's pod, which is also its name in etcd (default: $POD_NAME)");
   app.add_option("--peer-domain", options.peer_domain,
-                 "where members are found: NAME.DOMAIN is a member, DOMAIN has all addresses "
+                 "DNS name of the shard's headless Service; a member is at NAME.DOMAIN "
                  "(default: $STOWAGE_PEERS_SERVICE.<own namespace>.svc)")
       ->type_name("DOMAIN");
   app.add_option("--member", options.members,
-                 "host of one member, before --peer-domain; repeatable")
+                 "host of one member, which overrides --peer-domain; repeatable")
       ->type_name("NAME=HOST");
-  app.add_option("--initial-size", options.initial_size, "members that bootstrap the cluster")
+  app.add_option("--initial-size", options.initial_size,
+                 "number of members that bootstrap the cluster")
       ->check(program::wholeNumber(1, 9))
       ->capture_default_str();
-  app.add_option("--first-ordinal", options.first_ordinal, "ordinal of the first of them")
+  app.add_option("--first-ordinal", options.first_ordinal, "ordinal of the first initial member")
       ->check(program::wholeNumber(0, 1000000))
       ->capture_default_str();
   app.add_option("--cluster-token", options.cluster_token,
@@ -87,34 +97,86 @@ void addMemberFlags(CLI::App& app, Options& options) {
       ->capture_default_str();
 }
 
+CLI::App* addSubcommand(CLI::App& app, Options& options, Options::Mode mode, const char* name,
+                        const char* description) {
+  CLI::App* command = app.add_subcommand(name, description);
+  command->fallthrough();
+  command->footer("The flags of stowage-etcd-agent --help also apply.");
+  command->callback([&options, mode] { options.mode = mode; });
+  return command;
+}
+
+void addRecovery(CLI::App& app, Options& options) {
+  CLI::App* seed = addSubcommand(
+      app, options, Options::Mode::kSeed, "seed",
+      "Lets this member start a new cluster from its data, after the shard has lost its quorum "
+      "for\n"
+      "good. Writes that did not reach this member are lost. Delete the member's pod afterwards.");
+  seed->add_flag("--force", options.force,
+                 "continue although other members have newer data or do not answer. Make sure that "
+                 "they are stopped and "
+                 "cannot return with their volumes, or the shard will have two clusters")
+      ->check(program::trueOrFalse());
+  addSubcommand(
+      app, options, Options::Mode::kDeleteOldData, "delete-old-data",
+      "Deletes the data that was set aside by a restore, or after the member was removed.");
+}
+
+void addBackupAndRestore(CLI::App& app, Options& options) {
+  CLI::App* backup =
+      addSubcommand(app, options, Options::Mode::kBackup, "backup",
+                    "Saves and verifies a snapshot of each shard, and then deletes old snapshots.");
+  CLI::App* restore = addSubcommand(
+      app, options, Options::Mode::kRestore, "restore",
+      "Copies a snapshot to an empty volume of each shard, from which a new group then starts.");
+  for (CLI::App* command : {backup, restore}) {
+    command->add_option("--backup-dir", options.backup_dir, "directory with the snapshots")
+        ->type_name("FOLDER")
+        ->required();
+    command->add_option("--shards", options.shards, "number of shards of the group")
+        ->check(program::wholeNumber(1, kMaxShards))
+        ->capture_default_str();
+  }
+  backup->add_option("--group", options.group, "name of the StatefulGroup, in this pod's namespace")
+      ->required();
+  backup->add_option("--keep", options.keep, "number of complete backups to keep")
+      ->check(program::wholeNumber(1, 99999))
+      ->capture_default_str();
+  restore
+      ->add_option("--volumes", options.volumes,
+                   "directory with the volumes; FOLDER/N/data is the data directory of shard N")
+      ->type_name("FOLDER")
+      ->required();
+  restore->add_option("--dump", options.dump,
+                      "time or file name of the backup (default: the newest complete one)");
+}
+
 void addInit(CLI::App& app, Options& options) {
-  CLI::App* init = app.add_subcommand(
-      "init",
-      "Before etcd starts: bootstraps the cluster with the other initial members, or joins it as\n"
-      "a learner, or continues with the data on the volume; then writes etcd's configuration and\n"
-      "ends. This member's agent must run already: other members ask it. Takes the flags above,\n"
-      "too, for members and etcd.");
-  init->fallthrough();
-  init->callback([&options] { options.mode = Options::Mode::kInit; });
+  CLI::App* init = addSubcommand(
+      app, options, Options::Mode::kInit, "init",
+      "Before etcd starts, decides whether the member continues with its data, restores it,\n"
+      "bootstraps a cluster or joins one, and writes etcd's configuration. The member's agent "
+      "must\n"
+      "already be running, because the other members query it.");
   init->add_option("--etcd-config", options.etcd_config, "file to write for etcd --config-file")
       ->type_name("FILE")
       ->required();
   init->add_option("--etcd-base-config", options.etcd_base_configs,
                    "etcd's configuration apart from names, addresses and members, in YAML; "
-                   "repeatable: one part of it each")
+                   "repeat the flag to combine several files")
       ->type_name("FILE");
   init->add_option("--etcd-listen", options.etcd_listen, "address that etcd listens on")
       ->capture_default_str();
   init->add_option(
           "--etcd-metrics-port", options.metrics_port,
-          "port on which etcd serves /livez, /readyz and /metrics by plain HTTP, to probes "
+          "port on which etcd serves /livez, /readyz and /metrics over plain HTTP, for probes "
           "that have no certificate (default: none)")
       ->check(program::wholeNumber(1, 65535));
   init->add_option(
           "--replicas-file", options.replicas_file,
           "file with the number of members of the shard (annotation stowage.dev/replicas, from "
-          "a downwardAPI volume): before a cluster is bootstrapped, the agents of so many "
-          "must answer, if that is more than --initial-size")
+          "a downwardAPI volume); all of them must answer before a cluster is bootstrapped or "
+          "restored")
       ->type_name("FILE");
   init->add_option("--patience-seconds", options.patience_seconds,
                    "exit with 1 if etcd cannot be started after this time")
@@ -127,7 +189,7 @@ void addEtcdFlags(CLI::App& app, Options& options) {
       ->transform(withBrackets)
       ->type_name("URL")
       ->capture_default_str();
-  app.add_option("--etcd-scheme", options.scheme, "of the members' URLs: http or https")
+  app.add_option("--etcd-scheme", options.scheme, "scheme of the members' URLs: http or https")
       ->check(CLI::IsMember({"http", "https"}))
       ->capture_default_str();
   app.add_option("--etcd-client-port", options.client_port, "client port of all members")
@@ -143,16 +205,16 @@ void addEtcdFlags(CLI::App& app, Options& options) {
   app.add_option("--etcd-key-file", options.etcd_key_file, "key of --etcd-cert-file")
       ->type_name("FILE");
   app.add_option("--etcd-user", options.etcd_user,
-                 "user with role root, where etcd has authentication enabled");
+                 "user with the role root, if etcd has authentication enabled");
   app.add_option("--etcd-password-file", options.etcd_password_file, "password of --etcd-user")
       ->type_name("FILE");
   app.add_option("--max-lag", options.max_lag,
-                 "raft entries that a member may lack and still count as caught up")
+                 "number of raft entries that a member may be behind and still count as caught up")
       ->capture_default_str();
 }
 
 void addServingFlags(CLI::App& app, Options& options) {
-  app.add_option("--listen", options.listen, "where to serve HTTPS")
+  app.add_option("--listen", options.listen, "address on which to serve HTTPS")
       ->type_name("ADDRESS:PORT")
       ->capture_default_str();
   app.add_option("--tls-cert-file", options.tls_cert_file,
@@ -168,14 +230,14 @@ void addServingFlags(CLI::App& app, Options& options) {
                                                          : "\"" + text + "\" is not NAMESPACE:NAME";
       });
   app.add_option("--audience", options.audience,
-                 "audience of its tokens (default: stowage-hooks.<own namespace>)");
+                 "audience of the operator's tokens (default: stowage-hooks.<own namespace>)");
   app.add_option("--kubeconfig", options.kubeconfig,
-                 "API server whose keys sign the tokens (default: that of the pod, with its "
+                 "kubeconfig for reading the keys that verify tokens (default: the pod's "
                  "service account)")
       ->type_name("FILE");
   app.add_flag("--insecure-any-token", options.any_token,
                "accept any token, instead of --operator-account: only for tests, since any client "
-               "can then take the shard's quorum")
+               "can then remove members")
       ->check(program::trueOrFalse());
 }
 
@@ -200,7 +262,7 @@ base::Result<int> replicasOf(const Options& options) {
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), replicas);
   if (error != std::errc() || replicas < 0)
     return base::fail(
-        base::invalid("--replicas-file " + options.replicas_file + " has no number in it"));
+        base::invalid("--replicas-file " + options.replicas_file + " does not contain a number"));
   return std::min(replicas, kMaxReplicas);
 }
 
@@ -216,20 +278,28 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
   addServingFlags(app, options);
   addLogFlags(app, options);
   addInit(app, options);
+  addRecovery(app, options);
+  addBackupAndRestore(app, options);
+  app.require_subcommand(0, 1);
   if (auto early = program::parseCommandLine(app, options, kProgram, argc, argv)) return *early;
   if (options.name.empty()) options.name = environment("POD_NAME");
-  if (!parsePodName(options.name))
+  options.older_claims = !environment("STOWAGE_OLDER_CLAIMS").empty();
+  const bool in_job =
+      options.mode == Options::Mode::kBackup || options.mode == Options::Mode::kRestore;
+  if (!in_job && !parsePodName(options.name))
     return wrong(
         fmt::format("--name \"{}\" (or $POD_NAME) is not the name of a member's pod, which "
                     "ends with its number",
                     options.name));
   if (options.mode == Options::Mode::kServe && options.operator_account.empty() &&
       !options.any_token)
-    return wrong("--operator-account NAMESPACE:NAME is needed: it says who may ask");
+    return wrong(
+        "--operator-account NAMESPACE:NAME is required, because the agent answers only this "
+        "account");
   if (options.etcd_cert_file.empty() != options.etcd_key_file.empty())
-    return wrong("--etcd-cert-file and --etcd-key-file go together: give both or none");
+    return wrong("--etcd-cert-file and --etcd-key-file must be used together");
   if (options.etcd_user.empty() != options.etcd_password_file.empty())
-    return wrong("--etcd-user and --etcd-password-file go together: give both or none");
+    return wrong("--etcd-user and --etcd-password-file must be used together");
   return options;
 }
 
@@ -263,6 +333,31 @@ base::Result<PeerOptions> peerOptions(const Options& options, const std::string&
   peers.client_port = options.client_port;
   peers.peer_port = options.peer_port;
   return peers;
+}
+
+EtcdAccess etcdAccess(const Options& options, const Peers& peers) {
+  EtcdAccess access{options.etcd_ca_file, options.etcd_cert_file,     options.etcd_key_file,
+                    options.etcd_user,    options.etcd_password_file, {}};
+  for (const std::string& host : peers.namedHosts())
+    access.members.push_back(peers.clientUrl(host));
+  if (const std::string host = peers.hostOf(peers.self()); !k8sclient::isIpAddress(host))
+    access.server_name = host;
+  return access;
+}
+
+Commands commandsOf(const Options& options, const std::string& ns) {
+  Commands commands{ns, {}};
+  const auto add = [&](const char* flag, const auto member) {
+    if (options.*member != Options().*member)
+      commands.flags += fmt::format(" --{}={}", flag, shellWord(fmt::to_string(options.*member)));
+  };
+  add("data-dir", &Options::data_dir);
+  add("peer-domain", &Options::peer_domain);
+  add("cluster-token", &Options::cluster_token);
+  add("agent-port", &Options::agent_port);
+  add("initial-size", &Options::initial_size);
+  add("first-ordinal", &Options::first_ordinal);
+  return commands;
 }
 
 std::string clusterToken(const Options& options, const std::string& ns) {

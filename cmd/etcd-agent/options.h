@@ -8,14 +8,18 @@
 #include <vector>
 
 #include "base/status.h"
+#include "cmd/etcd-agent/etcd_api.h"
 #include "cmd/etcd-agent/peers.h"
+#include "etcdagent/seeding.h"
 #include "hookserver/hook_server.h"
 #include "program/common_options.h"
 
 namespace stowage::etcd_agent {
 
+inline constexpr int kMaxShards = 1000;
+
 struct Options : program::CommonOptions {
-  enum class Mode : std::uint8_t { kServe, kInit };
+  enum class Mode : std::uint8_t { kServe, kInit, kSeed, kDeleteOldData, kBackup, kRestore };
   Mode mode = Mode::kServe;
   std::string name;                  // empty: $POD_NAME
   std::string peer_domain;           // empty: from $STOWAGE_PEERS_SERVICE
@@ -47,6 +51,16 @@ struct Options : program::CommonOptions {
   int metrics_port = 0;  // 0: none
   std::string replicas_file;
   int patience_seconds = 600;
+  bool older_claims = false;  // $STOWAGE_OLDER_CLAIMS is not empty
+
+  bool force = false;
+
+  std::string group;
+  int shards = 1;
+  std::string backup_dir;
+  int keep = 7;
+  std::string dump;
+  std::string volumes;
 };
 
 std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* const* argv);
@@ -54,6 +68,8 @@ std::variant<Options, program::EarlyExit> parseOptions(int argc, const char* con
 base::Result<hookserver::ListenOptions> listenOptions(const Options& options);
 // `ns`: the pod's namespace.
 base::Result<PeerOptions> peerOptions(const Options& options, const std::string& ns);
+EtcdAccess etcdAccess(const Options& options, const Peers& peers);
+Commands commandsOf(const Options& options, const std::string& ns);
 // What the cluster is called among agents and by etcd.
 std::string clusterToken(const Options& options, const std::string& ns);
 

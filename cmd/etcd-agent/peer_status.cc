@@ -17,12 +17,14 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr auto kTimeout = std::chrono::seconds(2);
+constexpr auto kRetryAfter = std::chrono::milliseconds(100);
 constexpr std::size_t kMaxStatus = 4096;
 constexpr std::size_t kMaxName = 512;
 
 std::optional<DataDirState> stateOf(std::string_view name) {
-  for (const DataDirState state : {DataDirState::kEmpty, DataDirState::kReady,
-                                   DataDirState::kJoining, DataDirState::kMember}) {
+  for (const DataDirState state :
+       {DataDirState::kEmpty, DataDirState::kReady, DataDirState::kJoining, DataDirState::kMember,
+        DataDirState::kCopy, DataDirState::kSnapshot}) {
     if (name == text(state)) return state;
   }
   return std::nullopt;
@@ -35,11 +37,29 @@ std::string textOf(const Json& object, const char* name) {
   return out.size() > kMaxName ? std::string() : out;
 }
 
+std::optional<Position> decodePosition(const Json& status) {
+  const auto json = status.find("position");
+  if (json == status.end() || !json->is_object()) return std::nullopt;
+  Position position;
+  for (const auto& [name, value] :
+       {std::pair("cluster", &position.cluster), std::pair("term", &position.term),
+        std::pair("index", &position.index)}) {
+    const auto found = json->find(name);
+    if (found == json->end() || !found->is_number_unsigned()) return std::nullopt;
+    *value = found->get<std::uint64_t>();
+  }
+  for (const Json& voter : json->value("voters", Json::array())) {
+    if (!voter.is_string()) return std::nullopt;
+    position.voters.push_back(voter.get<std::string>());
+  }
+  return position;
+}
+
 class HttpsPeerClient final : public PeerClient {
  public:
   HttpsPeerClient(int port, std::stop_token stop) : port_(port), stop_(std::move(stop)) {}
 
-  base::Result<PeerStatus> ask(const std::string& host) override {
+  base::Result<PeerStatus> ask(const std::string& host, Detail detail) override {
     k8sclient::Endpoint endpoint;
     endpoint.host = host;
     endpoint.port = std::to_string(port_);
@@ -52,7 +72,13 @@ class HttpsPeerClient final : public PeerClient {
     if (!transport) return base::fail(transport.error());
     k8sclient::HttpRequest request;
     request.target = kPeerPath;
-    const auto answer = (*transport)->send(request, kTimeout, stop_);
+    if (detail == Detail::kPosition) request.target += "?position=true";
+    const auto deadline = clock_.now() + kTimeout;
+    auto answer = (*transport)->send(request, kTimeout, stop_);
+    // An agent refuses requests while it reads its volume for two others.
+    while (answer && answer->status == 503 && clock_.sleepFor(kRetryAfter, stop_) &&
+           clock_.now() + kRetryAfter < deadline)
+      answer = (*transport)->send(request, deadline - clock_.now(), stop_);
     if (!answer) return base::fail(base::Code::kUnavailable, answer.error().message);
     if (answer->status != 200)
       return base::fail(base::Code::kUnavailable, fmt::format("HTTP {}", answer->status));
@@ -60,6 +86,7 @@ class HttpsPeerClient final : public PeerClient {
   }
 
  private:
+  base::SystemClock clock_;
   const int port_;
   const std::stop_token stop_;
 };
@@ -67,9 +94,15 @@ class HttpsPeerClient final : public PeerClient {
 }  // namespace
 
 std::string encodePeerStatus(const PeerStatus& status) {
-  return fmt::format(R"({{"cluster":{},"member":{},"state":"{}"}})",
-                     base::jsonString(status.cluster), base::jsonString(status.member),
-                     text(status.state));
+  const DataDirStatus& volume = status.volume;
+  Json json = {
+      {"cluster", status.cluster}, {"member", status.member}, {"state", text(volume.state)}};
+  if (volume.seeds) json["seeds"] = true;
+  if (!volume.error.empty()) json["error"] = base::utf8Prefix(volume.error, kMaxName);
+  if (const auto& at = volume.position)
+    json["position"] = {
+        {"cluster", at->cluster}, {"term", at->term}, {"index", at->index}, {"voters", at->voters}};
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 base::Result<PeerStatus> decodePeerStatus(std::string_view body) {
@@ -77,8 +110,10 @@ base::Result<PeerStatus> decodePeerStatus(std::string_view body) {
       body.size() > kMaxStatus ? Json() : Json::parse(body, nullptr, /*allow_exceptions=*/false);
   if (!json.is_object()) return base::fail(base::Code::kInternal, "not the status of an agent");
   const auto state = stateOf(textOf(json, "state"));
-  PeerStatus status{textOf(json, "cluster"), textOf(json, "member"),
-                    state.value_or(DataDirState())};
+  PeerStatus status{textOf(json, "cluster"),
+                    textOf(json, "member"),
+                    {state.value_or(DataDirState()), 0, json.value("seeds", Json()) == true,
+                     decodePosition(json), textOf(json, "error")}};
   if (!state || status.cluster.empty() || status.member.empty())
     return base::fail(base::Code::kInternal, "not the status of an agent");
   return status;

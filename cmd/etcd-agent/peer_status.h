@@ -1,5 +1,5 @@
-// What agents report to each other while a cluster is bootstrapped: GET /v1/peer, over HTTPS and
-// without a token:
+// What agents report to each other while a cluster is bootstrapped or restored: GET /v1/peer, over
+// HTTPS and without a token:
 // {"cluster": "ns/db-0", "member": "db-0-1", "state": "empty"}. Encoding is pure; answers are
 // hostile input. Thread safety: ask() from any thread.
 #pragma once
@@ -19,7 +19,7 @@ inline constexpr std::string_view kPeerPath = "/v1/peer";
 struct PeerStatus {
   std::string cluster;
   std::string member;
-  DataDirState state = DataDirState::kEmpty;
+  DataDirStatus volume = {};  // without learner_id
 };
 std::string encodePeerStatus(const PeerStatus& status);
 base::Result<PeerStatus> decodePeerStatus(std::string_view body);
@@ -28,7 +28,7 @@ class PeerClient {
  public:
   virtual ~PeerClient() = default;
   // The status of the agent at `host`; blocks for two seconds at most.
-  virtual base::Result<PeerStatus> ask(const std::string& host) = 0;
+  virtual base::Result<PeerStatus> ask(const std::string& host, Detail detail) = 0;
 };
 
 // The agents serve at `port`.

@@ -63,6 +63,8 @@ spec:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
         - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
         - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        # Set if the shard has restored or adopted claims.
+        - {name: STOWAGE_OLDER_CLAIMS, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['stowage.dev/older-claims']"}}}
         ports:
         - {name: agent, containerPort: 7070}
         resources:
@@ -74,7 +76,7 @@ spec:
           capabilities: {drop: [ALL]}
         volumeMounts:
         - {name: data, mountPath: /var/lib/etcd}
-      # Bootstraps the shard's cluster or joins it, and writes etcd's configuration.
+      # Bootstraps, restores or joins the shard's cluster, and writes etcd's configuration.
       - name: init
         image: stowage:0.3.0
         command: [stowage-etcd-agent, init]

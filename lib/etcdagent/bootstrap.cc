@@ -38,8 +38,10 @@ Step bootstrapOrWait(const DataDirStatus& own, const PeerStates& peers, const Se
   std::vector<std::string> members;
   std::vector<std::string> missing = peers.unreachable;
   std::vector<std::string> unready;
+  std::string restored;
   const auto sort = [&](const std::string& name, const std::optional<DataDirState>& state) {
     if (!state) return missing.push_back(name);
+    if (isRestored(*state)) restored = name;
     if (*state == DataDirState::kMember || *state == DataDirState::kJoining)
       members.push_back(name);
     if (*state == DataDirState::kEmpty && !peers.joining_later.contains(name))
@@ -48,6 +50,10 @@ Step bootstrapOrWait(const DataDirStatus& own, const PeerStates& peers, const Se
   for (const auto& [name, state] : peers.expected) sort(name, state);
   for (const auto& [name, state] : peers.others) sort(name, state);
 
+  if (!restored.empty()) {
+    if (own.state == DataDirState::kReady) return step::MarkEmpty{};
+    return step::Wait{fmt::format("for a cluster, because {} has restored data", restored)};
+  }
   if (own.state == DataDirState::kReady) {
     // A member that has started saw all initial members ready, this one included.
     if (!members.empty()) return step::Bootstrap{};
@@ -64,15 +70,60 @@ Step bootstrapOrWait(const DataDirStatus& own, const PeerStates& peers, const Se
   return step::MarkReady{};
 }
 
+Step withOwnData(const DataDirStatus& own, const PeerStates& peers, const Self& self) {
+  if (peers.cluster) {
+    const MemberList& list = peers.cluster->list;
+    if (self.cluster != 0 && list.cluster != 0 && self.cluster != list.cluster)
+      return step::Archive{};
+    return memberAt(list, self.name, self.host) == nullptr ? Step(step::SetAside{})
+                                                           : Step(step::Start{});
+  }
+  const Volumes volumes = peers.volumes(self.name, own);
+  if (automaticSeed(volumes) == self.name) return step::Seed{};
+  // Waiting costs nothing while no other member could vote for this one.
+  const bool alone =
+      std::all_of(peers.answers.begin(), peers.answers.end(),
+                  [](const auto& answer) { return answer.second.state == DataDirState::kCopy; });
+  if (self.expects_copies && alone && volumes.size() > peers.answers.size() + 1 && own.position &&
+      own.position->voters.size() > 1)
+    return step::Wait{"for the other members to start"};
+  return step::Start{};
+}
+
+Step withRestoredData(const DataDirStatus& own, const PeerStates& peers, const Self& self) {
+  if (peers.cluster) {
+    // A cluster that lists this member is older than the restore. Joining it would look like
+    // success.
+    if (own.state == DataDirState::kSnapshot &&
+        memberAt(peers.cluster->list, self.name, self.host) != nullptr)
+      return step::Wait{"with the snapshot, because the other members still run their cluster"};
+    return step::Archive{};
+  }
+  if (automaticSeed(peers.volumes(self.name, own)) == self.name) return step::Seed{};
+  if (!own.error.empty())
+    return step::Wait{"because the restored data cannot be used: " + own.error};
+  return step::Wait{"for a member to seed the shard; kubectl stowage status has the details"};
+}
+
 }  // namespace
+
+Volumes PeerStates::volumes(const std::string& self, const DataDirStatus& own) const {
+  Volumes all(answers.begin(), answers.end());
+  for (const auto& [name, state] : expected) all.try_emplace(name);
+  for (const std::string& address : unreachable) all.try_emplace(address);
+  all[self] = own;
+  return all;
+}
 
 Step nextStep(const DataDirStatus& own, const PeerStates& peers, const Self& self,
               std::uint64_t max_lag) {
-  if (own.state == DataDirState::kMember) {
-    const bool removed =
-        peers.cluster && memberAt(peers.cluster->list, self.name, self.host) == nullptr;
-    return removed ? Step(step::SetAside{}) : Step(step::Start{});
+  if (own.seeds) {
+    if (peers.cluster) return step::WithdrawConsent{"the shard has a quorum"};
+    const base::Status may = maySeed(peers.volumes(self.name, own), self.name, /*force=*/true);
+    return may.ok() ? Step(step::Seed{}) : Step(step::WithdrawConsent{may.message()});
   }
+  if (own.state == DataDirState::kMember) return withOwnData(own, peers, self);
+  if (isRestored(own.state)) return withRestoredData(own, peers, self);
   if (peers.cluster) return joinCluster(own, *peers.cluster, self, max_lag);
   return bootstrapOrWait(own, peers, self);
 }

@@ -5,6 +5,8 @@
 //   kEmpty --MarkReady--> kReady --Bootstrap--> etcd runs (kMember)
 //   kEmpty --AddLearner--> kJoining --Join--> etcd runs (kMember)
 //   kMember, removed from the cluster --SetAside--> kEmpty
+//   kCopy, kSnapshot --Seed--> kMember of a new cluster
+//   kCopy, kSnapshot, while another member runs a cluster --Archive--> kEmpty
 //
 // Before AddLearner, Remove takes an entry of the member's name out of the cluster that belongs to
 // a lost volume.
@@ -20,6 +22,7 @@
 
 #include "etcdagent/data_dir_state.h"
 #include "etcdagent/etcd_types.h"
+#include "etcdagent/seeding.h"
 
 namespace stowage::etcd_agent {
 
@@ -36,12 +39,19 @@ struct PeerStates {
   // The cluster as a member reports it that knows the leader; nullopt: there is no such member, as
   // none runs or the cluster has no quorum.
   std::optional<ClusterStatus> cluster;
+  // The full answers of `expected` and `others`.
+  std::map<std::string, DataDirStatus> answers;
+
+  [[nodiscard]] Volumes volumes(const std::string& self, const DataDirStatus& own) const;
 };
 
 struct Self {
   std::string name;
   std::string host;
   bool initial_member = false;
+  std::uint64_t cluster = 0;  // the id in the member's log; 0: unknown
+  // The other volumes may be copies of this one, which their agents will tell once they run.
+  bool expects_copies = false;
 };
 
 namespace step {
@@ -65,9 +75,21 @@ struct Join {
 struct Wait {
   std::string reason;  // follows "waiting"
 };
+// Start a new cluster from the data on this volume.
+struct Seed {};
+// The shard runs another cluster than the one in this data: keep the data, and join as an empty
+// member.
+struct Archive {};
+// Restored data has appeared in the shard, so this member must not bootstrap after all.
+struct MarkEmpty {};
+// The reason for the administrator's consent to seed no longer holds.
+struct WithdrawConsent {
+  std::string reason;
+};
 }  // namespace step
 using Step = std::variant<step::Start, step::SetAside, step::MarkReady, step::Bootstrap,
-                          step::Remove, step::AddLearner, step::Join, step::Wait>;
+                          step::Remove, step::AddLearner, step::Join, step::Wait, step::Seed,
+                          step::Archive, step::MarkEmpty, step::WithdrawConsent>;
 
 Step nextStep(const DataDirStatus& own, const PeerStates& peers, const Self& self,
               std::uint64_t max_lag);

@@ -10,6 +10,10 @@ std::string_view text(DataDirState state) {
       return "ready";
     case DataDirState::kJoining:
       return "joining";
+    case DataDirState::kCopy:
+      return "copy";
+    case DataDirState::kSnapshot:
+      return "snapshot";
     case DataDirState::kMember:
       break;
   }

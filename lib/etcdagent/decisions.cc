@@ -51,14 +51,6 @@ const MemberStatus* follower(const ClusterStatus& cluster, const Member& member,
   return fit ? &status : nullptr;
 }
 
-std::string_view hostOf(std::string_view url) {
-  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
-    url.remove_prefix(scheme + 3);
-  url = url.substr(0, url.find('/'));
-  if (url.starts_with('[')) return url.substr(1, url.find(']') - 1);
-  return url.substr(0, url.rfind(':'));
-}
-
 // A peer address of the member is in that pod.
 bool isAt(const Member& member, std::string_view pod, std::string_view host) {
   return std::any_of(member.peer_urls.begin(), member.peer_urls.end(), [&](const auto& url) {
@@ -70,6 +62,18 @@ bool isAt(const Member& member, std::string_view pod, std::string_view host) {
 }
 
 }  // namespace
+
+std::string_view hostOf(std::string_view url) {
+  if (const auto scheme = url.find("://"); scheme != std::string_view::npos)
+    url.remove_prefix(scheme + 3);
+  url = url.substr(0, url.find('/'));
+  if (url.starts_with('[')) return url.substr(1, url.find(']') - 1);
+  return url.substr(0, url.rfind(':'));
+}
+
+bool isQuotaAlarm(std::string_view error) {
+  return error.find("alarm:NOSPACE") != std::string_view::npos;
+}
 
 Answer done(std::string message) { return {Verdict::kDone, std::move(message)}; }
 Answer working(std::string message) { return {Verdict::kWorking, std::move(message)}; }
@@ -114,11 +118,11 @@ bool isAtOneOf(const Member& member, const std::vector<std::string>& hosts) {
 }
 
 Answer withoutMember(const MemberList& list, std::string_view pod, std::string_view host) {
-  if (memberAt(list, pod, host) == nullptr) return done("it is no member");
-  return refused(
-      fmt::format("a member of another name is at its address: start its etcd with --name={}, or "
-                  "remove that member with etcdctl",
-                  pod));
+  if (memberAt(list, pod, host) == nullptr) return done("the pod is not a member of the cluster");
+  return refused(fmt::format(
+      "a member with another name has this pod's address: start its etcd with --name={}, or "
+      "remove that member with etcdctl",
+      pod));
 }
 
 int caughtUpVoters(const ClusterStatus& cluster, std::uint64_t except, std::uint64_t max_lag) {
@@ -131,34 +135,35 @@ int caughtUpVoters(const ClusterStatus& cluster, std::uint64_t except, std::uint
 
 Answer mayBeDown(const ClusterStatus& cluster, const Member& member, std::uint64_t max_lag) {
   const int voters = cluster.list.voters();
-  if (member.learner) return done("it is a learner");
+  if (member.learner) return done("the member is a learner");
   // There is no quorum to protect; the group's PDB decides whether the member may stop.
-  if (voters <= 1) return done("it is the only voter");
+  if (voters <= 1) return done("the member is the only voter");
   const int others = caughtUpVoters(cluster, member.id, max_lag);
   if (others >= quorumOf(voters)) return done();
-  return refused(
-      fmt::format("without it {} of {} voters would be up and caught up, and {} are needed", others,
-                  voters, quorumOf(voters)));
+  return refused(fmt::format(
+      "without this member, {} of {} voters would be up and caught up, and {} are needed", others,
+      voters, quorumOf(voters)));
 }
 
 Answer mayBeRemoved(const ClusterStatus& cluster, const Member& member, std::uint64_t max_lag) {
   if (member.learner) return done();
   const int stay = cluster.list.voters() - 1;
-  if (stay < 1) return refused("it is the last voter");
+  if (stay < 1) return refused("the last voter cannot be removed");
   const int others = caughtUpVoters(cluster, member.id, max_lag);
   if (others >= quorumOf(stay)) return done();
   return refused(
-      fmt::format("of the {} voters that would stay {} are up and caught up, and {} are needed",
+      fmt::format("of the {} voters that would remain, {} are up and caught up, and {} are needed",
                   stay, others, quorumOf(stay)));
 }
 
 const Member* transfereeOf(const ClusterStatus& cluster, std::uint64_t leader,
-                           std::uint64_t max_lag) {
+                           std::uint64_t max_lag, std::string_view preferred) {
   const Member* best = nullptr;
   std::uint64_t most = 0;
   for (const Member& member : cluster.list.members) {
     const MemberStatus* status =
         member.id == leader ? nullptr : follower(cluster, member, leader, max_lag);
+    if (status != nullptr && member.name == preferred) return &member;
     if (status == nullptr || (best != nullptr && status->applied <= most)) continue;
     best = &member;
     most = status->applied;
@@ -167,19 +172,19 @@ const Member* transfereeOf(const ClusterStatus& cluster, std::uint64_t leader,
 }
 
 Answer hasCaughtUp(const MemberStatus& own, const MemberStatus& leader, std::uint64_t max_lag) {
-  if (own.leader == 0) return working("it follows no leader yet");
-  if (own.learner) return working("it is a learner yet");
+  if (own.leader == 0)
+    return working("the member has no leader; it may be cut off from the other members");
+  if (own.learner) return working("the member is still a learner");
   if (leader.member != own.leader || leader.leader != leader.member)
     return working("the leadership is changing");
-  // A full disk does not keep a member from following, and the rollout may be what enlarges it.
-  const auto complaint = std::find_if(
-      own.errors.begin(), own.errors.end(),
-      [](const std::string& error) { return error.find("alarm:NOSPACE") == std::string::npos; });
+  // The quota alarm does not keep a member from following, and the rollout may raise the quota.
+  const auto complaint = std::find_if_not(own.errors.begin(), own.errors.end(), isQuotaAlarm);
   if (complaint != own.errors.end())
-    return refused(fmt::format("etcd complains: {}", base::utf8Prefix(*complaint, kMaxShown)));
+    return refused(
+        fmt::format("etcd reports an error: {}", base::utf8Prefix(*complaint, kMaxShown)));
   const std::uint64_t newest = std::max(leader.index, own.index);
   if (!within(own.applied, newest, max_lag))
-    return working(fmt::format("it has applied {} of {} entries", own.applied, newest));
+    return working(fmt::format("the member has applied {} of {} entries", own.applied, newest));
   return done();
 }
 

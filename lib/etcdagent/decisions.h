@@ -20,6 +20,10 @@ Answer done(std::string message = {});
 Answer working(std::string message);
 Answer refused(std::string message);
 
+std::string_view hostOf(std::string_view url);
+// `error` is one of MemberStatus::errors.
+bool isQuotaAlarm(std::string_view error);
+
 // leader, follower or learner; nothing while the member knows of no leader.
 kubeapi::hooks::Role roleOf(const MemberStatus& status);
 
@@ -43,10 +47,10 @@ Answer mayBeDown(const ClusterStatus& cluster, const Member& member, std::uint64
 // Whether the remaining voters have a quorum once `member` is removed.
 Answer mayBeRemoved(const ClusterStatus& cluster, const Member& member, std::uint64_t max_lag);
 
-// The voter that a switchover should make the leader: the one that has applied most; nullptr: none
-// has caught up.
+// The voter that a switchover should make the leader: `preferred` if it has caught up, otherwise
+// the one that has applied most. nullptr: none has caught up.
 const Member* transfereeOf(const ClusterStatus& cluster, std::uint64_t leader,
-                           std::uint64_t max_lag);
+                           std::uint64_t max_lag, std::string_view preferred = {});
 
 // Whether a restarted member has caught up. `leader`: the status of its leader.
 Answer hasCaughtUp(const MemberStatus& own, const MemberStatus& leader, std::uint64_t max_lag);

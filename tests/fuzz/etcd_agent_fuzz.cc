@@ -76,7 +76,7 @@ STOWAGE_FUZZ_TARGET(peer_words) {
   if (!word) return;
   const auto again = decodePeerStatus(encodePeerStatus(*word));
   if (!again || again->cluster != word->cluster || again->member != word->member ||
-      again->state != word->state)
+      again->volume.state != word->volume.state || again->volume.position != word->volume.position)
     fuzz::broken("a word is not what was written", input);
 }
 

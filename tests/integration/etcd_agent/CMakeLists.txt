@@ -1,3 +1,3 @@
-stowage_test(stowage_etcd_agent_it LABEL integration TIMEOUT 600 SECONDS 25
-  DEPS stowage_testing_controlplane stowage_testing_process stowage_testing_http stowage_k8sclient nlohmann_json::nlohmann_json)
+stowage_test(stowage_etcd_agent_it LABEL integration TIMEOUT 600 SECONDS 60
+  DEPS stowage_testing_controlplane stowage_testing_process stowage_testing_http stowage_etcd_agent nlohmann_json::nlohmann_json)
 add_dependencies(stowage_etcd_agent_it stowage-etcd-agent)

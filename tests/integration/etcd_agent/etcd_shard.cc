@@ -121,6 +121,14 @@ void EtcdShard::startInit(int ordinal, const std::vector<std::string>& more) {
                                                     std::vector{"POD_NAMESPACE=" + ns_});
 }
 
+CommandResult EtcdShard::run(int ordinal, const std::vector<std::string>& words) const {
+  std::vector<std::string> argv = {"env", "POD_NAMESPACE=" + ns_,
+                                   builtPath("cmd/etcd-agent/stowage-etcd-agent")};
+  for (const auto& part : {words, commonFlags(ordinal)})
+    argv.insert(argv.end(), part.begin(), part.end());
+  return runCommand(argv);
+}
+
 int EtcdShard::awaitInit(int ordinal) { return at(ordinal).init->waitExit(kPatience).value_or(-1); }
 
 std::string EtcdShard::config(int ordinal) {

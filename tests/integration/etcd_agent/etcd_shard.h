@@ -47,6 +47,10 @@ class EtcdShard {
   void killEtcd(int ordinal);
   void killAgent(int ordinal) { at(ordinal).agent.reset(); }
   void loseVolume(int ordinal);
+  // "data" is the data directory.
+  [[nodiscard]] std::string pathOf(int ordinal, const std::string& file) const;
+  // Runs a subcommand of the agent with the flags of this member.
+  CommandResult run(int ordinal, const std::vector<std::string>& words) const;
   // Agent, init, etcd; init must end well.
   void startMember(int ordinal);
 
@@ -75,7 +79,6 @@ class EtcdShard {
   };
   One& at(int ordinal) { return members_[ordinal]; }
   [[nodiscard]] std::string addressOf(int ordinal) const;
-  [[nodiscard]] std::string pathOf(int ordinal, const std::string& file) const;
   [[nodiscard]] std::vector<std::string> commonFlags(int ordinal) const;
   Answer send(const std::string& scheme, int ordinal, const std::string& port,
               const std::string& path, const std::string& body, const std::string& token);

@@ -64,6 +64,12 @@ TEST_F(EtcdExampleIt, IsAcceptedWithoutAWarning) {
   const CommandResult tls = apply("examples/etcd-tls", "-k");
   ASSERT_EQ(tls.exit_code, 0) << tls.output;
   createPod();
+  for (const auto& [how, path] : {std::pair("-k", "examples/etcd-tls/backup"),
+                                  std::pair("-f", "examples/etcd/backup/restore.yaml")}) {
+    const CommandResult job = cluster_.kubectl(
+        {"apply", "--warnings-as-errors", "--dry-run=server", "-n", "etcd", how, sourcePath(path)});
+    EXPECT_EQ(job.exit_code, 0) << job.output;
+  }
   // The agent's account may do what it is for, and nothing else.
   const auto can = [&](const char* verb, const char* what) {
     return cluster_

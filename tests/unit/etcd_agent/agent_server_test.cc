@@ -32,7 +32,7 @@ class AgentServerTest : public ::testing::Test {
     std::string name = ::testing::TempDir() + "hook_server_XXXXXX";
     path_ = ::mkdtemp(name.data());
     data_dir_ = std::make_unique<DataDir>(path_);
-    server_.servePeerStatus(*data_dir_, {"ns/db-0", "db-0-0", DataDirState::kEmpty});
+    server_.servePeerStatus(*data_dir_, {"ns/db-0", "db-0-0"});
     EXPECT_TRUE(server_.start().ok());
   }
   ~AgentServerTest() override {

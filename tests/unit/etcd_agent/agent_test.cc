@@ -50,6 +50,16 @@ TEST_F(EtcdAgentTest, SwitchesOverToAMemberThatHasCaughtUp) {
   EXPECT_THAT(etcd_.asked, ElementsAre("transfer 3"));
 }
 
+TEST_F(EtcdAgentTest, SwitchesOverOnlyToTheRequestedMember) {
+  Agent::Request request{"uid/SwitchoverTo/1", "db-0-0", "uid"};
+  request.candidate = "db-0-2";
+  etcd_.at(2).status.applied = 10;
+  EXPECT_EQ(agentOf(0)->switchover(request).verdict, Verdict::kRefused);
+  etcd_.at(2).status.applied = 4999;
+  EXPECT_EQ(agentOf(0)->switchover(request).verdict, Verdict::kDone);
+  EXPECT_THAT(etcd_.asked, ElementsAre("transfer 3"));
+}
+
 TEST_F(EtcdAgentTest, ASwitchoverWithoutANewLeaderIsUnfinished) {
   etcd_.transfers = false;
   EXPECT_EQ(agentOf(0)->switchover(about("db-0-0")).verdict, Verdict::kWorking);

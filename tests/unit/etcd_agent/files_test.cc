@@ -143,13 +143,14 @@ TEST(EtcdConfigFile, ALearnerGetsAllMembers) {
 }
 
 TEST(EtcdPeerStatus, IsReadAsItIsWritten) {
-  for (const DataDirState state : {DataDirState::kEmpty, DataDirState::kReady,
-                                   DataDirState::kJoining, DataDirState::kMember}) {
-    const auto word = decodePeerStatus(encodePeerStatus({"ns/db-0", "db-0-1", state}));
+  for (const DataDirState state :
+       {DataDirState::kEmpty, DataDirState::kReady, DataDirState::kJoining, DataDirState::kMember,
+        DataDirState::kCopy, DataDirState::kSnapshot}) {
+    const auto word = decodePeerStatus(encodePeerStatus({"ns/db-0", "db-0-1", {state}}));
     ASSERT_TRUE(word);
     EXPECT_EQ(word->cluster, "ns/db-0");
     EXPECT_EQ(word->member, "db-0-1");
-    EXPECT_EQ(word->state, state);
+    EXPECT_EQ(word->volume.state, state);
   }
   for (const char* body :
        {"", "[]", "{}", R"({"cluster":"c","member":"m"})",

@@ -21,13 +21,13 @@ using ::testing::IsEmpty;
 
 class FakePeerClient final : public PeerClient {
  public:
-  base::Result<PeerStatus> ask(const std::string& host) override {
+  base::Result<PeerStatus> ask(const std::string& host, Detail /*detail*/) override {
     const auto found = statuses.find(host);
     if (found == statuses.end()) return base::fail(base::Code::kUnavailable, "no answer");
     return found->second;
   }
   void say(int ordinal, DataDirState state, const std::string& cluster = "ns/db-0") {
-    statuses[fmt::format("h{}", ordinal)] = {cluster, fmt::format("db-0-{}", ordinal), state};
+    statuses[fmt::format("h{}", ordinal)] = {cluster, fmt::format("db-0-{}", ordinal), {state}};
   }
   std::map<std::string, PeerStatus> statuses;  // not changed during ask()
 };
@@ -145,7 +145,7 @@ TEST_F(EtcdInitTest, AgentsOfOtherClustersDoNotCount) {
   peer_client_.say(0, DataDirState::kEmpty, "ns/other-0");
   peer_client_.say(2, DataDirState::kEmpty);
   EXPECT_THAT(run(1).message(), HasSubstr("to hear from db-0-0"));
-  peer_client_.statuses["h0"] = {"ns/db-0", "db-0-9", DataDirState::kEmpty};
+  peer_client_.statuses["h0"] = {"ns/db-0", "db-0-9"};
   EXPECT_THAT(run(1).message(), HasSubstr("to hear from db-0-0"));
   peer_client_.say(0, DataDirState::kMember, "ns/other-0");
   EXPECT_THAT(run(3).message(), HasSubstr("for a cluster to join"));

@@ -21,7 +21,8 @@ const Self kSelf{"db-0-0", "h0", true};
 
 std::string said(const Step& step) {
   constexpr const char* kNames[] = {"start",  "set aside", "mark ready", "bootstrap",
-                                    "remove", "add",       "join",       "wait"};
+                                    "remove", "add",       "join",       "wait",
+                                    "seed",   "archive",   "mark empty", "withdraw"};
   return kNames[step.index()];
 }
 
@@ -154,6 +155,35 @@ TEST(EtcdBootstrap, AMemberWithAnotherNameInATakenOverClusterStarts) {
   around.cluster = formed();
   around.cluster->list.members.front().name = "infra0";
   EXPECT_EQ(next(State::kMember, around), "start");
+}
+
+TEST(EtcdBootstrap, NoMemberBootstrapsBesideRestoredData) {
+  for (const State restored : {State::kCopy, State::kSnapshot}) {
+    EXPECT_EQ(next(State::kEmpty, heard(State::kEmpty, restored)), "wait");
+    EXPECT_EQ(next(State::kReady, heard(State::kReady, restored)), "mark empty");
+    EXPECT_EQ(next(restored, heard(std::nullopt, std::nullopt)), "wait");
+  }
+}
+
+TEST(EtcdBootstrap, ARunningClusterIsNeverReplaced) {
+  PeerStates around = heard(State::kMember, State::kMember);
+  around.cluster = formed();
+  around.cluster->list.cluster = 7;
+  EXPECT_EQ(next(State::kCopy, around), "archive");
+  EXPECT_EQ(next(State::kSnapshot, around), "wait") << "the restore would seem to have succeeded";
+  EXPECT_EQ(next(State::kMember, around, {"db-0-0", "h0", true, 7}), "start");
+  EXPECT_EQ(next(State::kMember, around, {"db-0-0", "h0", true, 8}), "archive");
+  EXPECT_EQ(said(nextStep({State::kMember, 0, true}, around, kSelf, kLag)), "withdraw");
+}
+
+TEST(EtcdBootstrap, AMemberOnAnOlderClaimWaitsForPossibleCopies) {
+  const Self self{"db-0-0", "h0", true, 7, true};
+  const DataDirStatus own{State::kMember, 0, false,
+                          Position{7, 2, 9, {"db-0-0", "db-0-1", "db-0-2"}}};
+  PeerStates around = heard(std::nullopt, std::nullopt);
+  EXPECT_EQ(said(nextStep(own, around, self, kLag)), "wait");
+  around.answers["db-0-1"] = own;
+  EXPECT_EQ(said(nextStep(own, around, self, kLag)), "start");
 }
 
 // Three initial members take steps in any order, crash at any time (memory is lost, the disk is

@@ -1,0 +1,16 @@
+// The subcommands that an administrator or a Job runs. Main's thread only.
+#pragma once
+
+#include <stop_token>
+
+#include "base/status.h"
+#include "cmd/etcd-agent/options.h"
+
+namespace stowage::etcd_agent {
+
+base::Status runSeed(const Options& options, const std::stop_token& stop);
+base::Status runDeleteOldData(const Options& options);
+base::Status runBackup(const Options& options, const std::stop_token& stop);
+base::Status runRestore(const Options& options);
+
+}  // namespace stowage::etcd_agent

@@ -1,0 +1,4 @@
+# ../../etcd-tls/backup builds on this file.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources: [cronjob.yaml]

@@ -1,0 +1,73 @@
+# Fills the claim of member 0 of each shard from a backup. Wait for the Job, and then create the group.
+# The claims are named data-GROUP-SHARD-0. For another number of shards, change SHARDS, the claims and their mounts.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-etcd-0-0}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 1Gi}}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-etcd-1-0}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 1Gi}}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: data-etcd-2-0}
+spec:
+  accessModes: [ReadWriteOnce]
+  resources: {requests: {storage: 1Gi}}
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: etcd-restore}
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 3600
+  template:
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        # The same ids as in group.yaml. On OpenShift, remove all three.
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+      - name: restore
+        image: stowage:0.3.0
+        command: [stowage-etcd-agent, restore]
+        args:
+        - --backup-dir=$(BACKUP_DIR)
+        - --shards=$(SHARDS)
+        - --volumes=/volumes
+        - --dump=$(DUMP)
+        env:
+        # spec.shards of the group.
+        - {name: SHARDS, value: "3"}
+        # The time of a backup, such as 20260131T020000Z. Empty means the newest. With one shard, any file name works.
+        - {name: DUMP, value: ""}
+        - {name: BACKUP_DIR, value: /backups}
+        resources:
+          requests: {cpu: 100m, memory: 64Mi}
+          limits: {memory: 256Mi}
+        terminationMessagePolicy: FallbackToLogsOnError
+        securityContext:
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: backups, mountPath: /backups, readOnly: true}
+        - {name: shard-0, mountPath: /volumes/0}
+        - {name: shard-1, mountPath: /volumes/1}
+        - {name: shard-2, mountPath: /volumes/2}
+      volumes:
+      - {name: backups, persistentVolumeClaim: {claimName: etcd-backups}}
+      - {name: shard-0, persistentVolumeClaim: {claimName: data-etcd-0-0}}
+      - {name: shard-1, persistentVolumeClaim: {claimName: data-etcd-1-0}}
+      - {name: shard-2, persistentVolumeClaim: {claimName: data-etcd-2-0}}
