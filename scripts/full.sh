@@ -113,6 +113,7 @@ restores() {
   for test in valkey postgresql zookeeper; do
     step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
+  step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py
 }
 
 end_to_end() {

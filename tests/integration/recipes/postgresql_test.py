@@ -110,7 +110,7 @@ class Postgresql(unittest.TestCase):
         self.assertNotIn("staging-0-0", query(group, "SELECT application_name FROM pg_stat_replication"))
         second.change = use_scope_staging
         second.submit()
-        await_message(second, "commits wait, because no standby confirms them")
+        second.await_rest()
         self.assertEqual(query(second, "SELECT to_regclass('numbers')"), [None])
 
         ours, theirs = (volumes.snapshot(one, one.members()[0]) for one in (group, second))
