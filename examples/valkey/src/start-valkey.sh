@@ -59,6 +59,11 @@ require_majority() {
 }
 
 monitor_primary() {
+  # A new Sentinel finds the others through the primary. If that one has failed first, it would miss the failover.
+  case $(opinion "$POD_IP") in
+    *" $primary "*) ;;
+    '0 0 '*' 99') sentinel "$POD_IP" remove db ;;
+  esac
   # With the quorum 99 a Sentinel votes, but starts no failover: it knows no replica yet.
   sentinel "$POD_IP" primary db > /dev/null 2>&1 || { configured=''; sentinel "$POD_IP" monitor db "$primary" 6379 99; } || return
   # This is done only once, because auth-pass drops the Sentinel's connections, and it could then lead no failover.
