@@ -125,6 +125,24 @@ data:
       echo "$(fingerprint),${owner#*.},${epoch:-0},$former"
     )
 
+    # Prints the server's complaint if it cannot load dump.rdb. That depends on settings which valkey-check-rdb does not know.
+    dump_problem() (
+      valkey-server /recipe/valkey.conf --port 0 --unixsocket trial.sock --appendonly no --save '' --logfile '' \
+        --requirepass "$VALKEYCLI_AUTH" > trial.log 2>&1 &
+      trial=$!
+      until valkey-cli -s trial.sock ping 2>&1 | grep -q PONG; do
+        if ! kill -0 $trial 2>/dev/null; then
+          cat trial.log >&2
+          sed -n '/WARNING/d; s/.* # //p' trial.log | head -n 1 | cut -c1-160 | grep . || echo "the server has stopped, perhaps for lack of memory"
+          break
+        fi
+        sleep 0.2
+      done
+      kill $trial 2>/dev/null || true
+      wait
+      rm -f trial.log trial.sock
+    )
+
     # With appendonly, Valkey ignores dump.rdb. So the dump becomes the base of a new log.
     convert_dump() {
       base=appendonly.aof.1.base.rdb
@@ -188,7 +206,7 @@ data:
     . /recipe/functions.sh
     . /recipe/volume.sh
     . /recipe/seeding.sh
-    started=$(date +%s) kind='' history='' configured='' damaged=''
+    started=$(date +%s) kind='' history='' configured='' tried='' problem=''
 
     waited() { echo $(($(date +%s) - started)); }
     wait_for() { report_waiting "$@"; return 1; }
@@ -208,16 +226,26 @@ data:
         silent) wait_for "this pod's Sentinel" || return ;;
         denied) wait_for "this pod's Sentinel, which has another password. Put the previous password back into the Secret, and delete this pod" || return ;;
       esac
-      if [ "$kind" != "$(volume_kind)" ] || { [ "$damaged" ] && [ "$history" != "$(volume_history)" ]; }; then
-        kind=$(volume_kind) history=$(volume_history) damaged=''
-        [ "$kind" != dump ] || valkey-check-rdb dump.rdb || damaged=yes
-      fi
+      if [ "$kind" != "$(volume_kind)" ] || [ "$problem" ]; then kind=$(volume_kind) history=$(volume_history); fi
       announce "$kind" || return
       [ "$kind" != restoring ] || wait_for "the restore Job to fill this volume. If the Job has failed, its log says why"
     }
 
+    # The dump is tried again when it or the ConfigMap changes.
+    require_loadable_dump() {
+      [ "$kind" = dump ] || return 0
+      attempt="$history $(cksum < /recipe/valkey.conf)"
+      if [ "$tried" != "$attempt" ]; then
+        report_waiting "a trial load of /data/dump.rdb"
+        problem=$(dump_problem) tried=$attempt
+      fi
+      [ "$problem" ] || return 0
+      set_note consent none
+      wait_for "a /data/dump.rdb that the server can load: ${problem%.}. Replace the file, or change valkey.conf in the ConfigMap:" \
+        "the dump may need more databases, a module, or 'rdb-version-check relaxed'"
+    }
+
     take_volume() {
-      [ -z "$damaged" ] || wait_for "a valid /data/dump.rdb. This one is damaged, or comes from an incompatible version" || return
       [ "$kind" = "$(volume_kind)" ] || return
       adopt_data || wait_for "a writable volume" || return
       kind=own
@@ -229,6 +257,7 @@ data:
       if has_consent; then seed=$STOWAGE_ORDINAL; else seed=$(automatic_seed "$notes"); fi
       [ -n "$seed" ] || wait_for_members "$(why_no_seed "$notes" "$(waited)")" || return
       [ "$seed" = "$STOWAGE_ORDINAL" ] || wait_for "${POD_NAME%-*}-$seed to start as the first primary" || return
+      require_loadable_dump || return
       # If two members announce this at the same time, at least one of them sees the other.
       announce seeding && [ "$(count ' seeding ' "$(ask_all volume_note)")" = 1 ] && [ -z "$(primary)" ] || return
       take_volume && primary=$me
@@ -273,7 +302,7 @@ data:
       # A primary without its own data would overwrite the replicas, which is harmless only if they have the same data.
       notes=$(ask_all volume_note)
       if has_consent || { [ "$kind" != empty ] && same_data "$notes" && [ -z "$(missing_members "$notes" "$(all_ordinals)")" ]; }; then
-        [ "$(promotable_replicas)" != 0 ] || { take_volume; return; }
+        [ "$(promotable_replicas)" != 0 ] || { require_loadable_dump && take_volume; return; }
       fi
       wait_for_lost_primary
     }

@@ -75,12 +75,15 @@ data:
         echo "the volume of $POD_NAME is full. Raise the storage request in the group's volumeClaimTemplates"
     }
   tools.sh: |
+    # Whatever only reads the data accepts nodes of up to 512 MiB, because the members may allow more than the default of 1 MiB.
+    large_nodes=-Djute.maxbuffer=536870912
+
     # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
     zookeeper_tool() (
       set +eu
       ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
       . "$ZOOBINDIR/zkEnv.sh"
-      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" $large_nodes -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
     )
 
     # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
@@ -233,7 +236,7 @@ data:
     digest=$(printf 'super:%s' "$PASSWORD" | openssl sha1 -binary | base64)
     # A new pod has a new address, so Java must not cache names for long.
     export SERVER_JVMFLAGS="-Dzookeeper.DigestAuthenticationProvider.superDigest=super:$digest
-      -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1"
+      -Dsun.net.inetaddr.ttl=1 -Dsun.net.inetaddr.negative.ttl=1 ${SERVER_JVMFLAGS:-}"
     bash /recipe/watch.sh $$ &
     exec zkServer.sh start-foreground /data/conf/zoo.cfg
   seeding.sh: |

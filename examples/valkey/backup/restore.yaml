@@ -85,7 +85,10 @@ data:
     touch restoring
     dump=$(chosen_dump rdb)
     cat "$dump" > restoring
-    valkey-check-rdb restoring || dump_error "$dump is damaged. Set DUMP to the name of another one."
+    report=$(valkey-check-rdb restoring) || dump_error "$dump is damaged or incompatible. Set DUMP to the name of another one. $report"
+    case $report in
+      *rdb-version-check*) echo "warning: the dump comes from Redis or a newer Valkey. Add 'rdb-version-check relaxed' to the group's valkey.conf." ;;
+    esac
     sync restoring
     require_empty_volume
     mv restoring dump.rdb

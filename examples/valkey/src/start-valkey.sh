@@ -6,7 +6,7 @@
 . /recipe/volume.sh
 # shellcheck source=examples/valkey/src/seeding.sh
 . /recipe/seeding.sh
-started=$(date +%s) kind='' history='' configured='' damaged=''
+started=$(date +%s) kind='' history='' configured='' tried='' problem=''
 
 waited() { echo $(($(date +%s) - started)); }
 wait_for() { report_waiting "$@"; return 1; }
@@ -26,16 +26,26 @@ inspect_volume() {
     silent) wait_for "this pod's Sentinel" || return ;;
     denied) wait_for "this pod's Sentinel, which has another password. Put the previous password back into the Secret, and delete this pod" || return ;;
   esac
-  if [ "$kind" != "$(volume_kind)" ] || { [ "$damaged" ] && [ "$history" != "$(volume_history)" ]; }; then
-    kind=$(volume_kind) history=$(volume_history) damaged=''
-    [ "$kind" != dump ] || valkey-check-rdb dump.rdb || damaged=yes
-  fi
+  if [ "$kind" != "$(volume_kind)" ] || [ "$problem" ]; then kind=$(volume_kind) history=$(volume_history); fi
   announce "$kind" || return
   [ "$kind" != restoring ] || wait_for "the restore Job to fill this volume. If the Job has failed, its log says why"
 }
 
+# The dump is tried again when it or the ConfigMap changes.
+require_loadable_dump() {
+  [ "$kind" = dump ] || return 0
+  attempt="$history $(cksum < /recipe/valkey.conf)"
+  if [ "$tried" != "$attempt" ]; then
+    report_waiting "a trial load of /data/dump.rdb"
+    problem=$(dump_problem) tried=$attempt
+  fi
+  [ "$problem" ] || return 0
+  set_note consent none
+  wait_for "a /data/dump.rdb that the server can load: ${problem%.}. Replace the file, or change valkey.conf in the ConfigMap:" \
+    "the dump may need more databases, a module, or 'rdb-version-check relaxed'"
+}
+
 take_volume() {
-  [ -z "$damaged" ] || wait_for "a valid /data/dump.rdb. This one is damaged, or comes from an incompatible version" || return
   [ "$kind" = "$(volume_kind)" ] || return
   adopt_data || wait_for "a writable volume" || return
   kind=own
@@ -47,6 +57,7 @@ seed_shard() {
   if has_consent; then seed=$STOWAGE_ORDINAL; else seed=$(automatic_seed "$notes"); fi
   [ -n "$seed" ] || wait_for_members "$(why_no_seed "$notes" "$(waited)")" || return
   [ "$seed" = "$STOWAGE_ORDINAL" ] || wait_for "${POD_NAME%-*}-$seed to start as the first primary" || return
+  require_loadable_dump || return
   # If two members announce this at the same time, at least one of them sees the other.
   announce seeding && [ "$(count ' seeding ' "$(ask_all volume_note)")" = 1 ] && [ -z "$(primary)" ] || return
   take_volume && primary=$me
@@ -91,7 +102,7 @@ prepare_primary() {
   # A primary without its own data would overwrite the replicas, which is harmless only if they have the same data.
   notes=$(ask_all volume_note)
   if has_consent || { [ "$kind" != empty ] && same_data "$notes" && [ -z "$(missing_members "$notes" "$(all_ordinals)")" ]; }; then
-    [ "$(promotable_replicas)" != 0 ] || { take_volume; return; }
+    [ "$(promotable_replicas)" != 0 ] || { require_loadable_dump && take_volume; return; }
   fi
   wait_for_lost_primary
 }

@@ -29,6 +29,24 @@ volume_history() (
   echo "$(fingerprint),${owner#*.},${epoch:-0},$former"
 )
 
+# Prints the server's complaint if it cannot load dump.rdb. That depends on settings which valkey-check-rdb does not know.
+dump_problem() (
+  valkey-server /recipe/valkey.conf --port 0 --unixsocket trial.sock --appendonly no --save '' --logfile '' \
+    --requirepass "$VALKEYCLI_AUTH" > trial.log 2>&1 &
+  trial=$!
+  until valkey-cli -s trial.sock ping 2>&1 | grep -q PONG; do
+    if ! kill -0 $trial 2>/dev/null; then
+      cat trial.log >&2
+      sed -n '/WARNING/d; s/.* # //p' trial.log | head -n 1 | cut -c1-160 | grep . || echo "the server has stopped, perhaps for lack of memory"
+      break
+    fi
+    sleep 0.2
+  done
+  kill $trial 2>/dev/null || true
+  wait
+  rm -f trial.log trial.sock
+)
+
 # With appendonly, Valkey ignores dump.rdb. So the dump becomes the base of a new log.
 convert_dump() {
   base=appendonly.aof.1.base.rdb

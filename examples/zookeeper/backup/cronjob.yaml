@@ -68,12 +68,15 @@ data:
       printf '%s\n' "$path"
     )
   tools.sh: |
+    # Whatever only reads the data accepts nodes of up to 512 MiB, because the members may allow more than the default of 1 MiB.
+    large_nodes=-Djute.maxbuffer=536870912
+
     # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
     zookeeper_tool() (
       set +eu
       ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
       . "$ZOOBINDIR/zkEnv.sh"
-      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" $large_nodes -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
     )
 
     # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
@@ -111,16 +114,26 @@ data:
       } > "$1/zoo.cfg"
     }
 
+    # give_up PROCESS MESSAGE
+    give_up() {
+      kill -KILL "$1" 2>/dev/null || true
+      grep -E 'Exception|Error|ERROR' /tmp/follower.log | tail -n 10
+      dump_error "$2"
+    }
+
     fetch_snapshot() {
       local follower deadline=$((SECONDS + 600))
+      : > /tmp/follower.log
       zkServer.sh start-foreground "$1/zoo.cfg" > /tmp/follower.log 2>&1 &
       follower=$!
       until ask "$POD_IP" srvr | grep -qx 'Mode: follower'; do
-        if ! kill -0 $follower || ((SECONDS > deadline)); then
-          tail -n 20 /tmp/follower.log
-          dump_error "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
+        # After a failure the follower asks again at once, and each snapshot is work for the leader.
+        if ! kill -0 $follower || (($(grep -c 'Getting a snapshot' /tmp/follower.log) > 2)); then
+          give_up $follower "the follower cannot take the snapshot. Check the errors above, the free space of the claim, and ZK_SERVER_HEAP."
+        elif ((SECONDS > deadline)); then
+          give_up $follower "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
         fi
-        sleep 1
+        sleep 0.2
       done
       kill $follower
       wait $follower || true
@@ -131,7 +144,7 @@ data:
       mkdir "$work"
       configure_follower "$work"
       # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
-      SERVER_JVMFLAGS=-Dzookeeper.snapCount=2000000000 fetch_snapshot "$work"
+      SERVER_JVMFLAGS="-Dzookeeper.snapCount=2000000000 $large_nodes ${SERVER_JVMFLAGS:-}" fetch_snapshot "$work"
       snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
       nodes=$(count_nodes "$work/version-2/$snapshot")
       # The dumps of a group that was recreated without its data must not displace the good ones.

@@ -69,12 +69,15 @@ data:
       printf '%s\n' "$path"
     )
   tools.sh: |
+    # Whatever only reads the data accepts nodes of up to 512 MiB, because the members may allow more than the default of 1 MiB.
+    large_nodes=-Djute.maxbuffer=536870912
+
     # zookeeper_tool CLASS ARGUMENT... runs one of ZooKeeper's tools. Not every distribution has start scripts for them.
     zookeeper_tool() (
       set +eu
       ZOOBINDIR=$(dirname "$(command -v zkServer.sh)")
       . "$ZOOBINDIR/zkEnv.sh"
-      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
+      exec "$JAVA" -Xmx"${ZK_SERVER_HEAP:-1000}m" $large_nodes -cp "$CLASSPATH" "org.apache.zookeeper.server.$1" "${@:2}"
     )
 
     # Prints the number of nodes in a snapshot, apart from ZooKeeper's own. Fails if the snapshot cannot be read.
@@ -101,7 +104,7 @@ data:
     find restoring -mindepth 1 -delete
     dump=$(chosen_dump tar.gz)
     if ! tar -xzf "$dump" --no-same-owner -C restoring || ! nodes=$(count_nodes restoring/snapshot.*); then
-      dump_error "$dump is damaged. Set DUMP to the name of another one."
+      dump_error "$dump cannot be read. If the errors above do not blame the space or the heap, set DUMP to the name of another one."
     fi
     sync restoring/* restoring
     require_empty_volume

@@ -47,7 +47,7 @@ class ScriptTest(unittest.TestCase):
         return "set -e\n" + self.agent[name]["command"][-1]
 
     def relocate(self, text: str) -> str:
-        return re.sub(r"(?<![\w/])(?:/stowage)?/(recipe|restore|data|tmp|pod)\b", rf"{self.root}/\1", text)
+        return re.sub(r"(?<![\w/])(?:/stowage)?/(recipe|restore|scripts|data|tmp|pod)\b", rf"{self.root}/\1", text)
 
     def write(self, path: str, text: str) -> None:
         (self.root / path).parent.mkdir(parents=True, exist_ok=True)

@@ -59,8 +59,13 @@ class Valkey(unittest.TestCase):
     def test_a_second_group_in_the_namespace_serves_the_dump_that_a_person_chooses(self) -> None:
         second = Group(self.cluster, "valkey", "staging")
         older, newer = self.dump_with(-10), self.dump_with(-11)
+        # The same data in the format of Redis 7.4. The checksum 0 is not checked.
+        (newer / "dump.rdb").write_bytes(b"REDIS0012" + (newer / "dump.rdb").read_bytes()[9:-8] + bytes(8))
         self.restore(second, [newer, older])
-        command = await_status(second, r"kubectl exec staging-0-0 .*?seed\.sh").replace("-0-0", "-0-1")
+        command = await_status(second, r"kubectl exec staging-0-0 .*?seed\.sh")
+        self.cluster.shell(command)
+        await_status(second, "RDB format version 12")
+        command = command.replace("-0-0", "-0-1")
         self.cluster.shell(command)
         second.await_rest()
         self.assertEqual(second.writer.read() & {-10, -11}, {-10})

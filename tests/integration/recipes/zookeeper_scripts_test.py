@@ -3,7 +3,8 @@
 
 import unittest
 
-from scripted import FULL_VOLUME, RELEASED, ScriptTest, host
+import yaml
+from scripted import EXAMPLES, FULL_VOLUME, RELEASED, ScriptTest, host
 
 EMPTY = "Waiting: empty none 0 -"
 ELECTING = "This ZooKeeper instance is not currently serving requests"
@@ -100,6 +101,22 @@ class Seeding(ZookeeperTest):
             (ELECTING, "this volume is empty"),
         ):
             self.assertIn(reason, self.run_script("bash /recipe/seed.sh", members(other, EMPTY, EMPTY), status=1))
+
+
+class Backup(ZookeeperTest):
+    def test_a_follower_that_keeps_asking_for_snapshots_is_stopped(self) -> None:
+        _, config_map, _ = yaml.safe_load_all((EXAMPLES / "zookeeper/backup/cronjob.yaml").read_text())
+        for name, text in config_map["data"].items():
+            self.write(f"scripts/{name}", text)
+        script = f"""
+getent() {{ echo leader; }}
+timeout() {{ [[ $5 != leader ]] || echo "{LEADER}"; }}
+zkServer.sh() {{ echo "$SERVER_JVMFLAGS" > /tmp/flags; seq -f 'Getting a snapshot %g' 3; exec sleep 100; }}
+. /scripts/backup.sh
+"""
+        output = self.run_script(script, status=1, BACKUP_DIR=str(self.data), KEEP="1", SERVER_JVMFLAGS="-Dmine")
+        self.assertIn("cannot take the snapshot", output)
+        self.assertRegex((self.root / "tmp/flags").read_text(), "jute.maxbuffer=.* -Dmine")
 
 
 class Reports(ZookeeperTest):

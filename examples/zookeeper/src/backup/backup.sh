@@ -31,16 +31,26 @@ configure_follower() {
   } > "$1/zoo.cfg"
 }
 
+# give_up PROCESS MESSAGE
+give_up() {
+  kill -KILL "$1" 2>/dev/null || true
+  grep -E 'Exception|Error|ERROR' /tmp/follower.log | tail -n 10
+  dump_error "$2"
+}
+
 fetch_snapshot() {
   local follower deadline=$((SECONDS + 600))
+  : > /tmp/follower.log
   zkServer.sh start-foreground "$1/zoo.cfg" > /tmp/follower.log 2>&1 &
   follower=$!
   until ask "$POD_IP" srvr | grep -qx 'Mode: follower'; do
-    if ! kill -0 $follower || ((SECONDS > deadline)); then
-      tail -n 20 /tmp/follower.log
-      dump_error "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
+    # After a failure the follower asks again at once, and each snapshot is work for the leader.
+    if ! kill -0 $follower || (($(grep -c 'Getting a snapshot' /tmp/follower.log) > 2)); then
+      give_up $follower "the follower cannot take the snapshot. Check the errors above, the free space of the claim, and ZK_SERVER_HEAP."
+    elif ((SECONDS > deadline)); then
+      give_up $follower "the leader has sent no snapshot. Check that this pod can reach the members' ports 2888 and 3888."
     fi
-    sleep 1
+    sleep 0.2
   done
   kill $follower
   wait $follower || true
@@ -51,7 +61,7 @@ dump() {
   mkdir "$work"
   configure_follower "$work"
   # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
-  SERVER_JVMFLAGS=-Dzookeeper.snapCount=2000000000 fetch_snapshot "$work"
+  SERVER_JVMFLAGS="-Dzookeeper.snapCount=2000000000 $large_nodes ${SERVER_JVMFLAGS:-}" fetch_snapshot "$work"
   snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
   nodes=$(count_nodes "$work/version-2/$snapshot")
   # The dumps of a group that was recreated without its data must not displace the good ones.

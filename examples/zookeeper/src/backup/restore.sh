@@ -19,7 +19,7 @@ mkdir -p restoring
 find restoring -mindepth 1 -delete
 dump=$(chosen_dump tar.gz)
 if ! tar -xzf "$dump" --no-same-owner -C restoring || ! nodes=$(count_nodes restoring/snapshot.*); then
-  dump_error "$dump is damaged. Set DUMP to the name of another one."
+  dump_error "$dump cannot be read. If the errors above do not blame the space or the heap, set DUMP to the name of another one."
 fi
 sync restoring/* restoring
 require_empty_volume
