@@ -148,6 +148,15 @@ data:
         rmdir "/data/$name" 2>/dev/null || { mkdir -p "$aside" && mv -v "/data/$name" "$aside"; }
       done
     }
+
+    # A full volume, a power loss or a snapshot can leave a new log without its header. ZooKeeper would refuse to start.
+    set_blank_log_aside() {
+      local id log
+      id=$(file_ids log | tail -n 1)
+      [[ -n $id ]] || return 0
+      log=version-2/log.$(printf %x "0x$id")
+      if cmp -s -n "$(stat -c %s "/data/$log")" "/data/$log" /dev/zero; then set_aside "$log"; fi
+    }
   start.sh: |
     # Starts ZooKeeper. A member without data of its own must not vote before a leader is elected, because it could elect
     # one that lacks writes. So it waits until it can join a leader, seed an ensemble, or bootstrap an empty one.
@@ -155,7 +164,7 @@ data:
     . /recipe/tools.sh
     . /recipe/volume.sh
     . /recipe/seeding.sh
-    kind='' history='' seeding='' data_seen='' waiting_since=$SECONDS
+    kind='' history='' seeding='' data_seen='' chosen=''
 
     # The role hook reports this file, so the group's conditions show it.
     report_waiting() { [[ $(cat /tmp/waiting 2>/dev/null) == "waiting for $*" ]] || echo "waiting for $*" | tee /tmp/waiting; }
@@ -177,7 +186,9 @@ data:
     may_seed() {
       local seed
       seed=$(choose_seed "$1")
-      if [[ -n $(ordinals seeding "$1") ]]; then rm -f /tmp/consent; waiting_since=$SECONDS; fi
+      [[ -z $(ordinals seeding "$1") ]] || rm -f /tmp/consent
+      # A seed announces nothing while its server starts, which takes long with much data.
+      if [[ -n $seed ]] || ! grep -qxE "$chosen (silent|electing)" <<< "$1"; then chosen=$seed; fi
       [[ $seed == "$STOWAGE_ORDINAL" ]] || { seeding=''; return 1; }
       seeding=seeding
       [[ $(ordinals seeding "$1") == "$STOWAGE_ORDINAL" && $(count ' consent$' "$1") == 0 ]]
@@ -192,7 +203,7 @@ data:
       [[ -z $(ordinals 'data|seeding|restoring' "$members") ]] || data_seen=yes
       if may_seed "$members"; then way=seed known=''; return; fi
       if [[ -z $seeding ]] && may_bootstrap "$members"; then way=bootstrap known=$(entry 0; entry 1; entry 2); return; fi
-      report_waiting "$(why_no_seed "$members" $((SECONDS - waiting_since)))"
+      report_waiting "$(why_no_seed "$members" $SECONDS "$chosen")"
       return 1
     }
 
@@ -220,6 +231,7 @@ data:
     # ZooKeeper listens on the address of its name.
     until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do report_waiting "the DNS record of this pod"; sleep 1; done
     while full_volume; do sleep 5; done
+    set_blank_log_aside
     if is_own_volume && [[ ! -e /tmp/reseed ]] && ! is_excluded; then
       dynamic=$(members_file)
       grep -qsx "$my_id" /data/myid || touch /data/conf/copied
@@ -274,12 +286,14 @@ data:
       done
     }
 
-    # why_no_seed SURVEY SECONDS-WAITED
+    # why_no_seed SURVEY SECONDS-WAITED [LAST-CHOSEN-SEED]
     why_no_seed() {
       local electing silent best
       electing=$(ordinals electing "$1") silent=$(ordinals silent "$1") best=$(best_member "$1")
       if [[ -n $(ordinals restoring "$1") ]]; then
         echo "the restore Job to fill the volume of member $(ordinals restoring "$1"). If the Job has failed, its log says why"
+      elif [[ -n ${3:-} ]]; then
+        echo "member $3 to start the ensemble from its volume. If it does not start, its log says why"
       elif (($2 < 20 || $(count ' (serving|seeding|consent$)' "$1") > 0 || 2 * $(wc -w <<< "$electing") > $(wanted_members))); then
         echo "a leader, because this member has no data of its own"
       elif [[ -n $silent ]] && { (($2 < 60)) || [[ -z $electing$best ]]; }; then

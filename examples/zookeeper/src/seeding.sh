@@ -33,12 +33,14 @@ older_claims_have_answered() {
   done
 }
 
-# why_no_seed SURVEY SECONDS-WAITED
+# why_no_seed SURVEY SECONDS-WAITED [LAST-CHOSEN-SEED]
 why_no_seed() {
   local electing silent best
   electing=$(ordinals electing "$1") silent=$(ordinals silent "$1") best=$(best_member "$1")
   if [[ -n $(ordinals restoring "$1") ]]; then
     echo "the restore Job to fill the volume of member $(ordinals restoring "$1"). If the Job has failed, its log says why"
+  elif [[ -n ${3:-} ]]; then
+    echo "member $3 to start the ensemble from its volume. If it does not start, its log says why"
   elif (($2 < 20 || $(count ' (serving|seeding|consent$)' "$1") > 0 || 2 * $(wc -w <<< "$electing") > $(wanted_members))); then
     echo "a leader, because this member has no data of its own"
   elif [[ -n $silent ]] && { (($2 < 60)) || [[ -z $electing$best ]]; }; then

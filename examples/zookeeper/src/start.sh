@@ -9,7 +9,7 @@
 . /recipe/volume.sh
 # shellcheck source=examples/zookeeper/src/seeding.sh
 . /recipe/seeding.sh
-kind='' history='' seeding='' data_seen='' waiting_since=$SECONDS
+kind='' history='' seeding='' data_seen='' chosen=''
 
 # The role hook reports this file, so the group's conditions show it.
 report_waiting() { [[ $(cat /tmp/waiting 2>/dev/null) == "waiting for $*" ]] || echo "waiting for $*" | tee /tmp/waiting; }
@@ -31,7 +31,9 @@ may_bootstrap() {
 may_seed() {
   local seed
   seed=$(choose_seed "$1")
-  if [[ -n $(ordinals seeding "$1") ]]; then rm -f /tmp/consent; waiting_since=$SECONDS; fi
+  [[ -z $(ordinals seeding "$1") ]] || rm -f /tmp/consent
+  # A seed announces nothing while its server starts, which takes long with much data.
+  if [[ -n $seed ]] || ! grep -qxE "$chosen (silent|electing)" <<< "$1"; then chosen=$seed; fi
   [[ $seed == "$STOWAGE_ORDINAL" ]] || { seeding=''; return 1; }
   seeding=seeding
   [[ $(ordinals seeding "$1") == "$STOWAGE_ORDINAL" && $(count ' consent$' "$1") == 0 ]]
@@ -46,7 +48,7 @@ choose_way() {
   [[ -z $(ordinals 'data|seeding|restoring' "$members") ]] || data_seen=yes
   if may_seed "$members"; then way=seed known=''; return; fi
   if [[ -z $seeding ]] && may_bootstrap "$members"; then way=bootstrap known=$(entry 0; entry 1; entry 2); return; fi
-  report_waiting "$(why_no_seed "$members" $((SECONDS - waiting_since)))"
+  report_waiting "$(why_no_seed "$members" $SECONDS "$chosen")"
   return 1
 }
 
@@ -74,6 +76,7 @@ trap 'exit 0' TERM
 # ZooKeeper listens on the address of its name.
 until resolves_to_me "$(host_of "$STOWAGE_ORDINAL")"; do report_waiting "the DNS record of this pod"; sleep 1; done
 while full_volume; do sleep 5; done
+set_blank_log_aside
 if is_own_volume && [[ ! -e /tmp/reseed ]] && ! is_excluded; then
   dynamic=$(members_file)
   grep -qsx "$my_id" /data/myid || touch /data/conf/copied

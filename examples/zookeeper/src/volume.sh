@@ -55,3 +55,12 @@ set_aside() {
     rmdir "/data/$name" 2>/dev/null || { mkdir -p "$aside" && mv -v "/data/$name" "$aside"; }
   done
 }
+
+# A full volume, a power loss or a snapshot can leave a new log without its header. ZooKeeper would refuse to start.
+set_blank_log_aside() {
+  local id log
+  id=$(file_ids log | tail -n 1)
+  [[ -n $id ]] || return 0
+  log=version-2/log.$(printf %x "0x$id")
+  if cmp -s -n "$(stat -c %s "/data/$log")" "/data/$log" /dev/zero; then set_aside "$log"; fi
+}

@@ -75,6 +75,17 @@ class Start(ZookeeperTest):
         self.assertEqual(self.start(EMPTY, "", OLDER_CLAIMS="2"), [])
         self.assertEqual(self.start(EMPTY, ""), [host(0), host(2), host(1)])
 
+    def test_no_command_is_offered_while_the_seed_starts(self) -> None:
+        self.assertEqual(self.start(EMPTY, f"$( ((rounds < 2)) && echo {data('x', 1)} || echo {ELECTING})"), [])
+        self.assertRegex(self.log, "^waiting for member 2 to start the ensemble.*$")
+
+    def test_only_a_blank_log_is_set_aside(self) -> None:
+        self.fill_volume("shop")
+        for content, kept in (("", False), ("\0" * 99, False), ("\0" * 99 + "write", True)):
+            self.write("data/version-2/log.100000008", content)
+            self.start("", "")
+            self.assertEqual((self.data / "version-2/log.100000008").exists(), kept)
+
     def test_after_a_lost_quorum_the_command_names_the_member_with_data(self) -> None:
         self.assertEqual(self.start(EMPTY, ELECTING), [])
         self.assertIn("kubectl exec db-0-2 ", self.run_script(self.hook("role"), members(), status=1))

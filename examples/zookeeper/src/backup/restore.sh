@@ -18,6 +18,9 @@ require_empty_volume
 mkdir -p restoring
 find restoring -mindepth 1 -delete
 dump=$(chosen_dump tar.gz)
+[[ $(tar -tzf "$dump") =~ ^snapshot\.[0-9a-f]+$ ]] ||
+  dump_error "$dump is not a tar.gz archive of one file named snapshot.ID. To restore a data directory instead," \
+    "copy its snapshots and logs into the directory version-2 of a new claim."
 if ! tar -xzf "$dump" --no-same-owner -C restoring || ! nodes=$(count_nodes restoring/snapshot.*); then
   dump_error "$dump cannot be read. If the errors above do not blame the space or the heap, set DUMP to the name of another one."
 fi
