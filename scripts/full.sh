@@ -110,7 +110,7 @@ restores() {
   for test in restore update switchover; do
     step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
-  for test in valkey postgresql zookeeper; do
+  for test in etcd valkey postgresql zookeeper; do
     step "restores-$test" env STOWAGE_RECIPES="$test" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
   step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py

@@ -29,11 +29,11 @@ std::string Advisor::withoutLeader() {
   const base::MutexLock lock(mutex_);
   if (running_.valid() && running_.wait_for(base::Duration::zero()) == std::future_status::ready) {
     advice_ = running_.get();
+    next_diagnosis_.reset();
     if (outdated_) advice_.clear();
   }
   if (!next_diagnosis_) next_diagnosis_ = clock_.now() + kBetweenDiagnoses;
   if (!running_.valid() && clock_.now() >= *next_diagnosis_) {
-    next_diagnosis_ = clock_.now() + kBetweenDiagnoses;
     outdated_ = false;
     running_ = std::async(std::launch::async, diagnose_);
   }

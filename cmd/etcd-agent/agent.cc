@@ -150,6 +150,10 @@ Answer Agent::preDisruption(const Request& request) {
   auto source = currentMembers();
   if (!source) return etcdError(source.error());
   const ClusterStatus cluster = clusterStatusOf(etcd_, std::move(source->list));
+  // Some versions of etcd list their members without a login, but report no status.
+  if (cluster.statuses.empty()) {
+    if (const auto status = etcd_.status(source->url); !status) return etcdError(status.error());
+  }
   const std::string host = peers_.hostOf(*subject);
   if (!request.leaving) {
     const Member* member = memberAt(cluster.list, *subject, host);

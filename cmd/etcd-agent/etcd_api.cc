@@ -28,6 +28,12 @@ constexpr const char* kGatewayRefused =
     "; etcd's certificate is its JSON gateway's client certificate, too: with client-cert-auth it "
     "needs the extended key usage clientAuth beside serverAuth, and a CA in trusted-ca-file";
 
+std::string withLoginHint(std::string refusal) {
+  if (refusal.find("user name is empty") != std::string::npos)
+    refusal += "; etcd requires a login, so set --etcd-user and --etcd-password-file";
+  return refusal;
+}
+
 class Gateway final : public EtcdApi {
  public:
   Gateway(EtcdAccess access, std::stop_token stop)
@@ -86,7 +92,7 @@ class Gateway final : public EtcdApi {
     if (written.ok()) lines.feed("\n", on_line);
     if (written.code() == base::Code::kConflict && !token)
       return token.error().withPrefix("cannot log in to etcd");
-    return written;
+    return {written.code(), withLoginHint(written.message())};
   }
 
  private:
@@ -117,7 +123,7 @@ class Gateway final : public EtcdApi {
     const base::Code code = answer->status == 404   ? base::Code::kNotFound
                             : answer->status >= 500 ? base::Code::kUnavailable
                                                     : base::Code::kConflict;
-    return base::fail(code, refusal);
+    return base::fail(code, withLoginHint(std::move(refusal)));
   }
 
   // A connection each: members come and go, and calls are rare.

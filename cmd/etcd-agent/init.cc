@@ -17,6 +17,7 @@ namespace stowage::etcd_agent {
 namespace {
 
 constexpr auto kEvery = std::chrono::milliseconds(250);
+constexpr auto kLongestPause = std::chrono::seconds(8);
 // Until the same reason to wait is logged again.
 constexpr auto kLogAgain = std::chrono::seconds(10);
 constexpr auto kWaitForCopies = std::chrono::minutes(1);
@@ -44,6 +45,7 @@ base::Status Init::run(const std::stop_token& stop) {
   const base::SteadyTime copies_until = clock_.now() + kWaitForCopies;
   std::string waits = "no step was taken yet";
   while (!stop.stop_requested()) {
+    const base::SteadyTime began = clock_.now();
     if (base::Status finished = data_dir_.finishSeeding(); !finished.ok()) return finished;
     auto own = data_dir_.read();
     if (!own) return own.error();
@@ -65,7 +67,9 @@ base::Status Init::run(const std::stop_token& stop) {
     }
     if (clock_.now() >= until)
       return {base::Code::kTimeout, "gave up after --patience-seconds: " + waits};
-    clock_.sleepFor(kEvery, stop);
+    // On busy nodes, the requests of waiting members could keep all agents from answering in time.
+    const base::Duration pause = next ? base::Duration::zero() : 3 * (clock_.now() - began);
+    clock_.sleepFor(std::clamp<base::Duration>(pause, kEvery, kLongestPause), stop);
   }
   return {base::Code::kCancelled, "stopped; " + waits};
 }

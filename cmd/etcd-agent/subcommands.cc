@@ -36,6 +36,7 @@ base::Status downloadShard(const Options& options, const Peers& peers, File& fil
     if (attempt == kAttempts || !clock.sleepFor(std::chrono::seconds(1), stop)) break;
   }
   const auto first = etcd->members(peers.clientUrl(peers.hostOf(peers.self())));
+  if (!first && first.error().code() == base::Code::kConflict) return first.error();
   return {base::Code::kUnavailable,
           "no member with a quorum answers. Check the group, and that GROUP and SHARDS match it" +
               (first ? "" : ": " + first.error().message())};

@@ -48,7 +48,9 @@ Step bootstrapOrWait(const DataDirStatus& own, const PeerStates& peers, const Se
       unready.push_back(name);
   };
   for (const auto& [name, state] : peers.expected) sort(name, state);
-  for (const auto& [name, state] : peers.others) sort(name, state);
+  for (const auto& [name, state] : peers.others) {
+    if (!peers.expected.contains(name) || peers.expected.at(name) != state) sort(name, state);
+  }
 
   if (!restored.empty()) {
     if (own.state == DataDirState::kReady) return step::MarkEmpty{};

@@ -18,6 +18,7 @@ namespace stowage::etcd_agent {
 namespace {
 
 constexpr std::uint64_t kSha256Size = 32;
+constexpr std::uint64_t kAlarmTypeField = 2;
 
 base::Result<std::string> sha256(const File& file, std::uint64_t size) {
   constexpr std::uint64_t kChunk = 1 << 20;
@@ -88,12 +89,19 @@ base::Status resetMembership(const Path& path, const Member& member, std::uint64
   if (revision != 0)
     (*meta)["finishedCompactRev"] = (*meta)["scheduledCompactRev"] =
         bigEndian(revision) + "_" + bigEndian(0);
+  // The new cluster may have a higher quota. If not, etcd raises the alarm again.
+  auto alarms = bolt->bucket("alarm");
+  if (!alarms) return alarms.error();
+  std::erase_if(*alarms, [](const auto& alarm) {
+    return ProtoMessage(alarm.first).number(kAlarmTypeField) == kNoSpaceAlarm;
+  });
   BoltFile::Bucket members;
   members[fmt::format("{:x}", member.id)] = nlohmann::json{
       {"id", member.id},
       {"peerURLs", member.peer_urls},
       {"name", member.name}}.dump();
-  return std::move(*bolt).replace({{"meta", *meta}, {"members", members}, {"members_removed", {}}});
+  return std::move(*bolt).replace(
+      {{"meta", *meta}, {"alarm", *alarms}, {"members", members}, {"members_removed", {}}});
 }
 
 }  // namespace stowage::etcd_agent

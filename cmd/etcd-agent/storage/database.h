@@ -12,6 +12,9 @@
 
 namespace stowage::etcd_agent {
 
+// The value of NOSPACE in etcd's AlarmType.
+inline constexpr std::uint64_t kNoSpaceAlarm = 1;
+
 struct Database {
   MemberList list;
   // Of the last log entry that was applied.
@@ -27,8 +30,8 @@ base::Result<Database> readDatabase(const Path& path);
 enum class Checksum : std::uint8_t { kRequired, kOptional };
 base::Result<Database> readSnapshot(const Path& path, Checksum checksum);
 
-// Makes `member` the only member. Unless `revision` is 0, it becomes the current revision, and all
-// earlier ones count as compacted.
+// Makes `member` the only member, and clears the quota alarm. Unless `revision` is 0, it becomes
+// the current revision, and all earlier ones count as compacted.
 base::Status resetMembership(const Path& path, const Member& member, std::uint64_t revision);
 
 }  // namespace stowage::etcd_agent

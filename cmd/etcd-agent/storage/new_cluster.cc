@@ -17,6 +17,7 @@ namespace {
 // Fields of InternalRaftRequest and its parts (api/etcdserverpb of etcd v3.6.8).
 constexpr std::uint64_t kRequestV2 = 2;
 constexpr std::uint64_t kRequestTxn = 6;
+constexpr std::uint64_t kRequestAlarm = 10;
 constexpr std::uint64_t kRequestMemberAttributes = 1301;
 constexpr std::uint64_t kTxnCompare = 1;
 constexpr std::uint64_t kTxnSuccess = 2;
@@ -26,10 +27,13 @@ constexpr std::uint64_t kCompareModRevision = 6;
 constexpr std::uint64_t kOperationRange = 1;
 constexpr std::uint64_t kOperationTxn = 4;
 constexpr std::uint64_t kRangeRevision = 4;
+constexpr std::uint64_t kAlarmRequestType = 3;
 
-// etcd panics if a member that it does not know announces its name.
-bool announcesMember(std::string_view request) {
+bool concernsFormerCluster(std::string_view request) {
   const ProtoMessage message(request);
+  if (ProtoMessage(message.bytes(kRequestAlarm)).number(kAlarmRequestType) == kNoSpaceAlarm)
+    return true;
+  // etcd panics if a member that it does not know announces its name.
   return !message.bytes(kRequestV2).empty() || !message.bytes(kRequestMemberAttributes).empty();
 }
 
@@ -105,7 +109,7 @@ base::Status writeNewCluster(const Path& folder, const StoredData& data, const M
   for (const WalEntry& entry : data.tail.entries) {
     const auto request = readRequest(entry);
     if (!request) return request.error();
-    if (request->empty() || announcesMember(*request)) continue;
+    if (request->empty() || concernsFormerCluster(*request)) continue;
     bump = bump && !dependsOnRevisions(*request, data.database.revision);
     wal.entries.push_back(entry);
   }

@@ -37,6 +37,7 @@ spec:
           - name: backup
             image: stowage:0.3.0
             command: [stowage-etcd-agent, backup]
+            # If etcd has users, add --etcd-user and --etcd-password-file, as for the agent.
             args:
             - --backup-dir=$(BACKUP_DIR)
             - --shards=$(SHARDS)

@@ -147,6 +147,9 @@ TEST_F(EtcdAgentIt, AuthenticatesToEtcdAsAUser) {
     EXPECT_EQ(shard_.role(i).status, 200) << shard_.role(i);
     EXPECT_THAT(shard_.askUntilDone(i, "pre-disruption", nameOf(i)), kDone);
   }
+  const Names backup = {"backup", "--group=db", "--backup-dir=" + shard_.pathOf(0, "data")};
+  const CommandResult saved = shard_.run(0, backup);
+  EXPECT_EQ(saved.exit_code, 0) << saved.output;
   // A learner lets nobody log in, and is promoted by the leader only, whoever that is.
   if (shard_.awaitLeader() == 0) {
     EXPECT_THAT(shard_.askUntilDone(0, "switchover", nameOf(0)), kDone);

@@ -220,7 +220,13 @@ TEST_F(EtcdRestoreIt, TheQuotaAlarmIsAnOutageThatLetsRolloutsPass) {
   const EtcdShard::Answer answer = original_.askUntilDone(0, "post-restart", "db-0-0");
   EXPECT_EQ(answer.status, 200);
   EXPECT_THAT(answer.body, HasSubstr("\"outage: etcd has reached its quota"));
-  EXPECT_EQ(backUp().exit_code, 0);
+
+  ASSERT_EQ(backUp().exit_code, 0);
+  fs::create_directories(dataOf(copy_, 0));
+  fs::copy_file(dumps().back(), dataOf(copy_, 0) / kSnapshotFile);
+  ASSERT_TRUE(writeDurably(settings_, "").ok());
+  startCopy(0);
+  EXPECT_TRUE(copy_.put(0, "a", "2")) << "a restore with a higher quota must not keep the alarm";
 }
 
 }  // namespace
