@@ -27,6 +27,8 @@ PYPI = {
     "postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],
     "clients": ["valkey==6.1.1", "pg8000==1.31.5", "kazoo==2.10.0"],
 }
+# The tests start many short-lived JVMs, for which the optimising compiler costs more than it saves.
+JAVA_FLAGS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData"
 NAMES = ("valkey", "postgresql", "zookeeper", "clients")
 ZOOKEEPER = pathlib.Path("/usr/share/zookeeper/bin")
 
@@ -45,8 +47,10 @@ def install_zookeeper(folder: pathlib.Path) -> None:
     (folder / "bin").mkdir(parents=True)
     for script in ("zkServer.sh", "zkCli.sh"):
         shutil.copy(ZOOKEEPER / script, folder / "bin")
+    (folder / "java").write_text(f'#!/bin/sh\nexec {os.path.realpath(java)} {JAVA_FLAGS} "$@"\n')
+    (folder / "java").chmod(0o755)
     (folder / "bin/zkEnv.sh").write_text(
-        f"JAVA={os.path.realpath(java)}\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
+        f"JAVA={folder}/java\nZOO_LOG_DIR=/tmp\nZOOCFGDIR=/conf\n"
         "CLASSPATH=/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar\n"
     )
 
@@ -88,7 +92,8 @@ def provide(name: str) -> pathlib.Path:
         pathlib.Path(os.environ.get("STOWAGE_CACHE") or pathlib.Path.home() / ".cache/stowage").resolve() / "databases"
     )
     cache.mkdir(parents=True, exist_ok=True)
-    folder = cache / f"{name}-{hashlib.sha256(repr((CONDA.get(name), PYPI.get(name))).encode()).hexdigest()[:8]}"
+    contents = JAVA_FLAGS if name == "zookeeper" else (CONDA.get(name), PYPI.get(name))
+    folder = cache / f"{name}-{hashlib.sha256(repr(contents).encode()).hexdigest()[:8]}"
     with open(f"{folder}.lock", "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (folder / "complete").exists():
