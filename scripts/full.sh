@@ -93,21 +93,27 @@ scenarios_on() {
   K8S=$1 tests/controlplane/controlplane.sh build all && K8S=$1 "$BUILD/tests/integration/scenarios/stowage_scenarios_it"
 }
 
-# These tests mostly wait for timeouts, and each has its own network, so the shorter ones run beside the longest.
+# An idle group uses about a quarter of a core, so on two cores only one more group fits beside the four of the longest step.
 faults() {
-  local test=tests/integration/recipes/faults_test.py longest
+  local test=tests/integration/recipes/faults_test.py longest system
   step faults env STOWAGE_RECIPES="$SYSTEMS" STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" "$test" "$BUILD" &
   longest=$!
   step faults-valkey "$test" "$BUILD" ValkeyAlone
   step faults-former "$test" "$BUILD" FormerValkey
-  step faults-statefulsets "$test" "$BUILD" BesideStatefulSets
-  step faults-partitions env STOWAGE_RECIPES="$SYSTEMS" "$test" "$BUILD" Partitions
+  for system in $SYSTEMS; do
+    step "faults-partitions-$system" env STOWAGE_RECIPES="$system" "$test" "$BUILD" Partitions
+  done
   wait "$longest" || status=1
+  step faults-statefulsets "$test" "$BUILD" BesideStatefulSets
 }
 
 restores() {
-  local test
-  for test in restore update switchover; do
+  local test pair
+  # Each system runs an original and a clone.
+  for pair in 'etcd zookeeper' 'valkey postgresql'; do
+    step "restores $pair" env STOWAGE_RECIPES="$pair" tests/integration/recipes/restore_test.py "$BUILD"
+  done
+  for test in update switchover; do
     step "restores-$test" env STOWAGE_RECIPES="$SYSTEMS" "tests/integration/recipes/${test}_test.py" "$BUILD"
   done
   for test in etcd valkey postgresql zookeeper; do
