@@ -42,6 +42,8 @@ data:
         synchronous_mode_strict: true
         # The primary keeps running without the API server, if it reaches all members.
         failsafe_mode: true
+        # Otherwise a stalled client of logical replication can hold up a switchover indefinitely.
+        primary_stop_timeout: 30
         ttl: 20
         loop_wait: 2
         retry_timeout: 9
@@ -579,8 +581,10 @@ data:
         def begin_reset(self, database: str, settings: Object, candidates: list[str], set_aside: list[str]) -> None:
             """No member starts Patroni until this member has called finish_reset, if necessary after a restart."""
             annotations = {"initialize": database or None, "history": None}
-            if database and not annotation(self.config, "config"):
-                annotations["config"] = json.dumps(settings)
+            if database:
+                settings = parsed(self.config, "config") or settings
+                # Snapshots are often taken while Patroni is paused, and a paused Patroni does not start PostgreSQL.
+                annotations["config"] = json.dumps({key: value for key, value in settings.items() if key != "pause"})
             self.write_record(annotations, resetBy=self.me, candidates=candidates, setAside=set_aside)
 
         def finish_reset(self) -> None:
@@ -683,7 +687,12 @@ spec:
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; fail "Patroni does not answer"; }
         field state
-        [ "$value" = running ] || check_volume
+        if [ "$value" != running ]; then
+          check_volume
+          field pause
+          [ "$value" != true ] || fail "Patroni is paused, so it does not start PostgreSQL. To resume:" \
+            "kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml resume"
+        fi
         field role
         role=$value
         field timeline
@@ -696,7 +705,9 @@ spec:
       - |
         # Commits need a primary and a synchronous standby among the other members.
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
-        others=$(curl -fsS "http://$api/cluster" | jq --arg me "$PATRONI_NAME" '[.members[] | select(.name != $me)
+        cluster=$(curl -fsS "http://$api/cluster")
+        case $cluster in *'"pause": true'*) echo "Patroni is paused, and would not start PostgreSQL again. Run patronictl resume"; exit 1 ;; esac
+        others=$(printf %s "$cluster" | jq --arg me "$PATRONI_NAME" '[.members[] | select(.name != $me)
           | select(.role == "leader" or .role == "quorum_standby" and .state == "streaming")] | length')
         [ "${others:-0}" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
     switchover:
@@ -710,7 +721,7 @@ spec:
 
         # Patroni promotes a named candidate without comparing it with the other standbys.
         wait_for_candidate() {
-          position=$(echo "$status" | jq .xlog.location)
+          position=$(printf %s "$status" | jq .xlog.location)
           for _ in 1 2 3 4 5; do
             psql -XAtq -U postgres -d postgres -c "SELECT application_name FROM pg_stat_replication
               WHERE sync_state = 'quorum' AND flush_lsn - '0/0' >= $position" | grep -qxF "$candidate" && return
@@ -721,8 +732,9 @@ spec:
 
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fsS "http://$api/patroni")
+        case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
         # The new primary needs a standby at once, and the old primary takes seconds to become one.
-        standbys=$(echo "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
+        standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
         [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
 
         # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
@@ -771,6 +783,7 @@ spec:
             report "problem: the primary does not answer a query: $(echo "$obstacle" | head -n 1)"
           fi
           if [ -n "$obstacle" ] && sleep 3 && [ "$(commit_obstacle)" = "$obstacle" ]; then report "outage: $commits_wait"; fi
+          case $status in *'"pause": true'*) report "problem: Patroni is paused, so it does not fail over. To resume: $patronictl resume" ;; esac
         }
 
         check_link() {

@@ -108,6 +108,13 @@ class Identity(unittest.TestCase):
         same_address["metadata"]["annotations"][scope.REPORT] = '{"uid": "original"}'
         self.assertFalse(scope.runs_patroni(same_address))
 
+    def test_a_reset_keeps_the_settings_but_ends_a_pause(self) -> None:
+        paused = {"ttl": 40, "pause": True}
+        for in_config_map, on_volume in ((paused, {"ttl": 20}), ({}, paused)):
+            stale = mock.Mock(config={"metadata": {"annotations": {"config": json.dumps(in_config_map)}}})
+            scope.Scope.begin_reset(stale, "7", on_volume, [A], [])
+            self.assertEqual(stale.write_record.call_args.args[0]["config"], '{"ttl": 40}')
+
     def test_a_volume_forgets_its_primary(self) -> None:
         data = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         settings = data / "postgresql.auto.conf"
@@ -148,6 +155,13 @@ class Hooks(unittest.TestCase):
         self.assertRegex(hook("post-restart", LEADING, PSQL="no standby"), "^0 outage: commits wait")
         for space in (FULL, NO_INODES):
             self.assertRegex(hook("post-restart", LEADING, SPACE=space), "^0 outage: .*volume is full")
+
+    def test_a_paused_patroni_is_reported_and_not_disrupted(self) -> None:
+        paused = LEADING | {"pause": True}
+        self.assertRegex(hook("post-restart", paused), "^0 problem: .* resume$")
+        self.assertRegex(hook("role", paused | {"state": "stopped"}), "^1 .* resume$")
+        for name in ("pre-disruption", "switchover"):
+            self.assertRegex(hook(name, paused), "^1 Patroni is paused")
 
     def test_a_standby_names_the_cause(self) -> None:
         self.assertEqual(hook("post-restart", STREAMING), "0")

@@ -30,6 +30,7 @@ check_primary() {
     report "problem: the primary does not answer a query: $(echo "$obstacle" | head -n 1)"
   fi
   if [ -n "$obstacle" ] && sleep 3 && [ "$(commit_obstacle)" = "$obstacle" ]; then report "outage: $commits_wait"; fi
+  case $status in *'"pause": true'*) report "problem: Patroni is paused, so it does not fail over. To resume: $patronictl resume" ;; esac
 }
 
 check_link() {

@@ -20,7 +20,12 @@ field() {
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
 status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; fail "Patroni does not answer"; }
 field state
-[ "$value" = running ] || check_volume
+if [ "$value" != running ]; then
+  check_volume
+  field pause
+  [ "$value" != true ] || fail "Patroni is paused, so it does not start PostgreSQL. To resume:" \
+    "kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml resume"
+fi
 field role
 role=$value
 field timeline

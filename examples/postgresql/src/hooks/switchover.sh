@@ -3,7 +3,7 @@ fail() { echo "$*"; exit 1; }
 
 # Patroni promotes a named candidate without comparing it with the other standbys.
 wait_for_candidate() {
-  position=$(echo "$status" | jq .xlog.location)
+  position=$(printf %s "$status" | jq .xlog.location)
   for _ in 1 2 3 4 5; do
     psql -XAtq -U postgres -d postgres -c "SELECT application_name FROM pg_stat_replication
       WHERE sync_state = 'quorum' AND flush_lsn - '0/0' >= $position" | grep -qxF "$candidate" && return
@@ -14,8 +14,9 @@ wait_for_candidate() {
 
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
 status=$(curl -fsS "http://$api/patroni")
+case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
 # The new primary needs a standby at once, and the old primary takes seconds to become one.
-standbys=$(echo "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
+standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
 [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
 
 # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.

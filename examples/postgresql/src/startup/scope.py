@@ -202,8 +202,10 @@ class Scope:
     def begin_reset(self, database: str, settings: Object, candidates: list[str], set_aside: list[str]) -> None:
         """No member starts Patroni until this member has called finish_reset, if necessary after a restart."""
         annotations = {"initialize": database or None, "history": None}
-        if database and not annotation(self.config, "config"):
-            annotations["config"] = json.dumps(settings)
+        if database:
+            settings = parsed(self.config, "config") or settings
+            # Snapshots are often taken while Patroni is paused, and a paused Patroni does not start PostgreSQL.
+            annotations["config"] = json.dumps({key: value for key, value in settings.items() if key != "pause"})
         self.write_record(annotations, resetBy=self.me, candidates=candidates, setAside=set_aside)
 
     def finish_reset(self) -> None:
