@@ -359,11 +359,12 @@ data:
     }
 
     while sleep 3; do
-      if in_sync "$POD_IP"; then
+      status=$(ask "$POD_IP" srvr)
+      if [[ $status == *'Mode: '* ]]; then
         : "${synced_at:=$SECONDS}"
         [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
         [[ ! -e /data/conf/joining ]] || become_voter
-      elif must_reseed; then
+      elif [[ -n $status ]] && must_reseed; then
         echo "restarting, because the ensemble is seeded again"
         touch /tmp/reseed
         kill "$server"
@@ -407,12 +408,14 @@ spec:
       - -ec
       - |
         . /recipe/functions.sh
-        mode=$(ask "$POD_IP" srvr | sed -n 's/^Mode: //p')
-        if [[ -z $mode ]]; then
+        if [[ $(ask "$POD_IP" srvr) =~ Mode:\ ([a-z-]+) ]]; then
+          mode=${BASH_REMATCH[1]}
+        else
           if full_volume 2>/dev/null || grep -s . /tmp/waiting; then exit 1; fi
           [[ -e /data/conf/zoo.cfg ]] || { echo "this member has no data, and waits for a leader"; exit 1; }
         fi
-        echo "${mode:-none} $(cat /data/version-2/currentEpoch 2>/dev/null)"
+        read -r epoch 2>/dev/null < /data/version-2/currentEpoch || true
+        echo "${mode:-none} ${epoch:-}"
     # The other voters must form a quorum without this member.
     preDisruption:
       command:

@@ -26,11 +26,12 @@ must_reseed() {
 }
 
 while sleep 3; do
-  if in_sync "$POD_IP"; then
+  status=$(ask "$POD_IP" srvr)
+  if [[ $status == *'Mode: '* ]]; then
     : "${synced_at:=$SECONDS}"
     [[ ! -e /tmp/consent && ! -e /data/conf/copied ]] || rm -f /tmp/consent /data/conf/copied
     [[ ! -e /data/conf/joining ]] || become_voter
-  elif must_reseed; then
+  elif [[ -n $status ]] && must_reseed; then
     echo "restarting, because the ensemble is seeded again"
     touch /tmp/reseed
     kill "$server"
