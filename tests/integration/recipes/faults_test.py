@@ -12,7 +12,7 @@ tests/integration/recipes/faults_test.py BUILD [Faults | Partitions | ValkeyAlon
   STOWAGE_RECIPES_PATIENCE  the seconds that each step may take (default 600)
   STOWAGE_RECIPES_KEEP      a new folder that keeps all logs and volumes
 
-docs/background/benchmarks.md says what the simulated nodes cannot show.
+docs/background/benchmarks-databases.md says what the simulated nodes cannot show.
 """
 
 import contextlib
