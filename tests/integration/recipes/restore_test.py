@@ -10,6 +10,7 @@ import contextlib
 import functools
 import json
 import pathlib
+import random
 import re
 import shutil
 import sys
@@ -91,7 +92,7 @@ def export(group: Group) -> list[Object]:
 def takes_writes(group: Group, pod: Object) -> bool:
     with contextlib.suppress(Exception), contextlib.closing(group.client(pod["status"]["podIP"], 2)) as connection:
         connection.prepare()
-        connection.write(-1)
+        connection.write(-random.randrange(1, 2**31))  # ZooKeeper refuses a number that it already has.
         return True
     return False
 
