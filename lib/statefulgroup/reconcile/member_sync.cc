@@ -100,7 +100,7 @@ void MemberHooks::recordProblem(const Member& member, const std::string& message
 
 HookAnswer MemberHooks::deposedAnswer() {
   return {HookAnswer::Kind::kRefused,
-          "it still acts as the leader, although another member has taken over"};
+          "another member has become the leader, and this one does not follow it yet"};
 }
 
 ActionResult MemberHooks::markAsBehind(const Member& member, const HookAnswer& answer) {
