@@ -59,8 +59,11 @@ bool hasCaughtUp(const MemberPod& pod) {
 // A voter whose node returns with an empty disk starts again as a learner, in the same pod.
 bool hasRestartedSinceJoin(const MemberPod& pod) {
   const Symbol* joined = pod.meta.annotations.find(kJoinedAnnotation);
-  return joined != nullptr && joined->view() != runOf(pod) &&
-         std::any_of(pod.container_statuses.begin(), pod.container_statuses.end(),
+  if (joined == nullptr || joined->view() == runOf(pod)) return false;
+  // A pod from a backup has no restarts, but its annotations describe the original's containers.
+  const Symbol* run = pod.meta.annotations.find(kCaughtUpRunAnnotation);
+  if (run != nullptr && !run->view().starts_with(runOf(pod))) return true;
+  return std::any_of(pod.container_statuses.begin(), pod.container_statuses.end(),
                      [](const auto& container) { return container.restarts > 0; });
 }
 

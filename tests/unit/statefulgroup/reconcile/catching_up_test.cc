@@ -194,6 +194,25 @@ TEST_F(CatchingUp, AVoterThatRestartsAsALearnerJoinsOnceMore) {
   EXPECT_NE(joins[0], joins[1]);
 }
 
+TEST_F(CatchingUp, ARestoredPodThatStartsAsALearnerJoinsOnceMore) {
+  int joins = 0;
+  hooks.answer = [&](const HookRequest& request) -> HookAnswer {
+    if (request.subject.meta.name == "db-0-2") ++joins;
+    return {};
+  };
+  form(members());
+  unready = {"db-0-2"};
+  cluster.setReady("db-0-2", false);
+  cluster.setRole("db-0-2", "learner");
+  settle();
+  ASSERT_EQ(joins, 1);
+  Json patch;
+  patch["metadata"]["annotations"]["stowage.dev/caught-up-run"] = "original/0";
+  asAnotherClient([&] { cluster.patch({Resource::kPods, "ns", "db-0-2"}, {}, patch.dump()); });
+  settle();
+  EXPECT_EQ(joins, 2);
+}
+
 TEST_F(CatchingUp, PodsFromBeforeTheHookBlockNoDrain) {
   put(1, 3);
   lagging_ = {"db-0-0", "db-0-1", "db-0-2"};
