@@ -255,6 +255,8 @@ data:
     seed_shard() {
       notes=$(ask_all volume_note)
       if has_consent; then seed=$STOWAGE_ORDINAL; else seed=$(automatic_seed "$notes"); fi
+      # A member whose dump could not be loaded keeps saying so, because choosing it again would not help.
+      [ -n "$seed" ] || [ -z "$problem" ] || require_loadable_dump || return
       [ -n "$seed" ] || wait_for_members "$(why_no_seed "$notes" "$(waited)")" || return
       [ "$seed" = "$STOWAGE_ORDINAL" ] || wait_for "${POD_NAME%-*}-$seed to start as the first primary" || return
       require_loadable_dump || return
