@@ -226,7 +226,7 @@ TEST_F(Questions, WhyAllNewPodsGoToOneNode) {
   add(makePod("first").cpu("1").node("n2"));
   add(makePod("second").cpu("1").node("n2"));
   EXPECT_THAT(explainPod("second").sentence,
-              AllOf(HasSubstr("runs on n2, which scores highest"), HasSubstr("by Packing")));
+              AllOf(HasSubstr("runs on n2, which scores highest"), HasSubstr("from Packing")));
 }
 
 // kubernetes#88077: which score made this node win?

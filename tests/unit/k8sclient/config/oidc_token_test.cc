@@ -56,7 +56,7 @@ TEST_F(OidcTest, AnExpiredIdTokenSaysHowToGetAnother) {
   EXPECT_THAT(renewable, Not(HasSubstr(token)));
   EXPECT_THAT(authorizationFor("id-token: " + token),
               HasSubstr("the id-token has expired; log in again, as with kubectl oidc-login"));
-  EXPECT_THAT(authorizationFor("refresh-token: r"), HasSubstr("there is no id-token; type any"));
+  EXPECT_THAT(authorizationFor("refresh-token: r"), HasSubstr("there is no id-token; run any"));
   for (const std::string bad : {"x", "a.b.c", "e30.e30.x", "'e30.!!.x'"}) {
     EXPECT_THAT(authorizationFor("id-token: " + bad), HasSubstr("not a JSON Web Token")) << bad;
   }
