@@ -49,7 +49,7 @@ MUTATIONS = [
     ("behind: a member counts as caught up after a crash", PLAN + "shard_view.cc",
      "(run == nullptr || run->view() == runOf(pod));", "(run == nullptr || run != nullptr);"),
     ("behind: the group is Ready all the same", "lib/statefulgroup/status/group_status.cc",
-     "return member.inSync() && member.settled()", "return member.available() && member.settled()"),
+     "return serves && member.settled()", "return (serves || member.available()) && member.settled()"),
     ("roles: each member that says so gets the leader's label", PLAN + "sync_metadata.cc",
      "if (member.agent.deposed) step.role.role = {};", ""),
     ("roles: a leader that has stepped down counts as switched over", RECONCILE + "member_switchover.cc",
