@@ -53,6 +53,7 @@ data:
       data_dir: /data/pgdata
       pgpass: /tmp/pgpass
       use_unix_socket: true
+      pre_promote: sh /recipe/pre-promote.sh
       parameters:
         unix_socket_directories: /tmp
         # The WAL that the primary keeps for a standby that is down. Without a limit it fills the volume.
@@ -123,6 +124,9 @@ data:
                 scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
                 return self.prepare()
             facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
+            group = f"{facts.namespace}/{scope.group}"
+            if (original := volume.recorded_group(self.data)) not in ("", group):
+                facts.original, facts.shared = original, volume.outside_connections(self.data)
             match decide(facts):
                 case Wait(reason):
                     return reason
@@ -133,6 +137,7 @@ data:
                 case _:
                     scope.forget_copied_addresses()
                     volume.prepare(self.data)
+                    volume.record_group(self.data, group)
                     self.is_candidate = scope.me in facts.candidates
                     return ""
             return self.prepare()
@@ -246,6 +251,8 @@ data:
         ordered_startup: bool = False
         waited: bool = False  # The other members have had time to start.
         restore_job: str = ""
+        original: str = ""  # The other group from which this member's volume was copied.
+        shared: list[str] = field(default_factory=list)  # What the copy would use together with that group.
         # The remaining fields come from Patroni's ConfigMaps.
         owned: bool = False  # This group wrote them. They are neither copied nor left over.
         database: str = ""
@@ -333,7 +340,14 @@ data:
         if missing and not can_start_without(missing, facts):
             reason = f"waiting for {missing[0]} to start, because its volume may have newer data"
             return Wait(f"{reason}. {seed}" if facts.waited else reason)
-        return Reset(candidates) if facts.me in candidates else Wait(f"waiting for {candidates[0]} to start with its data")
+        if facts.me not in candidates:
+            return Wait(f"waiting for {candidates[0]} to start with its data. If it does not, its log says why")
+        if facts.shared:
+            return Wait(
+                f"this copy would use the {' and the '.join(facts.shared)} of {facts.original}. If that group still runs, "
+                f"block this with a NetworkPolicy. Then: {facts.command(facts.me, 'rm /data/group')}"
+            )
+        return Reset(candidates)
 
 
     def can_start_without(missing: list[str], facts: Facts) -> bool:
@@ -598,6 +612,7 @@ data:
   volume.py: |
     """Inspects and prepares this member's data directory while PostgreSQL is stopped."""
 
+    import contextlib
     import json
     import pathlib
     import re
@@ -629,6 +644,30 @@ data:
             return None
 
 
+    def record_group(data: pathlib.Path, group: str) -> None:
+        """Lets a copy of this volume recognize that it is one. A full volume must not prevent the start."""
+        if recorded_group(data) != group:
+            with contextlib.suppress(OSError):
+                data.with_name("group").write_text(group)
+
+
+    def recorded_group(data: pathlib.Path) -> str:
+        record = data.with_name("group")
+        return record.read_text() if record.exists() else ""
+
+
+    def outside_connections(data: pathlib.Path) -> list[str]:
+        """Returns what PostgreSQL would use outside of the group as soon as it starts."""
+        found = []
+        # Without subscriptions, this file has only a magic number and a checksum.
+        if any(origins.stat().st_size > 8 for origins in data.glob("pg_logical/replorigin_checkpoint")):
+            found.append("subscriptions")
+        archives = re.compile(rb"(?im)^[ \t]*archive_mode[ \t=']+(on|always|true|yes|1)\b")
+        if any(archives.search(settings.read_bytes()) for settings in data.glob("postgresql*.conf")):
+            found.append("WAL archive")
+        return found
+
+
     def prepare(data: pathlib.Path) -> None:
         # A restored directory may be writable for the group, which PostgreSQL refuses.
         if data.exists() and data.stat().st_mode & 0o027:
@@ -648,6 +687,22 @@ data:
   seed.sh: |
     # Makes this member the primary of a group that has none, even if another volume may have newer data.
     exec python3 /recipe/start.py seed
+  pre-promote.sh: |
+    # Patroni runs this before it promotes the member, and elects another one if it fails.
+    # In a switchover to this member, the primary's hook has listed the other standbys in this file. If our link has failed
+    # since then, they have confirmed commits that we lack.
+    list=/tmp/other-standbys
+    [ -e $list ] || exit 0
+    # An older list belongs to a switchover that did not happen.
+    standbys=$(find $list -mmin -30 -exec cat {} +)
+    rm $list
+
+    for standby in $standbys; do
+      theirs=$(curl -fsS --noproxy '*' --max-time 5 "$standby" | jq '.xlog | [.received_location, .replayed_location] | max')
+      complete=$(psql -XAtq -U postgres -d postgres \
+        -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' >= ${theirs:-null}")
+      [ "$complete" = t ] || { echo "refusing the switchover, because $standby may have newer commits"; exit 1; }
+    done
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -730,6 +785,16 @@ spec:
           fail "$candidate has not received all commits"
         }
 
+        # The primary keeps committing until it stops, so the candidate checks again in pre-promote.sh.
+        list_other_standbys() {
+          members=$(curl -fsS "http://$api/cluster" | jq '.members[] | select(.role == "quorum_standby")')
+          host=$(printf %s "$members" | jq -er --arg name "$candidate" 'select(.name == $name).host') ||
+            fail "$candidate is not a synchronous standby"
+          others=$(printf %s "$members" | jq -j --arg name "$candidate" 'select(.name != $name).api_url + " "')
+          echo "COPY (SELECT :'others') TO '/tmp/other-standbys'" | PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD PGCONNECT_TIMEOUT=5 \
+            psql -Xqw -h "$host" -U postgres -d postgres -v ON_ERROR_STOP=1 -v others="$others"
+        }
+
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fsS "http://$api/patroni")
         case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
@@ -742,6 +807,7 @@ spec:
         case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
           candidate=$STOWAGE_CANDIDATE
           wait_for_candidate
+          list_other_standbys
           request="$request, \"candidate\": \"$candidate\"" ;;
         esac
         curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$api/switchover" -d "{$request}"

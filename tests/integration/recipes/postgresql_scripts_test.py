@@ -115,6 +115,14 @@ class Identity(unittest.TestCase):
             scope.Scope.begin_reset(stale, "7", on_volume, [A], [])
             self.assertEqual(stale.write_record.call_args.args[0]["config"], '{"ttl": 40}')
 
+    def test_a_copy_that_archives_wal_waits(self) -> None:
+        data = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (data / "postgresql.base.conf").write_text("#archive_mode = on\narchive_mode = off\n")
+        self.assertEqual(volume.outside_connections(data), [])
+        (data / "postgresql.conf").write_text("archive_mode = 'True'\n")
+        decision = first_of(DATA, EMPTY, EMPTY, original="live/db", shared=volume.outside_connections(data))
+        self.assertRegex(decision.reason, "the WAL archive of live/db.* rm /data/group$")
+
     def test_a_volume_forgets_its_primary(self) -> None:
         data = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         settings = data / "postgresql.auto.conf"

@@ -6,6 +6,7 @@ tests/integration/recipes/postgresql_test.py BUILD [-k WORD]...
 faults_test.py lists the variables.
 """
 
+import concurrent.futures
 import contextlib
 import json
 import pathlib
@@ -34,7 +35,12 @@ def await_message(group: Group, pattern: str) -> re.Match[str]:
 
 def query(group: Group, statement: str) -> list[str]:
     with contextlib.closing(group.client(group.members()[0]["status"]["podIP"], 60)) as connection:
-        return [row[0] for row in connection.line.run(statement)]
+        return [row[0] for row in connection.line.run(statement) or []]
+
+
+def signal_backend(group: Group, condition: str, signal: str) -> None:
+    (pid,) = query(group, f"SELECT pid FROM pg_stat_activity WHERE {condition}")
+    query(group, f"COPY (SELECT WHERE false) TO PROGRAM 'kill -{signal} {pid}'")
 
 
 def write_some(group: Group) -> set[int]:
@@ -76,6 +82,47 @@ class Postgresql(unittest.TestCase):
         self.assertEqual({pod["metadata"]["labels"]["cluster-name"] for pod in group.pods()}, {"postgresql"})
         self.assertEqual(self.cluster.violations, [])
         print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
+
+    def test_copy_with_a_subscription_waits(self) -> None:
+        group, copy = self.group, Group(self.cluster, "postgresql", "orders", "subscriber", replicas=1)
+        group.apply()
+        numbers = write_some(group)
+        query(group, "CREATE SUBSCRIPTION feed CONNECTION 'host=/nowhere' PUBLICATION feed WITH (connect = false)")
+        query(group, "ALTER SUBSCRIPTION feed ENABLE")
+        wait_for("the subscription starts", lambda: query(group, "SELECT 1 FROM pg_replication_origin_status"))
+        query(group, "CHECKPOINT")
+        folder = volumes.snapshot(group, group.members()[0])
+        query(group, "ALTER SUBSCRIPTION feed DISABLE")
+        query(group, "ALTER SUBSCRIPTION feed SET (slot_name = NONE)")
+        query(group, "DROP SUBSCRIPTION feed")
+        query(group, "CHECKPOINT")
+        copy.create_namespace()
+        self.cluster.apply(copy.namespace, volumes.restored(copy, 0, folder))
+        copy.submit()
+        command = await_message(copy, f"subscriptions of {group.namespace}/orders.*?(kubectl exec .*? /data/group)")
+        self.cluster.shell(command[1])
+        wait_for("the copy starts", copy.leader, PATIENCE)
+        self.assertLessEqual(numbers, copy.writer.read())
+        copy.delete()
+
+    def test_named_standby_that_stalls_in_a_switchover_is_not_promoted(self) -> None:
+        group = self.group
+        group.apply()
+        candidate = group.members()[1]["metadata"]["name"]
+        command = f"kubectl stowage switchover orders -n {group.namespace} --to {candidate}"
+        with clients_of(group) as writers, concurrent.futures.ThreadPoolExecutor() as threads:
+            # Patroni waits for a checkpoint after it has accepted the switchover, and before it stops the primary.
+            signal_backend(group, "backend_type = 'checkpointer'", "STOP")
+            switchover = threads.submit(self.cluster.shell, command)
+            waiting = "SELECT 1 FROM pg_stat_activity WHERE query = 'CHECKPOINT' AND state = 'active'"
+            wait_for("the checkpoint", lambda: query(group, waiting), PATIENCE)
+            signal_backend(group, f"application_name = '{candidate}'", "STOP")
+            count = len(group.writer.acknowledged)
+            wait_for("writes that the candidate lacks", lambda: len(group.writer.acknowledged) > count + 5, PATIENCE)
+            signal_backend(group, "backend_type = 'checkpointer'", "CONT")
+            print(switchover.exception(), flush=True)
+            group.await_rest()
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
 
     def test_restored_pods_and_config_maps_leave_the_original_alone(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "drill")

@@ -31,6 +31,8 @@ class Facts:
     ordered_startup: bool = False
     waited: bool = False  # The other members have had time to start.
     restore_job: str = ""
+    original: str = ""  # The other group from which this member's volume was copied.
+    shared: list[str] = field(default_factory=list)  # What the copy would use together with that group.
     # The remaining fields come from Patroni's ConfigMaps.
     owned: bool = False  # This group wrote them. They are neither copied nor left over.
     database: str = ""
@@ -118,7 +120,14 @@ def first_start(facts: Facts) -> Decision:
     if missing and not can_start_without(missing, facts):
         reason = f"waiting for {missing[0]} to start, because its volume may have newer data"
         return Wait(f"{reason}. {seed}" if facts.waited else reason)
-    return Reset(candidates) if facts.me in candidates else Wait(f"waiting for {candidates[0]} to start with its data")
+    if facts.me not in candidates:
+        return Wait(f"waiting for {candidates[0]} to start with its data. If it does not, its log says why")
+    if facts.shared:
+        return Wait(
+            f"this copy would use the {' and the '.join(facts.shared)} of {facts.original}. If that group still runs, "
+            f"block this with a NetworkPolicy. Then: {facts.command(facts.me, 'rm /data/group')}"
+        )
+    return Reset(candidates)
 
 
 def can_start_without(missing: list[str], facts: Facts) -> bool:

@@ -55,6 +55,9 @@ class Startup:
             scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
             return self.prepare()
         facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
+        group = f"{facts.namespace}/{scope.group}"
+        if (original := volume.recorded_group(self.data)) not in ("", group):
+            facts.original, facts.shared = original, volume.outside_connections(self.data)
         match decide(facts):
             case Wait(reason):
                 return reason
@@ -65,6 +68,7 @@ class Startup:
             case _:
                 scope.forget_copied_addresses()
                 volume.prepare(self.data)
+                volume.record_group(self.data, group)
                 self.is_candidate = scope.me in facts.candidates
                 return ""
         return self.prepare()

@@ -1,5 +1,6 @@
 """Inspects and prepares this member's data directory while PostgreSQL is stopped."""
 
+import contextlib
 import json
 import pathlib
 import re
@@ -29,6 +30,30 @@ def saved_settings(data: pathlib.Path) -> Any:
         return json.loads((data / "patroni.dynamic.json").read_text())
     except (FileNotFoundError, ValueError):
         return None
+
+
+def record_group(data: pathlib.Path, group: str) -> None:
+    """Lets a copy of this volume recognize that it is one. A full volume must not prevent the start."""
+    if recorded_group(data) != group:
+        with contextlib.suppress(OSError):
+            data.with_name("group").write_text(group)
+
+
+def recorded_group(data: pathlib.Path) -> str:
+    record = data.with_name("group")
+    return record.read_text() if record.exists() else ""
+
+
+def outside_connections(data: pathlib.Path) -> list[str]:
+    """Returns what PostgreSQL would use outside of the group as soon as it starts."""
+    found = []
+    # Without subscriptions, this file has only a magic number and a checksum.
+    if any(origins.stat().st_size > 8 for origins in data.glob("pg_logical/replorigin_checkpoint")):
+        found.append("subscriptions")
+    archives = re.compile(rb"(?im)^[ \t]*archive_mode[ \t=']+(on|always|true|yes|1)\b")
+    if any(archives.search(settings.read_bytes()) for settings in data.glob("postgresql*.conf")):
+        found.append("WAL archive")
+    return found
 
 
 def prepare(data: pathlib.Path) -> None:
