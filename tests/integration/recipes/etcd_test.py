@@ -18,6 +18,7 @@ import network
 import volumes
 from api_server import wait_for
 from cluster import Object
+from guide import Guide
 from workloads import PATIENCE, Group, open_cluster, start_nodes
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
@@ -52,6 +53,7 @@ class Etcd(unittest.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
         cls.cluster = open_cluster(cls.enterClassContext(contextlib.ExitStack()), BUILD, systems=["etcd"])
+        cls.cluster.start_kube_scheduler()
         start_nodes([Group(cls.cluster, "etcd")])
 
     def group(self, namespace: str, name: str = "", replicas: int = 3) -> Group:
@@ -71,6 +73,21 @@ class Etcd(unittest.TestCase):
         self.cluster.shell(await_message(group, r"(?<=join it, run: )kubectl delete pod \S+ -n lost"))
         group.await_rest()
         self.assertEqual((numbers | write(group)) - group.writer.read(), set())
+
+    def test_each_of_three_shards_gets_its_own_dump(self) -> None:
+        group = self.group("sharded")
+        group.change = lambda objects: objects[-1]["spec"].update(shards=3)
+        shards = [Group(self.cluster, "etcd", namespace=group.namespace) for _ in range(3)]
+        for number, shard in enumerate(shards):
+            shard.labels["stowage.dev/shard"] = str(number)
+        group.submit()
+        shards[0].await_rest()
+        numbers = [write(shard) and shard.writer.read() for shard in shards]
+        self.assertFalse(numbers[0] & numbers[1])
+        Guide(group, shards=3).follow("Schedule backups", "Take a backup now", "Delete a damaged group", "Restore a dump")
+        group.submit()
+        shards[0].await_rest()
+        self.assertEqual([shard.writer.read() for shard in shards], numbers)
 
     def test_one_snapshot_of_an_earlier_version_in_all_volumes(self) -> None:
         original = self.group("original")

@@ -14,15 +14,15 @@ IMAGES = {"busybox:1.37": [shutil.which("sleep")]}
 
 
 class Guide:
-    def __init__(self, group: Group) -> None:
-        """Copies the example files, and edits them as a user would: its nodes, one shard, two dumps to keep, and no retries."""
+    def __init__(self, group: Group, shards: int = 1) -> None:
+        """Copies the example files, and edits them as a user would: its nodes and shards, two dumps to keep, and no retries."""
         self.group = group
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="guide.", dir=group.cluster.folder))
         for path in ("backup", f"{group.system}/backup"):
             shutil.copytree(manifests.EXAMPLES / path, self.folder / "examples" / path)
         for file in self.folder.rglob("*.yaml"):
             text = file.read_text()
-            for setting, value in (('SHARDS, value: "', 1), ('KEEP, value: "', 2), ("backoffLimit: ", 0)):
+            for setting, value in (('SHARDS, value: "', shards), ('KEEP, value: "', 2), ("backoffLimit: ", 0)):
                 text = re.sub(rf"{setting}\d+", f"{setting}{value}", text)
             text = re.sub(r"( +)restartPolicy: ", rf"\1nodeSelector: {{pool: {group.pool}}}\n\g<0>", text)
             file.write_text(text)
