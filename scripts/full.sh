@@ -93,17 +93,27 @@ scenarios_on() {
   K8S=$1 tests/controlplane/controlplane.sh build all && K8S=$1 "$BUILD/tests/integration/scenarios/stowage_scenarios_it"
 }
 
-# An idle group uses about a quarter of a core, so on two cores only one more group fits beside the four of the longest step.
+# queued_step NAME COMMAND...: starts the step in the background as soon as fewer than three steps are running.
+# A group in a fault uses most of a core. With more of them on two cores, the probes time out and recovery stalls.
+queued_step() {
+  while (($(jobs -pr | wc -l) >= 3)); do wait -n; done
+  step "$@" &
+}
+
 faults() {
-  local test=tests/integration/recipes/faults_test.py longest system
-  step faults env STOWAGE_RECIPES="$SYSTEMS" STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$RANDOM" "$test" "$BUILD" &
-  longest=$!
-  step faults-valkey "$test" "$BUILD" ValkeyAlone
-  step faults-former "$test" "$BUILD" FormerValkey
-  for system in $SYSTEMS; do
-    step "faults-partitions-$system" env STOWAGE_RECIPES="$system" "$test" "$BUILD" Partitions
+  local test=tests/integration/recipes/faults_test.py seed=${STOWAGE_RECIPES_SEED:-$RANDOM} system
+  # The slowest systems start first.
+  for system in postgresql zookeeper valkey etcd; do
+    queued_step "faults-$system" env STOWAGE_RECIPES="$system" STOWAGE_FAULTS=45 STOWAGE_RECIPES_SEED="$seed" "$test" "$BUILD"
   done
-  wait "$longest" || status=1
+  for system in $SYSTEMS; do
+    queued_step "faults-partitions-$system" env STOWAGE_RECIPES="$system" "$test" "$BUILD" Partitions
+  done
+  queued_step faults-valkey-alone "$test" "$BUILD" ValkeyAlone
+  queued_step faults-former "$test" "$BUILD" FormerValkey
+  wait
+  # A step in the background cannot set the status.
+  if grep -q FAILED "$results/times"; then status=1; fi
   step faults-statefulsets "$test" "$BUILD" BesideStatefulSets
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes the base that the image is built on, from Debian's packages alone, and prints where it is: the root of a minimal
 # Debian with the updates of today, as a tar in the cache. Needs no registry of images; needs root, debootstrap, and a
-# host that is Debian itself, whose package sources it takes over. FRESH=1 makes it anew.
+# host that is Debian itself, whose package sources it takes over. FRESH=1 creates it again.
 #
 # base.sh [SUITE]     bookworm (Debian 12, the default) or trixie (Debian 13)
 set -euo pipefail

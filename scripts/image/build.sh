@@ -20,7 +20,7 @@ environment
   BUILDER            docker, podman or buildah
   BASE               image to build on, of Debian 12 (debian:bookworm-slim, or one by digest). Without it root makes one
                      from Debian's packages where debootstrap is installed; else the Dockerfile's own is pulled
-  NO_CACHE           1: packages are fetched anew, and so is a base that debootstrap made
+  NO_CACHE           1: packages are downloaded again, and so is a base that debootstrap made
   ARCH               arm64: cross-build the image; its tag ends with -arm64
   REGISTRY           the registry in the commands that are printed at the end; nothing is pushed
   OUT                default build/image; for a cross build build/image-arm64
