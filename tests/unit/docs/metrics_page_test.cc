@@ -1,5 +1,5 @@
 // docs/reference/metrics.md: its tables are written from what both programs register when they are
-// wired. STOWAGE_WRITE_DOCS=1 (make docs) writes them anew; otherwise a difference fails.
+// wired. STOWAGE_WRITE_DOCS=1 (make docs) rewrites them; otherwise a difference fails.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
@@ -172,7 +172,7 @@ TEST(MetricsPage, IsWhatTheProgramsRegister) {
     return;
   }
   EXPECT_TRUE(fresh == page)
-      << "docs/reference/metrics.md is not current: make docs writes its tables anew";
+      << "docs/reference/metrics.md is not current: make docs rewrites its tables";
 }
 
 // What both have is one family in a cluster where both are scraped.
