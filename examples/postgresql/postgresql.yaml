@@ -688,20 +688,42 @@ data:
     # Makes this member the primary of a group that has none, even if another volume may have newer data.
     exec python3 /recipe/start.py seed
   pre-promote.sh: |
-    # Patroni runs this before it promotes the member, and elects another one if it fails.
-    # In a switchover to this member, the primary's hook has listed the other standbys in this file. If our link has failed
-    # since then, they have confirmed commits that we lack.
-    list=/tmp/other-standbys
-    [ -e $list ] || exit 0
-    # An older list belongs to a switchover that did not happen.
-    standbys=$(find $list -mmin -30 -exec cat {} +)
-    rm $list
+    # Patroni runs this after the member has taken the leader lock, and elects another member if it fails.
+    # The former primary may only be frozen. When it wakes up, each standby that still follows it confirms commits that
+    # this member would lack. So this waits until the standbys have left it, and compares their positions only then.
+    refuse() { echo "refusing the promotion, because $*"; exit 1; }
+    query() { psql -XAtqw -U postgres -d postgres -h "$1" -c "$2"; }
+    position="greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())"
+
+    has_left_former_primary() {
+      query "$1" "SELECT current_setting('primary_conninfo') ~ '^$|host=$POD_IP( |$)'
+        AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE sender_host <> '$POD_IP')"
+    }
+
+    # The deadline keeps a standby whose Patroni is stuck from blocking all failovers.
+    final_position() {
+      while left=$(has_left_former_primary "$1") && [ "$left" = f ] && [ "$(date +%s)" -lt "$deadline" ]; do
+        echo "the standby $1 still follows the former primary" >&2
+        sleep 0.2
+      done
+      [ -n "$left" ] && query "$1" "SELECT $position"
+    }
+
+    export PGPASSWORD="$SUPERUSER_PASSWORD" PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=3s'
+    deadline=$(($(date +%s) + 30))
+    # The switchover hook creates this file. An older one belongs to a switchover that did not happen.
+    is_named=$(find /tmp/named-candidate -mmin -30 -print -delete 2>/dev/null)
+    case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+    standbys=$(curl -fsS --noproxy '*' --max-time 5 "http://$api/cluster" |
+      jq -r '.members[] | select(.role == "quorum_standby" and .host != env.POD_IP and (.tags.nofailover | not)).host')
 
     for standby in $standbys; do
-      theirs=$(curl -fsS --noproxy '*' --max-time 5 "$standby" | jq '.xlog | [.received_location, .replayed_location] | max')
-      complete=$(psql -XAtq -U postgres -d postgres \
-        -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' >= ${theirs:-null}")
-      [ "$complete" = t ] || { echo "refusing the switchover, because $standby may have newer commits"; exit 1; }
+      if theirs=$(final_position "$standby"); then
+        [ "$(query "$PGHOST" "SELECT $position < '$theirs'")" != t ] || refuse "the standby $standby has newer data"
+      else
+        # In a failover, Patroni has already heard from enough standbys, or a person has accepted the loss.
+        [ -z "$is_named" ] || refuse "the standby $standby does not answer, and may have newer data"
+      fi
     done
 ---
 apiVersion: stowage.dev/v1alpha1
@@ -785,14 +807,11 @@ spec:
           fail "$candidate has not received all commits"
         }
 
-        # The primary keeps committing until it stops, so the candidate checks again in pre-promote.sh.
-        list_other_standbys() {
-          members=$(curl -fsS "http://$api/cluster" | jq '.members[] | select(.role == "quorum_standby")')
-          host=$(printf %s "$members" | jq -er --arg name "$candidate" 'select(.name == $name).host') ||
-            fail "$candidate is not a synchronous standby"
-          others=$(printf %s "$members" | jq -j --arg name "$candidate" 'select(.name != $name).api_url + " "')
-          echo "COPY (SELECT :'others') TO '/tmp/other-standbys'" | PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD PGCONNECT_TIMEOUT=5 \
-            psql -Xqw -h "$host" -U postgres -d postgres -v ON_ERROR_STOP=1 -v others="$others"
+        # The primary keeps committing until it stops. With this file, the candidate's pre-promote.sh must reach all standbys.
+        notify_candidate() {
+          host=$(curl -fsS "http://$api/cluster" | jq -er --arg name "$candidate" '.members[] | select(.name == $name).host')
+          PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD PGCONNECT_TIMEOUT=5 \
+            psql -Xqw -h "$host" -U postgres -d postgres -c "COPY (SELECT) TO '/tmp/named-candidate'"
         }
 
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
@@ -807,7 +826,7 @@ spec:
         case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
           candidate=$STOWAGE_CANDIDATE
           wait_for_candidate
-          list_other_standbys
+          notify_candidate
           request="$request, \"candidate\": \"$candidate\"" ;;
         esac
         curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$api/switchover" -d "{$request}"
@@ -941,6 +960,8 @@ spec:
         - {name: PATRONI_RESTAPI_PASSWORD, valueFrom: &password {secretKeyRef: {name: postgresql, key: password}}}
         - {name: PATRONI_SUPERUSER_PASSWORD, valueFrom: *password}
         - {name: PATRONI_REPLICATION_PASSWORD, valueFrom: *password}
+        # Patroni hides its own variables from pre-promote.sh.
+        - {name: SUPERUSER_PASSWORD, valueFrom: *password}
         ports:
         - {name: postgresql, containerPort: 5432}
         - {name: patroni, containerPort: 8008}

@@ -1,16 +1,38 @@
 #!/bin/sh
-# Patroni runs this before it promotes the member, and elects another one if it fails.
-# In a switchover to this member, the primary's hook has listed the other standbys in this file. If our link has failed
-# since then, they have confirmed commits that we lack.
-list=/tmp/other-standbys
-[ -e $list ] || exit 0
-# An older list belongs to a switchover that did not happen.
-standbys=$(find $list -mmin -30 -exec cat {} +)
-rm $list
+# Patroni runs this after the member has taken the leader lock, and elects another member if it fails.
+# The former primary may only be frozen. When it wakes up, each standby that still follows it confirms commits that
+# this member would lack. So this waits until the standbys have left it, and compares their positions only then.
+refuse() { echo "refusing the promotion, because $*"; exit 1; }
+query() { psql -XAtqw -U postgres -d postgres -h "$1" -c "$2"; }
+position="greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())"
+
+has_left_former_primary() {
+  query "$1" "SELECT current_setting('primary_conninfo') ~ '^$|host=$POD_IP( |$)'
+    AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE sender_host <> '$POD_IP')"
+}
+
+# The deadline keeps a standby whose Patroni is stuck from blocking all failovers.
+final_position() {
+  while left=$(has_left_former_primary "$1") && [ "$left" = f ] && [ "$(date +%s)" -lt "$deadline" ]; do
+    echo "the standby $1 still follows the former primary" >&2
+    sleep 0.2
+  done
+  [ -n "$left" ] && query "$1" "SELECT $position"
+}
+
+export PGPASSWORD="$SUPERUSER_PASSWORD" PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=3s'
+deadline=$(($(date +%s) + 30))
+# The switchover hook creates this file. An older one belongs to a switchover that did not happen.
+is_named=$(find /tmp/named-candidate -mmin -30 -print -delete 2>/dev/null)
+case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+standbys=$(curl -fsS --noproxy '*' --max-time 5 "http://$api/cluster" |
+  jq -r '.members[] | select(.role == "quorum_standby" and .host != env.POD_IP and (.tags.nofailover | not)).host')
 
 for standby in $standbys; do
-  theirs=$(curl -fsS --noproxy '*' --max-time 5 "$standby" | jq '.xlog | [.received_location, .replayed_location] | max')
-  complete=$(psql -XAtq -U postgres -d postgres \
-    -c "SELECT greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' >= ${theirs:-null}")
-  [ "$complete" = t ] || { echo "refusing the switchover, because $standby may have newer commits"; exit 1; }
+  if theirs=$(final_position "$standby"); then
+    [ "$(query "$PGHOST" "SELECT $position < '$theirs'")" != t ] || refuse "the standby $standby has newer data"
+  else
+    # In a failover, Patroni has already heard from enough standbys, or a person has accepted the loss.
+    [ -z "$is_named" ] || refuse "the standby $standby does not answer, and may have newer data"
+  fi
 done

@@ -33,14 +33,19 @@ def await_message(group: Group, pattern: str) -> re.Match[str]:
         raise AssertionError(f"{error}\n{group.conditions()}") from None
 
 
-def query(group: Group, statement: str) -> list[str]:
-    with contextlib.closing(group.client(group.members()[0]["status"]["podIP"], 60)) as connection:
+def query(group: Group, statement: str, pod: Object | None = None) -> list[str]:
+    with contextlib.closing(group.client((pod or group.members()[0])["status"]["podIP"], 60)) as connection:
         return [row[0] for row in connection.line.run(statement) or []]
 
 
-def signal_backend(group: Group, condition: str, signal: str) -> None:
-    (pid,) = query(group, f"SELECT pid FROM pg_stat_activity WHERE {condition}")
-    query(group, f"COPY (SELECT WHERE false) TO PROGRAM 'kill -{signal} {pid}'")
+def signal_backend(group: Group, condition: str, signal: str, pod: Object | None = None) -> None:
+    (pid,) = query(group, f"SELECT pid FROM pg_stat_activity WHERE {condition}", pod)
+    query(group, f"COPY (SELECT WHERE false) TO PROGRAM 'kill -{signal} {pid}'", pod)
+
+
+def lock_holder(group: Group) -> str | None:
+    lock = group.cluster.get(f"/api/v1/namespaces/{group.namespace}/configmaps/postgresql-leader")
+    return lock["metadata"]["annotations"].get("leader")
 
 
 def write_some(group: Group) -> set[int]:
@@ -104,6 +109,32 @@ class Postgresql(unittest.TestCase):
         wait_for("the copy starts", copy.leader, PATIENCE)
         self.assertLessEqual(numbers, copy.writer.read())
         copy.delete()
+
+    def test_frozen_primary_that_wakes_up_during_its_failover_loses_no_write(self) -> None:
+        group, recovery = self.group, "backend_type = 'startup'"
+        group.apply()
+        primary, *others = group.members()
+        standbys = {pod["metadata"]["name"]: pod for pod in others}
+        with clients_of(group) as writers:
+            # Without its recovery process, a standby keeps confirming the commits of its former primary.
+            for pod in others:
+                signal_backend(group, recovery, "STOP", pod)
+            self.cluster.tell_nodes("nodes", primary["spec"]["nodeName"], "freeze")
+            winner = wait_for("an election", lambda: standbys.pop(lock_holder(group), None), PATIENCE, 0.2)
+            (late,) = standbys.values()
+            signal_backend(group, recovery, "CONT", winner)
+
+            def is_promoted_or_waits() -> bool:
+                waits = self.cluster.logs(group.namespace).count(f"{late['status']['podIP']} still follows") > 5
+                return waits or query(group, "SELECT pg_is_in_recovery()", winner) == [False]
+
+            wait_for("the promotion begins", is_promoted_or_waits, PATIENCE, 0.2)
+            self.cluster.tell_nodes("nodes", primary["spec"]["nodeName"], "restore")
+            wait_for("the demotion", lambda: not query(group, "TABLE pg_stat_wal_receiver", late), PATIENCE, 0.2)
+            signal_backend(group, recovery, "CONT", late)
+            group.writer.longest_pause()
+            group.await_rest()
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
 
     def test_named_standby_that_stalls_in_a_switchover_is_not_promoted(self) -> None:
         group = self.group

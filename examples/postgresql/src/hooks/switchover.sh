@@ -12,14 +12,11 @@ wait_for_candidate() {
   fail "$candidate has not received all commits"
 }
 
-# The primary keeps committing until it stops, so the candidate checks again in pre-promote.sh.
-list_other_standbys() {
-  members=$(curl -fsS "http://$api/cluster" | jq '.members[] | select(.role == "quorum_standby")')
-  host=$(printf %s "$members" | jq -er --arg name "$candidate" 'select(.name == $name).host') ||
-    fail "$candidate is not a synchronous standby"
-  others=$(printf %s "$members" | jq -j --arg name "$candidate" 'select(.name != $name).api_url + " "')
-  echo "COPY (SELECT :'others') TO '/tmp/other-standbys'" | PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD PGCONNECT_TIMEOUT=5 \
-    psql -Xqw -h "$host" -U postgres -d postgres -v ON_ERROR_STOP=1 -v others="$others"
+# The primary keeps committing until it stops. With this file, the candidate's pre-promote.sh must reach all standbys.
+notify_candidate() {
+  host=$(curl -fsS "http://$api/cluster" | jq -er --arg name "$candidate" '.members[] | select(.name == $name).host')
+  PGPASSWORD=$PATRONI_SUPERUSER_PASSWORD PGCONNECT_TIMEOUT=5 \
+    psql -Xqw -h "$host" -U postgres -d postgres -c "COPY (SELECT) TO '/tmp/named-candidate'"
 }
 
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
@@ -34,7 +31,7 @@ request="\"leader\": \"$PATRONI_NAME\""
 case $STOWAGE_OPERATION_ID in */SwitchoverTo/*)
   candidate=$STOWAGE_CANDIDATE
   wait_for_candidate
-  list_other_standbys
+  notify_candidate
   request="$request, \"candidate\": \"$candidate\"" ;;
 esac
 curl -sS --fail-with-body -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD" "http://$api/switchover" -d "{$request}"
