@@ -72,6 +72,7 @@ data:
     import http.client
     import os
     import pathlib
+    import shutil
     import subprocess
     import sys
     import time
@@ -197,6 +198,15 @@ data:
             pause = min(pause * 1.5, 3)
 
 
+    def writable_settings() -> pathlib.Path:
+        """Patroni merges the files of this directory, so pre-stop.sh can add a setting."""
+        directory = pathlib.Path("/tmp/patroni.d")
+        shutil.rmtree(directory, ignore_errors=True)
+        directory.mkdir()
+        (directory / "patroni.yaml").symlink_to(SETTINGS)
+        return directory
+
+
     def main() -> None:
         startup = Startup(yaml.safe_load(pathlib.Path(SETTINGS).read_text()))
         if sys.argv[1:] == ["seed"]:
@@ -212,7 +222,7 @@ data:
         if startup.is_candidate and os.fork() == 0:
             repeat(startup.finish_restore)
         else:
-            os.execvp("patroni", ["patroni", SETTINGS])
+            os.execvp("patroni", ["patroni", writable_settings()])
 
 
     if __name__ == "__main__":
@@ -320,6 +330,12 @@ data:
             return Wait(
                 f"only {holders[0]} still has data, and it may lack the latest commits. "
                 f"To make it the primary: {facts.command(holders[0], SEED)}"
+            )
+        absent = [name for name in facts.last_standbys if name not in holders]
+        if holders and absent and facts.last_primary not in holders and facts.waited:
+            return Wait(
+                f"there is no primary, because only {' or '.join(absent)} may have the latest commits. If that data "
+                f"cannot return, run this in the member with the most data: {facts.command(holders[0], SEED)}"
             )
         return Wait("this volume has no database, and there is no primary to clone yet")
 
@@ -725,6 +741,20 @@ data:
         [ -z "$is_named" ] || refuse "the standby $standby does not answer, and may have newer data"
       fi
     done
+  pre-stop.sh: |
+    # A failover needs the votes of the synchronous standbys. So a member that will not return keeps running until the
+    # primary no longer counts on it. Patroni itself waits only a few seconds, which is too short if the primary fails.
+    [ -n "$(find /tmp/leaving -mmin -30 2>/dev/null)" ] || exit 0
+    case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
+    patroni_api() { path=$1; shift; curl -fsS --noproxy '*' --max-time 5 "http://$api/$path" "$@"; }
+    role() { patroni_api cluster | jq -r '.members[] | select(.name == env.PATRONI_NAME).role'; }
+
+    echo 'tags: {nosync: true}' > /tmp/patroni.d/tags.yaml
+    patroni_api reload -X POST -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD"
+    deadline=$(($(date +%s) + 60))
+    while [ "$(role)" = quorum_standby ] && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.5; done
+    # If this member has won the election, it needs a few of Patroni's cycles to record its own standbys.
+    [ "$(role)" != leader ] || sleep 15
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -787,6 +817,8 @@ spec:
         others=$(printf %s "$cluster" | jq --arg me "$PATRONI_NAME" '[.members[] | select(.name != $me)
           | select(.role == "leader" or .role == "quorum_standby" and .state == "streaming")] | length')
         [ "${others:-0}" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
+        # pre-stop.sh looks for this file.
+        if [ "$STOWAGE_LEAVING" = true ]; then touch /tmp/leaving; else rm -f /tmp/leaving; fi
     switchover:
       unless:
         http: {url: "http://$(POD_IP):8008/replica"}
@@ -965,6 +997,8 @@ spec:
         ports:
         - {name: postgresql, containerPort: 5432}
         - {name: patroni, containerPort: 8008}
+        lifecycle:
+          preStop: {exec: {command: [sh, /recipe/pre-stop.sh]}}
         readinessProbe:
           httpGet: {path: /readiness, port: patroni}
           periodSeconds: 2

@@ -40,6 +40,11 @@ class Decisions(unittest.TestCase):
         self.assertIn("the Job restore", first_of(EMPTY, EMPTY, EMPTY, restore_job="restore").reason)
         self.assertIn("delete configmap", first_of(EMPTY, EMPTY, EMPTY, **LEFT_OVER).reason)
 
+    def test_a_missing_standby_that_blocks_the_election_is_named(self) -> None:
+        facts = {"owned": True, "database": "7", "last_primary": A}
+        self.assertRegex(first_of(EMPTY, DATA, DATA, last_standbys=[B, C, "db-0-3"], **facts).reason, "db-0-3.*seed.sh$")
+        self.assertNotIn("seed.sh", first_of(EMPTY, DATA, DATA, last_standbys=[B, C], **facts).reason)
+
     def test_the_only_data_replaces_what_patroni_remembers(self) -> None:
         self.assertEqual(first_of(DATA, EMPTY, EMPTY, **LEFT_OVER), Reset([A]))
         self.assertEqual(first_of(OTHER, EMPTY, EMPTY, **LEFT_OVER, owned=True), Reset([A]))

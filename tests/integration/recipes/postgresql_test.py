@@ -155,6 +155,24 @@ class Postgresql(unittest.TestCase):
             group.await_rest()
         self.assertEqual([writer.lost() for writer in writers], [[], []])
 
+    def test_primary_that_fails_while_a_standby_leaves_is_replaced(self) -> None:
+        group = self.group
+        group.apply()
+        group.scale(4)
+        node = group.members()[0]["spec"]["nodeName"]
+        with clients_of(group) as writers:
+            group.replicas = 3
+            group.kubectl("scale", "--replicas=3")
+            wait_for("the eviction", lambda: "deletionTimestamp" in group.pods()[-1]["metadata"], PATIENCE, 0.01)
+            self.cluster.tell_nodes("nodes", node, "kill")
+            wait_for("the standby is gone", lambda: len(group.pods()) == 3, PATIENCE)
+            count = len(group.writer.acknowledged)
+            wait_for("writes without the former primary", lambda: len(group.writer.acknowledged) > count, PATIENCE)
+            self.cluster.tell_nodes("nodes", node, "restore")
+            group.await_rest()
+        self.assertEqual([writer.lost() for writer in writers], [[], []])
+        self.cluster.kubectl("delete", "pvc", "-n", group.namespace, "data-orders-0-3")
+
     def test_restored_pods_and_config_maps_leave_the_original_alone(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "drill")
         group.apply()

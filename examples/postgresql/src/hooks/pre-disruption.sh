@@ -6,3 +6,5 @@ case $cluster in *'"pause": true'*) echo "Patroni is paused, and would not start
 others=$(printf %s "$cluster" | jq --arg me "$PATRONI_NAME" '[.members[] | select(.name != $me)
   | select(.role == "leader" or .role == "quorum_standby" and .state == "streaming")] | length')
 [ "${others:-0}" -ge 2 ] || { echo "fewer than two other members are in sync"; exit 1; }
+# pre-stop.sh looks for this file.
+if [ "$STOWAGE_LEAVING" = true ]; then touch /tmp/leaving; else rm -f /tmp/leaving; fi

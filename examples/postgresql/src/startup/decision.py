@@ -101,6 +101,12 @@ def join(facts: Facts) -> Decision:
             f"only {holders[0]} still has data, and it may lack the latest commits. "
             f"To make it the primary: {facts.command(holders[0], SEED)}"
         )
+    absent = [name for name in facts.last_standbys if name not in holders]
+    if holders and absent and facts.last_primary not in holders and facts.waited:
+        return Wait(
+            f"there is no primary, because only {' or '.join(absent)} may have the latest commits. If that data "
+            f"cannot return, run this in the member with the most data: {facts.command(holders[0], SEED)}"
+        )
     return Wait("this volume has no database, and there is no primary to clone yet")
 
 

@@ -3,6 +3,7 @@
 import http.client
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import time
@@ -128,6 +129,15 @@ def repeat(step: Callable[[], str], show: Callable[[str], object] = lambda _: No
         pause = min(pause * 1.5, 3)
 
 
+def writable_settings() -> pathlib.Path:
+    """Patroni merges the files of this directory, so pre-stop.sh can add a setting."""
+    directory = pathlib.Path("/tmp/patroni.d")
+    shutil.rmtree(directory, ignore_errors=True)
+    directory.mkdir()
+    (directory / "patroni.yaml").symlink_to(SETTINGS)
+    return directory
+
+
 def main() -> None:
     startup = Startup(yaml.safe_load(pathlib.Path(SETTINGS).read_text()))
     if sys.argv[1:] == ["seed"]:
@@ -143,7 +153,7 @@ def main() -> None:
     if startup.is_candidate and os.fork() == 0:
         repeat(startup.finish_restore)
     else:
-        os.execvp("patroni", ["patroni", SETTINGS])
+        os.execvp("patroni", ["patroni", writable_settings()])
 
 
 if __name__ == "__main__":
