@@ -747,14 +747,22 @@ data:
     [ -n "$(find /tmp/leaving -mmin -30 2>/dev/null)" ] || exit 0
     case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
     patroni_api() { path=$1; shift; curl -fsS --noproxy '*' --max-time 5 "http://$api/$path" "$@"; }
-    role() { patroni_api cluster | jq -r '.members[] | select(.name == env.PATRONI_NAME).role'; }
+
+    # If this member wins the election, the operator asks it to switch over.
+    is_released() {
+      role=$(patroni_api cluster | jq -r '.members[] | select(.name == env.PATRONI_NAME).role')
+      case $role in
+        leader) has_led=yes; false ;;
+        quorum_standby) false ;;
+        # Patroni can hang if it is stopped while it demotes the member.
+        *) [ -z "${has_led:-}" ] || patroni_api replica > /dev/null ;;
+      esac
+    }
 
     echo 'tags: {nosync: true}' > /tmp/patroni.d/tags.yaml
     patroni_api reload -X POST -u "$PATRONI_RESTAPI_USERNAME:$PATRONI_RESTAPI_PASSWORD"
     deadline=$(($(date +%s) + 60))
-    while [ "$(role)" = quorum_standby ] && [ "$(date +%s)" -lt "$deadline" ]; do sleep 0.5; done
-    # If this member has won the election, it needs a few of Patroni's cycles to record its own standbys.
-    [ "$(role)" != leader ] || sleep 15
+    until is_released || [ "$(date +%s)" -ge "$deadline" ]; do sleep 0.5; done
 ---
 apiVersion: stowage.dev/v1alpha1
 kind: StatefulGroup
@@ -846,12 +854,24 @@ spec:
             psql -Xqw -h "$host" -U postgres -d postgres -c "COPY (SELECT) TO '/tmp/named-candidate'"
         }
 
+        # The election needs the vote of every standby that Patroni has recorded. For some seconds after a failure, the record
+        # still has the lost member, or lists this primary as a standby. A switchover would then leave the shard without a primary.
+        require_current_voters() {
+          streaming=$(printf %s "$status" | jq -r '.replication[] | select(.sync_state == "quorum").application_name' | sort)
+          recorded=$(curl -fsS "http://$api/cluster" | jq -r '.members[] | select(.role == "quorum_standby").name' | sort)
+          configured=$(sed -n 's/^synchronous_standby_names.*(\(.*\)).*/\1/p' /data/pgdata/postgresql.conf | tr -d '\\"' | tr , '\n' | sort)
+          if [ "$streaming" != "$recorded" ] || [ "$streaming" != "$configured" ]; then
+            fail "Patroni has not updated its list of synchronous standbys yet"
+          fi
+        }
+
         case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
         status=$(curl -fsS "http://$api/patroni")
         case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
         # The new primary needs a standby at once, and the old primary takes seconds to become one.
         standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
         [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
+        require_current_voters
 
         # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
         request="\"leader\": \"$PATRONI_NAME\""

@@ -141,7 +141,7 @@ curl() { echo "$STATUS"; }
 stat() { echo "${SPACE:-99999 4096 0 0}"; }
 psql() { echo "$PSQL"; }
 pg_isready() { return "${LINK:-0}"; }
-sed() { echo 10.0.0.9; }
+sed() { echo "${SETTING:-10.0.0.9}"; }
 sleep() { :; }
 """
 FULL, NO_INODES = "0 4096 9 9", "99999 4096 9 0"
@@ -175,6 +175,16 @@ class Hooks(unittest.TestCase):
         self.assertRegex(hook("role", paused | {"state": "stopped"}), "^1 .* resume$")
         for name in ("pre-disruption", "switchover"):
             self.assertRegex(hook(name, paused), "^1 Patroni is paused")
+
+    def test_a_switchover_waits_until_patroni_has_dropped_a_lost_member(self) -> None:
+        status = LEADING | {
+            "replication": [{"application_name": name, "sync_state": "quorum"} for name in (B, C)],
+            "members": [{"name": name, "role": "quorum_standby"} for name in (C, B)],
+        }
+        self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}"'), "^0 ")
+        self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}","lost"'), "^1 .*synchronous standbys")
+        status["members"].pop()
+        self.assertRegex(hook("switchover", status, SETTING=f'"{B}","{C}"'), "^1 .*synchronous standbys")
 
     def test_a_standby_names_the_cause(self) -> None:
         self.assertEqual(hook("post-restart", STREAMING), "0")

@@ -19,12 +19,24 @@ notify_candidate() {
     psql -Xqw -h "$host" -U postgres -d postgres -c "COPY (SELECT) TO '/tmp/named-candidate'"
 }
 
+# The election needs the vote of every standby that Patroni has recorded. For some seconds after a failure, the record
+# still has the lost member, or lists this primary as a standby. A switchover would then leave the shard without a primary.
+require_current_voters() {
+  streaming=$(printf %s "$status" | jq -r '.replication[] | select(.sync_state == "quorum").application_name' | sort)
+  recorded=$(curl -fsS "http://$api/cluster" | jq -r '.members[] | select(.role == "quorum_standby").name' | sort)
+  configured=$(sed -n 's/^synchronous_standby_names.*(\(.*\)).*/\1/p' /data/pgdata/postgresql.conf | tr -d '\\"' | tr , '\n' | sort)
+  if [ "$streaming" != "$recorded" ] || [ "$streaming" != "$configured" ]; then
+    fail "Patroni has not updated its list of synchronous standbys yet"
+  fi
+}
+
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
 status=$(curl -fsS "http://$api/patroni")
 case $status in *'"pause": true'*) fail "Patroni is paused. Run patronictl resume" ;; esac
 # The new primary needs a standby at once, and the old primary takes seconds to become one.
 standbys=$(printf %s "$status" | jq '[.replication[]? | select(.sync_state == "quorum")] | length')
 [ "$standbys" -ge 2 ] || fail "fewer than two standbys are in sync"
+require_current_voters
 
 # Patroni chooses unless the user has named a member, because the other standbys then follow the winner sooner.
 request="\"leader\": \"$PATRONI_NAME\""
