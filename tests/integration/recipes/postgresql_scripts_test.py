@@ -5,6 +5,7 @@ import dataclasses
 import json
 import os
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -176,6 +177,7 @@ class Hooks(unittest.TestCase):
         for name in ("pre-disruption", "switchover"):
             self.assertRegex(hook(name, paused), "^1 Patroni is paused")
 
+    @unittest.skipUnless(shutil.which("jq"), "the hook needs jq")
     def test_a_switchover_waits_until_patroni_has_dropped_a_lost_member(self) -> None:
         status = LEADING | {
             "replication": [{"application_name": name, "sync_state": "quorum"} for name in (B, C)],

@@ -19,7 +19,7 @@ import manifests
 import network
 import volumes
 from api_server import wait_for
-from cluster import Object
+from cluster import ROOT, Object
 from workloads import PATIENCE, Group, clients_of, open_cluster, start_nodes
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
@@ -82,6 +82,8 @@ class Postgresql(unittest.TestCase):
             group.recipes = manifests.EXAMPLES
             group.submit()
             group.await_rest(without=before)
+            step = re.search(r"`(patronictl .*)`", (ROOT / "CHANGELOG.md").read_text())[1]
+            self.cluster.shell(f"kubectl exec orders-0-0 -n {group.namespace} -c postgresql -- {step}")
         self.assertEqual([writer.lost() for writer in writers], [[], []])
         self.assertEqual(query(group, "SHOW cluster_name"), ["postgresql"])
         self.assertEqual({pod["metadata"]["labels"]["cluster-name"] for pod in group.pods()}, {"postgresql"})
@@ -151,7 +153,8 @@ class Postgresql(unittest.TestCase):
             count = len(group.writer.acknowledged)
             wait_for("writes that the candidate lacks", lambda: len(group.writer.acknowledged) > count + 5, PATIENCE)
             signal_backend(group, "backend_type = 'checkpointer'", "CONT")
-            print(switchover.exception(), flush=True)
+            # The candidate may catch up and win a later election, so the command can succeed or fail.
+            concurrent.futures.wait([switchover])
             group.await_rest()
         self.assertEqual([writer.lost() for writer in writers], [[], []])
 
