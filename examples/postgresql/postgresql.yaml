@@ -140,6 +140,8 @@ data:
                     volume.prepare(self.data)
                     volume.record_group(self.data, group)
                     self.is_candidate = scope.me in facts.candidates
+                    if self.is_candidate and len(facts.candidates) > 1:
+                        volume.recover_as_standby(self.data)
                     return ""
             return self.prepare()
 
@@ -632,6 +634,7 @@ data:
     import json
     import pathlib
     import re
+    import subprocess
     import sys
     import time
     from typing import Any
@@ -694,6 +697,21 @@ data:
                 with settings.open("r+b") as file:
                     file.seek(line.start())
                     file.write(b"#")
+
+
+    def recover_as_standby(data: pathlib.Path) -> None:
+        """Replays the WAL of a primary's snapshot without adding to it.
+
+        Patroni's crash recovery would write WAL on the same timeline. This copy would then seem newer than a standby's
+        later snapshot, which could never follow it.
+        """
+        if (data / "standby.signal").exists():
+            return
+        (data / "standby.signal").touch()
+        (data / "postmaster.pid").unlink(missing_ok=True)
+        # If this fails, Patroni starts PostgreSQL in its own way and reports the cause.
+        for action in (["start", "-o", "-c listen_addresses="], ["stop"]):
+            subprocess.run(["pg_ctl", "-D", data, "--timeout=86400", *action], check=False)
 
 
     def set_aside(data: pathlib.Path) -> None:

@@ -179,8 +179,12 @@ class Postgresql(unittest.TestCase):
     def test_restored_pods_and_config_maps_leave_the_original_alone(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "drill")
         group.apply()
+        # The standbys' snapshots have commits that the primary's snapshot lacks.
+        primary, *standbys = group.members()
+        snapshots = {primary["metadata"]["name"]: volumes.snapshot(group, primary)}
         numbers = write_some(group)
-        folders = [volumes.snapshot(group, pod) for pod in group.pods()]
+        snapshots |= {pod["metadata"]["name"]: volumes.snapshot(group, pod) for pod in standbys}
+        folders = [snapshots[name] for name in sorted(snapshots)]
         kinds = "configmaps,serviceaccounts,roles,rolebindings,pods"
         items = json.loads(self.cluster.kubectl("get", kinds, "-n", group.namespace, "-o", "json"))["items"]
         items = [item for item in items if item["metadata"]["name"] not in ("default", "kube-root-ca.crt")]

@@ -71,6 +71,8 @@ class Startup:
                 volume.prepare(self.data)
                 volume.record_group(self.data, group)
                 self.is_candidate = scope.me in facts.candidates
+                if self.is_candidate and len(facts.candidates) > 1:
+                    volume.recover_as_standby(self.data)
                 return ""
         return self.prepare()
 
