@@ -84,7 +84,9 @@ class Etcd(unittest.TestCase):
         shards[0].await_rest()
         numbers = [write(shard) and shard.writer.read() for shard in shards]
         self.assertFalse(numbers[0] & numbers[1])
-        Guide(group, shards=3).follow("Schedule backups", "Take a backup now", "Delete a damaged group", "Restore a dump")
+        Guide(group, shards=3).follow(
+            "Schedule backups", "Take a backup now", "Delete a damaged group", "Restore a dump"
+        )
         group.submit()
         shards[0].await_rest()
         self.assertEqual([shard.writer.read() for shard in shards], numbers)

@@ -43,7 +43,9 @@ class Decisions(unittest.TestCase):
 
     def test_a_missing_standby_that_blocks_the_election_is_named(self) -> None:
         facts = {"owned": True, "database": "7", "last_primary": A}
-        self.assertRegex(first_of(EMPTY, DATA, DATA, last_standbys=[B, C, "db-0-3"], **facts).reason, "db-0-3.*seed.sh$")
+        self.assertRegex(
+            first_of(EMPTY, DATA, DATA, last_standbys=[B, C, "db-0-3"], **facts).reason, "db-0-3.*seed.sh$"
+        )
         self.assertNotIn("seed.sh", first_of(EMPTY, DATA, DATA, last_standbys=[B, C], **facts).reason)
 
     def test_the_only_data_replaces_what_patroni_remembers(self) -> None:
