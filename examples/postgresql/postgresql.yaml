@@ -224,7 +224,7 @@ data:
         if startup.is_candidate and os.fork() == 0:
             repeat(startup.finish_restore)
         else:
-            os.execvp("patroni", ["patroni", writable_settings()])
+            os.execvp("patroni", ["patroni", str(writable_settings())])
 
 
     if __name__ == "__main__":
