@@ -140,8 +140,11 @@ data:
                     volume.prepare(self.data)
                     volume.record_group(self.data, group)
                     self.is_candidate = scope.me in facts.candidates
-                    if self.is_candidate and len(facts.candidates) > 1:
-                        volume.recover_as_standby(self.data)
+                    if (self.data / "backup_label").exists():
+                        # The container has stopped between a clone and its first start. Some WAL may be missing.
+                        volume.recover_as_standby(self.data, seconds=300)
+                    elif self.is_candidate and len(facts.candidates) > 1:
+                        volume.recover_as_standby(self.data, seconds=86400)
                     return ""
             return self.prepare()
 
@@ -217,6 +220,9 @@ data:
             except OSError as error:
                 sys.exit(f"error: {error}")
             return
+        # The lock of a killed container names a process ID that may be in use again, so PostgreSQL would not start.
+        for lock in pathlib.Path("/tmp").glob(".s.PGSQL.*.lock"):
+            lock.unlink()
         # The checks rely on the labels of a StatefulGroup. Benchmarks also run these pods in a StatefulSet.
         if "STOWAGE_GROUP" in os.environ:
             repeat(startup.prepare, WAITING.write_text)
@@ -641,6 +647,8 @@ data:
 
     from decision import DAMAGED
 
+    IN_PRODUCTION = 6  # The state that pg_control has while a primary is running.
+
 
     def database(data: pathlib.Path) -> str:
         """Returns the system identifier, which is the first field of pg_control."""
@@ -699,19 +707,19 @@ data:
                     file.write(b"#")
 
 
-    def recover_as_standby(data: pathlib.Path) -> None:
-        """Replays the WAL of a primary's snapshot without adding to it.
+    def recover_as_standby(data: pathlib.Path, seconds: int) -> None:
+        """Replays the WAL of a copy of a running primary without adding to it.
 
-        Patroni's crash recovery would write WAL on the same timeline. This copy would then seem newer than a standby's
-        later snapshot, which could never follow it.
+        Patroni's crash recovery would write WAL on the same timeline, so the copy would diverge from the other members.
         """
-        if (data / "standby.signal").exists():
+        control = data / "global/pg_control"
+        if not control.exists() or int.from_bytes(control.read_bytes()[16:20], sys.byteorder) != IN_PRODUCTION:
             return
         (data / "standby.signal").touch()
         (data / "postmaster.pid").unlink(missing_ok=True)
         # If this fails, Patroni starts PostgreSQL in its own way and reports the cause.
         for action in (["start", "-o", "-c listen_addresses="], ["stop"]):
-            subprocess.run(["pg_ctl", "-D", data, "--timeout=86400", *action], check=False)
+            subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
     def set_aside(data: pathlib.Path) -> None:

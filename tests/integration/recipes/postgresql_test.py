@@ -90,6 +90,24 @@ class Postgresql(unittest.TestCase):
         self.assertEqual(self.cluster.violations, [])
         print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
 
+    def test_clone_that_never_started_and_a_stale_lock_do_no_harm(self) -> None:
+        group = self.group
+        group.apply()
+        primary, standby, _ = group.members()
+        name, node = standby["metadata"]["name"], standby["spec"]["nodeName"]
+        source = f"host={primary['status']['podIP']} user=standby password={group.password}"
+        # Process 1 exists in every container.
+        script = f'pg_basebackup -d "{source}" -c fast -D /data/clone && echo 1 > /tmp/.s.PGSQL.5432.lock'
+        query(group, f"COPY (SELECT WHERE false) TO PROGRAM '{script}'", standby)
+        self.cluster.tell_nodes("nodes", node, "kill")
+        _, folder = self.cluster.volume(group.namespace, f"data-{name}")
+        (folder / "pgdata").rename(folder / "former")
+        (folder / "clone").rename(folder / "pgdata")
+        self.cluster.tell_nodes("nodes", node, "restore")
+        streaming = "SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'"
+        wait_for("the standby streams again", lambda: len(query(group, streaming)) == 2, PATIENCE, 1)
+        group.await_rest()
+
     def test_copy_with_a_subscription_waits(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "subscriber", replicas=1)
         group.apply()

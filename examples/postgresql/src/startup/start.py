@@ -71,8 +71,11 @@ class Startup:
                 volume.prepare(self.data)
                 volume.record_group(self.data, group)
                 self.is_candidate = scope.me in facts.candidates
-                if self.is_candidate and len(facts.candidates) > 1:
-                    volume.recover_as_standby(self.data)
+                if (self.data / "backup_label").exists():
+                    # The container has stopped between a clone and its first start. Some WAL may be missing.
+                    volume.recover_as_standby(self.data, seconds=300)
+                elif self.is_candidate and len(facts.candidates) > 1:
+                    volume.recover_as_standby(self.data, seconds=86400)
                 return ""
         return self.prepare()
 
@@ -148,6 +151,9 @@ def main() -> None:
         except OSError as error:
             sys.exit(f"error: {error}")
         return
+    # The lock of a killed container names a process ID that may be in use again, so PostgreSQL would not start.
+    for lock in pathlib.Path("/tmp").glob(".s.PGSQL.*.lock"):
+        lock.unlink()
     # The checks rely on the labels of a StatefulGroup. Benchmarks also run these pods in a StatefulSet.
     if "STOWAGE_GROUP" in os.environ:
         repeat(startup.prepare, WAITING.write_text)

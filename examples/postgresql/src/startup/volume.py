@@ -11,6 +11,8 @@ from typing import Any
 
 from decision import DAMAGED
 
+IN_PRODUCTION = 6  # The state that pg_control has while a primary is running.
+
 
 def database(data: pathlib.Path) -> str:
     """Returns the system identifier, which is the first field of pg_control."""
@@ -69,19 +71,19 @@ def prepare(data: pathlib.Path) -> None:
                 file.write(b"#")
 
 
-def recover_as_standby(data: pathlib.Path) -> None:
-    """Replays the WAL of a primary's snapshot without adding to it.
+def recover_as_standby(data: pathlib.Path, seconds: int) -> None:
+    """Replays the WAL of a copy of a running primary without adding to it.
 
-    Patroni's crash recovery would write WAL on the same timeline. This copy would then seem newer than a standby's
-    later snapshot, which could never follow it.
+    Patroni's crash recovery would write WAL on the same timeline, so the copy would diverge from the other members.
     """
-    if (data / "standby.signal").exists():
+    control = data / "global/pg_control"
+    if not control.exists() or int.from_bytes(control.read_bytes()[16:20], sys.byteorder) != IN_PRODUCTION:
         return
     (data / "standby.signal").touch()
     (data / "postmaster.pid").unlink(missing_ok=True)
     # If this fails, Patroni starts PostgreSQL in its own way and reports the cause.
     for action in (["start", "-o", "-c listen_addresses="], ["stop"]):
-        subprocess.run(["pg_ctl", "-D", data, "--timeout=86400", *action], check=False)
+        subprocess.run(["pg_ctl", "-D", data, f"--timeout={seconds}", *action], check=False)
 
 
 def set_aside(data: pathlib.Path) -> None:
