@@ -233,15 +233,19 @@
 - name: woken-by-a-node-that-comes-back
   shows: A node is deleted with its pods still bound and made again under its name; they count on it again.
   steps:
-  - nodes: {n1: {}}
+  # Without any node, kube-scheduler retries after every backoff. It then merges the last event into an earlier one's series.
+  - nodes: {n1: {}, cordoned: {unschedulable: true}}
   - pods: {placed: {on: n1, asks: {cpu: 3}}}
   - delete: {kind: Node, name: n1}
   - pods: {p: {asks: {cpu: 2}}, q: {asks: {cpu: 1}}}
-  - until: {p: "no nodes available to schedule pods", q: "no nodes available to schedule pods"}
+  - until:
+      p: "0/1 nodes are available: 1 node(s) were unschedulable. preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling."
+      q: "0/1 nodes are available: 1 node(s) were unschedulable. preemption: 0/1 nodes are available: 1 Preemption is not helpful for scheduling."
+  - rest: [p, q]
   - nodes: {n1: {}}
   - expect:
       q: n1
-      p: "0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod."
+      p: "0/2 nodes are available: 1 Insufficient cpu, 1 node(s) were unschedulable. preemption: 0/2 nodes are available: 1 No preemption victims found for incoming pod, 1 Preemption is not helpful for scheduling."
 
 - name: priority-does-not-jump-gates
   shows: A gated pod of high priority takes nothing while it is gated.
