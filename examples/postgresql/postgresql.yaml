@@ -78,10 +78,11 @@ data:
     import time
     from collections.abc import Callable
 
+    import connections
     import volume
     import yaml
     from decision import Adopt, Reset, Wait, decide
-    from scope import Object, Scope, member, parsed
+    from scope import Object, Scope, cluster_id, member, parsed
 
     SETTINGS = "/recipe/patroni.yaml"
     WAITING = pathlib.Path("/tmp/waiting")  # The role hook shows this file in the group's conditions.
@@ -109,6 +110,7 @@ data:
             self.data = pathlib.Path(settings["postgresql"]["data_dir"])
             self.began = time.monotonic()
             self.is_candidate = False
+            self.may_be_copy = False
 
         def prepare(self) -> str:
             scope = Scope(self.settings)
@@ -125,7 +127,7 @@ data:
                 scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
                 return self.prepare()
             facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
-            group = f"{facts.namespace}/{scope.group}"
+            group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
             if (original := volume.recorded_group(self.data)) not in ("", group):
                 facts.original, facts.shared = original, volume.outside_connections(self.data)
             match decide(facts):
@@ -139,6 +141,7 @@ data:
                     scope.forget_copied_addresses()
                     volume.prepare(self.data)
                     volume.record_group(self.data, group)
+                    self.may_be_copy = original != group
                     self.is_candidate = scope.me in facts.candidates
                     if (self.data / "backup_label").exists():
                         # The container has stopped between a clone and its first start. Some WAL may be missing.
@@ -159,12 +162,14 @@ data:
                 return ""
             if not member(scope.pods[scope.me]).leads:
                 return "waiting for Patroni to elect the first primary"
+            users = self.settings["postgresql"]["authentication"]
             if parsed(scope.pods[scope.me], "status")["role"] != "standby_leader":
-                users = self.settings["postgresql"]["authentication"]
                 psql = ["psql", "-Xq", "-U", users["superuser"]["username"], "-d", "postgres", "-v", "ON_ERROR_STOP=1"]
                 psql += ["-v", f"replication={users['replication']['username']}"]
                 subprocess.run(psql, input=SET_PASSWORDS, text=True, check=True)
             scope.write_record(candidates=None)
+            if self.may_be_copy:
+                connections.warn(users["superuser"]["username"], scope.facts(waited=True))
             return ""
 
         def seed(self) -> None:
@@ -235,6 +240,39 @@ data:
 
     if __name__ == "__main__":
         main()
+  connections.py: |
+    """Warns if a restored database has connections to other systems that its files did not reveal before the start."""
+
+    import os
+    import pathlib
+    import subprocess
+
+    from decision import Facts
+
+    WARNING = pathlib.Path("/tmp/connections")  # The postRestart hook shows this file for an hour.
+    CONNECTIONS = """
+    SELECT 'subscriptions' FROM pg_catalog.pg_subscription WHERE subenabled
+    UNION SELECT 'foreign servers' FROM pg_catalog.pg_foreign_server
+    UNION SELECT 'WAL archive' WHERE pg_catalog.current_setting('archive_mode') OPERATOR(pg_catalog.<>) 'off'
+    """
+
+
+    def query(user: str, database: str, statement: str) -> list[str]:
+        """An error only appears in the log, because one unreadable database must not hide the others."""
+        psql = ["psql", "-XAtq0", "-U", user, "-c", statement]
+        rows = subprocess.run(psql, env=os.environ | {"PGDATABASE": database}, stdout=subprocess.PIPE, check=False).stdout
+        return os.fsdecode(rows).split("\0")[:-1]
+
+
+    def warn(user: str, facts: Facts) -> None:
+        databases = query(user, "postgres", "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn")
+        if found := sorted({row for database in databases for row in query(user, database, CONNECTIONS)}):
+            warning = (
+                f"the restored data uses the original's {' and '.join(found)}. If the original still runs, "
+                f"change or block this. To dismiss: {facts.command(facts.me, f'rm {WARNING}')}"
+            )
+            print(f"warning: {warning}", flush=True)
+            WARNING.write_text(warning)
   decision.py: |
     """Decides whether a member may start Patroni. This module does no I/O.
 
@@ -417,6 +455,7 @@ data:
   scope.py: |
     """Reads and changes a Patroni scope in the Kubernetes API: its ConfigMaps, and the annotations of its pods."""
 
+    import hashlib
     import json
     import os
     import pathlib
@@ -455,6 +494,11 @@ data:
             if error.code == 403:
                 raise PermissionError(f"{method} {path} is forbidden. Allow it in the recipe's Role") from None
             raise
+
+
+    def cluster_id() -> str:
+        """Kubernetes clusters have no names, but each has its own certificate authority."""
+        return hashlib.sha256((ACCOUNT / "ca.crt").read_bytes()).hexdigest()[:8]
 
 
     def read_group(name: str) -> Object:
@@ -742,13 +786,18 @@ data:
         AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE sender_host <> '$POD_IP')"
     }
 
-    # The deadline keeps a standby whose Patroni is stuck from blocking all failovers.
-    final_position() {
-      while left=$(has_left_former_primary "$1") && [ "$left" = f ] && [ "$(date +%s)" -lt "$deadline" ]; do
-        echo "the standby $1 still follows the former primary" >&2
+    # Fails if the standby does not answer.
+    await_standby() {
+      while left=$(has_left_former_primary "$1") && [ "$left" = f ]; do
+        echo "the standby $1 still follows the former primary"
+        if [ "$(date +%s)" -ge "$deadline" ]; then
+          # The role hook shows this file in the group's conditions.
+          echo "$1" > /tmp/stuck-standby
+          refuse "the standby $1 could still confirm commits of the former primary"
+        fi
         sleep 0.2
       done
-      [ -n "$left" ] && query "$1" "SELECT $position"
+      [ -n "$left" ]
     }
 
     export PGPASSWORD="$SUPERUSER_PASSWORD" PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=3s'
@@ -760,7 +809,7 @@ data:
       jq -r '.members[] | select(.role == "quorum_standby" and .host != env.POD_IP and (.tags.nofailover | not)).host')
 
     for standby in $standbys; do
-      if theirs=$(final_position "$standby"); then
+      if await_standby "$standby" && theirs=$(query "$standby" "SELECT $position"); then
         [ "$(query "$PGHOST" "SELECT $position < '$theirs'")" != t ] || refuse "the standby $standby has newer data"
       else
         # In a failover, Patroni has already heard from enough standbys, or a person has accepted the loss.
@@ -836,6 +885,10 @@ spec:
         fi
         field role
         role=$value
+        if [ -s /tmp/stuck-standby ] && [ "$role" != primary ] && [ -n "$(find /tmp/stuck-standby -mmin -1)" ]; then
+          fail "a promotion was refused, because the standby at $(cat /tmp/stuck-standby) still followed the former primary." \
+            "If there is still no primary, delete that standby's pod"
+        fi
         field timeline
         echo "$role ${value#null}"
       names: {primary: primary, replica: replica, "*": ""}
@@ -991,6 +1044,7 @@ spec:
         esac
         # PostgreSQL stops when it cannot create the next WAL segment of 16 MiB.
         has_free_mebibytes 16 || report "problem: the volume is full. $expand"
+        if [ -s /tmp/connections ] && [ -n "$(find /tmp/connections -mmin -60)" ]; then report "problem: $(cat /tmp/connections)"; fi
   services:
     ports:
     - {name: postgresql, port: 5432}

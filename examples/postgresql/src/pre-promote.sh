@@ -11,13 +11,18 @@ has_left_former_primary() {
     AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE sender_host <> '$POD_IP')"
 }
 
-# The deadline keeps a standby whose Patroni is stuck from blocking all failovers.
-final_position() {
-  while left=$(has_left_former_primary "$1") && [ "$left" = f ] && [ "$(date +%s)" -lt "$deadline" ]; do
-    echo "the standby $1 still follows the former primary" >&2
+# Fails if the standby does not answer.
+await_standby() {
+  while left=$(has_left_former_primary "$1") && [ "$left" = f ]; do
+    echo "the standby $1 still follows the former primary"
+    if [ "$(date +%s)" -ge "$deadline" ]; then
+      # The role hook shows this file in the group's conditions.
+      echo "$1" > /tmp/stuck-standby
+      refuse "the standby $1 could still confirm commits of the former primary"
+    fi
     sleep 0.2
   done
-  [ -n "$left" ] && query "$1" "SELECT $position"
+  [ -n "$left" ]
 }
 
 export PGPASSWORD="$SUPERUSER_PASSWORD" PGCONNECT_TIMEOUT=3 PGOPTIONS='-c statement_timeout=3s'
@@ -29,7 +34,7 @@ standbys=$(curl -fsS --noproxy '*' --max-time 5 "http://$api/cluster" |
   jq -r '.members[] | select(.role == "quorum_standby" and .host != env.POD_IP and (.tags.nofailover | not)).host')
 
 for standby in $standbys; do
-  if theirs=$(final_position "$standby"); then
+  if await_standby "$standby" && theirs=$(query "$standby" "SELECT $position"); then
     [ "$(query "$PGHOST" "SELECT $position < '$theirs'")" != t ] || refuse "the standby $standby has newer data"
   else
     # In a failover, Patroni has already heard from enough standbys, or a person has accepted the loss.

@@ -121,10 +121,13 @@ class Postgresql(unittest.TestCase):
         query(group, "ALTER SUBSCRIPTION feed SET (slot_name = NONE)")
         query(group, "DROP SUBSCRIPTION feed")
         query(group, "CHECKPOINT")
+        # The original appears to have the same name and namespace in another cluster.
+        self.assertRegex((folder / "group").read_text(), rf"^{group.namespace}/orders \(cluster \w{{8}}\)$")
+        (folder / "group").write_text("subscriber/orders (cluster 00000000)")
         copy.create_namespace()
         self.cluster.apply(copy.namespace, volumes.restored(copy, 0, folder))
         copy.submit()
-        command = await_message(copy, f"subscriptions of {group.namespace}/orders.*?(kubectl exec .*? /data/group)")
+        command = await_message(copy, "subscriptions of subscriber/orders.*?(kubectl exec .*? /data/group)")
         self.cluster.shell(command[1])
         wait_for("the copy starts", copy.leader, PATIENCE)
         self.assertLessEqual(numbers, copy.writer.read())
@@ -143,12 +146,7 @@ class Postgresql(unittest.TestCase):
             winner = wait_for("an election", lambda: standbys.pop(lock_holder(group), None), PATIENCE, 0.2)
             (late,) = standbys.values()
             signal_backend(group, recovery, "CONT", winner)
-
-            def is_promoted_or_waits() -> bool:
-                waits = self.cluster.logs(group.namespace).count(f"{late['status']['podIP']} still follows") > 5
-                return waits or query(group, "SELECT pg_is_in_recovery()", winner) == [False]
-
-            wait_for("the promotion begins", is_promoted_or_waits, PATIENCE, 0.2)
+            await_message(group, f"a promotion was refused, because the standby at {late['status']['podIP']}")
             self.cluster.tell_nodes("nodes", primary["spec"]["nodeName"], "restore")
             wait_for("the demotion", lambda: not query(group, "TABLE pg_stat_wal_receiver", late), PATIENCE, 0.2)
             signal_backend(group, recovery, "CONT", late)
@@ -197,11 +195,13 @@ class Postgresql(unittest.TestCase):
     def test_restored_pods_and_config_maps_leave_the_original_alone(self) -> None:
         group, copy = self.group, Group(self.cluster, "postgresql", "orders", "drill")
         group.apply()
+        query(group, "CREATE FOREIGN DATA WRAPPER remote; CREATE SERVER billing FOREIGN DATA WRAPPER remote")
         # The standbys' snapshots have commits that the primary's snapshot lacks.
         primary, *standbys = group.members()
         snapshots = {primary["metadata"]["name"]: volumes.snapshot(group, primary)}
         numbers = write_some(group)
         snapshots |= {pod["metadata"]["name"]: volumes.snapshot(group, pod) for pod in standbys}
+        query(group, "DROP FOREIGN DATA WRAPPER remote CASCADE")
         folders = [snapshots[name] for name in sorted(snapshots)]
         kinds = "configmaps,serviceaccounts,roles,rolebindings,pods"
         items = json.loads(self.cluster.kubectl("get", kinds, "-n", group.namespace, "-o", "json"))["items"]
@@ -214,6 +214,8 @@ class Postgresql(unittest.TestCase):
         copy.create_namespace()
         claims = [one for ordinal, folder in enumerate(folders) for one in volumes.restored(copy, ordinal, folder)]
         self.cluster.apply(copy.namespace, claims + items)
+        copy.submit()
+        self.cluster.shell(await_message(copy, "original's foreign servers.*?(kubectl exec .*? /tmp/connections)")[1])
         copy.apply()
         self.assertLess(numbers, write_some(copy))
         for pair in network.contacts():

@@ -75,3 +75,4 @@ case $in_quorum/$(field role)/$(field replication_state) in
 esac
 # PostgreSQL stops when it cannot create the next WAL segment of 16 MiB.
 has_free_mebibytes 16 || report "problem: the volume is full. $expand"
+if [ -s /tmp/connections ] && [ -n "$(find /tmp/connections -mmin -60)" ]; then report "problem: $(cat /tmp/connections)"; fi

@@ -28,5 +28,9 @@ if [ "$value" != running ]; then
 fi
 field role
 role=$value
+if [ -s /tmp/stuck-standby ] && [ "$role" != primary ] && [ -n "$(find /tmp/stuck-standby -mmin -1)" ]; then
+  fail "a promotion was refused, because the standby at $(cat /tmp/stuck-standby) still followed the former primary." \
+    "If there is still no primary, delete that standby's pod"
+fi
 field timeline
 echo "$role ${value#null}"

@@ -1,5 +1,6 @@
 """Reads and changes a Patroni scope in the Kubernetes API: its ConfigMaps, and the annotations of its pods."""
 
+import hashlib
 import json
 import os
 import pathlib
@@ -38,6 +39,11 @@ def request(method: str, path: str, body: Object | None = None, api: str = "api/
         if error.code == 403:
             raise PermissionError(f"{method} {path} is forbidden. Allow it in the recipe's Role") from None
         raise
+
+
+def cluster_id() -> str:
+    """Kubernetes clusters have no names, but each has its own certificate authority."""
+    return hashlib.sha256((ACCOUNT / "ca.crt").read_bytes()).hexdigest()[:8]
 
 
 def read_group(name: str) -> Object:

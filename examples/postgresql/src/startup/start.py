@@ -9,10 +9,11 @@ import sys
 import time
 from collections.abc import Callable
 
+import connections
 import volume
 import yaml
 from decision import Adopt, Reset, Wait, decide
-from scope import Object, Scope, member, parsed
+from scope import Object, Scope, cluster_id, member, parsed
 
 SETTINGS = "/recipe/patroni.yaml"
 WAITING = pathlib.Path("/tmp/waiting")  # The role hook shows this file in the group's conditions.
@@ -40,6 +41,7 @@ class Startup:
         self.data = pathlib.Path(settings["postgresql"]["data_dir"])
         self.began = time.monotonic()
         self.is_candidate = False
+        self.may_be_copy = False
 
     def prepare(self) -> str:
         scope = Scope(self.settings)
@@ -56,7 +58,7 @@ class Startup:
             scope.write_record(setAside=[name for name in scope.record["setAside"] if name != scope.me])
             return self.prepare()
         facts = scope.facts(waited=time.monotonic() - self.began >= SECONDS_FOR_OTHER_MEMBERS)
-        group = f"{facts.namespace}/{scope.group}"
+        group = f"{facts.namespace}/{scope.group} (cluster {cluster_id()})"
         if (original := volume.recorded_group(self.data)) not in ("", group):
             facts.original, facts.shared = original, volume.outside_connections(self.data)
         match decide(facts):
@@ -70,6 +72,7 @@ class Startup:
                 scope.forget_copied_addresses()
                 volume.prepare(self.data)
                 volume.record_group(self.data, group)
+                self.may_be_copy = original != group
                 self.is_candidate = scope.me in facts.candidates
                 if (self.data / "backup_label").exists():
                     # The container has stopped between a clone and its first start. Some WAL may be missing.
@@ -90,12 +93,14 @@ class Startup:
             return ""
         if not member(scope.pods[scope.me]).leads:
             return "waiting for Patroni to elect the first primary"
+        users = self.settings["postgresql"]["authentication"]
         if parsed(scope.pods[scope.me], "status")["role"] != "standby_leader":
-            users = self.settings["postgresql"]["authentication"]
             psql = ["psql", "-Xq", "-U", users["superuser"]["username"], "-d", "postgres", "-v", "ON_ERROR_STOP=1"]
             psql += ["-v", f"replication={users['replication']['username']}"]
             subprocess.run(psql, input=SET_PASSWORDS, text=True, check=True)
         scope.write_record(candidates=None)
+        if self.may_be_copy:
+            connections.warn(users["superuser"]["username"], scope.facts(waited=True))
         return ""
 
     def seed(self) -> None:
