@@ -197,6 +197,7 @@ base::Status restoreDumps(const Path& folder, const std::string& wanted,
         !renamed.ok())
       return renamed;
   }
+  base::log().info("the dumps are restored, and the group can start");
   return {};
 }
 

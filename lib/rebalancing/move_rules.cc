@@ -190,7 +190,9 @@ std::optional<Reason> MoveRules::nodeRule(const kubeapi::Node& node) const {
 std::optional<Reason> MoveRules::whyNotEligible(const kubeapi::Pod& pod) const {
   if (std::ranges::count(config_.rebalancing.unrouted_namespaces, pod.meta.ns.view()) > 0 &&
       schedulerOf(pod).empty())
-    return Reason{Cause::kNotRouted, "the pods of its namespace are never routed to Stowage"};
+    return Reason{Cause::kNotRouted,
+                  "the pods of its namespace are never routed to Stowage; use a nodeSelector to "
+                  "keep them on a few nodes"};
   if (!hasOptedIn(pod))
     return Reason{Cause::kNotOptedIn, "its namespace lacks the label stowage.dev/rebalance=true"};
   if (!schedulerOf(pod).empty()) return std::nullopt;

@@ -26,6 +26,13 @@ PLUGIN = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev", "cm
 OUTAGE_LABEL = "stowage.dev/allow-brief-outage"
 EMPTY_DIR = [{"name": "cache", "emptyDir": {}}]
 HOST_PATH = [{"name": "files", "hostPath": {"path": "/srv"}}]
+BUDGET = {
+    "apiVersion": "policy/v1",
+    "kind": "PodDisruptionBudget",
+    "metadata": {"name": "all", "namespace": "shop"},
+    "spec": {"selector": {}},
+    "status": {"disruptionsAllowed": 0},
+}
 SIX = [f"w{i}" for i in range(6)]
 
 
@@ -100,20 +107,34 @@ class Losses(PluginTest):
         self.assertEqual(self.plan()["steps"], preview["steps"])
         self.assertEqual(len(removed(self.ask("rebalance"))), preview["savingByRebalancer"]["nodes"])
 
+    def test_the_rebalancer_is_not_expected_to_move_the_pods_of_stowage(self):
+        items = workload("stowage", SIX, schedulerName="default-scheduler")
+        self.save(nodes() + items)
+        self.assertEqual(self.plan()["savingByRebalancer"]["nodes"], 4)
+        for pod in items[1:]:
+            pod["metadata"]["labels"]["app.kubernetes.io/part-of"] = "stowage"
+            pod["metadata"]["labels"]["app.kubernetes.io/component"] = "scheduler"
+        self.save(nodes() + items)
+        self.assertRegex(self.text("--consolidate"), "the rebalancer saves nothing.*use a nodeSelector")
+
+    def test_start_first_names_single_replicas_without_a_budget(self):
+        config = self.file.with_name("config.yaml")
+        config.write_text(
+            "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, startFirst: {enabled: true}}"
+        )
+        items = nodes() + workload("dns", ["w0"]) + workload("web", SIX)
+        self.save(items)
+        self.assertRegex(self.ask("rebalance", "--config", config)["notes"][-1], "no PodDisruptionBudget: shop/dns-0$")
+        self.save([*items, BUDGET])
+        self.assertNotIn("no PodDisruptionBudget", str(self.ask("rebalance", "--config", config)))
+
     def test_the_namespace_label_waives_no_other_rule(self):
-        budget = {
-            "apiVersion": "policy/v1",
-            "kind": "PodDisruptionBudget",
-            "metadata": {"name": "all", "namespace": "shop"},
-            "spec": {"selector": {}},
-            "status": {"disruptionsAllowed": 0},
-        }
         for reason, items in {
             "LocalData": singles(volumes=EMPTY_DIR),
             "OptOut": singles(annotations={objects.SAFE_TO_EVICT: "false"}),
             "Critical": singles(priority=2_000_000_000),
             "OtherController": singles(kind="Job"),
-            "Budget": [*singles(), budget],
+            "Budget": [*singles(), BUDGET],
         }.items():
             self.save(nodes() + items, {OUTAGE_LABEL: "true"})
             self.assertEqual([each["reason"] for each in self.plan()["nodesThatStay"]], [reason] * 6)

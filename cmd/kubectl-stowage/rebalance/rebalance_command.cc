@@ -29,7 +29,7 @@ std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::Mov
   const auto empty =
       std::ranges::count_if(plan.steps, [](const auto& step) { return step.moves.empty(); });
   if (empty < settings.max_empty_nodes)
-    return "this is a new plan; --scheduler-url shows the one in progress";
+    return "this plan was computed locally; --scheduler-url shows the scheduler's plan";
   return fmt::format("waiting for the removal of empty nodes: maxEmptyNodes is {}",
                      settings.max_empty_nodes);
 }

@@ -4,9 +4,11 @@
 #include <map>
 #include <utility>
 
+#include "input/missing_input.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
 #include "rebalancing/surge_capacity.h"
+#include "snapshot/pod_moves.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -34,11 +36,28 @@ base::Result<ReportedRefusals> reportedRefusals(k8sclient::ApiClient& api) {
   return refusals;
 }
 
+// Only a budget makes a drain wait until the new pod has started.
+void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, rebalancing::Plan& plan) {
+  std::vector<std::string> names;
+  for (const auto& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
+    if (snapshot::isActive(*pod) && snapshot::isControlledBy(*pod, "ReplicaSet") &&
+        rules.workloadOf(*pod).size() == 1 && !rules.disruption().allowsOutageOf(*pod) &&
+        rules.disruption().evictions().budgetsOf(*pod).empty())
+      names.push_back(kubeapi::objectKey(pod->meta));
+  }
+  if (names.empty()) return;
+  std::ranges::sort(names);
+  plan.notes.push_back(
+      "a drain evicts these single replicas at once, because they have no PodDisruptionBudget: " +
+      input::firstFewNames(names));
+}
+
 }  // namespace
 
 base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
                             rebalancing::Plan& plan) {
   const snapshot::Snapshot& snapshot = rules.snapshot();
+  if (rules.config().start_first.enabled) noteUnprotectedReplicas(rules, plan);
   rebalancing::DrainSummary summary;
   for (const auto& node : snapshot.objects.all<kubeapi::Node>()) summary.add(*node);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) summary.add(*pod);

@@ -14,6 +14,13 @@
 namespace stowage::kubectl {
 namespace {
 
+bool isStowageScheduler(const kubeapi::Pod& pod) {
+  const base::Symbol* application = pod.meta.labels.find("app.kubernetes.io/part-of");
+  const base::Symbol* component = pod.meta.labels.find("app.kubernetes.io/component");
+  return application != nullptr && application->view() == "stowage" && component != nullptr &&
+         component->view() == "scheduler";
+}
+
 config::SchedulerConfig assumedConfig(const planning::SavingScope& scope,
                                       const RebalancerSettings& settings) {
   const planning::SavingOptions& options = scope.options();
@@ -33,7 +40,11 @@ config::SchedulerConfig assumedConfig(const planning::SavingScope& scope,
   if (!settings.node_selector.empty()) rebalancing.node_selector = settings.node_selector;
   if (!settings.removable_nodes.empty()) rebalancing.removable_nodes = settings.removable_nodes;
   if (rebalancing.routed_to.empty()) rebalancing.routed_to = config.profiles.front().scheduler_name;
+  // The chart routes neither kube-system nor its own namespace.
   rebalancing.unrouted_namespaces.emplace_back("kube-system");
+  for (const kubeapi::PodPtr& pod : scope.snapshot().objects.all<kubeapi::Pod>()) {
+    if (isStowageScheduler(*pod)) rebalancing.unrouted_namespaces.push_back(pod->meta.ns.str());
+  }
   return config;
 }
 

@@ -26,9 +26,9 @@ using BlockersByNode = std::unordered_map<Symbol, Blocker>;
 BlockersByNode neededForWaitingPods(const Layout& layout) {
   BlockersByNode needed;
   for (const Move& move : layout.waiting()) {
-    const char* why = move.from.empty()
-                          ? "it is pending, and fits there"
-                          : "it must leave a node that is not ready or is drained, and fits there";
+    const char* why = move.from.empty() ? "it is pending, and needs the capacity of this node"
+                                        : "it must leave a node that is not ready or is drained, "
+                                          "and needs the capacity of this node";
     if (!move.to.empty())
       needed.emplace(move.to, Blocker{Cause::kWaitingPod, move.to, move.pod, why});
   }
