@@ -249,6 +249,13 @@ class Notes(unittest.TestCase):
             self.assertNotIn("<no value>", text)
             self.assertFalse([line for line in text.splitlines() if len(line) > 200])
 
+    def test_they_name_the_mode_of_the_rebalancer(self):
+        values, mode = chart.CHART / "values.yaml", "scheduler.config.rebalancing.mode="
+        self.assertNotIn("rebalancer", self.notes(values))
+        self.assertIn("in mode DryRun, so it moves no pods. startFirst is off.", self.notes(values, "--set", mode + "DryRun"))
+        self.assertIn("in mode Enabled, so it moves pods in namespaces with the label stowage.dev/rebalance=true. startFirst is on.",
+                      self.notes(values, "--set", mode + "Enabled,scheduler.config.startFirst.enabled=true"))
+
     def test_they_warn_of_an_image_of_another_version(self):
         version = (chart.ROOT / "VERSION").read_text().strip()
         for image, warned in [("tag=", False), (f"tag={version}-0123456789ab", False), ("tag=main,image.registry=10.0.0.1:5000", False),
