@@ -125,16 +125,23 @@ std::vector<Permission> refusedPermissions(const ProgramPermissions& program) {
   return refused;
 }
 
+std::string refusalText(const std::string& program, const Permission& permission, bool optional) {
+  const std::string cost = permission.cost.empty() ? "" : ": " + permission.cost;
+  // A default installation lacks these, and a leading list would look like a fault.
+  if (optional && permission.text.find(", ") != std::string::npos)
+    return fmt::format("{} lacks the optional permissions for {}{} (it may not {})", program,
+                       permission.purpose, cost, permission.text);
+  return fmt::format("{} may not {}{}{}", program, permission.text,
+                     permission.purpose.empty() ? "" : ", needed for " + permission.purpose, cost);
+}
+
 void checkPermissions(const ProgramPermissions& program, std::vector<CheckFinding>& out) {
   const std::vector<Permission> refused = refusedPermissions(program);
   for (const Permission& permission : refused) {
-    const bool has_purpose = !permission.purpose.empty();
-    const bool optional = has_purpose && !permission.configured;
+    const bool optional = !permission.purpose.empty() && !permission.configured;
     const std::string set = (optional ? "if you need it, set " : "set ") + permission.value;
     out.push_back({optional ? Severity::kNote : Severity::kWrong, "permissions",
-                   fmt::format("{} may not {}{}{}", program.program, permission.text,
-                               has_purpose ? ", needed for " + permission.purpose : "",
-                               permission.cost.empty() ? "" : ": " + permission.cost),
+                   refusalText(program.program, permission, optional),
                    permission.value.empty() ? "apply the roles of the chart again" : set});
   }
   if (refused.empty())

@@ -50,7 +50,8 @@ std::string proposals(const Explanation& explanation, bool colours) {
       lead.assign(lead.size(), ' ');
       if (!step.command.empty()) text += lead + kIndent.data() + base::oneLine(step.command) + "\n";
     }
-    text += fmt::format("{}-> {}\n", lead, base::oneLine(proposal.node.view()));
+    text +=
+        fmt::format("{}-> the pod then fits on {}\n", lead, base::oneLine(proposal.node.view()));
   }
   return text;
 }

@@ -55,6 +55,8 @@ std::string planSummary(const Plan& plan, const PriceUnit& unit) {
       std::ranges::count(plan.steps, Phase::kSucceeded, &Plan::Step::phase));
 }
 
+const char* costHeading(const PriceUnit& unit) { return unit.hourly ? "MONTHLY COST" : "COST"; }
+
 std::vector<Cell> stepRow(const Plan::Step& step, const PriceUnit& unit) {
   const auto moved = std::ranges::count(step.moves, Phase::kSucceeded, &Plan::Move::phase);
   const std::string cost = unit.hourly ? unit.amount(step.cost) : fmt::format("{:.4g}", step.cost);
@@ -77,7 +79,8 @@ std::string earlierSections(const Plan& plan, const PlanStyle& style) {
     row.insert(row.begin(), Cell{roughly(style.now - planned)});
     if (style.wide) addMoveRows(step, moves);
   }
-  return planSection("Nodes of earlier plans", {"AGE", "NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
+  return planSection("Nodes of earlier plans",
+                     {"AGE", "NODE", costHeading(style.unit), "MOVED", "PHASE", "MESSAGE"},
                      std::move(nodes), style) +
          planSection("Moves of earlier plans", {"POD", "FROM", "TO", "PHASE"}, std::move(moves),
                      style);
@@ -92,7 +95,8 @@ std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) 
     nodes.push_back(stepRow(step, style.unit));
     if (style.wide || step.phase == Phase::kRunning) addMoveRows(step, moves);
   }
-  return planSection("Nodes to empty", {"NODE", "COST", "MOVED", "PHASE", "MESSAGE"},
+  return planSection("Nodes to empty",
+                     {"NODE", costHeading(style.unit), "MOVED", "PHASE", "MESSAGE"},
                      std::move(nodes), style) +
          planSection("Moves", {"POD", "FROM", "TO", "PHASE"}, std::move(moves), style);
 }

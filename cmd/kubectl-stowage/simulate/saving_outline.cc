@@ -124,7 +124,7 @@ Section blockerSection(const Saving& saving) {
 
 std::vector<std::string> assumptionsOf(const Saving& saving, const Answer& answer) {
   std::vector<std::string> lines = {fmt::format(
-      "Assumed: {} places the moved pods, and pods of any age may move.",
+      "This assumes that {} places the moved pods, and that pods of any age may move.",
       answer.placed_by.empty() ? "Stowage" : "the policy \"" + answer.placed_by + "\"")};
   if (saving.priced) {
     lines.push_back(fmt::format("The workers cost {}{}.", answer.unit.text(saving.workers.cost),

@@ -283,7 +283,9 @@ tl::expected<Drain, Blocker> DrainSimulator::drain(NodeId node, TargetChoice tar
       continue;
     }
     layout_.drop(*next, node);
-    const char* since = pod.home != node && with_message ? "once it has moved here: " : "";
+    const char* since = pod.home != node && with_message
+                            ? "the plan moves this pod here, and cannot move it again: "
+                            : "";
     if (!blocker) blocker = Blocker{found.error().cause, name, pod.read, since + found.error().why};
     if (!mayFollowOthers(*pod.read)) break;
     ++next;

@@ -43,8 +43,9 @@ std::string howToRelax(Cause cause, bool of_rebalancer) {
   if (cause == Cause::kZones) return by("zones", "Zones");
   if (cause == Cause::kHeadroom) return by("headroom", "Headroom");
   if (cause == Cause::kPreference) return by("preferences", "Preferences");
-  return cause == Cause::kReplicasTogether && !of_rebalancer ? "; spreadReplicas: false allows that"
-                                                             : "";
+  return cause == Cause::kReplicasTogether && !of_rebalancer
+             ? "; the Packing argument spreadReplicas: false allows that"
+             : "";
 }
 
 PlanConstraints::PlanConstraints(Layout& layout, const SavingScope& scope,

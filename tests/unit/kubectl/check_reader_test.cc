@@ -308,6 +308,9 @@ TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
   };
   EXPECT_THAT(report("resourceclaims"),
               ::testing::ContainsRegex("note +[^ ]+ may not list resourceclaims"));
+  EXPECT_THAT(report("resourceclaims"),
+              HasSubstr("lacks the optional permissions for pods with resource claims: they can "
+                        "stay pending (it may not patch resourceclaims, get resourceclaims, "));
   EXPECT_THAT(report("deviceclasses"), HasSubstr("scheduler.rbac.devices=true"));
   EXPECT_THAT(report("resource.k8s.io"), ::testing::Not(HasSubstr("may not get resourceclaims")))
       << "one note for each value is enough";

@@ -65,7 +65,7 @@ TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
             "Any of these changes makes the pod schedulable (tested in a simulation):\n"
             "  1. uncordon node n1\n"
             "       kubectl uncordon n1\n"
-            "     -> n1\n"
+            "     -> the pod then fits on n1\n"
             "\n"
             "NODES  REASON                      NEAREST\n"
             "3      node(s) were unschedulable  n1\n"

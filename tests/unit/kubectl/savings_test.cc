@@ -161,7 +161,8 @@ TEST_F(Savings, ThePlanOfTheRebalancerIsShownInMoney) {
   own.steps = {{"a", 6, {{replica("web", "a").build(), "b"}}}};
   reprice(own, options_.node_prices, snapshot_);
   EXPECT_THAT(planText(own, {}, {.unit = {"$/h", true}}),
-              AllOf(HasSubstr("$146 a month, 50 % of"), ContainsRegex("a +146 +0/1")));
+              AllOf(HasSubstr("$146 a month, 50 % of"), HasSubstr("MONTHLY COST"),
+                    ContainsRegex("a +146 +0/1")));
 }
 
 }  // namespace
