@@ -35,6 +35,7 @@ struct Container {
   bool restarts_all = false;            // a restart rule has the action RestartAllContainers
   bool has_bind_mount_options = false;  // a volume mount has some
   bool has_resource_claims = false;
+  std::int32_t startup_seconds = 0;  // The time that its startupProbe allows, or 0 without one.
 };
 
 struct ContainerStatus {
@@ -147,6 +148,7 @@ struct PodSpec {
   // Older snapshots have only has_resource_claims.
   std::vector<PodResourceClaim> resource_claims = {};
   Symbol priority_class = {};
+  std::int64_t termination_grace_seconds = 30;
 };
 
 struct PodStatus {

@@ -62,6 +62,7 @@ struct WorkloadController {
   JobFacts job;
   Symbol node_name;          // of the template: its pods bypass the scheduler
   bool allows_surge = true;  // of a Deployment: neither Recreate nor a maxSurge of 0
+  std::int32_t progress_deadline_seconds = 0;  // Only a Deployment has one.
 
   // Ready for minReadySeconds, by the status. A Job has neither these nor availableReplicas.
   [[nodiscard]] std::int32_t availablePods() const {

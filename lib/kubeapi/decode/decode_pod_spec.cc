@@ -1,3 +1,6 @@
+#include <algorithm>
+#include <cstdint>
+
 #include "kubeapi/decoders.h"
 
 namespace stowage::kubeapi {
@@ -57,6 +60,22 @@ bool hasBindMountOptions(JsonReading& reading, JsonElement mounts) {
   return found;
 }
 
+// The API server replaces a period or threshold of 0 with its default.
+std::int32_t readStartupSeconds(JsonReading& reading, JsonElement probe) {
+  if (probe.is_null()) return 0;
+  std::int32_t delay = 0;
+  std::int32_t period = 0;
+  std::int32_t failures = 0;
+  readObject(reading, probe, [&](std::string_view key, JsonElement value) {
+    if (key == "initialDelaySeconds") readValue(reading, value, delay);
+    if (key == "periodSeconds") readValue(reading, value, period);
+    if (key == "failureThreshold") readValue(reading, value, failures);
+  });
+  const std::int64_t probing =
+      std::int64_t{period > 0 ? period : 10} * (failures > 0 ? failures : 3);
+  return static_cast<std::int32_t>(std::clamp<std::int64_t>(delay + probing, 0, INT32_MAX));
+}
+
 void readContainer(JsonReading& reading, JsonElement element, Container& out) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "name") {
@@ -72,6 +91,8 @@ void readContainer(JsonReading& reading, JsonElement element, Container& out) {
       if (const auto text = readText(reading, value)) out.restart_always = *text == "Always";
     } else if (key == "restartPolicyRules") {
       out.restarts_all = restartsAll(reading, value);
+    } else if (key == "startupProbe") {
+      out.startup_seconds = readStartupSeconds(reading, value);
     } else if (key == "volumeMounts") {
       out.has_bind_mount_options = hasBindMountOptions(reading, value);
     }
@@ -160,6 +181,8 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       readValue(reading, value, out.priority);
     } else if (key == "preemptionPolicy") {
       if (const auto text = readText(reading, value)) out.preempt_never = *text == "Never";
+    } else if (key == "terminationGracePeriodSeconds") {
+      readValue(reading, value, out.termination_grace_seconds);
     } else if (key == "hostNetwork") {
       readValue(reading, value, out.host_network);
     } else if (key == "hostUsers") {

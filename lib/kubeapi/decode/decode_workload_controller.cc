@@ -132,6 +132,8 @@ void readControllerSpec(JsonReading& reading, JsonElement element, WorkloadContr
       readValue(reading, value, out.replicas);
     } else if (key == "minReadySeconds") {
       readValue(reading, value, out.min_ready_seconds);
+    } else if (key == "progressDeadlineSeconds") {
+      readValue(reading, value, out.progress_deadline_seconds);
     } else if (key == "paused") {
       readValue(reading, value, out.paused);
     } else if (key == "managementPolicy") {
