@@ -43,6 +43,8 @@ struct CallOptions {
   // Only for calls that may be carried out twice: three more tries within a third of a second after
   // a conflict, an internal error, or while the server is not available.
   bool repeat_refused = false;
+  // If set, it receives the server's warnings, also those of an error, and they are not logged.
+  std::vector<std::string>* warnings = nullptr;
 };
 struct StreamOptions {
   base::Duration idle;  // silence that ends it

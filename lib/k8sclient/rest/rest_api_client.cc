@@ -159,6 +159,7 @@ struct RestApiClient::Call {
   bool maybe_done = false;
   // The last attempt had a connection and lost it.
   bool lost_connection = false;
+  std::vector<std::string>* warnings = nullptr;
 };
 
 RestApiClient::RestApiClient(std::unique_ptr<SessionSource> sessions, base::Clock& clock,
@@ -193,9 +194,15 @@ void RestApiClient::addHeaders(const Session& session, HttpRequest& request) con
 }
 
 // What every answer may contain: warnings, refused credentials, the flow schema that throttles.
-void RestApiClient::observe(const HttpResponse& response, base::SteadyTime started) {
+void RestApiClient::observe(const HttpResponse& response, base::SteadyTime started,
+                            std::vector<std::string>* warnings) {
   for (const Header& header : response.headers) {
-    if (header.first == "warning") warnings_.record(header.second);
+    if (header.first != "warning") continue;
+    if (warnings == nullptr) {
+      warnings_.record(header.second);
+    } else {
+      for (std::string& text : parseWarnings(header.second)) warnings->push_back(std::move(text));
+    }
   }
   if (response.status == 401) sessions_->unauthorized(started);
   if (response.status == 429) {
@@ -298,7 +305,7 @@ ApiResult<HttpResponse> RestApiClient::attempt(Call& call, const std::stop_token
   }
   if (response) {
     metrics_.sizes(call.method, call.host, call.request.body.size(), response->body.size());
-    observe(*response, started);
+    observe(*response, started, call.warnings);
     noteAnswer(call.host, *response);
     return std::move(*response);
   }
@@ -316,7 +323,8 @@ ApiResult<std::string> RestApiClient::call(Method method, const std::string& pat
             .request = {},
             .lane = options.lane,
             .deadline = clock_.now() + timeout_.value_or(options.timeout),
-            .host = {}};
+            .host = {},
+            .warnings = options.warnings};
   call.request.method = method;
   call.request.target = path;
   std::string query = encodeQuery(options.query);

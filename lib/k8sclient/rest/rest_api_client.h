@@ -63,7 +63,8 @@ class RestApiClient final : public ApiClient {
   std::optional<ApiError> throttle(const Call& call, base::Duration& waited,
                                    const std::stop_token& stop);
   void addHeaders(const Session& session, HttpRequest& request) const;
-  void observe(const HttpResponse& response, base::SteadyTime started);
+  void observe(const HttpResponse& response, base::SteadyTime started,
+               std::vector<std::string>* warnings = nullptr);
   // What an exchange means for the server as a whole: see Outage.
   void noteFailure(Outage::Kind kind, const std::string& server, const std::string& error);
   void noteTransport(const std::string& server, const TransportError& error);
