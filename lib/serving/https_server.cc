@@ -83,6 +83,7 @@ class HttpsServer::Impl {
   base::Status start();
   void stop();
   [[nodiscard]] std::uint16_t port() const { return port_.load(); }
+  [[nodiscard]] base::WallTime certificateExpiry() const { return tls_->notAfter(); }
 
  private:
   base::Status startThreads();
@@ -303,11 +304,15 @@ void HttpsServer::handlePost(const std::string& path, HttpHandler handler) {
 void HttpsServer::handleOpen(const std::string& path, HttpHandler handler) {
   impl_->router().handleOpen(path, std::move(handler));
 }
+void HttpsServer::handleOpenPost(const std::string& path, HttpHandler handler) {
+  impl_->router().handleOpenPost(path, std::move(handler));
+}
 
 std::vector<std::string> HttpsServer::paths() const { return impl_->router().paths(); }
 
 base::Status HttpsServer::start() { return impl_->start(); }
 std::uint16_t HttpsServer::port() const { return impl_->port(); }
+base::WallTime HttpsServer::certificateExpiry() const { return impl_->certificateExpiry(); }
 void HttpsServer::stop() { impl_->stop(); }
 
 }  // namespace stowage::serving

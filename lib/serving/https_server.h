@@ -69,6 +69,8 @@ class HttpsServer {
   void handlePost(const std::string& path, HttpHandler handler);
   // Answers GET of `path` without a token.
   void handleOpen(const std::string& path, HttpHandler handler);
+  // Answers POST of `path` without a token.
+  void handleOpenPost(const std::string& path, HttpHandler handler);
   // Every path that is answered by now. From any thread.
   [[nodiscard]] std::vector<std::string> paths() const;
 
@@ -76,6 +78,8 @@ class HttpsServer {
   base::Status start();
   // The port in use; 0 before start().
   [[nodiscard]] std::uint16_t port() const;
+  // Call this only after start() has succeeded.
+  [[nodiscard]] base::WallTime certificateExpiry() const;
 
   // Takes no more requests, lets answers leave for stop_grace, joins the threads: within a second.
   void stop();

@@ -68,7 +68,7 @@ std::string RequestRouter::Handlers::allowed() const {
   };
   add(open != nullptr ? open : get, "GET, HEAD");
   add(put, "PUT");
-  add(post, "POST");
+  add(open_post != nullptr ? open_post : post, "POST");
   return methods;
 }
 
@@ -90,6 +90,9 @@ void RequestRouter::handlePost(const std::string& path, HttpHandler handler) {
 }
 void RequestRouter::handleOpen(const std::string& path, HttpHandler handler) {
   set(path, &Handlers::open, std::move(handler));
+}
+void RequestRouter::handleOpenPost(const std::string& path, HttpHandler handler) {
+  set(path, &Handlers::open_post, std::move(handler));
 }
 
 std::vector<std::string> RequestRouter::paths() const {
@@ -131,6 +134,8 @@ HttpReply RequestRouter::routeOther(const HttpCall& call, const std::stop_token&
   label = handlers ? call.path : "other";
   const bool reads = call.method == "GET" || call.method == "HEAD";
   if (reads && handlers && handlers->open != nullptr) return (*handlers->open)(call);
+  if (call.method == "POST" && handlers && handlers->open_post != nullptr)
+    return (*handlers->open_post)(call);
   // HEAD shows no more than GET and needs the same right.
   const char* verb = reads ? "get" : call.method == "PUT" ? "put" : "post";
   switch (gate_.decide(call.authorization, call.path, verb, stop)) {

@@ -31,8 +31,9 @@ class RequestRouter {
   void handle(const std::string& path, HttpHandler handler);
   void handlePut(const std::string& path, HttpHandler handler);
   void handlePost(const std::string& path, HttpHandler handler);
-  // A GET that needs no token.
+  // A GET or a POST that needs no token.
   void handleOpen(const std::string& path, HttpHandler handler);
+  void handleOpenPost(const std::string& path, HttpHandler handler);
   // Every path that is answered, those of health checks too.
   [[nodiscard]] std::vector<std::string> paths() const;
   // Never throws for what a client sends. `stop` ends reviews that are under way.
@@ -48,6 +49,7 @@ class RequestRouter {
     Handler put;
     Handler post;
     Handler open;
+    Handler open_post;
     [[nodiscard]] const Handler& of(const std::string& method) const;
     [[nodiscard]] std::string allowed() const;  // for the header Allow
   };
