@@ -148,6 +148,7 @@ void StartFirstConfig::read(ObjectReader& root) {
   reader.boolean("enabled", enabled);
   readPeriod(reader, "drainTimeout", drain_timeout);
   reader.integer("maxStartingPods", max_starting_pods, 1);
+  readPeriod(reader, "holdTimeout", hold_timeout);
   reader.finish();
 }
 
@@ -156,6 +157,8 @@ void StartFirstConfig::write(YamlWriter& out) const {
   out.value(1, "enabled", enabled);
   out.duration(1, "drainTimeout", drain_timeout);
   out.value(1, "maxStartingPods", max_starting_pods);
+  // Earlier releases of the kubectl plugin read this text, and refuse unknown fields.
+  if (hold_timeout != StartFirstConfig().hold_timeout) out.duration(1, "holdTimeout", hold_timeout);
 }
 
 void HotNodesConfig::read(ObjectReader& root) {

@@ -57,6 +57,7 @@ struct StartFirstConfig {
   bool enabled = false;
   base::Duration drain_timeout = std::chrono::hours(2);
   int max_starting_pods = 5;
+  base::Duration hold_timeout = std::chrono::seconds(90);
 
   void read(ObjectReader& root);
   void write(YamlWriter& out) const;
