@@ -70,6 +70,8 @@ class Cluster {
   // Asks metrics.k8s.io for the usage of all pods. Fails with kNotFound if that API is not served,
   // and with kForbidden if the scheduler may not read it.
   virtual base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() = 0;
+  // Returns the ConfigMap of snapshot/autoscaler_status.h as JSON, from the API server.
+  virtual base::Result<std::string> autoscalerStatus() = 0;
   // The object's resourceVersion on the API server; empty: there is no such object. kForbidden:
   // the scheduler may not read the resource.
   virtual base::Result<std::string> versionOf(const ObjectName& object) = 0;

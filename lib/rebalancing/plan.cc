@@ -38,6 +38,12 @@ planning::SavingOptions savingOptionsOf(const MoveRules& rules, const std::stop_
 
 }  // namespace
 
+bool staysForPoolMinimum(const Plan& plan, const base::Symbol& node) {
+  const auto kept = std::ranges::find(plan.kept, node.view(), &Plan::Kept::node);
+  return kept != plan.kept.end() &&
+         kept->cause == planning::causeText(planning::Cause::kPoolMinimum).name;
+}
+
 std::vector<Plan::Missing> missingPods(const History& history) {
   std::vector<Plan::Missing> missing;
   for (const InFlightMove& move : history.open) {
@@ -49,9 +55,11 @@ std::vector<Plan::Missing> missingPods(const History& history) {
 }
 
 Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
-              const std::stop_token& stop, std::shared_ptr<const snapshot::UsageSample> usage) {
+              const std::stop_token& stop, std::shared_ptr<const snapshot::UsageSample> usage,
+              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status) {
   snapshot::Snapshot snapshot = withProfiles(rules);
   if (usage != nullptr) snapshot.usage = std::move(usage);
+  if (autoscaler_status != nullptr) snapshot.autoscaler_status = std::move(autoscaler_status);
   const planning::RemovalPlan removals =
       planning::planRemovals(snapshot, nullptr, savingOptionsOf(rules, stop), progress);
   Plan plan;
@@ -61,6 +69,7 @@ Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
   plan.freed_cost = removals.saving.freed.cost;
   plan.notes = removals.saving.notes;
   plan.usage = snapshot.usage;
+  plan.autoscaler_status = snapshot.autoscaler_status;
   plan.headroom = removals.headroom;
   std::unordered_map<Symbol, double> costs;
   for (const auto& node : removals.saving.nodes) costs[node.name] = node.capacity.cost;

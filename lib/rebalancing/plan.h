@@ -16,8 +16,9 @@
 #include "snapshot/progress.h"
 
 namespace stowage::snapshot {
+struct AutoscalerStatus;
 struct UsageSample;
-}
+}  // namespace stowage::snapshot
 
 namespace stowage::rebalancing {
 
@@ -82,15 +83,21 @@ struct Plan {
   planning::HeadroomBaseline headroom;  // not part of the JSON
   // A running plan keeps this sample, so that fluctuating usage does not interrupt it.
   std::shared_ptr<const snapshot::UsageSample> usage;
+  std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status;  // not part of the JSON
 };
+
+// Returns whether the node stays for the minimum size of its pool. Even if such a node is empty, no
+// autoscaler removes it.
+bool staysForPoolMinimum(const Plan& plan, const base::Symbol& node);
 
 std::vector<Plan::Missing> missingPods(const History& history);
 
 // By planning::planRemovals(). Equal clusters give equal plans, in whatever order they were read.
-// Without `usage`, that of the snapshot counts.
+// Without `usage` or `autoscaler_status`, that of the snapshot counts.
 Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress = {},
               const std::stop_token& stop = {},
-              std::shared_ptr<const snapshot::UsageSample> usage = {});
+              std::shared_ptr<const snapshot::UsageSample> usage = {},
+              std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status = {});
 
 // Why the cluster, as it is now, would lose its headroom by the steps so far and `next`. Empty: it
 // would not.

@@ -9,8 +9,8 @@
 
 namespace stowage::rebalancing {
 
-// Makes a plan with a new sample. While metrics.k8s.io is temporarily down, the sample of the
-// `last` plan is safer than none.
+// Makes a plan with a new sample and Cluster Autoscaler's present status. While either is
+// temporarily unavailable, that of the `last` plan is safer than none.
 Plan makePlanWithUsage(const MoveRules& rules, Cluster& cluster, const Plan& last,
                        const std::stop_token& stop);
 

@@ -19,6 +19,7 @@
 
 namespace stowage::snapshot {
 
+struct AutoscalerStatus;
 struct UsageSample;
 
 struct Snapshot {
@@ -34,6 +35,8 @@ struct Snapshot {
   base::WallTime taken{};
   InputReport input;
   std::shared_ptr<const UsageSample> usage;  // see usage.h; null if none was read
+  // See autoscaler_status.h. It is null if the cluster has none, or if it was not asked for.
+  std::shared_ptr<const AutoscalerStatus> autoscaler_status;
 
   // The rest comes from a running scheduler (scheduler_snapshot.h).
   std::vector<scheduling::Profile> profiles;  // empty: its configuration is not known

@@ -10,6 +10,7 @@
 #include "kubeapi/json_scan.h"
 #include "kubeapi/stowage/operation.h"
 #include "rebalancing/history.h"
+#include "snapshot/autoscaler_status.h"
 #include "snapshot/released_pods.h"
 
 namespace stowage::scheduler_cmd {
@@ -106,6 +107,11 @@ base::Result<std::shared_ptr<const snapshot::UsageSample>> LiveCluster::podUsage
     return access_.api.get(path, onlyOnce(std::chrono::seconds(15)), stop_)
         .map_error(&k8sclient::ApiError::toStatus);
   });
+}
+
+base::Result<std::string> LiveCluster::autoscalerStatus() {
+  return access_.api.get(snapshot::kAutoscalerStatusPath, onlyOnce(kLoopTimeout), stop_)
+      .map_error(&k8sclient::ApiError::toStatus);
 }
 
 // By a list, which is as consistent as a get, and needs no permission beyond those of the watch.

@@ -144,6 +144,7 @@ class ModelCluster final : private rebalancing::Cluster {
   std::size_t pod_quota = SIZE_MAX;  // It covers all namespaces.
   base::Result<std::shared_ptr<const snapshot::UsageSample>> usage =
       base::fail(base::Code::kNotFound, "metrics.k8s.io is not served");
+  base::Result<std::string> autoscaler_status = base::fail(base::Code::kNotFound, "not found");
   bool may_store_history = true;
   bool may_read_controllers = true;
   std::set<snapshot::ControllerKind> refused_kinds;  // the scheduler may read only the others
@@ -159,6 +160,7 @@ class ModelCluster final : private rebalancing::Cluster {
   // model_port.cc
   base::Result<snapshot::Snapshot> snapshot() override;
   base::Result<std::shared_ptr<const snapshot::UsageSample>> podUsage() override { return usage; }
+  base::Result<std::string> autoscalerStatus() override { return autoscaler_status; }
   rebalancing::DrainSummary drainSummary() override;
   base::Result<std::string> versionOf(const rebalancing::ObjectName& object) override;
   rebalancing::ReservationResult withReservations(Call call) override;
