@@ -5,6 +5,7 @@ metadata: {name: stowage-rebalancer}
 rules:
 - {apiGroups: [""], resources: [pods/eviction], verbs: [create]}
 - {apiGroups: [metrics.k8s.io], resources: [pods], verbs: [list]}
+- {apiGroups: [""], resources: [configmaps], resourceNames: [cluster-autoscaler-status], verbs: [get]}
 - {apiGroups: [apps], resources: [deployments, replicasets, statefulsets], verbs: [list, watch]}
 - {apiGroups: [""], resources: [replicationcontrollers], verbs: [list, watch]}
 - {apiGroups: [stowage.dev], resources: [statefulgroups], verbs: [list, watch]}

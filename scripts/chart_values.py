@@ -35,7 +35,9 @@ LEVEL = {"type": "integer", "minimum": 0, "maximum": 10}
 # "properties" would make the tests and the lint of pages take the list for complete.
 CONFIG = {**FREE, "allOf": [{"properties": {"rebalancing": {"properties": {"maxUnavailable": {
     "description": "How many pods of the whole cluster may be unavailable because of moves",
-    "type": ["integer", "null"], "minimum": 1, "maximum": 200, "default": 5}}}}}]}
+    "type": ["integer", "null"], "minimum": 1, "maximum": 200, "default": 5}}}, "startFirst": {"properties": {"holdTimeout": {
+    "description": "How long the eviction webhook holds an eviction at most",
+    "type": ["string", "null"], "pattern": r"^([0-9]*\.?[0-9]+(ms|[smh]))+$", "default": "90s"}}}}}]}
 
 
 def one_of(*values):
@@ -126,6 +128,11 @@ VALUES = [
     ("scheduler.routing.enabled", False, "Whether to send the new pods of namespaces with the label stowage.dev/schedule=true to this scheduler; needs the API MutatingAdmissionPolicy (docs/guides/routing.md)"),
     ("scheduler.routing.excludedNamespaces", [], "Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own",
      {"items": {"type": "string", "minLength": 1, "maxLength": 63, "pattern": NAMESPACE}}),
+    ("scheduler.evictionWebhook.enabled", False, "Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in namespaces with the label stowage.dev/rebalance=true; needs config.startFirst.enabled (docs/guides/start-first.md)"),
+    ("scheduler.evictionWebhook.port", 10250, "HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, because the kubelet uses this one", PORT),
+    ("scheduler.evictionWebhook.certManager", False, "Whether cert-manager issues the webhook's certificate. Without this value or tlsSecret, the chart generates a certificate for ten years, which Argo CD cannot keep (docs/guides/gitops.md)"),
+    ("scheduler.evictionWebhook.tlsSecret", "", "Your own Secret of type kubernetes.io/tls with a certificate for the webhook's Service, such as stowage-scheduler-webhook.stowage-system.svc; needs caBundle", {"pattern": OPTIONAL_NAME}),
+    ("scheduler.evictionWebhook.caBundle", "", "CA certificates with which the API server verifies the certificate of tlsSecret, as PEM text"),
     ("scheduler.podGroups.enabled", True, "Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/guides/gangs.md)"),
     ("scheduler.podGroups.installCRDs.volcano", False, "Whether to install a minimal CRD of Volcano's PodGroup, for a cluster without Volcano; Helm never deletes it. Argo CD would replace Volcano's own CRD with it"),
     ("scheduler.podGroups.installCRDs.schedulerPlugins", False, "Whether to install a minimal CRD of scheduler-plugins' PodGroup, for a cluster without scheduler-plugins; Helm never deletes it. Argo CD would replace that project's own CRD with it"),
@@ -155,8 +162,8 @@ VALUES = [
     ("operator.leaderElection.retryPeriodSeconds", 2, "Time between attempts", {"minimum": 1, "maximum": 3600}),
     ("operator.rbac.hooks", True, "Permission to request tokens of its own account, for agents (docs/reference/hooks.md)"),
     ("apf.enabled", True, "Whether to create FlowSchemas, so that Stowage's requests get through while other service accounts overload the API server"),
-    ("networkPolicy.enabled", False, "Whether to create NetworkPolicies that allow only the port of health checks and metrics"),
-    ("networkPolicy.ingressFrom", [], "Which clients may connect to this port, in addition to the pod of helm test; empty: all", OBJECTS),
+    ("networkPolicy.enabled", False, "Whether to create NetworkPolicies that allow only the port of health checks and metrics, and that of the eviction webhook"),
+    ("networkPolicy.ingressFrom", [], "Which clients may connect to the port of health checks and metrics, in addition to the pod of helm test; empty: all", OBJECTS),
     ("networkPolicy.egress", [], "Egress rules of the pods; empty: no limit. The pods need the API server, extenders, agents of hooks and a trace collector", OBJECTS),
     ("metrics.readerRole", True, "Whether to create a ClusterRole that may read /metrics; bind it to the service account of Prometheus"),
     *monitor("serviceMonitor", "ServiceMonitors", "Credentials for /metrics; empty: the token of the Prometheus pod"),

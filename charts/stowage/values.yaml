@@ -125,6 +125,17 @@ scheduler:
     enabled: false
     # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
     excludedNamespaces: []
+  evictionWebhook:
+    # enabled: Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in namespaces with the label stowage.dev/rebalance=true; needs config.startFirst.enabled (docs/guides/start-first.md).
+    enabled: false
+    # port: HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, because the kubelet uses this one.
+    port: 10250
+    # certManager: Whether cert-manager issues the webhook's certificate. Without this value or tlsSecret, the chart generates a certificate for ten years, which Argo CD cannot keep (docs/guides/gitops.md).
+    certManager: false
+    # tlsSecret: Your own Secret of type kubernetes.io/tls with a certificate for the webhook's Service, such as stowage-scheduler-webhook.stowage-system.svc; needs caBundle.
+    tlsSecret: ""
+    # caBundle: CA certificates with which the API server verifies the certificate of tlsSecret, as PEM text.
+    caBundle: ""
   podGroups:
     # enabled: Permissions on the PodGroups of Kubernetes, Volcano and scheduler-plugins, on Jobs and ResourceQuotas, and routing of the pods of PodGroups; gangs without a PodGroup always work (docs/guides/gangs.md).
     enabled: true
@@ -258,9 +269,9 @@ apf:
   # enabled: Whether to create FlowSchemas, so that Stowage's requests get through while other service accounts overload the API server.
   enabled: true
 networkPolicy:
-  # enabled: Whether to create NetworkPolicies that allow only the port of health checks and metrics.
+  # enabled: Whether to create NetworkPolicies that allow only the port of health checks and metrics, and that of the eviction webhook.
   enabled: false
-  # ingressFrom: Which clients may connect to this port, in addition to the pod of helm test; empty: all.
+  # ingressFrom: Which clients may connect to the port of health checks and metrics, in addition to the pod of helm test; empty: all.
   ingressFrom: []
   # egress: Egress rules of the pods; empty: no limit. The pods need the API server, extenders, agents of hooks and a trace collector.
   egress: []

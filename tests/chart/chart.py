@@ -1,6 +1,7 @@
 """What the tests of the chart share: helm, rendering, and rights as sets that can be compared."""
 import os
 import pathlib
+import re
 import subprocess
 
 import yaml
@@ -12,6 +13,7 @@ TOOLS = str(ROOT / "tests/tools/tools.sh")
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 HELMS = ("helm", "helm4")
 KUBE = ["--kube-version", "1.36.3"]
+PEM = "-----BEGIN CERTIFICATE-----"
 
 
 def command(*words, stdin=None, env=None, check=True):
@@ -53,6 +55,11 @@ def render(helm, *flags, release="first", namespace="one", chart=CHART):
     """The documents, without empty ones."""
     done = command(helm, "template", release, chart, "--namespace", namespace, *KUBE, *flags)
     return [d for d in yaml.load_all(done.stdout, OneValueAKey) if d]
+
+
+def without_keys(text):
+    """Removes PEM text in base64, because each rendering generates another certificate."""
+    return re.sub(r"LS0tLS1CRUdJTi[\w+/=]+", "", text)
 
 
 def grants(documents, *names):

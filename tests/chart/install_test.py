@@ -18,6 +18,7 @@ import yaml
 
 import chart
 from cluster import LIMIT, Cluster, policy_options, refusals, wait_for
+from eviction_webhook import EvictionWebhook
 from rebalancer import Rebalancer
 from routing import Routing
 
@@ -48,7 +49,7 @@ spec:
 """
 
 
-class Install(Rebalancer, Routing, unittest.TestCase):
+class Install(EvictionWebhook, Rebalancer, Routing, unittest.TestCase):
     build = BUILD
 
     @classmethod

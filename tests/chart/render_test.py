@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """What can be said of the chart without a cluster, with helm 3 and helm 4."""
+import base64
 import json
 import os
 import shutil
@@ -15,6 +16,7 @@ HELM = HELMS["helm"]
 MANIFESTS = chart.ROOT / "tests/controlplane/manifests"
 CLAIMS = "--set=scheduler.resourceClaims.enabled=true"
 ROUTING = ("--set", "scheduler.routing.enabled=true")
+WEBHOOK = ("-f", chart.CHART / "ci/eviction-webhook-values.yaml")
 
 
 def put(tree, path, value):
@@ -39,7 +41,7 @@ class Render(unittest.TestCase):
                 with self.subTest(helm=helm, values=values.name):
                     done = chart.command(helm, "lint", "--strict", *chart.KUBE, chart.CHART, "-f", values)
                     self.assertNotIn("[WARNING]", done.stdout + done.stderr)
-                    shown.append(sorted(json.dumps(d, sort_keys=True) for d in chart.render(helm, "-f", values)))
+                    shown.append(sorted(chart.without_keys(json.dumps(d, sort_keys=True)) for d in chart.render(helm, "-f", values)))
                     self.assertTrue(shown[-1])
                     self.assertEqual(shown[-1], shown[0])
 
@@ -54,7 +56,8 @@ class Render(unittest.TestCase):
                             ("metrics.serviceMonitor.renderMode=maybe", "renderMode"), ("namespaceOverride=Not_One", "namespaceOverride"), ("fullnameOverride=stowage.prod", "fullnameOverride"),
                             ("metrics.prometheusRule.alerts.StowageSLISlow.fro=1m", "fro"),
                             ("scheduler.livenessProbe.periodSeconds=often", "periodSeconds"),
-                            *((f"scheduler.config.rebalancing.maxUnavailable={wrong}", "maxUnavailable") for wrong in (0, 201, "10%"))]:
+                            *((f"scheduler.config.rebalancing.maxUnavailable={wrong}", "maxUnavailable") for wrong in (0, 201, "10%")),
+                            *((f"scheduler.config.startFirst.holdTimeout={wrong}", "holdTimeout") for wrong in (90, "2min"))]:
             for helm in HELMS.values():
                 with self.subTest(flag=flag, helm=helm):
                     done = chart.command(helm, "template", "x", chart.CHART, *chart.KUBE, "--set", flag, check=False)
@@ -193,6 +196,19 @@ class Render(unittest.TestCase):
                 self.assertEqual(len(said), 1, said)
                 self.assertIn(why, said[0])
 
+    def test_a_webhook_that_cannot_work_is_refused(self):
+        for why, *settings in [
+                ("set scheduler.config.startFirst.enabled=true", "config.startFirst=null"),
+                ("set scheduler.rbac.startFirst=on", "existingConfigMap=mine"),
+                ("set scheduler.rbac.startFirst=on", "rbac.startFirst=off"),
+                ("needs scheduler.rbac.preemption=true", "existingConfigMap=mine", "rbac.startFirst=on", "rbac.preemption=false"),
+                ("cannot be 10250 with hostNetwork", "extraPodSpec.hostNetwork=true"),
+                ("must differ", "evictionWebhook.port=10259"),
+                ("exclude each other", "evictionWebhook.certManager=true", "evictionWebhook.tlsSecret=mine"),
+                ("must be set together", "evictionWebhook.tlsSecret=mine"),
+                ("must be PEM text", "evictionWebhook.tlsSecret=mine", "evictionWebhook.caBundle=LS0tLS1CRUdJTi")]:
+            self.assertRefused(why, *WEBHOOK, *(f"--set=scheduler.{each}" for each in settings))
+
     def test_what_a_schema_cannot_say_is_refused_in_one_line(self):
         for why, *settings in [
                 ("scheduler.config.leaderElection.leaderElect must be true", "scheduler.config.leaderElection.leaderElect=false"),
@@ -256,12 +272,57 @@ class Notes(unittest.TestCase):
         self.assertIn("in mode Enabled, so it moves pods in namespaces with the label stowage.dev/rebalance=true. startFirst is on.",
                       self.notes(values, "--set", mode + "Enabled,scheduler.config.startFirst.enabled=true"))
 
+    def test_they_say_whether_the_webhook_holds_evictions(self):
+        self.assertIn("The eviction webhook is on", self.notes(WEBHOOK[1]))
+        self.assertIn("The eviction webhook holds no eviction", self.notes(WEBHOOK[1], "--set=scheduler.config.startFirst.enabled=false"))
+
     def test_they_warn_of_an_image_of_another_version(self):
         version = (chart.ROOT / "VERSION").read_text().strip()
         for image, warned in [("tag=", False), (f"tag={version}-0123456789ab", False), ("tag=main,image.registry=10.0.0.1:5000", False),
                               ("tag=0.1.0,image.digest=sha256:" + "0" * 64, False), ("tag=0.1.0", True), ("tag=v0.1.0-arm64", True)]:
             with self.subTest(image):
                 self.assertEqual("of another version" in self.notes(chart.CHART / "values.yaml", f"--set=image.{image}"), warned)
+
+
+class EvictionWebhook(unittest.TestCase):
+    """eviction_webhook.py checks the generated certificate on a cluster."""
+
+    def render(self, *settings):
+        shown = chart.render(HELM, *WEBHOOK, "--set=operator.enabled=false,tests.enabled=false",
+                             *(f"--set=scheduler.evictionWebhook.{each}" for each in settings))
+        kinds = {d["kind"]: d for d in shown}
+        return kinds, kinds["Deployment"]["spec"]["template"]["spec"], kinds["ValidatingWebhookConfiguration"]
+
+    def test_cert_manager_issues_the_certificate_that_the_pods_mount(self):
+        kinds, pod, configuration = self.render("certManager=true")
+        certificate, client = kinds["Certificate"], configuration["webhooks"][0]["clientConfig"]
+        self.assertNotIn("Secret", kinds)
+        self.assertNotIn("caBundle", client)
+        self.assertEqual(configuration["metadata"]["annotations"]["cert-manager.io/inject-ca-from"], f"one/{certificate['metadata']['name']}")
+        self.assertEqual(certificate["spec"]["dnsNames"], ["{name}.{namespace}.svc".format(**client["service"])])
+        self.assertEqual(certificate["spec"]["issuerRef"]["name"], kinds["Issuer"]["metadata"]["name"])
+        self.assertEqual(pod["volumes"][-1]["secret"], {"secretName": certificate["spec"]["secretName"], "optional": True})
+
+    def test_an_existing_secret_and_another_port(self):
+        kinds, pod, configuration = self.render("tlsSecret=mine", f"caBundle={chart.PEM}", "port=9443")
+        self.assertFalse({"Secret", "Certificate"} & set(kinds))
+        self.assertEqual(base64.b64decode(configuration["webhooks"][0]["clientConfig"]["caBundle"]).decode(), chart.PEM)
+        self.assertEqual(pod["volumes"][-1]["secret"], {"secretName": "mine", "optional": True})
+        (container,) = pod["containers"]
+        self.assertIn("--eviction-webhook-port=9443", container["args"])
+        self.assertIn(f"--eviction-webhook-cert-dir={container['volumeMounts'][-1]['mountPath']}", container["args"])
+        self.assertIn({"name": "webhook", "containerPort": 9443, "protocol": "TCP"}, container["ports"])
+        self.assertEqual(container["lifecycle"], {"preStop": {"sleep": {"seconds": 5}}})
+        self.assertIn({"ports": [{"port": 9443, "protocol": "TCP"}]}, kinds["NetworkPolicy"]["spec"]["ingress"])
+
+    def test_its_only_permission_is_for_the_self_test(self):
+        on, off = (chart.grants(chart.render(HELM, *WEBHOOK, f"--set=scheduler.evictionWebhook.enabled={each}"), "") for each in ("true", "false"))
+        self.assertEqual(on ^ off, {("", "pods/eviction", "stowage-webhook-self-test", "create")})
+
+    def test_the_values_of_an_older_chart_can_be_reused(self):
+        self.assertEqual(chart.render(HELM, "--set=scheduler.evictionWebhook=null"), chart.render(HELM))
+        _, pod, _ = self.render(*(f"{each}=null" for each in ("port", "certManager", "tlsSecret", "caBundle")))
+        self.assertIn("--eviction-webhook-port=10250", pod["containers"][0]["args"])
 
 
 class Subchart(unittest.TestCase):
@@ -342,6 +403,7 @@ class Rights(unittest.TestCase):
         controllers = [("apps", "deployments"), ("apps", "replicasets"), ("apps", "statefulsets"), ("", "replicationcontrollers"),
                        ("batch", "jobs"), ("stowage.dev", "statefulgroups")]
         read = {(*kind, "", verb) for kind in controllers for verb in ("list", "watch")} | {("metrics.k8s.io", "pods", "", "list")}
+        read.add(("", "configmaps", "cluster-autoscaler-status", "get"))
         history = {("", "configmaps", "stowage-scheduler-rebalancer", verb) for verb in ("create", "patch")}
         move, usage = read | history | {("", "pods/eviction", "", "create")}, {("metrics.k8s.io", "nodes", "", "list")}
         enabled, hot, own = "config.rebalancing.mode=Enabled", "config.hotNodes.enabled=true", "existingConfigMap=mine"
@@ -377,7 +439,7 @@ class Rights(unittest.TestCase):
         shown = chart.render(HELM, "--set=scheduler.config.rebalancing.mode=Enabled,namespaceOverride=elsewhere,fullnameOverride=stow")
         lease = yaml.safe_load(next(d for d in shown if d["kind"] == "ConfigMap")["data"]["scheduler.yaml"])["leaderElection"]
         found = [(d["kind"], d["metadata"].get("namespace"), rule["resourceNames"])
-                 for d in shown for rule in d.get("rules", []) if "configmaps" in rule.get("resources", [])]
+                 for d in shown for rule in d.get("rules", []) if "configmaps" in rule.get("resources", []) and rule["verbs"] != ["get"]]
         self.assertEqual(found, [("Role", lease["resourceNamespace"], [lease["resourceName"] + "-rebalancer"])])
 
     def test_pod_groups_can_be_turned_off(self):

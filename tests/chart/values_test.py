@@ -22,12 +22,19 @@ SPECIAL = {
     "scheduler.emulatedVersion": "1.36",
     "scheduler.featureGates": {"AllAlpha": True},
     "metrics.prometheusRule.alerts": {"StowageNoLeader": {"for": "2m"}},
+    "scheduler.evictionWebhook.caBundle": chart.PEM + "another",
     "extraObjects": ["{apiVersion: v1, kind: ConfigMap, metadata: {name: x}}"],
 }
 # What else has to be set for a value to count.
 WITH = {f"{program}.serviceAccount.create": {program: {"serviceAccount": {"name": "x"}}} for program in ("scheduler", "operator")}
 WITH["scheduler.routing.excludedNamespaces"] = {"scheduler": {"routing": {"enabled": True}}}
 WITH["scheduler.tracing.samplingRatePerMillion"] = {"scheduler": {"tracing": {"endpoint": "http://collector"}}}
+START_FIRST = {"config": {"startFirst": {"enabled": True}}}
+WITH["scheduler.evictionWebhook.enabled"] = {"scheduler": START_FIRST}
+WITH["scheduler.evictionWebhook.certManager"] = {"scheduler": {**START_FIRST, "evictionWebhook": {"enabled": True}}}
+# A generated certificate would differ in each rendering.
+OWN_CERTIFICATE = {"scheduler": {**START_FIRST, "evictionWebhook": {"enabled": True, "tlsSecret": "mine", "caBundle": chart.PEM}}}
+WITH |= {f"scheduler.evictionWebhook.{name}": OWN_CERTIFICATE for name in ("port", "tlsSecret", "caBundle")}
 
 
 def another(path, schema):
@@ -90,6 +97,7 @@ class Values(unittest.TestCase):
             for prefixes, pattern in [([()], r"\.Values((?:\.\w+)+)"), ([("scheduler",), ("operator",)], r"\$v((?:\.\w+)+)"),
                                       ([("scheduler",)], r"\$scheduler((?:\.\w+)+)"), ([("scheduler", "rbac")], r"\$rbac((?:\.\w+)+)"),
                                       ([("metrics", "serviceMonitor"), ("metrics", "podMonitor")], r"\$monitor((?:\.\w+)+)"),
+                                      ([("scheduler", "evictionWebhook")], r"\$webhook((?:\.\w+)+)"),
                                       ([("metrics", "prometheusRule")], r"\$rule((?:\.\w+)+)")]:
                 for found in re.findall(pattern, template.read_text() if template.is_file() else ""):
                     path = tuple(found.strip(".").split("."))

@@ -11,7 +11,8 @@ import chart  # noqa: E402
 
 PAGE = ROOT / "docs/guides/security.md"
 SWITCHES = [f"scheduler.rbac.{name}" for name in ("defaultSpreading", "rebalancing", "startFirst", "hotNodes")]
-ALL_ON = [f"{value}=on" for value in SWITCHES] + ["scheduler.resourceClaims.enabled=true"]
+WEBHOOK = "scheduler.evictionWebhook.enabled"
+ALL_ON = [f"{value}=on" for value in SWITCHES] + ["scheduler.resourceClaims.enabled=true", f"{WEBHOOK}=true"]
 
 
 def told():
@@ -55,6 +56,9 @@ class Rights(unittest.TestCase):
         self.assertGreaterEqual(len(conditions), 4)
         for values in conditions:
             with self.subTest(values=values):
+                # The chart refuses the webhook without these permissions.
+                if values & {"scheduler.rbac.startFirst", "scheduler.rbac.preemption"}:
+                    values |= {WEBHOOK}
                 off = [f"{value}={'off' if value in SWITCHES else 'false'}" for value in values]
                 self.same({r for r, when in rights.items() if not when or when - values}, given(*ALL_ON, *off))
 
@@ -65,6 +69,7 @@ class Rights(unittest.TestCase):
         for _, group, resource, _, verb in given(*ALL_ON):
             self.assertNotIn("*", (group, resource, verb))
             self.assertNotIn(resource, ("secrets", "pods/exec", "roles", "clusterroles", "rolebindings", "clusterrolebindings"))
+            self.assertNotEqual(group, "admissionregistration.k8s.io")
             self.assertNotIn(verb, ("escalate", "bind", "impersonate"))
             if resource.split("/")[0] == "nodes":
                 self.assertIn(verb, ("get", "list", "watch"))

@@ -25,6 +25,7 @@ class Api:
         tls = ssl.create_default_context(cadata=base64.b64decode(value["certificate-authority-data"]).decode())
         tls.load_cert_chain(pair)
         self.line = http.client.HTTPSConnection(value["server"].removeprefix("https://"), context=tls, timeout=60)
+        self.warnings = ""  # of the last answer
 
     def __call__(self, method: str, path: str, body: object = None, kind: str = "application/json") -> tuple[int, Any]:
         # The API server closes a connection that was idle for 90 seconds.
@@ -32,6 +33,7 @@ class Api:
             self.line.close()
         self.line.request(method, path, None if body is None else json.dumps(body), {"Content-Type": kind})
         answer = self.line.getresponse()
+        self.warnings = answer.getheader("Warning", "")
         return answer.status, json.loads(answer.read())
 
     def must(self, method: str, path: str, body: object = None, kind: str = "application/json") -> Any:

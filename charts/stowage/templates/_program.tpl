@@ -4,6 +4,7 @@
 {{- $root := .root -}}
 {{- $v := index .root.Values .program -}}
 {{- $name := include "stowage.name" . -}}
+{{- $servesWebhook := and (eq .program "scheduler") (include "stowage.servesWebhook" $root) -}}
 {{- range $v.extraArgs -}}
 {{- if hasPrefix "--leader-elect=" . -}}
 {{ fail (printf "%s.extraArgs: %s is not possible in a Deployment: a rollout runs two replicas for a while, and both would act" $.program .) }}
@@ -104,6 +105,13 @@ spec:
         {{- end }}
         ports:
         - {name: https, containerPort: {{ $v.port }}, protocol: TCP}
+        {{- if $servesWebhook }}
+        - {name: webhook, containerPort: {{ include "stowage.webhookPort" $root }}, protocol: TCP}
+        # A stopping replica answers until it has left the Service, because an eviction that gets no answer is allowed.
+        lifecycle:
+          preStop:
+            sleep: {seconds: {{ min 5 (div $root.Values.terminationGracePeriodSeconds 2) }}}
+        {{- end }}
         livenessProbe:
           httpGet: {path: /livez, port: https, scheme: HTTPS}
           {{- with $v.livenessProbe }}{{ toYaml . | nindent 10 }}{{ end }}
@@ -124,6 +132,9 @@ spec:
         {{- end }}
         {{- if $v.tlsSecret }}
         - {name: tls, mountPath: /etc/stowage/tls, readOnly: true}
+        {{- end }}
+        {{- if $servesWebhook }}
+        - {name: webhook-tls, mountPath: /etc/stowage/webhook, readOnly: true}
         {{- end }}
         {{- with $v.extraVolumeMounts }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with $v.extraContainers }}{{ toYaml . | nindent 6 }}{{ end }}
@@ -146,6 +157,13 @@ spec:
       - name: tls
         secret:
           secretName: {{ $v.tlsSecret | quote }}
+      {{- end }}
+      {{- if $servesWebhook }}
+      - name: webhook-tls
+        secret:
+          secretName: {{ include "stowage.webhookSecret" $root | quote }}
+          # A missing certificate must not stop scheduling.
+          optional: true
       {{- end }}
       {{- with $v.extraVolumes }}{{ toYaml . | nindent 6 }}{{ end }}
 ---

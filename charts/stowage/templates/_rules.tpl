@@ -32,6 +32,11 @@
 - apiGroups: [metrics.k8s.io]
   resources: [pods]
   verbs: [list]
+# Plans respect the minimum sizes of Cluster Autoscaler's node groups.
+- apiGroups: [""]
+  resources: [configmaps]
+  resourceNames: [cluster-autoscaler-status]
+  verbs: [get]
 # The rebalancer reads how many pods a workload wants, and from which template it would create the next one.
 - apiGroups: [apps]
   resources: [deployments, replicasets, statefulsets]
@@ -76,6 +81,13 @@
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [list, watch]
+{{- end }}
+{{- if include "stowage.servesWebhook" .root }}
+# The webhook's self-test is a dry-run eviction of a pod that does not exist.
+- apiGroups: [""]
+  resources: [pods/eviction]
+  resourceNames: [stowage-webhook-self-test]
+  verbs: [create]
 {{- end }}
 {{- if get (dict "on" true "auto" ($config.hotNodes).enabled) $rbac.hotNodes }}
 # Finds hot nodes.

@@ -24,6 +24,11 @@ spec:
         matchLabels: {{- include "stowage.selector" (dict "root" $ "program" "test") | nindent 10 }}
     {{- end }}
     {{- end }}
+  {{- if and (eq $program "scheduler") (include "stowage.servesWebhook" $) }}
+  # No selector matches the API server of a managed cluster.
+  - ports:
+    - {port: {{ include "stowage.webhookPort" $ }}, protocol: TCP}
+  {{- end }}
   egress: {{- default (list dict) $.Values.networkPolicy.egress | toYaml | nindent 2 }}
 {{- end }}
 {{- end }}

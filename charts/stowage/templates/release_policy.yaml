@@ -2,8 +2,8 @@
 {{- $me := dict "root" . "program" "scheduler" }}
 {{- $name := printf "%s-releases" (include "stowage.clusterName" $me) }}
 {{- $cost := "controller.kubernetes.io/pod-deletion-cost" }}
-# RBAC cannot limit a patch to fields. This policy lets the scheduler release a pod and give it back, and nothing else
-# (lib/snapshot/released_pods.cc).
+# RBAC cannot limit a patch to fields. This policy lets the scheduler release a pod, give it back
+# (lib/snapshot/released_pods.cc) and record attempts to evict it, and nothing else.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -35,7 +35,7 @@ spec:
       variables.owned_annotations[?'stowage.dev/released'] == variables.released_annotations[?'stowage.dev/released']
   - {name: set, expression: "variables.owned_controllers[0]"}
   - {name: hash, expression: "variables.owned_labels['pod-template-hash']"}
-  {{- $own := dict "labels" "['pod-template-hash']" "annotations" (printf "['stowage.dev/released', 'stowage.dev/no-release-before', '%s']" $cost) }}
+  {{- $own := dict "labels" "['pod-template-hash']" "annotations" (printf "['stowage.dev/released', 'stowage.dev/no-release-before', 'stowage.dev/eviction', '%s']" $cost) }}
   {{- range $field, $keys := $own }}
   - name: other_{{ $field }}
     expression: >-
@@ -44,6 +44,8 @@ spec:
   {{- end }}
   - {name: oldCost, expression: "oldObject.metadata.?annotations[?'{{ $cost }}'].orValue('')"}
   - {name: newCost, expression: "object.metadata.?annotations[?'{{ $cost }}'].orValue('')"}
+  - {name: oldEviction, expression: "oldObject.metadata.?annotations[?'stowage.dev/eviction'].orValue('')"}
+  - {name: newEviction, expression: "object.metadata.?annotations[?'stowage.dev/eviction'].orValue('')"}
   - {name: optedIn, expression: "namespaceObject.metadata.?labels[?'stowage.dev/rebalance'].orValue('') == 'true'"}
   validations:
   {{- $remedy := printf "If a mutating webhook or policy adds this change to pod updates, limit it to CREATE, or exclude the service account %s" (include "stowage.serviceAccount" $me) }}
@@ -81,6 +83,8 @@ spec:
       o.kind == 'ReplicaSet' && o.name == variables.set.name))
   - message: the scheduler may release pods only in namespaces with the label stowage.dev/rebalance=true
     expression: variables.isUnchanged || !variables.releases || variables.optedIn
+  - message: the scheduler may record evictions only in namespaces with the label stowage.dev/rebalance=true
+    expression: variables.newEviction == variables.oldEviction || variables.newEviction == '' || variables.optedIn
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -6,6 +6,9 @@
 {{- with .Values.scheduler.tracing }}
 {{- if .endpoint }}{{ $args = concat $args (list (printf "--tracing-endpoint=%s" .endpoint) (printf "--tracing-sampling-rate-per-million=%d" (int .samplingRatePerMillion))) }}{{ end }}
 {{- end }}
+{{- if include "stowage.servesWebhook" . }}
+{{- $args = concat $args (list (printf "--eviction-webhook-port=%s" (include "stowage.webhookPort" .)) "--eviction-webhook-cert-dir=/etc/stowage/webhook") }}
+{{- end }}
 {{- $me := dict "root" . "program" "scheduler" "args" $args }}
 {{- if and .Values.scheduler.existingConfigMap .Values.scheduler.nodePrices }}
 {{- fail "scheduler.nodePrices has no effect with scheduler.existingConfigMap: put nodePrices into the args of Packing in your ConfigMap" }}

@@ -1,0 +1,98 @@
+{{- if include "stowage.servesWebhook" . }}
+{{- include "stowage.checkWebhook" . }}
+{{- $me := dict "root" . "program" "scheduler" }}
+{{- $webhook := .Values.scheduler.evictionWebhook }}
+{{- $name := include "stowage.webhookName" . }}
+{{- $namespace := include "stowage.namespace" . }}
+{{- $host := printf "%s.%s.svc" $name $namespace }}
+{{- $configuration := printf "%s-evictions" (include "stowage.clusterName" $me) }}
+{{- $bundle := $webhook.caBundle }}
+{{- $days := 3650 }}
+# Unlike the Service for metrics, this one has only ready replicas.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name | quote }}
+  namespace: {{ $namespace | quote }}
+  labels: {{- include "stowage.labels" (dict "root" . "program" "eviction-webhook") | nindent 4 }}
+spec:
+  selector: {{- include "stowage.selector" $me | nindent 4 }}
+  ports:
+  - {name: webhook, port: 443, targetPort: webhook, protocol: TCP}
+{{- if $webhook.certManager }}
+---
+apiVersion: cert-manager.io/v1
+kind: Issuer
+metadata:
+  name: {{ $name | quote }}
+  namespace: {{ $namespace | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+spec:
+  selfSigned: {}
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: {{ $name | quote }}
+  namespace: {{ $namespace | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+spec:
+  secretName: {{ include "stowage.webhookSecret" . | quote }}
+  commonName: {{ $name | quote }}
+  dnsNames: [{{ $host | quote }}]
+  duration: {{ mul $days 24 }}h0m0s
+  issuerRef: {kind: Issuer, name: {{ $name | quote }}}
+{{- else if not $webhook.tlsSecret }}
+{{- $data := pick (default dict (lookup "v1" "Secret" $namespace $name).data) "ca.crt" "tls.crt" "tls.key" }}
+{{- if ne (len (compact (values $data))) 3 }}
+{{- $ca := genCA (printf "%s-ca" $name) $days }}
+{{- $pair := genSignedCert $name nil (list $host) $days $ca }}
+{{- $data = dict "ca.crt" (b64enc $ca.Cert) "tls.crt" (b64enc $pair.Cert) "tls.key" (b64enc $pair.Key) }}
+{{- /* Replicas serve the former certificate until the kubelet updates their volume, so its CA is trusted until the next upgrade. */}}
+{{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" $configuration).webhooks }}
+{{- $bundle = default "" .clientConfig.caBundle | b64dec }}
+{{- end }}
+{{- end }}
+{{- $bundle = print (get $data "ca.crt" | b64dec) (default "" $bundle) }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name | quote }}
+  namespace: {{ $namespace | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+type: kubernetes.io/tls
+data: {{- toYaml $data | nindent 2 }}
+{{- end }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: {{ $configuration | quote }}
+  labels: {{- include "stowage.labels" $me | nindent 4 }}
+  annotations:
+    # Otherwise AKS edits the namespaceSelector, and the next server-side apply fails with a conflict.
+    admissions.enforcer/disabled: "true"
+    {{- if $webhook.certManager }}
+    cert-manager.io/inject-ca-from: {{ printf "%s/%s" $namespace $name | quote }}
+    {{- end }}
+webhooks:
+- name: evictions.stowage.dev
+  admissionReviewVersions: [v1]
+  # If no replica answers, evictions work as they do without Stowage.
+  failurePolicy: Ignore
+  timeoutSeconds: 2
+  sideEffects: NoneOnDryRun
+  clientConfig:
+    service: {name: {{ $name | quote }}, namespace: {{ $namespace | quote }}, path: /evictions, port: 443}
+    {{- with $bundle }}
+    caBundle: {{ b64enc . }}
+    {{- end }}
+  rules:
+  - {apiGroups: [""], apiVersions: [v1], resources: [pods/eviction], operations: [CREATE], scope: Namespaced}
+  namespaceSelector:
+    matchLabels: {stowage.dev/rebalance: "true"}
+    # GKE reports a webhook that could match kube-system as unsafe.
+    matchExpressions:
+    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}
+{{- end }}

@@ -1,0 +1,64 @@
+"""Connects the chart's eviction webhook to schedulers on loopback, because the tests have no pod network."""
+
+import base64
+import pathlib
+
+from .api import MERGE, Api
+from .commands import run, wait_for
+
+CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+SELF_TEST_POD, SELF_TEST_PASSED = "stowage-webhook-self-test", "Stowage's eviction webhook works"
+PROCESSES = pathlib.Path(__file__).resolve().parents[2] / "scripts/lib/processes.sh"
+
+
+def free_port() -> int:
+    return int(run("bash", "-c", 'source "$0" && free_port', PROCESSES))
+
+
+class Webhook:
+    """The webhook of an installed release. The API server still verifies the chart's own certificate.
+
+    webhook = Webhook(api, folder)
+    port = free_port()
+    start_scheduler(*webhook.flags(port))
+    webhook.point_at(port)  # again after each helm upgrade
+    webhook.await_working(namespace)
+    """
+
+    def __init__(self, api: Api, folder: pathlib.Path, namespace: str = "stowage-system") -> None:
+        self.api, self.namespace = api, namespace
+        self.path = f"{CONFIGURATIONS}/stowage-scheduler.{namespace}-evictions"
+        self.name = "stowage-scheduler-webhook"
+        self.certificates = folder / "webhook-certificates"
+        self.mount_secret()
+
+    def mount_secret(self) -> None:
+        """Replaces all files at once, as the kubelet does."""
+        secret = self.api.must("GET", f"/api/v1/namespaces/{self.namespace}/secrets/{self.name}")
+        version = self.certificates / f"..{secret['metadata']['resourceVersion']}"
+        version.mkdir(parents=True, exist_ok=True)
+        for name, data in secret["data"].items():
+            (version / name).write_bytes(base64.b64decode(data))
+            if not (self.certificates / name).is_symlink():
+                (self.certificates / name).symlink_to(f"..data/{name}")
+        (self.certificates / "..new").symlink_to(version.name)
+        (self.certificates / "..new").rename(self.certificates / "..data")
+
+    def flags(self, port: int) -> list[str]:
+        return [f"--eviction-webhook-port={port}", f"--eviction-webhook-cert-dir={self.certificates}"]
+
+    def point_at(self, port: int) -> None:
+        """The API server connects to the external name of a Service, and still expects the Service's name in the certificate."""
+        service = {"spec": {"type": "ExternalName", "externalName": "127.0.0.1"}}
+        self.api.must("PATCH", f"/api/v1/namespaces/{self.namespace}/services/{self.name}", service, MERGE)
+        patch = [{"op": "replace", "path": "/webhooks/0/clientConfig/service/port", "value": port}]
+        self.api.must("PATCH", self.path, patch, "application/json-patch+json")
+
+    def works(self, namespace: str) -> bool:
+        """Runs the scheduler's self-test in a namespace that has opted in."""
+        eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": SELF_TEST_POD}}
+        self.api("POST", f"/api/v1/namespaces/{namespace}/pods/{SELF_TEST_POD}/eviction?dryRun=All", eviction)
+        return SELF_TEST_PASSED in self.api.warnings
+
+    def await_working(self, namespace: str) -> None:
+        wait_for("the eviction webhook answers", lambda: self.works(namespace), limit=120, interval=0.2)
