@@ -22,6 +22,7 @@ tests:
       # Long ago.
       - {series: 'stowage_watch_bad_objects_total{job="stowage-scheduler", instance="a", resource="pods"}', values: '2x60'}
       - {series: 'stowage_serving_certificate_not_after_seconds{job="stowage-scheduler", instance="a"}', values: '608400x60'}
+      - {series: 'stowage_eviction_webhook_certificate_not_after_seconds{job="stowage-scheduler", instance="a"}', values: '608400x60'}
       - {series: 'process_start_time_seconds{job="stowage-operator", instance="a"}', values: '1x10 2x10 3x40'}
       - {series: 'stowage_metrics_dropped_total{job="stowage-operator", instance="a", reason="series"}', values: '5x60'}
     promql_expr_test:
@@ -50,6 +51,7 @@ tests:
       # Was there before the first look.
       - {series: 'stowage_watch_bad_objects_total{job="stowage-scheduler", instance="a", resource="nodes"}', values: '_x20 2x40'}
       - {series: 'stowage_serving_certificate_not_after_seconds{job="stowage-scheduler", instance="a"}', values: '604000x60'}
+      - {series: 'stowage_eviction_webhook_certificate_not_after_seconds{job="stowage-scheduler", instance="a"}', values: '604000x60'}
       - {series: 'process_start_time_seconds{job="stowage-operator", instance="a"}', values: '1x10 2x10 3x3 4x40'}
       - {series: 'stowage_metrics_dropped_total{job="stowage-operator", instance="a", reason="series"}', values: '0+1x60'}
     promql_expr_test:
@@ -63,5 +65,6 @@ tests:
           - {labels: 'ALERTS{alertname="StowageObjectsSkipped", alertstate="firing", job="stowage-scheduler", resource="pods", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageObjectsSkipped", alertstate="firing", job="stowage-scheduler", resource="nodes", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageCertExpiring", alertstate="firing", instance="a", job="stowage-scheduler", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="StowageCertExpiring", alertstate="firing", certificate="eviction-webhook", instance="a", job="stowage-scheduler", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageCrashLooping", alertstate="firing", instance="a", job="stowage-operator", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageMetricsDropped", alertstate="firing", job="stowage-operator", severity="info"}', value: 1}

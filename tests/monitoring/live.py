@@ -284,8 +284,8 @@ def check_answers(port, scheduler_ports, operator_port):
                 continue
             if rule["state"] == "firing" and rule["labels"].get("severity") == "critical":
                 faults.append(f"{rule['name']} fires in a cluster that is well")
-            # kube-state-metrics does not run here.
-            for selector in re.findall(r"\b(?!kube_cronjob_)[a-z_:0-9]+\{[^}]*\}", rule["query"]):
+            # Neither kube-state-metrics nor the eviction webhook runs here. webhook_failures_test.py reads the expiry of its certificate.
+            for selector in re.findall(r"\b(?!kube_cronjob_|stowage_eviction_webhook_certificate_)[a-z_:0-9]+\{[^}]*\}", rule["query"]):
                 # A result or code that has not come up yet has no series: its family has.
                 expect(f"alert {rule['name']}", re.sub(r', ?(code|result)="[^"]*"|\b(code|result)="[^"]*",? ?', "",
                                                        selector), "")

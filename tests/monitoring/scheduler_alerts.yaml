@@ -278,3 +278,32 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing", feature="rebalancing-controllers", job="stowage-scheduler", severity="warning"}', value: 1}
           - {labels: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing", feature="rebalancing-history", job="stowage-scheduler", severity="warning"}', value: 1}
+
+  - name: the eviction webhook has a single error
+    interval: 1m
+    input_series:
+      - {series: 'stowage_eviction_webhook_requests_total{job="stowage-scheduler", instance="a", result="error"}', values: '0x60'}
+      - {series: 'stowage_eviction_webhook_requests_total{job="stowage-scheduler", instance="b", result="error"}', values: '0x10 1x50'}
+      # These results come from the workloads, not from a failure of the scheduler.
+      - {series: 'stowage_eviction_webhook_requests_total{job="stowage-scheduler", instance="a", result="unprotected"}', values: '0+1x60'}
+      - {series: 'stowage_eviction_webhook_requests_total{job="stowage-scheduler", instance="a", result="timed_out"}', values: '0+1x60'}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertname="StowageEvictionWebhookErrors", alertstate="firing"}', eval_time: 10m, exp_samples: []}
+      - expr: 'ALERTS{alertname="StowageEvictionWebhookErrors", alertstate="firing"}'
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowageEvictionWebhookErrors", alertstate="firing", job="stowage-scheduler", severity="warning"}', value: 1}
+      - {expr: 'ALERTS{alertname="StowageEvictionWebhookErrors", alertstate="firing"}', eval_time: 45m, exp_samples: []}
+
+  - name: the leader's self-test fails, and the standby cannot serve the eviction webhook
+    interval: 1m
+    input_series:
+      - {series: 'stowage_feature_degraded{job="stowage-scheduler", instance="a", feature="eviction-webhook"}', values: '1x20'}
+      - {series: 'stowage_feature_degraded{job="stowage-scheduler", instance="b", feature="eviction-webhook"}', values: '0x20'}
+      - {series: 'stowage_feature_degraded{job="stowage-scheduler", instance="b", feature="eviction-webhook-server"}', values: '1x20'}
+    promql_expr_test:
+      - expr: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing"}'
+        eval_time: 16m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing", feature="eviction-webhook", job="stowage-scheduler", severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="StowageFeatureDegraded", alertstate="firing", feature="eviction-webhook-server", job="stowage-scheduler", severity="warning"}', value: 1}

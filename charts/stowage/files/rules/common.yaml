@@ -59,10 +59,12 @@ groups:
       - alert: StowageCertExpiring
         expr: >-
           stowage_serving_certificate_not_after_seconds{job=~"stowage-scheduler|stowage-operator"} - time() < 604800
+          or label_replace(stowage_eviction_webhook_certificate_not_after_seconds{job="stowage-scheduler"},
+          "certificate", "eviction-webhook", "", "") - time() < 604800
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The serving certificate of {{ $labels.instance }} expires soon.
+          summary: The {{ or $labels.certificate "serving" }} certificate of {{ $labels.instance }} expires soon.
           description: It expires in {{ $value | humanizeDuration }}.
           runbook_url: docs/runbooks/StowageCertExpiring.md
       - alert: StowageCrashLooping

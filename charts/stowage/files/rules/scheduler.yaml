@@ -127,7 +127,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: A feature of stowage-scheduler is off or limited.
-          description: The scheduler cannot read or write a resource that {{ $labels.feature }} needs.
+          description: >-
+            {{ if match "^eviction-webhook" $labels.feature }}The eviction webhook does not work, so drains can evict the last ready pod of a Deployment.
+            {{- else }}The scheduler cannot read or write a resource that {{ $labels.feature }} needs.{{ end }}
           runbook_url: docs/runbooks/StowageFeatureDegraded.md
       - alert: StowagePodsQuarantined
         expr: sum by (cluster, namespace, job) (increase(stowage_scheduler_pods_quarantined_total{job="stowage-scheduler"}[15m])) > 0
@@ -187,6 +189,14 @@ groups:
           summary: Released pods are not given back to their ReplicaSets.
           description: '{{ $value }} released pods have outlasted their time, and no rollout ends them. kubectl stowage rebalance lists them.'
           runbook_url: docs/runbooks/StowageReleasedPodsStay.md
+      # The self-test writes nothing, so it passes while the scheduler cannot annotate pods.
+      - alert: StowageEvictionWebhookErrors
+        expr: sum by (cluster, namespace, job) (increase(stowage_eviction_webhook_requests_total{job="stowage-scheduler", result="error"}[30m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: The eviction webhook allows evictions because of errors.
+          description: Drains can evict the last ready pod of a Deployment. The events NotHeld have the errors.
+          runbook_url: docs/runbooks/StowageEvictionWebhookErrors.md
       - alert: StowageRebalancerStopped
         expr: max by (cluster, namespace, job) (stowage_rebalancer_paused{job="stowage-scheduler", reason="max_unavailable"}) == 1
         for: 15m
