@@ -17,6 +17,7 @@
 #include "cmd/scheduler/config/config_reload.h"
 #include "cmd/scheduler/config/emulated_version.h"
 #include "cmd/scheduler/config/profiles.h"
+#include "cmd/scheduler/evictions/eviction_webhook.h"
 #include "cmd/scheduler/extenders/extender_binder.h"
 #include "cmd/scheduler/extenders/http_extenders.h"
 #include "cmd/scheduler/idle_gang_gauges.h"
@@ -87,6 +88,7 @@ class App::Impl {
   void elect(std::function<void()> on_lost);
   void endScheduling();
   void startExtenders();
+  void startWebhook();
   // From the configuration's own thread.
   base::Status reconfigure(const config::SchedulerConfig& config);
   void makeVersion();
@@ -120,11 +122,13 @@ class App::Impl {
   std::unique_ptr<Watches> watches_;
   std::unique_ptr<serving::ApiAccessReviewer> reviewer_;
   std::unique_ptr<SnapshotPages> snapshot_pages_;
+  std::atomic<bool> webhook_works_{false};
   std::unique_ptr<RebalanceThreads> rebalance_;
   bool extenders_started_ = false;
   std::unique_ptr<ConfigReload> reload_;
   std::atomic<bool> leads_{false};
   std::atomic<bool> knows_version_{false};
+  std::unique_ptr<EvictionWebhook> webhook_;  // It is null if the webhook is off.
 
   std::stop_source answers_stop_;  // ends waiting for a full inbox when the loop has ended
   std::jthread loop_thread_;
@@ -186,7 +190,12 @@ void App::Impl::wire() {
   rebalance_ = std::make_unique<RebalanceThreads>(
       ClusterAccess{foundation_.api(), *loop_, clock, *events_,
                     [this] { return watches_->objects(); },
-                    [this] { return watches_->drainSummary(); }, settings_.lease_namespace,
+                    [this] {
+                      rebalancing::DrainSummary summary = watches_->drainSummary();
+                      summary.webhook_works = webhook_works_;
+                      return summary;
+                    },
+                    settings_.lease_namespace,
                     rebalancing::historyName(settings_.config.leader_election.resource_name),
                     foundation_.seed()},
       settings_.config, *degraded_, metrics);
@@ -196,6 +205,7 @@ void App::Impl::wire() {
       settings_.config,
       [this](const config::SchedulerConfig& config) { return reconfigure(config); }, *self_events_,
       clock, metrics);
+  EvictionWebhook::announceMetrics(metrics);
   servePages();
   addHealthChecks();
 }
@@ -310,6 +320,16 @@ void App::Impl::startExtenders() {
   extender_binds_->start();
 }
 
+void App::Impl::startWebhook() {
+  if (settings_.options.eviction_webhook_port == 0) return;
+  webhook_ = std::make_unique<EvictionWebhook>(
+      settings_.options,
+      EvictionWebhook::Dependencies{
+          foundation_.api(), foundation_.clock(), foundation_.metrics(), *events_, *watches_,
+          rebalance_->controllers(), *degraded_, foundation_.health(), *reviewer_,
+          [this] { return rebalance_->currentConfig(); }, leads_, webhook_works_});
+}
+
 base::Status App::Impl::reconfigure(const config::SchedulerConfig& config) {
   auto clients = openExtenders(config, foundation_.clock(), foundation_.metrics());
   if (!clients) return clients.error();
@@ -361,6 +381,7 @@ base::Status App::Impl::start(std::function<void()> on_lost) {
     const std::size_t open = loop_->run(stop);
     if (open > 0) base::log().warn("stopped with unanswered bindings", {{"binds", open}});
   });
+  startWebhook();
   watches_->start(settings_.options.resource_claims);
   reload_->start();
   version_->start();
@@ -405,6 +426,7 @@ void App::Impl::stop() {
   endScheduling();
   // The loop reads no answers any more: sender threads must not wait for the full inbox.
   answers_stop_.request_stop();
+  if (webhook_ != nullptr) webhook_->stop();
   if (watches_ != nullptr) watches_->stop();
   if (extenders_ != nullptr) extenders_->stop();
   if (extender_binds_ != nullptr) extender_binds_->stop(base::Duration::zero());

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "conventions/node_keys.h"
+#include "rebalancing/eviction_attempts.h"
+#include "rebalancing/webhook_self_test.h"
 #include "snapshot/released_pods.h"
 
 namespace stowage::rebalancing {
@@ -35,7 +37,13 @@ void DrainSummary::add(const kubeapi::Pod& pod) {
     }
   } else if (!pod.meta.annotations.empty() && !kubeapi::isTerminal(pod)) {
     has_released |= snapshot::releaseOf(pod).has_value();
-    has_annotated |= snapshot::noReleaseBefore(pod) || snapshot::hasSurgeDeletionCost(pod);
+    has_annotated |= snapshot::noReleaseBefore(pod) || snapshot::hasSurgeDeletionCost(pod) ||
+                     hasEvictionAnnotation(pod);
+    if (const auto attempts = recordedAttempts(pod)) {
+      ++attempted_pods;
+      base::WallTime& last = last_attempts[pod.spec.node_name];
+      last = std::max(last, attempts->last);
+    }
   }
 }
 
@@ -52,6 +60,8 @@ void DrainSigns::observe(const DrainSummary& summary, base::WallTime now) {
   const bool is_first = cordons_.empty() && other_nodes_ == 0;
   const base::WallTime not_before = is_first ? base::WallTime() : now_ - kCordonTimeTolerance;
   now_ = now;
+  webhook_since_ =
+      summary.webhook_works ? std::optional(webhook_since_.value_or(now)) : std::nullopt;
   if (std::exchange(other_nodes_, summary.other_nodes) < summary.other_nodes) last_activity_ = now;
   std::erase_if(cordons_,
                 [&](const auto& each) { return !summary.cordoned_nodes.contains(each.first); });
@@ -60,6 +70,9 @@ void DrainSigns::observe(const DrainSummary& summary, base::WallTime now) {
     Cordon& cordon = entry->second;
     if (is_new || has_taint != cordon.has_removal_taint) last_activity_ = now;
     cordon.has_removal_taint = has_taint;
+    if (const auto attempt = summary.last_attempts.find(node);
+        attempt != summary.last_attempts.end())
+      cordon.last_attempt = std::min(attempt->second, now);
     const auto evicted = summary.last_evictions.find(node);
     if (evicted == summary.last_evictions.end() || evicted->second < cordon.not_before ||
         evicted->second <= cordon.last_eviction)
@@ -84,7 +97,18 @@ bool DrainSigns::isDraining(const base::Symbol& node) const {
 bool DrainSigns::hadSignWithin(const base::Symbol& node, base::Duration time) const {
   const auto found = cordons_.find(node);
   return found != cordons_.end() &&
-         (found->second.has_removal_taint || found->second.last_eviction > now_ - time);
+         (found->second.has_removal_taint ||
+          std::max(found->second.last_eviction, found->second.last_attempt) > now_ - time);
+}
+
+bool DrainSigns::hasNoEvictor(const kubeapi::Pod& pod) const {
+  if (!webhook_since_ || pod.meta.ns.view() == kNamespaceWithoutWebhook) return false;
+  const auto attempts = currentAttempts(pod, now_);
+  return !attempts || attempts->last <= now_ - kEvictionSignLifetime;
+}
+
+bool DrainSigns::knowsAllDrains() const {
+  return webhook_since_ && now_ - *webhook_since_ >= kMaxRetryGap;
 }
 
 std::optional<base::WallTime> DrainSigns::lastEviction(const base::Symbol& node) const {

@@ -1,6 +1,6 @@
-// Kubernetes has no object for a drain, and a refused eviction leaves no trace. DrainSigns infers
-// drains from what does show: a removal taint, or pods that were evicted since the cordon. Not
-// thread safe.
+// Kubernetes has no object for a drain, and only the eviction webhook sees a refused eviction.
+// DrainSigns infers drains from the attempts that the webhook has recorded, from removal taints,
+// and from pods that were evicted since the cordon. Not thread safe.
 #pragma once
 
 #include <map>
@@ -19,12 +19,16 @@ std::optional<base::WallTime> evictionTimeOf(const kubeapi::Pod& pod);
 // A summary of the watches that is cheaper than a snapshot. It shows whether startFirst has work.
 struct DrainSummary {
   bool has_released = false;
-  // A pod has a pause or a deletion cost that the scheduler has to remove later.
+  // A pod has an annotation that the scheduler has to remove later.
   bool has_annotated = false;
   // The value says whether the node has a removal taint.
   std::map<base::Symbol, bool> cordoned_nodes = {};
   std::size_t other_nodes = 0;
   std::map<base::Symbol, base::WallTime> last_evictions = {};  // The key is the node.
+  std::map<base::Symbol, base::WallTime> last_attempts = {};   // The key is the node.
+  std::size_t attempted_pods = 0;
+  // The eviction webhook is on, and its self-test has not failed.
+  bool webhook_works = false;
 
   void add(const kubeapi::Pod& pod);
   void add(const kubeapi::Node& node);
@@ -37,10 +41,14 @@ class DrainSigns {
   // Adds an eviction that a former leader has recorded on a released pod.
   void restoreEviction(const base::Symbol& node, base::WallTime time);
 
-  // Returns whether the node has a removal taint, or has recently had an eviction.
+  // Returns whether the node has a removal taint, or has recently had an eviction or an attempt.
   [[nodiscard]] bool isDraining(const base::Symbol& node) const;
   [[nodiscard]] bool hadSignWithin(const base::Symbol& node, base::Duration time) const;
   [[nodiscard]] std::optional<base::WallTime> lastEviction(const base::Symbol& node) const;
+  // Returns whether the webhook would see an eviction of the pod, and has seen none recently.
+  [[nodiscard]] bool hasNoEvictor(const kubeapi::Pod& pod) const;
+  // Returns whether the webhook has worked for long enough to have seen every running drain.
+  [[nodiscard]] bool knowsAllDrains() const;
   // Counts from the moment at which this leader first saw the cordon.
   [[nodiscard]] base::Duration cordonAge(const base::Symbol& node) const;
   // Returns the time since the last step of an upgrade: a cordon, an eviction or a new node.
@@ -52,12 +60,14 @@ class DrainSigns {
     base::WallTime not_before;  // Earlier evictions had another cause.
     bool has_removal_taint = false;
     std::optional<base::WallTime> last_eviction = {};
+    std::optional<base::WallTime> last_attempt = {};
   };
 
   std::map<base::Symbol, Cordon> cordons_;
   std::size_t other_nodes_ = 0;
   base::WallTime now_{};
   base::WallTime last_activity_{};
+  std::optional<base::WallTime> webhook_since_;
 };
 
 }  // namespace stowage::rebalancing

@@ -6,6 +6,7 @@
 #include "conventions/pod_marks.h"
 #include "kubeapi/kept_annotations.h"
 #include "rebalancing/deletion_order.h"
+#include "rebalancing/eviction_holds.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::rebalancing {
@@ -41,6 +42,13 @@ bool hasTooManyPods(const MoveRules& rules, const kubeapi::Pod& pod) {
   };
   return set == nullptr ||
          std::ranges::count_if(rules.workloadOf(pod), is_sibling) > set->replicas.value_or(0);
+}
+
+const char* releaseReason(const kubeapi::Pod& pod, const DrainSigns& signs, base::WallTime now) {
+  if (isHeld(pod, now)) return "Its eviction is held during the drain of node ";
+  return signs.isDraining(pod.spec.node_name)
+             ? "Its budget blocks the drain of node "
+             : "Its budget would block a drain of the cordoned node ";
 }
 
 }  // namespace
@@ -100,9 +108,7 @@ bool PodReleaser::release(const MoveRules& rules, const kubeapi::PodPtr& pod,
   if (result.outcome == kDone) {
     context_.reporter.released(
         *pod, kForDrain,
-        (signs.isDraining(node) ? "Its budget blocks the drain of node "
-                                : "Its budget would block a drain of the cordoned node ") +
-            node.str() + spreadWarningFor(*pod));
+        releaseReason(*pod, signs, rules.snapshot().taken) + node.str() + spreadWarningFor(*pod));
   }
   return true;
 }
@@ -173,13 +179,17 @@ void PodReleaser::updateAnnotations(const MoveRules& rules, std::span<const Rele
   }
   for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
     if (pod->meta.annotations.empty() || !snapshot::isActive(*pod)) continue;
-    if (snapshot::hasSurgeDeletionCost(*pod)) {
+    const kubeapi::NodePtr node = rules.node(pod->spec.node_name);
+    const bool may_be_drained =
+        node != nullptr && isCordonedOrDraining(*node) && rules.config().start_first.enabled;
+    if (hasEvictionAnnotation(*pod) &&
+        (!may_be_drained || !currentAttempts(*pod, rules.snapshot().taken))) {
+      patch(*pod, attemptsPatch(*pod, std::nullopt));
+    } else if (snapshot::hasSurgeDeletionCost(*pod)) {
       if (!surge_pods.contains(pod->meta.uid) && !hasTooManyPods(rules, *pod))
         patch(*pod, snapshot::deletionCostPatch(*pod, false));
-    } else if (snapshot::noReleaseBefore(*pod)) {
-      const kubeapi::NodePtr node = rules.node(pod->spec.node_name);
-      if (node == nullptr || !isCordonedOrDraining(*node) || !rules.config().start_first.enabled)
-        patch(*pod, snapshot::allowReleasePatch(*pod));
+    } else if (snapshot::noReleaseBefore(*pod) && !may_be_drained) {
+      patch(*pod, snapshot::allowReleasePatch(*pod));
     }
   }
 }

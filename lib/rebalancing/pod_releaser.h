@@ -30,7 +30,7 @@ class PodReleaser {
   std::optional<Obstacle> giveBack(const MoveRules& rules, const ReleasedPod& released,
                                    const GiveBack& reason, base::Duration waited,
                                    std::optional<base::WallTime> no_release_before);
-  // Sets the deletion cost of surge pods, and removes costs and pauses that are no longer needed.
+  // Sets the deletion cost of surge pods, and removes the annotations that are no longer needed.
   void updateAnnotations(const MoveRules& rules, std::span<const ReleasedPod> released);
 
   // A release that the watch has not shown yet.

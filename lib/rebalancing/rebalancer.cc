@@ -210,6 +210,7 @@ void Rebalancer::countEmptyNodes(const MoveRules& rules) {
   });
   empty_nodes_.clear();
   for (const auto& node : rules.snapshot().objects.all<kubeapi::Node>()) {
+    if (staysForPoolMinimum(plan_, node->meta.name)) continue;
     if (history.emptied.contains(node->meta.name) || rules.awaitsRemoval(*node))
       empty_nodes_.push_back(node->meta.name);
   }

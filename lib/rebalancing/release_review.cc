@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "conventions/pod_marks.h"
 #include "rebalancing/deletion_order.h"
+#include "rebalancing/eviction_holds.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::rebalancing {
@@ -28,6 +29,10 @@ std::optional<GiveBack> whyDrainIsOver(const MoveRules& rules, const ReleasedPod
   const std::size_t wanted = workloads.desiredReplicas(released.workload).value_or(0);
   if (wanted == 0) return GiveBack{"its Deployment is scaled to zero"};
   if (workloads.isSuperseded(released.workload)) return GiveBack{"its Deployment has a rollout"};
+  if (isHeld(*released.pod, rules.snapshot().taken)) return std::nullopt;
+  if (const auto attempts = recordedAttempts(*released.pod);
+      attempts && attempts->holds > 0 && released.release.since < attempts->last + kMaxRetryGap)
+    return GiveBack{"nothing has tried to evict it for a minute"};
   const auto budgets = rules.disruption().evictions().budgetsOf(released.owned);
   if (budgets.empty()) return GiveBack{"no PodDisruptionBudget blocks its eviction"};
   if (std::cmp_greater(budgets.front()->desired_healthy, wanted))
@@ -69,6 +74,9 @@ BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
   }
   if (!rules.hasOptedIn(*pod)) return {pod, ReleaseRefusal{ReleaseCause::kNotOptedIn, kNotOptedIn}};
   if (auto refusal = rules.disruption().releases().whyNot(*pod)) return {pod, refusal, true};
+  if (signs.hasNoEvictor(*pod))
+    return {pod, ReleaseRefusal{ReleaseCause::kWaiting,
+                                "its new pod starts when a drain tries to evict it"}};
   if (auto refusal = whyNeedsDrain(rules, signs, *pod)) return {pod, refusal, true};
   if (auto reason = rules.workloads().whyStays(*pod))
     return {pod, ReleaseRefusal{releaseCauseOf(reason->cause), std::move(reason->why)}};

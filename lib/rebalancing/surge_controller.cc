@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "rebalancing/eviction_holds.h"
 #include "rebalancing/surge_capacity.h"
 
 namespace stowage::rebalancing {
@@ -56,6 +57,12 @@ bool SurgeController::servesDrain(const MoveRules& rules, const ReleasedPod& rel
          std::ranges::any_of(rules.workloads().podsOf(released.workload.key), is_draining);
 }
 
+bool SurgeController::hasNoEvictor(const MoveRules& rules, const ReleasedPod& released) const {
+  const auto has_none = [&](const kubeapi::PodPtr& pod) { return signs_.hasNoEvictor(*pod); };
+  return signs_.knowsAllDrains() && has_none(released.pod) &&
+         std::ranges::all_of(rules.workloads().podsOf(released.workload.key), has_none);
+}
+
 void SurgeController::track(const MoveRules& rules, std::vector<ReleasedPod>& all) {
   for (auto entry = pods_.begin(); entry != pods_.end();) {
     PodState& state = entry->second;
@@ -93,7 +100,7 @@ void SurgeController::findCompetitors(const MoveRules& rules, std::span<const Re
     const bool is_draining = !each.isForDrain() || servesDrain(rules, each);
     namespaces.insert(each.pod->meta.ns);
     (is_draining ? sets_of_drains : sets_of_cordons).insert(each.release.replica_set.uid);
-    if (each.isForDrain() && each.surge != nullptr)
+    if (each.isForDrain() && each.surge != nullptr && !isHeld(*each.pod, now_))
       (is_draining ? for_drains : for_cordons).push_back(each.surge);
   }
   shortages_.observe(rules, namespaces, sets_of_cordons, sets_of_drains);
@@ -111,6 +118,25 @@ void SurgeController::findCompetitors(const MoveRules& rules, std::span<const Re
 }
 
 // ---- starting turns ----
+
+// Without the webhook, the replacement of a held pod would already exist. So its surge pod neither
+// waits for a turn nor leaves capacity to other pods.
+void SurgeController::releaseHeld(const MoveRules& rules) {
+  SurgeCapacity capacity(rules, signs_);
+  for (const kubeapi::PodPtr& pod : heldPodsToRelease(rules)) {
+    if (releaser_.sent().contains(pod->meta.uid)) continue;
+    // The deadline is running, so a conflict is retried in the next step.
+    next_reconcile_ = {};
+    if (!releaser_.mayWrite()) return;
+    if (const std::string* message = releaser_.refusalOf(*pod)) {
+      recordNotReleased(pod, {ReleaseCause::kRefused, *message});
+    } else if (const auto refusal = capacity.whyWouldPreempt(pod)) {
+      recordNotReleased(pod, *refusal);
+    } else if (releaser_.release(rules, pod, signs_)) {
+      last_release_ = now_;
+    }
+  }
+}
 
 // The pods of a draining node go together, so that its drain can finish. Cordoned nodes get one pod
 // each, because a single eviction reveals a drain. The newest cordon is the likeliest one.
@@ -178,14 +204,15 @@ SurgeController::Queue SurgeController::releaseBlocking(const MoveRules& rules,
   int for_cordons = 0;
   std::set<std::string> surging;
   const auto count_release = [&](const kubeapi::Pod& pod) {
+    surging.insert(workloadKeyOf(pod));
+    if (isHeld(pod, now_)) return;
     ++starting;
     for_cordons += signs_.isDraining(pod.spec.node_name) ? 0 : 1;
-    surging.insert(workloadKeyOf(pod));
   };
   for (const auto& [uid, sent] : releaser_.sent()) count_release(*sent.pod);
   for (const ReleasedPod& each : all) {
     // A pod that cannot be given back must not keep its turn from other tenants.
-    if (!each.isForDrain() || isOverdue(each)) continue;
+    if (!each.isForDrain() || isOverdue(each) || isHeld(*each.pod, now_)) continue;
     starting += each.is_replaced ? 0 : 1;
     for_cordons += servesDrain(rules, each) ? 0 : 1;
   }
@@ -235,11 +262,15 @@ void SurgeController::report(BlockingPod& blocking) {
   const bool needs_owner = blocking.needs_owner || cause == ReleaseCause::kRefused ||
                            cause == ReleaseCause::kWouldPreempt ||
                            cause == ReleaseCause::kAutoscaler;
-  PodState& state = stateOf(blocking.pod);
-  if (!needs_owner || (state.reported == cause && now_ < state.reported_at + kEventRefresh)) return;
-  state.reported = cause;
+  if (needs_owner) recordNotReleased(blocking.pod, *blocking.refusal);
+}
+
+void SurgeController::recordNotReleased(const kubeapi::PodPtr& pod, const ReleaseRefusal& refusal) {
+  PodState& state = stateOf(pod);
+  if (state.reported == refusal.cause && now_ < state.reported_at + kEventRefresh) return;
+  state.reported = refusal.cause;
   state.reported_at = now_;
-  context_.reporter.notReleased(*blocking.pod, planning::causeName(cause), blocking.refusal->why);
+  context_.reporter.notReleased(*pod, planning::causeName(refusal.cause), refusal.why);
 }
 
 // ---- ending turns ----
@@ -255,6 +286,9 @@ std::optional<GiveBack> SurgeController::whyEnds(const MoveRules& rules,
   if (auto reason = whyGiveBack(rules, released)) return reason;
   if (!released.isForDrain())
     return GiveBack{"the rebalancer has given up its move; see the events of its node"};
+  if (isHeld(*released.pod, now_) && turn.age < rules.config().start_first.drain_timeout)
+    return std::nullopt;
+  if (hasNoEvictor(rules, released)) return GiveBack{"no drain is trying to evict it"};
   if (auto refusal = whyNeedsDrain(rules, signs_, *released.pod))
     return GiveBack{std::move(refusal->why)};
   if (released.surge != nullptr && in_the_way_.contains(released.surge->meta.uid))
@@ -270,7 +304,7 @@ std::optional<GiveBack> SurgeController::whyEnds(const MoveRules& rules,
   if (const auto* shortage = shortages_.recentIn(released.pod->meta.ns, turn.is_draining);
       shortage != nullptr && !frees_quota && !pods_.at(released.pod->meta.uid).has_yielded_enough)
     return GiveBack{shortage->controller + " lacks a pod, and may need the quota", kTurnOver};
-  if (queue.of_drains > 0 && !turn.is_draining && !turn.ready_for)
+  if (queue.of_drains > 0 && !turn.is_draining && !turn.ready_for && !isStartingAsExpected(turn))
     return GiveBack{"a node that is being drained takes priority", kTurnOver};
   return whyTurnEnds(turn, rules.config().start_first);
 }
@@ -295,7 +329,8 @@ Plan::Released SurgeController::review(const MoveRules& rules, const ReleasedPod
       .age = now_ - released.release.since,
       .ready_for = state.ready_since ? std::optional(now_ - *state.ready_since) : std::nullopt,
       .cordon_age = signs_.cordonAge(pod.spec.node_name),
-      .failed_starts = state.failed_starts};
+      .failed_starts = state.failed_starts,
+      .allowance = startAllowanceOf(rules.workloads(), released)};
   const std::optional<GiveBack> reason = whyEnds(rules, released, turn, queue);
   state.undo_since = reason ? std::optional(state.undo_since.value_or(now_)) : std::nullopt;
   if (!reason) return status;
@@ -335,6 +370,7 @@ void SurgeController::reconcile(const MoveRules& rules) {
   std::vector<BlockingPod> blocking = blockingPods(rules, signs_);
   findCompetitors(rules, all, blocking);
   releaser_.beginStep(rules);
+  releaseHeld(rules);
   Queue queue = releaseBlocking(rules, all, blocking);
   blocking_.clear();
   for (BlockingPod& each : blocking) report(each);

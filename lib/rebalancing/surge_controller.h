@@ -1,13 +1,14 @@
-// SurgeController releases the pods whose budgets block a drain, and gives back every released pod
-// that neither a drain nor a move needs. A released pod carries all that its undo requires, so any
-// leader can take over, in any mode.
+// SurgeController releases the pods that a budget or the eviction webhook protects during a drain.
+// It gives back every released pod that neither a drain nor a move needs. A released pod carries
+// all that its undo requires, so any leader can take over, in any mode.
 //
 //   blocking ── its turn ──► released ── a drain evicts it ──► gone
 //      ▲                        │
 //      └── pause ◄─ given back ─┘ at an uncordon, at the end of its turn, or for another pod
 //
-// Nodes with signs of a drain go first. A drain can also leave no sign, so nodes that are only
-// cordoned share a few short turns. Not thread safe. The context outlives it.
+// Held pods have a deadline, so they never wait for a turn. Without the webhook a drain can leave
+// no sign, so nodes that are only cordoned share a few short turns, after those with signs of a
+// drain. Not thread safe. The context outlives it.
 #pragma once
 
 #include <map>
@@ -68,10 +69,12 @@ class SurgeController {
 
   PodState& stateOf(const kubeapi::PodPtr& pod);
   [[nodiscard]] bool servesDrain(const MoveRules& rules, const ReleasedPod& released) const;
+  [[nodiscard]] bool hasNoEvictor(const MoveRules& rules, const ReleasedPod& released) const;
   void track(const MoveRules& rules, std::vector<ReleasedPod>& all);
   void findCompetitors(const MoveRules& rules, std::span<const ReleasedPod> all,
                        std::span<const BlockingPod> blocking);
 
+  void releaseHeld(const MoveRules& rules);
   void sortByTurn(std::vector<BlockingPod>& blocking);
   std::optional<planning::ReleaseRefusal> whyWaits(const MoveRules& rules,
                                                    const kubeapi::PodPtr& pod,
@@ -79,6 +82,7 @@ class SurgeController {
   Queue releaseBlocking(const MoveRules& rules, std::span<const ReleasedPod> all,
                         std::vector<BlockingPod>& blocking);
   void report(BlockingPod& blocking);
+  void recordNotReleased(const kubeapi::PodPtr& pod, const planning::ReleaseRefusal& refusal);
 
   [[nodiscard]] bool isOverdue(const ReleasedPod& released) const;
   [[nodiscard]] std::optional<GiveBack> whyEnds(const MoveRules& rules, const ReleasedPod& released,

@@ -14,14 +14,52 @@ namespace {
 constexpr base::Duration kFirstTurn = std::chrono::minutes(5);
 constexpr base::Duration kLaterTurn = std::chrono::minutes(1);
 constexpr base::Duration kMinPause = std::chrono::seconds(30);
+// Tenants choose their probes and deadlines, so these must not make other pods wait without limit.
+constexpr base::Duration kMaxContendedStart = std::chrono::minutes(30);
+// A startupProbe begins only after a node has been added and the image has been pulled.
+constexpr base::Duration kTimeBeforeProbes = std::chrono::minutes(2);
 
-// The time doubles after each failure, so that a slow application starts in the end.
+// Sidecars start one after another, and then all other containers start together.
+base::Duration startupProbeTime(const kubeapi::Pod& pod) {
+  std::int64_t seconds = 0;
+  for (const auto& each : pod.spec.containers)
+    seconds = std::max<std::int64_t>(seconds, each.startup_seconds);
+  for (const auto& each : pod.spec.init_containers) seconds += each.startup_seconds;
+  if (seconds == 0) return {};
+  return std::min<std::chrono::seconds>(std::chrono::seconds(seconds), std::chrono::hours(24)) +
+         kTimeBeforeProbes;
+}
+
+// Returns zero if it is unknown. A very long time means that the pod has been unready in between.
+base::Duration observedStartTime(const kubeapi::Pod& pod) {
+  const kubeapi::Condition* ready = kubeapi::findCondition(pod.status.conditions, "Ready");
+  if (ready == nullptr || !ready->last_transition_time || !pod.status.start_time) return {};
+  const base::Duration time = *ready->last_transition_time - *pod.status.start_time;
+  return time > kMaxContendedStart ? base::Duration() : std::max(time, base::Duration());
+}
+
+// The minimum doubles after each failure, so that an application that exceeds its allowance starts
+// in the end.
 base::Duration startTimeout(const Turn& turn) {
   const int minutes = !turn.is_contended ? 10 : (turn.is_draining ? 5 : 2);
-  return std::chrono::minutes(minutes << std::min(turn.failed_starts, 3));
+  const base::Duration minimum = std::chrono::minutes(minutes << std::min(turn.failed_starts, 3));
+  const base::Duration allowed =
+      std::max(turn.allowance.expected, turn.allowance.progress_deadline);
+  return std::max(minimum, turn.is_contended ? std::min(allowed, kMaxContendedStart) : allowed);
 }
 
 }  // namespace
+
+StartAllowance startAllowanceOf(const Workloads& workloads, const ReleasedPod& released) {
+  if (released.surge == nullptr || released.surge->status.restarts > 0) return {};
+  const kubeapi::WorkloadController* deployment = workloads.parentOf(released.workload);
+  return {std::max(startupProbeTime(*released.surge), 2 * observedStartTime(*released.pod)),
+          std::chrono::seconds(deployment == nullptr ? 0 : deployment->progress_deadline_seconds)};
+}
+
+bool isStartingAsExpected(const Turn& turn) {
+  return turn.age < std::min(turn.allowance.expected, kMaxContendedStart);
+}
 
 std::optional<GiveBack> whyTurnEnds(const Turn& turn, const config::StartFirstConfig& settings) {
   using enum GiveBack::Cause;

@@ -1,5 +1,5 @@
 // The timing of turns. A turn lasts from the release of a pod for a drain until the pod is evicted
-// or given back. docs/guides/start-first.md has the resulting table. Pure functions.
+// or given back. docs/reference/drains.md has the resulting table. Pure functions.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,15 @@
 
 namespace stowage::rebalancing {
 
-// All times are measured by the leader, so that no tenant can extend a turn.
+// How long a surge pod may take to become ready. Both times are zero if there is no surge pod, or
+// if it has crashed.
+struct StartAllowance {
+  base::Duration expected = {};  // By its startupProbes, or by the time that the old pod needed.
+  base::Duration progress_deadline = {};
+};
+StartAllowance startAllowanceOf(const Workloads& workloads, const ReleasedPod& released);
+
+// The leader measures all ages itself, so that editing an annotation extends no turn.
 struct Turn {
   bool is_draining = false;   // Otherwise the node is only cordoned.
   bool is_contended = false;  // Other pods wait for a turn.
@@ -18,8 +26,11 @@ struct Turn {
   std::optional<base::Duration> ready_for = {};  // Not set while the surge pod is starting.
   base::Duration cordon_age = {};
   int failed_starts = 0;  // The number of earlier turns in which no surge pod became ready.
+  StartAllowance allowance = {};
 };
 
+// Returns whether the surge pod is known to be slow, and has not yet exceeded its usual time.
+bool isStartingAsExpected(const Turn& turn);
 std::optional<GiveBack> whyTurnEnds(const Turn& turn, const config::StartFirstConfig& settings);
 // Returns how long the pod waits for its next turn.
 base::Duration pauseAfter(const Turn& turn, GiveBack::Cause cause,

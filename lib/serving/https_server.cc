@@ -126,9 +126,9 @@ class HttpsServer::Impl {
 };
 
 base::Status HttpsServer::Impl::start() {
-  auto tls = ServerTls::create(
-      {options_.tls_cert_file, options_.tls_key_file, options_.bind_address, options_.tls13_only},
-      clock_);
+  auto tls = ServerTls::create({options_.tls_cert_file, options_.tls_key_file,
+                                options_.bind_address, options_.tls13_only, options_.flags},
+                               clock_);
   if (!tls) return tls.error();
   auto listener = listenOn(options_.bind_address, options_.port, options_.flags);
   if (!listener) return listener.error();

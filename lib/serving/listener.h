@@ -13,6 +13,8 @@ namespace stowage::serving {
 struct ListenFlags {
   const char* address = "--bind-address";
   const char* port = "--secure-port";
+  const char* cert = "--tls-cert-file";
+  const char* key = "--tls-private-key-file";
 };
 
 // Listens on a numeric address; port 0 takes a free one. "0.0.0.0" and "::" are both every address

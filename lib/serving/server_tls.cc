@@ -143,9 +143,9 @@ bool ServerTls::refresh() {
 }
 
 base::Result<ServerTls::Pair> ServerTls::readFiles() const {
-  auto cert = readFile(options_.cert_file, "--tls-cert-file");
+  auto cert = readFile(options_.cert_file, options_.flags.cert);
   if (!cert) return base::fail(cert.error());
-  auto key = readFile(options_.key_file, "--tls-private-key-file");
+  auto key = readFile(options_.key_file, options_.flags.key);
   if (!key) return base::fail(key.error());
   return Pair{std::move(*cert), std::move(*key)};
 }
@@ -166,17 +166,16 @@ base::Status ServerTls::use(Pair pair) {
     return base::Status(base::Code::kInvalidArgument, what);
   };
   if (!loadChain(context.get(), pair.cert_pem, not_after)) {
-    return bad(fmt::format("--tls-cert-file {}: no usable PEM certificate", options_.cert_file));
+    return bad(
+        fmt::format("{} {}: no usable PEM certificate", options_.flags.cert, options_.cert_file));
   }
   if (!loadKey(context.get(), pair.key_pem)) {
-    return bad(
-        fmt::format("--tls-private-key-file {}: no usable PEM key without password that "
-                    "fits the certificate",
-                    options_.key_file));
+    return bad(fmt::format("{} {}: no usable PEM key without password that fits the certificate",
+                           options_.flags.key, options_.key_file));
   }
   if (SSL_CTX_check_private_key(context.get()) != 1) {
-    return bad(fmt::format("--tls-private-key-file {} does not fit --tls-cert-file {}",
-                           options_.key_file, options_.cert_file));
+    return bad(fmt::format("{} {} does not fit {} {}", options_.flags.key, options_.key_file,
+                           options_.flags.cert, options_.cert_file));
   }
   ERR_clear_error();
   const base::MutexLock lock(mutex_);

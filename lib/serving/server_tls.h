@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "base/status.h"
+#include "serving/listener.h"
 
 struct ssl_ctx_st;
 
@@ -19,6 +20,7 @@ struct TlsOptions {
   std::string key_file;      // PEM, not encrypted
   std::string bind_address;  // a name of the self-signed certificate, beside localhost
   bool tls13_only = false;
+  ListenFlags flags = {};
 };
 
 class ServerTls {

@@ -123,6 +123,16 @@ std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv)
   std::vector<std::string> gates;
   addVersionFlags(app, options, gates);
   program::addCommonFlags(app, options, "stowage-scheduler");
+  app.add_option("--eviction-webhook-port", options.eviction_webhook_port,
+                 "port of the webhook that holds the eviction of a Deployment's last ready pod "
+                 "until a new pod is ready; 0 turns it off. It needs startFirst in the "
+                 "configuration (docs/guides/start-first.md)")
+      ->check(program::wholeNumber(0, 65535))
+      ->capture_default_str();
+  app.add_option(
+         "--eviction-webhook-cert-dir", options.eviction_webhook_cert_dir,
+         "folder with the webhook's tls.crt and tls.key, which are read again when they change")
+      ->type_name("DIR");
   app.add_option("--tracing-endpoint", options.tracing_endpoint,
                  "OpenTelemetry collector for traces of scheduling attempts, with OTLP over HTTP, "
                  "such as http://collector:4318 (default: none)")
@@ -136,6 +146,13 @@ std::variant<Options, EarlyExit> parseOptions(int argc, const char* const* argv)
       ->check(program::trueOrFalse());
   if (auto early = program::parseCommandLine(app, options, "stowage-scheduler", argc, argv))
     return *early;
+  if (options.eviction_webhook_port != 0 && options.eviction_webhook_cert_dir.empty())
+    return program::wrongCommandLine("stowage-scheduler",
+                                     "--eviction-webhook-port needs --eviction-webhook-cert-dir, "
+                                     "because the API server verifies the certificate");
+  if (options.eviction_webhook_port != 0 && options.eviction_webhook_port == options.secure_port)
+    return program::wrongCommandLine("stowage-scheduler",
+                                     "--eviction-webhook-port must differ from --secure-port");
   options.feature_gates = *config::FeatureGates::parse(fmt::format("{}", fmt::join(gates, ",")));
   const base::Status allowed = options.feature_gates.check(options.emulated_minor);
   if (!allowed.ok())

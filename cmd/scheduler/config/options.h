@@ -23,6 +23,8 @@ struct Options : program::CommonOptions {
   base::Duration emulated_version_delay = std::chrono::minutes(5);
   bool verify_caches = false;
   bool resource_claims = true;
+  int eviction_webhook_port = 0;  // 0 turns the webhook off.
+  std::string eviction_webhook_cert_dir;
   std::string tracing_endpoint;  // empty: attempts are not traced
   std::uint32_t tracing_per_million = 1'000'000;
 };

@@ -13,6 +13,9 @@ namespace {
 
 using snapshot::ControllerKind;
 
+constexpr auto kDeploymentWatch = static_cast<std::size_t>(ControllerKind::kDeployment);
+constexpr auto kReplicaSetWatch = static_cast<std::size_t>(ControllerKind::kReplicaSet);
+
 // StatefulSets and Jobs show whether a surge pod uses quota that they need.
 bool isForReleases(ControllerKind kind) {
   return kind == ControllerKind::kDeployment || kind == ControllerKind::kReplicaSet ||
@@ -25,15 +28,27 @@ template <typename T>
 struct ControllerWatches::Watch {
   std::atomic<bool> refused{false};
   std::unique_ptr<k8sclient::Informer<T>> informer;
+
+  [[nodiscard]] base::Status status() const {
+    if (refused)
+      return {base::Code::kForbidden,
+              "the scheduler may not list and watch " + informer->resource()};
+    const base::Status synced = informer->synced();
+    return synced.ok() ? synced : synced.withPrefix(informer->resource());
+  }
 };
 
 ControllerWatches::ControllerWatches(k8sclient::ApiClient& api, base::Clock& clock,
                                      std::uint64_t seed)
     : api_(api), clock_(clock), next_seed_(seed) {}
 
-ControllerWatches::~ControllerWatches() { want({}); }
+ControllerWatches::~ControllerWatches() {
+  is_shared_ = false;
+  want({});
+}
 
 void ControllerWatches::want(Wanted wanted) {
+  wanted.for_releases |= is_shared_;
   wanted_ = wanted;
   const auto each_unwanted = [&](const auto& visit) {
     for (const snapshot::ControllerResource& each : snapshot::kControllerResources) {
@@ -71,8 +86,7 @@ bool ControllerWatches::read(WatchPtr<T>& watch, const k8sclient::ResourceType& 
     watch->informer->start();
   }
   if (watch->refused) return false;
-  if (const base::Status synced = watch->informer->synced(); !synced.ok())
-    waiting_ = synced.withPrefix(type.plural);
+  if (const base::Status synced = watch->status(); !synced.ok()) waiting_ = synced;
   for (auto& object : watch->informer->cache().list()) take(std::move(object));
   return true;
 }
@@ -116,6 +130,28 @@ base::Status ControllerWatches::addTo(snapshot::Snapshot& snapshot) {
   }
   if (wanted_.for_releases) addSelectors(snapshot);
   return waiting_;
+}
+
+ControllerWatches::SharedCaches ControllerWatches::share() {
+  is_shared_ = wanted_.for_releases = true;
+  // The first question starts the informers.
+  snapshot::Snapshot unused;
+  static_cast<void>(addTo(unused));
+  return {controllers_[kDeploymentWatch]->informer->cache(),
+          controllers_[kReplicaSetWatch]->informer->cache(),
+          services_->informer->cache(),
+          budgets_->informer->cache(),
+          policies_->informer->cache(),
+          autoscalers_->informer->cache()};
+}
+
+base::Status ControllerWatches::sharedStatus() const {
+  for (const base::Status& each :
+       {controllers_[kDeploymentWatch]->status(), controllers_[kReplicaSetWatch]->status(),
+        services_->status(), budgets_->status(), policies_->status()}) {
+    if (!each.ok()) return each;
+  }
+  return autoscalers_->refused ? base::Status() : autoscalers_->status();
 }
 
 }  // namespace stowage::scheduler_cmd

@@ -1,12 +1,14 @@
 // ControllerWatches: the informers of Deployments, Jobs and the other controllers of pods, and of
 // what selects a pod that may be released. They start with the first question, so only a leader
-// that needs them pays for them. Belongs to one thread. Ownership: api and clock outlive it.
+// that needs them pays for them, unless the eviction webhook shares them. Belongs to one thread.
+// Ownership: api and clock outlive it.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <memory>
 
+#include "k8sclient/cache/object_cache.h"
 #include "k8sclient/rest/api_client.h"
 #include "snapshot/snapshot.h"
 
@@ -30,6 +32,21 @@ class ControllerWatches {
   // Adds what the informers hold now. An error until each has its first list, or is refused.
   base::Status addTo(snapshot::Snapshot& snapshot);
 
+  struct SharedCaches {
+    k8sclient::ObjectCache<kubeapi::WorkloadController>& deployments;
+    k8sclient::ObjectCache<kubeapi::WorkloadController>& replica_sets;
+    k8sclient::ObjectCache<kubeapi::Service>& services;
+    k8sclient::ObjectCache<kubeapi::PodDisruptionBudget>& budgets;
+    k8sclient::ObjectCache<kubeapi::NetworkPolicy>& policies;
+    k8sclient::ObjectCache<kubeapi::HorizontalPodAutoscaler>& autoscalers;
+  };
+  // Starts the informers that startFirst needs, and keeps them whatever want() says. From then on,
+  // any thread may read their caches and call sharedStatus().
+  SharedCaches share();
+  // Fails with kUnavailable until the first lists have arrived, and with kForbidden if one is
+  // refused.
+  [[nodiscard]] base::Status sharedStatus() const;
+
  private:
   template <typename T>
   struct Watch;
@@ -45,6 +62,7 @@ class ControllerWatches {
   base::Clock& clock_;
   std::uint64_t next_seed_;
   Wanted wanted_;
+  bool is_shared_ = false;
   base::Status waiting_;  // of one question
   std::array<WatchPtr<kubeapi::WorkloadController>, snapshot::kControllerResources.size()>
       controllers_;

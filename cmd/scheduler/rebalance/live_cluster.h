@@ -46,7 +46,7 @@ class LiveCluster final : public rebalancing::Cluster {
                                           const std::string& message) override;
   base::Result<rebalancing::StoredHistory> loadHistory() override;
   base::Result<std::string> saveHistory(const rebalancing::StoredHistory& history) override;
-  void want(ControllerWatches::Wanted wanted) { controllers_.want(wanted); }
+  ControllerWatches& controllers() { return controllers_; }
 
  private:
   base::Result<rebalancing::StoredHistory> patchHistory(k8sclient::PatchType type,

@@ -26,6 +26,11 @@ void RebalanceThreads::configure(const config::SchedulerConfig& config) {
   reconfigured_.notify();
 }
 
+RebalanceThreads::ConfigPtr RebalanceThreads::currentConfig() const {
+  const base::MutexLock lock(mutex_);
+  return config_;
+}
+
 void RebalanceThreads::start() {
   const base::MutexLock lock(mutex_);
   if (shown_ != nullptr) return;
@@ -40,11 +45,7 @@ void RebalanceThreads::start() {
 void RebalanceThreads::repeat(Work work) {
   while (!stop_.stop_requested()) {
     const std::uint64_t seen = reconfigured_.notifications();
-    ConfigPtr config;
-    {
-      const base::MutexLock lock(mutex_);
-      config = config_;
-    }
+    const ConfigPtr config = currentConfig();
     base::Duration rest = std::chrono::minutes(1);
     try {
       rest = (this->*work)(config);
@@ -59,7 +60,7 @@ void RebalanceThreads::repeat(Work work) {
 base::Duration RebalanceThreads::rebalance(const ConfigPtr& config) {
   if (std::exchange(applied_, config) != config) rebalancer_.configure(*config);
   const base::SteadyTime began = access_.clock.now();
-  cluster_.want({!rebalancer_.isOff(), rebalancer_.reconcilesSurges()});
+  cluster_.controllers().want({!rebalancer_.isOff(), rebalancer_.reconcilesSurges()});
   const base::Duration rest = rebalancer_.step(stop_.get_token());
   const rebalancing::Rebalancer::Refusals refusals = rebalancer_.refusals();
   degraded_.resourceRefused(kControllers,

@@ -19,6 +19,8 @@ namespace stowage::scheduler_cmd {
 
 class RebalanceThreads {
  public:
+  using ConfigPtr = std::shared_ptr<const config::SchedulerConfig>;
+
   RebalanceThreads(ClusterAccess access, const config::SchedulerConfig& config,
                    DegradedFeatures& degraded, base::MetricSink& metrics);
   ~RebalanceThreads() { requestStop(); }
@@ -26,6 +28,9 @@ class RebalanceThreads {
   RebalanceThreads& operator=(const RebalanceThreads&) = delete;
 
   void configure(const config::SchedulerConfig& config);
+  [[nodiscard]] ConfigPtr currentConfig() const;
+  // Call this only before start().
+  ControllerWatches& controllers() { return cluster_.controllers(); }
   // When this instance begins to decide. Further calls do nothing.
   void start();
   // No eviction is sent afterwards. The destructor waits for the threads.
@@ -35,7 +40,6 @@ class RebalanceThreads {
   [[nodiscard]] serving::HttpReply page() const;
 
  private:
-  using ConfigPtr = std::shared_ptr<const config::SchedulerConfig>;
   using Work = base::Duration (RebalanceThreads::*)(const ConfigPtr&);
   void repeat(Work work);
   base::Duration rebalance(const ConfigPtr& config);

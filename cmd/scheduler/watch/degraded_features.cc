@@ -42,13 +42,18 @@ DegradedFeatures::DegradedFeatures(serving::HealthRegistry& health, SelfEvents& 
                                 "one pod moves at a time, and those of StatefulSets and Jobs stay"};
   by_resource_[kRebalancerHistory] = {
       "rebalancing-history",
-      "one pod moves at a time, and a new leader does not know about earlier moves"};
+      "one pod moves at a time, and a new leader does not know about earlier moves", "write",
+      "written"};
   by_resource_[kPodSelectors] = {"start-first", "no new pod starts first"};
+  by_resource_[kWebhookSelfTest] = {"eviction-webhook", "evictions do not wait for new pods", "use",
+                                    "used", "Testing"};
+  by_resource_[kWebhookServer] = {"eviction-webhook-server", "this replica holds no eviction",
+                                  "open", "opened", "Serving"};
   for (auto& [resource, feature] : by_resource_) {
-    feature.degraded = &metrics.gauge(
-        "stowage_feature_degraded",
-        "1 if a feature is off because the API server refuses a resource that it needs",
-        {{"feature", feature.name}});
+    feature.degraded = &metrics.gauge("stowage_feature_degraded",
+                                      "1 if a feature is off because the API server refuses a "
+                                      "resource that it needs, or cannot call the eviction webhook",
+                                      {{"feature", feature.name}});
     feature.degraded->set(0);
   }
 }
@@ -58,22 +63,29 @@ void DegradedFeatures::resourceRefused(const std::string& resource, const std::s
   if (found == by_resource_.end()) return;
   Feature& feature = found->second;
   const base::MutexLock lock(mutex_);
-  const bool was_off = std::exchange(feature.off, !why.empty());
-  feature.degraded->set(feature.off ? 1 : 0);
-  if (!feature.off) {
+  const bool was_off = !std::exchange(feature.problem, {}).empty();
+  feature.degraded->set(why.empty() ? 0 : 1);
+  if (why.empty()) {
     health_.clearDegraded(feature.name);
     if (was_off) {
-      events_.tell(k8sclient::EventType::kNormal, "FeatureRestored", "Watching",
-                   resource + (resource == kRebalancerHistory ? " can be written again"
-                                                              : " can be read again"));
+      events_.tell(k8sclient::EventType::kNormal, "FeatureRestored", feature.action,
+                   resource + " can be " + feature.participle + " again");
     }
     return;
   }
-  const std::string text = feature.lost + ", cannot " +
-                           (resource == kRebalancerHistory ? "write " : "read ") + resource + ": " +
-                           why;
-  health_.setDegraded(feature.name, text);
-  if (!was_off) events_.tell(k8sclient::EventType::kWarning, "FeatureDegraded", "Watching", text);
+  feature.problem = feature.lost + ", cannot " + feature.verb + " " + resource + ": " + why;
+  health_.setDegraded(feature.name, feature.problem);
+  if (!was_off)
+    events_.tell(k8sclient::EventType::kWarning, "FeatureDegraded", feature.action,
+                 feature.problem);
+}
+
+void DegradedFeatures::repeatEvent(const std::string& resource) {
+  const Feature& feature = by_resource_.at(resource);
+  const base::MutexLock lock(mutex_);
+  if (!feature.problem.empty())
+    events_.tell(k8sclient::EventType::kWarning, "FeatureDegraded", feature.action,
+                 feature.problem);
 }
 
 }  // namespace stowage::scheduler_cmd

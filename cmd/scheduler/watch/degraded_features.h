@@ -21,6 +21,9 @@ inline constexpr const char* kNodeMetrics = "nodes.metrics.k8s.io";
 inline constexpr const char* kControllers = "the controllers of pods";
 inline constexpr const char* kRebalancerHistory = "the rebalancer's history";
 inline constexpr const char* kPodSelectors = "the selectors of pods";
+// What only the eviction webhook needs.
+inline constexpr const char* kWebhookSelfTest = "the eviction webhook";
+inline constexpr const char* kWebhookServer = "the port of the eviction webhook";
 
 class DegradedFeatures {
  public:
@@ -29,13 +32,20 @@ class DegradedFeatures {
   // The API server refuses the resource with that plural name, for that reason; "": it allows it
   // again.
   void resourceRefused(const std::string& resource, const std::string& why);
+  // Records the event again if the resource is still refused, because events expire after an hour.
+  void repeatEvent(const std::string& resource);
 
  private:
   struct Feature {
     std::string name;
     std::string lost;  // what does not work
+    // What the scheduler does with the resource, in the two forms that messages need.
+    const char* verb = "read";
+    const char* participle = "read";
+    // Events with the same reason and action are merged, and keep only the first text.
+    const char* action = "Watching";
     base::Gauge* degraded = nullptr;
-    bool off = false;  // guarded by mutex_
+    std::string problem = {};  // It is empty while the feature works, and guarded by mutex_.
   };
 
   serving::HealthRegistry& health_;

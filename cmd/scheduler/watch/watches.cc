@@ -7,6 +7,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/check.h"
 #include "base/log.h"
 #include "cmd/scheduler/watch/failed_pods.h"
 #include "cmd/scheduler/watch/gang_watches.h"
@@ -276,6 +277,13 @@ rebalancing::DrainSummary Watches::drainSummary() const {
   const base::MutexLock evicted_lock(evicted_mutex_);
   for (const auto& [node, pod] : last_evicted_) summary.add(*pod);
   return summary;
+}
+
+k8sclient::AnyInformer& Watches::informerOf(const std::string& resource) {
+  const auto found = std::ranges::find_if(
+      resources_, [&](const auto& each) { return each->informer->resource() == resource; });
+  STOWAGE_CHECK(found != resources_.end(), "the resource is not watched");
+  return *(*found)->informer;
 }
 
 base::Status Watches::synced(const std::string& resource) const {

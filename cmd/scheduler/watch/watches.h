@@ -31,6 +31,10 @@
 #include "scheduling/loop.h"
 #include "snapshot/cluster_objects.h"
 
+namespace stowage::k8sclient {
+class AnyInformer;
+}
+
 namespace stowage::scheduler_cmd {
 
 class GangWatches;
@@ -61,6 +65,8 @@ class Watches {
   // What the informers hold now, by namespace and name. The scheduling thread may be behind it.
   [[nodiscard]] snapshot::ClusterObjects objects() const;
   [[nodiscard]] rebalancing::DrainSummary drainSummary() const;
+  // The resource must be one of resources().
+  [[nodiscard]] k8sclient::AnyInformer& informerOf(const std::string& resource);
 
  private:
   struct Resource;

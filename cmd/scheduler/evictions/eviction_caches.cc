@@ -1,0 +1,185 @@
+#include "cmd/scheduler/evictions/eviction_caches.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "k8sclient/informer/informer.h"
+#include "rebalancing/eviction_holds.h"
+#include "rebalancing/webhook_self_test.h"
+#include "snapshot/pod_moves.h"
+#include "snapshot/released_pods.h"
+
+namespace stowage::scheduler_cmd {
+namespace {
+
+using IndexKeys = std::vector<std::string>;
+
+// Each cache has one index of this name.
+constexpr const char* kEvictionIndex = "evictions";
+
+template <typename T>
+k8sclient::ObjectCache<T>& cacheOf(Watches& watches, const std::string& resource) {
+  return dynamic_cast<k8sclient::Informer<T>&>(watches.informerOf(resource)).cache();
+}
+
+IndexKeys keysByDeployment(const kubeapi::Pod& pod) {
+  if (const auto release = snapshot::releaseOf(pod))
+    return {rebalancing::workloadKeyOf(snapshot::givenBack(pod, *release))};
+  return planning::isOfDeployment(pod) ? IndexKeys{rebalancing::workloadKeyOf(pod)} : IndexKeys();
+}
+
+IndexKeys keysByOwner(const kubeapi::WorkloadController& set) {
+  IndexKeys keys;
+  for (const kubeapi::OwnerReference& owner : set.meta.owners) keys.push_back(owner.uid.str());
+  return keys;
+}
+
+std::string scaleTargetKey(const base::Symbol& ns, const base::Symbol& name) {
+  return ns.str() + "/" + name.str();
+}
+
+bool usesTemplateHash(const kubeapi::LabelSelector& selector) {
+  return std::ranges::any_of(selector.requirements, [](const auto& requirement) {
+    return requirement.key.view() == snapshot::kTemplateHash;
+  });
+}
+
+// Only the few selectors that use pod-template-hash can tell a released pod from its siblings.
+IndexKeys keysIfSelectsByHash(bool selects) {
+  return selects ? IndexKeys{snapshot::kTemplateHash} : IndexKeys();
+}
+
+template <typename T>
+void putIfFound(std::shared_ptr<const T> object, snapshot::Snapshot& snapshot) {
+  if (object != nullptr) snapshot.objects.put(std::move(object));
+}
+
+}  // namespace
+
+EvictionCaches::EvictionCaches(Watches& watches, ControllerWatches& controllers)
+    : watches_(watches),
+      controllers_(controllers),
+      shared_(controllers.share()),
+      pods_(cacheOf<kubeapi::Pod>(watches, "pods")),
+      nodes_(cacheOf<kubeapi::Node>(watches, "nodes")),
+      namespaces_(cacheOf<kubeapi::Namespace>(watches, "namespaces")),
+      claims_(cacheOf<kubeapi::PersistentVolumeClaim>(watches, "persistentvolumeclaims")),
+      volumes_(cacheOf<kubeapi::PersistentVolume>(watches, "persistentvolumes")) {
+  pods_.addIndex(kEvictionIndex, keysByDeployment);
+  shared_.replica_sets.addIndex(kEvictionIndex, keysByOwner);
+  shared_.budgets.addIndex(kEvictionIndex,
+                           [](const auto& budget) { return IndexKeys{budget.meta.ns.str()}; });
+  shared_.autoscalers.addIndex(kEvictionIndex, [](const auto& autoscaler) {
+    return IndexKeys{scaleTargetKey(autoscaler.meta.ns, autoscaler.target_name)};
+  });
+  shared_.services.addIndex(kEvictionIndex, [](const kubeapi::Service& service) {
+    return keysIfSelectsByHash(service.selector &&
+                               service.selector->find(snapshot::kTemplateHash) != nullptr);
+  });
+  shared_.policies.addIndex(kEvictionIndex, [](const kubeapi::NetworkPolicy& policy) {
+    return keysIfSelectsByHash(std::ranges::any_of(policy.in_own_namespace, usesTemplateHash) ||
+                               std::ranges::any_of(policy.in_any_namespace, usesTemplateHash));
+  });
+}
+
+base::Status EvictionCaches::status() const {
+  for (const char* resource : {"pods", "nodes", "namespaces"}) {
+    if (const base::Status synced = watches_.synced(resource); !synced.ok())
+      return synced.withPrefix(resource);
+  }
+  return controllers_.sharedStatus();
+}
+
+kubeapi::PodPtr EvictionCaches::podOnClosedNode(std::string_view ns, std::string_view name) const {
+  const kubeapi::PodPtr pod = pods_.get(ns, name);
+  const kubeapi::NodePtr node = pod == nullptr ? nullptr : nodes_.get(pod->spec.node_name.view());
+  return node != nullptr && rebalancing::isCordonedOrDraining(*node) ? pod : nullptr;
+}
+
+void EvictionCaches::addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& snapshot) const {
+  for (const kubeapi::PodPtr& sibling :
+       pods_.byIndex(kEvictionIndex, keysByDeployment(*pod).at(0))) {
+    const kubeapi::NodePtr node = nodes_.get(sibling->spec.node_name.view());
+    snapshot.objects.put(sibling);
+    putIfFound(node, snapshot);
+    // One such pod decides the answer, and a Deployment can have thousands.
+    if (rebalancing::keepsServing(*sibling, node.get()) &&
+        !snapshot::hasSurgeDeletionCost(*sibling))
+      break;
+  }
+  snapshot.objects.put(pod);
+  putIfFound(nodes_.get(pod->spec.node_name.view()), snapshot);
+}
+
+void EvictionCaches::addControllers(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const {
+  auto& sets = snapshot.controllers.of(snapshot::ControllerKind::kReplicaSet);
+  auto& deployments = snapshot.controllers.of(snapshot::ControllerKind::kDeployment);
+  sets.coverage = deployments.coverage = snapshot::Controllers::Coverage::kComplete;
+  const base::Symbol& ns = owned.meta.ns;
+  const auto set = shared_.replica_sets.get(ns.view(), snapshot::controllerOf(owned)->name.view());
+  if (set == nullptr) return;
+  const auto parent = std::ranges::find_if(set->meta.owners, &kubeapi::OwnerReference::controller);
+  if (parent == set->meta.owners.end()) return;
+  const auto deployment = shared_.deployments.get(ns.view(), parent->name.view());
+  if (deployment == nullptr) return;
+  deployments.objects.put(deployment);
+  for (const auto& each : shared_.replica_sets.byIndex(kEvictionIndex, parent->uid.str()))
+    sets.objects.put(each);
+
+  std::vector scale_targets = deployment->meta.owners;
+  scale_targets.push_back(*parent);
+  for (const kubeapi::OwnerReference& target : scale_targets) {
+    for (const auto& each :
+         shared_.autoscalers.byIndex(kEvictionIndex, scaleTargetKey(ns, target.name)))
+      snapshot.autoscalers.put(each);
+  }
+}
+
+void EvictionCaches::addSelectors(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const {
+  for (const auto& budget : shared_.budgets.byIndex(kEvictionIndex, owned.meta.ns.str())) {
+    if (budget->selector && (usesTemplateHash(*budget->selector) ||
+                             kubeapi::matches(budget->selector, owned.meta.labels)))
+      snapshot.objects.put(budget);
+  }
+  for (const auto& service : shared_.services.byIndex(kEvictionIndex, snapshot::kTemplateHash))
+    snapshot.objects.put(service);
+  for (const auto& policy : shared_.policies.byIndex(kEvictionIndex, snapshot::kTemplateHash))
+    snapshot.network_policies.put(policy);
+}
+
+void EvictionCaches::addVolumes(const kubeapi::Pod& pod, snapshot::Snapshot& snapshot) const {
+  for (const kubeapi::PodVolume& volume : pod.spec.volumes) {
+    const auto claim = claims_.get(pod.meta.ns.view(), volume.claim_name.view());
+    putIfFound(claim, snapshot);
+    if (claim != nullptr) putIfFound(volumes_.get(claim->volume_name.view()), snapshot);
+  }
+}
+
+snapshot::Snapshot EvictionCaches::snapshotFor(const kubeapi::PodPtr& pod) const {
+  snapshot::Snapshot snapshot;
+  const auto release = snapshot::releaseOf(*pod);
+  const kubeapi::Pod owned = release ? snapshot::givenBack(*pod, *release) : *pod;
+  if (!planning::isOfDeployment(owned)) return snapshot;
+  putIfFound(namespaces_.get(pod->meta.ns.view()), snapshot);
+  // A ReplicaSet creates a pod before it updates its status. Reading the status first avoids
+  // mistaking a new pod for a refused one.
+  addControllers(owned, snapshot);
+  addPods(pod, snapshot);
+  addSelectors(owned, snapshot);
+  addVolumes(owned, snapshot);
+  return snapshot;
+}
+
+std::vector<std::string> EvictionCaches::protectedNamespaces() const {
+  std::vector<std::string> names;
+  for (const kubeapi::NamespacePtr& ns : namespaces_.list()) {
+    const base::Symbol* label = ns->meta.labels.find("stowage.dev/rebalance");
+    if (label != nullptr && label->view() == "true" && !ns->meta.deletion_time &&
+        ns->meta.name.view() != rebalancing::kNamespaceWithoutWebhook)
+      names.push_back(ns->meta.name.str());
+  }
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace stowage::scheduler_cmd

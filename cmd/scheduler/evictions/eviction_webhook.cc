@@ -1,0 +1,112 @@
+#include "cmd/scheduler/evictions/eviction_webhook.h"
+
+#include <utility>
+
+#include "base/log.h"
+#include "cmd/scheduler/evictions/self_test.h"
+
+namespace stowage::scheduler_cmd {
+namespace {
+
+// kubectl stowage check reads the event of a failed self-test.
+constexpr base::Duration kSelfTestEventRefresh = std::chrono::minutes(30);
+
+base::MetricFamily webhookCertificateFamily() {
+  return {base::MetricType::kGauge,
+          "stowage_eviction_webhook_certificate_not_after_seconds",
+          "Expiry of the eviction webhook's certificate, in seconds since 1970.",
+          {},
+          {}};
+}
+
+serving::ServingOptions webhookServingOptions(const Options& options) {
+  serving::ServingOptions serving;
+  serving.bind_address = options.bind_address;
+  serving.port = static_cast<std::uint16_t>(options.eviction_webhook_port);
+  serving.tls_cert_file = options.eviction_webhook_cert_dir + "/tls.crt";
+  serving.tls_key_file = options.eviction_webhook_cert_dir + "/tls.key";
+  serving.tls13_only = options.tls_min_version == "VersionTLS13";
+  serving.flags.port = "--eviction-webhook-port";
+  serving.flags.cert = serving.flags.key = "--eviction-webhook-cert-dir";
+  serving.limits.puts = false;
+  // A review has about one KiB, plus the groups of its user.
+  serving.limits.post_bytes = std::size_t{256} * 1024;
+  // A drain evicts all pods of a node at once, and a dropped request is an allowed eviction.
+  serving.limits.waiting_requests = serving.limits.open_connections;
+  serving.limits.request_time = serving.limits.answer_time = std::chrono::seconds(5);
+  return serving;
+}
+
+}  // namespace
+
+void EvictionWebhook::announceMetrics(base::MetricSink& metrics) {
+  const EvictionMetrics registered(metrics);
+  metrics.announce(webhookCertificateFamily());
+}
+
+// The metrics stowage_serving_* describe the scheduler's other port, so this server reports none.
+EvictionWebhook::EvictionWebhook(const Options& options, Dependencies dependencies)
+    : deps_(std::move(dependencies)),
+      caches_(deps_.watches, deps_.controllers),
+      recorder_(deps_.api, deps_.clock,
+                [this](const kubeapi::Pod& pod) {
+                  return caches_.podOnClosedNode(pod.meta.ns.view(), pod.meta.name.view()) !=
+                         nullptr;
+                }),
+      handler_(caches_, recorder_, deps_.clock, deps_.events, deps_.metrics),
+      server_(webhookServingOptions(options), deps_.health, deps_.reviewer, deps_.clock,
+              base::nullMetricSink()) {
+  server_.handleOpenPost("/evictions", [this](const serving::HttpCall& call) {
+    return handler_.answer(call.body, *deps_.config());
+  });
+  // A replica without its caches would allow every eviction, so the Service must wait for them. A
+  // missing permission affects all replicas alike, and the self-test reports it.
+  deps_.health.add("eviction-webhook-sync", serving::HealthGroup::kReadyz, [this] {
+    const base::Status status = caches_.status();
+    return status.code() == base::Code::kForbidden ? base::Status() : status;
+  });
+  deps_.works = true;
+  keepServing();
+  recording_ = std::jthread([this](const std::stop_token& stop) { recorder_.run(stop); });
+  supervising_ = std::jthread([this](const std::stop_token& stop) { supervise(stop); });
+}
+
+void EvictionWebhook::stop() {
+  supervising_ = {};
+  server_.stop();
+  recording_ = {};
+}
+
+// cert-manager may issue the certificate only after the scheduler has started.
+void EvictionWebhook::keepServing() {
+  if (server_.port() == 0) {
+    const base::Status started = server_.start();
+    deps_.degraded.resourceRefused(kWebhookServer, started.message());
+    if (!started.ok()) return;
+    base::log().info("the eviction webhook is listening", {{"port", server_.port()}});
+  }
+  const base::MetricFamily family = webhookCertificateFamily();
+  deps_.metrics.gauge(family.name, family.help, {})
+      .set(std::chrono::duration<double>(server_.certificateExpiry().time_since_epoch()).count());
+}
+
+void EvictionWebhook::supervise(const std::stop_token& stop) {
+  WebhookSelfTest self_test(deps_.api);
+  base::SteadyTime next_test{};
+  base::SteadyTime next_event{};
+  while (deps_.clock.sleepFor(std::chrono::seconds(1), stop)) {
+    keepServing();
+    if (!deps_.leads || deps_.clock.now() < next_test) continue;
+    std::vector<std::string> namespaces;
+    if (deps_.config()->start_first.enabled) namespaces = caches_.protectedNamespaces();
+    const base::Duration pause = self_test.run(namespaces, stop);
+    next_test = deps_.clock.now() + pause;
+    deps_.works = self_test.problem().empty();
+    deps_.degraded.resourceRefused(kWebhookSelfTest, self_test.problem());
+    if (deps_.clock.now() < next_event) continue;
+    deps_.degraded.repeatEvent(kWebhookSelfTest);
+    next_event = deps_.clock.now() + kSelfTestEventRefresh;
+  }
+}
+
+}  // namespace stowage::scheduler_cmd

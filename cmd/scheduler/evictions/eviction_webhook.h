@@ -1,0 +1,61 @@
+// EvictionWebhook runs the validating webhook on pods/eviction: its HTTPS server and its recorder
+// on every replica, and its self-test on the leader. None of their failures stops scheduling.
+// Thread safe. All that it refers to outlives it.
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <thread>
+
+#include "cmd/scheduler/config/options.h"
+#include "cmd/scheduler/evictions/eviction_handler.h"
+#include "cmd/scheduler/watch/degraded_features.h"
+#include "serving/https_server.h"
+
+namespace stowage::scheduler_cmd {
+
+class EvictionWebhook {
+ public:
+  struct Dependencies {
+    k8sclient::ApiClient& api;
+    base::Clock& clock;
+    base::MetricSink& metrics;
+    scheduling::EventSink& events;
+    Watches& watches;
+    ControllerWatches& controllers;
+    DegradedFeatures& degraded;
+    serving::HealthRegistry& health;
+    serving::AccessReviewer& reviewer;
+    std::function<std::shared_ptr<const config::SchedulerConfig>()> config;
+    const std::atomic<bool>& leads;
+    // The webhook keeps this true unless its self-test fails. It starts as true, so that a new
+    // leader starts no pod for a mere cordon.
+    std::atomic<bool>& works;
+  };
+
+  // Dashboards expect the metrics even if the webhook is off.
+  static void announceMetrics(base::MetricSink& metrics);
+
+  // Starts the threads.
+  EvictionWebhook(const Options& options, Dependencies dependencies);
+  ~EvictionWebhook() { stop(); }
+  EvictionWebhook(const EvictionWebhook&) = delete;
+  EvictionWebhook& operator=(const EvictionWebhook&) = delete;
+
+  void stop();
+
+ private:
+  void keepServing();
+  void supervise(const std::stop_token& stop);
+
+  const Dependencies deps_;
+  EvictionCaches caches_;
+  AttemptRecorder recorder_;
+  EvictionHandler handler_;
+  serving::HttpsServer server_;
+  std::jthread recording_;
+  std::jthread supervising_;
+};
+
+}  // namespace stowage::scheduler_cmd

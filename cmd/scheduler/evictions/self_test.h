@@ -1,0 +1,33 @@
+// The API server silently ignores a webhook that it cannot reach. WebhookSelfTest notices that by
+// sending dry-run evictions (rebalancing/webhook_self_test.h). Not thread safe. The client outlives
+// it.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <stop_token>
+#include <string>
+
+#include "k8sclient/rest/api_client.h"
+
+namespace stowage::scheduler_cmd {
+
+class WebhookSelfTest {
+ public:
+  explicit WebhookSelfTest(k8sclient::ApiClient& api) : api_(api) {}
+
+  // Tests one of the namespaces, and returns the time until the next test. The namespaces are
+  // tested in rotation, because a cloud or an administrator may have narrowed the webhook's
+  // selector.
+  base::Duration run(std::span<const std::string> namespaces, const std::stop_token& stop);
+  // Returns "" unless several tests in a row have failed.
+  [[nodiscard]] const std::string& problem() const { return problem_; }
+
+ private:
+  k8sclient::ApiClient& api_;
+  std::size_t passed_ = 0;
+  int failures_in_a_row_ = 0;
+  std::string problem_;
+};
+
+}  // namespace stowage::scheduler_cmd

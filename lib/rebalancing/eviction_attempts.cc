@@ -1,0 +1,97 @@
+#include "rebalancing/eviction_attempts.h"
+
+#include <algorithm>
+
+#include "base/parse_number.h"
+#include "base/text.h"
+#include "kubeapi/json_out.h"
+#include "kubeapi/json_scan.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+// The clock of the other replica may be ahead by this much.
+constexpr base::Duration kMaxReplicaSkew = std::chrono::minutes(1);
+
+const base::Symbol* evictionAnnotationOf(const kubeapi::Pod& pod) {
+  static const base::Symbol key(kEvictionAnnotation);
+  return pod.meta.annotations.find(key);
+}
+
+std::string attemptsJson(const kubeapi::Pod& pod, const EvictionAttempts& attempts) {
+  std::string text;
+  kubeapi::JsonOut out(text);
+  out.element([&] {
+    out.text("uid", pod.meta.uid.view());
+    out.text("lastAttempt", base::formatTime(attempts.last));
+    if (attempts.holds == 0) return;
+    out.text("heldSince", base::formatTime(attempts.held_since));
+    out.number("holds", attempts.holds);
+  });
+  return text;
+}
+
+}  // namespace
+
+bool hasEvictionAnnotation(const kubeapi::Pod& pod) { return evictionAnnotationOf(pod) != nullptr; }
+
+std::optional<EvictionAttempts> recordedAttempts(const kubeapi::Pod& pod) {
+  const base::Symbol* text = evictionAnnotationOf(pod);
+  if (text == nullptr) return std::nullopt;
+  EvictionAttempts attempts;
+  bool is_own = false;
+  for (kubeapi::JsonScan scan(text->view()); scan.next();) {
+    const std::string_view name = scan.key();
+    const std::string value = kubeapi::decodeJsonString(scan.value()).value_or("");
+    if (name == "uid") is_own = value == pod.meta.uid.view();
+    if (name == "lastAttempt") attempts.last = base::parseTime(value).value_or(base::WallTime());
+    if (name == "heldSince")
+      attempts.held_since = base::parseTime(value).value_or(base::WallTime());
+    if (name == "holds") attempts.holds = base::parseNumber<int>(scan.value()).value_or(0);
+  }
+  if (!is_own || attempts.last <= base::WallTime()) return std::nullopt;
+  attempts.holds = std::clamp(attempts.holds, 0, kMaxHolds);
+  attempts.held_since = std::clamp(attempts.held_since, base::WallTime(), attempts.last);
+  return attempts;
+}
+
+std::optional<EvictionAttempts> currentAttempts(const kubeapi::Pod& pod, base::WallTime now) {
+  const auto attempts = recordedAttempts(pod);
+  if (!attempts || attempts->last > now + kMaxReplicaSkew ||
+      attempts->last <= now - kAttemptLifetime)
+    return std::nullopt;
+  return attempts;
+}
+
+EvictionAttempts mergeAttempts(const EvictionAttempts& a, const EvictionAttempts& b) {
+  EvictionAttempts merged = a.holds > b.holds ? a : b;
+  if (a.holds == b.holds) merged.held_since = std::min(a.held_since, b.held_since);
+  merged.last = std::max(a.last, b.last);
+  return merged;
+}
+
+bool needsRecording(const kubeapi::Pod& pod, const EvictionAttempts& attempts) {
+  const auto stored = currentAttempts(pod, attempts.last);
+  return !stored || stored->holds < attempts.holds ||
+         attempts.last - stored->last >= kAttemptRefresh;
+}
+
+std::string attemptsPatch(const kubeapi::Pod& pod,
+                          const std::optional<EvictionAttempts>& attempts) {
+  std::string body;
+  kubeapi::JsonOut out(body);
+  out.element([&] {
+    out.present("metadata", [&] {
+      out.text("uid", pod.meta.uid.view());
+      // A removal must not erase the record of a new drain that the cache has not shown yet.
+      if (!attempts) out.text("resourceVersion", pod.meta.resource_version);
+      out.present("annotations", [&] {
+        attempts ? out.text(kEvictionAnnotation, attemptsJson(pod, *attempts))
+                 : out.raw(kEvictionAnnotation, "null");
+      });
+    });
+  });
+  return body;
+}
+
+}  // namespace stowage::rebalancing

@@ -1,0 +1,48 @@
+// The eviction webhook records refused evictions in an annotation of the pod. That is how the
+// replica that answers tells the leader about a drain, and how a hold survives a restart.
+// docs/reference/drains.md has the format. Pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/clock.h"
+#include "kubeapi/pod.h"
+
+namespace stowage::rebalancing {
+
+inline constexpr const char* kEvictionAnnotation = "stowage.dev/eviction";
+// Retries of an eviction update the annotation at most this often.
+inline constexpr base::Duration kAttemptRefresh = std::chrono::seconds(10);
+// An evictor that has not retried for a minute has given up.
+inline constexpr base::Duration kMaxRetryGap = std::chrono::minutes(1) + kAttemptRefresh;
+// A drain that was aborted and is started again gets a second hold. There is no third one, so that
+// an evictor that rarely retries still succeeds, and forged requests start few surge pods.
+inline constexpr int kMaxHolds = 2;
+// The count of holds starts again after this time without an attempt.
+inline constexpr base::Duration kAttemptLifetime = std::chrono::hours(1);
+
+struct EvictionAttempts {
+  base::WallTime last{};
+  int holds = 0;                // It stays 0 while only a budget refuses the evictions.
+  base::WallTime held_since{};  // The start of the latest hold.
+
+  [[nodiscard]] bool areOngoing(base::WallTime now) const { return now - last < kMaxRetryGap; }
+  friend bool operator==(const EvictionAttempts&, const EvictionAttempts&) = default;
+};
+
+bool hasEvictionAnnotation(const kubeapi::Pod& pod);
+// Returns nullopt if the annotation is missing, malformed, or copied from another pod.
+std::optional<EvictionAttempts> recordedAttempts(const kubeapi::Pod& pod);
+// Also returns nullopt if the attempts have expired, or lie in the future.
+std::optional<EvictionAttempts> currentAttempts(const kubeapi::Pod& pod, base::WallTime now);
+
+// Combines two records of one pod. The earlier start of a hold wins, so nothing extends a hold.
+EvictionAttempts mergeAttempts(const EvictionAttempts& a, const EvictionAttempts& b);
+// Returns whether the pod's annotation is too far behind `attempts`.
+bool needsRecording(const kubeapi::Pod& pod, const EvictionAttempts& attempts);
+
+// Returns a merge patch that sets the annotation, or removes it.
+std::string attemptsPatch(const kubeapi::Pod& pod, const std::optional<EvictionAttempts>& attempts);
+
+}  // namespace stowage::rebalancing

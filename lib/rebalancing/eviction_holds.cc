@@ -1,0 +1,206 @@
+#include "rebalancing/eviction_holds.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "base/text.h"
+#include "conventions/node_labels.h"
+#include "conventions/spot_notice.h"
+#include "rebalancing/release_review.h"
+#include "snapshot/pod_moves.h"
+
+namespace stowage::rebalancing {
+namespace {
+
+// The leader has this long to release a held pod, which is enough for a new leader to take over.
+constexpr base::Duration kMaxWaitForRelease = std::chrono::seconds(30);
+// If a ReplicaSet has created no pod by then, a quota or an admission webhook refuses the pod.
+constexpr base::Duration kMaxWaitForCreation = std::chrono::seconds(10);
+// An unready pod that is older than the default progress deadline is stuck rather than starting.
+constexpr base::Duration kMaxStartingAge = std::chrono::minutes(10);
+// This covers the delay before the drain of a spot node, and the evictor's last retry.
+constexpr base::Duration kSpotMargin = std::chrono::seconds(20);
+
+bool isServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
+  return node != nullptr && conventions::isReady(*node) && snapshot::isActive(pod) &&
+         snapshot::countsAsReady(pod);
+}
+
+bool isStarting(const kubeapi::Pod& pod, base::WallTime now) {
+  return !snapshot::countsAsReady(pod) && pod.meta.creation_time > now - kMaxStartingAge;
+}
+
+std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const WorkloadRef& workload) {
+  const Workloads& workloads = rules.workloads();
+  const auto owned = workloads.podsOf(workload.key);
+  std::vector<kubeapi::PodPtr> pods(owned.begin(), owned.end());
+  // After an undo, the ReplicaSet is about to delete the surge pod.
+  if (owned.size() > workloads.desiredReplicas(workload))
+    std::erase_if(pods, [](const auto& pod) { return snapshot::hasSurgeDeletionCost(*pod); });
+  for (auto [each, end] = workloads.released().equal_range(workload.key); each != end; ++each)
+    pods.push_back(each->second);
+  std::erase_if(pods, [&](const kubeapi::PodPtr& pod) {
+    return !isServing(*pod, rules.node(pod->spec.node_name).get());
+  });
+  return pods;
+}
+
+// If all serving pods are on closed nodes, they can be evicted at the same moment and through
+// different replicas of the webhook. The UID makes every replica choose the same pod to stay.
+bool isLastServingPod(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                      const WorkloadRef& workload) {
+  const std::vector<kubeapi::PodPtr> serving = servingPodsOf(rules, workload);
+  const auto stays = [&](const kubeapi::PodPtr& each) {
+    return keepsServing(*each, rules.node(each->spec.node_name).get());
+  };
+  if (serving.empty() || std::ranges::any_of(serving, stays)) return false;
+  const base::WallTime now = rules.snapshot().taken;
+  const auto rank = [&](const kubeapi::PodPtr& each) {
+    const auto released = releasedPod(rules.workloads(), each);
+    const bool cannot_be_held = holdDeadline(rules, *each, now) <= now;
+    return std::tuple(released && released->is_replaced, cannot_be_held, each->meta.uid.view());
+  };
+  return std::ranges::min(serving, {}, rank)->meta.uid == pod->meta.uid;
+}
+
+// A starting pod counts even while it terminates, because its ReplicaSet then creates another one.
+bool hasReplacementUnderWay(const MoveRules& rules, const WorkloadRef& workload) {
+  return std::ranges::any_of(rules.snapshot().objects.all<kubeapi::Pod>(), [&](const auto& pod) {
+    return !kubeapi::isTerminal(*pod) && isStarting(*pod, rules.snapshot().taken) &&
+           workloadKeyOf(*pod) == workload.key;
+  });
+}
+
+// In a large drain, the ReplicaSet controller can be many seconds behind. Until it has tried to
+// create the surge pod, the status of the ReplicaSet still counts the released pod.
+bool isSurgePodRefused(const MoveRules& rules, const ReleasedPod& released) {
+  const snapshot::Snapshot& snapshot = rules.snapshot();
+  if (released.surge != nullptr || released.release.since > snapshot.taken - kMaxWaitForCreation)
+    return false;
+  const auto set = snapshot.controllers.of(snapshot::ControllerKind::kReplicaSet)
+                       .objects.find(released.pod->meta.ns, released.release.replica_set.name);
+  return set == nullptr || set->ready_replicas.value_or(0) < set->replicas;
+}
+
+// Returns "" if the pod can be held. `owned` is the pod as it was before any release.
+std::string whyUnprotected(const MoveRules& rules, const kubeapi::Pod& owned,
+                           const WorkloadRef& workload, base::WallTime since) {
+  if (auto refusal = rules.disruption().releases().whyNot(owned)) return std::move(refusal->why);
+  if (holdDeadline(rules, owned, since) <= since)
+    return "its spot node could disappear before the pod has stopped";
+  if (rules.workloads().isSuperseded(workload) && !hasReplacementUnderWay(rules, workload))
+    return "its Deployment has a rollout in which no pod is starting";
+  return {};
+}
+
+// Returns "" while waiting can still help.
+std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                        const WorkloadRef& workload, base::WallTime since) {
+  const base::WallTime now = rules.snapshot().taken;
+  if (const base::WallTime deadline = holdDeadline(rules, *pod, since); now >= deadline)
+    return "no new pod was ready by the deadline, " + base::formatTime(deadline);
+  if (hasReplacementUnderWay(rules, workload)) return {};
+  if (const auto released = releasedPod(rules.workloads(), pod))
+    return isSurgePodRefused(rules, *released)
+               ? "no new pod was created, perhaps because of a quota"
+               : "";
+  return now >= since + kMaxWaitForRelease ? "the scheduler has not started a new pod" : "";
+}
+
+bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
+  if (!rules.hasOptedIn(*pod) || rules.disruption().releases().whyNot(*pod)) return false;
+  const Workloads& workloads = rules.workloads();
+  const WorkloadRef workload = workloads.refOf(*pod);
+  const auto pods = workloads.podsOf(workload.key);
+  const auto is_starting = [&](const auto& each) {
+    return isStarting(*each, rules.snapshot().taken);
+  };
+  if (pods.size() != workloads.desiredReplicas(workload) ||
+      std::ranges::any_of(pods, is_starting) || workloads.released().contains(workload.key))
+    return false;
+  // Unlike a move, a hold cannot wait for a stuck replica or for minReadySeconds.
+  const auto reason = workloads.whyStays(*pod);
+  return (!reason || reason->cause == planning::Cause::kNotReady) &&
+         isLastServingPod(rules, pod, workload);
+}
+
+}  // namespace
+
+// A pod that is still held when its spot node disappears would lose its graceful stop.
+base::WallTime holdDeadline(const MoveRules& rules, const kubeapi::Pod& pod, base::WallTime since) {
+  const base::WallTime deadline = since + rules.config().start_first.hold_timeout;
+  const kubeapi::NodePtr node = rules.node(pod.spec.node_name);
+  const auto notice = conventions::spotNoticeOf(*node);
+  if (!notice) return deadline;
+  if (*notice < std::chrono::minutes(1)) return since;
+  // Karpenter deletes the Node at the notice, and evicts some of its pods only later.
+  const base::WallTime noticed = std::min(since, node->meta.deletion_time.value_or(since));
+  const std::chrono::seconds grace(
+      std::clamp<std::int64_t>(pod.spec.termination_grace_seconds, 0, notice->count()));
+  return std::min<base::WallTime>(deadline, noticed + *notice - grace - kSpotMargin);
+}
+
+bool keepsServing(const kubeapi::Pod& pod, const kubeapi::Node* node) {
+  return isServing(pod, node) && !isCordonedOrDraining(*node);
+}
+
+EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& pod,
+                               const std::optional<EvictionAttempts>& earlier) {
+  using enum EvictionVerdict::Result;
+  const kubeapi::NodePtr node = rules.node(pod->spec.node_name);
+  if (!rules.config().start_first.enabled || !rules.hasOptedIn(*pod) || !snapshot::isActive(*pod) ||
+      node == nullptr || !isCordonedOrDraining(*node))
+    return {};
+  const std::optional<ReleasedPod> released = releasedPod(rules.workloads(), pod);
+  const kubeapi::Pod& owned = released ? released->owned : *pod;
+  if (!planning::isOfDeployment(owned)) return {};
+  const WorkloadRef workload = rules.workloads().refOf(owned);
+  if (rules.workloads().desiredReplicas(workload).value_or(0) == 0) return {};
+
+  const base::WallTime now = rules.snapshot().taken;
+  EvictionAttempts attempts = earlier.value_or(EvictionAttempts());
+  const bool continues_hold =
+      attempts.holds == kMaxHolds || (attempts.holds > 0 && (released || attempts.areOngoing(now)));
+  attempts.last = now;
+  // A budget protects the pod without a deadline, so the leader only has to learn of the drain.
+  const bool is_blocked = !rules.disruption().evictions().dryRun(*pod).refusal.empty();
+  const auto allow = [&](EvictionVerdict::Result result, std::string why) -> EvictionVerdict {
+    if (is_blocked) return {kAllowed, {}, attempts};
+    return {result, std::move(why), earlier ? std::optional(attempts) : std::nullopt};
+  };
+  if ((is_blocked && !continues_hold) || !isLastServingPod(rules, pod, workload))
+    return allow(kAllowed, {});
+
+  const base::WallTime since = continues_hold ? attempts.held_since : now;
+  if (std::string why = whyUnprotected(rules, owned, workload, since); !why.empty())
+    return allow(kUnprotected, std::move(why));
+  if (std::string why = whyHoldEnds(rules, pod, workload, since); !why.empty())
+    return allow(kTimedOut, std::move(why));
+  return {
+      kHeld,
+      fmt::format("Stowage holds this eviction until a new pod of {} is ready, at most until {}",
+                  workload.key, base::formatTime(holdDeadline(rules, *pod, since))),
+      EvictionAttempts{now, attempts.holds + (continues_hold ? 0 : 1), since}};
+}
+
+bool isHeld(const kubeapi::Pod& pod, base::WallTime now) {
+  const auto attempts = currentAttempts(pod, now);
+  return attempts && attempts->holds > 0 && attempts->areOngoing(now);
+}
+
+std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
+  std::vector<kubeapi::PodPtr> found;
+  if (!rules.config().start_first.enabled) return found;
+  const base::WallTime now = rules.snapshot().taken;
+  for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
+    if (isHeld(*pod, now) && now < recordedAttempts(*pod)->held_since + kMaxWaitForRelease &&
+        needsRelease(rules, pod))
+      found.push_back(pod);
+  }
+  return found;
+}
+
+}  // namespace stowage::rebalancing
