@@ -1,7 +1,12 @@
 """Connects the chart's eviction webhook to schedulers on loopback, because the tests have no pod network."""
 
 import base64
+import contextlib
+import http.client
+import json
 import pathlib
+import ssl
+from typing import Any
 
 from .api import MERGE, Api
 from .commands import run, wait_for
@@ -43,6 +48,8 @@ class Webhook:
                 (self.certificates / name).symlink_to(f"..data/{name}")
         (self.certificates / "..new").symlink_to(version.name)
         (self.certificates / "..new").rename(self.certificates / "..data")
+        self.tls = ssl.create_default_context(cafile=version / "ca.crt")
+        self.tls.check_hostname = False
 
     def flags(self, port: int) -> list[str]:
         return [f"--eviction-webhook-port={port}", f"--eviction-webhook-cert-dir={self.certificates}"]
@@ -62,3 +69,27 @@ class Webhook:
 
     def await_working(self, namespace: str) -> None:
         wait_for("the eviction webhook answers", lambda: self.works(namespace), limit=120, interval=0.2)
+
+    def post(self, port: int, body: bytes, length: int | None = None) -> tuple[int, bytes]:
+        """Sends a request directly to a scheduler, on a new connection. `length` replaces the true Content-Length."""
+        with contextlib.closing(http.client.HTTPSConnection("127.0.0.1", port, context=self.tls, timeout=60)) as line:
+            headers = {"Content-Type": "application/json", "Content-Length": str(length or len(body))}
+            line.request("POST", "/evictions", body, headers)
+            answer = line.getresponse()
+            return answer.status, answer.read()
+
+    def review(self, port: int, namespace: str, pod: str) -> dict[str, Any]:
+        """Returns a scheduler's response to an eviction that the API server never sees."""
+        request = {
+            "uid": "direct",
+            "operation": "CREATE",
+            "resource": {"group": "", "version": "v1", "resource": "pods"},
+            "subResource": "eviction",
+            "namespace": namespace,
+            "name": pod,
+            "object": {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}},
+        }
+        review = {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "request": request}
+        status, answer = self.post(port, json.dumps(review).encode())
+        assert status == 200, (status, answer)
+        return json.loads(answer)["response"]

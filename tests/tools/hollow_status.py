@@ -5,6 +5,7 @@ restart, and it is unready for a moment. If its resources change, it gets them. 
 
   example.test/silent    of a node: it does not become Ready
   example.test/no-pull   of a node: it can pull no image, so its new pods stay pending until the annotation is removed
+  example.test/start-seconds of a pod: it stays pending on its node for this long
   example.test/exit-code of a pod: if it is deleted, it fails with this code before it goes
   example.test/restart   of a pod: it stays unready after a restart
   example.test/resize    of a pod: its resize stays pending for this reason, Deferred or Infeasible
@@ -106,7 +107,8 @@ def of_pod(pod: Json, node: Json) -> Change | None:
                 "podIP": address_of(pod),
                 "conditions": conditions("True", "Initialized", "ContainersReady", "Ready"),
                 "containerStatuses": [running(pod, container, 0, ready=True) for container in containers],
-            }
+            },
+            float(annotation(pod, "start-seconds") or 0),
         )
     if status["phase"] != "Running":
         return None

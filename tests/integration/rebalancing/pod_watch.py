@@ -55,6 +55,7 @@ class PodWatch:
         self.evicted = []
         self.moves = []  # an evicted pod, and the next pod of its workload that was bound
         self.unschedulable = set()  # UIDs
+        self.outages = set()  # workloads that have lost their last ready pod
         self.most_unavailable = 0  # pods of one workload at a time
         self.most_missing = 0  # pods of all workloads at a time
         self.most_below_start = 0  # ready pods of one workload, compared with count_from_now()
@@ -152,6 +153,8 @@ class PodWatch:
         if pod.unschedulable:
             self.unschedulable.add(pod.uid)
         self._ready[workload] += pod.ready - before.ready
+        if before.ready and not self._ready[workload]:
+            self.outages.add(workload)
         self._most_ready[workload] = max(self._most_ready[workload], self._ready[workload])
         self.most_unavailable = max(self.most_unavailable, self._most_ready[workload] - self._ready[workload])
         self.most_below_start = max(self.most_below_start, self._at_start[workload] - self._ready[workload])

@@ -1,0 +1,100 @@
+"""A LiveCluster with kube-scheduler, and with the chart's eviction webhook on two replicas of Stowage's scheduler."""
+
+import json
+import threading
+
+import objects
+from live_cluster import ACCOUNTS, SYSTEM, LiveCluster, chart, wait_for
+
+# isort: split
+from harness.load_balancer import LoadBalancer
+from harness.webhook import Webhook, free_port
+
+REPLICAS = ("first", "second")
+
+
+class WebhookCluster(LiveCluster):
+    """Several threads may use it, but only one may start and stop replicas."""
+
+    def __init__(self, build):
+        self._local, self._lock = threading.local(), threading.Lock()
+        self.service = LoadBalancer()
+        super().__init__(build, ("resourcequota",))
+
+    @property
+    def api(self):
+        if not hasattr(self._local, "api"):
+            self.api = self.connect()
+        return self._local.api
+
+    @api.setter
+    def api(self, connection):
+        self._local.api = connection
+
+    def connect(self):
+        # Each new connection rewrites the file with the client certificate.
+        with self._lock:
+            return self._plane.connect()
+
+    def close(self):
+        self.service.close()
+        super().close()
+
+    def start(self, config):
+        self.control("start-scheduler")
+        self.k("create", "priorityclass", "high", "--value=1000")
+        scheduler = {
+            "serviceAccount": {"name": ACCOUNTS["scheduler"]},
+            "nodeSelector": {objects.HOSTNAME: "control"},
+            "routing": {"enabled": True},
+            "evictionWebhook": {"enabled": True},
+            "config": {"startFirst": {"enabled": True}} | config,
+        }
+        values = {"scheduler": scheduler, "operator": {"enabled": False}, "crds": {"install": False}}
+        (self.folder / "values.json").write_text(json.dumps(values))
+        self.apply_chart()
+        self.webhook = Webhook(self.connect(), self.folder)
+        self.connect_webhook()
+        path = f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler"
+        self.write_config(self.api.must("GET", path)["data"]["scheduler.yaml"])
+        self.start_replicas()
+
+    def apply_chart(self):
+        values = self.folder / "values.json"
+        self.h("upgrade", "--install", "stowage", chart.CHART, "-n", SYSTEM, "--create-namespace", "-f", values)
+
+    def connect_webhook(self):
+        """The chart's timeout is too short for a machine that runs several control planes."""
+        self.webhook.point_at(self.service.port)
+        self.set_timeout(30)
+
+    def set_timeout(self, seconds):
+        patch = [{"op": "replace", "path": "/webhooks/0/timeoutSeconds", "value": seconds}]
+        self.api.must("PATCH", self.webhook.path, patch, "application/json-patch+json")
+
+    def await_webhook(self, namespace):
+        with self._lock:
+            self.webhook.await_working(namespace)
+
+    def start_replicas(self):
+        for name in REPLICAS:
+            if name not in self.processes:
+                port = free_port()
+                self.start_scheduler(name, *self.webhook.flags(port))
+                self.service.endpoints[name] = port
+
+    def end(self, name):
+        del self.service.endpoints[name]
+        super().end(name)
+
+    def leader(self):
+        return wait_for(
+            "a replica leads", lambda: [each for each in self.processes if self.page("/debug/rebalance", each)]
+        )[0]
+
+    def answers(self, result):
+        """Returns a count for each replica."""
+        return [self.metric(f'eviction_webhook_requests_total{{result="{result}"}}', name) for name in self.processes]
+
+    def is_degraded(self, feature, name):
+        return f'stowage_feature_degraded{{feature="{feature}"}} 1' in self.page("/metrics", name)

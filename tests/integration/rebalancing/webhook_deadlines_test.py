@@ -1,0 +1,110 @@
+#!/usr/bin/env python3
+"""Drains that wait for the eviction webhook's default deadlines. They take about two minutes together.
+
+tests/integration/rebalancing/webhook_deadlines_test.py BUILD [unittest's arguments]
+"""
+
+import objects
+from live_cluster import wait_for
+from node_pool import EVICTION, RELEASED, annotation, deadline_of
+from pod_watch import seconds
+from webhook_case import WebhookCase, main
+
+HOLD_TIMEOUT = 90
+
+
+class Deadlines(WebhookCase):
+    concurrent = True
+
+    def test_a_slow_pod_is_held_until_one_deadline_for_all_evictors(self):
+        pool, pod = self.single_replica(starts_pods=False)
+        deadline = deadline_of(pool.evict(pod))
+        surge = pool.await_surge_pod("web")
+        self.assertEqual(deadline - seconds(annotation(pool.read(pod), EVICTION)["heldSince"]), HOLD_TIMEOUT)
+        drains = [pool.start_drain(), pool.start_drain()]
+        drains[0].wait()
+        refusals = [line for line in pool.drain_log().splitlines() if "Stowage holds" in line]
+        self.assertEqual({deadline_of({"message": line}) for line in refusals}, {deadline})
+        self.assertIn("deadline", pool.await_event("NotHeld", "web"))
+        pool.let_pods_start(pool.new)
+        self.assertEqual(pool.finish(*drains), {"web"})
+        self.assertEqual([each.uid for each in pool.pods("web")], [surge.uid])
+
+    def test_a_surge_pod_that_needs_the_place_of_the_old_pod_gets_it_at_the_deadline(self):
+        pool = self.pool()
+        term = {"topologyKey": objects.ZONE, "labelSelector": {"matchLabels": {"app": "web"}}}
+        pool.deploy(
+            "web", pod={"affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}}
+        )
+        pool.prepare_drain()
+        self.assertEqual(pool.drain(), {"web"})
+        self.assertIn("deadline", pool.await_event("NotHeld", "web"))
+
+    def test_a_quota_ends_the_hold_before_the_deadline(self):
+        pool, _ = self.single_replica()
+        quota = {"metadata": {"name": "pods"}, "spec": {"hard": {"pods": str(pool.replicas.total())}}}
+        pool.api.must("POST", f"{pool.path}/resourcequotas", quota)
+        wait_for(
+            "the quota is full",
+            lambda: "exceeded quota" in str(pool.api("POST", f"{pool.path}/pods?dryRun=All", objects.pod("probe"))),
+        )
+        self.assertEqual(pool.drain(), {"web"})
+        self.assertIn("quota", pool.await_event("NotHeld", "web"))
+
+    def test_an_aborted_drain_evicts_nothing_and_a_later_one_is_held_again(self):
+        pool, pod = self.single_replica(starts_pods=False)
+        drain = pool.start_drain()
+        pool.await_surge_pod("web")
+        drain.kill()
+        pool.let_pods_start(pool.new)
+        pool.await_settled()
+        self.assertEqual(pool.pods("web"), [pod])
+        self.assertEqual(pool.drain(), set())
+
+    def test_a_blocking_budget_outlasts_the_deadline(self):
+        pool = self.pool()
+        pool.deploy("web")
+        pool.add_blocking_budget("web")
+        pool.prepare_drain(starts_pods=False)
+        (pod,) = pool.pods("web")
+        drain = pool.start_drain()
+        surge = pool.await_surge_pod("web")
+        deadline = seconds(annotation(pool.read(pod), RELEASED)["since"]) + HOLD_TIMEOUT
+        wait_for(
+            "an attempt after the deadline is refused",
+            lambda: seconds(annotation(pool.read(pod), EVICTION)["lastAttempt"]) > deadline,
+            limit=2 * HOLD_TIMEOUT,
+        )
+        pool.let_pods_start(pool.new)
+        self.assertEqual(pool.finish(drain), set())
+        self.assertEqual([each.uid for each in pool.pods("web")], [surge.uid])
+
+    def check_high_priority_in_full_pool(self, pool):
+        """A surge pod may not preempt. The new pod must do so after the eviction, as it would without the webhook."""
+        pool.deploy("web", cores=6, pod={"priorityClassName": "high"})
+        pool.prepare_drain()
+        pool.deploy("filler", cores=6)
+        pool.await_settled()
+        drain = pool.start_drain()
+        drain.wait()
+        wait_for("the pod runs on the new node", lambda: [pod.node for pod in pool.pods("web")] == [pool.new])
+        pool.add_node("spare")
+        self.assertEqual(pool.finish(drain), {"filler", "web"})
+        self.assertEqual([pod.workload for pod in pool.watch.evicted], ["web", "filler"])
+
+    def test_a_routed_pod_of_high_priority_preempts_after_its_hold(self):
+        self.check_high_priority_in_full_pool(self.pool(routed=True))
+
+    def test_a_pod_of_kube_scheduler_with_high_priority_preempts_after_its_hold(self):
+        self.check_high_priority_in_full_pool(self.pool())
+
+    def test_drains_that_evict_right_after_their_own_cordon(self):
+        """The other tests wait until the schedulers have seen the cordon."""
+        pool, _ = self.single_replica(closed_by={})
+        for number in range(12):
+            self.assertEqual(pool.finish(pool.start_drain(node=pool.pods("web")[0].node)), set(), number)
+            pool.add_node(f"next-{number}")
+
+
+if __name__ == "__main__":
+    main()
