@@ -87,12 +87,34 @@ configure() {
   mv "$dir/scheduler.new" "$dir/scheduler.yaml"
 }
 
-# Starts or restarts the scheduler.
+# start_stowage [FLAG...]: starts or restarts the scheduler.
 start_stowage() {
   if [[ -n $stowage_pid ]]; then stop_child "$stowage_pid" stowage-scheduler; fi
   "$bin" --kubeconfig "$identity" --config "$dir/scheduler.yaml" --secure-port "$port" --bind-address 127.0.0.1 \
-    --leader-elect-resource-namespace kube-system >>"$dir/stowage.log" 2>&1 &
+    --leader-elect-resource-namespace kube-system "$@" >>"$dir/stowage.log" 2>&1 &
   stowage_pid=$!
+}
+
+# Runs the webhook's self-test: the dry-run eviction of a pod that does not exist gets a warning.
+webhook_works() {
+  local pod=stowage-webhook-self-test answer
+  answer=$(k create --raw "/api/v1/namespaces/shop/pods/$pod/eviction?dryRun=All" -f - 2>&1 \
+    <<<'{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"'$pod'"}}') || true
+  echo "$answer"
+  [[ $answer == *"eviction webhook works"* ]]
+}
+
+# Restarts the scheduler with the eviction webhook, and registers the webhook with the API server.
+start_webhook() {
+  local webhook_port
+  webhook_port=$(source "$root/scripts/lib/processes.sh" && free_port)
+  openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=stowage-webhook \
+    -addext subjectAltName=IP:127.0.0.1 -keyout "$dir/tls.key" -out "$dir/tls.crt" 2>>"$dir/stowage.log"
+  configure 'startFirst: {enabled: true}'
+  start_stowage --eviction-webhook-port "$webhook_port" --eviction-webhook-cert-dir "$dir"
+  sed "s|@PORT@|$webhook_port|; s|@CERTIFICATE@|$(openssl base64 -A -in "$dir/tls.crt")|" "$root/demo/eviction-webhook.yaml" |
+    k create -f - >/dev/null
+  wait_for 120 "an answer of the eviction webhook" webhook_works
 }
 
 # Shows progress until `total` pods of namespace shop are bound.
@@ -202,16 +224,18 @@ k get pods -A -o json >"$dir/right.json"
 echo
 python3 "$root/demo/picture.py" "$dir/nodes.json" before "$dir/left.json" after "$dir/right.json"
 
-say "A single replica whose PodDisruptionBudget allows no eviction. With startFirst, kubectl drain finishes without an outage"
+say "A single replica without a PodDisruptionBudget. The eviction webhook makes kubectl drain wait for its new pod"
 k create -f "$root/demo/single-replica.yaml" >/dev/null
 wait_for 120 "a ready endpoint of Service shop/single" single_is_served
 drained=$(k get pods -n shop -l app=single -o 'jsonpath={.items[0].spec.nodeName}')
-configure 'startFirst: {enabled: true}'
+k cordon "$drained" >/dev/null
+start_webhook
 echo "  kubectl drain $drained --pod-selector app=single"
 k drain "$drained" --pod-selector app=single --timeout=120s >"$dir/drain.log" 2>&1 &
 draining=$!
 within 180 python3 "$root/demo/single_replica.py" "$dir/slices.json" "$kubectl" --kubeconfig "$dir/cp/admin.kubeconfig"
 wait "$draining"
+grep -m 1 -o 'Stowage holds.*' "$dir/drain.log" | sed 's/^/  kubectl drain retried after this answer: /'
 k uncordon "$drained" >/dev/null
 
 say "Now stowage-operator: a StatefulGroup of 2 shards of 3 replicas, placed by Stowage"

@@ -1,11 +1,11 @@
-# A single replica whose budget allows no eviction. Without startFirst, it would hang the drain of its node.
+# A single replica without a budget. Its pod needs three seconds to start, so an ordinary drain would cause an outage.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: single, namespace: shop}
 spec:
   selector: {matchLabels: {app: single}}
   template:
-    metadata: {labels: {app: single}}
+    metadata: {labels: {app: single}, annotations: {example.test/start-seconds: "3"}}
     spec:
       schedulerName: stowage-scheduler
       containers:
@@ -15,8 +15,3 @@ apiVersion: v1
 kind: Service
 metadata: {name: single, namespace: shop}
 spec: {selector: {app: single}, ports: [{port: 80}]}
----
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata: {name: single, namespace: shop}
-spec: {minAvailable: 1, selector: {matchLabels: {app: single}}}
