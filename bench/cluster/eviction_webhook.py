@@ -1,0 +1,149 @@
+#!/usr/bin/env python3
+"""Measures how long a client waits for the eviction webhook's answer while pods are being scheduled, on a real kube-apiserver.
+
+Each request has a new TLS connection, with the chart's certificate. The requests name the pods of one cordoned node:
+30 single replicas, which are held, and 30 pods that have ready siblings on other nodes, which are allowed.
+To save CPU time, no controller or kubelet runs, and only the pods of these 60 Deployments are made ready.
+
+Settings are environment variables:
+  NODES      nodes (default 1000)
+  PODS       pods, in Deployments of ten replicas (default 30000)
+  RATE       new pods per second during the measurement (default 50)
+  DURATION   seconds of the measurement (default 60)
+  SCHEDULER  the program (default build/release/cmd/scheduler/stowage-scheduler)
+"""
+
+import itertools
+import os
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from statistics import quantiles
+
+import measure
+from waiting import CONTROLPLANE, ROOT, WRITERS, Json, Scheduler, free_port, node, pod, tool, until
+
+# isort: split
+from harness import MERGE, Api, ControlPlane
+from harness.webhook import Webhook
+
+NODES = int(os.environ.get("NODES", "1000"))
+PODS = int(os.environ.get("PODS", "30000"))
+RATE = int(os.environ.get("RATE", "50"))
+DURATION = int(os.environ.get("DURATION", "60"))
+DRAINED_PODS, REPLICAS = 30, 10
+REQUEST_GAP = 0.02
+NAMESPACE, REQUESTS = "default", {"cpu": "50m"}
+PODS_PATH = f"/api/v1/namespaces/{NAMESPACE}/pods"
+READY = {"conditions": [{"type": "Ready", "status": "True", "lastTransitionTime": "2020-01-01T00:00:00Z"}]}
+
+
+def create_deployment(api: Api, app: str, nodes: list[int]) -> None:
+    """Writes what the controllers would write. Node 0 is the cordoned one."""
+    owners: list[Json] = []
+    own = {"app": app}
+    hashed = own | {"pod-template-hash": "hash"}
+    counts = dict.fromkeys(("replicas", "readyReplicas", "availableReplicas", "updatedReplicas"), len(nodes))
+    for kind, name, labels in (("Deployment", app, own), ("ReplicaSet", f"{app}-hash", hashed)):
+        path = f"/apis/apps/v1/namespaces/{NAMESPACE}/{kind.lower()}s"
+        template = {"metadata": {"labels": labels}, "spec": pod(app, REQUESTS)["spec"]}
+        spec = {"replicas": len(nodes), "selector": {"matchLabels": labels}, "template": template}
+        revision = {"deployment.kubernetes.io/revision": "1"}
+        metadata = {"name": name, "labels": labels, "annotations": revision, "ownerReferences": owners}
+        uid = api.must("POST", path, {"metadata": metadata, "spec": spec})["metadata"]["uid"]
+        owners = [{"apiVersion": "apps/v1", "kind": kind, "name": name, "uid": uid, "controller": True}]
+        if 0 in nodes:
+            api.must("PATCH", f"{path}/{name}/status", {"status": counts | {"observedGeneration": 1}}, MERGE)
+    for index, number in enumerate(nodes):
+        replica = pod(f"{app}-{index}", REQUESTS, hashed, nodeName=f"node-{number}")
+        replica["metadata"]["ownerReferences"] = owners
+        api.must("POST", PODS_PATH, replica)
+        if 0 in nodes:
+            api.must("PATCH", f"{PODS_PATH}/{app}-{index}/status", {"status": {"phase": "Running", **READY}}, MERGE)
+
+
+def fill(plane: ControlPlane) -> None:
+    for number in range(NODES):
+        each = node(number) | {"spec": {"unschedulable": number == 0}}
+        each["status"] |= READY
+        plane.api.must("POST", "/api/v1/nodes", each)
+    open_nodes = itertools.cycle(range(1, NODES))
+    apps = [(f"held-{i}", [0]) for i in range(DRAINED_PODS)]
+    apps += [(f"allowed-{i}", [0, *itertools.islice(open_nodes, REPLICAS - 1)]) for i in range(DRAINED_PODS)]
+    others = (PODS - sum(len(nodes) for _, nodes in apps)) // REPLICAS
+    apps += [(f"other-{i}", list(itertools.islice(open_nodes, REPLICAS))) for i in range(others)]
+    connections = [plane.connect() for _ in range(WRITERS)]
+
+    def create_share(writer: int) -> None:
+        for app, nodes in apps[writer::WRITERS]:
+            create_deployment(connections[writer], app, nodes)
+
+    with ThreadPoolExecutor(WRITERS) as writers:
+        list(writers.map(create_share, range(WRITERS)))
+
+
+def install_chart(plane: ControlPlane) -> Path:
+    """Returns the scheduler's configuration file."""
+    tools, chart = ROOT / "tests/tools/tools.sh", ROOT / "charts/stowage"
+    tool(tools, "build", "helm")
+    helm = (tool(tools, "path", "helm"), "--kubeconfig", plane.kubeconfig, "--namespace=stowage-system")
+    values = ("-f", chart / "ci/eviction-webhook-values.yaml", "--set=scheduler.config.startFirst.holdTimeout=1h")
+    tool(*helm, "install", "stowage", chart, "--create-namespace", *values)
+    plane.kubectl("label", "namespace", NAMESPACE, "stowage.dev/rebalance=true")
+    config: Path = plane.folder / "scheduler.yaml"
+    stored = plane.api.must("GET", "/api/v1/namespaces/stowage-system/configmaps/stowage-scheduler")
+    config.write_text(stored["data"]["scheduler.yaml"])
+    return config
+
+
+def create_arrivals(api: Api) -> float:
+    """Returns the rate that the API server has achieved."""
+    began = time.monotonic()
+    for number in range(RATE * DURATION):
+        api.must("POST", PODS_PATH, pod(f"new-{number}", REQUESTS))
+        time.sleep(max(0, began + (number + 1) / RATE - time.monotonic()))
+    return RATE * DURATION / (time.monotonic() - began)
+
+
+def measure_answers(plane: ControlPlane, webhook: Webhook, port: int) -> None:
+    times: dict[str, list[float]] = {"held": [], "allowed": []}
+    requests = itertools.cycle(itertools.product(range(DRAINED_PODS), times))
+    with ThreadPoolExecutor(1) as thread:
+        arrivals = thread.submit(create_arrivals, plane.connect())
+        while not arrivals.done():
+            number, kind = next(requests)
+            began = time.monotonic()
+            response = webhook.review(port, NAMESPACE, f"{kind}-{number}-0")
+            times[kind].append(1000 * (time.monotonic() - began))
+            if response["allowed"] != (kind == "allowed") or "warnings" in response:
+                sys.exit(f"{kind}-{number}-0 has the wrong answer: {response}")
+            time.sleep(REQUEST_GAP)
+    pending = f"{PODS_PATH}?fieldSelector=spec.nodeName%3D&resourceVersion=0"
+    until("all new pods are bound", lambda: not plane.api.must("GET", pending)["items"], 60)
+    print(f"{NODES:,} nodes and {PODS:,} pods; {arrivals.result():.0f} more pods arrived per second\n")
+    print("| answer | requests | median, ms | 99 %, ms | longest, ms |\n|---|---:|---:|---:|---:|")
+    for kind, values in times.items():
+        percentiles = quantiles(values, n=100, method="inclusive")
+        print(f"| {kind} | {len(values):,} | {percentiles[49]:.1f} | {percentiles[98]:.1f} | {max(values):.1f} |")
+
+
+def main() -> None:
+    if len(sys.argv) > 1:
+        sys.exit(__doc__)
+    machine = "{commit} on {cpus} x {model}, load {load}".format(**measure.machine(ROOT))
+    print(f"{machine}; {tool(CONTROLPLANE, 'describe')}", flush=True)
+    with ControlPlane("--no-node-taints") as plane:
+        config = install_chart(plane)
+        fill(plane)
+        webhook, port = Webhook(plane.api, plane.folder), free_port()
+        webhook.point_at(port)
+        identity = plane.control("identity", "system:serviceaccount:stowage-system:stowage-scheduler")
+        flags = (f"--config={config}", "--resource-claims=false", *webhook.flags(port))
+        with Scheduler(identity, plane.folder / "scheduler.log", *flags):
+            webhook.await_working(NAMESPACE)
+            measure_answers(plane, webhook, port)
+
+
+if __name__ == "__main__":
+    main()
