@@ -14,6 +14,9 @@ constexpr base::Duration kSelfTestInterval = std::chrono::seconds(30);
 constexpr base::Duration kSelfTestRetry = std::chrono::seconds(3);
 // A single test can fail while a replica restarts.
 constexpr int kFailuresToReport = 3;
+// If the API server reaches only one of two replicas, half of the requests pass, but nearly every
+// hold is lost at some retry. So after a failure, this many requests in a row must pass.
+constexpr int kProbesAfterFailure = 12;
 
 // Returns "" if the webhook works, and nullopt if the API server itself did not answer.
 std::optional<std::string> probeWebhook(k8sclient::ApiClient& api, const std::string& ns,
@@ -48,15 +51,17 @@ std::optional<std::string> probeWebhook(k8sclient::ApiClient& api, const std::st
 
 base::Duration WebhookSelfTest::run(std::span<const std::string> namespaces,
                                     const std::stop_token& stop) {
-  const std::optional<std::string> failure =
-      namespaces.empty() ? "" : probeWebhook(api_, namespaces[passed_ % namespaces.size()], stop);
+  std::optional<std::string> failure = "";
+  const int probes = failures_ > 0 ? kProbesAfterFailure : 1;
+  for (int sent = 0; sent < probes && failure && failure->empty() && !namespaces.empty(); ++sent)
+    failure = probeWebhook(api_, namespaces[next_namespace_ % namespaces.size()], stop);
   if (!failure) return kSelfTestRetry;
   if (!failure->empty()) {
-    if (++failures_in_a_row_ >= kFailuresToReport) problem_ = *failure;
+    if (++failures_ >= kFailuresToReport) problem_ = *failure;
     return kSelfTestRetry;
   }
-  ++passed_;
-  failures_in_a_row_ = 0;
+  ++next_namespace_;
+  failures_ = 0;
   problem_.clear();
   return namespaces.empty() ? kSelfTestRetry : kSelfTestInterval;
 }

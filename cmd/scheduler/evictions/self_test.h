@@ -20,13 +20,13 @@ class WebhookSelfTest {
   // tested in rotation, because a cloud or an administrator may have narrowed the webhook's
   // selector.
   base::Duration run(std::span<const std::string> namespaces, const std::stop_token& stop);
-  // Returns "" unless several tests in a row have failed.
+  // Returns "" unless several tests have failed.
   [[nodiscard]] const std::string& problem() const { return problem_; }
 
  private:
   k8sclient::ApiClient& api_;
-  std::size_t passed_ = 0;
-  int failures_in_a_row_ = 0;
+  std::size_t next_namespace_ = 0;
+  int failures_ = 0;  // Since the webhook last counted as working.
   std::string problem_;
 };
 
