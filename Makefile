@@ -145,7 +145,7 @@ rebalance-tsan: check-dev-deps controlplane ## run the integration tests of reba
 	reports=$(CURDIR)/build/tsan/reports status=0
 	rm -rf "$$reports"; mkdir "$$reports"
 	export STOWAGE_SCHEDULER_BUILD=build/tsan TSAN_OPTIONS="$(TSAN) log_path=$$reports/scheduler"
-	for test in rebalancing trouble start_first; do tests/integration/rebalancing/$${test}_test.py $(BUILD) || status=1; done
+	for test in rebalancing trouble start_first webhook; do tests/integration/rebalancing/$${test}_test.py $(BUILD) || status=1; done
 	if [[ -n $$(ls "$$reports") ]]; then cat "$$reports"/*; echo "ThreadSanitizer has left reports in $$reports"; exit 1; fi
 	exit $$status
 

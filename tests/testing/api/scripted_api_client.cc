@@ -155,6 +155,7 @@ ScriptedApiClient::Answer ScriptedApiClient::call(k8sclient::Method method, cons
   asked.timeout = options.timeout;
   asked.fast_lane = options.lane == k8sclient::CallOptions::Lane::kFast;
   asked.honours_retry_after = options.honour_retry_after;
+  asked.warnings = options.warnings;
   const Step step = next(asked);
   if (step.call) return step.call(asked, stop);
   if (const CallHandler handler = otherwise(); handler && !step.stream) return handler(asked, stop);

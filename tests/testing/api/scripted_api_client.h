@@ -34,6 +34,7 @@ struct AskedCall {
   base::Duration timeout{};  // of a watch: the idle limit
   bool fast_lane = false;
   bool honours_retry_after = true;
+  std::vector<std::string>* warnings = nullptr;  // It is valid only during the call.
   [[nodiscard]] std::string line() const { return verb + " " + path; }
 };
 

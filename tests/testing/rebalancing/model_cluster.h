@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "rebalancing/cluster.h"
+#include "rebalancing/eviction_holds.h"
 #include "rebalancing/rebalancer.h"
 #include "scheduling/scheduler.h"
 #include "testing/rebalancing/model_workload.h"
@@ -67,9 +68,12 @@ class ModelCluster final : private rebalancing::Cluster {
   void edit(ModelPod& pod, const std::function<void(kubeapi::Pod&)>& change);
   void setReady(ModelPod& pod, bool ready);
   void terminate(ModelPod& pod);
-  // One round of kubectl drain: evicts the pods that their budgets allow. `selected` stands for
+  // One round of kubectl drain: evicts the pods that the webhook and their budgets allow.
+  // `selected` stands for
   // --pod-selector.
   void drain(const Symbol& node, const ModelWorkload* selected = nullptr);
+  // Asks the eviction webhook, and records the attempt. It does not evict the pod.
+  rebalancing::EvictionVerdict askWebhook(ModelPod& pod);
   void killLeader();
   // The last write of the former leader reaches the API server, or reaches it again. False: it is
   // refused as a conflict.
@@ -122,6 +126,7 @@ class ModelCluster final : private rebalancing::Cluster {
   ModelObserver* observer = &nobody_;
   std::size_t evictions = 0;  // and requests to the operator
 
+  bool webhook_works = false;
   bool rebalancer_hangs = false;
   bool operator_runs = true;
   bool controllers_run = true;

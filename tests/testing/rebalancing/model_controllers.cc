@@ -275,6 +275,7 @@ void ModelCluster::publishControllers(ModelWorkload& workload) {
   WorkloadController object = specOf(workload, workload.revision, workload.replicas);
   object.paused = workload.paused;
   object.on_delete = workload.on_delete;
+  object.progress_deadline_seconds = workload.progress_deadline_seconds;
   object.allows_surge = workload.allows_surge;
   if (workload.is("Job")) {
     object.job.terminating +=

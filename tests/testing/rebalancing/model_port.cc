@@ -152,7 +152,7 @@ base::Result<snapshot::Snapshot> ModelCluster::snapshot() {
 }
 
 rebalancing::DrainSummary ModelCluster::drainSummary() {
-  rebalancing::DrainSummary seen;
+  rebalancing::DrainSummary seen{.webhook_works = webhook_works};
   if (const auto& frozen = watches_frozen.objects) {
     for (const auto& pod : frozen->all<kubeapi::Pod>()) seen.add(*pod);
     for (const auto& node : frozen->all<kubeapi::Node>()) seen.add(*node);
@@ -279,11 +279,25 @@ EvictionResult ModelCluster::requestMove(const kubeapi::Pod& pod, bool wanted,
   return {};
 }
 
+rebalancing::EvictionVerdict ModelCluster::askWebhook(ModelPod& pod) {
+  const snapshot::Snapshot seen = snapshot().value();
+  const rebalancing::History no_moves;
+  const rebalancing::MoveRules rules(seen, config, no_moves);
+  auto verdict = rebalancing::reviewEviction(rules, pod.object,
+                                             rebalancing::currentAttempts(*pod.object, seen.taken));
+  if (verdict.attempts && rebalancing::needsRecording(*pod.object, *verdict.attempts))
+    applyPatch(pod, rebalancing::attemptsPatch(*pod.object, verdict.attempts));
+  return verdict;
+}
+
 void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
   for (auto& [name, pod] : pods) {
     if (pod.node() != node || pod.terminates() || pod.workload->is("DaemonSet") ||
-        (selected != nullptr && pod.workload != selected) || disruptionsAllowed(*pod.workload) <= 0)
+        (selected != nullptr && pod.workload != selected))
       continue;
+    const bool is_held =
+        webhook_works && askWebhook(pod).result == rebalancing::EvictionVerdict::Result::kHeld;
+    if (is_held || disruptionsAllowed(*pod.workload) <= 0) continue;
     edit(pod, [&](kubeapi::Pod& object) {
       object.status.conditions.push_back(
           {"DisruptionTarget", "True", "EvictionByEvictionAPI", "", clock.wallNow()});
@@ -297,7 +311,8 @@ void ModelCluster::drain(const Symbol& node, const ModelWorkload* selected) {
 
 void ModelCluster::applyPatch(ModelPod& pod, std::string_view patch) {
   const std::string_view meta = input::jsonMember(patch, "metadata");
-  if (input::textMember(meta, "resourceVersion") != pod.object->meta.resource_version) return;
+  const std::string version = input::textMember(meta, "resourceVersion");
+  if (!version.empty() && version != pod.object->meta.resource_version) return;
   kubeapi::Pod next = *pod.object;
   mergeMap(input::jsonMember(meta, "labels"), next.meta.labels);
   mergeMap(input::jsonMember(meta, "annotations"), next.meta.annotations);

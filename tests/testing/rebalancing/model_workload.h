@@ -26,6 +26,7 @@ struct ModelWorkload {
   base::Duration startup = {};
   base::Duration grace = {};
   base::Duration min_ready = {};
+  std::int32_t progress_deadline_seconds = 0;
 
   // A higher revision has another image. Deployments, StatefulSets and StatefulGroups roll it out.
   int revision = 0;

@@ -69,6 +69,17 @@ TEST(DecodePod, ScalarsOfTheSpec) {
   EXPECT_EQ(spec.pod_requests->front().second.value(), std::int64_t{1} << 30);
 }
 
+TEST(DecodePod, TimesToStartAndToStop) {
+  const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
+    "terminationGracePeriodSeconds":5,"containers":[{"startupProbe":null},{"startupProbe":{}},
+      {"startupProbe":{"initialDelaySeconds":7,"periodSeconds":5,"failureThreshold":60}},
+      {"startupProbe":{"periodSeconds":2000000000,"failureThreshold":2000000000}}]}})");
+  EXPECT_EQ(pod->spec.termination_grace_seconds, 5);
+  std::vector<std::int32_t> seconds;
+  for (const Container& each : pod->spec.containers) seconds.push_back(each.startup_seconds);
+  EXPECT_THAT(seconds, ElementsAre(0, 30, 307, INT32_MAX));
+}
+
 TEST(DecodePod, ContainersWithRequestsPortsAndSidecars) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "containers":[{"name":"main","image":"nginx:1","env":[{"name":"X","value":"Y"}],

@@ -22,6 +22,16 @@ TEST(Options, WithoutFlagsAreTheDefaultsOfKubeScheduler) {
   EXPECT_EQ(options.logging_format, "text");
 }
 
+TEST(Options, TheEvictionWebhookNeedsACertificateAndAPortOfItsOwn) {
+  EXPECT_EQ(std::get<Options>(parse({})).eviction_webhook_port, 0);
+  const char* folder = "--eviction-webhook-cert-dir=/tls";
+  EXPECT_EQ(
+      std::get<Options>(parse({"--eviction-webhook-port=10250", folder})).eviction_webhook_port,
+      10250);
+  EXPECT_TRUE(std::holds_alternative<EarlyExit>(parse({"--eviction-webhook-port=10250"})));
+  EXPECT_TRUE(std::holds_alternative<EarlyExit>(parse({"--eviction-webhook-port=10259", folder})));
+}
+
 TEST(Options, EveryFlagOfTheDesignIsUnderstood) {
   const auto options = std::get<Options>(
       parse({"--config", "/c", "--kubeconfig", "/k", "--scheduler-name", "s",
@@ -61,7 +71,7 @@ TEST(Options, EveryFlagIsToldWithItsValue) {
   // All that --help shows.
   const std::string help = std::get<EarlyExit>(parse({"--help"})).text;
   for (const auto& [name, value] : defaults) EXPECT_THAT(help, HasSubstr("--" + name));
-  EXPECT_EQ(defaults.size(), 20);
+  EXPECT_EQ(defaults.size(), 22);
 }
 
 // Flags are copied from kube-scheduler, and the chart adds its own before them.
