@@ -10,9 +10,11 @@
 #include <utility>
 
 #include "base/text.h"
+#include "conventions/node_keys.h"
 #include "conventions/node_labels.h"
 #include "input/missing_input.h"
 #include "planning/rules/inferred_controllers.h"
+#include "planning/rules/replaced_pods.h"
 #include "scheduling/plugins/packing/packing_args.h"
 #include "snapshot/claim_sources.h"
 #include "snapshot/missing_devices.h"
@@ -53,6 +55,16 @@ snapshot::Snapshot snapshotToPlanOn(snapshot::Snapshot snapshot) {
   avoided.avoided_by_all = std::move(snapshot.memory.avoided_by_all);
   snapshot.memory = std::move(avoided);
   return snapshot;
+}
+
+// On an open node such a pod stays, because it uses capacity that moved pods could otherwise get.
+void dropReplacedPods(snapshot::ClusterObjects& objects) {
+  const std::unordered_set<Symbol> replaced = replacedPods(objects);
+  objects.removeWhere<kubeapi::Pod>([&](const kubeapi::Pod& pod) {
+    if (!replaced.contains(pod.meta.uid)) return false;
+    const auto node = objects.find<kubeapi::Node>({}, pod.spec.node_name);
+    return node == nullptr || node->unschedulable || conventions::isDrainedByAutoscaler(*node);
+  });
 }
 
 // A plan must not fill the capacity that placement has left free.
@@ -128,6 +140,7 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
   for (const auto& pod : snapshot_.objects.all<kubeapi::Pod>()) {
     if (pod->spec.node_name.empty()) objects_.put(withoutUnreadClaims(pod, snapshot_));
   }
+  dropReplacedPods(objects_);
   today_.before = loadsToday(snapshot_.objects, snapshot_.features).all();
   const std::unordered_set<Symbol> kept = keptNodes();
   for (NodeLoad& load : today_.before) load.in_use |= kept.contains(load.node);

@@ -50,7 +50,7 @@ void noteWaitingPods(const Layout& layout, std::vector<std::string>& notes) {
   const auto first = std::ranges::find_if(layout.waiting(), is_unplaced);
   if (first == layout.waiting().end()) return;
   notes.push_back(
-      fmt::format("the plan keeps no capacity for pods that are pending or have lost their node, "
+      fmt::format("the plan keeps no capacity for pods that are pending or must leave their node, "
                   "and fit on no worker: {}, such as {}: {}",
                   std::ranges::count_if(layout.waiting(), is_unplaced),
                   kubeapi::objectKey(first->pod->meta), first->why));
@@ -129,7 +129,7 @@ void noteReleases(const SavingScope& scope, RemovalPlan& plan) {
   plan.saving.notes.push_back(
       fmt::format("pods that move only because their replacement starts first: {}, such as {}. The "
                   "rebalancer does that with startFirst.enabled; kubectl drain waits for it only "
-                  "if a PodDisruptionBudget blocks the eviction",
+                  "if the eviction webhook or a PodDisruptionBudget blocks the eviction",
                   names.size(), names.front()));
 }
 

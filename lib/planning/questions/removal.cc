@@ -13,6 +13,7 @@
 #include "planning/rules/inferred_controllers.h"
 #include "planning/rules/local_volumes.h"
 #include "planning/rules/losses.h"
+#include "planning/rules/replaced_pods.h"
 #include "simulation/eviction_api.h"
 #include "snapshot/pod_moves.h"
 
@@ -132,11 +133,18 @@ base::Result<Removal> removeNodes(const snapshot::Snapshot& snapshot,
     for (const Symbol& node : missing.nodes) evacuation.cordon(node);
   }
   evacuation.placeWaitingPods();
+  const std::unordered_set<Symbol> surged = replacedPods(sorted);
   KubectlDrain kubectl(snapshot, options, removal);
   for (std::size_t i = 0; i < removal.nodes.size(); ++i) {
     if (progress) progress("nodes drained", i, removal.nodes.size());
     const std::vector<Evacuation::Resident> pods = evacuation.podsOn(removal.nodes[i]);
     std::unordered_set<const kubeapi::Pod*> replaced;
+    // The drain evicts these pods too, but their replacements exist already.
+    for (const auto& pod : pods) {
+      if (surged.contains(pod.read->meta.uid)) replaced.insert(pod.read.get());
+    }
+    std::erase_if(evacuation.podsOn(removal.nodes[i]),
+                  [&](const auto& pod) { return replaced.contains(pod.read.get()); });
     for (Move& move : evacuation.drain(removal.nodes[i])) {
       if (move.to.empty()) {
         ++removal.unplaced;
