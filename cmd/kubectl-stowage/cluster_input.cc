@@ -14,6 +14,7 @@
 #include "config/feature_gates.h"
 #include "config/scheduler_config.h"
 #include "input/missing_input.h"
+#include "input/read/autoscaler_status.h"
 #include "input/read/object_kinds.h"
 #include "input/read/pod_metrics.h"
 #include "input/read_cluster.h"
@@ -224,6 +225,11 @@ base::Result<snapshot::ClusterObjects> readPods(k8sclient::ApiClient& api, const
   return objects;
 }
 
+std::shared_ptr<const snapshot::AutoscalerStatus> getAutoscalerStatus(k8sclient::ApiClient& api) {
+  return input::readAutoscalerStatus(
+      api.get(snapshot::kAutoscalerStatusPath, {}, {}).map_error(&k8sclient::ApiError::toStatus));
+}
+
 void ClusterInput::addFlags(CLI::App& app) {
   app.add_option("--from", paths_,
                  "read the cluster from this file or folder instead: what `kubectl get` or "
@@ -298,6 +304,7 @@ base::Result<snapshot::Snapshot> ClusterInput::readObjects(Session& session) {
       return base::fail(listed);
   }
   if (!with_controllers_) return snapshot;
+  snapshot->autoscaler_status = getAutoscalerStatus(**api);
   if (base::Status listed = listControllers(**api, *snapshot); !listed.ok())
     return base::fail(listed);
   return snapshot;

@@ -23,7 +23,7 @@ class ClusterInput {
   [[nodiscard]] const config::SchedulerConfig& config() const { return loaded_; }
   [[nodiscard]] bool fromFiles() const { return !paths_.empty(); }
 
-  // load() then also reads the controllers of pods.
+  // load() then also reads the controllers of pods, and Cluster Autoscaler's status.
   void wantControllers() { with_controllers_ = true; }
   // load() then also reads the pods in phase Failed.
   void wantFailedPods() { with_failed_pods_ = true; }
@@ -55,5 +55,8 @@ base::Result<snapshot::Snapshot> readCluster(k8sclient::ApiClient& api, base::Cl
 
 // Those of `ns` that have not ended; of all namespaces if that is empty.
 base::Result<snapshot::ClusterObjects> readPods(k8sclient::ApiClient& api, const std::string& ns);
+
+// Returns null if the cluster has none.
+std::shared_ptr<const snapshot::AutoscalerStatus> getAutoscalerStatus(k8sclient::ApiClient& api);
 
 }  // namespace stowage::kubectl

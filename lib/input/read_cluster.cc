@@ -13,6 +13,7 @@
 #include "base/parse_number.h"
 #include "base/text.h"
 #include "input/missing_input.h"
+#include "input/read/autoscaler_status.h"
 #include "input/read/full_node_signs.h"
 #include "input/read/input_files.h"
 #include "input/read/object_kinds.h"
@@ -323,6 +324,10 @@ base::Status readSnapshot(const std::vector<std::string>& paths, snapshot::Snaps
   Origin origin = Origin::kFiles;
   snapshot::UsageSample usage;
   const auto other = [&](const ObjectText& object) {
+    if (isAutoscalerStatus(object)) {
+      snapshot.autoscaler_status = readAutoscalerStatus(std::string(object.json));
+      return true;
+    }
     if (object.kind != kStateKind || object.api_version != kStateApiVersion)
       return takeAdmissionObject(object, snapshot) || takePodMetrics(object, usage) ||
              (with_controllers &&

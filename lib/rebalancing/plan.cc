@@ -1,5 +1,7 @@
 #include "rebalancing/plan.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <unordered_map>
 
@@ -7,6 +9,7 @@
 #include "planning/questions/consolidation.h"
 #include "rebalancing/move_rules.h"
 #include "rebalancing/plan_usage.h"
+#include "snapshot/autoscaler_status.h"
 #include "snapshot/released_pods.h"
 #include "snapshot/spot_nodes.h"
 
@@ -70,6 +73,13 @@ Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress,
   plan.notes = removals.saving.notes;
   plan.usage = snapshot.usage;
   plan.autoscaler_status = snapshot.autoscaler_status;
+  if (const auto& status = plan.autoscaler_status; status != nullptr && !status->error.empty()) {
+    plan.notes.push_back(fmt::format("{}, because the ConfigMap {} cannot be read: {}",
+                                     status->groups.empty()
+                                         ? "the plan knows no minimum sizes of Cluster Autoscaler"
+                                         : "the minimum sizes are those of an earlier plan",
+                                     snapshot::kAutoscalerStatusName, status->error));
+  }
   plan.headroom = removals.headroom;
   std::unordered_map<Symbol, double> costs;
   for (const auto& node : removals.saving.nodes) costs[node.name] = node.capacity.cost;

@@ -2,19 +2,36 @@
 
 #include <algorithm>
 
+#include "input/read/autoscaler_status.h"
 #include "planning/cost/memory_loads.h"
 #include "rebalancing/move_rules.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::rebalancing {
+namespace {
+
+// Cluster Autoscaler reports no groups while it restarts, but their minimum sizes still hold.
+std::shared_ptr<const snapshot::AutoscalerStatus> autoscalerStatusFor(Cluster& cluster,
+                                                                      const Plan& last) {
+  auto status = input::readAutoscalerStatus(cluster.autoscalerStatus());
+  if (status == nullptr || status->error.empty() || last.autoscaler_status == nullptr)
+    return status;
+  auto earlier = std::make_shared<snapshot::AutoscalerStatus>(*last.autoscaler_status);
+  earlier->error = status->error;
+  return earlier;
+}
+
+}  // namespace
 
 Plan makePlanWithUsage(const MoveRules& rules, Cluster& cluster, const Plan& last,
                        const std::stop_token& stop) {
+  const auto status = autoscalerStatusFor(cluster, last);
   const auto usage = cluster.podUsage();
-  if (usage) return makePlan(rules, {}, stop, *usage);
+  if (usage) return makePlan(rules, {}, stop, *usage, status);
   const base::Code code = usage.error().code();
   const bool is_temporary = code != base::Code::kNotFound && code != base::Code::kForbidden;
-  Plan plan = makePlan(rules, {}, stop, is_temporary ? usageAfterMoves(rules, last) : nullptr);
+  Plan plan =
+      makePlan(rules, {}, stop, is_temporary ? usageAfterMoves(rules, last) : nullptr, status);
   plan.notes.push_back((plan.usage == nullptr ? "only requests were counted: "
                                               : "the usage is that of an earlier plan: ") +
                        usage.error().message());

@@ -23,7 +23,7 @@ ALLOWED = {
     "lib/simulation": {"base", "kubeapi", "placement", "config", "conventions", "scheduling", "snapshot"},
     "lib/input": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation"},
     "lib/planning": {"base", "kubeapi", "placement", "config", "conventions", "dra", "scheduling", "snapshot", "simulation", "input"},
-    "lib/rebalancing": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "planning"},
+    "lib/rebalancing": {"base", "kubeapi", "config", "conventions", "scheduling", "snapshot", "simulation", "input", "planning"},
     "bench/scenarios": {"base", "kubeapi", "conventions", "scheduling", "snapshot", "simulation", "planning"},
     "lib/explain": {"base", "kubeapi", "placement", "conventions", "scheduling", "snapshot", "simulation", "input"},
     "lib/controlloop": {"base"},

@@ -14,6 +14,7 @@
 #include "conventions/node_labels.h"
 #include "input/missing_input.h"
 #include "planning/rules/inferred_controllers.h"
+#include "planning/rules/pool_minimums.h"
 #include "planning/rules/replaced_pods.h"
 #include "scheduling/plugins/packing/packing_args.h"
 #include "snapshot/claim_sources.h"
@@ -157,6 +158,7 @@ SavingScope::SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions
   noteOnRequests();
   noteOnWorkers();
   noteOnDeployments();
+  for (std::string& note : poolMinimumNotes(snapshot_)) today_.notes.push_back(std::move(note));
 }
 
 void SavingScope::noteOnPrices() {

@@ -7,10 +7,11 @@
 #include <tuple>
 #include <utility>
 
+#include "base/plural.h"
 #include "config/go_duration.h"
-#include "conventions/capacity_labels.h"
 #include "conventions/node_labels.h"
 #include "kubeapi/kept_annotations.h"
+#include "planning/rules/pool_minimums.h"
 #include "scheduling/cache/pod_marks.h"
 #include "snapshot/pod_moves.h"
 #include "snapshot/released_pods.h"
@@ -317,29 +318,28 @@ std::optional<Blocker> DisruptionRules::whyStays(const kubeapi::PodPtr& pod) con
 
 // Nodes that stay anyway count towards the minimum. The rest of it goes to those with most pods.
 void DisruptionRules::keepPoolMinimums(BlockersOfNodes& blockers) const {
-  std::map<std::string, std::vector<kubeapi::NodePtr>> pools;
-  for (const kubeapi::NodePtr& node : snapshot_.objects.all<kubeapi::Node>()) {
-    const std::vector<Blocker>& own = blockers[node->meta.name];
-    if (conventions::minimumPoolSizeOf(*node) > 0 && (own.empty() || !losesPods(own.front().cause)))
-      pools[conventions::poolOf(*node)].push_back(node);
-  }
+  std::vector<PoolMinimum> pools = poolMinimums(snapshot_);
   if (pools.empty()) return;
   std::unordered_map<Symbol, int> pods;
   for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
     if (snapshot::isActive(*pod)) ++pods[pod->spec.node_name];
   }
-  for (auto& [pool, nodes] : pools) {
+  for (auto& [pool, minimum, nodes] : pools) {
+    std::erase_if(nodes, [&](const kubeapi::NodePtr& node) {
+      const std::vector<Blocker>& own = blockers[node->meta.name];
+      return !own.empty() && losesPods(own.front().cause);
+    });
     std::ranges::stable_sort(nodes, {}, [&](const kubeapi::NodePtr& node) {
       return std::tuple(node->unschedulable, blockers[node->meta.name].empty(),
                         -pods[node->meta.name]);
     });
-    const std::size_t minimum = conventions::minimumPoolSizeOf(*nodes.front());
     nodes.resize(std::min(nodes.size(), minimum));
     for (const kubeapi::NodePtr& node : nodes) {
       std::vector<Blocker>& own = blockers[node->meta.name];
       if (own.empty())
-        own.push_back({Cause::kPoolMinimum, node->meta.name, nullptr,
-                       fmt::format("its system pool needs at least {} nodes", minimum)});
+        own.push_back(
+            {Cause::kPoolMinimum, node->meta.name, nullptr,
+             fmt::format("its {} needs at least {}", pool, base::counted(minimum, "node"))});
     }
   }
 }
