@@ -299,6 +299,8 @@ std::vector<CheckFinding> checkCluster(const CheckInput& input,
   checkRouting(input, snapshot, findings);
   checkReleases(&input, snapshot, findings);
   checkKarpenterDrift(input, snapshot, findings);
+  checkPodMovers(input, snapshot, findings);
+  checkEvictionWebhook(input, findings);
   checkRivals(input.scheduled, findings);
   for (const std::string& text : input.unread)
     findings.push_back({Severity::kNote, "not-checked", text, ""});

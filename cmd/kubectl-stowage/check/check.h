@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "config/rebalancing_config.h"
 #include "kubeapi/event.h"
 #include "kubeapi/lease.h"
@@ -47,6 +48,11 @@ struct InstalledProgram {
   bool may_patch_pods = true;                                     // also if that is not known
   std::vector<std::string> profiles = {};  // the names of a scheduler, if they could be read
   config::StartFirstConfig start_first = {};
+  bool serves_webhook = false;
+
+  [[nodiscard]] bool movesPods() const {
+    return rebalancing && rebalancing->mode == config::RebalancingMode::kEnabled;
+  }
 };
 
 // Something that the scheduler asks of the API server, and whether it may.
@@ -91,6 +97,21 @@ enum class PolicyEffect : std::uint8_t {
   kDenies,
 };
 
+// The programs other than Stowage that evict pods in order to save nodes.
+struct PodMovers {
+  std::vector<std::string> consolidating_pools = {};  // NodePools of Karpenter
+  std::vector<std::string> when_empty_pools = {};
+  bool cluster_autoscaler = false;  // It runs, and removes nodes that are not empty.
+  std::string descheduler = {};     // Its workload, which is read only if the rebalancer is on.
+};
+
+// A ValidatingWebhookConfiguration that has Stowage's eviction webhook.
+struct WebhookConfiguration {
+  std::string name;
+  std::string service_namespace;            // It is empty if the webhook has a URL.
+  std::optional<base::WallTime> ca_expiry;  // It is absent if the caBundle has no certificate.
+};
+
 struct CheckInput {
   base::WallTime now;
   int server_minor = 0;  // 37 is 1.37; 0: not known
@@ -108,6 +129,9 @@ struct CheckInput {
   // have none. They are read only if startFirst is on.
   std::vector<std::string> pools_without_grace = {};
   std::vector<std::string> drifted_without_grace = {};
+  PodMovers movers = {};
+  std::optional<std::vector<WebhookConfiguration>> webhooks = {};  // nullopt: they were not read
+  std::optional<WebhookProbe> webhook_probe = {};                  // nullopt: no webhook was found
 };
 
 // The worst first.
@@ -127,6 +151,9 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
                    std::vector<CheckFinding>& out);
 void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snapshot,
                          std::vector<CheckFinding>& out);
+void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out);
+void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& out);
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
 void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
                      std::vector<CheckFinding>& out);

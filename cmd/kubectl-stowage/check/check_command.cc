@@ -17,6 +17,8 @@ CommandText CheckCommand::text() const {
       "  - pods whose scheduler does not exist, and schedulers that share a name\n"
       "  - nodes that are not ready, overcommitted or shared by several schedulers\n"
       "  - which namespaces are routed to Stowage\n"
+      "  - whether the eviction webhook works, which it tests with a dry run\n"
+      "  - other programs that move pods, and NodePools that Karpenter does not consolidate\n"
       "  - what does not work on AKS Automatic and EKS Auto Mode\n"
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
@@ -42,7 +44,8 @@ int CheckCommand::run(Session& session) {
   } else {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);
-    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow()), *snapshot);
+    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow(), snapshot->objects),
+                            *snapshot);
   }
   for (const snapshot::MissingInput& each : snapshot->input.missing) {
     if (!each.only_for_placing)

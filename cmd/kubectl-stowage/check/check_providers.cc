@@ -76,12 +76,11 @@ void checkEksAutoMode(const CheckInput& input, const snapshot::Snapshot& snapsho
   }
   if (automatic == 0) return;
   const char* next =
-      "rebalance only NodePools of your own with consolidationPolicy WhenEmpty, and select them "
-      "by rebalancing.nodeSelector (docs/start/managed-clusters.md)";
+      "keep scheduler.config.rebalancing.mode at Disabled, and protect single replicas with the "
+      "eviction webhook (docs/start/managed-clusters.md)";
   bool contested = false;
   for (const InstalledProgram& program : input.programs) {
-    if (!program.rebalancing || program.rebalancing->mode != config::RebalancingMode::kEnabled)
-      continue;
+    if (!program.movesPods()) continue;
     const auto selector = kubeapi::parseLabelSelector(program.rebalancing->node_selector);
     if (!selector) continue;
     const auto count = std::ranges::count_if(

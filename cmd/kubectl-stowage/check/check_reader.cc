@@ -9,6 +9,7 @@
 
 #include "base/version.h"
 #include "cmd/kubectl-stowage/check/scheduler_needs.h"
+#include "cmd/kubectl-stowage/json_fields.h"
 #include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "input/read/full_node_signs.h"
 #include "kubeapi/decode.h"
@@ -21,29 +22,6 @@ namespace {
 using Json = nlohmann::json;
 using k8sclient::resourcePath;
 using k8sclient::ResourceType;
-
-// Null when the answer is not what the API server sends.
-Json parsed(const std::string& text) { return Json::parse(text, nullptr, false); }
-
-std::string textAt(const Json& object, const char* pointer) {
-  const Json::json_pointer at(pointer);
-  return object.is_object() && object.contains(at) && object[at].is_string()
-             ? object[at].get<std::string>()
-             : std::string();
-}
-
-std::size_t numberAt(const Json& object, const char* pointer) {
-  const Json::json_pointer at(pointer);
-  return object.is_object() && object.contains(at) && object[at].is_number_unsigned()
-             ? object[at].get<std::size_t>()
-             : 0;
-}
-
-Json listAt(const Json& object, const char* pointer) {
-  const Json::json_pointer at(pointer);
-  return object.is_object() && object.contains(at) && object[at].is_array() ? object[at]
-                                                                            : Json::array();
-}
 
 std::vector<std::string> excludedNamespaces(const Json& policy) {
   std::vector<std::string> names;
@@ -88,7 +66,7 @@ std::string reviewOf(const InstalledProgram& program, const Need& need) {
 }
 
 bool isAllowedBy(const std::string& answer) {
-  const Json review = parsed(answer);
+  const Json review = parsedJson(answer);
   const Json::json_pointer allowed("/status/allowed");
   return review.is_object() && review.contains(allowed) && review[allowed] == true;
 }
@@ -103,7 +81,7 @@ std::string CheckReader::get(const std::string& path, const std::string& what,
   return {};
 }
 
-CheckInput CheckReader::read(base::WallTime now) {
+CheckInput CheckReader::read(base::WallTime now, const snapshot::ClusterObjects& objects) {
   input_ = {};
   input_.now = now;
   input_.own_version = base::version();
@@ -114,14 +92,15 @@ CheckInput CheckReader::read(base::WallTime now) {
   input_.aks_policy = effectOfPolicy(kAksSchedulerPolicy);
   readEvents();
   readFullNodeSigns();
-  if (std::ranges::any_of(input_.programs,
-                          [](const auto& each) { return each.start_first.enabled; }))
-    readKarpenter();
+  readKarpenter(objects);
+  readClusterAutoscaler(objects);
+  readDescheduler(objects);
+  readWebhook(objects);
   return std::move(input_);
 }
 
 void CheckReader::readVersion() {
-  const Json version = parsed(get("/version", "the version of Kubernetes"));
+  const Json version = parsedJson(get("/version", "the version of Kubernetes"));
   // An API server with --emulated-version serves the APIs of that version.
   std::string minor = textAt(version, "/emulationMinor");
   if (minor.empty()) minor = textAt(version, "/minor");
@@ -130,8 +109,8 @@ void CheckReader::readVersion() {
 }
 
 void CheckReader::readPrograms() {
-  const Json list =
-      parsed(get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments", ofTheChart()));
+  const Json list = parsedJson(
+      get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments", ofTheChart()));
   input_.programs_unread = !list.is_object();
   if (!list.is_object() || !list.contains("items") || !list["items"].is_array()) return;
   for (const Json& item : list["items"]) {
@@ -144,6 +123,7 @@ void CheckReader::readPrograms() {
     program.pods = numberAt(item, "/spec/replicas");
     program.ready = numberAt(item, "/status/readyReplicas");
     if (program.component != "scheduler" && program.component != "operator") continue;
+    program.serves_webhook = servesEvictionWebhook(item);
     readLease(program);
     if (program.component == "scheduler") readPermissions(program, item);
     input_.programs.push_back(std::move(program));
@@ -186,7 +166,7 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
   };
   if (const auto answer = review({"patch", "", "pods", "", ""}))
     program.may_patch_pods = isAllowedBy(*answer);
-  for (const Need& need : needsOf(config)) {
+  for (const Need& need : needsOf(config, program.serves_webhook)) {
     const auto answer = review(need);
     if (!answer) {
       input_.unread.push_back(fmt::format("the permissions of {} could not be checked: {}",
@@ -216,7 +196,7 @@ void CheckReader::readDefinition() {
     }
     return;
   }
-  const Json object = parsed(*answer);
+  const Json object = parsedJson(*answer);
   DefinitionState& state = input_.definition.emplace();
   state.exists = true;
   if (!object.is_object()) return;
@@ -244,10 +224,10 @@ void CheckReader::readRouting() {
       return;
     }
     state.served = true;
-    const Json policies = listAt(parsed(*answer), "/items");
+    const Json policies = listAt(parsedJson(*answer), "/items");
     if (policies.empty()) break;
-    const Json list = parsed(get(path("mutatingadmissionpolicybindings"),
-                                 "the bindings of the routing policies", ofTheChart()));
+    const Json list = parsedJson(get(path("mutatingadmissionpolicybindings"),
+                                     "the bindings of the routing policies", ofTheChart()));
     const Json bindings = listAt(list, "/items");
     for (const Json& item : policies) {
       const std::string name = textAt(item, "/metadata/name");
@@ -273,7 +253,7 @@ PolicyEffect CheckReader::effectOfPolicy(const char* name) {
   if (!policy && policy.error().code == base::Code::kNotFound) return PolicyEffect::kAbsent;
   const auto list = api_.get(path("validatingadmissionpolicybindings", ""), withQuery(), {});
   if (!list) return policy ? PolicyEffect::kMayDeny : PolicyEffect::kUnread;
-  for (const Json& binding : listAt(parsed(*list), "/items")) {
+  for (const Json& binding : listAt(parsedJson(*list), "/items")) {
     if (textAt(binding, "/spec/policyName") != name) continue;
     for (const Json& action : listAt(binding, "/spec/validationActions")) {
       if (action == "Deny") return PolicyEffect::kDenies;
@@ -294,34 +274,13 @@ void CheckReader::readEvents() {
 
 void CheckReader::readFullNodeSigns() {
   const auto note = [&](const char* kind, const std::string& list) {
-    for (const Json& item : listAt(parsed(list), "/items"))
+    for (const Json& item : listAt(parsedJson(list), "/items"))
       input::noteFullNodeSigns({{}, kind, item.dump()}, input_.full_node_signs);
   };
   note("DaemonSet", get(resourcePath({"apps", "v1", "daemonsets"}, ""), "the DaemonSets"));
   // A sample is enough, because a throttled node reports many pods at once.
   note("Event", get(resourcePath({"events.k8s.io", "v1", "events"}, ""), "the failures of pods",
                     {{"fieldSelector", "reason=Failed"}, {"limit", "5000"}}));
-}
-
-void CheckReader::readKarpenter() {
-  const auto list = [&](const std::string& plural) {
-    const auto answer = api_.get(resourcePath({"karpenter.sh", "v1", plural}, ""), withQuery(), {});
-    if (!answer && answer.error().code != base::Code::kNotFound)
-      input_.unread.push_back("Karpenter's " + plural +
-                              " could not be read: " + answer.error().message);
-    return listAt(parsed(answer.value_or("")), "/items");
-  };
-  for (const Json& pool : list("nodepools")) {
-    if (textAt(pool, "/spec/template/spec/terminationGracePeriod").empty())
-      input_.pools_without_grace.push_back(textAt(pool, "/metadata/name"));
-  }
-  for (const Json& claim : list("nodeclaims")) {
-    if (!textAt(claim, "/spec/terminationGracePeriod").empty()) continue;
-    for (const Json& condition : listAt(claim, "/status/conditions")) {
-      if (textAt(condition, "/type") == "Drifted" && textAt(condition, "/status") == "True")
-        input_.drifted_without_grace.push_back(textAt(claim, "/status/nodeName"));
-    }
-  }
 }
 
 }  // namespace stowage::kubectl

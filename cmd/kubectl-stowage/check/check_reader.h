@@ -16,7 +16,7 @@ class CheckReader {
  public:
   explicit CheckReader(k8sclient::ApiClient& api) : api_(api) {}
 
-  CheckInput read(base::WallTime now);
+  CheckInput read(base::WallTime now, const snapshot::ClusterObjects& objects = {});
 
  private:
   // Empty: it could not be read, which is then in `input_`.
@@ -30,7 +30,12 @@ class CheckReader {
   PolicyEffect effectOfPolicy(const char* name);
   void readEvents();
   void readFullNodeSigns();
-  void readKarpenter();
+  // read_pod_movers.cc
+  void readKarpenter(const snapshot::ClusterObjects& objects);
+  void readClusterAutoscaler(const snapshot::ClusterObjects& objects);
+  void readDescheduler(const snapshot::ClusterObjects& objects);
+  // read_webhook.cc
+  void readWebhook(const snapshot::ClusterObjects& objects);
 
   k8sclient::ApiClient& api_;
   CheckInput input_;

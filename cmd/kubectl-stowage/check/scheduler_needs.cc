@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "rebalancing/history.h"
+#include "rebalancing/webhook_self_test.h"
 #include "snapshot/controllers.h"
 
 namespace stowage::kubectl {
@@ -117,9 +118,19 @@ void addStartFirstNeeds(std::vector<Need>& needs) {
   }
 }
 
+void addWebhookNeeds(std::vector<Need>& needs) {
+  const std::string pod(rebalancing::kSelfTestPod);
+  needs.push_back({"create", "", "pods/eviction", "the eviction webhook's self-test", "", true,
+                   "pods/eviction for the pod " + pod, "the scheduler treats the webhook as broken",
+                   "", pod});
+  needs.push_back({"watch", "policy", "poddisruptionbudgets", "the eviction webhook", kPreemption,
+                   true, "poddisruptionbudgets", "evictions do not wait for new pods"});
+}
+
 }  // namespace
 
-std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config) {
+std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config,
+                          bool serves_webhook) {
   using config::RebalancingMode;
   std::vector<Need> needs = needsOfEveryScheduler();
   addDeviceNeeds(needs);
@@ -129,9 +140,15 @@ std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config) {
                      "no pod moves"});
     addHistoryNeeds(config->leader_election, needs);
   }
-  if (mode != RebalancingMode::kDisabled)
+  if (mode != RebalancingMode::kDisabled) {
     addControllerNeeds(mode == RebalancingMode::kEnabled, needs);
-  if (config && config->start_first.enabled) addStartFirstNeeds(needs);
+    needs.push_back({"get", "", "configmaps", "rebalancing beside Cluster Autoscaler", kRebalancing,
+                     false, "kube-system/cluster-autoscaler-status",
+                     "plans ignore the minimum sizes of node groups", "kube-system",
+                     "cluster-autoscaler-status"});
+  }
+  if (serves_webhook || (config && config->start_first.enabled)) addStartFirstNeeds(needs);
+  if (serves_webhook) addWebhookNeeds(needs);
   if (config && config->hot_nodes.enabled)
     needs.push_back({"list", "metrics.k8s.io", "nodes", "hotNodes", "scheduler.rbac.hotNodes=on",
                      true, "nodes.metrics.k8s.io"});

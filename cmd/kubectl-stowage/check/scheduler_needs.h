@@ -23,6 +23,6 @@ struct Need {
 };
 
 // If the configuration could not be read, returns what every scheduler needs.
-std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config);
+std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config, bool serves_webhook);
 
 }  // namespace stowage::kubectl

@@ -7,23 +7,12 @@
 
 #include "base/text.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
+#include "cmd/kubectl-stowage/json_fields.h"
 #include "rebalancing/reporter.h"
 #include "scheduling/framework/registry.h"
 
 namespace stowage::kubectl {
 namespace {
-
-// Null if there is nothing.
-const nlohmann::json& fieldAt(const nlohmann::json& object, const char* pointer) {
-  static const nlohmann::json none;
-  const nlohmann::json::json_pointer at(pointer);
-  return object.is_object() && object.contains(at) ? object[at] : none;
-}
-
-std::string stringAt(const nlohmann::json& object, const char* pointer) {
-  const nlohmann::json& value = fieldAt(object, pointer);
-  return value.is_string() ? value.get<std::string>() : "";
-}
 
 base::Result<nlohmann::json> getJson(k8sclient::ApiClient& api, const std::string& what,
                                      const std::string& path, k8sclient::Query query = {}) {
@@ -38,20 +27,25 @@ base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
                                                     const nlohmann::json& deployment) {
   std::string name;
   for (const nlohmann::json& volume : fieldAt(deployment, "/spec/template/spec/volumes")) {
-    if (stringAt(volume, "/name") == "config") name = stringAt(volume, "/configMap/name");
+    if (textAt(volume, "/name") == "config") name = textAt(volume, "/configMap/name");
   }
   if (name.empty())
     return base::fail(base::invalid("the scheduler's Deployment mounts no ConfigMap as config"));
   const auto map =
       getJson(api, "reading the scheduler's ConfigMap",
               k8sclient::resourcePath({"", "v1", "configmaps"},
-                                      stringAt(deployment, "/metadata/namespace"), name));
+                                      textAt(deployment, "/metadata/namespace"), name));
   if (!map) return base::fail(map.error());
-  auto config = config::loadSchedulerConfig(stringAt(*map, "/data/scheduler.yaml"),
+  auto config = config::loadSchedulerConfig(textAt(*map, "/data/scheduler.yaml"),
                                             "ConfigMap " + name, scheduling::pluginCatalogue());
   if (config && config->leader_election.resource_namespace.empty())
-    config->leader_election.resource_namespace = stringAt(deployment, "/metadata/namespace");
+    config->leader_election.resource_namespace = textAt(deployment, "/metadata/namespace");
   return config;
+}
+
+bool servesEvictionWebhook(const nlohmann::json& deployment) {
+  const nlohmann::json& spec = fieldAt(deployment, "/spec/template/spec");
+  return containerFlag(spec, "--eviction-webhook-port").value_or("0") != "0";
 }
 
 base::Result<std::optional<InstalledScheduler>> installedScheduler(k8sclient::ApiClient& api,
@@ -71,8 +65,8 @@ base::Result<std::optional<InstalledScheduler>> installedScheduler(k8sclient::Ap
         base::invalid("several schedulers are installed; -n selects one by its namespace"));
   auto config = mountedConfig(api, items.front());
   if (!config) return base::fail(config.error());
-  return InstalledScheduler{std::move(*config),
-                            fieldAt(items.front(), "/status/readyReplicas") > 0};
+  return InstalledScheduler{std::move(*config), fieldAt(items.front(), "/status/readyReplicas") > 0,
+                            servesEvictionWebhook(items.front())};
 }
 
 base::Result<rebalancing::History> storedHistory(k8sclient::ApiClient& api,
@@ -86,7 +80,7 @@ base::Result<rebalancing::History> storedHistory(k8sclient::ApiClient& api,
   if (!map && map.error().code() == base::Code::kNotFound) return {};
   if (!map) return base::fail(map.error());
   return rebalancing::historyFromJson(
-      stringAt(*map, (std::string("/data/") + rebalancing::kHistoryKey).c_str()));
+      textAt(*map, (std::string("/data/") + rebalancing::kHistoryKey).c_str()));
 }
 
 base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api) {
@@ -98,10 +92,10 @@ base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api
   if (!list) return base::fail(list.error());
   std::vector<NodeProgress> events;
   for (const nlohmann::json& event : fieldAt(*list, "/items")) {
-    auto time = base::parseTime(stringAt(event, "/series/lastObservedTime"));
-    if (!time) time = base::parseTime(stringAt(event, "/eventTime"));
-    events.push_back({time.value_or(base::WallTime()), stringAt(event, "/involvedObject/name"),
-                      stringAt(event, "/reason"), stringAt(event, "/message")});
+    auto time = base::parseTime(textAt(event, "/series/lastObservedTime"));
+    if (!time) time = base::parseTime(textAt(event, "/eventTime"));
+    events.push_back({time.value_or(base::WallTime()), textAt(event, "/involvedObject/name"),
+                      textAt(event, "/reason"), textAt(event, "/message")});
   }
   std::ranges::stable_sort(events, std::greater(), &NodeProgress::time);
   std::set<std::string> seen;

@@ -16,9 +16,12 @@ namespace stowage::kubectl {
 base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
                                                     const nlohmann::json& deployment);
 
+bool servesEvictionWebhook(const nlohmann::json& deployment);
+
 struct InstalledScheduler {
   config::SchedulerConfig config;
   bool ready = false;  // any replica
+  bool serves_webhook = false;
 };
 // The chart's scheduler in `ns`, or in any namespace if that is empty.
 // nullopt: no scheduler is installed.

@@ -122,6 +122,7 @@ class RebalanceCommand final : public Command {
               "note: no replica of the scheduler is ready, so no pod moves; see kubectl stowage "
               "check",
               0);
+        serves_webhook_ = found->serves_webhook;
         return std::move(found->config);
       }
     }
@@ -189,8 +190,8 @@ class RebalanceCommand final : public Command {
     rebalancing::Plan plan = rebalancing::makePlan(rules, TerminalProgress().report());
     if (!no_usage.empty()) plan.notes.push_back("only requests were counted: " + no_usage);
     plan.missing = rebalancing::missingPods(history);
-    const base::Status added =
-        addSurgeStatus(rules, input_.fromFiles() ? nullptr : &**session.connect(), plan);
+    const base::Status added = addSurgeStatus(
+        rules, input_.fromFiles() ? nullptr : &**session.connect(), serves_webhook_, plan);
     if (!added.ok()) Session::complain("note: " + added.message(), 0);
     plan.state = stateOfOwnPlan(plan, rules, history);
     return priced(std::move(plan), *snapshot);
@@ -200,6 +201,7 @@ class RebalanceCommand final : public Command {
   SchedulerEndpoint scheduler_;
   PriceInput prices_;
   std::string output_;
+  std::optional<bool> serves_webhook_;  // It is known only for the installed configuration.
 };
 
 }  // namespace

@@ -4,10 +4,13 @@
 #include <map>
 #include <utility>
 
+#include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "input/missing_input.h"
 #include "kubeapi/decode.h"
 #include "kubeapi/event.h"
+#include "rebalancing/eviction_holds.h"
 #include "rebalancing/surge_capacity.h"
+#include "rebalancing/webhook_self_test.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::kubectl {
@@ -36,29 +39,69 @@ base::Result<ReportedRefusals> reportedRefusals(k8sclient::ApiClient& api) {
   return refusals;
 }
 
-// Only a budget makes a drain wait until the new pod has started.
-void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, rebalancing::Plan& plan) {
+// Like the scheduler, this trusts a webhook that is on until its test fails.
+bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
+                  std::optional<bool> serves_webhook, rebalancing::Plan& plan) {
+  using enum WebhookProbe::Result;
+  if (api == nullptr || !serves_webhook.value_or(true)) return false;
+  const config::LeaderElectionConfig& lease = rules.config().leader_election;
+  const WebhookProbe probe = probeEvictionWebhook(*api, rules.snapshot().objects,
+                                                  lease.resource_namespace, lease.resource_name);
+  if (!serves_webhook.has_value()) return probe.result == kWorks;
+  if (probe.result == kFails)
+    plan.notes.push_back("the eviction webhook fails: " + probe.why +
+                         "; see kubectl stowage check");
+  return probe.result != kFails;
+}
+
+// Returns "" if the webhook would hold the pod in a drain.
+std::string causeAgainstHold(const rebalancing::MoveRules& rules, const kubeapi::Pod& pod) {
+  if (!rules.hasOptedIn(pod) || pod.meta.ns.view() == rebalancing::kNamespaceWithoutWebhook)
+    return planning::causeName(ReleaseCause::kNotOptedIn);
+  if (const auto refusal = rules.disruption().releases().whyNot(pod))
+    return planning::causeName(refusal->cause);
+  const base::WallTime now = rules.snapshot().taken;
+  const bool lacks_time = rules.node(pod.spec.node_name) != nullptr &&
+                          rebalancing::holdDeadline(rules, pod, now) <= now;
+  return lacks_time ? "on a spot node" : "";
+}
+
+// Only a budget or the webhook makes a drain wait until the new pod has started.
+void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_works,
+                             rebalancing::Plan& plan) {
   std::vector<std::string> names;
   for (const auto& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    if (snapshot::isActive(*pod) && snapshot::isControlledBy(*pod, "ReplicaSet") &&
-        rules.workloadOf(*pod).size() == 1 && !rules.disruption().allowsOutageOf(*pod) &&
-        rules.disruption().evictions().budgetsOf(*pod).empty())
+    if (!snapshot::isActive(*pod) || !snapshot::isControlledBy(*pod, "ReplicaSet") ||
+        rules.workloadOf(*pod).size() != 1 || rules.disruption().allowsOutageOf(*pod) ||
+        !rules.disruption().evictions().budgetsOf(*pod).empty())
+      continue;
+    if (!webhook_works) {
       names.push_back(kubeapi::objectKey(pod->meta));
+    } else if (const std::string cause = causeAgainstHold(rules, *pod); !cause.empty()) {
+      names.push_back(kubeapi::objectKey(pod->meta) + " (" + cause + ")");
+    }
   }
   if (names.empty()) return;
   std::ranges::sort(names);
   plan.notes.push_back(
-      "a drain evicts these single replicas at once, because they have no PodDisruptionBudget: " +
+      (webhook_works
+           ? "a drain evicts these single replicas at once, because the eviction webhook cannot "
+             "hold them: "
+           : "without the eviction webhook (scheduler.evictionWebhook.enabled), a drain evicts "
+             "these single replicas at once, because they have no PodDisruptionBudget: ") +
       input::firstFewNames(names));
 }
 
 }  // namespace
 
 base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
-                            rebalancing::Plan& plan) {
+                            std::optional<bool> serves_webhook, rebalancing::Plan& plan) {
   const snapshot::Snapshot& snapshot = rules.snapshot();
-  if (rules.config().start_first.enabled) noteUnprotectedReplicas(rules, plan);
   rebalancing::DrainSummary summary;
+  if (rules.config().start_first.enabled) {
+    summary.webhook_works = webhookWorks(rules, api, serves_webhook, plan);
+    noteUnprotectedReplicas(rules, summary.webhook_works, plan);
+  }
   for (const auto& node : snapshot.objects.all<kubeapi::Node>()) summary.add(*node);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) summary.add(*pod);
   rebalancing::DrainSigns signs;
@@ -66,7 +109,8 @@ base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiC
   int free_turns = rules.config().start_first.max_starting_pods;
   for (const auto& released : rebalancing::releasedPods(rules.workloads())) {
     plan.released.push_back(rebalancing::statusOf(rules, released));
-    free_turns -= released.isForDrain() ? 1 : 0;
+    free_turns -=
+        released.isForDrain() && !rebalancing::isHeld(*released.pod, snapshot.taken) ? 1 : 0;
     if (const auto& evicted = released.release.last_eviction)
       signs.restoreEviction(released.pod->spec.node_name, *evicted);
   }

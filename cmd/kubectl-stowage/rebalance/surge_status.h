@@ -1,6 +1,8 @@
 // The released and blocking pods of a plan that the plugin makes without asking the scheduler.
 #pragma once
 
+#include <optional>
+
 #include "k8sclient/rest/api_client.h"
 #include "rebalancing/plan.h"
 
@@ -8,7 +10,8 @@ namespace stowage::kubectl {
 
 // Only the scheduler sees a refused patch, so that cause is read from its events. `api` is null if
 // the objects come from files. After an error, the plan lacks only that cause.
+// `serves_webhook` is absent if the scheduler's flags are unknown.
 base::Status addSurgeStatus(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
-                            rebalancing::Plan& plan);
+                            std::optional<bool> serves_webhook, rebalancing::Plan& plan);
 
 }  // namespace stowage::kubectl

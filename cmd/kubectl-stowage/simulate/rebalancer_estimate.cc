@@ -1,15 +1,18 @@
 #include "cmd/kubectl-stowage/simulate/rebalancer_estimate.h"
 
+#include <algorithm>
 #include <cmath>
 #include <set>
 
 #include "conventions/capacity_labels.h"
+#include "conventions/node_labels.h"
 #include "planning/cost/cpu_overload.h"
 #include "planning/questions/what_ifs.h"
 #include "rebalancing/move_rules.h"
 #include "rebalancing/plan.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/plugins/packing/packing_args.h"
+#include "snapshot/autoscaler_status.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -69,6 +72,16 @@ snapshot::Snapshot withNamespacesOptedIn(const planning::SavingScope& scope) {
   return snapshot;
 }
 
+std::string nodeAutoscalerOf(const snapshot::Snapshot& snapshot) {
+  if (std::ranges::any_of(snapshot.objects.all<kubeapi::Node>(),
+                          [](const auto& node) { return conventions::isOfKarpenter(*node); }))
+    return "Karpenter";
+  const auto& status = snapshot.autoscaler_status;
+  const bool runs =
+      status != nullptr && !status->groups.empty() && !status->isStale(snapshot.taken);
+  return runs ? "Cluster Autoscaler" : "";
+}
+
 }  // namespace
 
 RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
@@ -79,7 +92,7 @@ RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
   const config::SchedulerConfig config = assumedConfig(scope, settings);
   const rebalancing::History history;
   const rebalancing::MoveRules rules(snapshot, config, history);
-  RebalancerEstimate estimate;
+  RebalancerEstimate estimate{.autoscaler = nodeAutoscalerOf(snapshot)};
   std::unordered_set<base::Symbol> freed;
   for (const planning::NodeLoad& load : manual.after) {
     if (!load.in_use) freed.insert(load.node);

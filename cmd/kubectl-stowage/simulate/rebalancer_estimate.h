@@ -23,6 +23,8 @@ struct RebalancerEstimate {
   // A rule that keeps the rebalancer from a node of the manual plan.
   std::optional<planning::Blocker> obstacle = {};
   bool overloads_cpu = false;
+  // The name of the cluster's node autoscaler, which can save as much by itself. It may be empty.
+  std::string autoscaler = {};
 };
 
 // Assumes that all namespaces but kube-system take part, and that the rebalancer has the options

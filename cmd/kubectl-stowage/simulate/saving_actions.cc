@@ -154,7 +154,7 @@ std::vector<SavingAction> savingActionsOf(const Answer& answer) {
                        .flags = "--consolidate",
                        .overloads_cpu = saving.overloads_cpu});
   if (const RebalancerEstimate& automatic = answer.advice.rebalancer;
-      planning::savesMore(automatic.freed, saving.freed)) {
+      automatic.autoscaler.empty() && planning::savesMore(automatic.freed, saving.freed)) {
     const std::string condition = answer.invocation.has_own_prices
                                       ? "if you give it the same prices (--price-values)"
                                       : "which chooses the node of each moved pod";

@@ -131,7 +131,7 @@ std::string savingHeadline(const Answer& answer) {
 
 std::string rebalancerSentence(const Answer& answer) {
   const Saving& saving = *savingOf(answer);
-  const auto& [freed, obstacle, overloads_cpu] = answer.advice.rebalancer;
+  const auto& [freed, obstacle, overloads_cpu, autoscaler] = answer.advice.rebalancer;
   if (freed.nodes == 0 && saving.freed.nodes == 0) return {};
   std::string text =
       fmt::format("Without manual drains, the rebalancer saves {}",
@@ -139,6 +139,9 @@ std::string rebalancerSentence(const Answer& answer) {
   if (freed.nodes > 0 && answer.invocation.has_own_prices)
     text += " if you give it the same prices (--price-values)";
   if (overloads_cpu) text += ", but overloads the CPU of nodes";
+  if (!autoscaler.empty())
+    return fmt::format("{}. Leave it off, and let {} consolidate (docs/guides/savings.md).", text,
+                       autoscaler);
   if (!obstacle || !planning::savesMore(saving.freed, freed)) return text + ".";
   return fmt::format(
       "{}. It does not empty {}{}: {}.", text, obstacle->node.view(),

@@ -77,6 +77,18 @@ TEST_F(Savings, NodesWithPodsOfKubeSystemNeedADrainByHand) {
             ContainsRegex("the rebalancer saves nothing.* because of pod kube-system/dns")));
 }
 
+TEST_F(Savings, TheRebalancerIsNotRecommendedBesideAnAutoscaler) {
+  for (const char* node : {"a", "b", "c", "d"}) {
+    snapshot_.objects.put(testing::makeNode(node)
+                              .cpu("4")
+                              .memory("16Gi")
+                              .label("karpenter.sh/nodepool", "p")
+                              .build());
+    add(replica("web", node));
+  }
+  EXPECT_THAT(compared(), HasSubstr("Leave it off, and let Karpenter consolidate"));
+}
+
 TEST_F(Savings, ALargeClusterHasItsPlanAndCountsItsObstacles) {
   for (std::size_t i = 0; i <= planning::kMaxPodsToPlanAgain; ++i) {
     const std::string node = fmt::format("n{}", i % 80);

@@ -1,0 +1,99 @@
+// Only one program should move pods, and an autoscaler that consolidates saves as much as the
+// rebalancer does (docs/guides/savings.md).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/kubectl-stowage/check/check.h"
+#include "conventions/node_labels.h"
+#include "input/missing_input.h"
+#include "kubeapi/selector_text.h"
+
+namespace stowage::kubectl {
+namespace {
+
+bool hasEvictionWebhook(const CheckInput& input) { return input.webhook_probe.has_value(); }
+
+std::vector<std::string> contestedPools(const PodMovers& movers, const std::string& node_selector,
+                                        const snapshot::Snapshot& snapshot) {
+  std::vector<std::string> pools = movers.consolidating_pools;
+  const auto selector = kubeapi::parseLabelSelector(node_selector);
+  if (node_selector.empty() || !selector) return pools;
+  std::erase_if(pools, [&](const std::string& pool) {
+    return std::ranges::none_of(snapshot.objects.all<kubeapi::Node>(), [&](const auto& node) {
+      return conventions::isOfKarpenter(*node) && conventions::poolOf(*node) == pool &&
+             kubeapi::matches(*selector, node->meta.labels);
+    });
+  });
+  return pools;
+}
+
+void checkSecondMover(const PodMovers& movers, const InstalledProgram& program,
+                      const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
+  const auto report = [&](const std::string& other, const std::string& advice) {
+    out.push_back({Severity::kNote, "pod-movers",
+                   fmt::format("the rebalancer of {}/{} and {} both move pods, so pods can be "
+                               "evicted more often than necessary",
+                               program.ns, program.name, other),
+                   "set scheduler.config.rebalancing.mode=Disabled, " + advice});
+  };
+  const auto pools = contestedPools(movers, program.rebalancing->node_selector, snapshot);
+  if (!pools.empty())
+    report("Karpenter (NodePools: " + input::firstFewNames(pools) + ")",
+           "and let Karpenter consolidate (docs/guides/savings.md)");
+  if (movers.cluster_autoscaler)
+    report("Cluster Autoscaler",
+           "and raise Cluster Autoscaler's --scale-down-utilization-threshold instead "
+           "(docs/guides/savings.md)");
+  if (!movers.descheduler.empty())
+    report("the descheduler (" + movers.descheduler + ")",
+           "or turn off the descheduler's LowNodeUtilization, HighNodeUtilization and "
+           "RemoveDuplicates, which work against the rebalancer's plans");
+}
+
+void checkWhenEmpty(const CheckInput& input, std::vector<CheckFinding>& out) {
+  const std::vector<std::string>& pools = input.movers.when_empty_pools;
+  if (pools.empty()) return;
+  CheckFinding finding{
+      Severity::kNote, "karpenter-consolidation",
+      "these NodePools have the consolidationPolicy WhenEmpty, which costs money because Karpenter "
+      "neither removes underused nodes nor replaces them with cheaper ones: " +
+          input::firstFewNames(pools),
+      "if their pods may be evicted, let Karpenter consolidate them"};
+  if (std::ranges::any_of(input.programs, &InstalledProgram::movesPods))
+    finding.next += ", and set scheduler.config.rebalancing.mode=Disabled";
+  if (!hasEvictionWebhook(input))
+    finding.next += ". First enable the eviction webhook, so that single replicas stay up";
+  finding.next += " (docs/guides/savings.md)";
+  for (const std::string& pool : pools)
+    finding.commands.push_back(
+        "kubectl patch nodepool " + pool + " --type=merge -p " +
+        R"('{"spec":{"disruption":{"consolidationPolicy":"WhenEmptyOrUnderutilized"}}}')");
+  out.push_back(std::move(finding));
+}
+
+void recommendWebhook(const CheckInput& input, std::vector<CheckFinding>& out) {
+  const bool has_karpenter = !input.movers.consolidating_pools.empty();
+  if (!has_karpenter && !input.movers.cluster_autoscaler) return;
+  if (hasEvictionWebhook(input) || input.programs_unread) return;
+  out.push_back({Severity::kNote, "eviction-webhook",
+                 fmt::format("{} evicts pods to remove nodes, and a single replica is then down "
+                             "until its new pod is ready",
+                             has_karpenter ? "Karpenter" : "Cluster Autoscaler"),
+                 "to start the new pod first, set scheduler.evictionWebhook.enabled=true and "
+                 "scheduler.config.startFirst.enabled=true (docs/guides/start-first.md)"});
+}
+
+}  // namespace
+
+void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out) {
+  for (const InstalledProgram& program : input.programs) {
+    if (program.movesPods()) checkSecondMover(input.movers, program, snapshot, out);
+  }
+  checkWhenEmpty(input, out);
+  recommendWebhook(input, out);
+}
+
+}  // namespace stowage::kubectl

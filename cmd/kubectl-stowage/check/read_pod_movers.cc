@@ -1,0 +1,129 @@
+// The part of CheckReader that finds the other programs that move pods.
+#include <algorithm>
+
+#include "base/parse_number.h"
+#include "cmd/kubectl-stowage/check/check_reader.h"
+#include "cmd/kubectl-stowage/cluster_input.h"
+#include "cmd/kubectl-stowage/json_fields.h"
+#include "conventions/node_labels.h"
+#include "snapshot/autoscaler_status.h"
+#include "snapshot/pod_moves.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// Mirrors change the registry of an image, but keep its name.
+bool isImageOf(std::string_view image, std::string_view program) {
+  const std::string_view name = image.substr(image.rfind('/') + 1);
+  return name.substr(0, name.find_first_of(":@")) == program;
+}
+
+// Returns the first pod that runs the program permanently, or null.
+kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObjects& objects) {
+  for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
+    if (!snapshot::isActive(*pod) || snapshot::isControlledBy(*pod, "Job")) continue;
+    for (const kubeapi::Container& container : pod->spec.containers) {
+      if (isImageOf(container.image, program)) return pod;
+    }
+  }
+  return nullptr;
+}
+
+// Decoded pods have no arguments. If the pod cannot be read, its program's defaults are assumed.
+nlohmann::json fullSpecOf(k8sclient::ApiClient& api, const kubeapi::Pod& pod) {
+  const auto answer =
+      api.get(k8sclient::resourcePath({"", "v1", "pods"}, pod.meta.ns.view(), pod.meta.name.view()),
+              {}, {});
+  return fieldAt(parsedJson(answer.value_or("")), "/spec");
+}
+
+bool forbidsConsolidation(const nlohmann::json& budget) {
+  const std::string nodes = textAt(budget, "/nodes");
+  const nlohmann::json reasons = listAt(budget, "/reasons");
+  return (nodes == "0" || nodes == "0%") && textAt(budget, "/schedule").empty() &&
+         (reasons.empty() || std::count(reasons.begin(), reasons.end(), "Underutilized") > 0);
+}
+
+void noteConsolidation(const nlohmann::json& pool, PodMovers& movers) {
+  // Karpenter never consolidates a static pool.
+  if (!fieldAt(pool, "/spec/replicas").is_null()) return;
+  const nlohmann::json budgets = listAt(pool, "/spec/disruption/budgets");
+  if (textAt(pool, "/spec/disruption/consolidationPolicy") == "WhenEmpty") {
+    movers.when_empty_pools.push_back(textAt(pool, "/metadata/name"));
+  } else if (textAt(pool, "/spec/disruption/consolidateAfter") != "Never" &&
+             std::none_of(budgets.begin(), budgets.end(), forbidsConsolidation)) {
+    movers.consolidating_pools.push_back(textAt(pool, "/metadata/name"));
+  }
+}
+
+}  // namespace
+
+void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
+  const bool starts_first = std::ranges::any_of(
+      input_.programs, [](const auto& each) { return each.start_first.enabled; });
+  const bool has_nodes = std::ranges::any_of(objects.all<kubeapi::Node>(), [](const auto& node) {
+    return conventions::isOfKarpenter(*node);
+  });
+  const auto list = [&](const std::string& plural) {
+    const auto answer =
+        api_.get(k8sclient::resourcePath({"karpenter.sh", "v1", plural}, ""), {}, {});
+    // A user without the permission is refused even if Karpenter is not installed.
+    if (!answer && answer.error().code != base::Code::kNotFound && has_nodes)
+      input_.unread.push_back("Karpenter's " + plural +
+                              " could not be read: " + answer.error().message);
+    return listAt(parsedJson(answer.value_or("")), "/items");
+  };
+  for (const nlohmann::json& pool : list("nodepools")) {
+    noteConsolidation(pool, input_.movers);
+    if (starts_first && textAt(pool, "/spec/template/spec/terminationGracePeriod").empty())
+      input_.pools_without_grace.push_back(textAt(pool, "/metadata/name"));
+  }
+  if (!starts_first) return;
+  for (const nlohmann::json& claim : list("nodeclaims")) {
+    if (!textAt(claim, "/spec/terminationGracePeriod").empty()) continue;
+    for (const nlohmann::json& condition : listAt(claim, "/status/conditions")) {
+      if (textAt(condition, "/type") == "Drifted" && textAt(condition, "/status") == "True")
+        input_.drifted_without_grace.push_back(textAt(claim, "/status/nodeName"));
+    }
+  }
+}
+
+// GKE and AKS run Cluster Autoscaler outside the cluster, so only its status shows it there.
+void CheckReader::readClusterAutoscaler(const snapshot::ClusterObjects& objects) {
+  if (const kubeapi::PodPtr pod = podRunning("cluster-autoscaler", objects)) {
+    const nlohmann::json spec = fullSpecOf(api_, *pod);
+    const auto threshold = containerFlag(spec, "--scale-down-utilization-threshold");
+    input_.movers.cluster_autoscaler = containerFlag(spec, "--scale-down-enabled") != "false" &&
+                                       base::parseNumber<double>(threshold.value_or("")) != 0.0;
+    return;
+  }
+  const auto status = getAutoscalerStatus(api_);
+  if (status == nullptr) return;
+  input_.movers.cluster_autoscaler = !status->groups.empty() && !status->isStale(input_.now);
+  if (!status->error.empty() && std::ranges::any_of(input_.programs, &InstalledProgram::movesPods))
+    input_.unread.push_back("Cluster Autoscaler's status could not be read: " + status->error);
+}
+
+void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
+  if (std::ranges::none_of(input_.programs, &InstalledProgram::movesPods)) return;
+  const auto evicts = [](const nlohmann::json& spec) {
+    return containerFlag(spec, "--dry-run") != "true";
+  };
+  if (const auto pod = podRunning("descheduler", objects); pod && evicts(fullSpecOf(api_, *pod))) {
+    input_.movers.descheduler = snapshot::workloadNameOf(*pod);
+    return;
+  }
+  const std::string list =
+      get(k8sclient::resourcePath({"batch", "v1", "cronjobs"}, ""), "the CronJobs");
+  for (const nlohmann::json& job : listAt(parsedJson(list), "/items")) {
+    const nlohmann::json& spec = fieldAt(job, "/spec/jobTemplate/spec/template/spec");
+    if (fieldAt(job, "/spec/suspend") == true || !evicts(spec)) continue;
+    for (const nlohmann::json& container : listAt(spec, "/containers")) {
+      if (!isImageOf(textAt(container, "/image"), "descheduler")) continue;
+      input_.movers.descheduler =
+          "CronJob " + textAt(job, "/metadata/namespace") + "/" + textAt(job, "/metadata/name");
+    }
+  }
+}
+
+}  // namespace stowage::kubectl

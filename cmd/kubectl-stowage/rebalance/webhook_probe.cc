@@ -1,0 +1,91 @@
+#include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
+
+#include <fmt/format.h>
+
+#include <vector>
+
+#include "base/text.h"
+#include "cmd/kubectl-stowage/json_fields.h"
+#include "rebalancing/webhook_self_test.h"
+
+namespace stowage::kubectl {
+namespace {
+
+// A user may be allowed to evict pods in only some namespaces.
+constexpr int kMaxProbedNamespaces = 10;
+
+// A terminating namespace refuses evictions before any webhook sees them.
+bool isCoveredByWebhook(const kubeapi::Namespace& ns) {
+  const base::Symbol* label = ns.meta.labels.find("stowage.dev/rebalance");
+  return label != nullptr && label->view() == "true" && !ns.meta.deletion_time &&
+         ns.meta.name.view() != rebalancing::kNamespaceWithoutWebhook;
+}
+
+WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
+  using enum WebhookProbe::Result;
+  using rebalancing::kSelfTestFailed;
+  using rebalancing::kSelfTestPod;
+  std::vector<std::string> warnings;
+  const auto answer = api.create(
+      k8sclient::resourcePath({"", "v1", "pods"}, ns, kSelfTestPod, "eviction"),
+      fmt::format(R"({{"apiVersion":"policy/v1","kind":"Eviction","metadata":{{"name":"{}"}}}})",
+                  kSelfTestPod),
+      {.query = {{"dryRun", "All"}}, .warnings = &warnings}, {});
+  for (const std::string& warning : warnings) {
+    if (warning == rebalancing::kSelfTestPassed) return {kWorks};
+    if (warning.starts_with(kSelfTestFailed))
+      return {kFails, warning.substr(kSelfTestFailed.size())};
+  }
+  if (!answer && answer.error().code != base::Code::kNotFound)
+    return {kUnknown, answer.error().message};
+  return {kFails, fmt::format("a dry-run eviction in namespace {} did not reach it", ns)};
+}
+
+// Returns "" if no failure is reported. The texts are those of the scheduler's DegradedFeatures.
+std::string reportedWebhookFailure(k8sclient::ApiClient& api, const std::string& ns,
+                                   const std::string& lease_name) {
+  constexpr std::string_view kDegraded = "cannot use the eviction webhook: ";
+  constexpr std::string_view kRestored = "the eviction webhook can be used again";
+  const auto lease = api.get(
+      k8sclient::resourcePath({"coordination.k8s.io", "v1", "leases"}, ns, lease_name), {}, {});
+  const auto events = api.get(
+      k8sclient::resourcePath({"", "v1", "events"}, ns),
+      {.query = {{"fieldSelector", "involvedObject.kind=Lease,involvedObject.name=" + lease_name}}},
+      {});
+  // A new leader does not withdraw the report of the former one.
+  auto latest = base::parseTime(textAt(parsedJson(lease.value_or("")), "/spec/acquireTime"));
+  std::string failure;
+  for (const nlohmann::json& event : listAt(parsedJson(events.value_or("")), "/items")) {
+    const std::string message = textAt(event, "/message");
+    const std::size_t at = message.find(kDegraded);
+    auto time = base::parseTime(textAt(event, "/series/lastObservedTime"));
+    if (!time) time = base::parseTime(textAt(event, "/eventTime"));
+    if (time < latest || (at == std::string::npos && message != kRestored)) continue;
+    latest = time;
+    failure = at == std::string::npos ? "" : message.substr(at + kDegraded.size());
+  }
+  return failure;
+}
+
+}  // namespace
+
+WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
+                                  const snapshot::ClusterObjects& objects,
+                                  const std::string& lease_namespace,
+                                  const std::string& lease_name) {
+  using enum WebhookProbe::Result;
+  WebhookProbe probe;
+  int probed = 0;
+  for (const kubeapi::NamespacePtr& ns : objects.all<kubeapi::Namespace>()) {
+    if (!isCoveredByWebhook(*ns)) continue;
+    probe = runSelfTest(api, ns->meta.name.view());
+    ++probed;
+    if (probe.result != kUnknown || probed == kMaxProbedNamespaces) break;
+  }
+  if (probe.result != kUnknown || lease_namespace.empty()) return probe;
+  const std::string failure = reportedWebhookFailure(api, lease_namespace, lease_name);
+  if (failure.empty()) return probe;
+  return {kFails, "the scheduler reports: " + failure};
+}
+
+}  // namespace stowage::kubectl
