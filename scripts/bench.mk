@@ -1,6 +1,6 @@
 # The benchmark targets. The Makefile includes this file.
 .PHONY: bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting \
-  bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing
+  bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing bench-autoscalers
 
 ##@ Benchmarks
 
@@ -83,3 +83,8 @@ bench-rebalancing: check-deps ## replay the DLRM trace from a spread start with 
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release rebalancing_quality
 	for role in CN HN; do build/release/bench/rebalancing_quality "$(DATA)/dlrm2025" $$role $(or $(MODE),Enabled) $(or $(INTERVAL),24h); done
+
+bench-autoscalers: check-deps check-go ## play a day beside the real Karpenter, with and without Stowage: CLUSTER_AUTOSCALER=binary SEEDS PARALLEL OUT=folder
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release stowage-scheduler
+	bench/autoscalers/run.py --seeds $(or $(SEEDS),3) --parallel $(or $(PARALLEL),2) $(if $(OUT),--out $(OUT))

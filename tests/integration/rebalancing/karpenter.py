@@ -43,11 +43,8 @@ def instance_types(nodes):
         }
 
 
-def start(cluster, nodes, launch=True):
-    """Karpenter launches nodes like these, and keeps them until remove_empty_nodes().
-
-    Without `launch`, it only offers their types to pending pods.
-    """
+def create_pool(cluster, disruption):
+    """Installs the definitions, and returns the new NodePool."""
     created = cluster.k("create", "-o", "name", "-f", source() / "pkg/apis/crds", "-f", source() / "kwok/apis/crds")
     for name in created.split():
         cluster.await_definition(name.partition("/")[2])
@@ -56,7 +53,9 @@ def start(cluster, nodes, launch=True):
         "/apis/karpenter.kwok.sh/v1alpha1/kwoknodeclasses",
         {"apiVersion": "karpenter.kwok.sh/v1alpha1", "kind": "KWOKNodeClass", "metadata": {"name": "default"}},
     )
-    pool = cluster.api.must(
+    # Without this requirement, the provider panics when it replaces a node of a type that has no spot offering.
+    requirements = [requirement("karpenter.sh/capacity-type", "on-demand")]
+    return cluster.api.must(
         "POST",
         f"{API}/nodepools",
         {
@@ -64,11 +63,38 @@ def start(cluster, nodes, launch=True):
             "kind": "NodePool",
             "metadata": {"name": "default"},
             "spec": {
-                "template": {"spec": {"nodeClassRef": NODE_CLASS, "requirements": []}},
-                "disruption": {"consolidateAfter": "Never", "budgets": [{"nodes": "100%"}]},
+                "template": {"spec": {"nodeClassRef": NODE_CLASS, "requirements": requirements}},
+                "disruption": disruption,
             },
         },
     )
+
+
+def start_program(cluster, binary, types, *flags):
+    file = cluster.folder / "instance-types.json"
+    file.write_text(json.dumps(types))
+    with open(cluster.log_of("karpenter"), "w") as log:
+        cluster.processes["karpenter"] = subprocess.Popen(
+            [
+                binary,
+                "--disable-leader-election",
+                "--disable-cluster-state-observability",
+                "--instance-types-file-path",
+                file,
+                *flags,
+            ],
+            env={"KUBECONFIG": cluster.admin},
+            stdout=log,
+            stderr=log,
+        )
+
+
+def start(cluster, nodes, launch=True):
+    """Karpenter launches nodes like these, and keeps them until remove_empty_nodes().
+
+    Without `launch`, it only offers their types to pending pods.
+    """
+    pool = create_pool(cluster, {"consolidateAfter": "Never", "budgets": [{"nodes": "100%"}]})
     owner = {"apiVersion": "karpenter.sh/v1", "kind": "NodePool", "name": "default", "uid": pool["metadata"]["uid"]}
     labels = {"karpenter.sh/nodepool": "default", "karpenter.kwok.sh/kwoknodeclass": "default"}
     for node in nodes if launch else ():
@@ -88,25 +114,11 @@ def start(cluster, nodes, launch=True):
                 },
             },
         )
-    file = cluster.folder / "instance-types.json"
-    file.write_text(json.dumps(list(instance_types(nodes))))
-    with open(cluster.log_of("karpenter"), "w") as log:
-        cluster.processes["karpenter"] = subprocess.Popen(
-            [
-                chart.tool("karpenter"),
-                "--disable-leader-election",
-                "--disable-cluster-state-observability",
-                "--instance-types-file-path",
-                file,
-            ],
-            env={"KUBECONFIG": cluster.admin},
-            stdout=log,
-            stderr=log,
-        )
+    start_program(cluster, chart.tool("karpenter"), list(instance_types(nodes)))
 
 
 def remove_empty_nodes(cluster):
-    """The command of docs/guides/savings.md."""
+    """Karpenter then leaves all moves of pods to the rebalancer."""
     disruption = {"consolidationPolicy": "WhenEmpty", "consolidateAfter": "30s"}
     run(
         cluster.kubectl,

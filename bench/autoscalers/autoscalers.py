@@ -1,0 +1,99 @@
+"""Starts the real autoscalers with their KWOK providers, which create Node objects instead of machines."""
+
+import contextlib
+import http.client
+import json
+import os
+import re
+import subprocess
+
+import chart
+import karpenter
+import objects
+from cluster import Cluster
+from workloads import Json
+
+ZONES = ("zone-a", "zone-b", "zone-c")
+SIZES = {f"{cores}x{cores * ratio}": (cores, cores * ratio) for cores in (2, 4, 8, 16) for ratio in (2, 4, 8)}
+GROUP_TYPE = "8x32"
+METRICS_PORT = 8080
+LOOP_COUNTER = re.compile(
+    r'(?:controller_runtime_reconcile_time_seconds_count{controller="disruption"}'
+    r'|cluster_autoscaler_function_duration_seconds_count{function="main"}) (\d+)'
+)
+
+
+def price(instance_type: str) -> float:
+    """Uses Stowage's default prices, so that Stowage and Karpenter minimise the same cost."""
+    cores, gib = SIZES[instance_type]
+    return cores + gib / 8
+
+
+def finished_loops() -> int:
+    """Returns how often the running autoscaler has looked for nodes to remove."""
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", METRICS_PORT, timeout=60)) as connection:
+        connection.request("GET", "/metrics")
+        return sum(map(int, LOOP_COUNTER.findall(connection.getresponse().read().decode())))
+
+
+def start_karpenter(cluster: Cluster) -> None:
+    on_demand = karpenter.requirement("karpenter.sh/capacity-type", "on-demand")
+    types = [
+        {
+            "name": name,
+            "architecture": "amd64",
+            "operatingSystems": ["linux"],
+            "resources": objects.resources(*size),
+            "offerings": [
+                {"Price": price(name), "Requirements": [on_demand, karpenter.requirement(objects.ZONE, zone)]}
+                for zone in ZONES
+            ],
+        }
+        for name, size in SIZES.items()
+    ]
+    karpenter.create_pool(cluster, {"consolidationPolicy": "WhenEmptyOrUnderutilized", "consolidateAfter": "0s"})
+    binary = os.environ.get("KARPENTER") or chart.tool("karpenter")
+    karpenter.start_program(cluster, binary, types, f"--metrics-port={METRICS_PORT}", "--batch-max-duration=2s")
+
+
+def group_node(name: str, zone: str) -> Json:
+    node: Json = objects.node(name, SIZES[GROUP_TYPE][0], zone)
+    node["metadata"]["labels"][objects.TYPE] = GROUP_TYPE
+    node["metadata"]["annotations"] = {"cluster-autoscaler.kwok.nodegroup/name": zone}
+    return node
+
+
+def start_cluster_autoscaler(cluster: Cluster) -> None:
+    config = {
+        "apiVersion": "v1alpha1",
+        "readNodesFrom": "configmap",
+        "configmap": {"name": "node-templates"},
+        "nodegroups": {"fromNodeLabelKey": objects.ZONE},
+        "nodes": {"skipTaint": True},
+    }
+    templates = {"apiVersion": "v1", "kind": "List", "items": [group_node(zone, zone) for zone in ZONES]}
+    cluster.k("create", "configmap", "kwok-provider-config", f"--from-literal=config={json.dumps(config)}")
+    cluster.k("create", "configmap", "node-templates", f"--from-literal=templates={json.dumps(templates)}")
+    command = [
+        os.environ["CLUSTER_AUTOSCALER"],
+        "--cloud-provider=kwok",
+        f"--kubeconfig={cluster.admin}",
+        f"--address=127.0.0.1:{METRICS_PORT}",
+        "--leader-elect=false",
+        "--balance-similar-node-groups",
+        "--scale-down-utilization-threshold=0.85",
+        # The rest only sets the pace. --max-pod-eviction-time keeps its default, because holds must fit into it.
+        "--kube-client-qps=100",
+        "--scan-interval=2s",
+        "--scale-down-unneeded-time=6s",
+        "--scale-down-delay-after-add=6s",
+        "--scale-down-delay-after-failure=2s",
+        "--unremovable-node-recheck-timeout=2s",
+        "--node-delete-delay-after-taint=1s",
+    ]
+    environment = {"KUBECONFIG": cluster.admin, "KWOK_PROVIDER_MODE": "local", "POD_NAMESPACE": "default"}
+    with open(cluster.log_of("cluster-autoscaler"), "w") as log:
+        cluster.processes["cluster-autoscaler"] = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
+
+
+START = {"karpenter": start_karpenter, "cluster-autoscaler": start_cluster_autoscaler}

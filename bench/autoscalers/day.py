@@ -1,0 +1,160 @@
+"""Plays one day on a new control plane. run.py starts it in a network namespace, so its ports can be fixed.
+
+day.py BUILD FOLDER AUTOSCALER SIDE SEED
+"""
+
+import collections
+import contextlib
+import json
+import pathlib
+import shutil
+import statistics
+import sys
+import threading
+import time
+
+import autoscalers
+import fixed_nodes
+import objects
+import release
+from cluster import Cluster, policy_options
+from harness import CONTROLPLANE, MERGE, Api, run, wait_for
+from harness.kubelets import is_serving
+from hollow_kubelet import end_with_thread
+from recorder import Recorder
+from slow_kubelets import SlowKubelets
+from workloads import LOAD_BY_SHIFT, NAMESPACE, Json, Workloads, pod_spec_of
+
+CONTROLLERS = ("deployment", "replicaset", "statefulset", "daemonset", "disruption", "pod-garbage-collector")
+QUIET_LOOPS = 6
+LIMIT_SECONDS = 1800
+
+
+class Day:
+    def __init__(self, cluster: Cluster, seed: int) -> None:
+        self.cluster, self.workloads, self.recorder = cluster, Workloads(seed), Recorder()
+        plane = pathlib.Path(cluster.admin).parent
+        cluster.api = Api(plane)
+        run(CONTROLPLANE, "start-controller-manager", plane, ",".join(f"{name}-controller" for name in CONTROLLERS))
+        run(CONTROLPLANE, "start-scheduler", plane)
+        self.kubelets = SlowKubelets(cluster.admin, self.recorder)
+        self.kubelets.start()
+        cluster.k("create", "namespace", NAMESPACE)
+        agent = objects.workload("DaemonSet", "agent", 0.25, 0.5)
+        pod_spec_of(agent).update(priorityClassName="system-node-critical", tolerations=[{"operator": "Exists"}])
+        self.create(agent, "kube-system")
+
+    def create(self, item: Json, namespace: str) -> None:
+        self.cluster.api.must(
+            "POST", f"/apis/{item['apiVersion']}/namespaces/{namespace}/{item['kind'].lower()}s", item
+        )
+
+    def patch(self, specs: dict[str, Json]) -> None:
+        for name, spec in specs.items():
+            self.recorder.log(f"{name} gets {spec}")
+            self.cluster.api.must(
+                "PATCH", f"/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}", {"spec": spec}, MERGE
+            )
+
+    def nodes(self) -> list[Json]:
+        return [node for (_, name), node in self.kubelets.nodes.objects.copy().items() if name != release.SYSTEM_NODE]
+
+    def pods(self) -> list[Json]:
+        return [pod for pod in list(self.kubelets.pods.objects.values()) if pod["metadata"]["namespace"] == NAMESPACE]
+
+    def has_all_replicas(self) -> bool:
+        return collections.Counter(pod["metadata"]["labels"]["app"] for pod in self.pods()) == self.workloads.replicas
+
+    def unfinished(self) -> list[str]:
+        found = [] if self.has_all_replicas() else ["a replica count is wrong"]
+        nodes = {node["metadata"]["name"]: node for node in self.nodes()}
+        for name, node in nodes.items():
+            if any(taint["effect"] != "PreferNoSchedule" for taint in node["spec"].get("taints", [])):
+                found.append(f"{name} is tainted")
+        for pod in self.pods():
+            if not is_serving(pod) or pod["spec"]["nodeName"] not in nodes:
+                found.append(f"{pod['metadata']['name']} is not ready")
+            if "stowage.dev/released" in pod["metadata"].get("annotations", {}):
+                found.append(f"{pod['metadata']['name']} is released")
+        return found
+
+    def await_rest(self) -> None:
+        """Counts the autoscaler's loops instead of seconds, so that a slow machine does not end a shift early."""
+        deadline = time.monotonic() + LIMIT_SECONDS
+        last_change, first_loop = None, 0
+        while time.monotonic() < deadline:
+            time.sleep(2)
+            if ended := [name for name, process in self.cluster.processes.items() if process.poll() is not None]:
+                raise RuntimeError(f"these programs have ended: {ended}")
+            if self.unfinished():
+                last_change = None
+                continue
+            loops = autoscalers.finished_loops()
+            if last_change != self.recorder.last_change:
+                last_change, first_loop = self.recorder.last_change, loops
+            elif loops >= first_loop + QUIET_LOOPS:
+                return
+        raise TimeoutError(f"the cluster does not come to rest: {self.unfinished()}")
+
+    def create_workloads(self) -> None:
+        for item in self.workloads.items:
+            self.create(item, NAMESPACE)
+        wait_for("all pods exist", self.has_all_replicas, LIMIT_SECONDS, interval=1)
+
+    def play_peak(self, build: pathlib.Path, side: str) -> Json:
+        """Without an autoscaler, the nodes that the peak load uses are paid for all day."""
+        for node in fixed_nodes.half_full_nodes(self.workloads.pod_templates()):
+            self.cluster.api.must("POST", "/api/v1/nodes", node)
+        wait_for("all nodes are ready", lambda: not any(node["spec"].get("taints") for node in self.nodes()))
+        self.create_workloads()
+        wait_for("all pods are ready", lambda: not self.unfinished(), LIMIT_SECONDS, interval=1)
+        if side != "alone":
+            release.install(self.cluster, build, side)
+            fixed_nodes.await_rebalancer(self.cluster, LIMIT_SECONDS)
+            wait_for("all moves have ended", lambda: not self.unfinished(), LIMIT_SECONDS, interval=1)
+        used = {pod["spec"]["nodeName"] for pod in self.pods()}
+        return {"cost": len(used) * autoscalers.price(autoscalers.GROUP_TYPE), **self.recorder.counts, "launched": 0}
+
+    def play(self, build: pathlib.Path, side: str, autoscaler: str) -> Json:
+        if side != "alone":
+            release.install(self.cluster, build, side)
+        # The autoscaler sees all pods at once, so that all sides start from similar nodes.
+        self.create_workloads()
+        autoscalers.START[autoscaler](self.cluster)
+        self.await_rest()
+        self.recorder.counts["launched"] = 0
+        costs = {}
+        for shift in LOAD_BY_SHIFT:
+            self.patch(self.workloads.scale(shift))
+            self.patch(self.workloads.roll_out(shift))
+            self.await_rest()
+            costs[shift] = sum(autoscalers.price(node["metadata"]["labels"][objects.TYPE]) for node in self.nodes())
+            self.recorder.log(
+                f"END of the {shift}: cost {costs[shift]}, {len(self.nodes())} nodes, {len(self.pods())} pods"
+            )
+        return {"cost": statistics.mean(costs.values()), "shifts": costs, **self.recorder.counts}
+
+
+def keep_logs(cluster: Cluster, folder: pathlib.Path) -> None:
+    for log in cluster.folder.rglob("*.log"):
+        shutil.copy(log, folder)
+    (folder / "events.log").write_text(cluster.k("get", "events", "-n", NAMESPACE, check=False))
+
+
+def main() -> None:
+    build, folder = map(pathlib.Path, sys.argv[1:3])
+    autoscaler, side, seed = sys.argv[3:]
+    threading.excepthook = end_with_thread
+    no_audit = folder / "audit-policy.json"
+    no_audit.write_text(json.dumps({"apiVersion": "audit.k8s.io/v1", "kind": "Policy", "rules": [{"level": "None"}]}))
+    with contextlib.closing(Cluster("--audit-policy", no_audit, *policy_options())) as cluster:
+        try:
+            day = Day(cluster, int(seed))
+            result = day.play_peak(build, side) if autoscaler == "none" else day.play(build, side, autoscaler)
+            (folder / "result.json").write_text(json.dumps(result))
+        finally:
+            keep_logs(cluster, folder)
+
+
+if __name__ == "__main__":
+    main()

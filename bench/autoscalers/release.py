@@ -1,0 +1,50 @@
+"""Installs the chart as docs/guides/savings.md recommends, and runs its scheduler as a local process."""
+
+import pathlib
+
+import chart
+import objects
+from cluster import Cluster, wait_for
+from harness.webhook import Webhook
+from workloads import NAMESPACE
+
+SYSTEM = "stowage-system"
+SYSTEM_NODE = "system"
+SECURE_PORT, WEBHOOK_PORT = 10259, 10250
+REBALANCING = ("mode=Enabled", "interval=2s", "minPodAge=0s", "maxMovesPerHour=1000", "maxEmptyNodes=100")
+
+
+def install(cluster: Cluster, build: pathlib.Path, side: str) -> None:
+    routing = side != "webhook"
+    # Routing needs a ready scheduler pod. Like the autoscaler's own pods, that pod is on no side's bill.
+    node = objects.node(SYSTEM_NODE) | {"spec": {"taints": [{"key": "CriticalAddonsOnly", "effect": "NoSchedule"}]}}
+    node["metadata"]["labels"] = {"pool": "system", objects.CONTROL_PLANE: "", "kubernetes.io/os": "linux"}
+    cluster.api.must("POST", "/api/v1/nodes", node)
+    values = [
+        "scheduler.replicaCount=1",
+        "scheduler.nodeSelector.pool=system",
+        "operator.enabled=false",
+        "scheduler.config.startFirst.enabled=true",
+        "scheduler.evictionWebhook.enabled=true",
+        f"scheduler.routing.enabled={str(routing).lower()}",
+    ]
+    if side == "rebalancer":
+        values += [f"scheduler.config.rebalancing.{each}" for each in REBALANCING]
+    cluster.h("install", "stowage", chart.CHART, "-n", SYSTEM, "--create-namespace", "--set", ",".join(values))
+    cluster.k("label", "namespace", NAMESPACE, "stowage.dev/rebalance=true")
+    if routing:
+        cluster.k("label", "namespace", NAMESPACE, "stowage.dev/schedule=true")
+        wait_for("new pods are routed", lambda: is_routed(cluster))
+    config = cluster.folder / "scheduler.yaml"
+    config_map = cluster.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/stowage-scheduler")
+    config.write_text(config_map["data"]["scheduler.yaml"])
+    webhook = Webhook(cluster.api, cluster.folder)
+    flags = ["--config", config, "--leader-elect=false", f"--secure-port={SECURE_PORT}", *webhook.flags(WEBHOOK_PORT)]
+    cluster.run_program(build, "scheduler", *flags)
+    webhook.point_at(WEBHOOK_PORT)
+    webhook.await_working(NAMESPACE)
+
+
+def is_routed(cluster: Cluster) -> bool:
+    pod = cluster.api.must("POST", f"/api/v1/namespaces/{NAMESPACE}/pods?dryRun=All", objects.pod("probe"))
+    return bool(pod["spec"]["schedulerName"] == "stowage-scheduler")

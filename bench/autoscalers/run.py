@@ -1,0 +1,110 @@
+#!/usr/bin/env python3
+"""Plays a day beside real node autoscalers, with and without Stowage, and prints a table.
+
+docs/background/benchmarks-autoscalers.md describes the method. It needs root or user namespaces.
+
+environment:
+  CLUSTER_AUTOSCALER  a binary with the provider kwok; without it, Cluster Autoscaler is left out
+  KARPENTER           a binary to use instead of the one that tests/tools/tools.sh builds
+"""
+
+import argparse
+import concurrent.futures
+import json
+import os
+import pathlib
+import statistics
+import subprocess
+import sys
+import time
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+MODULE_FOLDERS = ("tests", "tests/chart", "tests/tools", "tests/integration/rebalancing")
+# Each side includes the features of those before it.
+SIDES = ("alone", "webhook", "routing", "rebalancer")
+SET_UPS = {
+    ("karpenter", "alone"): "Karpenter",
+    ("karpenter", "webhook"): "Karpenter, webhook",
+    ("karpenter", "routing"): "Karpenter, webhook, routing",
+    ("cluster-autoscaler", "alone"): "Cluster Autoscaler",
+    ("cluster-autoscaler", "webhook"): "Cluster Autoscaler, webhook",
+    ("cluster-autoscaler", "routing"): "Cluster Autoscaler, webhook, routing",
+    ("none", "alone"): "No autoscaler",
+    ("none", "rebalancer"): "No autoscaler, webhook, routing, rebalancer",
+}
+COLUMNS = {
+    "cost": "cost",
+    "evictions": "evictions",
+    "surge": "outages: can surge",
+    "recreate": "outages: `Recreate`",
+    "statefulset": "outages: StatefulSet",
+    "launched": "nodes launched",
+}
+
+
+def fetch_tools() -> None:
+    """The runs cannot download anything from their network namespaces."""
+    tools = ROOT / "tests/tools/tools.sh"
+    subprocess.run([ROOT / "tests/controlplane/controlplane.sh", "build", "all"], check=True)
+    subprocess.run(
+        [tools, "build", "helm", "helm4", *([] if os.environ.get("KARPENTER") else ["karpenter"])], check=True
+    )
+    subprocess.run([tools, "source", "karpenter"], check=True, stdout=subprocess.DEVNULL)
+
+
+def play(build: pathlib.Path, out: pathlib.Path, run: tuple[str, str, str]) -> bool:
+    folder = out / "-".join(run)
+    if (folder / "result.json").exists():
+        return True
+    folder.mkdir(parents=True, exist_ok=True)
+    # Karpenter listens on all addresses, so each run gets a network that has only loopback.
+    command = ["unshare", "--net", *(["--map-root-user"] if os.getuid() else [])]
+    command += ["sh", "-ec", 'PATH=$PATH:/usr/sbin ip link set lo up; exec "$@"', "sh"]
+    command += [sys.executable, "-B", str(ROOT / "bench/autoscalers/day.py"), str(build), str(folder), *run]
+    environment = os.environ | {"PYTHONPATH": os.pathsep.join(str(ROOT / each) for each in MODULE_FOLDERS)}
+    with open(folder / "timeline.log", "w") as log:
+        failed = subprocess.run(command, env=environment, stdout=log, stderr=log, check=False).returncode
+    print("FAILED:" if failed else "finished:", log.name, flush=True)
+    return not failed
+
+
+def mean_and_range(values: list[float]) -> str:
+    low, high = min(values), max(values)
+    return f"{low:.0f}" if low == high else f"{statistics.mean(values):.1f} ({low:.0f} to {high:.0f})"
+
+
+def print_table(out: pathlib.Path) -> None:
+    print("| set-up | runs |", " | ".join(COLUMNS.values()), "|")
+    print("|---" * (len(COLUMNS) + 2) + "|")
+    for (autoscaler, side), title in SET_UPS.items():
+        if results := [json.loads(file.read_text()) for file in out.glob(f"{autoscaler}-{side}-*/result.json")]:
+            cells = (mean_and_range([result.get(key, 0) for result in results]) for key in COLUMNS)
+            print(f"| {title} | {len(results)} |", " | ".join(cells), "|")
+
+
+def main() -> None:
+    available = ["none", "karpenter", *(["cluster-autoscaler"] if os.environ.get("CLUSTER_AUTOSCALER") else [])]
+    new_folder = ROOT / "build/autoscalers" / time.strftime("%Y%m%d-%H%M%S")
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release", help="Stowage's build folder")
+    parser.add_argument("--out", type=pathlib.Path, default=new_folder, help="finished runs in it are not repeated")
+    parser.add_argument("--autoscalers", nargs="+", choices=available, default=available)
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES)
+    parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
+    parser.add_argument("--parallel", type=int, default=2, help="the number of runs at a time")
+    options = parser.parse_args()
+    fetch_tools()
+    runs = [
+        (autoscaler, side, str(seed))
+        for seed in range(1, options.seeds + 1)
+        for autoscaler, side in SET_UPS
+        if autoscaler in options.autoscalers and side in options.sides
+    ]
+    with concurrent.futures.ThreadPoolExecutor(options.parallel) as pool:
+        finished = list(pool.map(lambda run: play(options.build.resolve(), options.out.resolve(), run), runs))
+    print_table(options.out)
+    sys.exit(0 if all(finished) else 1)
+
+
+if __name__ == "__main__":
+    main()
