@@ -15,7 +15,8 @@
 namespace stowage::rebalancing {
 namespace {
 
-// The leader has this long to release a held pod, which is enough for a new leader to take over.
+// A hold ends if the leader releases no pod for this long, which is enough for a new one to take
+// over.
 constexpr base::Duration kMaxWaitForRelease = std::chrono::seconds(30);
 // If a ReplicaSet has created no pod by then, a quota or an admission webhook refuses the pod.
 constexpr base::Duration kMaxWaitForCreation = std::chrono::seconds(10);
@@ -96,6 +97,13 @@ std::string whyUnprotected(const MoveRules& rules, const kubeapi::Pod& owned,
   return {};
 }
 
+// In a large drain, a held pod may have to wait while the leader releases the others.
+bool isLeaderReleasingPods(const MoveRules& rules) {
+  return std::ranges::any_of(rules.workloads().released(), [&](const auto& each) {
+    return snapshot::releaseOf(*each.second)->since > rules.snapshot().taken - kMaxWaitForRelease;
+  });
+}
+
 // Returns "" while waiting can still help.
 std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
                         const WorkloadRef& workload, base::WallTime since) {
@@ -107,7 +115,8 @@ std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
     return isSurgePodRefused(rules, *released)
                ? "no new pod was created, perhaps because of a quota"
                : "";
-  return now >= since + kMaxWaitForRelease ? "the scheduler has not started a new pod" : "";
+  if (now < since + kMaxWaitForRelease || isLeaderReleasingPods(rules)) return {};
+  return "the scheduler has not started a new pod";
 }
 
 bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
@@ -196,8 +205,8 @@ std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
   if (!rules.config().start_first.enabled) return found;
   const base::WallTime now = rules.snapshot().taken;
   for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    if (isHeld(*pod, now) && now < recordedAttempts(*pod)->held_since + kMaxWaitForRelease &&
-        needsRelease(rules, pod))
+    if (isHeld(*pod, now) && needsRelease(rules, pod) &&
+        now < holdDeadline(rules, *pod, recordedAttempts(*pod)->held_since))
       found.push_back(pod);
   }
   return found;

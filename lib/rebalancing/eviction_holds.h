@@ -32,8 +32,9 @@ struct EvictionVerdict {
   std::optional<EvictionAttempts> attempts = {};  // If set, the caller must record them.
 };
 
-// The snapshot needs only the pod's Deployment, its pods and their nodes, and the objects that
-// refer to them. `earlier` has the attempts before this one.
+// The snapshot needs only the pod's Deployment, its pods and their nodes, the objects that
+// refer to them, and the cluster's most recently released pod. `earlier` has the attempts before
+// this one.
 EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& pod,
                                const std::optional<EvictionAttempts>& earlier);
 

@@ -93,7 +93,12 @@ bool PodReleaser::release(const MoveRules& rules, const kubeapi::PodPtr& pod,
   using enum EvictionResult::Outcome;
   constexpr auto kForDrain = snapshot::Release::Purpose::kDrain;
   if (!mayWrite()) return false;
-  if (const base::Status same = context_.in_flight.confirm(rules, *pod); !same.ok()) {
+  // Reading the objects again would triple the requests of a large drain, while the deadlines of
+  // its holds are running. The patch still fails if the pod has changed.
+  const base::Status same = isHeld(*pod, rules.snapshot().taken)
+                                ? base::Status()
+                                : context_.in_flight.confirm(rules, *pod);
+  if (!same.ok()) {
     if (same.code() == base::Code::kConflict) return false;
     context_.reporter.error(Error::kApi, same.message());
     writes_until_ = {};

@@ -44,6 +44,8 @@ class Rebalancer {
   [[nodiscard]] bool reconcilesSurges() const {
     return config_.start_first.enabled || surges_.isBusy();
   }
+  // Returns whether the next step should follow without a pause, because evictions are being held.
+  [[nodiscard]] bool isUrgent() const { return surges_.hasReleasedHeldPods(); }
 
   // What the API server refuses, as far as the mode needs it. Empty: nothing.
   struct Refusals {

@@ -30,6 +30,7 @@ constexpr base::Duration kEventRefresh = std::chrono::minutes(30);
 }  // namespace
 
 bool SurgeController::isDue(const config::StartFirstConfig& settings) {
+  has_released_held_pods_ = false;
   DrainSummary summary = context_.cluster.drainSummary();
   signs_.observe(summary, context_.clock.wallNow());
   if (summary != summary_) next_reconcile_ = {};
@@ -134,6 +135,7 @@ void SurgeController::releaseHeld(const MoveRules& rules) {
       recordNotReleased(pod, *refusal);
     } else if (releaser_.release(rules, pod, signs_)) {
       last_release_ = now_;
+      has_released_held_pods_ = true;
     }
   }
 }

@@ -35,6 +35,8 @@ class SurgeController {
   [[nodiscard]] bool isBusy() const {
     return summary_.has_released || summary_.has_annotated || !releaser_.sent().empty();
   }
+  // Returns whether this step has released held pods. More of them are then likely to be waiting.
+  [[nodiscard]] bool hasReleasedHeldPods() const { return has_released_held_pods_; }
   [[nodiscard]] const std::vector<Plan::Released>& released() const { return released_; }
   [[nodiscard]] const std::vector<Plan::Kept>& blocking() const { return blocking_; }
 
@@ -97,6 +99,7 @@ class SurgeController {
   base::WallTime now_{};
   base::SteadyTime next_reconcile_{};
   base::WallTime last_release_{};
+  bool has_released_held_pods_ = false;
   std::map<Symbol, PodState> pods_;  // The key is the UID.
   std::map<Symbol, base::WallTime> last_turn_by_node_;
 

@@ -22,9 +22,10 @@ k8sclient::ObjectCache<T>& cacheOf(Watches& watches, const std::string& resource
   return dynamic_cast<k8sclient::Informer<T>&>(watches.informerOf(resource)).cache();
 }
 
+// The first key is the pod's Deployment. All released pods share a second key.
 IndexKeys keysByDeployment(const kubeapi::Pod& pod) {
   if (const auto release = snapshot::releaseOf(pod))
-    return {rebalancing::workloadKeyOf(snapshot::givenBack(pod, *release))};
+    return {rebalancing::workloadKeyOf(snapshot::givenBack(pod, *release)), snapshot::kReleased};
   return planning::isOfDeployment(pod) ? IndexKeys{rebalancing::workloadKeyOf(pod)} : IndexKeys();
 }
 
@@ -111,6 +112,18 @@ void EvictionCaches::addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& sna
   putIfFound(nodes_.get(pod->spec.node_name.view()), snapshot);
 }
 
+void EvictionCaches::addLatestReleasedPod(snapshot::Snapshot& snapshot) const {
+  kubeapi::PodPtr latest;
+  base::WallTime latest_since;
+  for (const kubeapi::PodPtr& pod : pods_.byIndex(kEvictionIndex, snapshot::kReleased)) {
+    const base::WallTime since = snapshot::releaseOf(*pod)->since;
+    if (since <= latest_since || !snapshot::isActive(*pod)) continue;
+    latest = pod;
+    latest_since = since;
+  }
+  putIfFound(latest, snapshot);
+}
+
 void EvictionCaches::addControllers(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const {
   auto& sets = snapshot.controllers.of(snapshot::ControllerKind::kReplicaSet);
   auto& deployments = snapshot.controllers.of(snapshot::ControllerKind::kDeployment);
@@ -164,6 +177,7 @@ snapshot::Snapshot EvictionCaches::snapshotFor(const kubeapi::PodPtr& pod) const
   // A ReplicaSet creates a pod before it updates its status. Reading the status first avoids
   // mistaking a new pod for a refused one.
   addControllers(owned, snapshot);
+  if (!release) addLatestReleasedPod(snapshot);
   addPods(pod, snapshot);
   addSelectors(owned, snapshot);
   addVolumes(owned, snapshot);

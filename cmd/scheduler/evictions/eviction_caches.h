@@ -29,6 +29,7 @@ class EvictionCaches {
 
  private:
   void addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& snapshot) const;
+  void addLatestReleasedPod(snapshot::Snapshot& snapshot) const;
   void addControllers(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const;
   void addSelectors(const kubeapi::Pod& owned, snapshot::Snapshot& snapshot) const;
   void addVolumes(const kubeapi::Pod& pod, snapshot::Snapshot& snapshot) const;

@@ -75,6 +75,7 @@ base::Duration RebalanceThreads::rebalance(const ConfigPtr& config) {
   auto plan = std::make_shared<const rebalancing::Plan>(rebalancer_.plan());
   const base::MutexLock lock(mutex_);
   shown_ = std::move(plan);
+  if (rebalancer_.isUrgent()) return {};
   // Each step looks at the whole cluster. In a large one, that must not take a whole core.
   return std::max(
       rest, std::min<base::Duration>(3 * (access_.clock.now() - began), std::chrono::seconds(3)));

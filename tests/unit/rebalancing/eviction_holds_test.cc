@@ -157,6 +157,21 @@ TEST_F(Holds, WithoutALeaderTheHoldEndsAfterThirtySeconds) {
   EXPECT_EQ(heldFor(withoutBudget("web")), 30s);
 }
 
+TEST_F(Holds, APodWaitsWhileTheLeaderIsBusyReleasingOthers) {
+  withoutBudget("first").startup = 40s;
+  ModelWorkload& last = withoutBudget("last");
+  last.denies_patches = true;
+  cordon();
+  cluster.rebalancer_hangs = true;
+  run(25s, true);
+  cluster.rebalancer_hangs = false;
+  run(15s, true);
+  ASSERT_EQ(released(), 1);
+  last.denies_patches = false;
+  run(1min, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
 TEST_F(Holds, ASpotNodeLeavesTimeForTheGracefulStop) {
   cordon();
   labelNode("karpenter.sh/capacity-type", "spot");
