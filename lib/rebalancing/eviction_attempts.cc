@@ -83,8 +83,6 @@ std::string attemptsPatch(const kubeapi::Pod& pod,
   out.element([&] {
     out.present("metadata", [&] {
       out.text("uid", pod.meta.uid.view());
-      // A removal must not erase the record of a new drain that the cache has not shown yet.
-      if (!attempts) out.text("resourceVersion", pod.meta.resource_version);
       out.present("annotations", [&] {
         attempts ? out.text(kEvictionAnnotation, attemptsJson(pod, *attempts))
                  : out.raw(kEvictionAnnotation, "null");

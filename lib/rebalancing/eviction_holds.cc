@@ -44,7 +44,10 @@ std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const Workloa
   for (auto [each, end] = workloads.released().equal_range(workload.key); each != end; ++each)
     pods.push_back(each->second);
   std::erase_if(pods, [&](const kubeapi::PodPtr& pod) {
-    return !isServing(*pod, rules.node(pod->spec.node_name).get());
+    // At the end of a rollout, the old ReplicaSet is about to delete its pods.
+    const auto set = replicaSetOfPod(rules, *pod);
+    return (set != nullptr && set->replicas == 0) ||
+           !isServing(*pod, rules.node(pod->spec.node_name).get());
   });
   return pods;
 }
@@ -59,10 +62,17 @@ bool isLastServingPod(const MoveRules& rules, const kubeapi::PodPtr& pod,
   };
   if (serving.empty() || std::ranges::any_of(serving, stays)) return false;
   const base::WallTime now = rules.snapshot().taken;
+  // A rollout deletes the pods of the former revision as soon as a new one is available.
+  const auto creation = [](const auto& each) {
+    return std::pair(each->meta.creation_time, each->meta.uid.view());
+  };
+  const auto newest_set = replicaSetOfPod(rules, *std::ranges::max(serving, {}, creation));
   const auto rank = [&](const kubeapi::PodPtr& each) {
     const auto released = releasedPod(rules.workloads(), each);
     const bool cannot_be_held = holdDeadline(rules, *each, now) <= now;
-    return std::tuple(released && released->is_replaced, cannot_be_held, each->meta.uid.view());
+    const bool is_outdated = replicaSetOfPod(rules, *each) != newest_set;
+    return std::tuple(released && released->is_replaced, cannot_be_held, is_outdated,
+                      each->meta.uid.view());
   };
   return std::ranges::min(serving, {}, rank)->meta.uid == pod->meta.uid;
 }
@@ -81,8 +91,7 @@ bool isSurgePodRefused(const MoveRules& rules, const ReleasedPod& released) {
   const snapshot::Snapshot& snapshot = rules.snapshot();
   if (released.surge != nullptr || released.release.since > snapshot.taken - kMaxWaitForCreation)
     return false;
-  const auto set = snapshot.controllers.of(snapshot::ControllerKind::kReplicaSet)
-                       .objects.find(released.pod->meta.ns, released.release.replica_set.name);
+  const auto set = replicaSetOfPod(rules, *released.pod);
   return set == nullptr || set->ready_replicas.value_or(0) < set->replicas;
 }
 
@@ -92,8 +101,10 @@ std::string whyUnprotected(const MoveRules& rules, const kubeapi::Pod& owned,
   if (auto refusal = rules.disruption().releases().whyNot(owned)) return std::move(refusal->why);
   if (holdDeadline(rules, owned, since) <= since)
     return "its spot node could disappear before the pod has stopped";
-  if (rules.workloads().isSuperseded(workload) && !hasReplacementUnderWay(rules, workload))
-    return "its Deployment has a rollout in which no pod is starting";
+  const auto is_unready = [](const auto& pod) { return !snapshot::countsAsReady(*pod); };
+  if (rules.workloads().isSuperseded(workload) && !hasReplacementUnderWay(rules, workload) &&
+      std::ranges::any_of(rules.workloads().podsOf(workload.key), is_unready))
+    return "the rollout of its Deployment is stuck";
   return {};
 }
 
@@ -125,7 +136,7 @@ bool needsRelease(const MoveRules& rules, const kubeapi::PodPtr& pod) {
   const WorkloadRef workload = workloads.refOf(*pod);
   const auto pods = workloads.podsOf(workload.key);
   const auto is_starting = [&](const auto& each) {
-    return isStarting(*each, rules.snapshot().taken);
+    return isStarting(*each, rules.snapshot().taken) && each->status.restarts == 0;
   };
   if (pods.size() != workloads.desiredReplicas(workload) ||
       std::ranges::any_of(pods, is_starting) || workloads.released().contains(workload.key))
@@ -186,13 +197,15 @@ EvictionVerdict reviewEviction(const MoveRules& rules, const kubeapi::PodPtr& po
   const base::WallTime since = continues_hold ? attempts.held_since : now;
   if (std::string why = whyUnprotected(rules, owned, workload, since); !why.empty())
     return allow(kUnprotected, std::move(why));
+  if (continues_hold && !released && !earlier->areOngoing(now))
+    return allow(kTimedOut, "it was held twice, and the evictor did not retry within a minute");
   if (std::string why = whyHoldEnds(rules, pod, workload, since); !why.empty())
     return allow(kTimedOut, std::move(why));
-  return {
-      kHeld,
-      fmt::format("Stowage holds this eviction until a new pod of {} is ready, at most until {}",
-                  workload.key, base::formatTime(holdDeadline(rules, *pod, since))),
-      EvictionAttempts{now, attempts.holds + (continues_hold ? 0 : 1), since}};
+  return {kHeld,
+          fmt::format("Stowage holds this eviction until a new pod of {} is ready; keep retrying, "
+                      "at most until {}",
+                      workload.key, base::formatTime(holdDeadline(rules, *pod, since))),
+          EvictionAttempts{now, attempts.holds + (continues_hold ? 0 : 1), since}};
 }
 
 bool isHeld(const kubeapi::Pod& pod, base::WallTime now) {
@@ -209,6 +222,8 @@ std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
         now < holdDeadline(rules, *pod, recordedAttempts(*pod)->held_since))
       found.push_back(pod);
   }
+  std::ranges::stable_sort(found, {},
+                           [](const auto& pod) { return recordedAttempts(*pod)->held_since; });
   return found;
 }
 

@@ -28,8 +28,11 @@ std::optional<GiveBack> whyDrainIsOver(const MoveRules& rules, const ReleasedPod
   const Workloads& workloads = rules.workloads();
   const std::size_t wanted = workloads.desiredReplicas(released.workload).value_or(0);
   if (wanted == 0) return GiveBack{"its Deployment is scaled to zero"};
+  // A hold keeps its surge pod during a rollout, whose own pod may not be ready by the deadline.
+  const auto set = replicaSetOfPod(rules, *released.pod);
+  if (isHeld(*released.pod, rules.snapshot().taken) && set != nullptr && set->replicas > 0)
+    return std::nullopt;
   if (workloads.isSuperseded(released.workload)) return GiveBack{"its Deployment has a rollout"};
-  if (isHeld(*released.pod, rules.snapshot().taken)) return std::nullopt;
   if (const auto attempts = recordedAttempts(*released.pod);
       attempts && attempts->holds > 0 && released.release.since < attempts->last + kMaxRetryGap)
     return GiveBack{"nothing has tried to evict it for a minute"};
@@ -125,6 +128,14 @@ std::vector<ReleasedPod> releasedPods(const Workloads& workloads) {
   std::vector<ReleasedPod> all;
   for (const auto& [key, pod] : workloads.released()) all.push_back(*releasedPod(workloads, pod));
   return all;
+}
+
+kubeapi::WorkloadControllerPtr replicaSetOfPod(const MoveRules& rules, const kubeapi::Pod& pod) {
+  const auto release = snapshot::releaseOf(pod);
+  return rules.snapshot()
+      .controllers.of(snapshot::ControllerKind::kReplicaSet)
+      .objects.find(pod.meta.ns,
+                    release ? release->replica_set.name : snapshot::controllerOf(pod)->name);
 }
 
 std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released) {

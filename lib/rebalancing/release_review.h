@@ -33,6 +33,8 @@ struct ReleasedPod {
 // Returns nullopt if the pod is not released, or is terminating.
 std::optional<ReleasedPod> releasedPod(const Workloads& workloads, const kubeapi::PodPtr& pod);
 std::vector<ReleasedPod> releasedPods(const Workloads& workloads);
+// The pod must be released or have a controller. Returns null if its ReplicaSet is gone.
+kubeapi::WorkloadControllerPtr replicaSetOfPod(const MoveRules& rules, const kubeapi::Pod& pod);
 
 struct GiveBack {
   enum class Cause : std::uint8_t {

@@ -179,12 +179,16 @@ void ModelCluster::runDeployment(ModelWorkload& workload) {
   std::size_t in_old_sets = 0;
   for (const auto& [revision, set] : sets) in_old_sets += &set == &newest ? 0 : set.replicas;
   std::size_t available = countPods(workload, [&](const auto& pod) { return isAvailable(pod); });
+  // Even unavailable pods of old ReplicaSets are only removed once new pods have replaced them.
+  const std::size_t updated = countPods(workload, [&](const ModelPod& pod) {
+    return pod.revision == workload.revision && isAvailable(pod);
+  });
   for (auto& [revision, set] : sets) {
     if (&set == &newest) continue;
     const std::size_t own = countPods(workload, [&, revision = revision](const ModelPod& pod) {
       return pod.revision == revision && isAvailable(pod);
     });
-    while (set.replicas > 0 &&
+    while (set.replicas > 0 && in_old_sets + updated > workload.replicas &&
            (in_old_sets > workload.replicas ||
             (!workload.paused && (set.replicas > own || available > workload.replicas)))) {
       if (set.replicas <= own) --available;

@@ -337,7 +337,9 @@ EvictionResult ModelCluster::patchPod(const kubeapi::Pod& pod, const std::string
   mayDie();
   if (api_down) return {kUnknown, kNoAnswer};
   ModelPod* known = find(pod);
-  if (known == nullptr || known->object->meta.resource_version != pod.meta.resource_version)
+  const bool has_version = patch.find("resourceVersion") != std::string::npos;
+  if (known == nullptr ||
+      (has_version && known->object->meta.resource_version != pod.meta.resource_version))
     return {kTryLater, "a conflict"};
   if (known->workload->denies_patches) return {kRefused, "a webhook denied the request"};
   if (!may_set_deletion_cost && patch.find("pod-deletion-cost") != std::string::npos)

@@ -239,6 +239,56 @@ TEST_F(Holds, ARolloutIsAwaitedUnlessItIsStuck) {
   EXPECT_EQ(released(), 0);
 }
 
+TEST_F(Holds, ARolloutIsAwaitedBeforeItsFirstPodExists) {
+  ModelWorkload& web = withoutBudget("web");
+  cordon();
+  web.over_quota = true;
+  ++web.revision;
+  run(10s, true);
+  web.over_quota = false;
+  run(1min, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
+TEST_F(Holds, AtTheEndOfARolloutTheNewPodIsHeld) {
+  ModelWorkload& web = withoutBudget("web");
+  web.min_ready = 30s;
+  close("b");
+  close("c");
+  ++web.revision;
+  run(40s);
+  ASSERT_EQ(std::ranges::count_if(web.members, &ModelPod::ready), 2);
+  close("b", false);
+  cordon();
+  EXPECT_EQ(ask(web, 0), Verdict::kAllowed);
+  EXPECT_EQ(ask(web, 1), Verdict::kHeld);
+  run(90s, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
+TEST_F(Holds, ASlowRolloutDuringAHoldKeepsTheSurgePod) {
+  ModelWorkload& web = withoutBudget("web");
+  web.startup = 40s;
+  cordon();
+  run(25s, true);
+  web.startup = 10min;
+  ++web.revision;
+  run(2min, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty());
+}
+
+TEST_F(Holds, AReplicaThatCrashesIsNotWaitedFor) {
+  ModelWorkload& web = withoutBudget("web");
+  cordon();
+  web.never_ready = true;
+  web.replicas = 2;
+  cluster.run(1min);
+  cluster.edit(*web.members.at(1), [](kubeapi::Pod& pod) { pod.status.restarts = 3; });
+  web.never_ready = false;
+  EXPECT_GT(heldFor(web), 0s);
+  EXPECT_EQ(ask(web), Verdict::kAllowed);
+}
+
 TEST_F(Holds, AnAbortedDrainGetsItsPodBackAndOneMoreHold) {
   const ModelWorkload& web = withoutBudget("web");
   cordon();
@@ -251,7 +301,9 @@ TEST_F(Holds, AnAbortedDrainGetsItsPodBackAndOneMoreHold) {
     ASSERT_EQ(web.members.size(), 1U);
     EXPECT_EQ(web.members[0]->node(), Symbol("a"));
   }
-  EXPECT_EQ(ask(web), Verdict::kTimedOut) << "an evictor that rarely retries must succeed";
+  const auto third = cluster.askWebhook(*web.members[0]);
+  EXPECT_EQ(third.result, Verdict::kTimedOut) << "an evictor that rarely retries must succeed";
+  EXPECT_THAT(third.message, HasSubstr("held twice"));
   run(20s);
   EXPECT_EQ(released(), 0);
   run(1h);
@@ -265,9 +317,10 @@ TEST_F(Holds, AnUncordonUndoesEverything) {
   run(15s, true);
   ASSERT_EQ(released(), 1);
   cordon(false);
-  run(15s);
+  run(kTick);
+  EXPECT_FALSE(anyAnnotated()) << "the next drain must not inherit the deadline";
+  run(10s);
   EXPECT_EQ(web.members.size(), 1U);
-  EXPECT_FALSE(anyAnnotated());
 }
 
 TEST_F(Holds, AScaleDownToZeroEndsAReleasedPod) {
@@ -332,7 +385,7 @@ TEST_F(Holds, AnnotationsThatWereCopiedOrPostdatedCountForNothing) {
 class RandomDrains : public Holds, public ::testing::WithParamInterface<unsigned> {};
 
 // Two nodes are drained at overlapping times, while the leader changes and Deployments are scaled
-// up.
+// up or rolled out.
 TEST_P(RandomDrains, EveryDeploymentKeepsAReadyPod) {
   std::mt19937 random(GetParam());
   cluster.setNode(makeNode("spare").cpu("32").memory("32Gi"));
@@ -351,6 +404,7 @@ TEST_P(RandomDrains, EveryDeploymentKeepsAReadyPod) {
     if (step == second_drain) close("b");
     if (random() % 8 == 0) cluster.killLeader();
     if (random() % 8 == 0 && step < 15) ++all[random() % all.size()]->replicas;
+    if (step < all.size() && random() % 2 == 0) ++all[step]->revision;
     cluster.drain("a");
     if (step >= second_drain) cluster.drain("b");
     for (const ModelWorkload* each : all) {
