@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "conventions/node_labels.h"
 #include "conventions/spot_notice.h"
-#include "rebalancing/release_review.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::rebalancing {
@@ -87,12 +86,18 @@ bool hasReplacementUnderWay(const MoveRules& rules, const WorkloadRef& workload)
 
 // In a large drain, the ReplicaSet controller can be many seconds behind. Until it has tried to
 // create the surge pod, the status of the ReplicaSet still counts the released pod.
-bool isSurgePodRefused(const MoveRules& rules, const ReleasedPod& released) {
-  const snapshot::Snapshot& snapshot = rules.snapshot();
-  if (released.surge != nullptr || released.release.since > snapshot.taken - kMaxWaitForCreation)
+bool isSurgePodRefused(const MoveRules& rules, const ReleasedPod& released, base::Duration wait) {
+  if (released.surge != nullptr || released.release.since > rules.snapshot().taken - wait)
     return false;
   const auto set = replicaSetOfPod(rules, *released.pod);
-  return set == nullptr || set->ready_replicas.value_or(0) < set->replicas;
+  return (set == nullptr || set->ready_replicas.value_or(0) < set->replicas) &&
+         !hasReplacementUnderWay(rules, released.workload);
+}
+
+// The leader gives up a hold by pausing the pod's releases until exactly the hold's deadline.
+bool hasLeaderGivenUp(const MoveRules& rules, const kubeapi::Pod& pod) {
+  return isHeld(pod, rules.snapshot().taken) &&
+         snapshot::noReleaseBefore(pod) == recordedDeadline(rules, pod);
 }
 
 // Returns "" if the pod can be held. `owned` is the pod as it was before any release.
@@ -122,11 +127,12 @@ std::string whyHoldEnds(const MoveRules& rules, const kubeapi::PodPtr& pod,
   if (const base::WallTime deadline = holdDeadline(rules, *pod, since); now >= deadline)
     return "no new pod was ready by the deadline, " + base::formatTime(deadline);
   if (hasReplacementUnderWay(rules, workload)) return {};
-  if (const auto released = releasedPod(rules.workloads(), pod))
-    return isSurgePodRefused(rules, *released)
-               ? "no new pod was created, perhaps because of a quota"
-               : "";
-  if (now < since + kMaxWaitForRelease || isLeaderReleasingPods(rules)) return {};
+  // The leader should give a refused pod back first, but the drain must not depend on that.
+  const auto released = releasedPod(rules.workloads(), pod);
+  if (released ? isSurgePodRefused(rules, *released, 2 * kMaxWaitForCreation)
+               : hasLeaderGivenUp(rules, *pod))
+    return "no new pod was created, perhaps because of a quota";
+  if (released || now < since + kMaxWaitForRelease || isLeaderReleasingPods(rules)) return {};
   return "the scheduler has not started a new pod";
 }
 
@@ -213,13 +219,26 @@ bool isHeld(const kubeapi::Pod& pod, base::WallTime now) {
   return attempts && attempts->holds > 0 && attempts->areOngoing(now);
 }
 
+base::WallTime recordedDeadline(const MoveRules& rules, const kubeapi::Pod& pod) {
+  return std::chrono::floor<std::chrono::seconds>(
+      holdDeadline(rules, pod, recordedAttempts(pod)->held_since));
+}
+
+// A ReplicaSet retries a refused pod with a growing backoff, and the eviction of a released pod
+// does not wake it. Without the undo, the outage would be longer than without Stowage.
+std::optional<GiveBack> whyGiveUpHold(const MoveRules& rules, const ReleasedPod& released) {
+  if (!isSurgePodRefused(rules, released, kMaxWaitForCreation)) return std::nullopt;
+  return GiveBack{"no new pod was created, perhaps because of a quota",
+                  GiveBack::Cause::kHoldFailed};
+}
+
 std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules) {
   std::vector<kubeapi::PodPtr> found;
   if (!rules.config().start_first.enabled) return found;
   const base::WallTime now = rules.snapshot().taken;
   for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    if (isHeld(*pod, now) && needsRelease(rules, pod) &&
-        now < holdDeadline(rules, *pod, recordedAttempts(*pod)->held_since))
+    if (isHeld(*pod, now) && needsRelease(rules, pod) && now < recordedDeadline(rules, *pod) &&
+        !hasLeaderGivenUp(rules, *pod))
       found.push_back(pod);
   }
   std::ranges::stable_sort(found, {},

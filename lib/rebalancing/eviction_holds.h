@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "rebalancing/eviction_attempts.h"
-#include "rebalancing/move_rules.h"
+#include "rebalancing/release_review.h"
 
 namespace stowage::rebalancing {
 
@@ -47,6 +47,9 @@ bool keepsServing(const kubeapi::Pod& pod, const kubeapi::Node* node);
 
 // Returns whether the webhook has held the pod, and its evictor is still retrying.
 bool isHeld(const kubeapi::Pod& pod, base::WallTime now);
+// These two apply only to held pods whose node exists.
+base::WallTime recordedDeadline(const MoveRules& rules, const kubeapi::Pod& pod);
+std::optional<GiveBack> whyGiveUpHold(const MoveRules& rules, const ReleasedPod& released);
 // Returns the held pods for which no replacement is starting.
 std::vector<kubeapi::PodPtr> heldPodsToRelease(const MoveRules& rules);
 

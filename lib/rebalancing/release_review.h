@@ -42,6 +42,7 @@ struct GiveBack {
     kScaledUp,     // An autoscaler may be reacting to the extra pod.
     kTurnOver,     // Nothing has evicted the pod, or another pod needs its resources.
     kStartFailed,  // The surge pod has not become ready in time.
+    kHoldFailed,   // A held pod gets no surge pod, so its eviction need not wait.
   };
   std::string why;
   Cause cause = Cause::kNotNeeded;

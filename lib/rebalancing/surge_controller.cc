@@ -289,7 +289,7 @@ std::optional<GiveBack> SurgeController::whyEnds(const MoveRules& rules,
   if (!released.isForDrain())
     return GiveBack{"the rebalancer has given up its move; see the events of its node"};
   if (isHeld(*released.pod, now_) && turn.age < rules.config().start_first.drain_timeout)
-    return std::nullopt;
+    return whyGiveUpHold(rules, released);
   if (hasNoEvictor(rules, released)) return GiveBack{"no drain is trying to evict it"};
   if (auto refusal = whyNeedsDrain(rules, signs_, *released.pod))
     return GiveBack{std::move(refusal->why)};
@@ -338,7 +338,9 @@ Plan::Released SurgeController::review(const MoveRules& rules, const ReleasedPod
   if (!reason) return status;
 
   const base::WallTime next_turn =
-      now_ + pauseAfter(turn, reason->cause, rules.config().start_first);
+      reason->cause == GiveBack::Cause::kHoldFailed
+          ? recordedDeadline(rules, pod)
+          : now_ + pauseAfter(turn, reason->cause, rules.config().start_first);
   const bool pauses = released.isForDrain() && next_turn > now_;
   const auto obstacle = releaser_.giveBack(rules, released, *reason, now_ - *state.undo_since,
                                            pauses ? std::optional(next_turn) : std::nullopt);

@@ -149,6 +149,11 @@ TEST_F(Holds, AQuotaEndsTheHoldTenSecondsAfterTheRelease) {
   web.over_quota = true;
   cordon();
   EXPECT_EQ(heldFor(web), kTick + 10s);
+  for (int i = 0; i < 6; ++i) {
+    ASSERT_EQ(released(), 0) << "only the eviction of its own pod wakes the ReplicaSet";
+    run(kTick);
+  }
+  EXPECT_EQ(ask(web), Verdict::kTimedOut);
 }
 
 TEST_F(Holds, WithoutALeaderTheHoldEndsAfterThirtySeconds) {
