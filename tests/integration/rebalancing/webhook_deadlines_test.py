@@ -6,7 +6,7 @@ tests/integration/rebalancing/webhook_deadlines_test.py BUILD [unittest's argume
 
 import objects
 from live_cluster import wait_for
-from node_pool import EVICTION, RELEASED, annotation, deadline_of
+from node_pool import CORDON, EVICTION, RELEASED, annotation, deadline_of
 from pod_watch import seconds
 from webhook_case import WebhookCase, main
 
@@ -97,6 +97,19 @@ class Deadlines(WebhookCase):
 
     def test_a_pod_of_kube_scheduler_with_high_priority_preempts_after_its_hold(self):
         self.check_high_priority_in_full_pool(self.pool())
+
+    def test_a_drain_at_the_end_of_rollouts_whose_old_and_new_pods_share_the_node(self):
+        """Several Deployments make it likely that both orders of the UIDs occur."""
+        pool, apps = self.pool(), [f"app{number}" for number in range(6)]
+        for app in apps:
+            pool.deploy(app, minReadySeconds=25)
+        pool.await_settled()
+        self.cluster.k("rollout", "restart", "deployment", "-n", pool.name)
+        wait_for("the pods of both revisions are ready", lambda: pool.watch.all_ready(2 * len(apps)))
+        pool.add_node("new")
+        pool.change_node(pool.old, spec=CORDON)
+        pool.await_caches()
+        self.assertEqual(pool.drain(), set())
 
     def test_drains_that_evict_right_after_their_own_cordon(self):
         """The other tests wait until the schedulers have seen the cordon."""
