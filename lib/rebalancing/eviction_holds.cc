@@ -38,7 +38,8 @@ std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const Workloa
   const auto owned = workloads.podsOf(workload.key);
   std::vector<kubeapi::PodPtr> pods(owned.begin(), owned.end());
   // After an undo, the ReplicaSet is about to delete the surge pod.
-  if (owned.size() > workloads.desiredReplicas(workload))
+  if (!workloads.released().contains(workload.key) &&
+      owned.size() > workloads.desiredReplicas(workload))
     std::erase_if(pods, [](const auto& pod) { return snapshot::hasSurgeDeletionCost(*pod); });
   for (auto [each, end] = workloads.released().equal_range(workload.key); each != end; ++each)
     pods.push_back(each->second);

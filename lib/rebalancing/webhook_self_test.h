@@ -4,6 +4,8 @@
 
 #include <string_view>
 
+#include "kubeapi/node.h"
+
 namespace stowage::rebalancing {
 
 // The chart lets the scheduler evict a pod of this name.
@@ -13,5 +15,12 @@ inline constexpr std::string_view kSelfTestPassed = "Stowage's eviction webhook 
 inline constexpr std::string_view kSelfTestFailed = "Stowage's eviction webhook holds no pod: ";
 // The chart excludes this namespace from the webhook, because GKE reports it as unsafe otherwise.
 inline constexpr std::string_view kNamespaceWithoutWebhook = "kube-system";
+
+// A terminating namespace refuses evictions before any webhook sees them.
+inline bool isCoveredByWebhook(const kubeapi::Namespace& ns) {
+  const base::Symbol* label = ns.meta.labels.find("stowage.dev/rebalance");
+  return label != nullptr && label->view() == "true" && !ns.meta.deletion_time &&
+         ns.meta.name.view() != kNamespaceWithoutWebhook;
+}
 
 }  // namespace stowage::rebalancing

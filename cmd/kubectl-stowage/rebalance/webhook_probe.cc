@@ -14,13 +14,6 @@ namespace {
 // A user may be allowed to evict pods in only some namespaces.
 constexpr int kMaxProbedNamespaces = 10;
 
-// A terminating namespace refuses evictions before any webhook sees them.
-bool isCoveredByWebhook(const kubeapi::Namespace& ns) {
-  const base::Symbol* label = ns.meta.labels.find("stowage.dev/rebalance");
-  return label != nullptr && label->view() == "true" && !ns.meta.deletion_time &&
-         ns.meta.name.view() != rebalancing::kNamespaceWithoutWebhook;
-}
-
 WebhookProbe runSelfTest(k8sclient::ApiClient& api, std::string_view ns) {
   using enum WebhookProbe::Result;
   using rebalancing::kSelfTestFailed;
@@ -77,7 +70,7 @@ WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
   WebhookProbe probe;
   int probed = 0;
   for (const kubeapi::NamespacePtr& ns : objects.all<kubeapi::Namespace>()) {
-    if (!isCoveredByWebhook(*ns)) continue;
+    if (!rebalancing::isCoveredByWebhook(*ns)) continue;
     probe = runSelfTest(api, ns->meta.name.view());
     ++probed;
     if (probe.result != kUnknown || probed == kMaxProbedNamespaces) break;

@@ -187,10 +187,7 @@ snapshot::Snapshot EvictionCaches::snapshotFor(const kubeapi::PodPtr& pod) const
 std::vector<std::string> EvictionCaches::protectedNamespaces() const {
   std::vector<std::string> names;
   for (const kubeapi::NamespacePtr& ns : namespaces_.list()) {
-    const base::Symbol* label = ns->meta.labels.find("stowage.dev/rebalance");
-    if (label != nullptr && label->view() == "true" && !ns->meta.deletion_time &&
-        ns->meta.name.view() != rebalancing::kNamespaceWithoutWebhook)
-      names.push_back(ns->meta.name.str());
+    if (rebalancing::isCoveredByWebhook(*ns)) names.push_back(ns->meta.name.str());
   }
   std::ranges::sort(names);
   return names;

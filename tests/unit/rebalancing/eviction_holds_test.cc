@@ -278,8 +278,8 @@ TEST_F(Holds, ASlowRolloutDuringAHoldKeepsTheSurgePod) {
   run(25s, true);
   web.startup = 10min;
   ++web.revision;
-  run(2min, true);
-  EXPECT_TRUE(cluster.podsOn("a").empty());
+  run(45s, true);
+  EXPECT_TRUE(cluster.podsOn("a").empty()) << "the hold ends when the surge pod is ready";
 }
 
 TEST_F(Holds, AReplicaThatCrashesIsNotWaitedFor) {
