@@ -1,5 +1,7 @@
 #include "cmd/kubectl-stowage/rebalance/surge_status.h"
 
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -70,6 +72,8 @@ std::string causeAgainstHold(const rebalancing::MoveRules& rules, const kubeapi:
 void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_works,
                              rebalancing::Plan& plan) {
   std::vector<std::string> names;
+  // Users expect these pods to be protected, so the note names every one of them.
+  std::vector<std::string> opted_in;
   for (const auto& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
     if (!snapshot::isActive(*pod) || !snapshot::isControlledBy(*pod, "ReplicaSet") ||
         rules.workloadOf(*pod).size() != 1 || rules.disruption().allowsOutageOf(*pod) ||
@@ -78,18 +82,21 @@ void noteUnprotectedReplicas(const rebalancing::MoveRules& rules, bool webhook_w
     if (!webhook_works) {
       names.push_back(kubeapi::objectKey(pod->meta));
     } else if (const std::string cause = causeAgainstHold(rules, *pod); !cause.empty()) {
-      names.push_back(kubeapi::objectKey(pod->meta) + " (" + cause + ")");
+      (rules.hasOptedIn(*pod) ? opted_in : names)
+          .push_back(kubeapi::objectKey(pod->meta) + " (" + cause + ")");
     }
   }
-  if (names.empty()) return;
+  if (names.empty() && opted_in.empty()) return;
   std::ranges::sort(names);
+  std::ranges::sort(opted_in);
+  const char* separator = names.empty() || opted_in.empty() ? "" : ", ";
   plan.notes.push_back(
       (webhook_works
            ? "a drain evicts these single replicas at once, because the eviction webhook cannot "
              "hold them: "
            : "without the eviction webhook (scheduler.evictionWebhook.enabled), a drain evicts "
              "these single replicas at once, because they have no PodDisruptionBudget: ") +
-      input::firstFewNames(names));
+      fmt::format("{}{}{}", fmt::join(opted_in, ", "), separator, input::firstFewNames(names)));
 }
 
 }  // namespace

@@ -294,6 +294,17 @@ TEST_F(Evictions, ThePlanNamesOnlyTheSingleReplicasThatNothingProtects) {
   EXPECT_THAT(surgeStatus().notes, ElementsAre(HasSubstr("scheduler.evictionWebhook.enabled")));
 }
 
+TEST_F(Evictions, ThePlanNamesEveryUnprotectedReplicaOfALabelledNamespace) {
+  for (const std::string name : {"a", "b", "c", "d", "e"}) {
+    add("{kind: Pod, spec: {containers: [{name: main}]}, metadata: {name: " + name +
+        ", ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, controller: true, name: " +
+        name + ", uid: " + name + "}]}}");
+  }
+  addSingleReplica("Recreate");
+  EXPECT_THAT(surgeStatus().notes,
+              ElementsAre(HasSubstr("default/e (NoDeployment), default/web-h-1 (NoSurge)")));
+}
+
 TEST_F(Evictions, ABlockedPodWaitsForAnEvictionWhileTheWebhookWorks) {
   addSingleReplica("RollingUpdate");
   add(R"(
