@@ -33,20 +33,24 @@ bool isStarting(const kubeapi::Pod& pod, base::WallTime now) {
   return !snapshot::countsAsReady(pod) && pod.meta.creation_time > now - kMaxStartingAge;
 }
 
+// A ReplicaSet deletes all its pods at the end of a rollout, and the surge pod after an undo.
+bool isAboutToBeDeleted(const MoveRules& rules, const kubeapi::Pod& pod) {
+  const auto set = replicaSetOfPod(rules, pod);
+  if (set == nullptr) return false;
+  const auto is_sibling = [&](const auto& each) { return replicaSetOfPod(rules, *each) == set; };
+  return set->replicas == 0 ||
+         (snapshot::hasSurgeDeletionCost(pod) &&
+          std::ranges::count_if(rules.workloadOf(pod), is_sibling) > set->replicas.value_or(1));
+}
+
 std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const WorkloadRef& workload) {
   const Workloads& workloads = rules.workloads();
   const auto owned = workloads.podsOf(workload.key);
   std::vector<kubeapi::PodPtr> pods(owned.begin(), owned.end());
-  // After an undo, the ReplicaSet is about to delete the surge pod.
-  if (!workloads.released().contains(workload.key) &&
-      owned.size() > workloads.desiredReplicas(workload))
-    std::erase_if(pods, [](const auto& pod) { return snapshot::hasSurgeDeletionCost(*pod); });
   for (auto [each, end] = workloads.released().equal_range(workload.key); each != end; ++each)
     pods.push_back(each->second);
   std::erase_if(pods, [&](const kubeapi::PodPtr& pod) {
-    // At the end of a rollout, the old ReplicaSet is about to delete its pods.
-    const auto set = replicaSetOfPod(rules, *pod);
-    return (set != nullptr && set->replicas == 0) ||
+    return isAboutToBeDeleted(rules, *pod) ||
            !isServing(*pod, rules.node(pod->spec.node_name).get());
   });
   return pods;

@@ -421,7 +421,7 @@ TEST_P(RandomDrains, EveryDeploymentKeepsAReadyPod) {
   EXPECT_TRUE(cluster.podsOn("a").empty() && cluster.podsOn("b").empty());
   for (const ModelWorkload* each : all) EXPECT_EQ(each->members.size(), each->replicas);
 }
-INSTANTIATE_TEST_SUITE_P(Seeds, RandomDrains, ::testing::Range(0U, 40U));
+INSTANTIATE_TEST_SUITE_P(Seeds, RandomDrains, ::testing::Range(0U, 100U));
 
 }  // namespace
 }  // namespace stowage::testing
