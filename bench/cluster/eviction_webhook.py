@@ -14,6 +14,7 @@ Settings are environment variables:
 """
 
 import itertools
+import multiprocessing
 import os
 import sys
 import time
@@ -97,31 +98,34 @@ def install_chart(plane: ControlPlane) -> Path:
     return config
 
 
-def create_arrivals(api: Api) -> float:
-    """Returns the rate that the API server has achieved."""
+def create_arrivals(api: Api) -> None:
     began = time.monotonic()
     for number in range(RATE * DURATION):
-        api.must("POST", PODS_PATH, pod(f"new-{number}", REQUESTS))
+        api.must("POST", PODS_PATH, pod(f"new-{RATE}-{number}", REQUESTS))
         time.sleep(max(0, began + (number + 1) / RATE - time.monotonic()))
-    return RATE * DURATION / (time.monotonic() - began)
 
 
 def measure_answers(plane: ControlPlane, webhook: Webhook, port: int) -> None:
     times: dict[str, list[float]] = {"held": [], "allowed": []}
     requests = itertools.cycle(itertools.product(range(DRAINED_PODS), times))
-    with ThreadPoolExecutor(1) as thread:
-        arrivals = thread.submit(create_arrivals, plane.connect())
-        while not arrivals.done():
-            number, kind = next(requests)
-            began = time.monotonic()
-            response = webhook.review(port, NAMESPACE, f"{kind}-{number}-0")
-            times[kind].append(1000 * (time.monotonic() - began))
-            if response["allowed"] != (kind == "allowed") or "warnings" in response:
-                sys.exit(f"{kind}-{number}-0 has the wrong answer: {response}")
-            time.sleep(REQUEST_GAP)
+    # A thread would compete for Python's interpreter lock, and that wait would count as the webhook's time.
+    arrivals = multiprocessing.get_context("fork").Process(target=create_arrivals, args=(plane.connect(),), daemon=True)
+    started = time.monotonic()
+    arrivals.start()
+    while arrivals.is_alive():
+        number, kind = next(requests)
+        began = time.monotonic()
+        response = webhook.review(port, NAMESPACE, f"{kind}-{number}-0")
+        times[kind].append(1000 * (time.monotonic() - began))
+        if response["allowed"] != (kind == "allowed") or "warnings" in response:
+            sys.exit(f"{kind}-{number}-0 has the wrong answer: {response}")
+        time.sleep(REQUEST_GAP)
+    if arrivals.exitcode != 0:
+        sys.exit("the new pods could not be created")
+    rate = RATE * DURATION / (time.monotonic() - started)
     pending = f"{PODS_PATH}?fieldSelector=spec.nodeName%3D&resourceVersion=0"
     until("all new pods are bound", lambda: not plane.api.must("GET", pending)["items"], 60)
-    print(f"{NODES:,} nodes and {PODS:,} pods; {arrivals.result():.0f} more pods arrived per second\n")
+    print(f"{NODES:,} nodes and {PODS:,} pods; {rate:.0f} more pods arrived per second\n")
     print("| answer | requests | median, ms | 99 %, ms | longest, ms |\n|---|---:|---:|---:|---:|")
     for kind, values in times.items():
         percentiles = quantiles(values, n=100, method="inclusive")
