@@ -16,7 +16,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
   - name: files
-    image: busybox:1.37
+    image: docker.io/library/busybox:1.37
     # The pod ends after four hours, because it keeps backup Jobs on other nodes from mounting the claim.
     command: [sleep, "14400"]
     workingDir: /backups

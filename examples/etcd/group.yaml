@@ -100,7 +100,7 @@ spec:
         - {name: podinfo, mountPath: /etc/podinfo}
       containers:
       - name: etcd
-        image: gcr.io/etcd-development/etcd:v3.6.8
+        image: gcr.io/etcd-development/etcd:v3.6.18
         command: [etcd]
         args: [--config-file=/etc/etcd/etcd.yaml]
         ports:

@@ -29,7 +29,7 @@ spec:
       terminationGracePeriodSeconds: 5
       containers:
       - name: log
-        image: python:3.13-slim
+        image: docker.io/library/python:3.13-slim
         command: [python3, -u, /app/member.py]
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

@@ -837,7 +837,7 @@ spec:
       initContainers:
       # A sidecar: it starts before the server and stops after it.
       - name: sentinel
-        image: &image valkey/valkey:9.1.0
+        image: &image docker.io/valkey/valkey:9.1.2
         restartPolicy: Always
         command: [sh, -e, /recipe/start-sentinel.sh]
         workingDir: /data

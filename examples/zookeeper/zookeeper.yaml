@@ -482,7 +482,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: zookeeper
-        image: zookeeper:3.8.6
+        image: docker.io/library/zookeeper:3.8.6
         command: [bash, -e, /recipe/start.sh]
         env:
         - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}

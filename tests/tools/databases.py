@@ -21,7 +21,7 @@ import sys
 
 import downloads
 
-# Valkey and Patroni have the versions of the images in examples/, PostgreSQL their major version.
+# Patroni has the version of the image in examples/. Valkey has its minor version, and PostgreSQL its major version.
 CONDA = {"valkey": ["valkey-server=9.1.0"], "postgresql": ["postgresql=17", "python=3.12", "pip", "jq"]}
 PYPI = {
     "postgresql": ["patroni[kubernetes]==4.0.4", "psycopg2-binary==2.9.10", "dumb-init==1.2.5.post1"],

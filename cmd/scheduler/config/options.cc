@@ -27,7 +27,7 @@ constexpr const char* kFooter =
     "  # in a pod, with a configuration file (docs/reference/configuration.md)\n"
     "  stowage-scheduler --config /etc/stowage/scheduler.yaml\n"
     "  # create a first pod\n"
-    "  kubectl run hello --image=nginx "
+    "  kubectl run hello --image=docker.io/library/nginx "
     "--overrides='{\"spec\":{\"schedulerName\":\"stowage-scheduler\"}}'\n"
     "  # with the feature gates of your kube-scheduler\n"
     "  stowage-scheduler --feature-gates=StorageCapacityScoring=false,VolumeLimitScaling=false\n\n"

@@ -131,7 +131,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: backup
-            image: valkey/valkey:9.1.0
+            image: docker.io/valkey/valkey:9.1.2
             command: [sh, /scripts/backup.sh]
             env:
             # The number of dumps to keep.

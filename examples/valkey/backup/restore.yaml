@@ -113,7 +113,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: restore
-        image: valkey/valkey:9.1.0
+        image: docker.io/valkey/valkey:9.1.2
         command: [sh, /scripts/restore.sh]
         env:
         # The name of a dump, such as 20260131T020000Z.rdb. The default is the newest one.

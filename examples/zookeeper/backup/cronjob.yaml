@@ -185,7 +185,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
           - name: backup
-            image: zookeeper:3.8.6
+            image: docker.io/library/zookeeper:3.8.6
             command: [bash, /scripts/backup.sh]
             env:
             # The number of dumps to keep.

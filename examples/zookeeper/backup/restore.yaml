@@ -133,7 +133,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
       - name: restore
-        image: zookeeper:3.8.6
+        image: docker.io/library/zookeeper:3.8.6
         command: [bash, /scripts/restore.sh]
         env:
         # The name of a dump, such as 20260131T020000Z.tar.gz. The default is the newest one.

@@ -51,7 +51,8 @@ StandIn::Images images() {
                            builtPath("cmd/agent/stowage-agent")};
   }
   // Of examples/primary-replica: the machine's own.
-  images["python:3.13-slim"] = images["python:3.13-slim-next"] = {"/usr/bin/python3"};
+  images["docker.io/library/python:3.13-slim"] =
+      images["docker.io/library/python:3.13-slim-next"] = {"/usr/bin/python3"};
   return images;
 }
 

@@ -170,7 +170,7 @@ TEST_F(PrimaryReplicaIt, NoAcceptedLineIsLost) {
 
   const auto before = uids("log");
   const std::string image = "containers/0/image";
-  change(image.c_str(), "python:3.13-slim-next");
+  change(image.c_str(), "docker.io/library/python:3.13-slim-next");
   rest();
   EXPECT_EQ(uids("log"), before);
   phase("update in place", 15s);

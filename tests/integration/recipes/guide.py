@@ -10,7 +10,7 @@ from cluster import ROOT
 from workloads import PATIENCE, Group
 
 PAGE = ROOT / "docs/guides/backups.md"
-IMAGES = {"busybox:1.37": [shutil.which("sleep")]}
+IMAGES = {"docker.io/library/busybox:1.37": [shutil.which("sleep")]}
 
 
 class Guide:

@@ -47,7 +47,9 @@ def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dic
             files = [f"/usr/local:{programs}", f"{programs}:{programs}", f"/etc/passwd:{passwd}"]
             if system == "zookeeper":
                 files += [f"{settings}:{settings}" for settings in glob.glob("/etc/java-*")]
-        found[pod["containers"][0]["image"]] = files
+        for recipes in (EXAMPLES, RELEASED, FORMER):
+            if (recipes / system).is_dir():
+                found[example(system, recipes)[-1]["spec"]["template"]["spec"]["containers"][0]["image"]] = files
     return found
 
 
