@@ -54,6 +54,7 @@ step file-length scripts/lint/file_length.sh
 step docs python3 scripts/lint/docs.py
 step version scripts/version.py --check
 step recipes scripts/recipes.py --check
+step images scripts/lint/images.py
 step shellcheck shell
 step python scripts/lint/python.sh
 step go scripts/lint/go.sh

@@ -43,6 +43,15 @@ class Repository(unittest.TestCase):
         return done.stdout
 
 
+class Images(Repository):
+    def test_an_image_needs_a_registry(self) -> None:
+        for line in ("  image: &image %s", "- {name: db, image: %s}", '{"image":"%s"}', "kubectl run db --image=%s"):
+            for image, status in (("db:1.2", 1), ("team/db:1.2", 1), ("docker.io/team/db:1.2", 0)):
+                with self.subTest(line % image):
+                    self.write("examples/db/group.yaml", line % image)
+                    self.expect(status, ROOT / "scripts/lint/images.py")
+
+
 class ClangTidy(Repository):
     def lint(self, status: int) -> str:
         entries = [
