@@ -92,7 +92,8 @@ Answer answerOf(const ApiResult<std::string>& result) {
   answer.message = error.message;
   answer.outcome_unknown = error.outcome_unknown;
   if (error.isUidMismatch()) answer.code = base::Code::kConflict;
-  // Only a budget denies. An overloaded server is one that cannot be asked.
+  // Only a PodDisruptionBudget's 429 is a denial. Any other 429 means that the server is
+  // overloaded.
   if (error.code == base::Code::kTooManyRequests && !error.isDeniedByBudget()) {
     answer.code = base::Code::kUnavailable;
   }

@@ -1,5 +1,5 @@
-// ApiObjects: the reconciler's ObjectApi on the Kubernetes API. Thread safety: any thread; each
-// call blocks its caller. Ownership: api outlives it.
+// ApiObjects implements the reconciler's ObjectApi with calls to the API server. It is thread safe,
+// and each call blocks. The client must outlive it.
 #pragma once
 
 #include <stop_token>
@@ -13,7 +13,7 @@ namespace stowage::operator_cmd {
 
 class ApiObjects final : public statefulgroup::ObjectApi {
  public:
-  // Calls are given up when `stop` is.
+  // A stop request cancels all running calls.
   ApiObjects(k8sclient::ApiClient& api, std::stop_token stop);
 
   statefulgroup::Answer get(const statefulgroup::ObjectName& object) override;

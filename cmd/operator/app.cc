@@ -29,7 +29,8 @@ namespace stowage::operator_cmd {
 
 namespace {
 
-// A held probe keeps an agent busy, so it is for the first seconds of a switchover only.
+// A long-polling role probe keeps an agent busy, so it is used only in the first seconds of a
+// switchover.
 bool isHandingOver(const kubeapi::MemberPod& pod, base::WallTime now) {
   const auto* text = pod.meta.annotations.find(statefulgroup::kSwitchoverAnnotation);
   const auto record =
@@ -37,8 +38,8 @@ bool isHandingOver(const kubeapi::MemberPod& pod, base::WallTime now) {
   return record && !record->done && record->start > now - std::chrono::seconds(15);
 }
 
-// How long running calls may take after the signal to stop. The next operator sees what a write did
-// whose answer this one does not wait for.
+// How long running calls may continue after the stop signal. If a write is cut off, the next
+// operator observes its effect.
 constexpr base::Duration kCallGrace = std::chrono::milliseconds(1500);
 // How often the caches are checked before the first reconcile.
 constexpr base::Duration kSyncCheck = std::chrono::milliseconds(50);
@@ -52,13 +53,14 @@ controlloop::ControlLoopOptions loopOptions(const Options& options) {
   return loop;
 }
 
-// Half of the workers are there for groups whose agents answer, and one for those that have none.
+// Reserves half of the workers for groups with responsive agents, and one worker for groups without
+// agents.
 HookLimiter::Limits askingLimits(const Options& options) {
   const int slow = std::max(1, options.workers / 2);
   return {std::max(1, options.workers - 1), slow, std::max(1, slow / 2)};
 }
 
-// Adds to what the caches show what pods with stowage-agent need to know about this operator.
+// Adds the agent's image and the operator's service account to the cached state.
 class ViewWithAgent final : public statefulgroup::GroupView {
  public:
   ViewWithAgent(const GroupView& caches, std::string agent_image, HookTokens& tokens)
@@ -70,7 +72,7 @@ class ViewWithAgent final : public statefulgroup::GroupView {
     if (!observed) return observed;
     observed->agent_image = agent_image_;
     if (const auto& agent = observed->group->spec.agent; agent && agent->hasHooks()) {
-      // Calls of hooks fail for the same reason, and report it.
+      // A failure is ignored here, because hook calls fail for the same reason and report it.
       if (const auto account = tokens_.account())
         observed->operator_account = account->ns + ":" + account->name;
     }
@@ -98,7 +100,7 @@ base::Result<Settings> loadSettings(const Options& options) {
   return settings;
 }
 
-// Members are destroyed in reverse: threads (last) before what they use (first).
+// Fields are destroyed in reverse order, so threads are declared after everything that they use.
 class App::Impl {
  public:
   explicit Impl(Settings settings)
@@ -134,7 +136,7 @@ class App::Impl {
   // False on a standby replica: it would add keys to its queues, and never take them out.
   std::atomic<bool> working_ = false;
 
-  std::jthread work_thread_;  // of the only one, without an election
+  std::jthread work_thread_;  // used only without leader election
 };
 
 base::Status App::Impl::connectClients() {
@@ -219,7 +221,7 @@ void App::Impl::makeReconciler() {
 base::Status App::Impl::start(std::function<void()> on_lost) {
   if (settings_.options.leader_elect.value_or(true)) elect(std::move(on_lost));
   if (base::Status started = foundation_.start(); !started.ok()) return started;
-  // Also without the lease: a standby replica can take over at once.
+  // Standby replicas fill their caches too, so that they can take over at once.
   caches_->start();
   if (foundation_.elects()) {
     foundation_.startElecting();
@@ -240,7 +242,8 @@ void App::Impl::elect(std::function<void()> on_lost) {
       std::move(lease), [this](const std::stop_token& stop) { work(stop); }, std::move(on_lost));
 }
 
-// The leader's work: begins when the caches show everything, and ends with `stop`.
+// Runs on the leader. It waits for the caches to sync, and then reconciles until `stop` is
+// requested.
 void App::Impl::work(const std::stop_token& stop) {
   while (!caches_->allSynced()) {
     if (!foundation_.clock().sleepFor(kSyncCheck, stop)) return;

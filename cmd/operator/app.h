@@ -1,5 +1,5 @@
-// App: the running operator: client, caches, workers, lease, endpoint, wired together and stopped
-// in order. start() and stop() from main; nothing here decides about groups.
+// App connects the operator's client, caches, workers, lease and endpoint, and stops them in order.
+// It makes no decisions about groups. Only the main thread calls start() and stop().
 #pragma once
 
 #include <functional>
@@ -23,18 +23,18 @@ base::Result<Settings> loadSettings(const Options& options);
 
 class App final : public program::Service {
  public:
-  // Connects nothing yet; fails on credentials that cannot be read.
+  // Does not contact the API server yet. Fails if the credentials cannot be read.
   static base::Result<std::unique_ptr<App>> create(Settings settings);
   ~App() override;
   App(const App&) = delete;
   App& operator=(const App&) = delete;
 
-  // Serves and watches, and works on groups once it leads.
+  // Starts the endpoint and the watches. Reconciles begin when this replica becomes the leader.
   base::Status start(std::function<void()> on_lost) override;
   // Each reconcile ends after its present write. Sends the waiting events and releases the lease.
   void stop() override;
 
-  // What it counts, for the documentation.
+  // The reference of metrics is generated from this registry.
   [[nodiscard]] const serving::MetricsRegistry& metrics() const;
 
  private:

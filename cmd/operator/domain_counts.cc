@@ -7,7 +7,7 @@ namespace stowage::operator_cmd {
 namespace {
 
 constexpr base::Duration kKept = std::chrono::seconds(10);
-// Keys are what users write into groups.
+// Users choose the topology keys, so the cache needs a limit.
 constexpr std::size_t kMaxKeys = 256;
 
 }  // namespace
@@ -31,7 +31,7 @@ int DomainCounts::count(const base::Symbol& topology_key, const std::function<No
   if (const auto known = known_.find(topology_key); known != known_.end()) {
     known->second.domains = domains;
     known->second.at = now;
-    known->second.counted = change;  // what changed meanwhile is counted by the next to ask
+    known->second.counted = change;  // a concurrent change causes another count
   }
   return domains;
 }

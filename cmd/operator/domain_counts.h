@@ -22,19 +22,20 @@ class DomainCounts {
 
   explicit DomainCounts(base::Clock& clock) : clock_(clock) {}
 
-  // Distinct values of that label. Calls `nodes` only if the number is not known.
+  // Returns the number of distinct values of the label. It calls `nodes` only if no cached count is
+  // valid.
   int count(const base::Symbol& topology_key, const std::function<Nodes()>& nodes);
 
-  // A node was added (no `before`), changed or deleted (no `after`). Returns the recently used keys
-  // by which it has another domain now. They are counted again at the next use.
+  // Handles a node that was added (`before` is null), changed or deleted (`after` is null).
+  // Invalidates and returns the cached topology keys whose value on that node has changed.
   std::vector<base::Symbol> changed(const kubeapi::Node* before, const kubeapi::Node* after);
 
  private:
   struct Known {
     int domains = 0;
     base::SteadyTime at{};
-    std::uint64_t change = 1;   // of which there are so many, by nodes
-    std::uint64_t counted = 0;  // as of which; 0: never
+    std::uint64_t change = 1;   // increases with each relevant node change
+    std::uint64_t counted = 0;  // the value of `change` at the last count
   };
 
   base::Clock& clock_;

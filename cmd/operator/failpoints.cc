@@ -46,7 +46,7 @@ base::Result<Failpoint> failpointOfEnvironment() {
 }
 
 void Failpoints::endProcess() {
-  base::finishLogging();  // what a test is to see
+  base::finishLogging();  // tests read the log
   _exit(137);
 }
 

@@ -29,12 +29,12 @@ struct Failpoint {
 };
 
 base::Result<Failpoint> parseFailpoint(std::string_view text);
-// From the environment; nowhere when it says nothing.
+// Returns an inactive failpoint if the variable is not set.
 base::Result<Failpoint> failpointOfEnvironment();
 
 class Failpoints {
  public:
-  // `die` ends the process on the spot; tests have something else.
+  // `die` ends the process immediately. Unit tests pass their own function.
   Failpoints(statefulgroup::ObjectApi& objects, statefulgroup::HookCaller& hooks,
              Failpoint failpoint, std::function<void()> die = endProcess);
 
@@ -42,10 +42,10 @@ class Failpoints {
   statefulgroup::HookCaller& hooks() { return hooks_; }
 
  private:
-  // As by SIGKILL: nothing is flushed, released or reported.
+  // Exits like SIGKILL, without releasing or reporting anything.
   static void endProcess();
 
-  // Counts calls, and knows when it is time.
+  // Counts the matching calls, and fires at the configured one.
   class Trigger {
    public:
     Trigger(Failpoint failpoint, std::function<void()> die);

@@ -116,7 +116,7 @@ ReflectorOptions labelledOptions(const char* group, const char* version, const c
   return options;
 }
 
-// The same order in every reconcile, so that decisions do not depend on hashes.
+// Sorts by name, so that decisions do not depend on the order of a hash table.
 template <typename T>
 std::vector<std::shared_ptr<const T>> sorted(std::vector<std::shared_ptr<const T>> all) {
   std::sort(all.begin(), all.end(),

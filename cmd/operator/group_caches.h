@@ -28,8 +28,8 @@ namespace stowage::operator_cmd {
 
 class GroupCaches final : public statefulgroup::GroupView {
  public:
-  // A group ("ns/name") has to be reconciled. On watch threads; must not block. `initial`: because
-  // of an object in the first list.
+  // Called on a watch thread when a group ("ns/name") needs a reconcile, so it must not block.
+  // `initial` is true for objects of the first list.
   using Changed = std::function<void(const std::string& key, bool initial)>;
   // A pod ("ns/name") was created or deleted, or its role may have changed. May be empty.
   using PodChanged = std::function<void(const std::string& pod_key)>;
@@ -37,7 +37,7 @@ class GroupCaches final : public statefulgroup::GroupView {
   using RoleOf =
       std::function<std::optional<statefulgroup::ObservedRole>(const base::Symbol& pod_uid)>;
 
-  // `ns`: of all groups; empty: any. `scheduler`: of members whose template names none.
+  // An empty `ns` watches all namespaces. `scheduler` is the default schedulerName of members.
   GroupCaches(k8sclient::ApiClient& api, const std::string& ns, std::string scheduler,
               base::Clock& clock, std::uint64_t seed, base::MetricSink& metrics, Changed changed,
               PodChanged pod_changed, RoleOf role_of);
@@ -48,20 +48,21 @@ class GroupCaches final : public statefulgroup::GroupView {
   void start();
   void stop();
 
-  // Each resource by name, for health checks: ok once its first list has arrived.
+  // These serve the health checks. A resource is synced once its first list has arrived.
   [[nodiscard]] std::vector<std::string> resources() const;
   [[nodiscard]] base::Status synced(const std::string& resource) const;
   [[nodiscard]] bool allSynced() const;
 
   [[nodiscard]] std::optional<statefulgroup::Observed> observe(
       const std::string& ns, const std::string& name) const override;
-  // A pod by "ns/name", and the group whose name is on its label; null: not there.
+  // These look up a pod by "ns/name", and a group by a pod's label. They return null if it is not
+  // cached.
   [[nodiscard]] kubeapi::MemberPodPtr pod(const std::string& key) const;
   [[nodiscard]] kubeapi::StatefulGroupPtr groupOf(const kubeapi::MemberPod& pod) const;
   [[nodiscard]] std::vector<kubeapi::MemberPodPtr> shardOf(const kubeapi::MemberPod& pod) const;
   // The pod's shard has no ready leader, or its leader is asked to switch over.
   [[nodiscard]] bool awaitsLeader(const kubeapi::MemberPod& pod) const;
-  // All groups, as keys and as they are.
+  // These return the keys and the objects of all groups.
   [[nodiscard]] std::vector<std::string> keys() const;
   [[nodiscard]] std::vector<kubeapi::StatefulGroupPtr> groups() const;
   // All pods that have a label of a group.

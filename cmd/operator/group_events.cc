@@ -36,7 +36,7 @@ void GroupEvents::record(const kubeapi::StatefulGroup& group,
   record.regarding.uid = group.meta.uid.str();
   record.regarding.resource_version = group.meta.resource_version;
   if (!event.pod.empty()) {
-    // Also keeps apart, in series, what happens to different pods.
+    // The related object also keeps events about different pods from being merged into one series.
     k8sclient::ObjectReference& related = record.related.emplace();
     related.kind = "Pod";
     related.api_version = "v1";

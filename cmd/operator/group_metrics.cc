@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::array<const char*, 7> kConditions = {
     "Ready", "Available", "Progressing", "Degraded", "TemplateValid", "Spread", "StorageResizing"};
-// Reasons of Progressing that show that a rollout does not finish. The condition's status does not.
+// The reasons of Progressing that mean a stuck rollout. The status False alone can also mean idle.
 constexpr std::array<std::string_view, 2> kStuck = {"ProgressDeadlineExceeded", "RolledBack"};
 
 enum Family : std::size_t {
@@ -125,9 +125,9 @@ base::MetricLabels with(base::MetricLabels labels, const char* name, const char*
   return labels;
 }
 
-// None for a group that is hibernated, is being deleted or starts for the first time: no alert
-// should fire for it. None either if the operator cannot read the spec, so that the status is not
-// updated: the condition Degraded shows that.
+// Returns nullopt for a group that is hibernated, being deleted or starting for the first time, so
+// that no alert fires. The same applies if the spec is unreadable, because the status is then stale
+// and Degraded reports it.
 std::optional<int> headroom(const StatefulGroup& group) {
   if (group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated || group.meta.deletion_time ||
       !group.unreadable.empty())

@@ -18,12 +18,12 @@ const std::vector<base::MetricFamily>& groupMetricFamilies();
 struct GroupFacts {
   std::vector<kubeapi::StatefulGroupPtr> groups;
   std::map<std::string, int> quarantined;  // claims, by the key of their group
-  // By key; only of groups that this replica has reconciled.
+  // By group key. It covers only the groups that this replica has reconciled.
   std::map<std::string, statefulgroup::MinAvailableTimes::Seconds> min_available_times;
 };
 
-// A group is shown with all its series or with none. Of more groups than this, those that an alert
-// is about come first, and namespaces take turns: no namespace can hide the groups of another.
+// A group is exported with all its series or none. Above this limit, groups with an alert come
+// first, and namespaces take turns so that none can crowd out another.
 inline constexpr std::size_t kMaxShownGroups = 2000;
 std::vector<serving::SeriesFamily> groupMetrics(const GroupFacts& facts);
 

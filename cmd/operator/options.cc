@@ -43,7 +43,7 @@ void addLeaseFlags(CLI::App& app, Options& options) {
       ->capture_default_str();
 }
 
-// As k8sclient::validate() wants them (kLeaseJitter is 1.2).
+// Applies the same rules as k8sclient::validate(), where kLeaseJitter is 1.2.
 bool areLeaseTimes(const Options& options) {
   return options.lease_seconds > options.renew_seconds &&
          options.renew_seconds * 5 > options.retry_seconds * 6;

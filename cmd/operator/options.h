@@ -1,4 +1,4 @@
-// Options: what was typed, with defaults. Value type; parsing never prints and never exits.
+// The operator's command-line options with their defaults. Parsing never prints or exits.
 #pragma once
 
 #include <string>
@@ -18,7 +18,7 @@ struct Options : program::CommonOptions {
   std::string hook_service_account;  // NAMESPACE:NAME; empty: the operator's own
   double qps = 0;                    // 0: no limit, the server's priority and fairness decides
   int burst = 0;                     // 0: twice qps
-  // The Lease's times: as kube-scheduler's leaderElection.
+  // These correspond to the leaderElection settings of kube-scheduler.
   int lease_seconds = 15;
   int renew_seconds = 10;
   int retry_seconds = 2;

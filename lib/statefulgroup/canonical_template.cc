@@ -12,7 +12,7 @@ namespace {
 using kubeapi::Quantity;
 using FieldNames = std::initializer_list<std::string_view>;
 
-// `absent_when_empty`: members whose {} is as good as none.
+// Removes nulls and empty lists. Empty objects are removed only if `absent_when_empty` names them.
 void prune(Json& object, FieldNames absent_when_empty) {
   if (!object.is_object()) return;
   for (auto member = object.begin(); member != object.end();) {

@@ -1,21 +1,23 @@
-// The canonical form of a pod template: templates that make the same pods have one form, and those
-// that may make different ones have two. Pure; private to lib/statefulgroup.
+// Computes the canonical form of a pod template. Templates that produce the same pods have the same
+// form, and templates that may produce different pods do not. These are pure functions, private to
+// lib/statefulgroup.
 //
-// Objects are sorted by key, and this is all that is changed:
-//  - At four places members are left out: the template, its metadata, its pod spec and the
-//    containers directly in that. A null is left out, for Go's decoder takes it for an absent
-//    member. A [] is, for lists have no presence in the API server's storage format. A {} is where
-//    it is a map (labels, annotations, nodeSelector), a struct that is there in any case
-//    (metadata, a container's resources), filled in when absent (the pod's securityContext), or
-//    holds nothing but rules (affinity). The maps and lists of `resources` are left out likewise.
-//  - The pod's hostname, subdomain and restartPolicy are left out: the operator sets them.
-//  - Amounts of resources and of overhead are written one way for each value.
-// Everything else stays as it was sent: an empty object in another place may mean something
-// (`emptyDir: {}`, `namespaceSelector: {}`, and `overhead: {}` is refused where none is not), and
-// one restart too many is better than one too few.
+// Object keys are sorted. The only other changes are these:
+//  - Empty fields are removed from the template, its metadata, its pod spec and its containers. A
+//    null is removed because Go's decoder treats it as absent, and [] because the API server's
+//    storage format cannot tell an empty list from none. {} is removed if it is a map (labels,
+//    annotations, nodeSelector), a struct that always exists (metadata, a container's resources), a
+//    struct that is defaulted (the pod's securityContext), or only a container of rules (affinity).
+//    Empty maps and lists inside `resources` are removed too.
+//  - The pod's hostname, subdomain and restartPolicy are removed, because the operator sets them.
+//  - Quantities in resources and overhead get one spelling for each value.
 //
-// This is part of render version 1. Changing it changes names of revisions and so restarts pods:
-// another form needs another render version.
+// Everything else is kept, because an empty object can be meaningful elsewhere (`emptyDir: {}`,
+// `namespaceSelector: {}`, and `overhead: {}` is rejected where an absent one is not). An
+// unnecessary restart is better than a missed one.
+//
+// This form is part of render version 1. A change would rename revisions and restart pods, so it
+// needs a new render version.
 #pragma once
 
 #include <string_view>
@@ -26,8 +28,8 @@ namespace stowage::statefulgroup {
 
 Json canonicalTemplate(Json pod_template);
 
-// The text of an amount that all texts of the same amount have in common: the shorter one of
-// Kubernetes' decimal and binary forms. Text that is no amount is returned as it is.
+// Returns the shorter of the quantity's decimal and binary spellings, so that equal quantities have
+// equal text. Invalid quantities are returned unchanged.
 std::string canonicalQuantity(const std::string& text);
 
 }  // namespace stowage::statefulgroup

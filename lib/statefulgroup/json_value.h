@@ -1,5 +1,5 @@
-// JSON values as renderers build and compare them. Private to lib/statefulgroup. Pure; nothing
-// throws on what comes from outside.
+// Helpers for the JSON values that renderers build and compare. They never throw on untrusted
+// input. Private to lib/statefulgroup.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -14,15 +14,15 @@ namespace stowage::statefulgroup {
 // Members of objects are sorted by key.
 using Json = nlohmann::json;
 
-// nullopt: no JSON, or nested deeper than any API object (as the decoders have it: 64).
+// Returns nullopt if the text is not JSON, or exceeds the decoders' limit of 64 nested levels.
 std::optional<Json> parseJson(std::string_view text);
-// On one line, without spaces. Bytes that are no UTF-8 become U+FFFD.
+// Returns compact JSON. Invalid UTF-8 bytes become U+FFFD.
 std::string toText(const Json& value);
 
-// The member of that name, or nullptr; also when `value` is no object.
+// Returns the named field, or nullptr if it is missing or `value` is not an object.
 const Json* memberOf(const Json& value, std::string_view name);
 Json* memberOf(Json& value, std::string_view name);
-// The text of that member, or "" when it is not there or no text.
+// Returns the named string field, or an empty string if it is missing or has another type.
 std::string textOf(const Json& value, std::string_view name);
 
 Json toJson(const kubeapi::Labels& labels);

@@ -1,5 +1,5 @@
-// Labels and annotations of the objects that the operator owns. Watches select by the labels. Who
-// owns an object follows from its owner reference and the group's uid alone.
+// Labels and annotations of the objects that the operator owns. Watches select objects by label,
+// but ownership depends only on the owner reference and the group's UID.
 #pragma once
 
 #include <string_view>
@@ -20,7 +20,7 @@ inline constexpr std::string_view kManagedByLabel = "app.kubernetes.io/managed-b
 inline constexpr std::string_view kManagedBy = "stowage-operator";
 inline constexpr std::string_view kAppNameLabel = "app.kubernetes.io/name";
 inline constexpr std::string_view kAppInstanceLabel = "app.kubernetes.io/instance";
-// Labels and annotations with this prefix are the operator's: those of a template are ignored.
+// This prefix is reserved for the operator. Such labels and annotations in a template are ignored.
 inline constexpr std::string_view kReservedPrefix = "stowage.dev/";
 // Labels of pods.
 inline constexpr std::string_view kOrdinalLabel = "stowage.dev/ordinal";
@@ -28,7 +28,7 @@ inline constexpr std::string_view kSlotLabel = "stowage.dev/slot";  // slots.h; 
 inline constexpr std::string_view kRoleLabel = "stowage.dev/role";
 inline constexpr std::string_view kRevisionLabel = "controller-revision-hash";  // a revision's name
 inline constexpr std::string_view kPodIndexLabel = "apps.kubernetes.io/pod-index";
-// What a StatefulSet's pods have; naming StatefulSet only.
+// The pods of a StatefulSet have this label, so groups with `naming: StatefulSet` set it too.
 inline constexpr std::string_view kPodNameLabel = "statefulset.kubernetes.io/pod-name";
 // Annotations of pods.
 inline constexpr std::string_view kTermAnnotation = "stowage.dev/role-term";
@@ -39,12 +39,14 @@ inline constexpr std::string_view kReplicasAnnotation = "stowage.dev/replicas"; 
 // or a user ("done <operation id>" or "refused <operation id>").
 inline constexpr std::string_view kRequestAnnotation = "stowage.dev/request";
 inline constexpr std::string_view kAnswerAnnotation = "stowage.dev/answer";
-// The member is in its shard's membership; it has caught up after its start. The first is also on
-// one of its claims, which outlives the pod. Its value is runOf() if the pod has joined again.
+// These record that the member has joined its shard's consensus, and that it has caught up since
+// its start. The first is also set on one of its claims, which outlives the pod. If the same pod
+// joins again, its value is runOf().
 inline constexpr std::string_view kJoinedAnnotation = "stowage.dev/joined";
 inline constexpr std::string_view kCaughtUpAnnotation = "stowage.dev/caught-up";
-// The run of the containers that has caught up (runOf() in plan/member.h). Absent: the present one.
-// kFellBehindMark and a time follow it if the member has fallen out of sync since.
+// Identifies the run of the containers that has caught up (runOf() in plan/member.h). If it is
+// absent, the current run is meant. When the member falls out of sync, kFellBehindMark and a time
+// are appended.
 inline constexpr std::string_view kCaughtUpRunAnnotation = "stowage.dev/caught-up-run";
 inline constexpr std::string_view kFellBehindMark = " fell-behind ";
 // The value of kCaughtUpAnnotation if failurePolicy Proceed has ended the wait.
@@ -61,9 +63,9 @@ inline constexpr std::string_view kProblemAnnotation = "stowage.dev/problem";
 inline constexpr std::string_view kOlderClaimsAnnotation = "stowage.dev/older-claims";
 // Annotation of claims that the group has adopted instead of creating them.
 inline constexpr std::string_view kAdoptedAnnotation = "stowage.dev/adopted";
-// Annotation of claims: the labels and annotations of their template that they were last given.
+// Annotation of claims that records which labels and annotations they last got from their template.
 inline constexpr std::string_view kTemplateMetadataAnnotation = "stowage.dev/template-metadata";
-// Annotation of a revision that is wanted again: since when.
+// Annotation of a revision that records when a rollback made it the desired revision again.
 inline constexpr std::string_view kWantedSinceAnnotation = "stowage.dev/wanted-since";
 // Annotation of claims whose member leaves its shard's consensus: "leaving <operation id>" until it
 // has left, then the group's uid.

@@ -7,7 +7,7 @@
 namespace stowage::statefulgroup {
 
 std::optional<int> parseIndex(std::string_view text) {
-  constexpr std::size_t kMaxDigits = 5;  // ordinals end at 9999 and a hundred more
+  constexpr std::size_t kMaxDigits = 5;  // ordinals.start is at most 9999, plus the replicas
   if (text.empty() || text.size() > kMaxDigits) return std::nullopt;
   if (text.size() > 1 && text.front() == '0') return std::nullopt;
   const auto index = base::parseNumber<int>(text);
@@ -36,7 +36,8 @@ std::string Names::headlessService(int shard) const {
   return sharded_ ? shardPrefix(shard) + "-peers" : headless_;
 }
 
-// With the shard in both namings: "<group>-client" could be another group's shard.
+// Both naming schemes include the shard, because "<group>-client" could collide with the Service of
+// another group's shard.
 std::string Names::clientService(int shard) const { return shardPrefix(shard) + "-client"; }
 
 std::string Names::roleService(int shard, std::string_view role) const {

@@ -12,21 +12,22 @@
 
 namespace stowage::statefulgroup {
 
-// One member: its place in the group, which outlives its pods.
+// Identifies a member by its position in the group. The identity outlives the member's pods.
 struct Replica {
   int shard = 0;
   int ordinal = 0;
   friend auto operator<=>(const Replica&, const Replica&) = default;
 };
 
-// A shard's or replica's number as we write it: no sign, no leading zero, at most five digits.
+// Parses a shard index or an ordinal. It must have at most five digits, and no sign or leading
+// zero.
 std::optional<int> parseIndex(std::string_view text);
 
 class Names {
  public:
   explicit Names(const kubeapi::StatefulGroup& group);
 
-  // Naming Sharded; else the names are those of a StatefulSet.
+  // Returns false if the group uses the names of a StatefulSet.
   [[nodiscard]] bool sharded() const { return sharded_; }
   // "<group>-<shard>-<ordinal>", or "<group>-<ordinal>" with naming StatefulSet. Also the name of
   // its own Service.
@@ -40,7 +41,7 @@ class Names {
   [[nodiscard]] std::string budget(int shard) const;
   [[nodiscard]] std::string revision(std::string_view hash) const;
 
-  // The member whose pod has that name; nullopt when it is the name of no member.
+  // Returns the member that has this pod name, or nullopt if the name does not fit the group.
   [[nodiscard]] std::optional<Replica> replicaOf(std::string_view pod_name) const;
 
  private:

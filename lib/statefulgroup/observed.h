@@ -25,26 +25,26 @@ using base::WallTime;
 struct ObservedNode {
   enum class State : std::uint8_t {
     kReady,
-    kSilent,  // Ready is False or Unknown: it may run its pods all the same
+    kSilent,  // Ready is False or Unknown, but its pods may still be running
     kFenced,  // not ready, and tainted node.kubernetes.io/out-of-service: its pods do not run
     kGone,    // no such node
   } state = State::kReady;
-  std::optional<WallTime> since;    // of the condition; absent for kReady and kGone
+  std::optional<WallTime> since;    // when it became unready; unset for kReady and kGone
   kubeapi::Labels labels;           // for its failure domains; none for kGone
   bool unschedulable = false;       // cordoned
   bool marked_for_removal = false;  // by a taint of an autoscaler
 
-  // Its pods are about to be evicted.
+  // Returns whether the node's pods are about to be evicted.
   [[nodiscard]] bool isDraining() const { return unschedulable || marked_for_removal; }
 };
 
 // The role that a pod reported.
 struct ObservedRole {
   Symbol role;
-  std::int64_t term = 0;     // 0: it tells none
+  std::int64_t term = 0;     // 0 if the member reports no terms
   bool unanswered = false;   // every probe of this operator has failed, up to the threshold
   std::string error = {};    // why probes fail, once they have reached the threshold
-  bool unreachable = false;  // that error is no answer of the agent
+  bool unreachable = false;  // the error is that the agent did not respond
   bool cut_off = false;      // and no other agent of the shard has answered meanwhile
 };
 
@@ -57,27 +57,27 @@ struct Observed {
   std::vector<kubeapi::ControllerRevisionPtr> revisions;  // with a label of the group's name
   std::map<Symbol, ObservedNode> nodes;                   // of the pods, by name
   std::map<Symbol, ObservedRole> roles;                   // by pod uid
-  // How many domains the nodes of the cluster have by each topology key of the spec, counted up to
-  // what a shard can use; empty: not known.
+  // The number of failure domains in the cluster for each topology key of the spec. It is empty if
+  // the numbers are unknown.
   std::map<Symbol, int> domains;
-  // Whether a node has that value of label kubernetes.io/hostname, which may differ from its name.
-  // Empty: not known.
+  // Tells whether any node has this value of the label kubernetes.io/hostname, which may differ
+  // from the node's name. It is empty if the nodes are unknown.
   std::function<bool(const std::string& host)> is_host;
-  // Since when this operator acts on groups; absent: for long.
+  // When this operator began to reconcile groups. If it is unset, assume that this was long ago.
   std::optional<WallTime> operated_since;
   // The schedulerName of members whose template has none.
   std::string scheduler = "stowage-scheduler";
-  // The default image of stowage-agent, and whose tokens that agent accepts ("NAMESPACE:NAME";
-  // empty: not known, or the group has no such agent).
+  // The default image of stowage-agent, and the service account ("NAMESPACE:NAME") whose tokens the
+  // agent accepts. The account is empty if it is unknown or the group has no such agent.
   std::string agent_image = "stowage";
   std::string operator_account;
 };
 
-// The source of what reconciles observe.
+// Provides the cached state from which a reconcile starts.
 class GroupView {
  public:
   virtual ~GroupView() = default;
-  // nullopt: there is no such group.
+  // Returns nullopt if the group does not exist.
   [[nodiscard]] virtual std::optional<Observed> observe(const std::string& ns,
                                                         const std::string& name) const = 0;
 };

@@ -1,6 +1,6 @@
-// Ports: what reconciling groups needs from the outside, declared here and implemented by adapters
-// in cmd. Calls come from the worker that has the group, and block it; different groups call at the
-// same time. Ownership: the implementer outlives the reconciler.
+// The interfaces through which the reconciler reaches the outside world. cmd/operator implements
+// them. Each call blocks the worker that reconciles the group, and workers call concurrently.
+// Implementations must outlive the reconciler.
 #pragma once
 
 #include <cstdint>
@@ -41,8 +41,8 @@ struct ObjectName {
   std::string name;
 };
 
-// What must still hold for the object of a write, or the API server refuses it. Empty: no
-// condition.
+// The API server rejects a write if the object no longer has these values. Empty fields are not
+// checked.
 struct Preconditions {
   Symbol uid;
   std::string resource_version;
@@ -62,13 +62,13 @@ struct Answer {
 
 enum class DryRun : bool { kNo, kYes };
 
-// The Kubernetes API, past every cache.
+// Direct access to the Kubernetes API, which bypasses all caches.
 class ObjectApi {
  public:
   virtual ~ObjectApi() = default;
   virtual Answer get(const ObjectName& object) = 0;
-  // A page of the objects of a namespace, as a LIST answer; `next`: metadata.continue of the page
-  // before, or empty.
+  // Lists one page of the objects in a namespace. `next` is metadata.continue of the previous page,
+  // or empty for the first page.
   virtual Answer list(Resource resource, const std::string& ns, const std::string& next) = 0;
   virtual Answer create(const ObjectName& object, std::string_view json, DryRun dry_run) = 0;
   // JSON merge patch, with its preconditions in metadata. `subresource` may be empty.
@@ -78,7 +78,8 @@ class ObjectApi {
   virtual Answer replace(const ObjectName& object, std::string_view subresource,
                          std::string_view json) = 0;
   virtual Answer remove(const ObjectName& object, const Preconditions& preconditions) = 0;
-  // POST pods/eviction: subject to disruption budgets. kTooManyRequests: a budget said no.
+  // Evicts the pod through the Eviction API. Returns kTooManyRequests if a PodDisruptionBudget
+  // forbids that.
   virtual Answer evict(const ObjectName& pod, const Preconditions& preconditions) = 0;
 };
 
@@ -105,7 +106,7 @@ struct HookRequest {
       subject;  // the member that the call is about; it may be down, and `agent` a peer
   const kubeapi::group::Hook& hook;
   HookVerb verb = HookVerb::kJoin;
-  // The same id is the same request, however often it is made.
+  // Agents treat all calls with the same id as one request.
   std::string operation_id;
   bool leaving = false;                // the member is removed for good
   kubeapi::hooks::Request shard = {};  // only its fields about the shard: peers, leader, ...
@@ -129,7 +130,7 @@ struct GroupEvent {
 class EventSink {
  public:
   virtual ~EventSink() = default;
-  // Never blocks; may drop.
+  // Never blocks, and may drop the event instead.
   virtual void record(const kubeapi::StatefulGroup& group, const GroupEvent& event) = 0;
 };
 

@@ -11,7 +11,7 @@ using kubeapi::group::Spec;
 
 namespace {
 
-// The floor by the type of consensus alone, for two voters and more.
+// Returns the floor that the consensus type requires of two or more voters.
 int typeFloor(ConsensusType type, int voters) {
   switch (type) {
     case ConsensusType::kQuorum:

@@ -1,6 +1,8 @@
-// Quorum arithmetic: the floor m, which is how many of a shard's V voters must stay available, and
-// its PodDisruptionBudget. m is the quorum q = floor(V/2)+1 for consensus Quorum, else V-1. The
-// spec can raise m. floorOf() has the exceptions for one and two voters. Pure functions.
+// Pure functions that compute a shard's floor and its PodDisruptionBudget.
+//
+// The floor m is the number of the shard's V voters that must stay available. It is the majority
+// floor(V/2)+1 for consensus type Quorum, and V-1 otherwise. The spec can raise it. floorOf()
+// describes the exceptions for one and two voters.
 #pragma once
 
 #include <optional>
@@ -17,8 +19,8 @@ int toleratedFailures(int voters);
 // How many of the wanted replicas of a shard vote.
 int wantedVoters(const kubeapi::group::Spec& spec);
 
-// How many voters a shard needs to serve at all, whatever disruption the user consents to: a
-// majority, or one without a quorum.
+// Returns how many voters a shard needs to serve clients, regardless of the downtime that the user
+// accepts. That is a majority for consensus type Quorum, and one voter otherwise.
 int servingVoters(const kubeapi::group::Spec& spec);
 
 // The floor m: how many of `voters` must be available before and after any voluntary disruption.
@@ -26,20 +28,21 @@ int servingVoters(const kubeapi::group::Spec& spec);
 // Allow, one of two with disruption.budget MinAvailable.
 int floorOf(const kubeapi::group::Spec& spec, int voters);
 
-// The observed size of a shard. 0 means unknown: then the spec counts.
+// The observed size of a shard. For fields that are 0, the size in the spec is used.
 struct ShardSize {
   int voters = 0;   // members with a vote
   int members = 0;  // in the member list, learners too
   int pods = 0;     // that the budget's selector finds
-  int coming = 0;   // voters once those that are wanted are there, and before others have left
+  int coming = 0;   // voters after all new members have joined, before any have left
 };
 
-// minAvailable of the shard's PodDisruptionBudget: P - (V - m), where P is the largest of the
-// wanted, listed and found pods. A budget cannot tell voters from learners, so each unavailable pod
-// is taken for a voter. The number holds for the existing voters, for the wanted ones, and for
-// every number between: members are added and removed one by one, so the budget rises before the
-// first and falls after the last. An integer, since Kubernetes computes percentages and
-// maxUnavailable from the pods that it finds. nullopt: no budget.
+// Returns minAvailable for the shard's PodDisruptionBudget, or nullopt if it needs no budget.
+//
+// The value is P - (V - m), where P is the largest of the desired, listed and existing numbers of
+// pods. A budget cannot tell voters from learners, so every unavailable pod counts as a voter.
+// Members are added and removed one by one, so the value is safe for every size between the current
+// and the desired one: it rises before the first step and falls after the last. It is an integer
+// because Kubernetes computes percentages and maxUnavailable from the pods that currently exist.
 std::optional<int> minAvailable(const kubeapi::group::Spec& spec, const ShardSize& seen);
 
 }  // namespace stowage::statefulgroup

@@ -10,7 +10,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// Cuts the text up to the next separator, or all of it, off its front.
+// Removes and returns the text before the next separator, or all text if there is none.
 std::string_view cutFront(std::string_view& text, char separator) {
   const std::size_t end = std::min(text.find(separator), text.size());
   const std::string_view part = text.substr(0, end);

@@ -12,7 +12,7 @@ namespace stowage::statefulgroup {
 
 class ReplicaRanges {
  public:
-  // What cannot be read is left out.
+  // Ignores entries that cannot be parsed.
   explicit ReplicaRanges(std::string_view text);
 
   [[nodiscard]] bool contains(Replica replica) const;
@@ -32,7 +32,7 @@ class ReplicaRanges {
   std::vector<Entry> entries_;
 };
 
-// `replicas`: by shard, then by ordinal.
+// Encodes `replicas`, which must be sorted by shard and then by ordinal.
 std::string replicaRanges(const std::vector<Replica>& replicas);
 
 }  // namespace stowage::statefulgroup

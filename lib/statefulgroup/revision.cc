@@ -15,7 +15,7 @@ namespace {
 
 using kubeapi::group::ShardOverride;
 
-// Absent when it adds nothing.
+// Returns nullopt if the override changes nothing.
 std::optional<Json> overrideData(const ShardOverride& from) {
   Json data = Json::object();
   if (!from.labels.empty()) data["labels"] = toJson(from.labels);
@@ -31,7 +31,7 @@ std::optional<Json> overrideData(const ShardOverride& from) {
   return data;
 }
 
-// As the spec has it, so that a rollback can copy it.
+// Keeps the format of the spec, so that a rollback can copy the result into the spec.
 Json agentData(const kubeapi::group::Agent& agent) {
   Json data = {{"port", agent.port}};
   if (!agent.image.empty()) data["image"] = agent.image;
@@ -50,8 +50,8 @@ Json agentData(const kubeapi::group::Agent& agent) {
   return data;
 }
 
-// What the preStop hook needs to know; nullopt: the pods have none. Pods with the agent have the
-// hook even without a switchover, so that adding one restarts no pod.
+// Returns the settings of the preStop hook, or nullopt if the pods have no such hook. Pods with the
+// agent have the hook even without a switchover, so that adding a switchover restarts no pod.
 std::optional<Json> preStopData(const kubeapi::group::Spec& spec) {
   using kubeapi::group::HookMode;
   using kubeapi::group::PreStop;
@@ -99,7 +99,7 @@ std::string revisionData(const kubeapi::StatefulGroup& group, std::string_view a
 }
 
 std::string revisionHash(std::string_view data, int collisions) {
-  // The alphabet of Kubernetes' generated names: no vowels, nothing that looks like another.
+  // This is the alphabet of Kubernetes' generated names, without vowels and lookalike characters.
   constexpr std::string_view kAlphabet = "bcdfghjklmnpqrstvwxz2456789";
   constexpr int kLength = 10;
   XXH64_hash_t rest = XXH64(data.data(), data.size(), static_cast<XXH64_hash_t>(collisions));

@@ -1,7 +1,7 @@
-// Revision: everything that pods of a group are rendered from. The same revision and replica always
-// give the same pod, so only a change by the user restarts pods, and no newer operator does. Kept
-// in the cluster as ControllerRevisions. Pure; Revision is an immutable value that shares its
-// content, cheap to copy, and safe to read from any thread.
+// A Revision holds everything from which the pods of a group are rendered, and is stored as a
+// ControllerRevision. Pods are compared by revision, so only a user's change restarts them, and an
+// upgrade of the operator never does. A Revision is immutable, cheap to copy and safe to read from
+// any thread.
 #pragma once
 
 #include <cstdint>
@@ -31,8 +31,9 @@ inline constexpr int kRenderVersion = 2;
 // `agent_image` is pinned in the data if the pods need stowage-agent and the spec names no image.
 std::string revisionData(const kubeapi::StatefulGroup& group, std::string_view agent_image = {});
 
-// Ten characters that fit into names and labels, the same on every machine and for ever.
-// `collisions`: how many names of this data were taken already.
+// Returns ten characters that are valid in names and labels. The result must be the same on all
+// machines and in all releases. `collisions` counts the names for this data that were already
+// taken.
 std::string revisionHash(std::string_view data, int collisions);
 
 struct RevisionContent;  // revision_content.h
@@ -42,23 +43,23 @@ class Revision {
   // The largest revision number that the operator writes.
   static constexpr std::int64_t kMaxNumber = std::int64_t{1} << 53;
 
-  // Errors concern this object alone, which any user with the permission may have created.
-  // kUnsupported: a newer operator wrote it; kInvalidArgument: the operator did not write it.
+  // Returns kUnsupported if a newer operator wrote the object, and kInvalidArgument if no operator
+  // did. Users can create such objects, so an error must not affect the other revisions.
   static Result<Revision> parse(const kubeapi::ControllerRevision& object);
   static Result<Revision> fromData(std::string name, std::int64_t number, std::string_view data);
 
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] std::int64_t number() const { return number_; }
   [[nodiscard]] int renderVersion() const;
-  // Canonical; two revisions of equal data make equal pods.
+  // Returns the canonical JSON. Revisions with equal data produce equal pods.
   [[nodiscard]] const std::string& data() const;
   [[nodiscard]] bool hasAgentHooks() const;
-  // The image of stowage-agent that the operator chose; empty: none.
+  // Returns the image of stowage-agent that the operator chose, if it chose one.
   [[nodiscard]] const std::string& pinnedAgentImage() const;
   // Names of claim templates, sorted.
   [[nodiscard]] const std::vector<std::string>& claimNames() const;
 
-  // The same under another name or number.
+  // Returns a copy with another revision number.
   [[nodiscard]] Revision renumbered(std::int64_t number) const;
 
   [[nodiscard]] const RevisionContent& content() const { return *content_; }

@@ -28,7 +28,7 @@ class DataReader {
     if (ok()) problem_ = std::move(problem);
   }
 
-  // An object with no other members than these.
+  // Checks that `value` is an object that has only the `known` fields.
   bool object(const Json& value, std::string_view where,
               std::initializer_list<std::string_view> known) {
     if (!value.is_object()) {
@@ -49,7 +49,7 @@ class DataReader {
   void list(const Json& owner, const char* name, Each each) {
     const Json* array = memberOf(owner, name);
     if (array == nullptr) return;
-    constexpr std::size_t kMost = 64;  // more than the definition allows of any of them
+    constexpr std::size_t kMost = 64;  // above the CRD's limit for every list
     if (!array->is_array() || array->size() > kMost) {
       fail(fmt::format("{}: expected a list of at most {}", name, kMost));
       return;
@@ -59,7 +59,7 @@ class DataReader {
     }
   }
 
-  // A text that is not empty.
+  // Reads a string that must not be empty.
   std::string text(const Json& value, std::string_view where) {
     constexpr std::size_t kMost = 512;
     if (!value.is_string() || value.get_ref<const std::string&>().empty() ||
@@ -74,7 +74,7 @@ class DataReader {
     return text(value != nullptr ? *value : Json(), fmt::format("{}.{}", where, name));
   }
 
-  // Absent: `out` stays.
+  // Reads an enum. If the field is missing, `out` is left unchanged.
   template <typename E>
   void choice(const Json& owner, const char* name, E& out) {
     const Json* value = memberOf(owner, name);
@@ -184,7 +184,7 @@ void readMembers(DataReader& reader, const Json& root, RevisionContent& out) {
   readAgent(reader, root, out);
 }
 
-// The version comes first: data of a newer one need not look like ours.
+// The version is checked first, because the data of a newer version may have another structure.
 Status readVersion(const Json& root, int& out) {
   const Json* version = memberOf(root, "renderVersion");
   if (version == nullptr || !version->is_number_integer() || *version < 1) {

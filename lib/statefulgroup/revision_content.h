@@ -1,5 +1,5 @@
-// RevisionContent: a revision's data, read. Private to lib/statefulgroup: renderers look into it.
-// Immutable once made.
+// RevisionContent is the parsed, immutable data of a revision, for use by the renderers. Private to
+// lib/statefulgroup.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ struct RevisionContent {
   Json pod_template;            // an object with an object `spec`
   std::vector<Json> overrides;  // objects with a text `shards`
   std::vector<std::string> claims;
-  // Domains that have a rule.
+  // Only the domains that produce a placement rule.
   std::vector<kubeapi::group::FailureDomain> failure_domains;
   std::optional<kubeapi::group::ExclusiveTopology> exclusive;
   kubeapi::group::LeaderSpread leader_spread = kubeapi::group::LeaderSpread::kOff;
@@ -27,12 +27,12 @@ struct RevisionContent {
   std::string agent_image;       // pinned; empty: none
 };
 
-// The topology as revision data has it, without what makes no rule; null when nothing is left.
+// Encodes the parts of the topology that produce placement rules. Returns null if there are none.
 Json topologyData(const kubeapi::group::Topology& topology);
 
-// The members of `agent` that are hooks, as an object.
+// Returns an object with only those fields of `agent` that are hooks.
 Json hooksOfAgent(const Json& agent);
-// The container that `agent` names, else the first one; nullptr: there is none.
+// Returns the container that `agent` names, by default the first, or nullptr if it does not exist.
 const Json* containerOfCommands(const Json& pod_spec, const Json& agent);
 
 base::Result<RevisionContent> readRevisionData(std::string_view data);

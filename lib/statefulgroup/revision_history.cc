@@ -37,7 +37,8 @@ RevisionChoice numbersUsedUp() {
                  "no revision number is left; delete the revision with the highest number");
 }
 
-// A revision that a newer operator made, after all that we can read: what it rendered we cannot.
+// Finds a revision of a newer operator that is more recent than all readable revisions. This
+// operator cannot render its pods.
 const RevisionHistory::Unreadable* newerThanUs(const RevisionHistory& history) {
   const std::int64_t newest = history.revisions.empty() ? -1 : history.revisions.back().number();
   for (const auto& other : history.unreadable) {
@@ -58,13 +59,13 @@ std::int64_t nextNumber(const RevisionHistory& history) {
   return highest + 1;
 }
 
-// Another image would recreate the pods, also for a change that can be made in place.
+// Keeps the pinned image, because a new one would recreate the pods even for an in-place change.
 std::string_view agentImageToPin(const kubeapi::StatefulGroup& group,
                                  const RevisionHistory& history, std::string_view of_operator) {
   if (history.revisions.empty()) return of_operator;
   const RevisionContent& newest = history.revisions.back().content();
   const auto& restart = group.spec.restart_time;
-  // These times compare as their texts do.
+  // These timestamps sort chronologically as strings.
   const bool restarts = restart && base::formatTime(*restart) > newest.restart_time;
   return restarts || newest.agent_image.empty() ? of_operator : newest.agent_image;
 }
@@ -82,7 +83,7 @@ RevisionChoice newRevision(const kubeapi::StatefulGroup& group, const RevisionHi
   RevisionChoice choice;
   choice.kind = RevisionChoice::Kind::kCreate;
   choice.collisions = std::max(collisions, 0);
-  // Ends: there are no more taken names than objects.
+  // The loop ends because only a finite number of names is taken.
   while (history.names.contains(names.revision(revisionHash(data, choice.collisions)))) {
     ++choice.collisions;
   }
@@ -93,8 +94,8 @@ RevisionChoice newRevision(const kubeapi::StatefulGroup& group, const RevisionHi
   return choice;
 }
 
-// How many names were taken before the revision got its own. The reconcile that created it ended
-// then, and did not write the number to the status.
+// Recovers the collision count from a revision's name. The reconcile that created the revision
+// ended before it could write the count to the status.
 int namesPassedOver(const Names& names, const std::string& data, const std::string& name) {
   constexpr int kMost = 10;  // as many as one reconcile tries
   for (int seed = 0; seed < kMost; ++seed) {

@@ -17,11 +17,11 @@ struct RevisionHistory {
     std::int64_t number = 0;
     base::Status problem;
   };
-  // Oldest first; of equal numbers by name.
+  // Sorted by revision number, and then by name.
   std::vector<Revision> revisions;
-  std::vector<Unreadable> unreadable;  // ours, too
-  // Without an owner: a deleted group left them. The operator has to adopt them before it chooses a
-  // revision, or it would restart the pods that were left with them.
+  std::vector<Unreadable> unreadable;  // owned by the group, but not parsable
+  // Revisions that a deleted group left without an owner. The operator must adopt them before it
+  // chooses a revision, or it would restart the pods that were orphaned with them.
   std::vector<kubeapi::ControllerRevisionPtr> orphans;
   // Names that are taken, also by objects of other owners.
   std::set<std::string> names;
@@ -30,7 +30,7 @@ struct RevisionHistory {
   [[nodiscard]] const Revision* find(std::string_view name) const;
 };
 
-// The group has those revisions whose controller has its uid.
+// A revision belongs to the group if its controller reference has the group's UID.
 RevisionHistory readHistory(const kubeapi::StatefulGroup& group,
                             const std::vector<kubeapi::ControllerRevisionPtr>& objects);
 
@@ -41,19 +41,20 @@ struct RevisionChoice {
     kCreate,   // a new one, which has to be created
     kBlocked,  // none can be created; `problem` says why, and pods stay as they are
   } kind = Kind::kBlocked;
-  // With the number that it gets. Absent when blocked.
+  // The chosen revision with its new number. It is unset for kBlocked.
   std::optional<Revision> revision;
   int collisions = 0;  // for status.collisionCount and the next choice
   base::Status problem;
 };
 
-// `collisions`: at least status.collisionCount; one more after a creation met a name that was taken
-// by something that is not in `history`. `agent_image`: the operator's default. A new revision
-// pins it only if the group has no pinned image yet, or if a later restartTime recreates its pods.
+// `collisions` starts at status.collisionCount. The caller increases it if a new revision's name
+// turns out to be taken by an object outside `history`. `agent_image` is the operator's default. A
+// new revision pins it only if the group has no pinned image yet, or if a later restartTime
+// recreates the pods anyway.
 RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const RevisionHistory& history,
                               int collisions, std::string_view agent_image = {});
 
-// Names of old revisions beyond `limit`, oldest first; never one of `live`.
+// Returns the old revisions that exceed `limit`, oldest first. Those in `live` are always kept.
 std::vector<std::string> revisionsToDelete(const RevisionHistory& history,
                                            const std::set<std::string>& live, int limit);
 

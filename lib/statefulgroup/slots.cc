@@ -9,7 +9,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// Voters by slot, without those that have none.
+// Counts the voters in each slot, and ignores voters without a slot.
 std::map<int, int> countBySlot(std::span<const int> slots) {
   std::map<int, int> counts;
   for (const int slot : slots) {
@@ -35,7 +35,7 @@ int firstUsedWithRoom(const std::map<int, int>& counts) {
   return firstWithRoom(counts);
 }
 
-// The highest of equally empty slots.
+// In a tie, returns the slot with the highest number.
 int emptiestSlot(const std::map<int, int>& counts) {
   return std::min_element(counts.rbegin(), counts.rend(),
                           [](const auto& a, const auto& b) { return a.second < b.second; })
@@ -52,7 +52,7 @@ bool slotsAreSafe(std::span<const int> slots_of_voters) {
   const auto counts = countBySlot(slots_of_voters);
   int without = 0;
   for (const int slot : slots_of_voters) without += slot < 0 ? 1 : 0;
-  // Not all members of an overfull slot may repel each other: one was moved there.
+  // A voter may have been moved into an overfull slot, so its members can share a domain.
   int largest = 0;
   for (const auto& [slot, count] : counts) largest += (count + kSlotSize - 1) / kSlotSize;
   return largest + without <= safeVotersPerDomain(static_cast<int>(slots_of_voters.size()));

@@ -59,7 +59,8 @@ std::string failureText(int status, const std::string& message) {
   return "HTTP " + std::to_string(status) + (message.empty() ? "" : ": " + message);
 }
 
-// The limit on an answer is none on asking.
+// An oversized response must not give kResourceExhausted, which tells callers that the agent was
+// not called.
 base::Code withoutAnswer(base::Code code) {
   if (code == base::Code::kResourceExhausted) return base::Code::kInternal;
   return code == base::Code::kTimeout ? code : base::Code::kUnavailable;

@@ -30,9 +30,9 @@ class AgentClient final : public statefulgroup::HookCaller {
     kHeld,       // stowage-agent answers when the role changes, or after a moment
     kUnlimited,  // takes no turn of HookLimiter: the caller limits these calls
   };
-  // kResourceExhausted: not called, since too many calls are running. kUnauthorized: not called,
-  // since there is no token. kTimeout, kUnavailable: no answer. Other codes: the answer is not a
-  // role.
+  // Fails without calling the agent if too many calls are running (kResourceExhausted) or there is
+  // no token (kUnauthorized). kTimeout and kUnavailable mean that the agent did not respond, and
+  // other codes that its response was invalid.
   base::Result<kubeapi::hooks::Role> role(const kubeapi::MemberPod& pod,
                                           const kubeapi::group::Hook& hook,
                                           Probe probe = Probe::kPlain);
@@ -43,7 +43,7 @@ class AgentClient final : public statefulgroup::HookCaller {
     int status = 0;
     std::string body;
   };
-  // `body` empty: a GET. `turns` may be null.
+  // Sends a GET if `body` is empty, and a POST otherwise. `turns` may be null.
   base::Result<Exchange> exchange(HookLimiter* turns, const kubeapi::MemberPod& pod,
                                   const kubeapi::group::Hook& hook, const std::string& path,
                                   std::string body);

@@ -21,14 +21,15 @@ namespace stowage::operator_cmd {
 
 class HookLimiter {
  public:
-  // Concurrent calls: to all agents, to those of all slow namespaces, and to those of one of them.
+  // The maximum concurrent calls in total, in all slow namespaces together, and in one slow
+  // namespace.
   struct Limits {
     int all = 1;
     int slow = 1;
     int slow_of_one = 1;
   };
 
-  // One call; over when destroyed.
+  // The permission for one call, which is released by the destructor.
   class Turn {
    public:
     Turn(HookLimiter& turns, std::string ns, base::SteadyTime began);
@@ -49,14 +50,14 @@ class HookLimiter {
   HookLimiter(const HookLimiter&) = delete;
   HookLimiter& operator=(const HookLimiter&) = delete;
 
-  // For a call to an agent of `ns`. nullopt: too many calls are running, try again later.
+  // Returns the permission to call an agent in `ns`, or nullopt if too many calls are running.
   std::optional<Turn> take(const std::string& ns);
-  // Namespaces that are remembered.
+  // Returns the number of tracked namespaces.
   [[nodiscard]] std::size_t size() const;
 
  private:
   struct Namespace {
-    std::multiset<base::SteadyTime> calls;  // under way: when they began
+    std::multiset<base::SteadyTime> calls;  // start times of running calls
     base::SteadyTime slow_until;
     [[nodiscard]] bool isSlow(base::SteadyTime now) const;
   };

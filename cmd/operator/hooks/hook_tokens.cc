@@ -13,9 +13,9 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr auto kCallTimeout = std::chrono::seconds(5);
-// What is asked for; the server may give more or less.
+// The requested lifetime of a token. The API server may grant a different one.
 constexpr std::chrono::seconds kLife(3600);
-// Agents are tenants', and one that takes no token is not to make requests of ours.
+// Tenants control the agents. One that rejects every token must not cause a flood of TokenRequests.
 constexpr auto kPause = std::chrono::seconds(5);
 
 k8sclient::CallOptions callOptions() {
@@ -61,7 +61,7 @@ std::size_t HookTokens::size() {
   return entries_.size();
 }
 
-// Namespaces come and go: those whose token has ended are forgotten when a new one comes.
+// Adding a namespace drops the expired entries, so that deleted namespaces do not accumulate.
 std::shared_ptr<HookTokens::Entry> HookTokens::entryOf(const std::string& ns) {
   const base::MutexLock lock(mutex_);
   if (const auto found = entries_.find(ns); found != entries_.end()) return found->second;

@@ -23,7 +23,8 @@ using kubeapi::hooks::ServiceAccount;
 
 class HookTokens {
  public:
-  // `account` nullopt: the account of our own credentials, which the API server names at first use.
+  // If `account` is unset, the API server is asked on first use for the account of our own
+  // credentials.
   HookTokens(k8sclient::ApiClient& api, std::optional<ServiceAccount> account, base::Clock& clock,
              std::stop_token stop);
 
@@ -33,9 +34,9 @@ class HookTokens {
   base::Result<std::string> tokenFor(const std::string& ns);
   // An agent refused `token`: after these five seconds, the next call requests a new one.
   void refused(const std::string& ns, const std::string& token);
-  // Whose tokens they are.
+  // Returns the service account for which tokens are issued.
   base::Result<ServiceAccount> account();
-  // Namespaces that are remembered.
+  // Returns the number of tracked namespaces.
   std::size_t size();
 
  private:
@@ -43,7 +44,7 @@ class HookTokens {
     base::Mutex asking;  // one request at a time
     std::string token GUARDED_BY(asking);
     base::Status failure GUARDED_BY(asking);        // of the last request
-    base::SteadyTime ask_again GUARDED_BY(asking);  // not before that
+    base::SteadyTime ask_again GUARDED_BY(asking);  // earliest next request
     base::SteadyTime renew_at GUARDED_BY(asking);
     base::SteadyTime ends_at GUARDED_BY(asking);
   };

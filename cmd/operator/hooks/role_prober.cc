@@ -15,18 +15,19 @@ using statefulgroup::ObservedRole;
 
 namespace {
 
-// Each is held up for the hook's timeout.
+// Each probe of a hanging agent blocks one of these workers for the hook's timeout.
 constexpr int kWorkersForHanging = 8;
-// The default timeout. An answer that takes longer holds up a worker just as well.
+// This is the default timeout. A slower response blocks a worker as much as a missing one.
 constexpr base::Duration kHanging = std::chrono::seconds(2);
 // A pod on a lost node may stay for days. When it is ready again, it is asked at once.
 constexpr base::Duration kPauseForLost = std::chrono::seconds(10);
-// Texts that differ would write the status at every probe.
+// The error text is refreshed only this often, because a changing text would write the status at
+// every probe.
 constexpr int kFailuresPerText = 10;
-// When HookLimiter allows no call now, the pod is tried again after this: short for pods that share
-// a namespace with a slow one, and long for the processor.
+// The retry delay when HookLimiter denies a call. It barely delays the neighbours of a slow pod,
+// and avoids a busy loop.
 constexpr base::Duration kNextTurn = std::chrono::milliseconds(100);
-// While a shard waits for a leader.
+// The shortest probe interval while a shard waits for a leader.
 constexpr base::Duration kShortestPause = std::chrono::milliseconds(200);
 constexpr int kPausesPerWait = 25;
 
@@ -151,8 +152,9 @@ void RoleProber::add(const std::string& pod_key) {
   loop_.add(pod_key);
 }
 
-// One answer with an earlier term may be late. If such answers go on, the member was reset. Systems
-// tell no term or no role while a member is demoted: those answers count at once.
+// A single response with a lower term may just be late, while a series of them means that the
+// member was reset. Databases report no term or no role during a demotion, so such responses are
+// accepted at once.
 void RoleProber::keepAnswer(Known& known, const kubeapi::hooks::Role& answer,
                             std::int32_t threshold) {
   known.failures = 0;
@@ -178,12 +180,13 @@ void RoleProber::keepFailure(Known& known, const Subject& subject, const base::S
   if (++known.failures < rules.failure_threshold) return;
   known.role.role = {};
   const bool silent = isSilence(error.code());
-  // An agent's words may change to what a person has to do.
+  // Refresh the message now and then, because it may have changed to an instruction for the
+  // administrator.
   if (known.role.error.empty() || silent != known.role.unreachable ||
       (!silent && known.failures % kFailuresPerText == 0))
     known.role.error = error.message();
   known.role.unreachable = silent;
-  // An operator that has never had a token knows nothing against the labels.
+  // Without a token no agent was called, so there is no reason to doubt the role labels.
   if (!known.answered && error.code() != base::Code::kUnauthorized) known.role.unanswered = true;
   // Logged once each time that an agent stops answering.
   if (known.failures == rules.failure_threshold)
@@ -269,7 +272,7 @@ ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {
   if (!answer) failures_.at(reasonOf(answer.error().code()))->increment();
   if (keep(pod_key, subject, probe, answer)) changed_(kubeapi::objectKey(subject.group->meta));
   base::Duration pause = untilNextProbe(pod_key, subject);
-  // One held probe follows the other.
+  // Long-polling probes follow each other without a gap.
   if (subject.switches_over && answer) pause -= std::min(took, pause);
   loopOf(hangs(*subject.pod)).addAfter(pod_key, pause);
   return {};

@@ -28,7 +28,8 @@ namespace stowage::operator_cmd {
 
 class RoleProber {
  public:
-  // For the agents that answered their last probe. All members of a lost node hang at once.
+  // Limits the probes of agents that answered last time. It is generous because all members of a
+  // lost node hang at once.
   static constexpr HookLimiter::Limits kTurns{40, 32, 16};
 
   struct Subject {
@@ -51,7 +52,7 @@ class RoleProber {
   // The pod is new or has changed: its agent is asked soon, if the group has a role probe.
   void add(const std::string& pod_key);
 
-  // Whether agents are being asked or wait for it.
+  // Returns whether any probe is running or queued.
   [[nodiscard]] bool busy();
 
   // The last role that the pod with that uid reported; empty after failureThreshold failed probes.
@@ -65,11 +66,11 @@ class RoleProber {
     int failures = 0;     // in a row
     int lower_terms = 0;  // answers in a row
     bool answered = false;
-    std::optional<base::SteadyTime> last_failure;  // that was counted
+    std::optional<base::SteadyTime> last_failure;  // the last counted failure
     std::optional<base::SteadyTime> hurried_since;
-    bool hangs = false;                                 // its last probe did
+    bool hangs = false;                                 // the last probe was too slow
     std::optional<base::SteadyTime> reached_at;         // when the last answered probe began
-    std::optional<base::SteadyTime> unreachable_since;  // when the first other one had ended
+    std::optional<base::SteadyTime> unreachable_since;  // end of the first unanswered probe
     bool fails_alone = false;  // another agent of its shard was reached between two failures
   };
   struct Probe {
@@ -81,7 +82,7 @@ class RoleProber {
   [[nodiscard]] Probe beginProbe(const Subject& subject) const;
   [[nodiscard]] const Known* find(const base::Symbol& uid) const REQUIRES(mutex_);
   controlloop::ControlLoop& loopOf(bool hanging) { return hanging ? hanging_loop_ : loop_; }
-  // True: the role has changed.
+  // Stores the result of a probe. Returns whether the observed role has changed.
   bool keep(const std::string& pod_key, const Subject& subject, const Probe& probe,
             const base::Result<kubeapi::hooks::Role>& answer);
   static void keepAnswer(Known& known, const kubeapi::hooks::Role& answer, std::int32_t threshold);

@@ -15,9 +15,9 @@ Operation operationOn(const Member& member, OperationKind kind, const Symbol& re
     return same;
   }
   Operation operation = newOperation(member.pod->meta.uid, kind, revision, now);
-  // It takes over the operation that made the member unavailable.
+  // If an earlier operation made the member unavailable, the new one inherits that responsibility.
   operation.down_before = member.operation ? member.operation->down_before : !member.available();
-  // The node may not have finished the change before.
+  // The kubelet may not have finished the previous in-place change.
   if (isInPlace(kind) && member.operation) operation.was = member.operation->was;
   return operation;
 }

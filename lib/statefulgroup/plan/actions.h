@@ -1,6 +1,6 @@
-// Actions: what a reconcile may do about the members of a group. Plain values: the planner returns
-// them and the reconciler executes them. An action that takes something away carries the object
-// that it was decided on, so that the API server refuses it if that has changed.
+// The actions that the planner returns and the reconciler executes, as plain values. A destructive
+// action carries the object on which the decision was based, so that the API server rejects the
+// write if that object has changed.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ struct CreateMember {
   Replica replica;
   Symbol revision;
   std::optional<int> slot;  // voters only
-  // The shard has other members: this one may just have been evicted.
+  // True if the shard has other pods, in which case this member may just have been evicted.
   bool others = false;
 };
 
@@ -42,7 +42,7 @@ struct ChangePod {
   bool can_wait = false;
 };
 
-// A pod without an owner: kubectl delete --cascade=orphan left it.
+// Adopts a pod that `kubectl delete --cascade=orphan` left without an owner.
 struct AdoptPod {
   Replica replica;
   kubeapi::MemberPodPtr pod;
@@ -62,9 +62,9 @@ struct RemovePod {
   // first.
   bool voluntary = false;
   std::optional<Operation> operation;
-  // Refused while another pod of the shard is terminating, as read live.
+  // If true, the pod is kept while the API server shows another terminating pod in the shard.
   bool alone = false;
-  // The revision of the next pod, when no record on this one says so; empty: as before.
+  // The revision of the next pod, if no operation records it. Empty means that it does not change.
   Symbol next = {};
 };
 
@@ -92,7 +92,7 @@ struct DropClaim {
 struct QuarantineClaim {
   Replica replica;
   kubeapi::PersistentVolumeClaimPtr claim;
-  std::string mark;  // labels.h; empty: it is taken off, the member stays
+  std::string mark;  // the value of kQuarantineAnnotation, or empty to remove it
 };
 
 // Another member removes an absent one from the consensus. The claims are marked before and after.
@@ -120,9 +120,9 @@ struct SetClaimMetadata {
 // pod.
 struct ReplaceVolumes {
   Replica replica;
-  kubeapi::MemberPodPtr pod;  // null: it has none
+  kubeapi::MemberPodPtr pod;  // null if the member has no pod
   std::vector<kubeapi::PersistentVolumeClaimPtr> claims;
-  // Also local volumes of hosts whose Node objects were deleted long ago.
+  // If true, a local volume also counts as lost when its Node was deleted long ago.
   bool with_hosts = false;
 };
 
@@ -151,7 +151,7 @@ struct EndSwitchover {
   bool keep = false;  // the record stays, marked as done
 };
 
-// Names the run of the containers in a record of `post-restart` that names none.
+// Adds kCaughtUpRunAnnotation to a pod that has caught up, but lacks that annotation.
 struct SetCaughtUpRun {
   Replica replica;
   kubeapi::MemberPodPtr pod;
@@ -162,7 +162,8 @@ struct SetRole {
   Replica replica;
   kubeapi::MemberPodPtr pod;
   ObservedRole role;
-  // Of the label of a role of cardinality One. No pod gains it before all others have lost it.
+  // Whether the pod gains or loses the label of a role with cardinality One. No pod gains it until
+  // all others have lost it.
   enum class Effect : std::uint8_t { kLoses, kNone, kGains } effect = Effect::kNone;
 };
 
@@ -179,7 +180,7 @@ using Step = std::variant<CreateMember, CreateClaims, ChangePod, AdoptPod, Remov
 
 struct Action {
   Step step;
-  std::string reason;  // why, for people: events and logs
+  std::string reason;  // shown in events and logs
 };
 
 Replica replicaOf(const Action& action);

@@ -1,4 +1,4 @@
-// Rules that take over what already exists: pods without an owner, claims that pods wait for.
+// Rules that adopt pods without an owner, and create the missing claims of pending pods.
 #include <algorithm>
 
 #include "statefulgroup/plan/plan_draft.h"

@@ -15,15 +15,15 @@ using kubeapi::group::UnhealthyEviction;
 
 namespace {
 
-// A restart in place uses no eviction. The budget reserves it once the agents have agreed: before
-// that, they may refuse for days.
+// An in-place restart bypasses the Eviction API, so the budget is raised for it. That happens only
+// after the agents have agreed, because they may refuse for days.
 bool isRestartReserved(const Member& member) {
   return (member.wanted || member.available()) && member.operation &&
          member.operation->kind == OperationKind::kInPlace &&
          (member.operation->agreed || !member.operation->was.empty());
 }
 
-// The member is not ready, and will be behind at the moment at which it is.
+// Returns whether an unready member will still have to join or catch up when its pod becomes ready.
 bool returnsBehind(const Member& member, const Spec& spec) {
   if (!member.wanted || isReady(member)) return false;
   const bool joins =
@@ -32,14 +32,14 @@ bool returnsBehind(const Member& member, const Spec& spec) {
          (spec.membership.mode != kubeapi::group::HookMode::kNone && joins);
 }
 
-// The budget for the shard's size, and one more for each of `behind` pods that the disruption
-// controller counts as healthy. `reserved` is added to that.
+// Returns minAvailable for the shard's size, plus `reserved`, plus one for each of the `behind`
+// pods that the disruption controller wrongly counts as healthy.
 std::optional<int> budgetWith(const Spec& spec, const ShardView& shard, int behind, int reserved) {
   ShardSize size = shard.size();
   const auto steady = minAvailable(spec, size);
   if (!steady) return std::nullopt;
   if (behind == 0) return *steady + reserved;
-  // `steady` may allow for members that have not joined already.
+  // `steady` may already account for members that have not joined.
   size.voters = shard.votersKnown();
   const int raised = minAvailable(spec, size).value_or(0) + behind + reserved;
   return std::max(*steady + reserved, std::min(raised, std::max(size.members, size.pods)));
@@ -64,7 +64,7 @@ void setWanted(const Spec& spec, const ShardView& shard, ObservedBudget& budget)
   budget.wanted = budgetWith(spec, shard, behind, restarts);
   if (!budget.wanted) return;
   if (spec.run_policy == RunPolicy::kHibernated) {
-    // Not before the last pod is gone: the group may be wanted again by then.
+    // Keep the budget until the last pod is gone, because the user may wake the group before then.
     if (shard.countPods() == 0) budget.wanted = 0;
     return;
   }

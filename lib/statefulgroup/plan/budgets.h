@@ -1,5 +1,5 @@
-// The PodDisruptionBudgets of a group: what each must say now, what it says, and whether another
-// budget is in the way. Pure functions.
+// Pure functions that compare the desired and actual PodDisruptionBudgets of a group, and find
+// other budgets that conflict with them.
 #pragma once
 
 #include <optional>
@@ -19,9 +19,10 @@ struct ObservedBudget {
   bool drifted = false;                    // other fields of it were changed
   bool orphan = false;                     // `budget` has no owner: it is to be adopted
 
-  // The budget says what it must.
+  // Returns whether the budget has the desired spec.
   [[nodiscard]] bool right() const;
-  // The disruption controller has processed it as well, so evictions are judged by it.
+  // Returns whether the disruption controller has also observed that spec, so that it applies to
+  // evictions.
   [[nodiscard]] bool inStep() const;
   kubeapi::group::UnhealthyEviction policy = kubeapi::group::UnhealthyEviction::kIfHealthyBudget;
 };
@@ -32,8 +33,8 @@ struct ObservedBudgets {
   std::string conflict;
 };
 
-// The minAvailable that judges the eviction of a ready pod while no restart in place is reserved;
-// nullopt: there is no budget.
+// Returns the minAvailable that applies to the eviction of a ready pod while no in-place restart is
+// reserved, or nullopt if the shard has no budget.
 std::optional<int> budgetForEvictions(const kubeapi::group::Spec& spec, const ShardView& shard);
 
 ObservedBudgets viewBudgets(const Observed& observed, const Names& names,

@@ -1,5 +1,5 @@
-// How claims differ from their template: in size, in attributes class, or because their pod has to
-// be recreated first. Pure. Source: core/v1 types.go (v0.36.3), PersistentVolumeClaimStatus.
+// Pure functions that compare claims with their template, and track the progress of volume changes.
+// Source: core/v1 types.go (v0.36.3), PersistentVolumeClaimStatus.
 #pragma once
 
 #include <optional>
@@ -13,11 +13,11 @@ namespace stowage::statefulgroup {
 // A bound claim requests less than its template says, or another attributes class.
 bool lacks(const kubeapi::PersistentVolumeClaim& claim,
            const kubeapi::group::ClaimTemplate& wanted);
-// The claim requests something that its volume does not have yet, and no status refuses it.
+// Returns whether the volume is still being changed to match the claim.
 bool isChanging(const kubeapi::PersistentVolumeClaim& claim);
-// The volume cannot become what the claim requests.
+// Returns whether the storage driver has reported the claim's request as infeasible.
 bool isRefused(const kubeapi::PersistentVolumeClaim& claim);
-// The volume cannot become what the template says. False when the template was taken back since.
+// Like isRefused(), but false if the template has since been reverted.
 bool hasFailed(const kubeapi::PersistentVolumeClaim& claim,
                const kubeapi::group::ClaimTemplate& wanted);
 // The claim requests more than its template says, its volume has not got it, and the claim may
@@ -25,7 +25,7 @@ bool hasFailed(const kubeapi::PersistentVolumeClaim& claim,
 // ValidatePersistentVolumeClaimUpdate, pkg/apis/core/validation, v1.36.3.
 bool asksTooMuch(const kubeapi::PersistentVolumeClaim& claim,
                  const kubeapi::group::ClaimTemplate& wanted);
-// lacks() of the claims of any member.
+// Returns whether lacks() is true for any claim of any member.
 bool anyClaimLacks(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec);
 
 // The reason of condition StorageResizing when the API server refuses changes of claims, for
@@ -34,8 +34,9 @@ bool anyClaimLacks(const std::vector<ShardView>& shards, const kubeapi::group::S
 inline constexpr std::string_view kClaimsRefused = "NotSupported";
 bool claimsWereRefused(const kubeapi::StatefulGroup& group);
 
-// How much longer a file system may take to grow after its volume; zero: it needs a new pod.
-// nullopt: none has to grow. Nodes expand a mounted file system within moments where they can.
+// Returns how much longer the kubelet may take to expand a mounted file system. Zero means that the
+// member needs a new pod, and nullopt that no expansion is pending. Where online expansion is
+// supported, it takes only moments.
 std::optional<base::Duration> untilRestart(const Member& member, const kubeapi::group::Spec& spec,
                                            WallTime now);
 

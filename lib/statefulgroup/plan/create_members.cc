@@ -32,7 +32,7 @@ bool isHeldAsEvicted(PlanDraft& draft, const Member& member) {
   return wait.has_value();
 }
 
-// Why the member cannot be created now; empty: it can.
+// Returns why the member cannot be created now, or an empty string if it can.
 std::string creationObstacle(PlanDraft& draft, const Member& member) {
   if (isHeldAsEvicted(draft, member))
     return fmt::format("the disruption controller has not processed the eviction of pod {} yet",
@@ -40,7 +40,7 @@ std::string creationObstacle(PlanDraft& draft, const Member& member) {
   if (!member.other_owner.empty())
     return conflictText("pod", draft.podOf(member), member.other_owner);
   if (member.revisions.target.empty()) return draft.context.updates_off.text;
-  // Without it there may be no quorum.
+  // Do not delay a member that the shard may need for its quorum.
   const bool needed = draft.shard.availableVoters() < quorumOf(draft.shard.votersThere());
   if (!needed && isNewBesideUpdate(draft, member))
     return fmt::format("another member is being updated to {}, and {} is new",
@@ -65,7 +65,7 @@ bool isJoining(const Member& member, const kubeapi::group::Spec& spec) {
          !isOutdatedAndUnanswered(member, spec);
 }
 
-// It has volumes and has not left the consensus: it need not join again.
+// A member that has its volumes and has not left the consensus does not need to join again.
 bool hasJoinedBefore(const Member& member) {
   return std::any_of(member.claims.begin(), member.claims.end(), [](const ObservedClaim& claim) {
     return claim.claim && !claim.terminating() && !claim.quarantined();
@@ -109,7 +109,7 @@ void create(PlanDraft& draft, const Member& member, std::vector<int>& slots) {
             forming || !serves ? ShardWork::kHealing : ShardWork::kScalingOut);
 }
 
-// With whenScaled Delete, the claims of a removed member go before the member is created again.
+// With `whenScaled: Delete`, a removed member's claims are deleted before it is created again.
 void deleteLeftClaims(PlanDraft& draft, const Member& member) {
   if (draft.spec.claim_retention.when_scaled != Retention::kDelete || !asksPeers(draft.spec) ||
       !member.other_owner.empty())
@@ -120,7 +120,7 @@ void deleteLeftClaims(PlanDraft& draft, const Member& member) {
   }
 }
 
-// Wanted voters for which the scheduler finds no node.
+// Counts the desired voters that have had no node for longer than kMoment.
 int votersWithoutNode(PlanDraft& draft) {
   int voters = 0;
   for (const Member& member : draft.shard.members) {
@@ -135,8 +135,8 @@ int votersWithoutNode(PlanDraft& draft) {
   return voters;
 }
 
-// The member is not wanted, its pod is gone, and it has not left. The wanted members are no quorum
-// without it, so it has to be created again before they can remove it.
+// Returns whether a surplus member that lost its pod before leaving the consensus must be
+// recreated. That is the case if the remaining members cannot form the quorum that would remove it.
 bool isNeededToLeave(PlanDraft& draft, const Member& member) {
   const int voters = std::max(draft.shard.votersThere(), wantedVoters(draft.spec));
   return member.membership == Membership::kDeparted &&
@@ -145,7 +145,7 @@ bool isNeededToLeave(PlanDraft& draft, const Member& member) {
          quorumOf(voters) > wantedVoters(draft.spec) - votersWithoutNode(draft);
 }
 
-// For longer than a moment.
+// Voters that have been unavailable for less than kMoment still count.
 bool hasLostQuorum(PlanDraft& draft) {
   int voters = 0;
   for (const Member& member : draft.shard.members) {
@@ -158,8 +158,8 @@ bool hasLostQuorum(PlanDraft& draft) {
   return voters < quorumOf(draft.shard.votersKnown());
 }
 
-// The member was about to get another volume, no peer has removed it yet, and there is no quorum
-// without it: its old volume may be there again.
+// Returns whether to cancel the replacement of a member's volume. That is the case if no peer has
+// removed the member yet and the shard has no quorum without it, since the old volume may be back.
 bool isNeededWithOldVolume(PlanDraft& draft, const Member& member) {
   if (!member.wanted || member.hasPod() || draft.spec.consensus.type != ConsensusType::kQuorum)
     return false;
@@ -184,7 +184,7 @@ bool clearMarks(PlanDraft& draft, const Member& member) {
   return acted;
 }
 
-// It lost its pod while the group ran: the order in which new members start does not hold it up.
+// A member that lost its pod while the group was running does not wait for the startup order.
 bool lostItsPod(const PlanDraft& draft, const Member& member) {
   return !member.revisions.next.empty() && !isOmitted(member, draft.context.group) &&
          member.history.unavailable_since >= awakeSince(draft.context.group, draft.context.now);
@@ -204,7 +204,7 @@ Outcome createMembers(PlanDraft& draft) {
   if (!draft.shard.wanted) return Outcome::kNothing;
   const bool in_order = draft.spec.startup.policy == StartupPolicy::kOrderedReady;
   const bool one_by_one = joinsOneByOne(draft);
-  // A member that cannot join holds up new ones, and none that has joined before.
+  // A member that cannot join blocks new members, but not those that have joined before.
   bool joining =
       one_by_one && draft.any([&](const Member& member) { return isJoining(member, draft.spec); });
   std::vector<int> slots = slotsOf(draft.shard);

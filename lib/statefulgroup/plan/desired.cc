@@ -12,7 +12,7 @@ using kubeapi::group::Spec;
 
 namespace {
 
-// "0/1" or "*/1".
+// Returns whether an entry of offlineReplicas, such as "0/1" or "*/1", matches the replica.
 bool names(std::string_view entry, Replica replica) {
   const std::size_t slash = entry.find('/');
   if (slash == std::string_view::npos) return false;

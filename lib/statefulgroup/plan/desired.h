@@ -10,41 +10,40 @@ namespace stowage::statefulgroup {
 
 using base::Symbol;
 
-// The ordinals of a shard that the spec wants, ascending: from ordinals.start on, without those in
-// offlineReplicas. The same while the group is hibernated. Empty when spec.shards does not count
-// the shard.
+// Returns the desired ordinals of a shard in ascending order. They begin at ordinals.start and skip
+// offlineReplicas. Hibernation does not change them. A shard beyond spec.shards has none.
 std::vector<int> wantedOrdinals(const kubeapi::group::Spec& spec, int shard);
 
-// offlineReplicas names the replica.
+// Returns whether offlineReplicas lists the replica.
 bool isOffline(const kubeapi::group::Spec& spec, Replica replica);
 
 // Names of the revisions that pods are rendered from.
 struct Targets {
-  Symbol update;   // of the present spec; empty: it has none that the API server takes
-  Symbol current;  // last wholly rolled out; empty: none yet
+  Symbol update;   // the spec's revision, or empty if the API server rejects it
+  Symbol current;  // the last fully rolled out revision, if any
 };
 
-// The revision that the replica is to have now: `update`, or `current` below the partitions. A pod
-// at another revision is outdated.
+// Returns the replica's desired revision, which is `current` below a partition and `update`
+// otherwise. A pod at any other revision is outdated.
 Symbol targetOf(const kubeapi::group::Spec& spec, const Targets& targets, Replica replica);
 
-// A partition excludes the replica from updates.
+// Returns whether a partition excludes the replica from updates.
 bool isHeld(const kubeapi::group::Spec& spec, Replica replica);
 
 // How many shards may be updated at the same time: at least one.
 int maxUnavailableShards(const kubeapi::group::Spec& spec);
 
-// The claim template of that name; nullptr: there is none.
+// Returns the named claim template, or nullptr.
 const kubeapi::group::ClaimTemplate* claimTemplate(const kubeapi::group::Spec& spec,
                                                    const Symbol& name);
 
-// Agents confirm over HTTP that members join and leave, also one for another. By annotation each
-// agent can only answer for its own pod.
+// Returns whether an agent can remove another member from the consensus. That needs HTTP hooks,
+// because with annotations each agent answers only for its own pod.
 bool asksPeers(const kubeapi::group::Spec& spec);
-// A lost volume is replaced by a new one. Two fields of the spec have to agree to that.
+// Returns whether lost volumes are replaced. Two fields of the spec must allow that.
 bool replacesVolumes(const kubeapi::group::Spec& spec);
 
-// A new replica takes the claim that a removed one left. Else a user decides.
+// Returns whether a new replica may reuse a removed replica's claim without a user's approval.
 bool reusesClaims(const kubeapi::group::Spec& spec);
 
 const kubeapi::group::RollingUpdate& rollingUpdateOf(const kubeapi::group::Spec& spec);

@@ -23,8 +23,7 @@ int priorityOf(const Member& member, const Spec& spec) {
   return last;  // a member that does not report its role may have any
 }
 
-// Its volume may be on the disk of a cordoned node: the next pod would wait until that is
-// uncordoned.
+// If the member's volume is local to its cordoned node, its next pod would stay pending.
 bool mayBeStuck(const Member& member) {
   return member.node.unschedulable && !member.claims.empty();
 }
@@ -71,8 +70,8 @@ int minAvailableVoters(const ShardView& shard, const Spec& spec) {
   return floorOf(spec, votersFor(shard, spec));
 }
 
-// A member that is leaving may have left in the next moment, or stay for long: there must be enough
-// others in both cases.
+// A leaving member may be gone in a moment, or may stay for a long time. The shard must keep its
+// floor in both cases.
 bool maySpare(const ShardView& shard, const Member& member, const Spec& spec) {
   const int leaving = static_cast<int>(
       std::count_if(shard.members.begin(), shard.members.end(), [&](const Member& other) {
@@ -114,8 +113,9 @@ bool knowsNewestTermAlone(const ShardView& shard, const Member& member) {
 }
 
 bool updateInFlight(const Member& member) {
-  // Agents may be asked for long about a member that was to leave and is wanted again. A change
-  // that was refused in place waits for its turn.
+  // Two operations do not count as updates: a scale-in of a member that is wanted again, about
+  // which agents may be asked for a long time, and a rejected in-place change that still waits for
+  // its turn.
   if (!member.wanted || member.available())
     return member.wanted && member.operation && member.operation->kind != OperationKind::kScaleIn &&
            !(member.operation->kind == OperationKind::kUpdate &&
@@ -125,7 +125,7 @@ bool updateInFlight(const Member& member) {
 
 bool isBeingChanged(const Member& member) {
   if (!member.operation || !isInPlace(member.operation->kind)) return false;
-  // Also by a change before the one that is recorded, which may never have been made.
+  // The restart may stem from an earlier change, even if the recorded one was never applied.
   if (member.in_place_progress.kind == InPlaceProgress::Kind::kRestarting) return true;
   return member.operation->revision == member.revisions.pod &&
          !(member.settled() && member.available());

@@ -1,5 +1,5 @@
-// Before a member is disrupted: which one goes first, whether the shard can spare it, and whether
-// an operation on it is running. Pure functions.
+// Pure functions that decide in which order members are disrupted, whether the shard can spare a
+// member, and whether an operation is in progress.
 #pragma once
 
 #include <optional>
@@ -27,33 +27,33 @@ int votersFor(const ShardView& shard, const kubeapi::group::Spec& spec);
 int minAvailableVoters(const ShardView& shard, const kubeapi::group::Spec& spec);
 // Whether the shard can spare that member for a while.
 bool maySpare(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);
-// Whether the shard can spare that member for good: it has its floor now, and the members that stay
-// have their own. Only in this way two voters become one.
+// Returns whether the member can be removed permanently. The shard must meet its floor now, and the
+// remaining members must meet the floor of the smaller shard. This lets two voters become one.
 bool mayLeave(const ShardView& shard, const Member& member, const kubeapi::group::Spec& spec);
 
 // An agent may have removed the member from the consensus already: its pod is deleted even if the
 // member is wanted again, and the next one joins as a new member.
 bool hasBegunToLeave(const Member& member, const kubeapi::group::Spec& spec);
 
-// No other member has reported a term as high as this one, which leads no more or cannot be asked.
-// False for an only member: no other could take over with less.
+// Returns whether the member, which no longer leads or cannot be asked, has reported a higher term
+// than all others. It is false for a shard's only member, since no peer with older data could take
+// over.
 bool knowsNewestTermAlone(const ShardView& shard, const Member& member);
 
-// The member is wanted, and between the deletion of its pod and being available again at its
-// target.
+// Returns whether a desired member is being updated, and is not yet available at its target
+// revision.
 bool updateInFlight(const Member& member);
 
-// The member is being changed in place, and is not yet what it was to become, or not available
-// again.
+// Returns whether an in-place change is incomplete, or the member has not recovered from it yet.
 bool isBeingChanged(const Member& member);
-// The node does not give the pod the resources that it is to have, or not in time: the member gets
-// a new pod, unless podUpdatePolicy is InPlaceOnly.
+// Returns whether an in-place resize is infeasible or overdue, so that the member needs a new pod.
+// It is always false with podUpdatePolicy InPlaceOnly.
 bool resizeFailed(const Member& member, const kubeapi::group::Spec& spec, WallTime now);
 
-// Why a member that is at its revision needs a new pod all the same; empty: it does not.
+// Returns why a member needs a new pod although it is up to date, or an empty string.
 std::string whyRecreated(const Member& member, const kubeapi::group::Spec& spec, WallTime now);
 
-// The slots of the voters that have pods; slotOf: -1 when the pod names none.
+// Returns the slots of the voters that have pods. A member without a slot label has the slot -1.
 std::vector<int> slotsOf(const ShardView& shard);
 int slotOf(const Member& member);
 std::optional<int> slotOf(const kubeapi::MemberPod& pod);

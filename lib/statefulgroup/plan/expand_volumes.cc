@@ -1,4 +1,4 @@
-// Rules that make claims what their templates say: larger, or of another attributes class.
+// Rules that give claims the size and the attributes class of their templates.
 #include <fmt/format.h>
 
 #include <vector>
@@ -12,14 +12,14 @@ using kubeapi::group::ExpansionPolicy;
 
 namespace {
 
-// The claim is not what its template says.
+// Returns whether the claim must be changed to match its template.
 bool isBehind(const ObservedClaim& claim, const kubeapi::group::Spec& spec) {
   const auto* wanted = claimTemplate(spec, claim.claim_template);
   return claim.claim && !claim.terminating() && wanted != nullptr && lacks(*claim.claim, *wanted);
 }
 
-// What the API server has refused is tried again beside other work, one claim at a time and each in
-// its turn: it may never accept one of them.
+// Chooses which rejected claim change to retry alongside other work. The claims take turns, because
+// the API server may never accept one of them.
 const ObservedClaim* nextAfterRefusal(const PlanDraft& draft) {
   constexpr base::Duration kTurn = std::chrono::seconds(30);
   std::vector<const ObservedClaim*> behind;
@@ -78,7 +78,7 @@ Outcome expandVolumesOfUnavailable(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// One member after another, by ordinal.
+// Expands the volumes of one member at a time, in the order of their ordinals.
 Outcome expandVolumes(PlanDraft& draft) {
   if (draft.spec.expansion_policy != ExpansionPolicy::kOnline) return Outcome::kNothing;
   const bool refused = claimsWereRefused(draft.context.group);
@@ -89,7 +89,8 @@ Outcome expandVolumes(PlanDraft& draft) {
     if (left) draft.requeueAfter(*left);
     const ClaimChanges found = changeClaims(draft, member, refused, tried);
     if (found.acted) return Outcome::kActs;
-    // The claims of other members wait. Rules below go on: the volume may need what they do.
+    // The claims of other members wait. Later rules still run, because the expansion may depend on
+    // them.
     if (found.changing) return Outcome::kNothing;
   }
   return Outcome::kNothing;

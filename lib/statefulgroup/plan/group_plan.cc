@@ -16,7 +16,7 @@ using kubeapi::group::RunPolicy;
 
 namespace {
 
-// Why no member of the shard may be disrupted voluntarily; empty: one may be.
+// Returns why no member of the shard may be disrupted voluntarily, or an empty string.
 std::string voluntaryOff(const ObservedGroup& view, std::size_t i) {
   const ObservedBudget& budget = view.budgets.shards[i];
   if (!budget.name_conflict.empty()) return budget.name_conflict;
@@ -28,9 +28,10 @@ std::string voluntaryOff(const ObservedGroup& view, std::size_t i) {
   return {};
 }
 
-// Why no containers may be restarted in place now; empty: they may. The budget is raised by one for
-// the restart, so that no eviction takes another member meanwhile. Before that, it has to count as
-// many healthy pods as it then wants, or all that there can be: both forbid further evictions.
+// Returns why no containers may be restarted in place now, or an empty string. The budget is raised
+// by one for a restart, so that no other member is evicted meanwhile. The restart waits until the
+// budget counts as many healthy pods as it requires, or as can exist. Either forbids further
+// evictions.
 std::string restartsOff(const ObservedBudget& budget, const ShardView& shard) {
   if (!budget.wanted || !budget.budget) return {};
   const auto pods = std::count_if(shard.members.begin(), shard.members.end(),

@@ -1,4 +1,4 @@
-// The plan for a group: the plans of its shards, and what they have in common. Pure.
+// Pure functions that plan all shards of a group, within the limits that apply across shards.
 #pragma once
 
 #include <cstdint>
@@ -25,17 +25,18 @@ struct ObservedGroup {
   // The revision of the spec, when its rollout has failed and pods go back to the last good one.
   // `targets` then has only that one.
   Symbol rolled_back_from = {};
-  // Why members stay as they are: it is not known whether pods of the present template can exist.
+  // Why members must keep their revisions. It is set while the current template is not known to be
+  // valid.
   std::string held = {};
-  // About the rollout (rollout.h), computed once for all members.
+  // The state of the rollout (rollout.h), computed once for all members.
   bool at_rest = false;
   std::optional<WallTime> rollout_began = {};
   std::optional<WallTime> update_made = {};
   int served = 0;
 };
 
-// With `targets` or, when the rollout has failed and the spec wants it, with the last good
-// revision.
+// Builds the view for `targets`. If the rollout has failed and the spec asks for a rollback, the
+// last good revision becomes the target instead.
 ObservedGroup observeGroup(const Observed& observed, const Names& names, const Targets& targets,
                            WallTime now, const InPlaceOf& in_place_of = {});
 

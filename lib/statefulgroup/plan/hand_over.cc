@@ -1,5 +1,5 @@
-// Rules that move a role of cardinality One away from a member whose pod another client is about to
-// delete, or has deleted, and on request. Before its own disruptions the operator asks in
+// Rules that move the leader's role when another client deletes or is about to delete its pod, or
+// when a user asks for it. Switchovers before the operator's own disruptions start in
 // reconcile/member_hooks.cc.
 #include <algorithm>
 #include <utility>
@@ -30,7 +30,7 @@ bool mustHandOver(const PlanDraft& draft, const Member& member) {
   return candidate != nullptr && (isTerminating(member) || !candidate->node.isDraining());
 }
 
-// The member still leads, and its agent has had the time to act on the request.
+// Returns whether the member still leads although its switchover has timed out.
 bool hasComeToNothing(PlanDraft& draft, const Member& member) {
   if (!claimsToLead(member, draft.spec)) return false;
   const auto timeout = std::chrono::seconds(draft.spec.switchover.timeout_seconds);

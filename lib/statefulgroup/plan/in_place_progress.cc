@@ -25,7 +25,7 @@ const MemberContainerStatus* statusOf(const MemberPod& pod, std::string_view con
   return nullptr;
 }
 
-// The cpu and memory of `given` are those of `wanted`, where that names them.
+// Returns whether `given` has the CPU and memory that `wanted` specifies.
 bool has(const ResourceList& given, const ResourceList& wanted) {
   static const Symbol kNames[] = {Symbol("cpu"), Symbol("memory")};
   return std::all_of(std::begin(kNames), std::end(kNames), [&](const Symbol& name) {
@@ -35,12 +35,13 @@ bool has(const ResourceList& given, const ResourceList& wanted) {
   });
 }
 
-// The node has not observed the last change. Nodes that do not report that are assumed to have.
+// Kubelets that do not report observedGeneration are assumed to have seen the last change.
 bool isUnobservedByKubelet(const MemberPod& pod) {
   return pod.observed_generation > 0 && pod.observed_generation < pod.meta.generation;
 }
 
-// The change was taken back before the node observed it: the container runs what the pod says.
+// Returns whether the change was reverted before the kubelet saw it, so that no restart will
+// follow.
 bool runsAsWanted(const MemberPod& pod, const ContainerMark& was) {
   const auto wants = [&](const auto& containers) {
     return std::any_of(containers.begin(), containers.end(), [&](const MemberContainer& one) {

@@ -17,15 +17,15 @@ namespace stowage::statefulgroup {
 struct InPlaceProgress {
   enum class Kind : std::uint8_t {
     kSettled,
-    kRestarting,  // a container runs as it was, or is new for less than minReadySeconds
+    kRestarting,  // a restart is pending, or happened less than minReadySeconds ago
     kResizing,    // the node has not done it yet
     kDeferred,    // the node has too few resources now
     kInfeasible,  // the node can never have enough
   } kind = Kind::kSettled;
   std::string what = {};                             // for people
-  std::optional<base::Duration> requeue_after = {};  // when it ends by time alone
+  std::optional<base::Duration> requeue_after = {};  // set if only time has to pass
 
-  // A resize may never come, and disrupts no client: the pod serves as before.
+  // A pending resize may never complete, but the pod keeps serving its clients.
   [[nodiscard]] bool isResize() const {
     return kind == Kind::kResizing || kind == Kind::kDeferred || kind == Kind::kInfeasible;
   }

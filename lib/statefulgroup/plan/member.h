@@ -19,13 +19,13 @@
 
 namespace stowage::statefulgroup {
 
-// The life of a member. From each phase with a pod it may get to the last three at any time.
+// The life of a member. A pod can enter the last three phases at any time.
 //
 //   Absent -> Pending -> Starting -> Ready -> Available
 //      ^                                          |
 //      +------- Terminating <- Ended, NodeGone <--+
 //
-// The texts of the phases stand in the status of the group: they never change.
+// The names of the phases are stored in the group's status, so they must not change.
 enum class MemberPhase : std::uint8_t {
   kAbsent,       // it has no pod
   kPending,      // the pod does not run yet
@@ -34,7 +34,7 @@ enum class MemberPhase : std::uint8_t {
   kAvailable,    // the pod has been ready for that long
   kTerminating,  // the pod is being deleted
   kEnded,        // the pod has Failed or Succeeded
-  kNodeGone,     // the pod was ready when its node was deleted, and nothing reports of it since
+  kNodeGone,     // the node was deleted, so the pod's Ready condition is stale
 };
 std::string_view text(MemberPhase phase);
 
@@ -54,8 +54,8 @@ enum class InPlace : std::uint8_t {
   kRestart,  // containers are restarted, and the member is unavailable meanwhile
 };
 
-// The operation by which the member of the claim leaves the consensus of its shard; empty: it does
-// not.
+// Returns the id of the operation that removes the claim's member from the consensus, if there is
+// one.
 std::string leavingBy(const kubeapi::PersistentVolumeClaim& claim);
 
 struct ObservedClaim {
@@ -64,18 +64,19 @@ struct ObservedClaim {
   kubeapi::PersistentVolumeClaimPtr claim;  // null: the caches show none
 
   [[nodiscard]] bool terminating() const { return claim && claim->meta.deletion_time.has_value(); }
-  // Its member was removed from the consensus of the shard, or is about to be.
+  // Returns whether the claim's member has left the consensus, or is about to.
   [[nodiscard]] bool quarantined() const;
   // leavingBy() of the claim.
   [[nodiscard]] std::string leaving() const;
-  // That operation is a replacement: the member gets another volume for this one.
+  // Returns whether the member is leaving because this volume is being replaced.
   [[nodiscard]] bool givenUp() const;
 };
 
-// Names of ControllerRevisions; empty: none, or not known.
+// Names of ControllerRevisions. A name is empty if it is unknown or does not apply.
 struct MemberRevisions {
   Symbol pod;
-  // That of its pod. If that was deleted: the one that it had or, for an update, was to get.
+  // The revision of the current pod. For a deleted pod, it is the target of the update that deleted
+  // it, or else the revision that the pod had.
   Symbol next;
   Symbol target;               // that the spec wants the member to have
   Symbol served;               // at which the member is available, or was last
@@ -94,10 +95,10 @@ struct MemberHistory {
 // What the agent in a member's pod has answered, and what follows from that in its shard.
 struct MemberAgent {
   ObservedRole role;
-  bool role_reported = false;  // to this operator; else `role` is the pod's label, or unknown
-  // It reports a role of cardinality One that another member has a better claim to (roles.h).
+  bool role_reported = false;  // if false, `role` comes from the pod's label or is unknown
+  // The member claims to lead, but another member has a stronger claim (roles.h).
   bool deposed = false;
-  // No agent of the shard can be reached, so nothing is known against the label of this ready pod.
+  // No agent of the shard can be reached, so this ready pod keeps its role label.
   bool keeps_label = false;
   std::optional<SwitchoverRecord> switchover;
   bool joined = false;     // it has answered `join`
@@ -127,12 +128,12 @@ struct Member {
   MemberAgent agent;
   std::vector<ObservedClaim> claims;  // one per claim template
 
-  // The name of its pod.
+  // The next two fields explain why the member's pod name may not be usable.
   std::string other_owner;  // "Kind/name" that owns the pod of that name
-  // Since when the PodDisruptionBudget takes the pod of that name for evicted; absent: it does not.
+  // When the PodDisruptionBudget recorded an eviction for that name, if it still lists one.
   std::optional<WallTime> evicted;
 
-  // Its pod.
+  // The remaining fields describe the member's current pod.
   kubeapi::MemberPodPtr pod;  // null: absent
   ObservedNode node;
   bool orphan = false;             // the pod has no owner: it is to be adopted
@@ -150,7 +151,7 @@ struct Member {
   [[nodiscard]] bool settled() const {
     return in_place_progress.kind == InPlaceProgress::Kind::kSettled;
   }
-  // The pod has been available before, as far as clocks that differ a little can tell.
+  // Returns whether the current pod has been available before, allowing for some clock skew.
   [[nodiscard]] bool hasServed() const;
 };
 
@@ -160,14 +161,14 @@ inline bool isTerminating(const Member& member) {
 inline bool hasUndeletedPod(const Member& member) {
   return member.hasPod() && !isTerminating(member);
 }
-// Its pod ends in a moment. On a silent node that may take any time.
+// A terminating pod is gone soon, unless its node is unreachable.
 inline bool endsSoon(const Member& member) {
   return isTerminating(member) && member.node.state != ObservedNode::State::kSilent;
 }
 inline bool hangsTerminating(const Member& member) {
   return isTerminating(member) && !endsSoon(member);
 }
-// It has no pod, or one for which the scheduler has found no node.
+// Returns whether the member has no pod, or an unscheduled one.
 inline bool hasNoNode(const Member& member) {
   return !member.hasPod() ||
          (member.phase == MemberPhase::kPending && member.pod->node_name.empty());
@@ -178,25 +179,26 @@ inline bool isReady(const Member& member) {
   return member.phase == MemberPhase::kReady || member.phase == MemberPhase::kAvailable;
 }
 
-// Names the present run of the pod's containers: it changes whenever one of them starts.
+// Returns an id for the current run of the pod's containers. It changes whenever one of them
+// starts.
 std::string runOf(const kubeapi::MemberPod& pod);
-// The member had caught up in this run, and its agent has denied that since.
+// Returns whether the member had caught up in this run, and has since fallen out of sync.
 bool hasFallenBehind(const kubeapi::MemberPod& pod);
 // Returns why the role hook of an unready member fails, in the agent's own words, or nothing.
 std::string roleErrorOf(const Member& member);
 // Returns whether the spec has a `post-restart` hook.
 bool hasSyncCheck(const kubeapi::group::Spec& spec);
-// The spec asks for `join` or `post-restart`, and the agent has not answered it with 200.
+// Returns whether the spec requires a `join` or `post-restart` that has not succeeded yet.
 bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 
 // An outdated pod that has not joined or not caught up, although the spec asks for that. Its
 // template may have no agent, or a broken one. It is updated first, and its answers are not waited
 // for.
 bool isOutdatedAndUnanswered(const Member& member, const kubeapi::group::Spec& spec);
-// What the agent of a running member has not answered yet; nullopt: nothing.
+// Returns the hook that a running member must pass next, if any.
 std::optional<HookVerb> openQuestion(const Member& member, const kubeapi::group::Spec& spec);
-// The same without isOutdatedAndUnanswered(): what has to be answered before the next member is
-// disrupted.
+// Returns the hook that must succeed before another member is disrupted. Unlike openQuestion(), it
+// ignores members for which isOutdatedAndUnanswered() is true.
 std::optional<HookVerb> openHook(const Member& member, const kubeapi::group::Spec& spec);
 
 }  // namespace stowage::statefulgroup

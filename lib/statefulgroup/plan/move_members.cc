@@ -19,13 +19,13 @@ using kubeapi::group::kMoveRequestLifetime;
 
 namespace {
 
-// A move that began at the last moment has time for its switchover. There has to be an end: a
-// scheduler that has crashed withdraws nothing, and its reservation is gone.
+// This leaves time for the switchover of a move that began at the last moment. A limit is needed
+// because a crashed scheduler loses its reservation without withdrawing the request.
 constexpr auto kBegunMoveLifetime = 2 * kMoveRequestLifetime;
 
-// Why the member cannot move now; empty: it can.
+// Returns why the member cannot move now, or an empty string if it can.
 std::string moveObstacle(const PlanDraft& draft, const Member& member) {
-  // With strategy OnDelete, the user decides when that happens.
+  // With strategy OnDelete, only the user decides when a member is updated.
   if (member.outdated()) return "its next pod would have another revision";
   const bool busy = draft.any([&](const Member& other) {
     return other.membership == Membership::kDeparted ||

@@ -8,10 +8,10 @@
 
 namespace stowage::statefulgroup {
 
-// When the scheduler asked; nullopt: it has not, or has withdrawn the request.
+// Returns when the scheduler requested the move, or nullopt if there is no active request.
 std::optional<WallTime> moveRequestedAt(const kubeapi::MemberPod& pod);
 
-// For how much longer the operator may evict the member's pod to move it; nullopt: it may not.
+// Returns how much longer the operator may evict the pod for a move, or nullopt if it may not.
 std::optional<base::Duration> timeLeftToMove(const Member& member, WallTime now);
 
 }  // namespace stowage::statefulgroup

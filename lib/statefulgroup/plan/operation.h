@@ -18,17 +18,17 @@ using kubeapi::group::encodeOperation;
 using kubeapi::group::Operation;
 using kubeapi::group::OperationKind;
 
-// Whether both marks are of the same run of a container. Another image under the old name has
-// another imageID; the old image under another name is a new run all the same.
+// Returns whether both marks describe the same run of a container. Image names cannot tell that: a
+// tag can point to a new image, and the same image under a new name still causes a restart.
 bool isSameRun(const ContainerMark& one, const ContainerMark& other);
 
-// The pod stays, and the record is on it until the change is complete.
+// An in-place operation keeps the pod, and stays recorded on it until the change is complete.
 inline bool isInPlace(OperationKind kind) {
   return kind == OperationKind::kInPlace || kind == OperationKind::kResize;
 }
 
-// The id of an operation that happens at most once to the object with that uid. It is made of known
-// facts, so that an operator that starts after a crash uses the same one.
+// Returns the id of an operation that happens at most once to an object. The id is deterministic,
+// so that the operator computes the same one after a crash.
 std::string operationId(const base::Symbol& uid, OperationKind kind, const base::Symbol& revision);
 
 // Whether the id is that of a replacement.
@@ -39,7 +39,7 @@ bool isReplacement(std::string_view id);
 // operator writes it on the pod before it asks any agent, and reads it from there afterwards.
 Operation newOperation(const base::Symbol& pod_uid, OperationKind kind,
                        const base::Symbol& revision, base::WallTime now);
-// When an operation with an id of newOperation() began; nullopt: the id does not say.
+// Returns the start time that newOperation() encoded in the id, or nullopt if it has none.
 std::optional<base::WallTime> begunAt(std::string_view id);
 
 }  // namespace stowage::statefulgroup

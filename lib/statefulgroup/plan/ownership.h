@@ -8,17 +8,17 @@
 
 namespace stowage::statefulgroup {
 
-// The controller among the owners; nullptr: there is none.
+// Returns the object's controller reference, or nullptr.
 const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta);
-// The group with that very uid is the controller.
+// Returns whether the object's controller has the group's UID.
 bool isOwnedBy(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group);
-// The operator made it for a group of that name, and it has no owner: kubectl delete
-// --cascade=orphan left it.
+// Returns whether `kubectl delete --cascade=orphan` of a group with this name left the object
+// behind.
 bool isOrphanOf(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group);
 
-// "Kind/name" of the controller; empty: the object has none.
+// Returns "Kind/name" of the object's controller, or an empty string.
 std::string ownerText(const kubeapi::ObjectMeta& meta);
-// For events and the status: an object that the group needs exists, and is not the group's.
+// Returns the message for an object that has a name which the group needs, but is not the group's.
 std::string conflictText(std::string_view kind, std::string_view name, std::string_view owner);
 
 }  // namespace stowage::statefulgroup

@@ -20,19 +20,20 @@ struct PlanDraft {
   const kubeapi::group::Spec& spec;
   const Names names;
   ShardPlan plan;
-  std::string_view rule;       // that is being applied
+  std::string_view rule;       // the rule that is being applied
   std::array<bool, 5> done{};  // by Job: a rule above has acted or waited
 
   void act(Step step, std::string reason, ShardWork work);
-  // An action that goes along with whatever else is planned: with it alone a rule has not acted.
+  // Adds an action that can accompany any other work. Unlike act(), it does not set the shard's
+  // work or rule.
   void note(Step step, std::string reason);
-  // Explains why a member is not helped yet. The first explanation is what the shard waits for.
+  // Records why the shard waits. Only the first reason is kept.
   void waitFor(std::string what, Wait wait = Wait::kForItself);
   void requeueAfter(base::Duration wait);
-  // The plan so far deletes a pod or restarts containers.
+  // Returns whether the plan so far deletes a pod or restarts containers.
   [[nodiscard]] bool takesAway() const;
   [[nodiscard]] bool isDone(Job job) const { return done.at(static_cast<std::size_t>(job)); }
-  // No rule so far holds up the others.
+  // Returns whether no earlier rule blocks the later ones.
   [[nodiscard]] bool isIdle() const;
   [[nodiscard]] bool allows(Needs needs) const;
 

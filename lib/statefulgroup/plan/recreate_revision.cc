@@ -16,7 +16,7 @@ bool isOnDelete(const PlanDraft& draft) {
   return draft.spec.update_strategy.type == UpdateType::kOnDelete;
 }
 
-// The plan so far brings another member to that revision.
+// Returns whether the plan so far gives another member that revision.
 bool isPlannedAt(const PlanDraft& draft, const Member& than, const Symbol& revision) {
   const auto& actions = draft.plan.actions;
   return std::any_of(actions.begin(), actions.end(), [&](const Action& action) {
@@ -36,9 +36,10 @@ bool isAnotherUnavailableAt(const PlanDraft& draft, const Member& than, const Sy
   });
 }
 
-// The member became unavailable after its target was wanted. If an update did that, next_revision
-// is the target already. False if the target is the last revision that was wholly rolled out, or
-// one at which the member was available: the member goes back there at once.
+// Returns whether the member became unavailable after its target revision was requested. If an
+// update caused that, revisions.next is already the target. It is false if the target is known to
+// work, because it was fully rolled out or the member was available at it. The member then returns
+// to it at once.
 bool failedOutOfTurn(const PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
   const bool goes_back = member.revisions.target == context.current ||
@@ -75,7 +76,7 @@ Symbol revisionOfNextPod(PlanDraft& draft, const Member& member) {
   if (!context.has(before) || !failedOutOfTurn(draft, member)) return member.revisions.target;
   // The old revision of a member that the status does not list may be what made it unavailable.
   if (isOmitted(member, context.group) && context.has(context.current)) return context.current;
-  // A group that was paused or hibernated in the middle of a rollout goes on where it was.
+  // A group that was paused or hibernated during a rollout resumes where it stopped.
   const bool rested = member.history.unavailable_since < awakeSince(context.group, context.now);
   const bool waits =
       context.halted || rested || isAnotherUnavailableAt(draft, member, member.revisions.target);

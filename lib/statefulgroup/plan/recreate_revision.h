@@ -14,7 +14,7 @@
 //   unavailable                                             rolled out
 //   is new                                                  the new revision. After a halt, or if
 //                                                           the quorum needs it beside an update,
-//                                                           the last one wholly rolled out
+//                                                           the last one fully rolled out
 //
 // The member gets the new revision at once with strategy OnDelete, if its old revision no longer
 // exists, and if the new one is known to be good, as after a rollback (failedOutOfTurn()).
@@ -32,12 +32,12 @@ inline constexpr base::Duration kMoment = std::chrono::minutes(1);
 // The revision of the next pod of an absent member.
 Symbol revisionOfNextPod(PlanDraft& draft, const Member& member);
 
-// The member is new, and another one of its shard is being updated to the revision that it would
-// get: whether that revision is good is known soon.
+// Returns whether a new member should wait because another member of its shard is being updated to
+// the same revision. That update will soon show whether the revision works.
 bool isNewBesideUpdate(PlanDraft& draft, const Member& member);
 
-// An outdated pod that does not serve keeps its revision for now: the turn of its member has not
-// come, or the pod was recreated a moment ago. Explains that by PlanDraft::waitFor().
+// Returns whether an outdated, unavailable pod keeps its revision for now, because its turn has not
+// come or it was just recreated. It may record the reason with PlanDraft::waitFor().
 bool keepsRevision(PlanDraft& draft, const Member& member);
 
 }  // namespace stowage::statefulgroup

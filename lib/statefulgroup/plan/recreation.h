@@ -14,17 +14,17 @@ bool isLost(const ObservedClaim& claim);
 // The claim is being deleted, and only the pod keeps its volume. Kubernetes does not wait for pods
 // without a node. Source: pkg/controller/volume/pvcprotection, v1.36.3.
 bool isDeletedWithPod(const Member& member, const ObservedClaim& claim);
-// That of any claim of the member, and no user has asked for an empty volume. The volume may be all
-// that is left of the member's data, so its pod stays until a user decides, whatever its phase.
+// Returns whether deleting the pod would delete a volume that no user has given up. The volume may
+// be the last copy of the member's data, so the pod is kept in any phase until a user decides.
 bool holdsDeletedVolume(const Member& member);
-// The same, explained by PlanDraft::waitFor().
+// Like holdsDeletedVolume(), and also records the reason with PlanDraft::waitFor().
 bool keepsDeletedVolume(PlanDraft& draft, const Member& member);
 
-// Why the next pod of the member would not get the volume of this claim; empty: it would.
+// Returns why the member's next pod could not use this claim, or an empty string.
 std::string volumeObstacle(const ObservedClaim& claim);
 
-// Why the member keeps its pod, and what a user can do; empty: the pod may be deleted to be
-// recreated. kubectl stowage replace asks for an empty volume where the claim is being deleted.
+// Returns why the pod must not be recreated and what the user can do, or an empty string. If the
+// claim is being deleted, `kubectl stowage replace` is the user's consent to an empty volume.
 std::string recreationObstacle(const Member& member, const std::string& pod,
                                const kubeapi::group::Spec& spec);
 

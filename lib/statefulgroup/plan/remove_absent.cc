@@ -1,6 +1,5 @@
-// Rules about members whose pods are gone before they have left the consensus of their shard: a
-// drain took them, or the group was hibernated, and then they were not wanted any more. The
-// consensus counts them until an agent of another member removes them.
+// Rules for surplus members that lost their pods before they left the consensus, for example in a
+// drain or during hibernation. The consensus counts them until another member's agent removes them.
 #include <algorithm>
 #include <utility>
 #include <vector>
@@ -12,7 +11,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// The member leaves and joins again while it gets another volume: replace-volumes does that.
+// The rule replace-volumes handles members that leave and rejoin to get a new volume.
 bool isBeingReplaced(const Member& member, const kubeapi::group::Spec& spec) {
   return member.wanted && replacesVolumes(spec) &&
          std::any_of(member.claims.begin(), member.claims.end(),
@@ -33,7 +32,7 @@ LeaveInAbsence leaveInAbsence(const Member& member, WallTime now) {
   return step;
 }
 
-// `late`: only members that agents have not removed within membership.timeoutSeconds; else only the
+// `late` selects the members whose removal has exceeded membership.timeoutSeconds, or else the
 // others.
 Outcome removeOne(PlanDraft& draft, bool late) {
   if (draft.shard.availableVoters() == 0) return Outcome::kNothing;
@@ -46,7 +45,7 @@ Outcome removeOne(PlanDraft& draft, bool late) {
       steps.push_back(std::move(step));
   }
   if (steps.empty()) return Outcome::kNothing;
-  // Late ones take turns: one that cannot be removed does not hold up the others.
+  // Overdue members take turns, so that one that cannot be removed does not block the others.
   const auto turn = static_cast<std::size_t>(draft.context.now.time_since_epoch() / patience);
   draft.act(std::move(late ? steps[turn % steps.size()] : steps.back()),
             "it disappeared without leaving its shard's membership", ShardWork::kScalingIn);

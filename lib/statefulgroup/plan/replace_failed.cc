@@ -14,8 +14,8 @@ using kubeapi::group::NodeLoss;
 
 namespace {
 
-// The member is to be removed, and the consensus counts it until it has left: scaling in does both.
-// Without a quorum no member can remove another one, so the pod has to be recreated first.
+// Returns whether the pod is left to the scale-in rule, which also removes the member from the
+// consensus. Without a quorum no member can remove another, so the pod must be recreated first.
 bool hasToLeave(PlanDraft& draft, const Member& member) {
   const bool quorum = draft.spec.consensus.type != kubeapi::group::ConsensusType::kQuorum ||
                       draft.shard.availableVoters() >= quorumOf(draft.shard.votersThere());
@@ -23,13 +23,13 @@ bool hasToLeave(PlanDraft& draft, const Member& member) {
          draft.spec.membership.mode != HookMode::kNone;
 }
 
-// The scheduler puts the next pod on another node.
+// The scheduler will not place the next pod on such a node.
 bool isOutOfService(const ObservedNode& node) {
   return node.unschedulable || node.state != ObservedNode::State::kReady;
 }
 
-// How much longer an ended pod stays; zero: it is deleted. A node may refuse each pod at once, so
-// the first pod is replaced at once and the next ones after pauses that double.
+// Returns how much longer to keep an ended pod. A node may reject every pod immediately, so only
+// the first pod is replaced at once, and later ones with exponential backoff.
 base::Duration backOff(PlanDraft& draft, const Member& member) {
   constexpr base::Duration kFirst = std::chrono::seconds(1);
   constexpr base::Duration kLongest = std::chrono::minutes(1);
@@ -37,7 +37,7 @@ base::Duration backOff(PlanDraft& draft, const Member& member) {
   if (member.history.ended_pods < 2 || !member.wanted || member.replacement_asked ||
       !member.pod->meta.creation_time)
     return {};
-  // Another clock may be ahead.
+  // The API server's clock may be ahead of ours.
   const auto made = std::min(*member.pod->meta.creation_time, draft.context.now);
   if (member.outdated() && draft.context.update_made && *draft.context.update_made > made)
     return {};
@@ -70,8 +70,9 @@ Outcome replaceEndedPods(PlanDraft& draft) {
   return acted ? Outcome::kActs : Outcome::kNothing;
 }
 
-// The pod garbage collector of Kubernetes ends pods of deleted nodes, and terminating pods of
-// fenced ones. Pods that tolerate the fence are not even terminating.
+// Kubernetes' pod garbage collector removes the pods of deleted nodes, and the terminating pods of
+// fenced nodes. Pods that tolerate the out-of-service taint never start terminating, so this rule
+// deletes them.
 Outcome replaceFencedPods(PlanDraft& draft) {
   if (draft.spec.recovery.node_loss != NodeLoss::kReplaceWhenFenced) return Outcome::kNothing;
   bool acted = false;

@@ -1,5 +1,5 @@
-// Rules that replace pods which do not serve and are not what they should be. The budget is not
-// asked, since clients lose nothing by that.
+// Rules that replace unavailable pods that are outdated or stuck. They bypass the
+// PodDisruptionBudget, because these pods serve no clients.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,8 +18,7 @@ using kubeapi::group::UpdateType;
 
 namespace {
 
-// Updates an outdated pod that does not serve. False: the pod has to stay as it is, or another rule
-// updates it.
+// Updates an outdated, unavailable pod. Returns false if it must stay or another rule updates it.
 bool updateUnavailable(PlanDraft& draft, const Member& member, const char* trouble) {
   const std::string reason =
       fmt::format("the pod {}, and is at {} instead of {}", trouble, member.revisions.pod.view(),
@@ -29,7 +28,7 @@ bool updateUnavailable(PlanDraft& draft, const Member& member, const char* troub
     if (keepsDeletedVolume(draft, member)) return false;
     RemovePod step{member.replica,         member.pod, Removal::kDelete, false, {}, runs,
                    member.revisions.target};
-    // The pod was being updated, and its successor has to know that as well.
+    // Record the running update, so that it also applies to the next pod.
     if (isBeingChanged(member))
       step.operation =
           operationOn(member, OperationKind::kUpdate, member.revisions.target, draft.context.now);
@@ -50,7 +49,7 @@ bool updateUnavailable(PlanDraft& draft, const Member& member, const char* troub
   return true;
 }
 
-// The pod has served, and stopped a moment ago.
+// A pod that was available until a moment ago gets some time to recover.
 bool mayRecover(PlanDraft& draft, const Member& member) {
   const auto away = draft.unavailableFor(member);
   if (away >= kMoment || !member.hasServed()) return false;
@@ -58,7 +57,7 @@ bool mayRecover(PlanDraft& draft, const Member& member) {
   return true;
 }
 
-// recovery.memberReadyTimeoutSeconds.
+// Returns whether the pod has been unready for longer than recovery.memberReadyTimeoutSeconds.
 bool isOverdue(PlanDraft& draft, const Member& member) {
   const auto limit = std::chrono::seconds(draft.spec.recovery.member_ready_timeout_seconds);
   if (limit.count() == 0) return false;
@@ -70,7 +69,8 @@ bool isOverdue(PlanDraft& draft, const Member& member) {
   return false;
 }
 
-// Voters that the shard has had. Claims are created before their pods, which may never have been.
+// Counts the voters that have ever had a pod. A claim does not prove that, because it is created
+// first.
 int votersBefore(const PlanDraft& draft) {
   const bool omitted = draft.context.group.status.unhealthy_replicas_omitted > 0;
   return static_cast<int>(std::count_if(
@@ -88,7 +88,7 @@ bool isHeldAtUnprovenRevision(const PlanDraft& draft, const Member& member) {
 
 }  // namespace
 
-// What is wrong with a pod that never ran may be what the new template fixes.
+// The new template may fix whatever keeps an outdated pod pending.
 Outcome replacePendingPods(PlanDraft& draft) {
   const bool on_delete = draft.spec.update_strategy.type == UpdateType::kOnDelete;
   bool acted = false;
@@ -108,8 +108,9 @@ Outcome replacePendingPods(PlanDraft& draft) {
   return acted ? Outcome::kActs : Outcome::kNothing;
 }
 
-// One at a time, and never the member that alone knows the newest term. Without a quorum a pod that
-// is only slow stays while others are to be created: maybe no pod can be created.
+// Replaces one pod at a time, and never the only member that knows the newest term. While the shard
+// lacks a quorum and other pods are being created, a merely slow pod is kept, because creating pods
+// may be impossible.
 Outcome replaceUnreadyPods(PlanDraft& draft) {
   if (draft.any(endsSoon)) return Outcome::kNothing;
   const bool creates = draft.isDone(Job::kCreate);

@@ -1,4 +1,4 @@
-// The rule that gives members other volumes for lost ones.
+// The rule that replaces the lost volumes of members.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,8 +16,8 @@ namespace {
 // A deleted node may register again, with its disks, for recovery.nodeLossGraceSeconds.
 bool isNodeGivenUp(PlanDraft& draft, const Member& member) {
   const auto grace = std::chrono::seconds(draft.spec.recovery.node_loss_grace_seconds);
-  // The pod that ran there ended with its node. The present one waits since then; its member may
-  // have been down long before.
+  // The current pod was created when its predecessor disappeared with the node. Count from then,
+  // because the member may have been unavailable for much longer.
   if (!member.pod) return false;
   const auto since = std::max(member.history.unavailable_since,
                               member.pod->meta.creation_time.value_or(draft.context.now));
@@ -29,7 +29,7 @@ bool isNodeGivenUp(PlanDraft& draft, const Member& member) {
 
 }  // namespace
 
-// The API server decides what is lost when the action is carried out.
+// This only selects candidates. The action asks the API server which volumes are really lost.
 Outcome replaceVolumes(PlanDraft& draft) {
   if (!replacesVolumes(draft.spec)) return Outcome::kNothing;
   int down = 0;

@@ -85,7 +85,8 @@ bool lacksLeader(const ShardView& shard, const Spec& spec) {
     const MemberAgent& agent = member.agent;
     const Symbol role = agent.keeps_label ? labelledRole(member) : agent.role.role;
     if (isSingleRole(spec, role) && !agent.deposed) return false;
-    // Only spec.agent is bound to the names in spec.roles. Another word may mean the leader.
+    // Only spec.agent must use the names in spec.roles. For other agents, an unknown name may mean
+    // the leader.
     if (!role.empty() && !isKnownRole(spec, role) && !spec.agent) return false;
     has_roles = has_roles || (member.available() &&
                               (!role.empty() || agent.role_reported || !agent.role.error.empty()));

@@ -1,5 +1,5 @@
-// Roles of cardinality One, judged for a whole shard: who has one, and who should take it over. The
-// shard outlives the members that are returned. Pure functions.
+// Pure functions that decide which member of a shard holds a role of cardinality One, such as the
+// leader, and which member should take it over. Returned pointers point into the shard.
 #pragma once
 
 #include <vector>
@@ -9,13 +9,13 @@
 namespace stowage::statefulgroup {
 
 bool isKnownRole(const kubeapi::group::Spec& spec, const Symbol& role);
-// The spec gives that role the cardinality One.
+// Returns whether the role has cardinality One.
 bool isSingleRole(const kubeapi::group::Spec& spec, const Symbol& role);
-// The member reports such a role, rightly or not.
+// Returns whether the member reports such a role, even if it has been deposed.
 inline bool claimsToLead(const Member& member, const kubeapi::group::Spec& spec) {
   return member.hasPod() && isSingleRole(spec, member.agent.role.role);
 }
-// The role on the label of its pod; empty: none.
+// Returns the value of the pod's role label, which may be empty.
 Symbol labelledRole(const Member& member);
 
 // Sets MemberAgent::deposed. Of the members that report one role, the highest term wins, then a
@@ -25,7 +25,7 @@ void judgeRoles(ShardView& shard, const kubeapi::group::Spec& spec);
 // The member with a role of cardinality One; of several roles, the one with the highest term.
 const Member* leaderOf(const ShardView& shard, const kubeapi::group::Spec& spec);
 
-// Members of the shard are available and have roles, and no ready one leads.
+// Returns whether the shard has available members with roles, but no ready leader.
 bool lacksLeader(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // The member was asked to switch over, and no other member has reported its role since.
@@ -33,14 +33,15 @@ inline bool isSwitchingOver(const Member& member) {
   return member.agent.switchover && !member.agent.switchover->done;
 }
 
-// The ready member that has taken over from `member`, which claims to lead or is switching over.
-// If members tell terms, the successor's is higher. Of any other member: the leader. nullptr: none.
+// Returns the ready member that has taken over from `member`, or nullptr. If members report terms,
+// the successor's term must be higher. If `member` neither claims to lead nor is switching over,
+// the result is simply the leader.
 const Member* successorOf(const ShardView& shard, const Member& member,
                           const kubeapi::group::Spec& spec);
 
 // The members with pods, except that replica. The best one to take over a role comes first.
 std::vector<const Member*> peersOf(const ShardView& shard, Replica replica);
-// The first of them, if it is able to lead; else nullptr.
+// Returns the first of peersOf() if it can lead, and nullptr otherwise.
 const Member* candidateFor(const ShardView& shard, Replica replica);
 
 }  // namespace stowage::statefulgroup

@@ -23,14 +23,14 @@ bool isOfAny(const Symbol& revision, const ObservedGroup& view) {
   });
 }
 
-// Since the revision was made or, when it had been rolled out before, since it is wanted again.
+// Returns when the revision was created, or when a rollback last returned to it.
 std::optional<WallTime> wantedSince(const kubeapi::ControllerRevision& revision) {
   const Symbol* again = revision.meta.annotations.find(kWantedSinceAnnotation);
   const auto since = again == nullptr ? std::nullopt : base::parseTime(again->view());
   return std::max(since, revision.meta.creation_time);
 }
 
-// Of a member without a pod: since when the operator could have created the next one.
+// Returns since when the operator could have created the pod of an absent member.
 std::optional<WallTime> creationDueSince(const Member& member, const ObservedGroup& view) {
   const bool updates = member.other_owner.empty() &&
                        member.revisions.target == view.targets.update && !view.at_rest &&
@@ -41,8 +41,8 @@ std::optional<WallTime> creationDueSince(const Member& member, const ObservedGro
        view.observed.operated_since.value_or(WallTime{}), view.update_made.value_or(WallTime{})});
 }
 
-// Since when the member is on its way to its target; nullopt: it is not, or not for an update. A
-// member that was updated and became unavailable again later counts from then on.
+// Returns when the member's update began, or nullopt if it is not being updated. If an updated
+// member becomes unavailable again, the time counts from that failure.
 std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup& view) {
   const kubeapi::StatefulGroup& group = *view.observed.group;
   if (!member.wanted || member.outdated()) return std::nullopt;
@@ -50,7 +50,7 @@ std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup&
   // The time that the old pod takes to stop does not count.
   if (isTerminating(member)) return std::nullopt;
   if (isBeingChanged(member)) {
-    // A resize that does not come is given up, and the rollout goes on.
+    // A stuck resize falls back to a new pod, so it does not halt the rollout.
     const bool gives_up =
         rollingUpdateOf(group.spec).pod_update_policy != PodUpdatePolicy::kInPlaceOnly;
     if (gives_up && member.in_place_progress.isResize()) return std::nullopt;
@@ -61,7 +61,7 @@ std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup&
     return std::nullopt;
   const auto made = member.pod->meta.creation_time;
   if (!made) return made;
-  // A pod that was updated in place has time as well.
+  // An old pod that was updated in place also gets the full deadline.
   const WallTime wanted = view.update_made.value_or(WallTime{});
   if (!member.hasServed()) {
     // Pods that end one after another count as one try.
@@ -90,8 +90,8 @@ int servedInRollout(const ObservedGroup& view) {
 
 bool wasUnavailableBeforeRollout(const Member& member, const ObservedGroup& view) {
   if (!view.rollout_began || member.available()) return false;
-  // When all members were unavailable, the update is what has to bring them back. One that finds no
-  // node while others serve is no such case.
+  // If the group was not serving, the update is expected to repair it. That does not apply to a
+  // member that finds no node while others serve.
   const int serving = hasNoNode(member) ? 1 : servingVoters(view.observed.group->spec);
   if (view.served < serving) return false;
   if (member.history.unavailable_since < *view.rollout_began) return true;
@@ -108,7 +108,7 @@ std::optional<WallTime> rolloutBegan(const ObservedGroup& view) {
   const auto& revisions = view.observed.revisions;
   auto last = std::find_if(revisions.begin(), revisions.end(),
                            [&](const auto& one) { return one->meta.name == view.targets.current; });
-  // No revision was wholly rolled out yet.
+  // No revision was fully rolled out yet.
   if (last == revisions.end())
     last = std::min_element(revisions.begin(), revisions.end(),
                             [](const auto& a, const auto& b) { return a->revision < b->revision; });
@@ -154,7 +154,7 @@ std::optional<WallTime> updateInFlightSince(const ShardView& shard, const Observ
   return since;
 }
 
-// A rollout that is stuck in one shard goes on in no other.
+// A rollout that is stuck in one shard halts in all shards.
 std::string haltOf(const ObservedGroup& view) {
   const auto deadline =
       std::chrono::seconds(rollingUpdateOf(view.observed.group->spec).progress_deadline_seconds);

@@ -1,5 +1,5 @@
-// The state of a rollout: which members are on their way to the new revision, whether the rollout
-// has halted, and whether it is given up. Pure.
+// Pure functions that tell which members are being updated, whether the rollout has halted, and
+// whether it must be rolled back.
 #pragma once
 
 #include <optional>
@@ -9,37 +9,36 @@
 
 namespace stowage::statefulgroup {
 
-// Nothing is rolled out: all members that exist are what they are to be, and were before.
+// Returns whether no rollout is in progress and no member is outdated.
 bool isAtRest(const ObservedGroup& view);
 
-// Since when the revision that members go to is wanted; nullopt: not known.
+// Returns when the update revision became the desired one, if that is known.
 std::optional<WallTime> updateMade(const ObservedGroup& view);
 
-// When the rollout began that is not complete yet: the first revision was wanted that came after
-// the last one that was wholly rolled out. nullopt: there is no such rollout, or its time is not
-// known.
+// Returns when the unfinished rollout began, which is when the first revision after the last fully
+// rolled out one was requested. Returns nullopt if there is no such rollout or the time is unknown.
 std::optional<WallTime> rolloutBegan(const ObservedGroup& view);
 
-// The most voters of one shard that are available, or have become unavailable since the rollout
-// began.
+// Returns the largest number of voters in one shard that were available at some time during the
+// rollout.
 int servedInRollout(const ObservedGroup& view);
 
-// The member was unavailable before the rollout: it lacks a volume or a node, and not the update.
+// Such a member lacks something else, such as a volume or a node, so the update is not to blame.
 bool wasUnavailableBeforeRollout(const Member& member, const ObservedGroup& view);
 
-// A member of the shard is between the deletion of its pod and being available again at its target.
-// Not one that was unavailable before the rollout for another reason.
+// Returns whether a member of the shard is being updated and is not available again yet. Members
+// that were already unavailable before the rollout do not count.
 bool isUpdating(const ShardView& shard, const ObservedGroup& view);
 
-// Since when the shard waits for a member that is being updated; nullopt: it does not.
+// Returns since when the shard has waited for a member's update, or nullopt if it does not wait.
 std::optional<WallTime> updateInFlightSince(const ShardView& shard, const ObservedGroup& view);
 
-// Why the rollout has halted; empty: it has not.
+// Returns why the rollout has halted, or an empty string.
 std::string haltOf(const ObservedGroup& view);
 
-// Whether pods go back to the last good revision, with rollingUpdate.onFailure Rollback: the
-// rollout has halted now, or this revision was given up before. Scaling changes the spec, and is no
-// new template.
+// Returns whether `onFailure: Rollback` applies, because the rollout has just halted or this
+// revision was rolled back before. Scaling creates no new revision, so it does not retry the
+// rollout.
 bool mustRollBack(const ObservedGroup& view);
 
 }  // namespace stowage::statefulgroup

@@ -12,12 +12,12 @@ namespace stowage::statefulgroup {
 
 struct PlanDraft;
 
-// What a rule makes of a shard. The draft has the actions, and the reason to wait.
+// The result of applying a rule. Its actions and its reason to wait are in the draft.
 enum class Outcome : std::uint8_t { kNothing, kWaits, kActs };
 
-// What a rule does to members. Later rules may need that no rule above has done it.
+// The kind of work that a rule does. Later rules can require that no earlier rule did such work.
 enum class Job : std::uint8_t {
-  kSync,     // disrupts no member: it keeps no other rule from its work
+  kSync,     // disrupts no member, and blocks no other rule
   kReplace,  // replaces pods that do not serve
   kCreate,   // creates members
   kRemove,   // removes members
@@ -42,9 +42,9 @@ struct Rule {
   Outcome (*apply)(PlanDraft& draft);
 };
 
-// In the order in which they are applied.
+// Returns the rules in the order in which they are applied.
 std::span<const Rule> shardRules();
-// The same as a Markdown table.
+// Returns the rules as a Markdown table.
 std::string shardRulesTable();
 
 // adopt_pods.cc

@@ -1,4 +1,4 @@
-// Rules that remove members which the spec does not want any more, and delete what they leave.
+// Rules that remove the members that the spec no longer wants, and delete their claims.
 #include "statefulgroup/plan/scale_in.h"
 
 #include <fmt/format.h>
@@ -38,10 +38,10 @@ const Member* nextToLeave(const PlanDraft& draft) {
   return next;
 }
 
-// Marks the claims before any agent is asked: no later member gets the volumes of a removed one,
-// wherever the operator crashes. Without agents the mark says that the member has left, in case
-// agents are configured later. A shard that is given up keeps its claims as they are, since it may
-// be wanted again.
+// Marks the claims before any agent is asked, so that no later member gets a removed member's
+// volumes even if the operator crashes. Without agents, the mark says that the member has left, in
+// case agents are added later. The claims of a removed shard are not marked, because the shard may
+// return with its data.
 void quarantine(PlanDraft& draft, const Member& member, const Operation& operation) {
   const bool by_peers = asksPeers(draft.spec);
   const bool kept = draft.spec.claim_retention.when_scaled == Retention::kRetain;
@@ -55,8 +55,9 @@ void quarantine(PlanDraft& draft, const Member& member, const Operation& operati
   }
 }
 
-// No agent has removed an absent member in time, and the next removal may take as long. With one
-// more member away, the shard could spare none for an update that fixes its agents.
+// Returns whether the member must stay because the removal of an absent member is stuck. This
+// removal could get stuck too, and the shard could then spare no member for an update that fixes
+// its agents.
 bool isLastSpare(const PlanDraft& draft, const Member& member) {
   if (draft.spec.consensus.type != kubeapi::group::ConsensusType::kQuorum || !member.available() ||
       hasBegunToLeave(member, draft.spec))
@@ -123,7 +124,8 @@ Outcome scaleInForCapacity(PlanDraft& draft) {
   bool waits = false;
   for (const Member& member : draft.shard.members) {
     if (!member.wanted) continue;
-    // A pod that was just created may find its node; one that cannot be created does not.
+    // A pod that was just created may still find a node, so during repairs only a failed creation
+    // counts.
     const bool stuck = repairs ? cannotBeCreated(draft, member)
                                : member.phase == MemberPhase::kPending && hasNoNode(member);
     if (!stuck && !(member.available() && member.settled() && !openHook(member, draft.spec)))
@@ -133,7 +135,7 @@ Outcome scaleInForCapacity(PlanDraft& draft) {
   return waits && !draft.any(isTerminating) ? scaleIn(draft) : Outcome::kNothing;
 }
 
-// Never while no member of the shard is wanted: then the claims are all that is left of its data.
+// A shard with zero desired members keeps its claims, because they hold the only copy of its data.
 Outcome deleteClaims(PlanDraft& draft) {
   if (draft.spec.claim_retention.when_scaled != Retention::kDelete) return Outcome::kNothing;
   if (draft.shard.wanted && !draft.any([](const Member& m) { return m.wanted; }))

@@ -8,10 +8,10 @@
 
 namespace stowage::statefulgroup {
 
-// membership.timeoutSeconds: other work goes on after it.
+// Returns membership.timeoutSeconds, after which a removal no longer blocks other work.
 base::Duration membershipTimeoutOf(const kubeapi::group::Spec& spec);
 
-// Since when agents have been asked to remove the member; nullopt: they have not.
+// Returns when agents were first asked to remove the member, or nullopt if they were not.
 std::optional<WallTime> leavesSince(const Member& member, const kubeapi::group::Spec& spec);
 
 }  // namespace stowage::statefulgroup

@@ -1,6 +1,6 @@
-// The plan for one shard: what to do about its members now, in that order, or what it waits for.
-// Pure: it follows from the observed shard, the spec and the time. rules.h has the rules. At most
-// one member of a shard is disrupted voluntarily at a time.
+// A ShardPlan lists the actions to take in one shard, in order, or says what the shard waits for.
+// It is a pure function of the observed shard, the spec and the time, and rules.h has the rules. At
+// most one member of a shard is disrupted voluntarily at a time.
 #pragma once
 
 #include <cstdint>
@@ -14,29 +14,29 @@
 
 namespace stowage::statefulgroup {
 
-// What a shard waits for. Only its own reasons explain the conditions of the group.
+// What a shard waits for. Only reasons of kind kForItself appear in the group's conditions.
 enum class Wait : std::uint8_t { kForItself, kForOtherShards, kForHaltedRollout };
 
-// Why something may not be done now. Without a text it may.
+// The reason why something is not allowed now. An empty text means that it is allowed.
 struct Obstacle {
   std::string text;
   Wait wait = Wait::kForItself;
 };
 
-// What the rules know beside the shard itself.
+// The facts about the whole group that the rules need.
 struct ShardContext {
   const kubeapi::StatefulGroup& group;
   WallTime now{};
-  // Why no member may be disrupted voluntarily; empty: one may be.
+  // If not empty, this is why no member may be disrupted voluntarily.
   std::string voluntary_off;
-  // Why no pod with such an operation on record may have its containers restarted; empty: it may.
+  // If not empty, this is why a recorded in-place restart must wait.
   std::string restarts_off;
-  // Why no member may be updated now (other shards are being updated, the rollout has halted);
-  // empty: one may be.
+  // Why no member may be updated, for example because other shards are being updated or the rollout
+  // has halted.
   Obstacle updates_off;
-  Symbol current = {};  // the last revision that was wholly rolled out; empty: there is none
+  Symbol current = {};  // the last revision that was fully rolled out; empty: there is none
   Symbol update = {};   // the revision that members go to
-  // Since when `update` is wanted; nullopt: not known.
+  // When `update` became the desired revision, if that is known.
   std::optional<WallTime> update_made = {};
   const std::vector<kubeapi::ControllerRevisionPtr>* revisions = nullptr;
   // The rollout has stopped: nothing is updated, not even labels.
@@ -57,9 +57,9 @@ enum class ShardWork : std::uint8_t {
 struct ShardPlan {
   std::vector<Action> actions;
   ShardWork work = ShardWork::kNone;
-  std::string waits_for;  // why no more is done now, as the status shows it; empty: no reason
+  std::string waits_for;  // why the shard waits, as shown in the status
   Wait wait = Wait::kForItself;
-  // The rule that gave this reason, else the first rule that acts; empty: none.
+  // The rule that set `waits_for`, or else the first rule that acted.
   std::string_view rule;
   // A member keeps its pod, since it could not be recreated with its data.
   bool recreation_blocked = false;

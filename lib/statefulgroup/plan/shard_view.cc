@@ -36,7 +36,7 @@ Symbol labelOf(const kubeapi::ObjectMeta& meta, std::string_view key) {
   return value == nullptr ? Symbol() : *value;
 }
 
-// The role that the pod reported last.
+// Reads the last reported role from the pod's label and annotation.
 ObservedRole writtenRole(const kubeapi::ObjectMeta& meta) {
   ObservedRole role{labelOf(meta, kRoleLabel), 0};
   if (const Symbol* term = meta.annotations.find(kTermAnnotation)) {
@@ -74,7 +74,7 @@ bool hasAnswered(const Member& member) {
          isAnnotated(member, kTermAnnotation);
 }
 
-// A pod from before the hooks were added has no agent, and serves as well as it ever will.
+// A pod that predates the hooks has no agent and can never answer them, so it is not behind.
 void findMembersBehind(ShardView& shard, const Spec& spec) {
   for (Member& member : shard.members) {
     if (!member.wanted || !member.hasPod() || !owesAnswer(member, spec)) continue;
@@ -114,14 +114,14 @@ bool hasDeparted(const Member& member, const Spec& spec) {
   });
 }
 
-// The member exists, and has yet to join as its template asks, or was leaving and is wanted again.
+// Returns whether the member has yet to join, or had begun to leave and is wanted again.
 bool isChangingMembership(const Member& member, const Spec& spec) {
   if (spec.membership.mode == HookMode::kNone || !member.wanted || !member.hasPod()) return false;
   const bool leaves = member.operation && member.operation->kind == OperationKind::kScaleIn;
   return leaves || (!member.agent.joined && !member.outdated());
 }
 
-// `wanted`: the shard has wanted members; else no member has to leave it.
+// `wanted` says whether the shard has desired members. If it has none, nobody needs to leave it.
 Membership membershipOf(const Member& member, const Spec& spec, bool wanted) {
   if (isChangingMembership(member, spec)) return Membership::kChanging;
   if (member.hasPod()) return Membership::kMember;
@@ -192,7 +192,8 @@ class ShardObserver {
     }
   }
 
-  // Claims outlive their pods: a member that left some is observed until they are gone.
+  // Claims outlive their pods, so a removed member stays in the view until its claims are dealt
+  // with.
   void placeClaims() {
     for (const auto& claim : observed_.claims) {
       if (!(labelOf(claim->meta, kGroupUidLabel) == observed_.group->meta.uid)) continue;
@@ -261,24 +262,25 @@ class ShardObserver {
       keepRevision(member);
   }
 
-  // Another member of its shard is available at that revision, or one of any shard, unless the
-  // member was updated to it and has not become available.
+  // Returns whether the revision is known to work, because a member of this shard is available at
+  // it. Members of other shards count too, unless this member was updated to it and has not become
+  // available.
   [[nodiscard]] bool isServed(const Symbol& revision, const Member& member) const {
     const auto served = served_.find(revision);
     return served != served_.end() &&
            (served->second.contains(member.replica.shard) || !member.history.taken_for_update);
   }
 
-  // The pod has time to start.
+  // Returns whether the pod is younger than the progress deadline.
   [[nodiscard]] bool isNew(const MemberPod& pod) const {
     const auto deadline = std::chrono::seconds(rollingUpdateOf(spec_).progress_deadline_seconds);
     return pod.meta.creation_time && now_ - *pod.meta.creation_time < deadline;
   }
 
-  // A partition holds the member back: it keeps the revision at which it was available last, which
-  // may be newer than the last one that was wholly rolled out. An unavailable member of which the
-  // status does not say that keeps the revision of its pod, if that may serve. In a group that was
-  // never whole there may be nothing to keep.
+  // Sets the target of a member that a partition holds back. It keeps the revision at which it was
+  // last available, which may be newer than the last fully rolled out one. If the status does not
+  // record that, it keeps its pod's revision, provided that this may work. A group that was never
+  // complete may have no such revision.
   void keepRevision(Member& member) const {
     const bool remembered = !member.available() && !member.revisions.served.empty();
     const Symbol& at = remembered ? member.revisions.served : member.revisions.next;
@@ -332,7 +334,8 @@ class ShardObserver {
     if (!member.operation) return;
     InPlaceProgress progress =
         inPlaceProgressOf(pod, *member.operation, spec_.min_ready_seconds, now_);
-    // A change that is only recorded has begun nothing; one before it may still restart containers.
+    // A change that is recorded but not applied has no progress. An earlier change may still
+    // restart containers.
     if (member.operation->revision == member.revisions.pod ||
         progress.kind == InPlaceProgress::Kind::kRestarting)
       member.in_place_progress = std::move(progress);

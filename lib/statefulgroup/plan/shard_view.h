@@ -15,15 +15,15 @@ namespace stowage::statefulgroup {
 
 struct ShardView {
   int index = 0;
-  bool wanted = true;           // spec.shards counts it
-  std::vector<Member> members;  // that are wanted or exist, by ordinal
+  bool wanted = true;           // its index is below spec.shards
+  std::vector<Member> members;  // desired and existing members, by ordinal
   int copies = 0;               // ready pods that the budget selects and that are no members
 
   [[nodiscard]] int countPods() const;
-  // Voters that exist: also those whose pods have ended, and those that departed without leaving
-  // the consensus.
+  // Counts the voters that have a pod in any phase, or lost it without leaving the consensus.
   [[nodiscard]] int votersThere() const;
-  // The same, and wanted voters without a pod whose claims say that they are members.
+  // Like votersThere(), plus the desired voters without a pod whose claims show that they are
+  // members.
   [[nodiscard]] int votersKnown() const;
   // What the shard's PodDisruptionBudget is computed from.
   [[nodiscard]] ShardSize size() const;
@@ -33,10 +33,11 @@ struct ShardView {
   [[nodiscard]] bool available() const;
 };
 
-// Gives Member::in_place for a member whose pod and revisions are set. Empty: always InPlace::kNo.
+// Computes Member::in_place from the member's pod and revisions. An empty function means
+// InPlace::kNo.
 using InPlaceOf = std::function<InPlace(const Member& member)>;
 
-// The shards by index; also those with pods that spec.shards does not count any more.
+// Returns the shards by index, including those beyond spec.shards that still have pods.
 std::vector<ShardView> viewShards(const Observed& observed, const Names& names,
                                   const Targets& targets, WallTime now,
                                   const InPlaceOf& in_place_of = {});

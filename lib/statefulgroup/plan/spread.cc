@@ -17,7 +17,7 @@ using kubeapi::group::Spec;
 
 namespace {
 
-// How many members of a shard one domain may hold; nullopt: any number.
+// Returns how many members of a shard one domain may hold, or nullopt if there is no limit.
 std::optional<int> limitOf(const FailureDomain& domain, const Spec& spec) {
   std::optional<int> limit = domain.max_per_domain;
   const int safe = safeVotersPerDomain(wantedVoters(spec));

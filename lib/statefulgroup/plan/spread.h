@@ -1,6 +1,6 @@
-// Whether the loss of any one failure domain would leave each shard its quorum, by the nodes on
-// which its members run now. Their placement may differ from what the topology of the group asked
-// for when they were created. Pure.
+// Checks whether each shard would keep its quorum if any one failure domain were lost. It looks at
+// the nodes on which the members actually run, which may differ from what the topology asked for.
+// This is a pure function.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +22,7 @@ struct SpreadFinding {
   std::string message;
 };
 
-// `domains`: of the nodes, by topology key, as in Observed.
+// `domains` is Observed::domains.
 SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec,
                           const std::map<Symbol, int>& domains);
 

@@ -11,7 +11,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// The words of the plugin VolumeBinding, before and since Kubernetes 1.33.
+// Matches the messages of the scheduler plugin VolumeBinding before and since Kubernetes 1.33.
 bool waitsForNodeOfVolume(const Member& member) {
   if (!member.hasPod() || !hasNoNode(member)) return false;
   const auto* scheduled = kubeapi::findCondition(member.pod->conditions, "PodScheduled");

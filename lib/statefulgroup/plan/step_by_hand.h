@@ -1,5 +1,5 @@
-// What only a person can do for an unavailable member: confirm that its node or its volume is lost.
-// Pure.
+// Advises on the steps that only a person can take for an unavailable member, which is to confirm
+// that its node or volume is lost.
 #pragma once
 
 #include <string>
@@ -8,7 +8,8 @@
 
 namespace stowage::statefulgroup {
 
-// "; if node n1 is off: kubectl taint ...", for the end of a message. Empty: there is no such step.
+// Returns a suffix for a message, such as "; if the node is off: kubectl taint ...", or an empty
+// string.
 std::string stepByHand(const Member& member, const kubeapi::StatefulGroup& group);
 
 }  // namespace stowage::statefulgroup

@@ -1,6 +1,6 @@
-// The order in which the pods of a shard are stopped when the group is hibernated or deleted:
-// members that only observe first, the one with a role of cardinality One last. A member of a
-// hibernated group keeps its pod as long as only that pod keeps its volume. Pure.
+// Plans the shutdown of a shard when its group is hibernated or deleted. Learners stop first, and
+// the leader last. In a hibernated group, a pod is kept if deleting it would also delete its
+// volume. This is a pure function.
 #pragma once
 
 #include "statefulgroup/plan/shard_plan.h"

@@ -16,7 +16,7 @@ namespace stowage::statefulgroup {
 struct SwitchoverRecord {
   std::string id;  // operationId of the request
   base::Symbol role;
-  std::int64_t term = 0;  // in which the member had the role; 0: it tells none
+  std::int64_t term = 0;  // the term in which the member led, or 0 if unknown
   base::WallTime start{};
   bool done = false;  // another member has reported the role
   // Set if a user asked for it: the pod that should take over, or empty for any member.
@@ -25,7 +25,7 @@ struct SwitchoverRecord {
 
 // The value of kSwitchoverAnnotation.
 std::string encodeSwitchover(const SwitchoverRecord& record);
-// nullopt: the value is no such record. Any user may have written it.
+// Returns nullopt if the annotation is invalid, which is possible because users can edit it.
 std::optional<SwitchoverRecord> decodeSwitchover(std::string_view annotation);
 
 }  // namespace stowage::statefulgroup

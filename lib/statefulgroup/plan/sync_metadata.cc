@@ -1,5 +1,5 @@
-// Rules that keep labels, annotations and records of members right. They disrupt no member, and
-// hold up no other rule.
+// Rules that keep the labels and annotations of members up to date. They disrupt no member, and
+// block no other rule.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,7 +19,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// What the operation is for is still to be done.
+// Returns whether the member's recorded operation still has work to do.
 bool isPending(const PlanDraft& draft, const Member& member) {
   const Operation& operation = *member.operation;
   if (hasBegunToLeave(member, draft.spec) || isBeingChanged(member)) return true;
@@ -31,7 +31,7 @@ bool isPending(const PlanDraft& draft, const Member& member) {
                        (member.replacement_asked && operation.revision == member.revisions.pod));
 }
 
-// No event reports that the time of a move is up.
+// Also schedules a reconcile for the move's deadline, which causes no event.
 bool isMoving(PlanDraft& draft, const Member& member) {
   if (!member.operation->move || member.outdated()) return false;
   const auto left = timeLeftToMove(member, draft.context.now);
@@ -45,8 +45,8 @@ bool isStoppedByHalt(const PlanDraft& draft, const Member& member) {
          member.operation->was.empty() && !isBeingChanged(member);
 }
 
-// The member keeps its pod, and holds up no other shard meanwhile. A change that was refused in
-// place keeps its record: without it, it would be tried in place again.
+// An update whose pod cannot be recreated is cleared, so that it blocks no other shard. A rejected
+// in-place change keeps its record, because it would otherwise be tried in place again.
 bool isBlocked(const PlanDraft& draft, const Member& member) {
   return member.operation->kind == OperationKind::kUpdate && member.in_place == InPlace::kNo &&
          !recreationObstacle(member, draft.podOf(member), draft.spec).empty();
@@ -86,8 +86,9 @@ Outcome clearOperations(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// Without a turn and a budget. A member that refuses the patch gets a new pod: those go one at a
-// time, and the patches of the others wait for it.
+// Metadata changes disrupt nothing, so they ignore the update order and the budget. If a patch is
+// rejected, that member gets a new pod, and the other patches wait so that only one pod is replaced
+// at a time.
 Outcome updateMetadata(PlanDraft& draft) {
   const bool refused = draft.any([](const Member& member) {
     return member.in_place == InPlace::kQuiet && member.operation &&
@@ -114,7 +115,8 @@ Outcome updateMetadata(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// The member was to leave, and is wanted again before any agent was asked.
+// Removes the quarantine from a member that is wanted again before any agent was asked to remove
+// it.
 Outcome keepClaims(PlanDraft& draft) {
   for (const Member& member : draft.shard.members) {
     if (!member.wanted || !hasUndeletedPod(member) || hasBegunToLeave(member, draft.spec)) continue;
@@ -149,8 +151,9 @@ Outcome setCounts(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// Services select pods by their roles, and the label outlives the operator that asked. The term
-// is written even if it is 0: it shows that the label is the operator's.
+// The role is stored in a label because Services select by it, and because it must survive a
+// restart of the operator. The term is written even if it is 0, to show that the operator set the
+// label.
 Outcome setRoles(PlanDraft& draft) {
   using Effect = SetRole::Effect;
   const bool probes = draft.spec.role_probe.source == kubeapi::group::RoleSource::kHttp;
@@ -165,7 +168,7 @@ Outcome setRoles(PlanDraft& draft) {
     const Symbol* term = member.pod->meta.annotations.find(kTermAnnotation);
     if (labelled != step.role.role) {
       if (isSingleRole(draft.spec, labelled)) {
-        // From one such role to another it takes two steps.
+        // A pod first loses its old exclusive role, and gains the new one in the next reconcile.
         if (isSingleRole(draft.spec, step.role.role)) step.role.role = {};
         step.effect = Effect::kLoses;
       } else if (isSingleRole(draft.spec, step.role.role)) {
@@ -181,8 +184,9 @@ Outcome setRoles(PlanDraft& draft) {
   return Outcome::kNothing;
 }
 
-// Last, since an agent that hangs must hold up nothing else. Agents that are not waited for are
-// asked as well, except while a pod is deleted: that one may have to stay as it is.
+// This rule runs last, so that a hanging agent delays nothing else. Agents whose answers the shard
+// does not wait for are asked too, unless the plan disrupts a pod, which may have to stay unchanged
+// until then.
 Outcome askAgents(PlanDraft& draft) {
   const bool disrupts = draft.takesAway();
   for (const Member& member : draft.shard.members) {

@@ -10,7 +10,7 @@ namespace {
 // By how much the clocks of nodes, of the API server and of the operator may differ.
 constexpr base::Duration kSkew = std::chrono::seconds(10);
 
-// The disruption controller reacts within moments; what it has not seen by then it will not see.
+// The disruption controller normally reacts at once, so waiting longer than this does not help.
 constexpr base::Duration kEvictionSeen = std::chrono::seconds(5);
 
 std::optional<WallTime> unreadySince(const Member& member) {
@@ -62,8 +62,7 @@ WallTime UnavailableMembers::since(const Member& member, const Known* known) con
   return std::min(since.value_or(now_), now_);
 }
 
-// The revision that the pod was deleted for, when nothing but the status remembers it; empty: it
-// was not deleted for an update.
+// Returns the revision to which the status says the member is being updated, if any.
 Symbol UnavailableMembers::takenFor(const Member& member) const {
   const auto found = updated_.find(member.replica.shard);
   if (found != updated_.end() && found->second->ordinal == member.replica.ordinal)
@@ -88,9 +87,9 @@ Symbol UnavailableMembers::nextRevision(const Member& member, const Known* known
   return taken.empty() ? member.revisions.served : taken;
 }
 
-// Of an unavailable member: since when the pod that it had before is gone. Its next pod has had no
-// time to start before that. The status has the phase that the last reconcile observed: a pod that
-// ended needs no time to stop, so several in a row count from the first.
+// Returns when an unavailable member's previous pod disappeared, which is the earliest time at
+// which the next pod could start. `known` has the phase from the last reconcile. Ended pods need no
+// time to stop, so a series of them counts from the first.
 std::optional<WallTime> UnavailableMembers::podGoneSince(const Member& member,
                                                          const Known* known) const {
   const auto before = known == nullptr ? std::nullopt : known->pod_gone_since;
@@ -141,7 +140,7 @@ bool Member::hasServed() const {
 std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallTime now) {
   if (!evicted) return std::nullopt;
   const base::Duration since = now - *evicted;
-  // A clock may be wrong: nothing is waited for long.
+  // Ignore a time far in the future, so that a wrong clock cannot cause a long wait.
   if (since >= kEvictionSeen || since <= -kEvictionSeen) return std::nullopt;
   return kEvictionSeen - since;
 }

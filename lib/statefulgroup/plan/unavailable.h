@@ -1,6 +1,6 @@
-// What is known of a member that is not available: since when, what happened to its pods, and which
-// revision its last pod had or was to get. No object holds that across several pods, so the status
-// of the group remembers it. Pure functions.
+// Recovers the history of unavailable members: when they failed, what happened to their pods, and
+// which revision they had or were about to get. The group's status stores this, because it spans
+// several pods. These are pure functions.
 #pragma once
 
 #include <optional>
@@ -13,13 +13,13 @@
 
 namespace stowage::statefulgroup {
 
-// The memory of a group's status, by pod. Belongs to one view; the group outlives it.
+// An index of the history in a group's status. The group must outlive it.
 class UnavailableMembers {
  public:
   UnavailableMembers(const kubeapi::StatefulGroup& group, WallTime now);
 
-  // Sets what follows from the status: `history`, `revisions.next` and `revisions.served`.
-  // The rest of the member is set already. `pod`: the name of its pod.
+  // Fills in `history`, `revisions.next` and `revisions.served`. The member's other fields must be
+  // set already. `pod` is the name of its pod.
   void recall(Member& member, const Symbol& pod) const;
 
  private:
@@ -41,23 +41,22 @@ class UnavailableMembers {
   std::vector<std::pair<Symbol, ReplicaRanges>> served_;
 };
 
-// Since when the group runs. While it is paused or hibernated members are away, and that is no
-// failure. Now, when it is either.
+// Returns when the group was last resumed or woken, or `now` if it is paused or hibernated.
+// Unavailability before that time is not a failure.
 WallTime awakeSince(const kubeapi::StatefulGroup& group, WallTime now);
 
-// The status lists only some of many unavailable members, and not this one: it is not known since
-// when the member is unavailable, and why. If the operator deleted its pod to update it, the status
-// of its shard says so.
+// Returns whether the member was left out of the status because too many are unavailable, so that
+// its history is unknown. A member that is being updated is never omitted, because its shard's
+// status names it.
 bool isOmitted(const Member& member, const kubeapi::StatefulGroup& group);
 
 // The pod was available before the member became unavailable at that time.
 bool hasServed(const Member& member, WallTime unavailable_since);
 
-// How much longer no pod may be created under a name that a PodDisruptionBudget holds for evicted
-// since `evicted`; nullopt: it may be. The disruption controller knows evicted pods by their names
-// alone. A pod that is recreated before the controller has seen its predecessor go counts as
-// evicted itself, for two minutes in which no other pod may be evicted. Source:
-// kube-controller-manager 1.36, pkg/controller/disruption, DeletionTimeout.
+// Returns how much longer to wait before reusing the name of an evicted pod, or nullopt. The
+// disruption controller tracks evicted pods by name. If a pod is recreated before the controller
+// has seen the deletion, the new pod counts as evicted, which blocks other evictions for two
+// minutes. Source: kube-controller-manager 1.36, pkg/controller/disruption, DeletionTimeout.
 std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallTime now);
 
 }  // namespace stowage::statefulgroup

@@ -38,14 +38,14 @@ InPlace wayOf(const Member& member) {
   return recreates ? InPlace::kNo : member.in_place;
 }
 
-// Why the shard cannot spare the member for a while; empty: it can.
+// Returns why the shard cannot spare the member temporarily, or an empty string.
 std::string spareObstacle(const PlanDraft& draft, const Member& member) {
   if (maySpare(draft.shard, member, draft.spec)) return {};
   return fmt::format("{} cannot be spared: {} voters must stay available", draft.podOf(member),
                      minAvailableVoters(draft.shard, draft.spec));
 }
 
-// Why the member cannot be updated now; empty: it can. group_plan.cc computes these reasons:
+// Returns what prevents the member's update, if anything. group_plan.cc computes these reasons:
 //   voluntary_off  the shard's PodDisruptionBudget is not in force yet, or conflicts with another
 //   updates_off    the rollout has halted, the new revision cannot be created, or
 //                  maxUnavailableShards is reached
@@ -129,7 +129,7 @@ Outcome updateUnjoinedMembers(PlanDraft& draft) {
   return unjoined && !leaving ? updateMembers(draft) : Outcome::kNothing;
 }
 
-// When no member can be updated now, the rules below go on: they do not wait for this update.
+// If no member can be updated now, this rule does not block the later ones.
 Outcome updateBrokenAgents(PlanDraft& draft) {
   const bool broken = draft.any([&](const Member& member) {
     return isOutdatedAndUnanswered(member, draft.spec) || isTurnOfUpdate(draft, member);
@@ -137,7 +137,7 @@ Outcome updateBrokenAgents(PlanDraft& draft) {
   return broken && updateMembers(draft) == Outcome::kActs ? Outcome::kActs : Outcome::kNothing;
 }
 
-// By the rules of an update, but neither a halted rollout nor maxUnavailableShards holds it up.
+// Makes the same checks as an update, but ignores a halted rollout and maxUnavailableShards.
 Outcome replaceRequestedPods(PlanDraft& draft) {
   for (const Member* one : inUpdateOrder(draft.shard, draft.spec)) {
     const Member& member = *one;
@@ -154,7 +154,7 @@ Outcome replaceRequestedPods(PlanDraft& draft) {
       draft.waitFor(std::move(why));
       return Outcome::kWaits;
     }
-    // No member follows to a revision at which the rollout has halted.
+    // During a halted rollout, the new pod keeps the revision of the old one.
     const Symbol& next = draft.context.halted ? member.revisions.pod : member.revisions.target;
     draft.act(RemovePod{member.replica, member.pod, removalOf(draft, member), true,
                         operationOn(member, OperationKind::kUpdate, next, draft.context.now)},

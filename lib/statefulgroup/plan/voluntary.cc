@@ -7,10 +7,10 @@
 
 namespace stowage::statefulgroup {
 
-// A budget cannot tell which member is removed. While a shard shrinks, the budget protects the few
-// members that stay: where it would have to allow the eviction of one of those, only a deletion
-// works. The same holds for a member that is behind. That the shard can spare the member is checked
-// right before it.
+// A budget cannot tell which member is being removed. While a shard shrinks, the budget must
+// protect the members that stay, so it may forbid every eviction. The pod is then deleted instead,
+// and so is a member that is behind. The action checks just before the deletion that the shard can
+// spare the member.
 Removal removalOf(const PlanDraft& draft, const Member& member) {
   if (!member.available()) return Removal::kDelete;
   const auto budget = budgetForEvictions(draft.spec, draft.shard);

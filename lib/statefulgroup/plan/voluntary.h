@@ -1,15 +1,16 @@
-// What all rules share that disrupt members which serve. Private to lib/statefulgroup/plan. Pure.
+// Pure helpers for the rules that disrupt available members. Private to lib/statefulgroup/plan.
 #pragma once
 
 #include "statefulgroup/plan/plan_draft.h"
 
 namespace stowage::statefulgroup {
 
-// How the pod is deleted: through an eviction, where the PodDisruptionBudget can allow one.
+// Chooses eviction if the PodDisruptionBudget can allow it, and deletion otherwise.
 Removal removalOf(const PlanDraft& draft, const Member& member);
 
-// Removes the records of operations on other members that have not begun. They mark those members
-// as unavailable, and raise the budget. True: there were some, so the member has to wait.
+// Clears the operations of other members that have not begun, because they make those members count
+// as unavailable and raise the budget. Returns true if there were any, in which case `member` must
+// wait.
 bool postponeOthers(PlanDraft& draft, const Member& member);
 
 }  // namespace stowage::statefulgroup

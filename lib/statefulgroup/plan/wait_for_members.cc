@@ -1,4 +1,4 @@
-// The rule that keeps voluntary changes away from a shard while a member is unavailable or is being
+// The rule that blocks voluntary changes while a member of the shard is unavailable or being
 // changed.
 #include <fmt/format.h>
 
@@ -47,7 +47,7 @@ base::Duration untilAvailable(const PlanDraft& draft, const Member& member) {
 ShardWork awaitedWork(const PlanDraft& draft) {
   if (draft.any([](const Member& m) { return !m.wanted && isTerminating(m); }))
     return ShardWork::kScalingIn;
-  // A member that served as it is now and has stopped is not being updated.
+  // An up-to-date member that failed after it had been available is healing rather than updating.
   const bool updated = draft.any([&](const Member& m) {
     if (!m.wanted) return false;
     return m.outdated() || m.operation || (!m.available() && !m.hasServed());
@@ -58,7 +58,7 @@ ShardWork awaitedWork(const PlanDraft& draft) {
 // Whether the shard waits for an available pod that is being changed in place.
 bool waitsForChange(PlanDraft& draft, const Member& member) {
   const InPlaceProgress& progress = member.in_place_progress;
-  // Not for a resize that has failed, or is not wanted any more.
+  // Do not wait for a resize that has failed or is obsolete.
   if (resizeFailed(member, draft.spec, draft.context.now) ||
       (member.outdated() && progress.isResize()))
     return false;
@@ -96,7 +96,8 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
   if (member.available() && !member.settled() && (member.wanted || restarts))
     return waitsForChange(draft, member);
   if (member.wanted ? member.available() : !isTerminating(member)) return false;
-  // A removed pod that cannot end holds up no other removal. The floor still counts it as a voter.
+  // A surplus pod that is stuck terminating does not block other removals. The floor still counts
+  // it as a voter.
   if (!member.wanted && hangsTerminating(member) &&
       draft.any([](const Member& other) { return !other.wanted && hasUndeletedPod(other); }))
     return false;

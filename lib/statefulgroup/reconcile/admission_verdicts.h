@@ -14,10 +14,10 @@
 namespace stowage::statefulgroup {
 
 struct AdmissionVerdict {
-  // Why the API server has returned no pod, for example because of a quota; empty: it has.
+  // If not empty, this is why the dry run returned no pod, for example because of a quota.
   std::string unknown;
   std::string difference;  // admissionDifference()
-  // Of a new pod. Empty: not known, or the names are random.
+  // The container names of a new pod. The list is empty if they are unknown or random.
   std::vector<std::string> containers;
 };
 
@@ -34,7 +34,7 @@ class AdmissionVerdicts {
     return found == verdicts_.end() ? std::nullopt : std::optional(found->second);
   }
 
-  // No event tells when to drop an entry: above this number, all are forgotten.
+  // No event tells when an entry is obsolete, so the cache is cleared when it reaches this size.
   static constexpr std::size_t kMost = 4096;
 
  private:

@@ -1,8 +1,9 @@
-// CacheExpectations: the writes about each group that the caches do not show yet. A reconcile on
-// such caches would repeat the writes, or judge a shard by deleted pods: it is put off. If a write
-// does not appear for long, the reconciler asks the API server, since another change may have
-// overtaken it (a pod that was created and deleted at once). Thread safety: all methods from any
-// thread; only the worker of a group uses its entries. Source of the idea:
+// CacheExpectations tracks the operator's writes that its caches do not show yet. A reconcile is
+// postponed until they do, because it would repeat the writes or count deleted pods. If a write
+// stays invisible for long, the reconciler asks the API server, since a later change may have
+// hidden it (such as a pod that was deleted right after its creation).
+//
+// All methods are thread safe, and only a group's worker uses its entries. Source of the idea:
 // kube-controller-manager 1.36, pkg/controller/util/consistency.
 #pragma once
 
@@ -19,10 +20,10 @@ namespace stowage::statefulgroup {
 
 class CacheExpectations {
  public:
-  // The object exists with that uid, at that version or a later one.
+  // Expects the object with this UID at this resource version or a later one.
   void wrote(const std::string& group, const ObjectName& object, const Symbol& uid,
              const std::string& resource_version, base::SteadyTime now);
-  // The object with that uid is deleted, or its deletion has begun.
+  // Expects the object with this UID to be deleted or terminating.
   void removed(const std::string& group, const ObjectName& object, const Symbol& uid,
                base::SteadyTime now);
 
@@ -38,7 +39,7 @@ class CacheExpectations {
   };
   // Drops the expectations that `observed` fulfils, and returns the first other one, if any.
   std::optional<Missing> behind(const std::string& group, const Observed& observed);
-  // The API server has confirmed that the caches will not show it: it is not expected any more.
+  // Drops an expectation after the API server has confirmed that it will never be met.
   void settle(const std::string& group, const ObjectName& object);
   void forget(const std::string& group);
 

@@ -31,7 +31,7 @@ Json ownersWithout(const Json& metadata, const Goes& goes) {
   return left;
 }
 
-// Of the live claim, unless it is another one by now; `labels`: what changes about them.
+// Removes the group's owner reference and applies `labels`, unless the claim has been recreated.
 Answer removeOwner(const kubeapi::StatefulGroup& group, GroupWrites& writes,
                    const kubeapi::ObjectMeta& claim, const Json& labels) {
   const std::string name = claim.name.str();

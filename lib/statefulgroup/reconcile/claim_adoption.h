@@ -1,6 +1,6 @@
-// Gives a claim to a group or takes it from it: its labels and owner references change in one
-// patch, which the API server refuses if the claim has changed since. claim_rights.h decides before
-// who has a right to the claim. Thread safety: as GroupWrites.
+// Adopts and releases claims. Labels and owner references change in one patch, which the API server
+// rejects if the claim has changed. Callers first check the claim with claim_rights.h. Not thread
+// safe.
 #pragma once
 
 #include <optional>
@@ -16,17 +16,18 @@ namespace stowage::statefulgroup {
 std::optional<Replica> replicaOfClaim(const kubeapi::ObjectMeta& claim);
 bool mounts(const kubeapi::MemberPod& pod, const Symbol& claim);
 
-// `live`: the claim as it was just read. The group is its owner afterwards, or not, as whenDeleted
-// says. Other StatefulGroups are no longer.
+// `live` is the claim as it was just read. The group becomes an owner only with `whenDeleted:
+// Delete`. References to other StatefulGroups are removed.
 Answer adoptClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes, const Answer& live,
                   Replica replica);
 
-// The claim is kept when the group is deleted, and stays the group's otherwise.
+// Removes the owner reference but keeps the labels, so that the claim survives the group's
+// deletion.
 Answer disownClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes,
                    const kubeapi::ObjectMeta& claim);
 
-// A pod of another owner uses the claim: it gets the labels of that pod's group, or none, and is
-// not deleted with this group. An event says so.
+// Gives up a claim that another owner's pod uses, and records an event. The claim gets the labels
+// of that pod's group, if any, and is no longer deleted with this group.
 Answer releaseClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes, EventSink& events,
                     const kubeapi::ObjectMeta& claim, const kubeapi::MemberPod& user);
 

@@ -65,9 +65,9 @@ bool ClaimOwnership::adoptUsedClaims(const UsedClaims& used) {
   return all;
 }
 
-// Whether a claim that no pod of the group uses is the group's all the same; nullopt: the API
-// server does not say now. Earlier versions of the operator adopted claims by their names alone:
-// those of other owners are released.
+// Returns whether an unused claim really belongs to the group, or nullopt if a request failed.
+// Earlier operators adopted claims by name alone, so this releases those that belong to other
+// owners.
 std::optional<bool> ClaimOwnership::confirm(const kubeapi::PersistentVolumeClaim& claim) {
   if (const auto replica = replicaOfClaim(claim.meta)) {
     const Answer answer = context_.writes.get(Resource::kPods, context_.names.pod(*replica));
@@ -108,7 +108,7 @@ ConfirmedClaims::Known ClaimOwnership::readConfirmed(const UsedClaims& used) {
     if (is_new) {
       const auto statefulset = rights_.statefulSetOf(name);
       answer->second = statefulset && !statefulset->empty();
-      // The API server did not say: the next reconcile asks again.
+      // The request failed, so the next reconcile must ask again.
       if (!statefulset && statefulset.error().code() != base::Code::kForbidden)
         known.looked_up = before;
     }
@@ -117,7 +117,7 @@ ConfirmedClaims::Known ClaimOwnership::readConfirmed(const UsedClaims& used) {
   return known;
 }
 
-// Also the claims of members that have left. No claim is given to a group that is being deleted.
+// This includes the claims of former members. A group that is being deleted acquires no claims.
 bool ClaimOwnership::sync() {
   const kubeapi::StatefulGroup& group = context_.group;
   const bool goes = group.spec.claim_retention.when_deleted == kubeapi::group::Retention::kDelete;

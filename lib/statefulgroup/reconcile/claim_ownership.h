@@ -14,12 +14,12 @@ namespace stowage::statefulgroup {
 
 class ClaimOwnership {
  public:
-  // Both outlive it.
+  // Both arguments must outlive this object.
   ClaimOwnership(const GroupContext& context, ResultBuilder& result)
       : context_(context), result_(result), rights_(context.group, context.writes) {}
 
-  // Gives every claim of the group the owner references that claimRetention.whenDeleted asks for.
-  // False: some claims do not have them yet.
+  // Sets the owner references that claimRetention.whenDeleted requires. Returns whether all claims
+  // have them.
   bool sync();
 
  private:

@@ -40,7 +40,7 @@ base::Result<std::string> ClaimRights::holderOf(const kubeapi::PersistentVolumeC
   return holder;
 }
 
-// A group of this one's name that was there before has left it to this one.
+// A group inherits the claims of an earlier group with the same name.
 base::Result<std::string> ClaimRights::ownerOf(const kubeapi::PersistentVolumeClaim& claim) {
   if (const Symbol* group = claim.meta.labels.find(kGroupLabel)) {
     auto holder = groupNamed(*group);
@@ -62,7 +62,8 @@ base::Result<std::string> ClaimRights::groupNamed(const Symbol& name) {
   return "StatefulGroup/" + name.str();
 }
 
-// "data-my-shop-0" may be of StatefulSet my-shop with template data, or of shop with data-my.
+// The name is ambiguous: "data-my-shop-0" fits StatefulSet my-shop with the template data, and
+// StatefulSet shop with the template data-my.
 base::Result<std::string> ClaimRights::statefulSetOf(std::string_view claim) {
   const std::size_t ordinal = claim.rfind('-');
   if (ordinal == std::string_view::npos || ordinal + 1 == claim.size() ||
@@ -72,7 +73,7 @@ base::Result<std::string> ClaimRights::statefulSetOf(std::string_view claim) {
   for (std::size_t dash = names.find('-'); dash != std::string_view::npos;
        dash = names.find('-', dash + 1)) {
     const std::string name(names.substr(dash + 1));
-    // Not the name of an object: "data--shop".
+    // Skip splits that give no valid name, as in "data--shop".
     if (dash == 0 || name.empty() || name.front() == '-') continue;
     const Answer answer = api_.get(Resource::kStatefulSets, name);
     if (answer.code == base::Code::kNotFound) continue;

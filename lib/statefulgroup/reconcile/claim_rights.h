@@ -17,12 +17,12 @@ namespace stowage::statefulgroup {
 
 class ClaimRights {
  public:
-  // Both outlive it.
+  // Both arguments must outlive this object.
   ClaimRights(const kubeapi::StatefulGroup& group, GroupWrites& api) : group_(group), api_(api) {}
 
-  // An object that owns the claim, another group whose label is on it, a StatefulSet that would use
-  // it, or a pod that mounts it: "StatefulSet/shop". Empty: no other owner. An
-  // error: the API server does not say.
+  // Returns who else has a right to the claim, such as "StatefulSet/shop", or an empty string. That
+  // can be an owner, another group whose label it has, a StatefulSet that would use it, or a pod
+  // that mounts it. Fails if a request fails.
   base::Result<std::string> holderOf(const kubeapi::PersistentVolumeClaim& claim);
 
   // The StatefulSet whose pods would use a claim of that name, also where it is scaled to zero.
@@ -36,7 +36,7 @@ class ClaimRights {
 
   const kubeapi::StatefulGroup& group_;
   GroupWrites& api_;
-  // Pods of others that have not ended, by the claims that they mount; nullopt: not listed yet.
+  // Maps each claim to an active pod of another owner that mounts it. It is filled on first use.
   std::optional<std::map<base::Symbol, std::string>> pods_;
 };
 

@@ -23,7 +23,7 @@ class ConfirmedClaims {
     bool being_deleted = false;  // the group was being deleted then
   };
 
-  // `group`: "ns/name".
+  // `group` is the key "ns/name".
   [[nodiscard]] Known of(const std::string& group) const;
   void replace(const std::string& group, Known known);
   // The group was deleted.

@@ -24,7 +24,8 @@ constexpr std::string_view kRequests = "requests.";
 
 using Charges = std::map<std::string, Quantity, std::less<>>;
 
-// "a=1,b=2" behind `label`, up to the next blank; nullopt: it is not there, or not of that form.
+// Parses a list such as "a=1,b=2" that follows `label`. Returns nullopt if it is missing or
+// malformed.
 std::optional<Charges> amountsBehind(std::string_view label, std::string_view message) {
   const std::size_t begin = message.find(label);
   if (begin == std::string_view::npos) return std::nullopt;
@@ -48,7 +49,7 @@ void addLimit(const kubeapi::ResourceList& limits, const base::Symbol& name, Qua
   if (const Quantity* limit = kubeapi::findResource(limits, name)) sum += *limit;
 }
 
-// At least what the quota counts: the sum over all containers.
+// Sums the limits of all containers, which is an upper bound for what a quota counts.
 Quantity limitOf(const Pod& pod, const base::Symbol& name) {
   Quantity sum;
   for (const auto& container : pod.spec.containers) addLimit(container.limits, name, sum);
@@ -162,7 +163,7 @@ std::string quotaThatRefuses(std::string_view quotas, const Pod& old, const Pod&
       if (quotaRefuses(quota, old, next)) return quota.at("metadata").at("name");
     }
   } catch (const nlohmann::json::exception&) {
-    // No list of quotas: the API server has the last word.
+    // If the list cannot be parsed, the API server decides when the pod is created.
   }
   return {};
 }

@@ -1,4 +1,4 @@
-// What the API server answers to the dry run of a pod's creation, before the operator acts. Pure.
+// Pure functions that interpret the API server's response to the dry run of a pod's creation.
 #pragma once
 
 #include <string>
@@ -16,17 +16,17 @@ TemplateCheck judgeDryRun(const Answer& answer);
 // A ResourceQuota has refused one more pod.
 bool isOverQuota(const Answer& answer);
 
-// The pod for the functions below; nullptr: it cannot be read. A quota counts a limit of the whole
-// pod instead of those of its containers: the result has it as that of its first container.
+// Decodes a pod for the quota checks below, or returns nullptr. A quota counts a pod-level limit
+// instead of the containers' limits, so the result has that limit in its first container.
 kubeapi::PodPtr podAsCharged(std::string_view json);
 
-// Whether the quota that refused one more pod with that message takes it once `old` is deleted.
-// Also true where the message cannot be read.
+// Returns whether the quota that rejected a new pod with `message` would accept it after `old` is
+// deleted. Also returns true if the message cannot be parsed.
 bool fitsQuotaInsteadOf(const kubeapi::Pod& old, std::string_view message);
 
-// The API server names only the first quota that is exceeded. This is the name of one in `quotas`,
-// a list answer, that does not take `next` even without `old`. Empty: there is none. Quotas with
-// scopes are left to the API server.
+// Returns the name of a quota in the list response `quotas` that would reject `next` even without
+// `old`, or an empty string. This is needed because the API server names only the first exceeded
+// quota. Quotas with scopes are left to the API server.
 std::string quotaThatRefuses(std::string_view quotas, const kubeapi::Pod& old,
                              const kubeapi::Pod& next);
 

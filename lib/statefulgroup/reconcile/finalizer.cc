@@ -20,7 +20,7 @@ bool hasNamed(const std::vector<Symbol>& finalizers, std::string_view name) {
                      [&](const Symbol& one) { return one.view() == name; });
 }
 
-// nullopt: the group has the finalizers now.
+// Returns nullopt on success.
 std::optional<ReconcileResult> writeFinalizers(const GroupContext& context,
                                                const std::vector<Symbol>& finalizers,
                                                const std::string& what) {

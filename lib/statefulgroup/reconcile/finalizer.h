@@ -1,6 +1,5 @@
-// The finalizer by which the operator stops the pods of a deleted group in order, before the
-// garbage collector deletes them. Each function is one step of a reconcile; with a value, the
-// reconcile ends there.
+// Manages the finalizer that lets the operator stop a deleted group's pods in order, before the
+// garbage collector deletes them. If a function returns a result, the reconcile ends with it.
 #pragma once
 
 #include <optional>

@@ -27,8 +27,8 @@ struct GroupContext {
                     std::string note) const;
 };
 
-// Reads the group from the API server. kConflict: it is being deleted, or another group has its
-// name by now. An object that is given to such a group would be deleted with it.
+// Reads the group from the API server. Returns kConflict if it is being deleted or was recreated,
+// because an object that it adopted would then be garbage collected.
 Answer confirmGroup(const GroupContext& context);
 
 }  // namespace stowage::statefulgroup

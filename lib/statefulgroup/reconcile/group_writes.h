@@ -13,17 +13,17 @@
 
 namespace stowage::statefulgroup {
 
-// Which object an answer has, at which version.
+// The UID and resource version of the object in a response.
 struct Identity {
   Symbol uid;
   std::string resource_version;
 };
-// nullopt: the body has no object.
+// Returns nullopt if the body is not an API object.
 std::optional<Identity> identityOf(std::string_view body);
 
 class GroupWrites {
  public:
-  // `group`: "ns/name".
+  // `group` is the key "ns/name".
   GroupWrites(std::string group, std::string ns, ObjectApi& api, CacheExpectations& expectations,
               base::Clock& clock, OperatorMetrics& metrics);
 
@@ -36,13 +36,13 @@ class GroupWrites {
                  std::string_view json);
   Answer remove(Resource resource, const std::string& name, const Preconditions& preconditions);
   Answer evict(const std::string& pod, const Preconditions& preconditions);
-  // As patch(). Afterwards the caches do not show the object as the group's any more.
+  // Like patch(), for a change that removes the object from the group's caches.
   Answer giveAway(Resource resource, const std::string& name, const Preconditions& preconditions,
                   std::string_view changes);
   // Another client has changed the object: the next reconcile waits until the caches show its
   // present state.
   void awaitSight(Resource resource, const std::string& name);
-  // The live object, not that of a cache.
+  // Reads the object from the API server instead of a cache.
   Answer get(Resource resource, const std::string& name);
   // A page of the objects in the namespace; `next`: the metadata.continue of the page before.
   Answer list(Resource resource, const std::string& next);

@@ -1,7 +1,7 @@
-// HookStates: what the operator remembers about the agents that it asks: since when it asks a
-// question, which events it has recorded about that, and with which shard the next reconcile of a
-// group begins. After a restart of the operator all timeouts start again, and events may be
-// repeated. Thread safety: all methods from any thread.
+// HookStates is the operator's memory of pending hook calls, which it calls questions. It holds
+// when each was first asked, which events were recorded for it, and with which shard a group's next
+// reconcile begins. After a restart of the operator, timeouts start again and events may repeat.
+// All methods are thread safe.
 #pragma once
 
 #include <cstddef>
@@ -18,34 +18,34 @@ namespace stowage::statefulgroup {
 
 class HookStates {
  public:
-  // An event says that the question is asked: true the first time.
+  // Returns true on the first call for a question, so that its event is recorded only once.
   bool begin(const std::string& question);
-  // Since when the agent has not agreed; a new question starts now.
+  // Returns when the question was first asked, which is `now` for a new one.
   base::WallTime since(const std::string& question, base::WallTime now);
-  // The timeout has passed, and the member is disrupted all the same (`goes`) or stays: true the
-  // first time for either.
+  // Records a timeout. `goes` says whether the member is disrupted anyway. Returns true if that
+  // outcome is new.
   bool late(const std::string& question, bool goes);
   // The status shows the agent's last answer while the operator has no time to ask again.
   void setLastAnswer(const std::string& question, const std::string& answer);
   [[nodiscard]] std::string lastAnswer(const std::string& question) const;
-  // The question is answered, and forgotten: true if an event was recorded about it.
+  // Forgets an answered question. Returns whether an event was recorded for it.
   bool end(const std::string& question);
 
-  // Agents of that shard used up the time of a reconcile: the next one begins behind the shard.
+  // Makes the next reconcile begin after this shard, which used up the time of the current one.
   void beginBehind(const base::Symbol& group_uid, int shard);
   // The index of the shard with which the next reconcile begins.
   [[nodiscard]] int firstShard(const base::Symbol& group_uid, int shards) const;
-  // No agent used up the time.
+  // Makes the next reconcile begin with the first shard again.
   void beginAnywhere(const base::Symbol& group_uid);
 
-  // The agent of that pod was slow or failed (`had`): other agents of its shard are asked first.
+  // Records whether the pod's agent was slow or failed. If so, the shard's other agents are asked
+  // first.
   void hadTrouble(const base::Symbol& pod_uid, bool had);
-  // The more recent the trouble, the higher. 0: the agent answered the last time.
+  // Returns a higher number for more recent trouble, and 0 if the last call went well.
   [[nodiscard]] std::uint64_t troubleOf(const base::Symbol& pod_uid) const;
 
   [[nodiscard]] std::size_t size() const;
-  // No event tells when a question is dropped or a group is deleted. Above this number of either,
-  // all are forgotten.
+  // No event tells when an entry is obsolete, so each map is cleared when it reaches this size.
   static constexpr std::size_t kMost = 4096;
 
  private:

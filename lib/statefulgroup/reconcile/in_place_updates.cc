@@ -53,7 +53,7 @@ bool hasImagesOfTemplate(const kubeapi::MemberPod& pod, const PodInputs& from) {
   return true;
 }
 
-// Why the member needs a new pod because of admission; empty: it does not.
+// Returns why admission makes a new pod necessary, or an empty string.
 std::string admissionObstacle(const AdmissionVerdict& verdict, const Member& member,
                               const PodInputs& from, const InPlaceChange& change) {
   if (!verdict.unknown.empty()) {
@@ -88,8 +88,8 @@ std::optional<AdmissionVerdict> InPlaceUpdates::tryPods(const PodInputs& from, c
   return verdict;
 }
 
-// One member stands for all whose shards have the same overrides. A revision that is wanted again
-// has a new number, and is tried again.
+// One dry run covers all shards with the same overrides. A rollback gives its revision a new
+// number, so that revision is tried again.
 bool InPlaceUpdates::isAdmittedAlike(const Member& member, const PodInputs& from,
                                      const Revision& to, const InPlaceChange& change) {
   const std::string rollout = fmt::format("{} {} {} {}", context_.group.meta.uid.view(),

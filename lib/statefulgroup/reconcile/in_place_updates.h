@@ -1,6 +1,6 @@
-// InPlaceUpdates: how each outdated pod gets its revision. A pod is changed in place if the API
-// server allows the change, and admission would make the same of a new pod. Belongs to one
-// reconcile; not thread safe.
+// InPlaceUpdates decides whether an outdated pod can be updated in place. The API server must allow
+// the change, and the result must equal a new pod after admission. It belongs to one reconcile, and
+// is not thread safe.
 #pragma once
 
 #include <optional>
@@ -15,12 +15,12 @@ namespace stowage::statefulgroup {
 
 class InPlaceUpdates {
  public:
-  // Both outlive it.
+  // Both arguments must outlive this object.
   InPlaceUpdates(const GroupContext& context, const RevisionHistory& history)
       : context_(context), history_(history) {}
 
   InPlace wayOf(const Member& member);
-  // Why a dry run has failed, so that no member may be updated now; empty: none has.
+  // Returns the error of a failed dry run, if any. No member may be updated after such a failure.
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:

@@ -22,12 +22,12 @@ inline std::string annotationPatch(std::string_view key, const nlohmann::json& v
   return nlohmann::json{{"metadata", {{"annotations", {{std::string(key), value}}}}}}.dump();
 }
 
-// The API server has said neither what the object is, nor that it does not exist.
+// Returns whether a read failed for another reason than NotFound.
 inline bool readFailed(const Answer& answer) {
   return !answer.ok() && answer.code != base::Code::kNotFound;
 }
 
-// The object of an answer; nullptr: the answer has none, or one that cannot be read.
+// Returns the object in a response, or nullptr if the call failed or the body is invalid.
 template <typename T>
 std::shared_ptr<const T> decode(const Answer& answer) {
   if (!answer.ok()) return nullptr;
@@ -44,7 +44,7 @@ inline nlohmann::json identityLabels(const kubeapi::StatefulGroup& group, Replic
           {std::string(kOrdinalLabel), std::to_string(replica.ordinal)}};
 }
 
-// The caches show the object as the group's.
+// Returns whether the object's labels have the group's name and UID.
 inline bool isLabelled(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group) {
   const Symbol* name = meta.labels.find(kGroupLabel);
   const Symbol* uid = meta.labels.find(kGroupUidLabel);

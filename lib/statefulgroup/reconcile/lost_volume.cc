@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kMaxHosts = 16;
 
-// The hosts that the term requires; none: it requires no host.
+// Returns the hostnames to which the term restricts a volume, if any.
 std::set<std::string> hostsOf(const NodeSelectorTerm& term) {
   std::set<std::string> hosts;
   for (const auto& requirement : term.match_expressions) {

@@ -1,5 +1,5 @@
-// Whether the volume of a claim is lost, from the live state of the API server: no cache is enough
-// to give up data.
+// Decides whether a claim's volume is lost. It asks the API server, because data must never be
+// given up on the basis of a cache.
 #pragma once
 
 #include <functional>
@@ -13,9 +13,9 @@ namespace stowage::statefulgroup {
 // Whether a node has that hostname label.
 using IsHost = std::function<bool(const std::string& host)>;
 
-// Why the volume is lost: its PersistentVolume does not exist or is being deleted, or it is a local
-// one and no node has the name or the label of its hosts (`is_host`; empty: hosts are not checked).
-// Empty: the volume is not lost, or that is unknown.
+// Returns why the volume is lost, or an empty string if it is not known to be lost. It is lost if
+// its PersistentVolume is missing or terminating, or if it is local and no node has the name or
+// label of its hosts. Hosts are checked only if `is_host` is set.
 std::string whyLost(const kubeapi::PersistentVolumeClaim& claim, GroupWrites& api,
                     const IsHost& is_host);
 

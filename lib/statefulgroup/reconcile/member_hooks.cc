@@ -25,7 +25,8 @@ using Json = nlohmann::json;
 // An agent that takes longer is asked after the others the next time.
 constexpr base::Duration kSlow = std::chrono::seconds(1);
 
-// A switchover that takes longer is no longer a pause between two leaders.
+// During the first seconds of a switchover, reconciles skip other checks so that the new leader
+// gets its label quickly.
 constexpr base::Duration kHurry = std::chrono::seconds(10);
 
 // By then the agents that are asked first have answered or reached their timeout.
@@ -59,15 +60,15 @@ bool isLeftOut(HookVerb verb, const kubeapi::group::Agent& agent) {
   return agent.join.empty();
 }
 
-// Since when the member's own agent has refused or failed to let it leave, without a break.
+// The key under which HookStates times the consecutive failures of the member's own `leave`.
 std::string unableKey(const Operation& operation) { return "unable " + operation.id; }
 
 std::string changedKey(const Operation& operation) { return "changed " + operation.id; }
 
-// Of the question whether a member that was to leave is still one.
+// The operation id of the `join` that confirms that a member stays after all.
 std::string stayId(const Operation& operation) { return operation.id + "/stay"; }
 
-// The event of a question that an agent has not agreed to within its timeout.
+// The parts of the event that reports a hook's timeout.
 struct Lateness {
   const char* reason;
   const char* action;
@@ -221,8 +222,8 @@ ActionResult MemberHooks::askHealthGate(const Disruption& disruption, const Memb
                       {gates.timeout_seconds, gates.failure_policy});
 }
 
-// The peer whose agent is asked about the member: preferably one whose agent answered last time, or
-// failed longest ago, and one of the newest template, which may fix the agent.
+// Chooses the peer that is asked to remove the member. It prefers an agent that answered last time
+// or failed longest ago, and then an updated one, because the new template may fix the agent.
 const kubeapi::MemberPod* MemberHooks::peerOf(const Member& member, const ShardView& shard) const {
   const auto rank = [&](const Member& other) {
     return std::pair(context_.ports.hook_states.troubleOf(other.pod->meta.uid), other.outdated());

@@ -1,4 +1,4 @@
-// What a member's pod is rendered from now. Pure. The references in the result are those given.
+// Collects the inputs for rendering a member's pod. The result refers to the arguments.
 #pragma once
 
 #include <optional>

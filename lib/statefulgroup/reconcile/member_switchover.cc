@@ -20,7 +20,7 @@ using kubeapi::group::HookFailure;
 
 namespace {
 
-// The grace period of the leader's pod may be running.
+// Retries are quick, because the leader's pod may already be in its grace period.
 constexpr base::Duration kHandOverAgain = std::chrono::milliseconds(500);
 
 bool isOnlyMember(const Member& member, const ShardView& shard) {
@@ -106,7 +106,7 @@ ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member&
   const std::string& id = disruption.operation.id;
   const std::string key = keyOf(HookVerb::kSwitchover, id);
   const bool leads = claimsToLead(member, spec);
-  // A word that the spec lacks may be the system's name for its leader.
+  // A role name that is not in the spec may be the database's name for its leader.
   const Symbol& role = member.agent.role.role;
   const bool known = !role.empty() && (spec.roles.empty() || isKnownRole(spec, role));
   const bool follows = !leads && !isSwitchingOver(member) && known;
@@ -177,7 +177,7 @@ ActionResult MemberHooks::beginRequestedSwitchover(Replica replica, const std::s
 
 ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
   const auto [shard, member] = find(replica);
-  // This reconcile has begun another one.
+  // This reconcile has already begun a new switchover.
   if (recorded_.contains(replica)) return {};
   SwitchoverRecord record = *member->agent.switchover;
   const std::string key = keyOf(HookVerb::kSwitchover, record.id);

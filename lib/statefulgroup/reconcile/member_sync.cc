@@ -23,7 +23,7 @@ constexpr base::Duration kLongestSyncCheck = std::chrono::seconds(30);
 constexpr base::Duration kSyncRetry = std::chrono::seconds(1);
 // Slow agents do not all answer in one reconcile, so their answers must hold for a while.
 constexpr base::Duration kSlowAnswerHolds = std::chrono::seconds(10);
-// The label of a new leader waits for the reconcile that asks.
+// Limits the checks in one reconcile, because a new leader gets its label only in the next one.
 constexpr base::Duration kSyncChecksAtOnce = std::chrono::milliseconds(200);
 
 std::int64_t inMillis(WallTime time) {

@@ -20,8 +20,8 @@ bool isOn(const Member& member, const std::optional<InFlight>& flight) {
   return flight && flight->ordinal == member.replica.ordinal;
 }
 
-// The operator scales the member in, so that it is not missed. A member that is not wanted any more
-// may also be drained or fail, which counts.
+// A member that the operator is scaling in does not count as missing. A surplus member that is
+// drained or fails does.
 bool isLeaving(const Member& member, const std::optional<InFlight>& flight) {
   if (member.wanted) return false;
   if (isTerminating(member))

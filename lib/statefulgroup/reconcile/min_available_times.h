@@ -1,7 +1,6 @@
-// MinAvailableTimes: for how long each group had a shard at its minimum of available members, or
-// below it, and whether an operation of the group was the cause. The operator that reconciles the
-// groups keeps the times in memory. Between two reconciles the state counts that the first one saw.
-// Thread safety: all methods from any thread. Ownership: the clock outlives it.
+// MinAvailableTimes measures how long each group had a shard at or below its minimum of available
+// members, and whether the operator caused that. The times are kept in memory, and a state lasts
+// until the next reconcile. All methods are thread safe. The clock must outlive this object.
 #pragma once
 
 #include <array>
@@ -38,7 +37,7 @@ class MinAvailableTimes {
   void record(const std::string& key, const States& states);
   // The group was deleted.
   void forget(const std::string& key);
-  // Up to now, by key.
+  // Returns the accumulated times of all groups, by key.
   [[nodiscard]] std::map<std::string, Seconds> read() const;
 
  private:

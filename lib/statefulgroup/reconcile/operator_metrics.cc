@@ -22,7 +22,8 @@ enum Counted : std::uint8_t {
 constexpr std::array<const char*, 8> kOperationNames = {"create", "update",  "inplace", "resize",
                                                         "expand", "replace", "scalein", "heal"};
 constexpr std::array<const char*, 4> kResultNames = {"success", "denied", "stale", "error"};
-// What has durations: by OperationKind, then what is no flight.
+// The operations whose duration is measured, in the order of OperationKind, followed by volume
+// expansion.
 constexpr std::array<Counted, 6> kMeasuredOperations = {
     kUpdateByNewPod, kLeave, kChangeInPlace, kResizeInPlace, kReplaceVolume, kExpand};
 constexpr std::size_t kExpansion = 5;

@@ -15,21 +15,21 @@ namespace stowage::statefulgroup {
 
 class OperatorMetrics {
  public:
-  // What does not allow the disruption of a member yet.
+  // The check that denied a disruption.
   enum class Guard : std::uint8_t { kBudget, kFloor, kHook };
 
   explicit OperatorMetrics(base::MetricSink& sink);
 
-  // An action came to its end. Actions that no user knows as operations are not counted.
+  // Counts a finished action, unless it is internal bookkeeping.
   void count(const Step& step, ActionResult::End end);
   void evicted(const Answer& answer);
   void denied(Guard guard);
   void skippedAsStale() { stale_skips_.increment(); }
-  // A claim was given up for a new one.
+  // Counts the replacement of a lost volume.
   void replaced();
-  // What was done to a member has come to its end.
+  // Records the duration of an operation on a member.
   void ended(const EndedOperation& flight);
-  // Volumes of a group do not change any more.
+  // Records the duration of a group's volume expansion.
   void ended(const EndedExpansion& expansion);
   // An object was read from the API server, not from a cache.
   void readLive(Resource resource);

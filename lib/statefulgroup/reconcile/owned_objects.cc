@@ -17,7 +17,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// "Kind/name" of the first owner; empty: none.
+// Returns "Kind/name" of the first owner, or an empty string.
 std::string ownerIn(const Json& owners) {
   if (owners.empty()) return {};
   return textOf(owners.front(), "kind") + "/" + textOf(owners.front(), "name");
@@ -36,12 +36,13 @@ Answer correct(const GroupContext& context, Resource resource, const kubeapi::Ob
   return context.writes.patch(resource, name, {seen.uid, identity->resource_version}, *patch);
 }
 
-// The caches do not show the object. It does not exist, it is the group's and has lost its labels,
-// or it has another owner. kAlreadyExists: the message names that owner.
+// Creates an object that the caches do not show. If it exists and has only lost its labels, it is
+// repaired. If it has another owner, the result is kAlreadyExists with that owner as the message.
 Answer create(const GroupContext& context, Resource resource, const std::string& name,
               std::string_view rendered) {
   Answer answer = context.writes.create(resource, name, rendered);
-  // No other client can have changed an object that did not exist: an admission webhook answers so.
+  // A creation cannot conflict with another client's change, so these codes come from an admission
+  // webhook.
   if (answer.code == base::Code::kConflict || answer.code == base::Code::kNotFound)
     answer.code = base::Code::kUnavailable;
   if (answer.code != base::Code::kAlreadyExists) return answer;
@@ -87,7 +88,7 @@ std::string reportConflict(const GroupContext& context, const char* kind, const 
   return note;
 }
 
-// kAlreadyExists: the message names the owner.
+// If another owner has the name, returns kAlreadyExists with that owner as the message.
 Answer syncService(const GroupContext& context, const RenderedObject& service) {
   const auto& services = context.observed.services;
   const auto live = std::find_if(services.begin(), services.end(), [&](const auto& one) {

@@ -10,8 +10,8 @@
 
 namespace stowage::statefulgroup {
 
-// Returns why members cannot find each other: another owner has the name of a headless Service.
-// Empty: all of them are the group's.
+// Returns a message if another owner has the name of a headless Service, because members may then
+// not find each other.
 std::string syncServices(const GroupContext& context, const ObservedGroup& group,
                          ResultBuilder& result);
 

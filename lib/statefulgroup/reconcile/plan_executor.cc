@@ -12,15 +12,15 @@ namespace {
 
 using End = ActionResult::End;
 
-// An event follows when a PodDisruptionBudget allows evictions again; this is in case it does not.
+// A fallback, in case no watch event arrives when a PodDisruptionBudget allows evictions again.
 constexpr base::Duration kAfterDenial = std::chrono::seconds(5);
 
-// After so long the rest of the creations waits for the next reconcile, and other groups get their
-// turn: a group may have thousands of members whose creation the API server refuses.
+// After this time, further creations wait for the next reconcile so that other groups get a turn. A
+// group may have thousands of members that the API server rejects.
 constexpr base::Duration kMaxCreating = std::chrono::seconds(5);
 constexpr base::Duration kUntilNextTurn = std::chrono::seconds(1);
 
-// The operator may ask agents before the action or by it, which can take long.
+// Returns whether the action may call agents, which can be slow.
 bool asksAgents(const Action& action) {
   if (const auto* removal = std::get_if<RemovePod>(&action.step))
     return removal->voluntary && removal->operation;
@@ -32,7 +32,7 @@ bool asksAgents(const Action& action) {
          std::holds_alternative<ReplaceVolumes>(action.step);
 }
 
-// An operation that the next reconcile will find on no pod.
+// Returns an operation that the status must remember, because no pod will have its record.
 std::optional<kubeapi::group::InFlight> begunBy(const Action& action, const ActionResult& result) {
   if (const auto* removal = std::get_if<RemovePod>(&action.step);
       removal != nullptr && removal->operation && result.done())
@@ -108,7 +108,7 @@ std::vector<Action> PlanExecutor::inOrder(const ShardPlan& plan) const {
   return actions;
 }
 
-// With Agents::kSkip up to the first action that asks an agent.
+// With Agents::kSkip, stops at the first action that calls an agent.
 void PlanExecutor::runShard(const std::vector<Action>& actions, std::size_t shard, Agents agents,
                             ShardProgress& progress) {
   for (; progress.next < actions.size() && !stop_.stop_requested(); ++progress.next) {

@@ -20,7 +20,7 @@
 
 namespace stowage::statefulgroup {
 
-// What the status says of the executed actions; see StatusInput.
+// The results of the executed actions that go into the status. StatusInput describes the fields.
 struct ExecutionReport {
   std::vector<std::string> errors;  // by shard
   std::vector<std::optional<kubeapi::group::InFlight>> begun;
@@ -30,7 +30,7 @@ struct ExecutionReport {
 
 class PlanExecutor {
  public:
-  // All of them outlive it.
+  // All arguments must outlive this object.
   PlanExecutor(const GroupContext& context, const ObservedGroup& group,
                const RevisionHistory& history, const std::stop_token& stop, ResultBuilder& result);
 

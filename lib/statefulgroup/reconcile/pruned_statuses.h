@@ -16,10 +16,10 @@ class PrunedStatuses {
  public:
   // The API server has accepted `written` for the group, and has `stored` now.
   void wrote(const kubeapi::group::Status& written, const kubeapi::StatefulGroup& stored);
-  // `status` is what was written, and the group has not changed since: there is nothing to write.
+  // Returns whether this status was already written and the group has not changed since.
   [[nodiscard]] bool has(const kubeapi::StatefulGroup& group,
                          const kubeapi::group::Status& status) const;
-  // `group`: "ns/name". It was deleted.
+  // Forgets a deleted group, given as "ns/name".
   void forget(const std::string& group);
 
  private:

@@ -62,7 +62,7 @@ ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& 
   return result.result();
 }
 
-// Between two leaders the status can wait: the successor's label would wait for its write.
+// During a switchover, writing the status would delay the new leader's label, so it is postponed.
 bool statusCanWait(const ObservedGroup& group, const ExecutionReport& report,
                    const kubeapi::group::Spec& spec) {
   constexpr base::Duration kLongest = std::chrono::seconds(3);

@@ -107,7 +107,7 @@ bool Reconciler::isSettled(const CacheExpectations::Missing& missing, const Obse
   return missing.removed || (live && live->resource_version == missing.seen_version);
 }
 
-// This operator acts from its first reconcile on.
+// Returns the time of this process's first reconcile.
 base::WallTime Reconciler::operatedSince() {
   std::call_once(began_once_, [this] { began_ = clock_.wallNow(); });
   return began_;

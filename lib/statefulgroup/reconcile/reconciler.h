@@ -31,11 +31,12 @@ class Reconciler {
   // it.
   controlloop::ReconcileResult reconcile(const std::string& request, const std::stop_token& stop);
 
-  // Of the groups that this operator has reconciled.
+  // Covers only the groups that this process has reconciled.
   [[nodiscard]] const MinAvailableTimes& minAvailableTimes() const { return min_available_times_; }
 
  private:
-  // nullopt: the caches show what the last reconcile wrote.
+  // Returns a requeue until the caches show the writes of the last reconcile, and nullopt
+  // afterwards.
   std::optional<controlloop::ReconcileResult> waitForCaches(const std::string& request,
                                                             const Observed& observed);
   bool isSettled(const CacheExpectations::Missing& missing, const Observed& observed);

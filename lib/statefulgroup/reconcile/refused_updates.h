@@ -17,7 +17,7 @@ class RefusedUpdates {
   void add(const base::Symbol& pod_uid, const base::Symbol& revision);
   [[nodiscard]] bool has(const base::Symbol& pod_uid, const base::Symbol& revision) const;
 
-  // No event tells when to drop an entry: above this number, all are forgotten.
+  // No event tells when an entry is obsolete, so the set is cleared when it reaches this size.
   static constexpr std::size_t kMost = 4096;
 
  private:

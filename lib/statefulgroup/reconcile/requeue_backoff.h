@@ -1,6 +1,5 @@
-// RequeueBackoff: a group that is requeued at once again and again, although its reconciles write
-// nothing, waits for a change that does not come. The pause before its next reconcile grows.
-// Thread safety: all methods from any thread.
+// RequeueBackoff slows down a group that keeps asking for an immediate reconcile without writing
+// anything, because it waits for a change that does not come. All methods are thread safe.
 #pragma once
 
 #include <map>
@@ -13,8 +12,8 @@ namespace stowage::statefulgroup {
 
 class RequeueBackoff {
  public:
-  // The result of a reconcile of that group, with the pause that it has earned: at most a second,
-  // and an event of the group ends it. `wrote`: the API server accepted a write.
+  // Returns `result` with the group's backoff, which is at most a second and ends at the next watch
+  // event. `wrote` says whether the API server accepted a write.
   controlloop::ReconcileResult after(const std::string& key, controlloop::ReconcileResult result,
                                      bool wrote);
   // The group was deleted.

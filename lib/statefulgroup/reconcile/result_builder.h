@@ -21,7 +21,7 @@ class ResultBuilder {
  public:
   explicit ResultBuilder(const std::stop_token& stop) : stop_(stop) {}
 
-  // Of several times the earliest counts.
+  // The earliest of all requested times wins.
   void requeueAfter(base::Duration wait);
   // The reconcile failed: it is retried with backoff.
   void fail(const std::string& error);
@@ -31,9 +31,9 @@ class ResultBuilder {
   // The status shows the error, unless there is one already. The reconcile has not failed.
   void explain(const std::string& error);
 
-  // Of the group as a whole; empty: none.
+  // Returns the first error that concerns the whole group, if any.
   [[nodiscard]] const std::string& error() const { return error_; }
-  // `shard_errors`: one of them names the failure if the group itself has no error.
+  // If the group itself has no error, a failure is reported with the first of `shard_errors`.
   [[nodiscard]] controlloop::ReconcileResult result(
       const std::vector<std::string>& shard_errors = {}) const;
   // The reconcile ends here, and the next one continues.

@@ -27,8 +27,8 @@ bool isUnpatchable(const Answer& answer) {
 
 }  // namespace
 
-// restartTime is a request, and no state. If all that has changed is that it was removed or set
-// back, the newest revision stays, and a restart that has begun comes to its end.
+// Only a later restartTime requests a restart. If the field was merely removed or set back, the
+// newest revision is kept, and a running restart completes.
 RevisionChoice RevisionControl::choose() const {
   const auto choiceFor = [&](const kubeapi::StatefulGroup& group) {
     return chooseRevision(group, history_, collisions_, context_.observed.agent_image);
@@ -119,7 +119,7 @@ ReconcileResult RevisionControl::renumber(const Revision& revision) {
   return result_.requeueSoon();
 }
 
-// Under the same name, so that pods of this revision stay.
+// Keeps the revision's name, so that its pods are not restarted.
 Answer RevisionControl::recreate(const Revision& revision) {
   const std::string& name = revision.name();
   Answer removed =
@@ -129,7 +129,7 @@ Answer RevisionControl::recreate(const Revision& revision) {
                                 renderRevision(context_.group, revision).json);
 }
 
-// Without a value and while members follow the spec: another revision has the name.
+// If this returns nullopt without setting `held_`, another revision has the name.
 std::optional<ReconcileResult> RevisionControl::create(const RevisionChoice& choice) {
   template_check_ = tryTemplate(*choice.revision);
   if (template_check_.state == TemplateCheck::State::kUnknown) {

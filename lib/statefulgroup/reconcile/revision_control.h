@@ -17,25 +17,25 @@ namespace stowage::statefulgroup {
 
 class RevisionControl {
  public:
-  // Both outlive it.
+  // Both arguments must outlive this object.
   RevisionControl(const GroupContext& context, ResultBuilder& result)
       : context_(context), result_(result) {}
 
-  // Finds or creates the revision of the spec. With a value, the reconcile ends here: the next one
-  // continues with revisions that the caches do not show yet.
+  // Finds or creates the revision of the spec. If it returns a result, the reconcile ends, because
+  // the caches do not show the changed revisions yet.
   std::optional<controlloop::ReconcileResult> sync();
 
-  // After sync().
+  // These accessors are valid after sync().
   [[nodiscard]] const RevisionHistory& history() const { return history_; }
   [[nodiscard]] const Targets& targets() const { return targets_; }
   [[nodiscard]] const TemplateCheck& templateCheck() const { return template_check_; }
   [[nodiscard]] int collisions() const { return collisions_; }
-  // Why members keep the revisions that they have; empty: they follow the spec.
+  // Returns why members must keep their revisions, or an empty string if they follow the spec.
   [[nodiscard]] const std::string& heldBecause() const { return held_; }
-  // Makes that so for each member whose revision still exists.
+  // Makes each member's current revision its target, if that revision still exists.
   void holdMembers(ObservedGroup& group) const;
 
-  // Those above spec.revisionHistoryLimit that no member needs.
+  // Deletes the unused revisions that exceed spec.revisionHistoryLimit.
   void deleteOld(const ObservedGroup& group);
 
  private:

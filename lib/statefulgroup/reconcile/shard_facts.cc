@@ -12,8 +12,9 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// In doubt it has: a second bootstrap would split the shard. An outdated pod may be from before the
-// hook was added, and a claim that is older than the group may hold the data of another one.
+// When in doubt, assume that the member has joined, because a second bootstrap would split the
+// shard. An outdated pod may predate the hook, and a claim that predates the group may hold another
+// group's data.
 bool mayHaveJoined(const Member& member, const kubeapi::StatefulGroup& group) {
   return member.agent.joined || (member.outdated() && member.available()) ||
          std::any_of(member.claims.begin(), member.claims.end(), [&](const ObservedClaim& one) {

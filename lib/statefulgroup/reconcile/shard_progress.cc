@@ -8,8 +8,8 @@ namespace {
 
 using End = ActionResult::End;
 
-// What a member reports of itself, or is asked after its start, depends on no other action.
-// Services select pods by their roles, and an agent may wait to be asked.
+// Role changes and calls to agents run even if other actions fail, because Services select pods by
+// role and an agent may be waiting for its call.
 bool isIndependent(const Action& action) {
   return std::holds_alternative<SetRole>(action.step) ||
          std::holds_alternative<HandOver>(action.step) ||
@@ -44,7 +44,8 @@ bool isCreation(const Action& action) {
 }
 
 bool ShardProgress::allows(const Action& action) const {
-  // The plan removes a member beside a creation only in case the creation fails.
+  // If the plan both creates and removes a member, the removal is only meant for the case that the
+  // creation fails.
   const auto* removal = std::get_if<RemovePod>(&action.step);
   if (created_ && removal != nullptr && removal->voluntary) return false;
   const auto* role = std::get_if<SetRole>(&action.step);
@@ -61,7 +62,7 @@ bool ShardProgress::allows(const Action& action) const {
 }
 
 void ShardProgress::record(const Action& action, const ActionResult& result) {
-  // Also if another client created the pod, or an earlier pod of that name is about to be deleted.
+  // This includes a pod that another client created, and a name that a terminating pod still holds.
   created_ = created_ || (std::holds_alternative<CreateMember>(action.step) &&
                           result.end != End::kFailed && result.end != End::kTaken);
   if (const auto* role = std::get_if<SetRole>(&action.step)) {

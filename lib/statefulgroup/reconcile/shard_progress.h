@@ -18,9 +18,9 @@ bool isCreation(const Action& action);
 class ShardProgress {
  public:
   [[nodiscard]] bool allows(const Action& action) const;
-  // The action came to that end.
+  // Records the result of an executed action.
   void record(const Action& action, const ActionResult& result);
-  // A creation is put off to the next reconcile, which may succeed with it.
+  // Records that a creation was postponed to the next reconcile, where it may succeed.
   void putOff() { created_ = true; }
 
   std::size_t next = 0;  // index of the next action

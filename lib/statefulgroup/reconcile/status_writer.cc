@@ -11,13 +11,13 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-// There is nothing to write.
+// Returns whether the group already has this status.
 bool isWritten(const GroupContext& context, const kubeapi::group::Status& status) {
   return sameStatus(status, context.group.status) ||
          context.ports.pruned_statuses.has(context.group, status);
 }
 
-// False: the API server did not take it.
+// Returns whether the write succeeded.
 bool replaceStatus(const GroupContext& context, const kubeapi::group::Status& status,
                    ResultBuilder& result) {
   const Answer answer =
@@ -47,11 +47,11 @@ void writeStatus(const GroupContext& context, const StatusInput& input, ResultBu
     context.ports.metrics.ended(operation);
   if (const auto expansion = endedExpansion(before, status, context.now))
     context.ports.metrics.ended(*expansion);
-  // From now on the refused claim holds nothing else up.
+  // Now that the status records the rejection, the claim no longer blocks other work.
   if (!input.claim_refusal.empty() && !claimsWereRefused(context.group))
     result.requeueAfter(kRequeueSoon);
-  // The revision that was current until now may exceed the history limit, and no event follows from
-  // a status.
+  // The previous revision may now exceed the history limit, and a status write triggers no
+  // reconcile.
   if (!(status.current_revision == before.current_revision)) result.requeueAfter(kRequeueSoon);
 }
 

@@ -10,7 +10,7 @@ namespace stowage::statefulgroup {
 
 void writeStatus(const GroupContext& context, const StatusInput& input, ResultBuilder& result);
 
-// Of a group whose spec this operator cannot read.
+// Reports in the status that the operator cannot decode the group's spec.
 void writeStatusOfUnreadable(const GroupContext& context, ResultBuilder& result);
 
 }  // namespace stowage::statefulgroup

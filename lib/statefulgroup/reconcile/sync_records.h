@@ -16,7 +16,7 @@ namespace stowage::statefulgroup {
 
 struct SyncRecord {
   base::WallTime checked{};
-  // What the member reported then.
+  // The role and term that the member had at that time.
   base::Symbol role;
   std::int64_t term = 0;
   std::optional<base::WallTime> asked_since = {};    // the agent works on the question
@@ -28,7 +28,7 @@ class SyncRecords {
  public:
   using ByPod = std::map<base::Symbol, SyncRecord>;  // by uid
 
-  // `group`: "ns/name". Its reconcile puts the records back.
+  // Moves out the records of a group ("ns/name"). Its reconcile returns them with put().
   ByPod take(const std::string& group) {
     const base::MutexLock lock(mutex_);
     auto found = groups_.extract(group);

@@ -16,7 +16,7 @@ constexpr const char* kProgramVolume = "stowage-agent";
 constexpr const char* kPodFilesVolume = "stowage-pod";
 constexpr const char* kApiAccessVolume = "stowage-api";
 
-// If owner[name] is no list, it stays, and the API server says what is wrong with it.
+// If owner[name] is not a list, it is left for the API server to reject.
 void appendToList(Json& owner, const char* name, Json item) {
   Json& list = owner[name];
   if (list.is_null() || list.is_array()) list.push_back(std::move(item));
@@ -148,7 +148,8 @@ Json podFilesVolume() {
   return {{"name", kPodFilesVolume}, {"downwardAPI", {{"items", std::move(items)}}}};
 }
 
-// For the cluster's keys. The template may have switched off the usual mount of the token.
+// The agent needs a token to read the cluster's public keys, even if the template disables the
+// default mount.
 Json apiAccessVolume() {
   const Json token = {{"serviceAccountToken", {{"path", "token"}}}};
   const Json item = {{"key", "ca.crt"}, {"path", "ca.crt"}};
@@ -170,12 +171,13 @@ void addAgent(Json& pod_spec, const PodInputs& inputs) {
     appendToList(pod_spec, "initContainers", agentSidecar(*model, content.agent));
     appendToList(pod_spec, "volumes", apiAccessVolume());
   }
-  // First, because the requests of an init container add to those of the sidecars before it.
+  // The installer goes first, because an init container's requests add to those of the sidecars
+  // before it.
   Json& init = pod_spec["initContainers"];
   if (init.is_null()) init = Json::array();
   if (init.is_array()) init.insert(init.begin(), installContainer(pod_spec, content));
   if (!content.pre_stop) return;
-  // All of them: a switchover may need the container beside the database, such as a Sentinel.
+  // Every container waits, because a switchover may need a helper such as a Sentinel.
   for (Json& container : pod_spec["containers"]) addPreStop(container, handoverSeconds(pod_spec));
 }
 

@@ -45,7 +45,7 @@ std::optional<std::string> claimMetadataPatch(const kubeapi::group::ClaimTemplat
                  {"annotations", withoutReserved(toJson(from.annotations))}};
   if (!wanted["labels"].empty()) wanted["labels"].erase(std::string(kManagedByLabel));
   const bool none = wanted["labels"].empty() && wanted["annotations"].empty();
-  // The record has hashes for values, which may be long.
+  // Values can be long, so the annotation stores their hashes.
   Json hashed = wanted;
   for (Json& entries : hashed) {
     for (Json& value : entries) value = revisionHash(toText(value), 0);

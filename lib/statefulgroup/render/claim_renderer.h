@@ -12,21 +12,21 @@
 
 namespace stowage::statefulgroup {
 
-// For creation. With whenDeleted Delete the group is an owner from the start, so that a group which
-// is deleted right afterwards leaves no claim. It is not the controller, and its deletion does not
-// wait for the claim.
+// Renders a new claim. With `whenDeleted: Delete` the group owns it from the start, so that
+// deleting the group right away leaves no claim behind. The group is not its controller, and does
+// not wait for its deletion.
 RenderedObject renderClaim(const kubeapi::StatefulGroup& group, const Names& names,
                            const kubeapi::group::ClaimTemplate& from, Replica replica);
 
-// The merge patch that gives an existing claim the labels and annotations of its template, and
-// removes those that it had from an earlier one. nullopt: the template has not changed since the
-// last patch. What other clients write in between stays.
+// Returns a merge patch that applies the template's labels and annotations, and removes those of an
+// earlier template. Returns nullopt if the template is unchanged since the last patch, so that
+// other clients' changes are kept.
 std::optional<std::string> claimMetadataPatch(const kubeapi::group::ClaimTemplate& from,
                                               const kubeapi::ObjectMeta& claim);
 
-// The merge patch that makes the group an owner of an existing claim, or removes it from the
-// owners, by whenDeleted. It has the uid and resourceVersion of the claim as preconditions. Other
-// owners stay. nullopt: nothing to do, also when the claim cannot be read.
+// Returns a merge patch that adds or removes the group as an owner, according to whenDeleted. It
+// keeps other owners, and has the claim's UID and resourceVersion as preconditions. Returns nullopt
+// if nothing needs to change or the claim is invalid.
 std::optional<std::string> claimOwnerPatch(const kubeapi::StatefulGroup& group,
                                            std::string_view live_claim);
 

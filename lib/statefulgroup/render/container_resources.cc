@@ -22,7 +22,7 @@ bool readAmounts(const Json* from, Amounts& out) {
   return true;
 }
 
-// Sums of what counts for the class of the pod: cpu and memory above zero.
+// Sums the positive CPU and memory quantities, which determine the QoS class.
 struct QosSums {
   Amounts requests;
   Amounts limits;

@@ -1,4 +1,4 @@
-// What containers ask for, as the API server completes it. Private to lib/statefulgroup. Pure.
+// Container resources with the API server's defaults. Private to lib/statefulgroup. Pure.
 // Sources: pkg/apis/core/v1/defaults.go (SetDefaults_Pod), pkg/apis/core/helper/qos/qos.go
 // (ComputePodQOS), v1.36.3.
 #pragma once
@@ -19,11 +19,11 @@ struct ContainerResources {
   Amounts limits;
 };
 
-// nullopt: something in it is no amount.
+// Returns nullopt if a quantity is invalid.
 std::optional<ContainerResources> resourcesOf(const Json& container);
 
 enum class QosClass { kBestEffort, kBurstable, kGuaranteed };
-// Of a pod without resources of its own; nullopt as above.
+// Returns the QoS class of a pod without pod-level resources, or nullopt if a quantity is invalid.
 std::optional<QosClass> qosOf(const Json& pod_spec);
 
 }  // namespace stowage::statefulgroup

@@ -11,7 +11,7 @@ namespace {
 
 using kubeapi::SelectorOperator;
 
-// How a member is compared, by its name.
+// How a field is compared, which depends on its name.
 enum class Manner { kInside, kEqual, kSet, kAmounts };
 Manner mannerOf(std::string_view name) {
   if (name == "selector") return Manner::kEqual;
@@ -43,7 +43,7 @@ bool areAmountsInside(const Json& live, const Json& rendered) {
   return live.is_object();
 }
 
-// The member of that name.
+// Compares the live and rendered values of the field `name`.
 bool isThere(std::string_view name, const Json& live, const Json& rendered) {
   switch (mannerOf(name)) {
     case Manner::kInside:
@@ -105,7 +105,7 @@ bool contains(const kubeapi::ObjectMeta& meta, const Json& spec, std::string_vie
   return isInside({{"metadata", metadataOf(meta)}, {"spec", spec}}, *wanted);
 }
 
-// Changes members that both have, and removes those that only `live` has.
+// Returns a merge patch that makes `live` equal to `rendered`.
 Json replacing(const Json& live, const Json& rendered) {
   if (!live.is_object() || !rendered.is_object()) return rendered;
   Json patch = Json::object();
@@ -120,7 +120,7 @@ Json replacing(const Json& live, const Json& rendered) {
   return patch;
 }
 
-// Those that are there, and those that are missing in the place of their like (owners have a uid).
+// Returns the union of two lists. A rendered owner replaces a live one with the same UID.
 Json united(const Json& live, const Json& rendered) {
   Json all = Json::array();
   for (const Json& there : live) {
@@ -158,7 +158,8 @@ Json healing(const Json& live, const Json& rendered) {
   return patch;
 }
 
-// matchLabels as far as that says it; what else there is makes it another selector.
+// Converts a selector to matchLabels where possible. Other requirements only need to make the
+// comparison fail.
 Json selectorOf(const kubeapi::LabelSelector& selector) {
   Json json = Json::object();
   for (const auto& requirement : selector.requirements) {

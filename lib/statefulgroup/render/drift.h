@@ -1,5 +1,5 @@
-// Drift: whether what was rendered is what is there. Pure functions; live objects are the API
-// server's and may be anything.
+// Pure functions that detect and repair differences between rendered and live objects. Live objects
+// are untrusted input.
 #pragma once
 
 #include <optional>
@@ -11,22 +11,20 @@
 
 namespace stowage::statefulgroup {
 
-// Whether everything in `rendered` is in `live` with the same value. `live` may have members more,
-// which the API server or others filled in; lists have the same length and are compared one by one,
-// but owners and finalizers may be more. Selectors are the same to the last member: one more label
-// selects fewer pods. Amounts are equal by value. A null is an absent member. False when either is
-// no JSON.
+// Returns whether `live` has every value of `rendered`, and false if either is not JSON. `live` may
+// have additional fields, owners and finalizers. Other lists must match item by item. Selectors
+// must be equal, because an additional label selects fewer pods. Quantities are compared by value,
+// and null equals an absent field.
 bool contains(std::string_view live, std::string_view rendered);
 
-// The same for typed objects; what they do not keep (annotations, blockOwnerDeletion) is not
-// compared.
+// The overloads for decoded objects ignore the fields that are not decoded (annotations,
+// blockOwnerDeletion).
 bool contains(const kubeapi::OwnedService& live, std::string_view rendered);
 bool contains(const kubeapi::PodDisruptionBudget& live, std::string_view rendered);
 
-// The merge patch after which `live` contains what was rendered; nullopt: it does already, or it is
-// no object. Only what differs is in it, and what others have beside that stays. Not a server-side
-// apply: that leaves list entries that were written another way (ports of a Service that was
-// created, or that others added), and then refuses two ports of one name.
+// Returns the smallest merge patch after which `live` contains `rendered`, or nullopt if none is
+// needed or `live` is not an object. Server-side apply would not work: it keeps the Service ports
+// that came from the creation or from other clients, and then rejects two ports with the same name.
 std::optional<std::string> healingPatch(std::string_view live, std::string_view rendered);
 
 }  // namespace stowage::statefulgroup

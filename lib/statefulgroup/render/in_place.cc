@@ -44,13 +44,13 @@ bool isResizable(const Amounts& from, const Amounts& to) {
   });
 }
 
-// Claims of devices are no amounts, and keep the API server from any resize.
+// The API server rejects every resize of a container that has resource claims.
 bool hasDeviceClaims(const Json& container) {
   const Json* resources = memberOf(container, "resources");
   return resources != nullptr && memberOf(*resources, "claims") != nullptr;
 }
 
-// Compares two renderings of one pod and keeps what it comes to.
+// Compares the renderings of one pod at two revisions.
 class Comparison {
  public:
   Comparison(const Json& from, const Json& to) : from_(from), to_(to) {}
@@ -90,7 +90,8 @@ class Comparison {
     }
   }
 
-  // A variable is made when its container starts, and keeps what it was made from.
+  // Environment variables are resolved when a container starts, so changing their source needs a
+  // new pod.
   void checkVariables(const char* source, const char* member, std::string_view value) {
     for (const char* kind : {"containers", "initContainers"}) {
       const Json* containers = memberOf(to_.at("spec"), kind);
@@ -172,7 +173,7 @@ class Comparison {
     });
   }
 
-  // What forbids a resize of any container.
+  // Checks the properties of the pod that forbid resizing any container.
   void checkResize(const Json& after) {
     const Json& before = from_.at("spec");
     const auto qos = qosOf(before);

@@ -34,7 +34,7 @@ struct InPlaceChange {
   [[nodiscard]] bool possible() const { return recreate_field.empty(); }
 };
 
-// `from.revision`: the pod's present revision.
+// `from.revision` is the pod's current revision.
 InPlaceChange inPlaceChange(const PodInputs& from, const Revision& to);
 
 // A JSON merge patch of the pod or of one of its subresources. It has the uid and resourceVersion
@@ -44,10 +44,10 @@ struct PodPatch {
   std::string json;
 };
 
-// The next write that changes the running pod to `to`. The resize comes first, then everything else
-// together with the revision's name: a pod with that name is complete. nullopt: nothing is left.
-// Call it again with the answer to each write, or after a crash with the pod as it is. An error:
-// the change does not fit the pod, which has to be recreated.
+// Returns the next patch towards revision `to`, or nullopt when the pod has reached it. The resize
+// comes first. The revision label changes with the last patch, so a pod with that label is
+// complete. Call it again with each response, or with the live pod after a crash. An error means
+// that the pod must be recreated.
 base::Result<std::optional<PodPatch>> nextInPlacePatch(const PodInputs& from, const Revision& to,
                                                        std::string_view live_pod);
 

@@ -1,6 +1,6 @@
-// Whether admission makes the same of a new pod as a change in place makes of a running one.
-// Webhooks and policies usually act only when a pod is created: they add a proxy because of a
-// label, or point images at a mirror. Pure functions of the API server's answers to dry runs.
+// Checks whether an in-place change gives the same pod as a creation would after admission.
+// Webhooks and policies usually act only on new pods, for example to add a proxy or to point images
+// at a mirror. These are pure functions of dry run responses.
 #pragma once
 
 #include <string>
@@ -19,8 +19,8 @@ struct AdmittedPods {
   std::string next_again;
 };
 
-// The first field in which a new pod of `to` would differ from the changed one, as a JSON pointer
-// ("/spec/containers/1/name"). Empty: there is none.
+// Returns a JSON pointer to the first field in which a new pod of `to` would differ from the
+// patched pod, such as "/spec/containers/1/name", or an empty string.
 std::string admissionDifference(const PodInputs& from, const Revision& to,
                                 const AdmittedPods& pods);
 

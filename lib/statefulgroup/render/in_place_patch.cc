@@ -1,4 +1,4 @@
-// The writes of a change in place: what of it the living pod still lacks.
+// Computes the patches that a running pod still needs for an in-place change.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,7 +25,7 @@ const Json& listOf(const Json& pod, const char* name) {
   return list != nullptr && list->is_array() ? *list : kNone;
 }
 
-// The member of an object of amounts, made when absent.
+// Returns the container's requests or limits, and creates the object if it is missing.
 Json& amountsIn(Json& container, const char* kind) {
   Json& resources = container["resources"];
   if (!resources.is_object()) resources = Json::object();
@@ -60,8 +60,8 @@ class PatchWriter {
   }
 
  private:
-  // Calls `change(there, wanted)` for the container of the living pod that a changed one became,
-  // and puts lists in which something changed into the patch.
+  // Calls `change(live, wanted)` for each container whose field `member` differs between the
+  // revisions, and adds the modified container lists to the patch.
   template <typename Change>
   bool eachChanged(Json& patch, const char* member, Change change) {
     bool any = false;

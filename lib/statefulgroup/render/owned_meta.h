@@ -1,5 +1,5 @@
-// What everything that a group owns has in its metadata, and how its members are selected. Private
-// to lib/statefulgroup. Pure.
+// Pure functions for the metadata and selectors that all objects of a group share. Private to
+// lib/statefulgroup.
 #pragma once
 
 #include <string>
@@ -9,18 +9,18 @@
 
 namespace stowage::statefulgroup {
 
-// An owner reference to the group: as the object's controller, whose deletion waits for the object;
-// or only so that the object is deleted after it.
+// With kController, the group controls the object and its deletion waits for it. With kDependent,
+// the object is only garbage collected after the group.
 enum class Ownership { kController, kDependent };
 Json ownerReference(const kubeapi::ObjectMeta& group, Ownership ownership);
 
-// namespace, name and the labels by which the operator knows its own; no owner.
+// Returns metadata with the namespace, the name and the group's labels, but without an owner.
 Json ownedMeta(const kubeapi::ObjectMeta& group, const std::string& name);
 
 // The labels that select the members of a shard.
 Json shardSelector(const kubeapi::ObjectMeta& group, int shard);
 
-// Labels or annotations that a user wrote: without those that are the operator's.
+// Removes the keys that are reserved for the operator from a user's labels or annotations.
 Json withoutReserved(Json user);
 
 }  // namespace stowage::statefulgroup

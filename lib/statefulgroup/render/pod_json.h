@@ -8,7 +8,7 @@ namespace stowage::statefulgroup {
 
 // What renderPod() writes: an object with `metadata`, which has labels and annotations, and `spec`.
 Json podJson(const PodInputs& inputs);
-// The same pod of another revision.
+// Returns the same inputs with another revision.
 PodInputs ofRevision(const PodInputs& inputs, const Revision& revision);
 
 }  // namespace stowage::statefulgroup

@@ -30,8 +30,8 @@ bool names(std::string_view ranges, int shard) {
   return false;
 }
 
-// The members of `from` over those of owner[name]. What is no object there stays, and is judged by
-// the API server.
+// Merges `from` into owner[name]. If that is not an object, it is left for the API server to
+// reject.
 void mergeInto(Json& owner, const char* name, const Json* from) {
   if (from == nullptr || !from->is_object()) return;
   Json& target = owner[name];
@@ -51,7 +51,7 @@ void addTolerations(Json& pod_spec, const Json* added) {
   }
 }
 
-// The template with what the overrides of the shard say.
+// Returns the template with the shard's overrides applied.
 Json templateOf(const RevisionContent& content, int shard) {
   Json pod = content.pod_template;
   Json& metadata = pod["metadata"];
@@ -114,7 +114,8 @@ Json environmentOf(const PodInputs& inputs) {
        variable("STOWAGE_SHARD", std::to_string(inputs.replica.shard))});
 }
 
-// Before the user's variables, which may refer to them and win over them.
+// The operator's variables come first, so that the user's variables can refer to them or override
+// them.
 void addEnvironment(Json* containers, const Json& environment) {
   if (containers == nullptr || !containers->is_array()) return;
   for (Json& container : *containers) {

@@ -15,11 +15,11 @@
 namespace stowage::statefulgroup {
 
 struct PodInputs {
-  const kubeapi::ObjectMeta& group;  // namespace, name and uid count
+  const kubeapi::ObjectMeta& group;  // only the namespace, name and UID are used
   const Names& names;
   const Revision& revision;
   Replica replica;
-  std::optional<int> slot;      // slots.h; of voters
+  std::optional<int> slot;      // only voters have one (slots.h)
   bool first_of_shard = false;  // its ordinal is ordinals.start
   // The present numbers. The pod has them as annotations, which are patched when they change.
   int shards = 1;
@@ -27,19 +27,19 @@ struct PodInputs {
   // The schedulerName of pods whose template has none. As with defaults of the API server, existing
   // pods are never compared with it.
   std::string_view scheduler = "stowage-scheduler";
-  // For stowage-agent; like the numbers, an annotation that is patched when it changes.
+  // The account that stowage-agent trusts. It is also an annotation that is patched when it
+  // changes.
   std::string_view operator_account = {};
 };
 
-// The first shard of each kind, by the overrides that apply to them: their pods differ in more than
-// their names.
+// Returns the first shard for each distinct combination of shardOverrides.
 std::vector<int> differentShards(const RevisionContent& content, int shards);
 
 // Which overrides apply to the shard: a "1" or a "0" for each.
 std::string overridesOf(const RevisionContent& content, int shard);
 
-// The JSON of the pod, to be created. What a template has that is no pod (a list where an object
-// belongs) is passed on as it is: the API server says what is wrong with it.
+// Returns the JSON of a new pod. Malformed parts of the template are passed on, so that the API
+// server reports them.
 std::string renderPod(const PodInputs& inputs);
 
 }  // namespace stowage::statefulgroup

@@ -17,13 +17,14 @@ using kubeapi::group::QuorumSafe;
 using kubeapi::group::Unsatisfiable;
 
 constexpr std::string_view kHostname = "kubernetes.io/hostname";
-// What is wished for, the greater first: to bear the loss of a domain, to be spread, to spread
-// work.
+// The weights of preferences. Surviving the loss of a domain matters most, then spreading a shard,
+// and then spreading the leaders' load.
 constexpr int kQuorumWeight = 100;
 constexpr int kSpreadWeight = 50;
 constexpr int kLeaderWeight = 10;
 
-// The member of that name, made when absent; nullptr when it is something else than `empty` is.
+// Returns the named field, and sets it to `empty` if it is missing. Returns nullptr if it has
+// another type.
 Json* memberOrNew(Json* owner, std::string_view name, const Json& empty) {
   if (owner == nullptr) return nullptr;
   Json& member = (*owner)[std::string(name)];
@@ -85,7 +86,8 @@ class RuleWriter {
                        {"labelSelector", matching(ourShard())}};
     if (must) {
       constraint["minDomains"] = std::numeric_limits<std::int32_t>::max();
-      // All pods of the domain count, also where this one's node selector does not reach.
+      // Count all pods of the domain, including those on nodes that this pod's node selector
+      // excludes.
       constraint["nodeAffinityPolicy"] = "Ignore";
     } else {
       // The API server refuses two constraints of one key and kind: the user's own one is kept. If

@@ -1,15 +1,15 @@
-// Rules of placement that a revision's topology gives its pods, beside those that the user wrote.
-// Private to lib/statefulgroup. Pure.
+// Turns a revision's topology into the scheduling rules of a pod. This is a pure function, private
+// to lib/statefulgroup.
 //
-//  - quorumSafe: pods of a slot repel each other in the domain (docs/decisions/0009).
-//  - maxPerDomain 1: pods of a shard repel each other in the domain. More: a spread constraint of
-//    that skew. With minDomains beyond any number of domains kube-scheduler takes the emptiest
-//    domain for empty, and so maxSkew is a cap
-//    (pkg/scheduler/framework/plugins/podtopologyspread/filtering.go, minMatchNum); where it is
-//    only wished for, minDomains is not allowed, and the skew itself is kept low.
-//  - exclusive: pods want the domain of their own kind, and repel pods of every other group (and
-//    shard), in all namespaces.
-//  - leaderSpread: first replicas of different shards would rather lie on different nodes.
+//  - quorumSafe becomes an anti-affinity between the pods of a slot (docs/decisions/0009).
+//  - maxPerDomain 1 becomes an anti-affinity between the pods of a shard. A higher value becomes a
+//    spread constraint with that maxSkew. If minDomains exceeds the number of domains,
+//    kube-scheduler takes the global minimum as zero, which makes maxSkew a limit (minMatchNum in
+//    podtopologyspread/filtering.go). A preference cannot have minDomains, so it only keeps the
+//    skew low.
+//  - exclusive becomes an affinity for the own group or shard, and an anti-affinity against all
+//    others in all namespaces.
+//  - leaderSpread becomes a preferred anti-affinity between the first members of all shards.
 #pragma once
 
 #include "statefulgroup/json_value.h"
@@ -17,7 +17,7 @@
 
 namespace stowage::statefulgroup {
 
-// Adds to `pod_spec`; what is there stays.
+// Keeps the rules that the template already has.
 void addPlacementRules(Json& pod_spec, const PodInputs& inputs);
 
 }  // namespace stowage::statefulgroup

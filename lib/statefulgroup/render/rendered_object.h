@@ -1,4 +1,4 @@
-// RenderedObject: an object as it shall be, by its name.
+// RenderedObject is the name and the desired JSON of an API object.
 #pragma once
 
 #include <string>

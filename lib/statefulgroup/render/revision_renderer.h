@@ -12,7 +12,7 @@
 
 namespace stowage::statefulgroup {
 
-// For creation.
+// Renders a new ControllerRevision.
 RenderedObject renderRevision(const kubeapi::StatefulGroup& group, const Revision& revision);
 
 // A merge patch for a rollback: an old revision gets a new number, and is wanted since `now`.

@@ -29,7 +29,7 @@ Json portsOf(const kubeapi::group::Services& services) {
   return ports;
 }
 
-// Members without a value are written as null. So a patch removes what an earlier spec had there.
+// Unset fields are written as null, so that a patch removes the values of an earlier spec.
 class ServiceWriter {
  public:
   ServiceWriter(const kubeapi::StatefulGroup& group, const Names& names)
@@ -67,7 +67,7 @@ class ServiceWriter {
   std::vector<RenderedObject> take() { return std::move(rendered_); }
 
  private:
-  // The API server leaves a false out of what it stores.
+  // The API server does not store `false`, so it is rendered as null.
   [[nodiscard]] Json publishNotReady() const {
     const bool always = services_.headless.publish_not_ready == PublishAddresses::kAlways;
     return always ? Json(true) : Json(nullptr);

@@ -13,8 +13,8 @@
 
 namespace stowage::statefulgroup {
 
-// All that should exist. `members`: the existing and the wanted ones. A shard that is being removed
-// keeps its Services until its last member is deleted.
+// Returns all Services that should exist for `members`, which are the existing and the desired
+// members. A shard that is being removed keeps its Services until its last member is deleted.
 std::vector<RenderedObject> renderServices(const kubeapi::StatefulGroup& group, const Names& names,
                                            const std::vector<Replica>& members);
 

@@ -68,7 +68,7 @@ class Judge {
     }
   };
 
-  // Also for a member that serves: it loses its data when its pod is deleted, whatever the reason.
+  // This also applies to an available member, which would lose its data with its pod.
   void judgeClaims(const Member& member) {
     for (const ObservedClaim& claim : member.claims) {
       if (!isLost(claim) && !isDeletedWithPod(member, claim)) continue;
@@ -105,7 +105,7 @@ class Judge {
     // While the group is paused, the operator creates no pods.
     const Duration grace =
         managed_ && isComing(member, since) ? deadline_ : std::min(kGrace, deadline_);
-    // Not by `now - since`: a user may have written any time into the status.
+    // Avoid `now - since`, which could overflow because users can write any time into the status.
     return hasPassed(since + grace);
   }
 
@@ -133,7 +133,7 @@ class Judge {
   const kubeapi::StatefulGroup& group_;
   const bool managed_;
   const Duration deadline_;
-  std::optional<WallTime> degraded_since_;  // by the last status; nullopt: the group was not
+  std::optional<WallTime> degraded_since_;  // set if the last status was Degraded
   Listed unavailable_;                      // all unavailable members
   Listed overdue_;                          // those that make the group degraded
   Listed behind_;                           // ready, but out of sync for too long

@@ -27,11 +27,11 @@ struct Degradation {
   std::optional<base::Duration> requeue_after;
 };
 
-// At once when a node or a volume is lost, or a claim is being deleted. Else as soon as a wanted
-// member has been unavailable for its grace period: progressDeadlineSeconds when the operator
-// deletes or creates its pod, a minute (at most progressDeadlineSeconds) when it stopped serving by
-// itself. The condition then stays until the members that were unavailable are available again.
-// Members that stay behind or report a problem degrade the group, too (member_health.h).
+// A group is degraded at once if a node or volume is lost, or a claim is being deleted. Otherwise a
+// desired member must be unavailable for its grace period. That is progressDeadlineSeconds if the
+// operator deletes or creates the pod, and at most a minute if the member failed by itself. The
+// condition lasts until these members are available again. Members that stay behind or report a
+// problem also degrade the group (member_health.h).
 Degradation judgeDegradation(const ObservedGroup& view);
 
 }  // namespace stowage::statefulgroup

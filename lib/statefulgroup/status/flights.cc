@@ -33,7 +33,7 @@ const ShardStatus* shardIn(const GroupStatus& status, int index) {
   return found == status.shards.end() ? nullptr : &*found;
 }
 
-// Another clock may be ahead, and users may write anything there.
+// The start is clamped, because another clock may be ahead and users can edit the status.
 base::Duration passedSince(WallTime start, WallTime now) {
   return now - std::clamp(start, now - kLongest, now);
 }

@@ -1,5 +1,6 @@
-// Operations in flight, from the record on the pod until the member is what it was to become. While
-// no pod has the record, the status remembers it, for people and for the next leader. Pure.
+// Pure functions that track an operation from its record on a pod until the member has reached its
+// target. While no pod has the record, status.shards[].inFlight keeps it for users and for the next
+// operator.
 #pragma once
 
 #include <cstddef>
@@ -12,20 +13,20 @@ namespace stowage::statefulgroup {
 
 struct StatusInput;
 
-// The operation on the shard with that index in the view: from a record on a pod, else begun in
-// this reconcile, else from the last status if it has not ended.
+// Returns the operation in the view's shard at this position. It looks at the pods, then at what
+// this reconcile began, and then at the last status.
 std::optional<kubeapi::group::InFlight> flightOf(const StatusInput& input, std::size_t shard);
 
 kubeapi::group::InFlight flightOf(Replica replica, const Operation& operation,
                                   const Symbol& pod_uid);
-// nullopt: this operator does not know the kind.
+// Returns nullopt for a kind that this operator does not know.
 std::optional<OperationKind> kindOf(const kubeapi::group::InFlight& flight);
 // The operation gives a member another volume.
 bool isReplacement(const std::optional<kubeapi::group::InFlight>& flight);
 
 struct EndedOperation {
   OperationKind kind = OperationKind::kUpdate;
-  bool success = false;  // the member is as it was to become
+  bool success = false;  // the member has reached its target
   base::Duration took{};
 };
 // Operations of the status `before` that are not in the status `after`, which was just written.
@@ -37,8 +38,8 @@ struct EndedExpansion {
   bool success = false;  // the volumes are what their claims ask for
   base::Duration took{};
 };
-// Volumes were changing by the status `before`, and none is by the status `after`. No member is in
-// flight meanwhile.
+// Returns a result if volumes were changing in `before` and no longer are in `after`. Expansions
+// are not recorded as operations.
 std::optional<EndedExpansion> endedExpansion(const kubeapi::group::Status& before,
                                              const kubeapi::group::Status& after, WallTime now);
 

@@ -91,7 +91,7 @@ class Conditions {
     return shards;
   }
 
-  // A user may allow the disruption of a quorum. The shard does not serve without it all the same.
+  // A shard without a quorum does not serve, even if the user has accepted that disruption.
   [[nodiscard]] std::vector<int> notServing() const {
     std::vector<int> shards;
     for (const ShardView& shard : view_.shards) {
@@ -101,7 +101,7 @@ class Conditions {
     return shards;
   }
 
-  // Between two leaders of a switchover a shard has none, and that is no failure.
+  // A shard briefly has no leader during a switchover, which is not a failure.
   [[nodiscard]] bool isBetweenLeaders(const ShardView& shard) const {
     const auto timeout = std::chrono::seconds(group_.spec.switchover.timeout_seconds);
     return std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
@@ -190,7 +190,8 @@ class Conditions {
     return {"True", "AllReady", ""};
   }
 
-  // For spec.agent, whose command is a part of the spec, and for labels that cannot be confirmed.
+  // Role problems make a group unready only if the command is in spec.agent, or if role labels
+  // cannot be confirmed.
   [[nodiscard]] std::string problemOfRoleHook() const {
     const auto& hook = group_.spec.role_probe.http;
     for (const ShardView& shard : view_.shards) {
@@ -229,12 +230,13 @@ class Conditions {
   }
 
   Finding progressing() {
-    // In every mode: the next reconcile reads it here.
+    // This is reported in every mode, because the next reconcile learns of the rollback from this
+    // condition.
     if (!view_.rolled_back_from.empty()) return {"False", std::string(kRolledBack), rollback()};
     if (input_.plan.mode == GroupMode::kPaused) return {"False", "Paused", ""};
     if (!input_.plan.halted.empty())
       return {"False", "ProgressDeadlineExceeded", input_.plan.halted};
-    // The replacement of a volume also creates a pod: its purpose says more.
+    // Replacing a volume also creates a pod, but "Replacing" is the more informative reason.
     const bool replaces = std::any_of(shards_.begin(), shards_.end(), [](const ShardStatus& shard) {
       return isReplacement(shard.in_flight);
     });
@@ -252,7 +254,7 @@ class Conditions {
                               refused ? input_.errors[i] : plan.waits_for);
     }
     if (work == ShardWork::kNone) return {"False", "Idle", waitsFor()};
-    // Something moves, or all work waits for a budget or for unavailable members.
+    // If nothing happens although all shards are available, the remaining work is blocked.
     const bool moves =
         acts || std::any_of(view_.shards.begin(), view_.shards.end(),
                             [](const ShardView& shard) { return !shard.available(); });

@@ -11,8 +11,8 @@ namespace stowage::statefulgroup {
 // The reason when the operator cannot read the spec.
 inline constexpr std::string_view kSpecInvalid = "SpecInvalid";
 
-// In a fixed order. lastTransitionTime is kept as long as the status of the condition is the same.
-// `shards`: of the new status.
+// Returns the conditions in a fixed order. lastTransitionTime changes only with a condition's
+// status. `shards` belongs to the new status.
 std::vector<kubeapi::Condition> conditionsOf(
     const StatusInput& input, const std::vector<kubeapi::group::ShardStatus>& shards);
 

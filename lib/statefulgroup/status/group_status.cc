@@ -42,7 +42,7 @@ bool isAt(const Member& member, const Symbol& revision) {
          member.revisions.pod == revision;
 }
 
-// The revision of the spec, also when its rollout was given up.
+// Returns the revision of the spec, even if it was rolled back.
 const Symbol& askedRevision(const ObservedGroup& view) {
   return view.rolled_back_from.empty() ? view.targets.update : view.rolled_back_from;
 }
@@ -113,7 +113,7 @@ void addUnhealthy(const StatusInput& input, const Names& names, GroupStatus& sta
   leaveOut(input.view.targets.current, status);
 }
 
-// A member that is not wanted any more is a new one when it is wanted again.
+// Surplus members are left out, so that they count as new if they are wanted again.
 void addServedRevisions(const StatusInput& input, GroupStatus& status) {
   std::map<Symbol, std::vector<Replica>> served;
   for (const ShardView& shard : input.view.shards) {

@@ -1,5 +1,4 @@
-// The status of a group. It follows from what was observed and done; nothing in it is an intention.
-// Pure.
+// Pure functions that compute a group's status from what was observed and done.
 #pragma once
 
 #include <optional>
@@ -15,7 +14,7 @@ namespace stowage::statefulgroup {
 // The answer of the API server to a dry run with a pod of the present template.
 struct TemplateCheck {
   enum class State : std::uint8_t { kUnknown, kValid, kRejected } state = State::kUnknown;
-  std::string message;  // of a rejection, the server's
+  std::string message;  // the API server's error
 };
 
 struct StatusInput {
@@ -23,25 +22,25 @@ struct StatusInput {
   const GroupPlan& plan;
   TemplateCheck template_check;
   std::int32_t collision_count = 0;
-  // The first error of this reconcile for each shard, in the order of the view; empty: none.
+  // The first error of this reconcile in each shard, or an empty string, in the order of the view.
   std::vector<std::string> errors;
   // An error that concerns the whole group.
   std::string error;
-  // Why the API server refused the change of a claim; empty: it did not.
+  // If not empty, this is why the API server rejected the change of a claim.
   std::string claim_refusal = {};
-  // Operations that this reconcile has begun and no pod has on record, by shard; empty: none.
+  // For each shard, the operation that this reconcile began if no pod has its record.
   std::vector<std::optional<kubeapi::group::InFlight>> begun = {};
   // Indexes of the shards in the view for which the API server refused the next pod of a member, or
   // its claims.
   std::set<std::size_t> recreation_refused = {};
-  // Why members cannot find each other: another owner has a headless Service. Empty: none has.
+  // If not empty, this says that another owner has the name of a headless Service.
   std::string headless_conflict = {};
 };
 
 // At most 64 unhealthy replicas are listed, and a text has at most 1 KiB.
 kubeapi::group::Status statusOf(const StatusInput& input);
 
-// Equal, except for the times of conditions: there is nothing to write.
+// Compares two statuses, and ignores the timestamps of conditions.
 bool sameStatus(const kubeapi::group::Status& a, const kubeapi::group::Status& b);
 
 // status.selector: the pods of one shard, since spec.replicas counts those. An autoscaler

@@ -8,8 +8,8 @@
 
 namespace stowage::statefulgroup {
 
-// Of the first running member that has such a problem, while no member leads; else empty. An
-// agent's own words come before the errors of those that cannot be reached.
+// If the shard has no leader, returns the role problem of the first running member that has one. An
+// agent's own message takes precedence over connection errors.
 std::string roleProblemOf(const ShardView& shard, const kubeapi::group::Spec& spec);
 
 // Names an available member that still claims a role that another one has won; else empty.

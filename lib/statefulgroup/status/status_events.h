@@ -1,5 +1,5 @@
-// The events about a change of the status: one for each turn, since `before` is the status that was
-// written last. Pure.
+// Derives events from a change of the status. `before` is the last written status, so each
+// transition gives one event.
 #pragma once
 
 #include <vector>

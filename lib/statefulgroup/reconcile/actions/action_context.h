@@ -20,12 +20,12 @@ struct ActionContext : GroupContext {
   ClaimRights& claim_rights;
 };
 
-// The group as the API server has it now. An error: it is being deleted, another group has its
-// name, or this operator cannot read it.
+// Reads the group from the API server. Fails if it is being deleted, was recreated, or cannot be
+// decoded.
 tl::expected<kubeapi::StatefulGroupPtr, ActionResult> liveGroup(const GroupContext& context);
 
-// An object of that name exists that is not the group's, and is left alone. Records an event.
-// `owner`: "Kind/name"; empty: it has none.
+// Reports that an object which is not the group's has a needed name. `owner` is "Kind/name", or
+// empty if it has no owner.
 ActionResult nameConflict(const GroupContext& context, const char* kind, const std::string& name,
                           const std::string& owner);
 

@@ -1,4 +1,4 @@
-// ActionResult: what became of an action, or of a check that comes before it. Value type.
+// ActionResult is the outcome of an action, or of a check that precedes it.
 #pragma once
 
 #include <cstdint>
@@ -32,11 +32,11 @@ struct ActionResult {
 // The API server, or an admission policy, refuses the write, and will do so the next time.
 bool isRefused(const Answer& answer);
 
-// What the answer to a write with preconditions means.
+// Interprets the response to a write with preconditions.
 ActionResult resultOf(const Answer& answer);
 
-// The same for the creation of an object that did not exist. No other client can have changed it:
-// kConflict and kNotFound are refusals by an admission webhook.
+// Interprets the response to a creation. It cannot conflict with another client's change, so
+// kConflict and kNotFound are rejections by an admission webhook.
 ActionResult resultOfCreation(const Answer& answer);
 
 }  // namespace stowage::statefulgroup

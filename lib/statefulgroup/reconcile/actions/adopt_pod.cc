@@ -15,7 +15,7 @@ namespace {
 
 using End = ActionResult::End;
 
-// The pod of another owner uses claims that the group took for its own.
+// Releases the claims that the group wrongly adopted, since another owner's pod uses them.
 void releaseClaimsOf(const ActionContext& context, const kubeapi::MemberPod& pod) {
   for (const auto& claim : context.observed.claims) {
     if (isLabelled(claim->meta, context.group) && mounts(pod, claim->meta.name))

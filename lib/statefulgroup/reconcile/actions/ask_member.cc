@@ -12,7 +12,7 @@ namespace {
 
 using End = ActionResult::End;
 
-// The same pod, and no container was changed or restarted in between.
+// Returns whether it is still the same pod, and no container has been changed or restarted.
 bool runsTheSame(const kubeapi::MemberPod& now, const kubeapi::MemberPod& then) {
   const auto same = [](const auto& a, const auto& b) {
     return a.name == b.name && a.id == b.id && a.restarts == b.restarts;
@@ -49,8 +49,8 @@ ActionResult execute(const AskMember& action, const std::string& /*reason*/,
   if (!asked.done()) return asked;
   const std::string name = action.pod->meta.name.str();
   const bool join = action.verb == HookVerb::kJoin;
-  // The answer holds for this very pod, even if its role or status has changed since. The answer
-  // that it has caught up holds for the containers that ran when the agent was asked.
+  // A successful `join` applies to the pod, even if its role or status has changed since. A
+  // successful `post-restart` applies only to the containers that were running during the call.
   Preconditions preconditions{action.pod->meta.uid, {}};
   nlohmann::json annotations = {
       {std::string(join ? kJoinedAnnotation : kCaughtUpAnnotation), "true"}};

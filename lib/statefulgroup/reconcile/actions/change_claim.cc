@@ -18,7 +18,7 @@ namespace {
 using End = ActionResult::End;
 using kubeapi::group::ExpansionPolicy;
 
-// Limited, because the member has no pod meanwhile.
+// Retries are limited, because the member has no pod meanwhile.
 constexpr int kConflictRetries = 3;
 
 struct ClaimChange {

@@ -61,8 +61,8 @@ std::vector<ContainerMark> marksOf(const kubeapi::MemberPod& pod, const Json& li
   return marks;
 }
 
-// One write changes the containers and the record, which has their state before. After a restart
-// the agent is asked again whether the member has caught up.
+// Adds the operation to the patch, so that one write changes the containers and records their
+// previous state. After a restart, the member must catch up again.
 std::string withRecord(const PodPatch& patch, Operation operation, const Answer& live) {
   Json body = Json::parse(patch.json);
   if (const auto pod = decode<kubeapi::MemberPod>(live); pod != nullptr)
@@ -97,7 +97,7 @@ ActionResult recreateInstead(const ActionContext& context, const ChangePod& acti
   return written.ok() || isRefused(written) ? ActionResult{End::kStale, {}} : resultOf(written);
 }
 
-// Writes one patch after the other until the pod is one of revision `to`.
+// Applies patches until the pod has the revision `action.to`.
 ActionResult patchPod(const ActionContext& context, const ChangePod& action,
                       const std::string& reason) {
   constexpr int kMaxWrites = 4;
@@ -127,8 +127,8 @@ ActionResult patchPod(const ActionContext& context, const ChangePod& action,
     const std::string body =
         action.operation && last ? withRecord(**patch, *action.operation, live) : (*patch)->json;
     live = context.writes.patch(Resource::kPods, name, {}, body, (*patch)->subresource);
-    // The last patch has all that was left. An admission policy may change some of it back: it is
-    // not written again, or the record would call a restart complete that is still to come.
+    // The last patch completes the change. If an admission policy reverts part of it, it is not
+    // repeated, because the new record would describe a pending restart as complete.
     if (last && live.ok()) {
       recordUpdate();
       return {};
@@ -137,9 +137,9 @@ ActionResult patchPod(const ActionContext& context, const ChangePod& action,
   return {End::kFailed, "updating pod " + name + " in place takes too many writes"};
 }
 
-// No eviction API judges a restart in place. The record raises the PodDisruptionBudget instead,
-// which has to be in force before the restart. The agents agree before that, and are asked again
-// afterwards, since it may have taken long.
+// An in-place restart bypasses the Eviction API, so its record raises the PodDisruptionBudget,
+// which must be in force first. The agents are asked before the budget is raised, and again
+// afterwards because that can take long.
 ActionResult prepareRestart(const ActionContext& context, const ChangePod& action, bool recorded,
                             Preconditions& preconditions) {
   Operation operation = *action.operation;

@@ -25,7 +25,7 @@ bool isDropped(const kubeapi::group::Spec& spec, const DropClaim& action) {
 
 }  // namespace
 
-// Invariant I4: no cache is enough to delete data.
+// Guarantee I4 requires that the API server, and not a cache, confirms every deletion of data.
 ActionResult execute(const DropClaim& action, const std::string& reason,
                      const ActionContext& context) {
   const auto live = liveGroup(context);

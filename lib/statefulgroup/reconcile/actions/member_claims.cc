@@ -32,8 +32,7 @@ tl::expected<bool, ActionResult> isUsedByMember(const ActionContext& context, co
   return mounts(*pod, claim);
 }
 
-// `live`: a claim without the group's labels. It becomes the group's if no other owner has a right
-// to it.
+// Adopts a claim that lacks the group's labels, unless another owner has a right to it.
 ActionResult adoptMemberClaim(const ActionContext& context, const Answer& live, Replica replica) {
   const auto claim = decode<kubeapi::PersistentVolumeClaim>(live);
   if (claim == nullptr) return {End::kFailed, "a claim cannot be read"};
@@ -65,7 +64,7 @@ ActionResult createClaims(const ActionContext& context, Replica replica) {
   return {};
 }
 
-// Also if the caches show the claim: it may have been deleted since.
+// Tries the creation even if the caches show the claim, because it may have been deleted since.
 ActionResult createClaim(const ActionContext& context, const kubeapi::group::ClaimTemplate& wanted,
                          Replica replica) {
   const RenderedObject claim = renderClaim(context.group, context.names, wanted, replica);
@@ -109,7 +108,8 @@ ActionResult checkClaimDeletable(const ActionContext& context,
                                  const kubeapi::PersistentVolumeClaim& claim, Replica replica) {
   if (ActionResult ours = checkClaimIsOurs(context, claim, replica); !ours.done()) return ours;
   const auto statefulset = context.claim_rights.statefulSetOf(claim.meta.name.view());
-  // With the role of an older chart the operator may not read StatefulSets: the labels have to do.
+  // The RBAC role of an older chart does not allow reading StatefulSets. The labels must then
+  // suffice.
   if (!statefulset && statefulset.error().code() != base::Code::kForbidden)
     return {End::kFailed, statefulset.error().message()};
   if (!statefulset || statefulset->empty()) return {};

@@ -10,17 +10,18 @@
 
 namespace stowage::statefulgroup {
 
-// Done: every claim exists and is the member's, also one that outlived an earlier pod.
+// Succeeds when all of the member's claims exist and belong to it, including those of an earlier
+// pod.
 ActionResult createClaims(const ActionContext& context, Replica replica);
 ActionResult createClaim(const ActionContext& context, const kubeapi::group::ClaimTemplate& wanted,
                          Replica replica);
-// A claim of that name exists.
+// Checks that the member may use an existing claim, and adopts the claim if necessary.
 ActionResult reuseClaim(const ActionContext& context, const std::string& name, Replica replica);
 
-// Done: the claim has the group's labels. A claim of an earlier group gets them first.
+// Succeeds if the claim has the group's labels. An earlier group's claim is adopted first.
 ActionResult checkClaimIsOurs(const ActionContext& context,
                               const kubeapi::PersistentVolumeClaim& claim, Replica replica);
-// Done: also no StatefulSet would use it.
+// Like checkClaimIsOurs(), and also requires that no StatefulSet would use the claim.
 ActionResult checkClaimDeletable(const ActionContext& context,
                                  const kubeapi::PersistentVolumeClaim& claim, Replica replica);
 

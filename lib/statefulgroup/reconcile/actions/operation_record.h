@@ -1,5 +1,5 @@
-// What comes before a voluntary disruption of a member: its record on the pod, then the questions
-// to the agents, which recognise the operation by the id in the record.
+// The steps before a voluntary disruption. The operation is first recorded on the pod, and then the
+// agents are called with its id.
 #pragma once
 
 #include "statefulgroup/plan/operation.h"
@@ -7,21 +7,22 @@
 
 namespace stowage::statefulgroup {
 
-// Writes the record on the pod, unless it is there. `preconditions` name the written version
-// afterwards. isRefused() of the answer: an admission policy forbids every change of the pod.
+// Records the operation on the pod if necessary, and updates `preconditions` to the written
+// version. If isRefused() is true for the result, an admission policy forbids all changes of the
+// pod.
 Answer recordOperation(const ActionContext& context, const kubeapi::MemberPod& pod,
                        const Operation& operation, Preconditions& preconditions);
 
-// Reads the pod after its agents were asked; `preconditions` name that version afterwards. kStale:
-// it has changed. Some systems write to their own pods all the time, so after the first such change
-// in an operation only those count that the operator's decision depends on.
+// Reads the pod again after the hooks, updates `preconditions`, and returns kStale if it has
+// changed. Some databases write to their own pods constantly, so after the first change in an
+// operation, only changes that affect the decision count.
 ActionResult checkUnchanged(const ActionContext& context, const kubeapi::MemberPod& pod,
                             const Operation& operation, Preconditions& preconditions);
 
 // Whether the spec has hooks that are called before a disruption. `for_good`: the member leaves.
 bool hasHooksBefore(const kubeapi::group::Spec& spec, bool for_good);
 
-// Done: all agents that have to be asked let the member go.
+// Succeeds when all required hooks allow the disruption.
 ActionResult askAgentsBefore(const ActionContext& context, Replica replica,
                              const kubeapi::MemberPod& pod, const Operation& operation);
 

@@ -80,8 +80,8 @@ ActionResult checkClaim(const ActionContext& context, const kubeapi::group::Clai
   return claim->phase == "Pending" ? checkBinding(context, pod, *claim) : ActionResult();
 }
 
-// `refusal` is of a dry run of `next` beside the old pod. Returns why a quota refuses `next` even
-// without that pod; empty: none does, as far as the operator can tell.
+// `refusal` is the response to a dry run of `next` while the old pod exists. Returns why a quota
+// would reject `next` even without that pod, or an empty string if no such quota is known.
 tl::expected<std::string, ActionResult> quotaObstacle(const ActionContext& context,
                                                       const std::string& name,
                                                       const std::string& next,

@@ -8,7 +8,7 @@
 
 namespace stowage::statefulgroup {
 
-// Done also if no pod follows. A claim that the next pod needs and that is missing is created here.
+// Always succeeds if no new pod follows. It creates the missing claims of the next pod.
 ActionResult checkRecreation(const ActionContext& context, const RemovePod& action);
 
 }  // namespace stowage::statefulgroup

@@ -25,7 +25,7 @@ using kubeapi::PersistentVolumeClaimPtr;
 
 struct LostClaims {
   std::vector<PersistentVolumeClaimPtr> claims;  // as the API server has them now
-  std::string why;                               // of the last one
+  std::string why;                               // why the last of them is lost
 };
 
 // A replacement that has begun goes on, even if the volume is there again.
@@ -60,7 +60,7 @@ ActionResult checkWanted(const ActionContext& context, const ReplaceVolumes& act
   return {};
 }
 
-// The one that the mark on the claim names, or a new one.
+// Returns the replacement that is recorded on the claim, or starts a new one.
 Operation replacementOf(const ActionContext& context, const PersistentVolumeClaim& claim) {
   const std::string begun = leavingBy(claim);
   if (isReplacement(begun))
@@ -73,8 +73,8 @@ Operation replacementOf(const ActionContext& context, const PersistentVolumeClai
           context.now};
 }
 
-// Before any agent is asked. A member that has left must not return with its old data, even if the
-// operator crashes in between and the volume is there again.
+// Marks the claims before any agent is asked. A member that has left must not return with its old
+// data, even if the operator crashes and the volume reappears.
 ActionResult markLost(const ActionContext& context, std::vector<PersistentVolumeClaimPtr>& lost,
                       const Operation& operation) {
   if (!asksPeers(context.group.spec)) return {};
@@ -91,8 +91,7 @@ ActionResult markLost(const ActionContext& context, std::vector<PersistentVolume
   return {};
 }
 
-// The next pod joins as a new member: the volumes of the former one that are not lost are not for
-// it.
+// The next pod joins as a new member, so it must not use the former member's intact volumes either.
 ActionResult markOthers(const ActionContext& context, const ReplaceVolumes& action,
                         const std::vector<PersistentVolumeClaimPtr>& lost) {
   for (const auto& claim : action.claims) {

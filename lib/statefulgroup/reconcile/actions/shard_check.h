@@ -7,15 +7,15 @@
 
 namespace stowage::statefulgroup {
 
-// Enough other members of the shard are available (minAvailableVoters() in plan/disruption.h), or
-// kDenied. `for_good`: the member leaves the group. kStale: another pod of the shard is terminating
-// or was replaced. A shard that is being removed always passes.
+// Returns kDenied unless enough other members are available (minAvailableVoters() in
+// plan/disruption.h), and kStale if another pod of the shard is terminating or was replaced.
+// `for_good` means that the member leaves the group. A shard that is being removed always passes.
 ActionResult checkFloor(const ActionContext& context, Replica replica, bool for_good);
 
-// No other pod of the shard is terminating.
+// Succeeds if no other pod of the shard is terminating.
 ActionResult checkAlone(const ActionContext& context, Replica replica);
 
-// The member has no pod.
+// Succeeds if the member has no pod.
 ActionResult checkAbsent(const ActionContext& context, Replica replica);
 
 }  // namespace stowage::statefulgroup
