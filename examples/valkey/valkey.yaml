@@ -193,6 +193,8 @@ data:
         echo "sentinel announce-ip $me"
       fi
       passwords
+      # The backup Job recognises a recreated group by these random ids.
+      grep -s '^user note-id ' sentinel.conf || echo "user note-id off ~$(head -c 16 /dev/urandom | sha1sum | cut -c1-32)"
     }
 
     # A sidecar that exits would keep the agent from starting, and so from reporting a full volume.

@@ -47,6 +47,24 @@ class Dumps(unittest.TestCase):
         self.assertEqual(older, OLD[-1])
         self.assertEqual((self.folder / new).read_text(), "new\n")
 
+    def contents_after(self, *identities: str) -> list[str]:
+        for identity in identities:
+            done = self.take(f'echo {identity} > "$1"; printf "%s\\n" {identity} > "$1.identity"', keep="1")
+            self.assertEqual(done.returncode, 0, done.stderr)
+        return [file.read_text().strip() for file in sorted(self.folder.glob("*.db"))]
+
+    def test_the_last_dump_of_a_recreated_database_is_kept_until_it_is_released(self) -> None:
+        self.assertEqual(self.contents_after("a b", "b c", "x y", "y z"), ["b c", "y z"])
+        next(self.folder.glob("*.keep")).unlink()
+        self.assertEqual(self.contents_after("z"), ["z"])
+
+    def test_a_database_that_is_recreated_every_day_does_not_fill_the_claim(self) -> None:
+        self.assertEqual(self.contents_after(*"abcde"), [*"bcde"])
+
+    def test_a_much_larger_dump_without_an_identity_is_kept(self) -> None:
+        (self.folder / OLD[-1]).write_text("much data")
+        self.assertEqual(self.contents_after("a"), ["much data", "a"])
+
     def test_other_files_are_neither_counted_nor_deleted(self) -> None:
         others = ["20190101T000000Z.rdb", "20190101T000000Z.db.gz", "before-upgrade.db"]
         self.add(*others)

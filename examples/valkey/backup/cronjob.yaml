@@ -26,8 +26,32 @@ data:
       done | sort -r
     )
 
+    # protect_former_database SUFFIX NEW-DUMP creates TIME.keep for the previous dump if that came from another database.
+    # Otherwise the dumps of a group that was recreated without its data would gradually replace all good ones.
+    protect_former_database() (
+      previous=$(sed -n 1p "$BACKUP_DIR/.identity" 2>/dev/null) || true
+      if [ -s "$2.identity" ] && [ -f "$BACKUP_DIR/$previous" ]; then
+        ! grep -qxFf "$2.identity" "$BACKUP_DIR/.identity" || exit 0
+      else
+        # Uploaded dumps and those of earlier releases have no identity, so only their size can tell.
+        previous=$(list_dumps "$1" | sed -n 1p)
+        [ -n "$previous" ] && [ "$(wc -c < "$BACKUP_DIR/$previous")" -gt $((2 * $(wc -c < "$2"))) ] || exit 0
+      fi
+      touch "$BACKUP_DIR/${previous%%.*}.keep"
+      echo "warning: the database seems to have been recreated, so $previous is kept until you delete ${previous%%.*}.keep"
+    )
+
+    # At most three dumps are protected, because a group that is recreated every day would otherwise fill the claim.
+    unprotected_dumps() (
+      protected=0
+      for name in $(list_dumps "$1"); do
+        if [ $protected -lt 3 ] && [ -e "$BACKUP_DIR/${name%%.*}.keep" ]; then protected=$((protected + 1)); else echo "$name"; fi
+      done
+    )
+
     # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
       case ${KEEP:-} in
@@ -46,13 +70,18 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
+      if [ -s "$partial/$name.identity" ]; then
+        echo "$name" | cat - "$partial/$name.identity" > "$partial/.identity"
+        mv -f "$partial/.identity" "$BACKUP_DIR"
+      fi
       sync "$BACKUP_DIR"
       echo "wrote $name"
 
       # The new dump is always kept, even if a wrong clock has given later names to older dumps.
-      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
-        rm "$BACKUP_DIR/$old"
+      for old in $(unprotected_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm -f "$BACKUP_DIR/$old" "$BACKUP_DIR/${old%%.*}.keep"
         echo "deleted $old"
       done
     )
@@ -74,6 +103,7 @@ data:
 
     ask() { timeout 10 valkey-cli -h "$@" 2>&1 | tr -d '\r'; }
     value() { echo "$2" | sed -n "s/^$1://p"; }
+    online_replicas() { echo "$primary" | sed -n 's/^slave[0-9]*:ip=\([^,]*\),port=6379,state=online.*/\1/p'; }
 
     has_caught_up() {
       state=$(ask "$1" info replication)
@@ -83,10 +113,15 @@ data:
 
     # A replica is preferred, because the Sentinels would remember a client that copies from the primary as a replica.
     choose_source() {
-      for replica in $(echo "$primary" | sed -n 's/^slave[0-9]*:ip=\([^,]*\),port=6379,state=online.*/\1/p'); do
+      for replica in $(online_replicas); do
         if has_caught_up "$replica"; then echo "$replica"; return; fi
       done
       echo "$PRIMARY_SERVICE"
+    }
+
+    # Valkey's data has no identity, so a database counts as the same while one of its volumes remains.
+    volume_ids() {
+      for member in "$PRIMARY_SERVICE" $(online_replicas); do ask "$member" -p 26379 acl getuser note-id | sed -n 's/^~//p'; done
     }
 
     dump() {
@@ -96,6 +131,7 @@ data:
         dump_error "the primary reaches too few members, so another one may have replaced it"
       # The dumps of a group that was recreated without its data must not displace the good ones.
       [ -n "$(value 'db[0-9]*' "$primary")" ] || [ -z "$(list_dumps rdb)" ] || dump_error "the database is empty, so the older dumps are kept"
+      volume_ids > "$1.identity"
       valkey-cli -e -h "$(choose_source)" --rdb "$1"
       valkey-check-rdb "$1"
     }

@@ -26,8 +26,32 @@ data:
       done | sort -r
     )
 
+    # protect_former_database SUFFIX NEW-DUMP creates TIME.keep for the previous dump if that came from another database.
+    # Otherwise the dumps of a group that was recreated without its data would gradually replace all good ones.
+    protect_former_database() (
+      previous=$(sed -n 1p "$BACKUP_DIR/.identity" 2>/dev/null) || true
+      if [ -s "$2.identity" ] && [ -f "$BACKUP_DIR/$previous" ]; then
+        ! grep -qxFf "$2.identity" "$BACKUP_DIR/.identity" || exit 0
+      else
+        # Uploaded dumps and those of earlier releases have no identity, so only their size can tell.
+        previous=$(list_dumps "$1" | sed -n 1p)
+        [ -n "$previous" ] && [ "$(wc -c < "$BACKUP_DIR/$previous")" -gt $((2 * $(wc -c < "$2"))) ] || exit 0
+      fi
+      touch "$BACKUP_DIR/${previous%%.*}.keep"
+      echo "warning: the database seems to have been recreated, so $previous is kept until you delete ${previous%%.*}.keep"
+    )
+
+    # At most three dumps are protected, because a group that is recreated every day would otherwise fill the claim.
+    unprotected_dumps() (
+      protected=0
+      for name in $(list_dumps "$1"); do
+        if [ $protected -lt 3 ] && [ -e "$BACKUP_DIR/${name%%.*}.keep" ]; then protected=$((protected + 1)); else echo "$name"; fi
+      done
+    )
+
     # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
       case ${KEEP:-} in
@@ -46,13 +70,18 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
+      if [ -s "$partial/$name.identity" ]; then
+        echo "$name" | cat - "$partial/$name.identity" > "$partial/.identity"
+        mv -f "$partial/.identity" "$BACKUP_DIR"
+      fi
       sync "$BACKUP_DIR"
       echo "wrote $name"
 
       # The new dump is always kept, even if a wrong clock has given later names to older dumps.
-      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
-        rm "$BACKUP_DIR/$old"
+      for old in $(unprotected_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm -f "$BACKUP_DIR/$old" "$BACKUP_DIR/${old%%.*}.keep"
         echo "deleted $old"
       done
     )
@@ -139,16 +168,23 @@ data:
       wait $follower || true
     }
 
+    # An ensemble has no identity, so it counts as the same while one of its oldest nodes remains.
+    # Prints the transaction and the time that created each of them. ZooKeeper's own nodes have the transaction 0.
+    oldest_nodes() (
+      set -o pipefail
+      zookeeper_tool SnapshotFormatter "$1" | sed -nE '/^ +cZxid = 0x0*[1-9a-f]/{N; s/\n//p}' | LC_ALL=C sort -S 16M -T "${1%/*}" | sed -n 1,100p
+    )
+
     dump() {
-      local work=${1%/*}/follower snapshot nodes
+      local work=${1%/*}/follower snapshot
       mkdir "$work"
       configure_follower "$work"
       # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
       SERVER_JVMFLAGS="-Dzookeeper.snapCount=2000000000 $large_nodes ${SERVER_JVMFLAGS:-}" fetch_snapshot "$work"
       snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
-      nodes=$(count_nodes "$work/version-2/$snapshot")
+      oldest_nodes "$work/version-2/$snapshot" > "$1.identity"
       # The dumps of a group that was recreated without its data must not displace the good ones.
-      [[ $nodes != 0 || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
+      [[ -s $1.identity || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
       # The archive preserves the snapshot's name, which contains its transaction id.
       tar -czf "$1" -C "$work/version-2" "$snapshot"
       gzip -t "$1"

@@ -27,8 +27,32 @@ data:
       done | sort -r
     )
 
+    # protect_former_database SUFFIX NEW-DUMP creates TIME.keep for the previous dump if that came from another database.
+    # Otherwise the dumps of a group that was recreated without its data would gradually replace all good ones.
+    protect_former_database() (
+      previous=$(sed -n 1p "$BACKUP_DIR/.identity" 2>/dev/null) || true
+      if [ -s "$2.identity" ] && [ -f "$BACKUP_DIR/$previous" ]; then
+        ! grep -qxFf "$2.identity" "$BACKUP_DIR/.identity" || exit 0
+      else
+        # Uploaded dumps and those of earlier releases have no identity, so only their size can tell.
+        previous=$(list_dumps "$1" | sed -n 1p)
+        [ -n "$previous" ] && [ "$(wc -c < "$BACKUP_DIR/$previous")" -gt $((2 * $(wc -c < "$2"))) ] || exit 0
+      fi
+      touch "$BACKUP_DIR/${previous%%.*}.keep"
+      echo "warning: the database seems to have been recreated, so $previous is kept until you delete ${previous%%.*}.keep"
+    )
+
+    # At most three dumps are protected, because a group that is recreated every day would otherwise fill the claim.
+    unprotected_dumps() (
+      protected=0
+      for name in $(list_dumps "$1"); do
+        if [ $protected -lt 3 ] && [ -e "$BACKUP_DIR/${name%%.*}.keep" ]; then protected=$((protected + 1)); else echo "$name"; fi
+      done
+    )
+
     # take_dump SUFFIX FUNCTION calls FUNCTION FILE, which must write and verify a dump. It may put temporary files beside
-    # FILE. Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
+    # FILE. It should also write FILE.identity: two dumps come from the same database if these files have a line in common.
+    # Do not call take_dump in a condition or before || or &&, because the shell ignores set -e there.
     take_dump() (
       set -e
       case ${KEEP:-} in
@@ -47,13 +71,18 @@ data:
       ("$2" "$partial/$name") 9>&-
       [ -s "$partial/$name" ] || dump_error "the dump is empty"
       sync "$partial/$name"
+      protect_former_database "$1" "$partial/$name"
       mv "$partial/$name" "$BACKUP_DIR/$name"
+      if [ -s "$partial/$name.identity" ]; then
+        echo "$name" | cat - "$partial/$name.identity" > "$partial/.identity"
+        mv -f "$partial/.identity" "$BACKUP_DIR"
+      fi
       sync "$BACKUP_DIR"
       echo "wrote $name"
 
       # The new dump is always kept, even if a wrong clock has given later names to older dumps.
-      for old in $(list_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
-        rm "$BACKUP_DIR/$old"
+      for old in $(unprotected_dumps "$1" | grep -vxF "$name" | tail -n "+$KEEP"); do
+        rm -f "$BACKUP_DIR/$old" "$BACKUP_DIR/${old%%.*}.keep"
         echo "deleted $old"
       done
     )

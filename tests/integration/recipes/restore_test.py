@@ -270,6 +270,23 @@ class Restores(unittest.TestCase):
         follow_advice(group, pod["metadata"]["name"])
         self.check_restored(group, numbers, seed)
 
+    @for_each_system
+    def test_recreated_group_leaves_the_last_good_dump(self, group: Group) -> None:
+        guide = Guide(group)
+        with writing(group):
+            take_dump(guide)
+        good = max(dumps(group))
+        group.delete()
+        self.cluster.kubectl("delete", "configmap", "-n", group.namespace, "-l", "cluster-name=postgresql")
+        group.apply()
+        with writing(group):
+            take_dump(guide)
+            group.restart()  # This must not look like another recreation.
+            take_dump(guide)
+            take_dump(guide)
+        self.assertIn(good, dumps(group))
+        self.assertEqual(sum(name[:16] > good[:16] for name in dumps(group)), 2, list(dumps(group)))
+
 
 if __name__ == "__main__":
     unittest.main(failfast=True)

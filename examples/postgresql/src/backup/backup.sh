@@ -5,6 +5,7 @@ set -euo pipefail
 . "$(dirname "$0")/dumps.sh"
 
 dump() {
+  psql -XAtw -d postgres -c 'SELECT system_identifier FROM pg_control_system()' > "$1.identity"
   pg_dumpall --no-password --encoding=UTF8 --lock-wait-timeout=10min | gzip > "$1"
   local summary
   summary=$(gzip -dc "$1" | grep -aoE '^(CREATE (UNLOGGED )?TABLE|-- PostgreSQL database cluster dump complete)' | uniq)

@@ -56,16 +56,23 @@ fetch_snapshot() {
   wait $follower || true
 }
 
+# An ensemble has no identity, so it counts as the same while one of its oldest nodes remains.
+# Prints the transaction and the time that created each of them. ZooKeeper's own nodes have the transaction 0.
+oldest_nodes() (
+  set -o pipefail
+  zookeeper_tool SnapshotFormatter "$1" | sed -nE '/^ +cZxid = 0x0*[1-9a-f]/{N; s/\n//p}' | LC_ALL=C sort -S 16M -T "${1%/*}" | sed -n 1,100p
+)
+
 dump() {
-  local work=${1%/*}/follower snapshot nodes
+  local work=${1%/*}/follower snapshot
   mkdir "$work"
   configure_follower "$work"
   # The follower must take no snapshot of its own, because that one would be consistent only together with its log.
   SERVER_JVMFLAGS="-Dzookeeper.snapCount=2000000000 $large_nodes ${SERVER_JVMFLAGS:-}" fetch_snapshot "$work"
   snapshot=$(find "$work/version-2" -name 'snapshot.*' -printf '%T@ %f\n' | sort -n | tail -n 1 | cut -d' ' -f2)
-  nodes=$(count_nodes "$work/version-2/$snapshot")
+  oldest_nodes "$work/version-2/$snapshot" > "$1.identity"
   # The dumps of a group that was recreated without its data must not displace the good ones.
-  [[ $nodes != 0 || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
+  [[ -s $1.identity || -z $(list_dumps tar.gz) ]] || dump_error "the ensemble is empty, so the older dumps are kept"
   # The archive preserves the snapshot's name, which contains its transaction id.
   tar -czf "$1" -C "$work/version-2" "$snapshot"
   gzip -t "$1"
