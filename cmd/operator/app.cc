@@ -104,13 +104,13 @@ base::Result<Settings> loadSettings(const Options& options) {
 class App::Impl {
  public:
   explicit Impl(Settings settings)
-      : settings_(std::move(settings)), foundation_({"stowage-operator"}) {}
+      : settings_(std::move(settings)), runtime_({"stowage-operator"}) {}
 
   base::Status connectClients();
   void wire();
   base::Status start(std::function<void()> on_lost);
   void stop();
-  serving::MetricsRegistry& metrics() { return foundation_.metrics(); }
+  serving::MetricsRegistry& metrics() { return runtime_.metrics(); }
 
  private:
   void makeReconciler();
@@ -118,7 +118,7 @@ class App::Impl {
   void work(const std::stop_token& stop);
 
   const Settings settings_;
-  program::ServerRuntime foundation_;
+  program::ServerRuntime runtime_;
   std::stop_source calls_stop_;  // ends calls that are under way when time is up
 
   std::unique_ptr<GroupEvents> events_;
@@ -143,15 +143,15 @@ base::Status App::Impl::connectClients() {
   k8sclient::RestOptions options;
   options.qps = settings_.options.qps;
   options.burst = settings_.options.burst;
-  return foundation_.connect(settings_.client, options);
+  return runtime_.connect(settings_.client, options);
 }
 
 void App::Impl::wire() {
-  base::Clock& clock = foundation_.clock();
-  serving::MetricsRegistry& metrics = foundation_.metrics();
-  k8sclient::ApiClient& api = foundation_.api();
-  const std::uint64_t seed = foundation_.seed();
-  events_ = std::make_unique<GroupEvents>(foundation_.events(), program::hostName());
+  base::Clock& clock = runtime_.clock();
+  serving::MetricsRegistry& metrics = runtime_.metrics();
+  k8sclient::ApiClient& api = runtime_.api();
+  const std::uint64_t seed = runtime_.seed();
+  events_ = std::make_unique<GroupEvents>(runtime_.events(), program::hostName());
   objects_ = std::make_unique<ApiObjects>(api, calls_stop_.get_token());
   hook_tokens_ = std::make_unique<HookTokens>(
       api, kubeapi::hooks::parseServiceAccount(settings_.options.hook_service_account), clock,
@@ -179,7 +179,7 @@ void App::Impl::wire() {
         subject.awaits_leader = caches_->awaitsLeader(*subject.pod);
         for (const auto& pod : caches_->shardOf(*subject.pod)) {
           subject.shard.push_back(pod->meta.uid);
-          if (subject.awaits_leader && isHandingOver(*pod, foundation_.clock().wallNow()))
+          if (subject.awaits_leader && isHandingOver(*pod, runtime_.clock().wallNow()))
             subject.switches_over = true;
         }
         return subject;
@@ -196,9 +196,9 @@ void App::Impl::wire() {
         return reconciler_->reconcile(key, stop);
       },
       [this] { return caches_->keys(); }, clock, seed, metrics);
-  foundation_.prepareEndpoint(settings_.options,
-                              [text = optionsYaml(settings_.options)] { return text; });
-  foundation_.addHealthChecks(caches_->resources(), [this](const std::string& resource) {
+  runtime_.prepareEndpoint(settings_.options,
+                           [text = optionsYaml(settings_.options)] { return text; });
+  runtime_.addHealthChecks(caches_->resources(), [this](const std::string& resource) {
     return caches_->synced(resource);
   });
 }
@@ -214,17 +214,17 @@ void App::Impl::makeReconciler() {
   hooks = &failpoints_->hooks();
 #endif
   view_ = std::make_unique<ViewWithAgent>(*caches_, settings_.options.agent_image, *hook_tokens_);
-  reconciler_ = std::make_unique<statefulgroup::Reconciler>(
-      *view_, *objects, *hooks, *events_, foundation_.clock(), foundation_.metrics());
+  reconciler_ = std::make_unique<statefulgroup::Reconciler>(*view_, *objects, *hooks, *events_,
+                                                            runtime_.clock(), runtime_.metrics());
 }
 
 base::Status App::Impl::start(std::function<void()> on_lost) {
   if (settings_.options.leader_elect.value_or(true)) elect(std::move(on_lost));
-  if (base::Status started = foundation_.start(); !started.ok()) return started;
+  if (base::Status started = runtime_.start(); !started.ok()) return started;
   // Standby replicas fill their caches too, so that they can take over at once.
   caches_->start();
-  if (foundation_.elects()) {
-    foundation_.startElecting();
+  if (runtime_.elects()) {
+    runtime_.startElecting();
   } else {
     work_thread_ = std::jthread([this](const std::stop_token& stop) { work(stop); });
   }
@@ -238,7 +238,7 @@ void App::Impl::elect(std::function<void()> on_lost) {
   lease.lease_duration = std::chrono::seconds(settings_.options.lease_seconds);
   lease.renew_deadline = std::chrono::seconds(settings_.options.renew_seconds);
   lease.retry_period = std::chrono::seconds(settings_.options.retry_seconds);
-  foundation_.elect(
+  runtime_.elect(
       std::move(lease), [this](const std::stop_token& stop) { work(stop); }, std::move(on_lost));
 }
 
@@ -246,7 +246,7 @@ void App::Impl::elect(std::function<void()> on_lost) {
 // requested.
 void App::Impl::work(const std::stop_token& stop) {
   while (!caches_->allSynced()) {
-    if (!foundation_.clock().sleepFor(kSyncCheck, stop)) return;
+    if (!runtime_.clock().sleepFor(kSyncCheck, stop)) return;
   }
   base::log().info("working on groups", {{"workers", settings_.options.workers}});
   // From now on, changes add keys to the queues. What is there already is added here.
@@ -255,20 +255,20 @@ void App::Impl::work(const std::stop_token& stop) {
   for (const std::string& group : caches_->keys()) loop_->add(group, controlloop::Priority::kLow);
   prober_->start();
   loop_->start();
-  foundation_.clock().sleepUntil(base::SteadyTime::max(), stop);
+  runtime_.clock().sleepUntil(base::SteadyTime::max(), stop);
   loop_->stop();
   prober_->stop();
 }
 
 void App::Impl::stop() {
   const std::jthread limit([this](const std::stop_token& done) {
-    if (foundation_.clock().sleepFor(kCallGrace, done)) calls_stop_.request_stop();
+    if (runtime_.clock().sleepFor(kCallGrace, done)) calls_stop_.request_stop();
   });
-  foundation_.stopElecting();
+  runtime_.stopElecting();
   work_thread_.request_stop();
   if (work_thread_.joinable()) work_thread_.join();
   if (caches_ != nullptr) caches_->stop();
-  foundation_.stop();
+  runtime_.stop();
 }
 
 App::App(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -6,7 +6,7 @@ namespace stowage::operator_cmd {
 
 namespace {
 
-constexpr base::Duration kKept = std::chrono::seconds(10);
+constexpr base::Duration kCountLifetime = std::chrono::seconds(10);
 // Users choose the topology keys, so the cache needs a limit.
 constexpr std::size_t kMaxKeys = 256;
 
@@ -20,7 +20,7 @@ int DomainCounts::count(const base::Symbol& topology_key, const std::function<No
     if (known_.size() >= kMaxKeys && known_.count(topology_key) == 0) known_.clear();
     const Known& known = known_[topology_key];
     change = known.change;
-    if (known.counted == change && now - known.at < kKept) return known.domains;
+    if (known.counted == change && now - known.at < kCountLifetime) return known.domains;
   }
   std::unordered_set<base::Symbol> values;
   for (const auto& node : nodes()) {

@@ -55,7 +55,8 @@ ObservedNode observedNode(const kubeapi::Node& node) {
   const bool out_of_service =
       std::any_of(node.taints.begin(), node.taints.end(),
                   [](const auto& taint) { return taint.key == kOutOfService; });
-  observed.state = out_of_service ? ObservedNode::State::kFenced : ObservedNode::State::kSilent;
+  observed.state =
+      out_of_service ? ObservedNode::State::kFenced : ObservedNode::State::kUnreachable;
   if (ready != nullptr) observed.since = ready->last_transition_time;
   return observed;
 }

@@ -25,9 +25,9 @@ using base::WallTime;
 struct ObservedNode {
   enum class State : std::uint8_t {
     kReady,
-    kSilent,  // Ready is False or Unknown, but its pods may still be running
-    kFenced,  // not ready, and tainted node.kubernetes.io/out-of-service: its pods do not run
-    kGone,    // no such node
+    kUnreachable,  // Ready is False or Unknown, but its pods may still be running
+    kFenced,       // not ready, and tainted node.kubernetes.io/out-of-service: its pods do not run
+    kGone,         // no such node
   } state = State::kReady;
   std::optional<WallTime> since;    // when it became unready; unset for kReady and kGone
   kubeapi::Labels labels;           // for its failure domains; none for kGone

@@ -49,9 +49,9 @@ class DataReader {
   void list(const Json& owner, const char* name, Each each) {
     const Json* array = memberOf(owner, name);
     if (array == nullptr) return;
-    constexpr std::size_t kMost = 64;  // above the CRD's limit for every list
-    if (!array->is_array() || array->size() > kMost) {
-      fail(fmt::format("{}: expected a list of at most {}", name, kMost));
+    constexpr std::size_t kMaxEntries = 64;  // above the CRD's limit for every list
+    if (!array->is_array() || array->size() > kMaxEntries) {
+      fail(fmt::format("{}: expected a list of at most {}", name, kMaxEntries));
       return;
     }
     for (const Json& value : *array) {
@@ -61,9 +61,9 @@ class DataReader {
 
   // Reads a string that must not be empty.
   std::string text(const Json& value, std::string_view where) {
-    constexpr std::size_t kMost = 512;
+    constexpr std::size_t kMaxLength = 512;
     if (!value.is_string() || value.get_ref<const std::string&>().empty() ||
-        value.get_ref<const std::string&>().size() > kMost) {
+        value.get_ref<const std::string&>().size() > kMaxLength) {
       fail(fmt::format("{}: expected a text", where));
       return {};
     }

@@ -39,7 +39,7 @@ RevisionChoice numbersUsedUp() {
 
 // Finds a revision of a newer operator that is more recent than all readable revisions. This
 // operator cannot render its pods.
-const RevisionHistory::Unreadable* newerThanUs(const RevisionHistory& history) {
+const RevisionHistory::Unreadable* findUnsupportedRevision(const RevisionHistory& history) {
   const std::int64_t newest = history.revisions.empty() ? -1 : history.revisions.back().number();
   for (const auto& other : history.unreadable) {
     if (other.problem.code() == Code::kUnsupported && other.number > newest) return &other;
@@ -96,9 +96,9 @@ RevisionChoice newRevision(const kubeapi::StatefulGroup& group, const RevisionHi
 
 // Recovers the collision count from a revision's name. The reconcile that created the revision
 // ended before it could write the count to the status.
-int namesPassedOver(const Names& names, const std::string& data, const std::string& name) {
-  constexpr int kMost = 10;  // as many as one reconcile tries
-  for (int seed = 0; seed < kMost; ++seed) {
+int collisionCountOf(const Names& names, const std::string& data, const std::string& name) {
+  constexpr int kMaxSeeds = 10;  // as many as one reconcile tries
+  for (int seed = 0; seed < kMaxSeeds; ++seed) {
     if (names.revision(revisionHash(data, seed)) == name) return seed;
   }
   return 0;
@@ -137,7 +137,7 @@ RevisionHistory readHistory(const kubeapi::StatefulGroup& group,
 
 RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const RevisionHistory& history,
                               int collisions, std::string_view agent_image) {
-  if (const auto* newer = newerThanUs(history)) {
+  if (const auto* newer = findUnsupportedRevision(history)) {
     return blocked(newer->problem.code(),
                    fmt::format("revision {}: {}", newer->name.view(), newer->problem.message()));
   }
@@ -153,7 +153,7 @@ RevisionChoice chooseRevision(const kubeapi::StatefulGroup& group, const Revisio
     return newRevision(group, history, collisions, agentImageToPin(group, history, agent_image));
   RevisionChoice choice;
   choice.collisions =
-      std::max(collisions, namesPassedOver(Names(group), same->data(), same->name()));
+      std::max(collisions, collisionCountOf(Names(group), same->data(), same->name()));
   choice.kind = RevisionChoice::Kind::kCurrent;
   choice.revision = *same;
   if (same == revisions.rbegin()) return choice;

@@ -18,7 +18,7 @@ std::map<int, int> countBySlot(std::span<const int> slots) {
   return counts;
 }
 
-int firstWithRoom(const std::map<int, int>& counts) {
+int firstFreeSlot(const std::map<int, int>& counts) {
   int slot = 0;
   for (const auto& [used, count] : counts) {
     if (used > slot || count < kSlotSize) break;
@@ -28,11 +28,11 @@ int firstWithRoom(const std::map<int, int>& counts) {
 }
 
 // Such a slot exists whenever fewer slots would be enough.
-int firstUsedWithRoom(const std::map<int, int>& counts) {
+int firstPartlyUsedSlot(const std::map<int, int>& counts) {
   for (const auto& [slot, count] : counts) {
     if (count < kSlotSize) return slot;
   }
-  return firstWithRoom(counts);
+  return firstFreeSlot(counts);
 }
 
 // In a tie, returns the slot with the highest number.
@@ -59,7 +59,7 @@ bool slotsAreSafe(std::span<const int> slots_of_voters) {
 }
 
 int slotForNewVoter(std::span<const int> slots_of_others) {
-  return firstWithRoom(countBySlot(slots_of_others));
+  return firstFreeSlot(countBySlot(slots_of_others));
 }
 
 std::vector<SlotMove> compactSlots(std::span<const int> slots_of_voters) {
@@ -72,7 +72,7 @@ std::vector<SlotMove> compactSlots(std::span<const int> slots_of_voters) {
     moves.push_back({voter, slot});
   };
   for (std::size_t voter = 0; voter < slots.size(); ++voter) {
-    if (slots[voter] < 0) move(voter, firstWithRoom(counts));
+    if (slots[voter] < 0) move(voter, firstFreeSlot(counts));
   }
   const auto needed = static_cast<std::size_t>(slotsNeeded(static_cast<int>(slots.size())));
   while (counts.size() > needed) {
@@ -80,7 +80,7 @@ std::vector<SlotMove> compactSlots(std::span<const int> slots_of_voters) {
     const int emptied = emptiestSlot(counts);
     counts.erase(emptied);
     for (std::size_t voter = 0; voter < slots.size(); ++voter) {
-      if (slots[voter] == emptied) move(voter, firstUsedWithRoom(counts));
+      if (slots[voter] == emptied) move(voter, firstPartlyUsedSlot(counts));
     }
   }
   return moves;

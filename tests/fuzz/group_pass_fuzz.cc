@@ -228,7 +228,7 @@ void readSurroundings(const Json& input, Observed& observed) {
       ObservedNode& node = observed.nodes[Symbol(name)];
       node.state = state == "f"   ? ObservedNode::State::kFenced
                    : state == "g" ? ObservedNode::State::kGone
-                   : state == "s" ? ObservedNode::State::kSilent
+                   : state == "s" ? ObservedNode::State::kUnreachable
                                   : ObservedNode::State::kReady;
     }
   }

@@ -14,7 +14,7 @@ using Json = nlohmann::json;
 
 constexpr auto kCallTimeout = std::chrono::seconds(5);
 // The requested lifetime of a token. The API server may grant a different one.
-constexpr std::chrono::seconds kLife(3600);
+constexpr std::chrono::seconds kTokenLifetime(3600);
 // Tenants control the agents. One that rejects every token must not cause a flood of TokenRequests.
 constexpr auto kPause = std::chrono::seconds(5);
 
@@ -100,11 +100,11 @@ base::Result<ServiceAccount> HookTokens::account() {
 base::Status HookTokens::renew(const std::string& ns, Entry& entry) {
   const auto own = account();
   if (!own) return own.error();
-  const Json request = {
-      {"apiVersion", "authentication.k8s.io/v1"},
-      {"kind", "TokenRequest"},
-      {"spec",
-       {{"audiences", {kubeapi::hooks::audienceOf(ns)}}, {"expirationSeconds", kLife.count()}}}};
+  const Json request = {{"apiVersion", "authentication.k8s.io/v1"},
+                        {"kind", "TokenRequest"},
+                        {"spec",
+                         {{"audiences", {kubeapi::hooks::audienceOf(ns)}},
+                          {"expirationSeconds", kTokenLifetime.count()}}}};
   const base::SteadyTime asked = clock_.now();
   const auto answer = api_.create(
       k8sclient::resourcePath({"", "v1", "serviceaccounts"}, own->ns, own->name, "token"),
@@ -119,7 +119,7 @@ base::Status HookTokens::renew(const std::string& ns, Entry& entry) {
   // and at most what was requested.
   const auto issued = base::parseTime(textAt(json, "/metadata/creationTimestamp"));
   const auto life = std::clamp<base::Duration>(*ends - issued.value_or(clock_.wallNow()),
-                                               std::chrono::seconds(0), kLife);
+                                               std::chrono::seconds(0), kTokenLifetime);
   entry.token = std::move(token);
   entry.renew_at = asked + life / 5 * 4;
   entry.ends_at = asked + life;

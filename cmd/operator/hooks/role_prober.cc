@@ -28,7 +28,7 @@ constexpr int kFailuresPerText = 10;
 // and avoids a busy loop.
 constexpr base::Duration kNextTurn = std::chrono::milliseconds(100);
 // The shortest probe interval while a shard waits for a leader.
-constexpr base::Duration kShortestPause = std::chrono::milliseconds(200);
+constexpr base::Duration kMinPause = std::chrono::milliseconds(200);
 constexpr int kPausesPerWait = 25;
 
 constexpr std::array<const char*, 4> kReasons = {"token", "timeout", "unreachable", "answer"};
@@ -241,8 +241,8 @@ base::Duration RoleProber::untilNextProbe(const std::string& pod_key, const Subj
     return period;
   }
   if (!since) since = clock_.now();
-  return std::min(
-      std::max<base::Duration>((clock_.now() - *since) / kPausesPerWait, kShortestPause), period);
+  return std::min(std::max<base::Duration>((clock_.now() - *since) / kPausesPerWait, kMinPause),
+                  period);
 }
 
 ReconcileResult RoleProber::probe(const std::string& pod_key, bool of_hanging) {

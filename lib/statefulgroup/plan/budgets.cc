@@ -40,7 +40,7 @@ std::optional<int> budgetWith(const Spec& spec, const ShardView& shard, int behi
   if (!steady) return std::nullopt;
   if (behind == 0) return *steady + reserved;
   // `steady` may already account for members that have not joined.
-  size.voters = shard.votersKnown();
+  size.voters = shard.knownVoters();
   const int raised = minAvailable(spec, size).value_or(0) + behind + reserved;
   return std::max(*steady + reserved, std::min(raised, std::max(size.members, size.pods)));
 }
@@ -94,7 +94,7 @@ std::optional<int> budgetForEvictions(const Spec& spec, const ShardView& shard) 
   return budgetWith(spec, shard, static_cast<int>(behind), 0);
 }
 
-bool ObservedBudget::right() const {
+bool ObservedBudget::isUpToDate() const {
   if (!wanted) return budget == nullptr;
   if (budget == nullptr || budget->meta.deletion_time || drifted || orphan) return false;
   const std::string_view said = budget->unhealthy_pod_eviction_policy.view();
@@ -103,8 +103,9 @@ bool ObservedBudget::right() const {
              kubeapi::group::text(policy);
 }
 
-bool ObservedBudget::inStep() const {
-  return right() && (budget == nullptr || budget->observed_generation >= budget->meta.generation);
+bool ObservedBudget::isInForce() const {
+  return isUpToDate() &&
+         (budget == nullptr || budget->observed_generation >= budget->meta.generation);
 }
 
 ObservedBudgets viewBudgets(const Observed& observed, const Names& names,

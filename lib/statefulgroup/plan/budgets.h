@@ -20,10 +20,10 @@ struct ObservedBudget {
   bool orphan = false;                     // `budget` has no owner: it is to be adopted
 
   // Returns whether the budget has the desired spec.
-  [[nodiscard]] bool right() const;
+  [[nodiscard]] bool isUpToDate() const;
   // Returns whether the disruption controller has also observed that spec, so that it applies to
   // evictions.
-  [[nodiscard]] bool inStep() const;
+  [[nodiscard]] bool isInForce() const;
   kubeapi::group::UnhealthyEviction policy = kubeapi::group::UnhealthyEviction::kIfHealthyBudget;
 };
 

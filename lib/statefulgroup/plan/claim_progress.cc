@@ -15,13 +15,13 @@ namespace {
 
 // A node checks its mounted volumes about once a minute (reconciler and populator of
 // pkg/kubelet/volumemanager, v1.36.3).
-constexpr std::chrono::seconds kNodeTime(120);
+constexpr std::chrono::seconds kFileSystemResizeTimeout(120);
 
 bool isBound(const PersistentVolumeClaim& claim) { return claim.phase == "Bound"; }
 
 }  // namespace
 
-bool lacks(const PersistentVolumeClaim& claim, const ClaimTemplate& wanted) {
+bool needsChange(const PersistentVolumeClaim& claim, const ClaimTemplate& wanted) {
   return isBound(claim) &&
          (claim.request < wanted.storage ||
           (!wanted.attributes_class.empty() && claim.attributes_class != wanted.attributes_class));
@@ -36,7 +36,7 @@ bool hasFailed(const PersistentVolumeClaim& claim, const ClaimTemplate& wanted) 
   return isRefused(claim) && !(big_enough && claim.modify_status != "Infeasible");
 }
 
-bool asksTooMuch(const PersistentVolumeClaim& claim, const ClaimTemplate& wanted) {
+bool canLowerRequest(const PersistentVolumeClaim& claim, const ClaimTemplate& wanted) {
   return isBound(claim) && claim.resize_status.view().ends_with("Infeasible") &&
          wanted.storage < claim.request && claim.capacity && *claim.capacity < wanted.storage;
 }
@@ -49,12 +49,13 @@ bool isChanging(const PersistentVolumeClaim& claim) {
   return grows || modified;
 }
 
-bool anyClaimLacks(const std::vector<ShardView>& shards, const Spec& spec) {
+bool anyClaimNeedsChange(const std::vector<ShardView>& shards, const Spec& spec) {
   for (const ShardView& shard : shards) {
     for (const Member& member : shard.members) {
       for (const ObservedClaim& observed : member.claims) {
         const ClaimTemplate* wanted = claimTemplate(spec, observed.claim_template);
-        if (observed.claim && wanted != nullptr && lacks(*observed.claim, *wanted)) return true;
+        if (observed.claim && wanted != nullptr && needsChange(*observed.claim, *wanted))
+          return true;
       }
     }
   }
@@ -79,7 +80,7 @@ std::optional<base::Duration> untilRestart(const Member& member, const Spec& spe
     // A later pod has mounted the volume at its new size, or is about to.
     const auto& made = member.pod->meta.creation_time;
     if (!made || *made >= *pending->last_transition_time) continue;
-    return std::max<base::Duration>(*pending->last_transition_time + kNodeTime - now,
+    return std::max<base::Duration>(*pending->last_transition_time + kFileSystemResizeTimeout - now,
                                     base::Duration::zero());
   }
   return std::nullopt;

@@ -11,8 +11,8 @@
 namespace stowage::statefulgroup {
 
 // A bound claim requests less than its template says, or another attributes class.
-bool lacks(const kubeapi::PersistentVolumeClaim& claim,
-           const kubeapi::group::ClaimTemplate& wanted);
+bool needsChange(const kubeapi::PersistentVolumeClaim& claim,
+                 const kubeapi::group::ClaimTemplate& wanted);
 // Returns whether the volume is still being changed to match the claim.
 bool isChanging(const kubeapi::PersistentVolumeClaim& claim);
 // Returns whether the storage driver has reported the claim's request as infeasible.
@@ -23,10 +23,10 @@ bool hasFailed(const kubeapi::PersistentVolumeClaim& claim,
 // The claim requests more than its template says, its volume has not got it, and the claim may
 // request less: the API server accepts a size that is not below the volume's. Source:
 // ValidatePersistentVolumeClaimUpdate, pkg/apis/core/validation, v1.36.3.
-bool asksTooMuch(const kubeapi::PersistentVolumeClaim& claim,
-                 const kubeapi::group::ClaimTemplate& wanted);
-// Returns whether lacks() is true for any claim of any member.
-bool anyClaimLacks(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec);
+bool canLowerRequest(const kubeapi::PersistentVolumeClaim& claim,
+                     const kubeapi::group::ClaimTemplate& wanted);
+// Returns whether needsChange() is true for any claim of any member.
+bool anyClaimNeedsChange(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec);
 
 // The reason of condition StorageResizing when the API server refuses changes of claims, for
 // example because their class does not allow expansion. They are tried again and hold up nothing

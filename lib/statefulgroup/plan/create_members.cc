@@ -39,9 +39,9 @@ std::string creationObstacle(PlanDraft& draft, const Member& member) {
                        draft.podOf(member));
   if (!member.other_owner.empty())
     return conflictText("pod", draft.podOf(member), member.other_owner);
-  if (member.revisions.target.empty()) return draft.context.updates_off.text;
+  if (member.revisions.target.empty()) return draft.context.update_obstacle.text;
   // Do not delay a member that the shard may need for its quorum.
-  const bool needed = draft.shard.availableVoters() < quorumOf(draft.shard.votersThere());
+  const bool needed = draft.shard.availableVoters() < quorumOf(draft.shard.existingVoters());
   if (!needed && isNewBesideUpdate(draft, member))
     return fmt::format("another member is being updated to {}, and {} is new",
                        member.revisions.target.view(), draft.podOf(member));
@@ -80,7 +80,7 @@ bool joinsOneByOne(PlanDraft& draft) {
       draft.shard.members.begin(), draft.shard.members.end(), [&](const Member& member) {
         return member.voter && !member.available() && isJoining(member, draft.spec);
       });
-  const int voters = draft.shard.votersThere() - static_cast<int>(joining);
+  const int voters = draft.shard.existingVoters() - static_cast<int>(joining);
   return draft.shard.availableVoters() > 0 &&
          draft.shard.availableVoters() >= floorOf(draft.spec, voters);
 }
@@ -90,7 +90,7 @@ void expandBeforeCreation(PlanDraft& draft, const Member& member) {
   if (draft.spec.expansion_policy != ExpansionPolicy::kOnRecreate) return;
   for (const ObservedClaim& claim : member.claims) {
     const auto* wanted = claimTemplate(draft.spec, claim.claim_template);
-    if (claim.claim && wanted != nullptr && lacks(*claim.claim, *wanted))
+    if (claim.claim && wanted != nullptr && needsChange(*claim.claim, *wanted))
       draft.act(ChangeClaim{member.replica, claim.claim_template, claim.claim},
                 "the template has changed, and the pod is not there", ShardWork::kExpanding);
   }
@@ -120,16 +120,16 @@ void deleteLeftClaims(PlanDraft& draft, const Member& member) {
   }
 }
 
-// Counts the desired voters that have had no node for longer than kMoment.
+// Counts the desired voters that have had no node for longer than kRecoveryGrace.
 int votersWithoutNode(PlanDraft& draft) {
   int voters = 0;
   for (const Member& member : draft.shard.members) {
     if (!member.wanted || !member.voter || !hasNoNode(member)) continue;
     const auto away = draft.unavailableFor(member);
-    if (away >= kMoment) {
+    if (away >= kRecoveryGrace) {
       ++voters;
     } else {
-      draft.requeueAfter(kMoment - away);
+      draft.requeueAfter(kRecoveryGrace - away);
     }
   }
   return voters;
@@ -138,24 +138,24 @@ int votersWithoutNode(PlanDraft& draft) {
 // Returns whether a surplus member that lost its pod before leaving the consensus must be
 // recreated. That is the case if the remaining members cannot form the quorum that would remove it.
 bool isNeededToLeave(PlanDraft& draft, const Member& member) {
-  const int voters = std::max(draft.shard.votersThere(), wantedVoters(draft.spec));
+  const int voters = std::max(draft.shard.existingVoters(), wantedVoters(draft.spec));
   return member.membership == Membership::kDeparted &&
          draft.shard.availableVoters() < quorumOf(voters) &&
          draft.spec.consensus.type == ConsensusType::kQuorum &&
          quorumOf(voters) > wantedVoters(draft.spec) - votersWithoutNode(draft);
 }
 
-// Voters that have been unavailable for less than kMoment still count.
+// Voters that have been unavailable for less than kRecoveryGrace still count.
 bool hasLostQuorum(PlanDraft& draft) {
   int voters = 0;
   for (const Member& member : draft.shard.members) {
     if (!member.voter) continue;
     const auto away = draft.unavailableFor(member);
-    const bool back_soon = !member.available() && member.hasPod() && away < kMoment;
-    if (back_soon) draft.requeueAfter(kMoment - away);
+    const bool back_soon = !member.available() && member.hasPod() && away < kRecoveryGrace;
+    if (back_soon) draft.requeueAfter(kRecoveryGrace - away);
     voters += member.available() || back_soon ? 1 : 0;
   }
-  return voters < quorumOf(draft.shard.votersKnown());
+  return voters < quorumOf(draft.shard.knownVoters());
 }
 
 // Returns whether to cancel the replacement of a member's volume. That is the case if no peer has

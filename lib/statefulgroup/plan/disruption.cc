@@ -63,7 +63,7 @@ int availableWithout(const ShardView& shard, const Member& member) {
 }
 
 int votersFor(const ShardView& shard, const Spec& spec) {
-  return std::max(shard.wanted ? wantedVoters(spec) : 0, shard.votersKnown());
+  return std::max(shard.wanted ? wantedVoters(spec) : 0, shard.knownVoters());
 }
 
 int minAvailableVoters(const ShardView& shard, const Spec& spec) {
@@ -106,7 +106,7 @@ bool knowsNewestTermAlone(const ShardView& shard, const Member& member) {
   return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
     // Without volumes, what a terminating pod on a silent node knows may be lost with it.
     const bool hangs = isTerminating(other) && member.claims.empty() &&
-                       other.node.state == ObservedNode::State::kSilent;
+                       other.node.state == ObservedNode::State::kUnreachable;
     return !(other.replica == member.replica) && other.hasPod() && !hangs &&
            other.agent.role.term >= member.agent.role.term;
   });
@@ -119,7 +119,7 @@ bool updateInFlight(const Member& member) {
   if (!member.wanted || member.available())
     return member.wanted && member.operation && member.operation->kind != OperationKind::kScaleIn &&
            !(member.operation->kind == OperationKind::kUpdate &&
-             member.in_place == InPlace::kQuiet);
+             member.in_place == InPlace::kMetadataOnly);
   return !hasUndeletedPod(member) || !member.outdated();
 }
 

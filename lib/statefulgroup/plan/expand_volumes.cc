@@ -15,7 +15,8 @@ namespace {
 // Returns whether the claim must be changed to match its template.
 bool isBehind(const ObservedClaim& claim, const kubeapi::group::Spec& spec) {
   const auto* wanted = claimTemplate(spec, claim.claim_template);
-  return claim.claim && !claim.terminating() && wanted != nullptr && lacks(*claim.claim, *wanted);
+  return claim.claim && !claim.terminating() && wanted != nullptr &&
+         needsChange(*claim.claim, *wanted);
 }
 
 // Chooses which rejected claim change to retry alongside other work. The claims take turns, because
@@ -46,12 +47,12 @@ ClaimChanges changeClaims(PlanDraft& draft, const Member& member, bool refused,
     const auto wanted = claimTemplate(draft.spec, claim.claim_template);
     if (!claim.claim || claim.terminating() || wanted == nullptr) continue;
     const ChangeClaim step{member.replica, claim.claim_template, claim.claim};
-    if (asksTooMuch(*claim.claim, *wanted)) {
+    if (canLowerRequest(*claim.claim, *wanted)) {
       draft.act(step, "the template was reverted", ShardWork::kExpanding);
       found.acted = true;
-    } else if (lacks(*claim.claim, *wanted) && refused) {
+    } else if (needsChange(*claim.claim, *wanted) && refused) {
       if (&claim == tried) draft.note(step, "the template has changed");
-    } else if (lacks(*claim.claim, *wanted)) {
+    } else if (needsChange(*claim.claim, *wanted)) {
       draft.act(step, "the template has changed", ShardWork::kExpanding);
       found.acted = true;
     } else if (isChanging(*claim.claim)) {

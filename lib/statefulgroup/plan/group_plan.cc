@@ -17,13 +17,13 @@ using kubeapi::group::RunPolicy;
 namespace {
 
 // Returns why no member of the shard may be disrupted voluntarily, or an empty string.
-std::string voluntaryOff(const ObservedGroup& view, std::size_t i) {
+std::string disruptionObstacle(const ObservedGroup& view, std::size_t i) {
   const ObservedBudget& budget = view.budgets.shards[i];
   if (!budget.name_conflict.empty()) return budget.name_conflict;
   if (!view.budgets.conflict.empty())
     return fmt::format("PodDisruptionBudget {} selects the same pods: every eviction fails",
                        view.budgets.conflict);
-  if (!budget.inStep())
+  if (!budget.isInForce())
     return fmt::format("PodDisruptionBudget {} is not in force yet", budget.name);
   return {};
 }
@@ -32,7 +32,7 @@ std::string voluntaryOff(const ObservedGroup& view, std::size_t i) {
 // by one for a restart, so that no other member is evicted meanwhile. The restart waits until the
 // budget counts as many healthy pods as it requires, or as can exist. Either forbids further
 // evictions.
-std::string restartsOff(const ObservedBudget& budget, const ShardView& shard) {
+std::string restartObstacle(const ObservedBudget& budget, const ShardView& shard) {
   if (!budget.wanted || !budget.budget) return {};
   const auto pods = std::count_if(shard.members.begin(), shard.members.end(),
                                   [](const Member& one) { return one.wanted || one.available(); });
@@ -56,13 +56,14 @@ void requeueAtDeadline(const ObservedGroup& view, const ShardView& shard, ShardP
 ShardContext contextOf(const ObservedGroup& view, std::size_t i, const std::string& halted) {
   ShardContext context{.group = *view.observed.group,
                        .now = view.now,
-                       .voluntary_off = voluntaryOff(view, i),
-                       .restarts_off = restartsOff(view.budgets.shards[i], view.shards[i]),
-                       .updates_off = view.held.empty() ? Obstacle{halted, Wait::kForHaltedRollout}
-                                                        : Obstacle{view.held},
+                       .disruption_obstacle = disruptionObstacle(view, i),
+                       .restart_obstacle = restartObstacle(view.budgets.shards[i], view.shards[i]),
+                       .update_obstacle = view.held.empty()
+                                              ? Obstacle{halted, Wait::kForHaltedRollout}
+                                              : Obstacle{view.held},
                        .current = view.targets.current,
                        .update = view.targets.update,
-                       .update_made = view.update_made,
+                       .update_requested_at = view.update_requested_at,
                        .revisions = &view.observed.revisions,
                        .halted = !halted.empty() || !view.held.empty()};
   return context;
@@ -80,7 +81,7 @@ GroupPlan planRunning(const ObservedGroup& view) {
     ShardContext context = contextOf(view, i, plan.halted);
     if (!context.halted && !updating &&
         in_flight >= maxUnavailableShards(view.observed.group->spec))
-      context.updates_off = {"other shards are being updated", Wait::kForOtherShards};
+      context.update_obstacle = {"other shards are being updated", Wait::kForOtherShards};
     plan.shards.push_back(planShard(shard, context));
     requeueAtDeadline(view, shard, plan.shards.back());
     if (!updating && beginsUpdate(plan.shards.back())) ++in_flight;
@@ -95,7 +96,7 @@ ObservedGroup viewWith(const Observed& observed, const Names& names, const Targe
   view.budgets = viewBudgets(observed, names, view.shards);
   view.at_rest = isAtRest(view);
   view.rollout_began = rolloutBegan(view);
-  view.update_made = updateMade(view);
+  view.update_requested_at = updateRequestedAt(view);
   view.served = servedInRollout(view);
   return view;
 }

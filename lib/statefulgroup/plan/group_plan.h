@@ -31,7 +31,7 @@ struct ObservedGroup {
   // The state of the rollout (rollout.h), computed once for all members.
   bool at_rest = false;
   std::optional<WallTime> rollout_began = {};
-  std::optional<WallTime> update_made = {};
+  std::optional<WallTime> update_requested_at = {};
   int served = 0;
 };
 

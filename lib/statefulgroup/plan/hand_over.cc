@@ -31,7 +31,7 @@ bool mustHandOver(const PlanDraft& draft, const Member& member) {
 }
 
 // Returns whether the member still leads although its switchover has timed out.
-bool hasComeToNothing(PlanDraft& draft, const Member& member) {
+bool hasSwitchoverTimedOut(PlanDraft& draft, const Member& member) {
   if (!claimsToLead(member, draft.spec)) return false;
   const auto timeout = std::chrono::seconds(draft.spec.switchover.timeout_seconds);
   if (member.agent.switchover->start <= draft.context.now - timeout) return true;
@@ -55,7 +55,7 @@ bool followsRequest(PlanDraft& draft, const Member& member) {
   }
   const bool in_progress = isSwitchingOver(member) && member.agent.switchover->requested &&
                            claimsToLead(member, draft.spec) && !member.agent.deposed &&
-                           !hasComeToNothing(draft, member);
+                           !hasSwitchoverTimedOut(draft, member);
   if (in_progress) draft.act(HandOver{member.replica}, "on request", work);
   return in_progress;
 }
@@ -83,8 +83,8 @@ Outcome endSwitchovers(PlanDraft& draft) {
         has_hook && (member.node.isDraining() || member.operation || isTerminating(member));
     const bool succeeded =
         isSwitchingOver(member) && successorOf(draft.shard, member, draft.spec) != nullptr;
-    const bool obsolete =
-        !keep && (member.agent.switchover->done || !has_hook || hasComeToNothing(draft, member));
+    const bool obsolete = !keep && (member.agent.switchover->done || !has_hook ||
+                                    hasSwitchoverTimedOut(draft, member));
     if (succeeded || obsolete)
       draft.note(EndSwitchover{member.replica, keep}, "the switchover has ended");
   }

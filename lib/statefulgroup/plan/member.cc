@@ -62,11 +62,11 @@ bool isOutdatedAndUnanswered(const Member& member, const Spec& spec) {
          spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete;
 }
 
-std::optional<HookVerb> openHook(const Member& member, const Spec& spec) {
-  return isOutdatedAndUnanswered(member, spec) ? std::nullopt : openQuestion(member, spec);
+std::optional<HookVerb> blockingHook(const Member& member, const Spec& spec) {
+  return isOutdatedAndUnanswered(member, spec) ? std::nullopt : pendingHook(member, spec);
 }
 
-std::optional<HookVerb> openQuestion(const Member& member, const Spec& spec) {
+std::optional<HookVerb> pendingHook(const Member& member, const Spec& spec) {
   const bool runs = member.phase == MemberPhase::kStarting || member.phase == MemberPhase::kReady ||
                     member.phase == MemberPhase::kAvailable;
   if (!runs || !member.wanted) return std::nullopt;

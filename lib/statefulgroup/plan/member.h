@@ -48,10 +48,10 @@ enum class Membership : std::uint8_t {
 
 // How an outdated pod gets to its revision without a new pod.
 enum class InPlace : std::uint8_t {
-  kNo,       // it needs a new pod
-  kQuiet,    // labels, annotations or tolerations change: no container notices
-  kResize,   // resources change, and no container is restarted
-  kRestart,  // containers are restarted, and the member is unavailable meanwhile
+  kNo,            // it needs a new pod
+  kMetadataOnly,  // labels, annotations or tolerations change: no container notices
+  kResize,        // resources change, and no container is restarted
+  kRestart,       // containers are restarted, and the member is unavailable meanwhile
 };
 
 // Returns the id of the operation that removes the claim's member from the consensus, if there is
@@ -88,8 +88,8 @@ struct MemberHistory {
   WallTime unavailable_since{};  // also across several pods; never later than now
   bool listed = false;           // the status lists the member as unavailable
   std::optional<WallTime> pod_gone_since;
-  int ended_pods = 0;             // in a row, the present one included
-  bool taken_for_update = false;  // the operator deleted its pod to update it
+  int ended_pods = 0;               // in a row, the present one included
+  bool deleted_for_update = false;  // the operator deleted its pod to update it
 };
 
 // What the agent in a member's pod has answered, and what follows from that in its shard.
@@ -163,7 +163,7 @@ inline bool hasUndeletedPod(const Member& member) {
 }
 // A terminating pod is gone soon, unless its node is unreachable.
 inline bool endsSoon(const Member& member) {
-  return isTerminating(member) && member.node.state != ObservedNode::State::kSilent;
+  return isTerminating(member) && member.node.state != ObservedNode::State::kUnreachable;
 }
 inline bool hangsTerminating(const Member& member) {
   return isTerminating(member) && !endsSoon(member);
@@ -196,9 +196,9 @@ bool owesAnswer(const Member& member, const kubeapi::group::Spec& spec);
 // for.
 bool isOutdatedAndUnanswered(const Member& member, const kubeapi::group::Spec& spec);
 // Returns the hook that a running member must pass next, if any.
-std::optional<HookVerb> openQuestion(const Member& member, const kubeapi::group::Spec& spec);
-// Returns the hook that must succeed before another member is disrupted. Unlike openQuestion(), it
+std::optional<HookVerb> pendingHook(const Member& member, const kubeapi::group::Spec& spec);
+// Returns the hook that must succeed before another member is disrupted. Unlike pendingHook(), it
 // ignores members for which isOutdatedAndUnanswered() is true.
-std::optional<HookVerb> openHook(const Member& member, const kubeapi::group::Spec& spec);
+std::optional<HookVerb> blockingHook(const Member& member, const kubeapi::group::Spec& spec);
 
 }  // namespace stowage::statefulgroup

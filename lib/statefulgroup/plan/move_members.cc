@@ -32,8 +32,8 @@ std::string moveObstacle(const PlanDraft& draft, const Member& member) {
            (other.operation && !(other.replica == member.replica && other.operation->move));
   });
   if (busy) return "another operation runs in its shard";
-  if (!draft.context.voluntary_off.empty()) return draft.context.voluntary_off;
-  if (!draft.context.updates_off.text.empty()) return draft.context.updates_off.text;
+  if (!draft.context.disruption_obstacle.empty()) return draft.context.disruption_obstacle;
+  if (!draft.context.update_obstacle.text.empty()) return draft.context.update_obstacle.text;
   if (!maySpare(draft.shard, member, draft.spec) || removalOf(draft, member) != Removal::kEvict)
     return "its shard cannot spare it";
   for (const ObservedClaim& claim : member.claims) {

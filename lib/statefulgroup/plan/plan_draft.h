@@ -31,7 +31,7 @@ struct PlanDraft {
   void waitFor(std::string what, Wait wait = Wait::kForItself);
   void requeueAfter(base::Duration wait);
   // Returns whether the plan so far deletes a pod or restarts containers.
-  [[nodiscard]] bool takesAway() const;
+  [[nodiscard]] bool disruptsPod() const;
   [[nodiscard]] bool isDone(Job job) const { return done.at(static_cast<std::size_t>(job)); }
   // Returns whether no earlier rule blocks the later ones.
   [[nodiscard]] bool isIdle() const;

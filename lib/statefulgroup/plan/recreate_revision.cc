@@ -44,17 +44,17 @@ bool failedOutOfTurn(const PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
   const bool goes_back = member.revisions.target == context.current ||
                          member.revisions.target == member.revisions.served;
-  return context.update_made && !goes_back && !isOnDelete(draft) &&
-         *context.update_made < member.history.unavailable_since;
+  return context.update_requested_at && !goes_back && !isOnDelete(draft) &&
+         *context.update_requested_at < member.history.unavailable_since;
 }
 
 // The pod was recreated at its old revision, and has time to start.
 bool isStartingAgain(PlanDraft& draft, const Member& member) {
   const auto made = member.pod->meta.creation_time;
-  if (!made || *made < *draft.context.update_made) return false;
+  if (!made || *made < *draft.context.update_requested_at) return false;
   const bool placed = !member.pod->node_name.empty();
   const auto deadline = std::chrono::seconds(rollingUpdateOf(draft.spec).progress_deadline_seconds);
-  const WallTime end = *made + (placed ? deadline : kMoment);
+  const WallTime end = *made + (placed ? deadline : kRecoveryGrace);
   if (end <= draft.context.now) return false;
   draft.requeueAfter(end - draft.context.now);
   return true;
@@ -86,7 +86,7 @@ Symbol revisionOfNextPod(PlanDraft& draft, const Member& member) {
 bool isNewBesideUpdate(PlanDraft& draft, const Member& member) {
   const ShardContext& context = draft.context;
   if (context.halted || member.revisions.target == context.current ||
-      !context.has(context.current) || !context.update_made || isOnDelete(draft) ||
+      !context.has(context.current) || !context.update_requested_at || isOnDelete(draft) ||
       !member.revisions.next.empty())
     return false;
   const auto deadline = std::chrono::seconds(rollingUpdateOf(draft.spec).progress_deadline_seconds);
@@ -94,7 +94,7 @@ bool isNewBesideUpdate(PlanDraft& draft, const Member& member) {
     if (!other.wanted || other.available() || !(other.revisions.next == member.revisions.target))
       return false;
     const WallTime away = other.history.unavailable_since;
-    if (away < *context.update_made || context.now - away > deadline) return false;
+    if (away < *context.update_requested_at || context.now - away > deadline) return false;
     draft.requeueAfter(away + deadline - context.now);
     return true;
   });

@@ -27,7 +27,7 @@
 namespace stowage::statefulgroup {
 
 // The time in which a pod that stopped serving may recover, and a new pod may get a node.
-inline constexpr base::Duration kMoment = std::chrono::minutes(1);
+inline constexpr base::Duration kRecoveryGrace = std::chrono::minutes(1);
 
 // The revision of the next pod of an absent member.
 Symbol revisionOfNextPod(PlanDraft& draft, const Member& member);

@@ -36,17 +36,17 @@ LeaveInAbsence leaveInAbsence(const Member& member, WallTime now) {
 // others.
 Outcome removeOne(PlanDraft& draft, bool late) {
   if (draft.shard.availableVoters() == 0) return Outcome::kNothing;
-  const base::Duration patience = membershipTimeoutOf(draft.spec);
+  const base::Duration timeout = membershipTimeoutOf(draft.spec);
   std::vector<LeaveInAbsence> steps;
   for (const Member& member : draft.shard.members) {
     if (member.membership != Membership::kDeparted || isBeingReplaced(member, draft.spec)) continue;
     LeaveInAbsence step = leaveInAbsence(member, draft.context.now);
-    if (late == (draft.context.now - step.operation.start >= patience))
+    if (late == (draft.context.now - step.operation.start >= timeout))
       steps.push_back(std::move(step));
   }
   if (steps.empty()) return Outcome::kNothing;
   // Overdue members take turns, so that one that cannot be removed does not block the others.
-  const auto turn = static_cast<std::size_t>(draft.context.now.time_since_epoch() / patience);
+  const auto turn = static_cast<std::size_t>(draft.context.now.time_since_epoch() / timeout);
   draft.act(std::move(late ? steps[turn % steps.size()] : steps.back()),
             "it disappeared without leaving its shard's membership", ShardWork::kScalingIn);
   return Outcome::kActs;

@@ -18,7 +18,7 @@ namespace {
 // consensus. Without a quorum no member can remove another, so the pod must be recreated first.
 bool hasToLeave(PlanDraft& draft, const Member& member) {
   const bool quorum = draft.spec.consensus.type != kubeapi::group::ConsensusType::kQuorum ||
-                      draft.shard.availableVoters() >= quorumOf(draft.shard.votersThere());
+                      draft.shard.availableVoters() >= quorumOf(draft.shard.existingVoters());
   return !member.wanted && draft.shard.wanted && quorum &&
          draft.spec.membership.mode != HookMode::kNone;
 }
@@ -32,18 +32,19 @@ bool isOutOfService(const ObservedNode& node) {
 // the first pod is replaced at once, and later ones with exponential backoff.
 base::Duration backOff(PlanDraft& draft, const Member& member) {
   constexpr base::Duration kFirst = std::chrono::seconds(1);
-  constexpr base::Duration kLongest = std::chrono::minutes(1);
+  constexpr base::Duration kMaxDuration = std::chrono::minutes(1);
   constexpr int kDoublings = 6;
   if (member.history.ended_pods < 2 || !member.wanted || member.replacement_asked ||
       !member.pod->meta.creation_time)
     return {};
   // The API server's clock may be ahead of ours.
   const auto made = std::min(*member.pod->meta.creation_time, draft.context.now);
-  if (member.outdated() && draft.context.update_made && *draft.context.update_made > made)
+  if (member.outdated() && draft.context.update_requested_at &&
+      *draft.context.update_requested_at > made)
     return {};
   const int doublings =
       isOutOfService(member.node) ? 0 : std::min(member.history.ended_pods - 2, kDoublings);
-  const base::Duration pause = std::min<base::Duration>(kFirst * (1 << doublings), kLongest);
+  const base::Duration pause = std::min<base::Duration>(kFirst * (1 << doublings), kMaxDuration);
   return std::max<base::Duration>(made + pause - draft.context.now, base::Duration::zero());
 }
 

@@ -35,7 +35,7 @@ bool updateUnavailable(PlanDraft& draft, const Member& member, const char* troub
     draft.act(std::move(step), reason, ShardWork::kRollingOut);
     return true;
   }
-  if (member.in_place == InPlace::kQuiet) return false;
+  if (member.in_place == InPlace::kMetadataOnly) return false;
   if (member.in_place == InPlace::kNo) {
     draft.waitFor(
         fmt::format("{} {} and cannot be updated in place, and podUpdatePolicy is "
@@ -52,8 +52,8 @@ bool updateUnavailable(PlanDraft& draft, const Member& member, const char* troub
 // A pod that was available until a moment ago gets some time to recover.
 bool mayRecover(PlanDraft& draft, const Member& member) {
   const auto away = draft.unavailableFor(member);
-  if (away >= kMoment || !member.hasServed()) return false;
-  draft.requeueAfter(kMoment - away);
+  if (away >= kRecoveryGrace || !member.hasServed()) return false;
+  draft.requeueAfter(kRecoveryGrace - away);
   return true;
 }
 

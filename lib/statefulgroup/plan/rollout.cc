@@ -36,9 +36,10 @@ std::optional<WallTime> creationDueSince(const Member& member, const ObservedGro
                        member.revisions.target == view.targets.update && !view.at_rest &&
                        !wasUnavailableBeforeRollout(member, view);
   if (!updates) return std::nullopt;
-  return std::max(
-      {member.history.pod_gone_since.value_or(view.now), awakeSince(*view.observed.group, view.now),
-       view.observed.operated_since.value_or(WallTime{}), view.update_made.value_or(WallTime{})});
+  return std::max({member.history.pod_gone_since.value_or(view.now),
+                   awakeSince(*view.observed.group, view.now),
+                   view.observed.operated_since.value_or(WallTime{}),
+                   view.update_requested_at.value_or(WallTime{})});
 }
 
 // Returns when the member's update began, or nullopt if it is not being updated. If an updated
@@ -62,7 +63,7 @@ std::optional<WallTime> inFlightSince(const Member& member, const ObservedGroup&
   const auto made = member.pod->meta.creation_time;
   if (!made) return made;
   // An old pod that was updated in place also gets the full deadline.
-  const WallTime wanted = view.update_made.value_or(WallTime{});
+  const WallTime wanted = view.update_requested_at.value_or(WallTime{});
   if (!member.hasServed()) {
     // Pods that end one after another count as one try.
     const bool again = member.history.pod_gone_since && member.history.ended_pods > 0;
@@ -97,11 +98,11 @@ bool wasUnavailableBeforeRollout(const Member& member, const ObservedGroup& view
   if (member.history.unavailable_since < *view.rollout_began) return true;
   // A member that an update removed always counts against the rollout, even if the target revision
   // has changed since.
-  if (member.history.taken_for_update || isBeingChanged(member)) return false;
+  if (member.history.deleted_for_update || isBeingChanged(member)) return false;
   // For any other member it is enough to have been unavailable before the present revision was
   // wanted. Going back to the last good revision is no update that could fail.
   return member.revisions.target == view.targets.current ||
-         (view.update_made && member.history.unavailable_since < *view.update_made);
+         (view.update_requested_at && member.history.unavailable_since < *view.update_requested_at);
 }
 
 std::optional<WallTime> rolloutBegan(const ObservedGroup& view) {
@@ -122,7 +123,7 @@ std::optional<WallTime> rolloutBegan(const ObservedGroup& view) {
   return began;
 }
 
-std::optional<WallTime> updateMade(const ObservedGroup& view) {
+std::optional<WallTime> updateRequestedAt(const ObservedGroup& view) {
   for (const auto& one : view.observed.revisions) {
     if (one->meta.name == view.targets.update) return wantedSince(*one);
   }
@@ -140,7 +141,7 @@ bool isAtRest(const ObservedGroup& view) {
 bool isUpdating(const ShardView& shard, const ObservedGroup& view) {
   return std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& member) {
     const bool moves =
-        updateInFlight(member) || openHook(member, view.observed.group->spec).has_value();
+        updateInFlight(member) || blockingHook(member, view.observed.group->spec).has_value();
     return moves && !wasUnavailableBeforeRollout(member, view);
   });
 }

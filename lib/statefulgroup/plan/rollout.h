@@ -13,7 +13,7 @@ namespace stowage::statefulgroup {
 bool isAtRest(const ObservedGroup& view);
 
 // Returns when the update revision became the desired one, if that is known.
-std::optional<WallTime> updateMade(const ObservedGroup& view);
+std::optional<WallTime> updateRequestedAt(const ObservedGroup& view);
 
 // Returns when the unfinished rollout began, which is when the first revision after the last fully
 // rolled out one was requested. Returns nullopt if there is no such rollout or the time is unknown.

@@ -67,7 +67,7 @@ bool isLastSpare(const PlanDraft& draft, const Member& member) {
     return since && draft.context.now - *since >= membershipTimeoutOf(draft.spec);
   });
   return stuck && availableWithout(draft.shard, member) - 1 <
-                      floorOf(draft.spec, draft.shard.votersKnown() - 1);
+                      floorOf(draft.spec, draft.shard.knownVoters() - 1);
 }
 
 // Most members are created at once. When one is not, a quota may be used up.
@@ -99,15 +99,15 @@ Outcome scaleIn(PlanDraft& draft) {
   const Member* member = nextToLeave(draft);
   if (member == nullptr || isLastSpare(draft, *member)) return Outcome::kNothing;
   draft.plan.work = ShardWork::kScalingIn;
-  if (!draft.context.voluntary_off.empty()) {
-    draft.waitFor(draft.context.voluntary_off);
+  if (!draft.context.disruption_obstacle.empty()) {
+    draft.waitFor(draft.context.disruption_obstacle);
     return Outcome::kWaits;
   }
   if (postponeOthers(draft, *member)) return Outcome::kActs;
   if (draft.shard.wanted && !mayLeave(draft.shard, *member, draft.spec)) {
     draft.waitFor(fmt::format("{} cannot leave: {} of {} voters are available",
                               draft.podOf(*member), draft.shard.availableVoters(),
-                              draft.shard.votersThere()));
+                              draft.shard.existingVoters()));
     return Outcome::kWaits;
   }
   const Operation operation = operationOn(*member, OperationKind::kScaleIn, {}, draft.context.now);
@@ -128,7 +128,7 @@ Outcome scaleInForCapacity(PlanDraft& draft) {
     // counts.
     const bool stuck = repairs ? cannotBeCreated(draft, member)
                                : member.phase == MemberPhase::kPending && hasNoNode(member);
-    if (!stuck && !(member.available() && member.settled() && !openHook(member, draft.spec)))
+    if (!stuck && !(member.available() && member.settled() && !blockingHook(member, draft.spec)))
       return Outcome::kNothing;
     waits = waits || stuck;
   }

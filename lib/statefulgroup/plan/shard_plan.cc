@@ -10,7 +10,7 @@ namespace stowage::statefulgroup {
 
 namespace {
 
-bool takesAway(const ShardPlan& plan) {
+bool disruptsPod(const ShardPlan& plan) {
   return std::any_of(plan.actions.begin(), plan.actions.end(), [](const Action& action) {
     const auto* change = std::get_if<ChangePod>(&action.step);
     return change != nullptr ? change->operation.has_value()
@@ -45,7 +45,7 @@ void PlanDraft::requeueAfter(base::Duration wait) {
   plan.requeue_after = plan.requeue_after ? std::min(*plan.requeue_after, wait) : wait;
 }
 
-bool PlanDraft::takesAway() const { return statefulgroup::takesAway(plan); }
+bool PlanDraft::disruptsPod() const { return statefulgroup::disruptsPod(plan); }
 
 bool PlanDraft::isIdle() const {
   return !isDone(Job::kReplace) && !isDone(Job::kCreate) && !isDone(Job::kRemove) &&
@@ -61,7 +61,7 @@ bool PlanDraft::allows(Needs needs) const {
     case Needs::kNoRemoval:
       return !isDone(Job::kRemove);
     case Needs::kNoDisruption:
-      return !takesAway();
+      return !disruptsPod();
     case Needs::kIdle:
       return isIdle();
   }
@@ -86,7 +86,7 @@ ShardPlan planShard(const ShardView& shard, const ShardContext& context) {
 }
 
 bool beginsUpdate(const ShardPlan& plan) {
-  return plan.work == ShardWork::kRollingOut && takesAway(plan);
+  return plan.work == ShardWork::kRollingOut && disruptsPod(plan);
 }
 
 }  // namespace stowage::statefulgroup

@@ -28,16 +28,16 @@ struct ShardContext {
   const kubeapi::StatefulGroup& group;
   WallTime now{};
   // If not empty, this is why no member may be disrupted voluntarily.
-  std::string voluntary_off;
+  std::string disruption_obstacle;
   // If not empty, this is why a recorded in-place restart must wait.
-  std::string restarts_off;
+  std::string restart_obstacle;
   // Why no member may be updated, for example because other shards are being updated or the rollout
   // has halted.
-  Obstacle updates_off;
+  Obstacle update_obstacle;
   Symbol current = {};  // the last revision that was fully rolled out; empty: there is none
   Symbol update = {};   // the revision that members go to
   // When `update` became the desired revision, if that is known.
-  std::optional<WallTime> update_made = {};
+  std::optional<WallTime> update_requested_at = {};
   const std::vector<kubeapi::ControllerRevisionPtr>* revisions = nullptr;
   // The rollout has stopped: nothing is updated, not even labels.
   bool halted = false;

@@ -268,7 +268,7 @@ class ShardObserver {
   [[nodiscard]] bool isServed(const Symbol& revision, const Member& member) const {
     const auto served = served_.find(revision);
     return served != served_.end() &&
-           (served->second.contains(member.replica.shard) || !member.history.taken_for_update);
+           (served->second.contains(member.replica.shard) || !member.history.deleted_for_update);
   }
 
   // Returns whether the pod is younger than the progress deadline.
@@ -375,7 +375,7 @@ ShardSize ShardView::size() const {
   return {voters, listed, countPods() + copies, coming};
 }
 
-int ShardView::votersKnown() const {
+int ShardView::knownVoters() const {
   return countMembers(*this, [](const Member& member) {
     return member.voter && member.membership != Membership::kNone;
   });
@@ -385,7 +385,7 @@ int ShardView::countPods() const {
   return countMembers(*this, [](const Member& member) { return member.hasPod(); });
 }
 
-int ShardView::votersThere() const {
+int ShardView::existingVoters() const {
   return countMembers(*this, [](const Member& member) {
     return member.voter && (member.hasPod() || member.membership == Membership::kDeparted);
   });

@@ -21,10 +21,10 @@ struct ShardView {
 
   [[nodiscard]] int countPods() const;
   // Counts the voters that have a pod in any phase, or lost it without leaving the consensus.
-  [[nodiscard]] int votersThere() const;
-  // Like votersThere(), plus the desired voters without a pod whose claims show that they are
+  [[nodiscard]] int existingVoters() const;
+  // Like existingVoters(), plus the desired voters without a pod whose claims show that they are
   // members.
-  [[nodiscard]] int votersKnown() const;
+  [[nodiscard]] int knownVoters() const;
   // What the shard's PodDisruptionBudget is computed from.
   [[nodiscard]] ShardSize size() const;
   [[nodiscard]] int availableVoters() const;

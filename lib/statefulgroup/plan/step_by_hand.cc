@@ -22,9 +22,9 @@ bool waitsForNodeOfVolume(const Member& member) {
 
 }  // namespace
 
-std::string stepByHand(const Member& member, const kubeapi::StatefulGroup& group) {
+std::string manualRecoveryHint(const Member& member, const kubeapi::StatefulGroup& group) {
   if (member.available()) return {};
-  if (member.hasPod() && member.node.state == ObservedNode::State::kSilent)
+  if (member.hasPod() && member.node.state == ObservedNode::State::kUnreachable)
     return fmt::format(
         "; if the node is off: kubectl taint node {} "
         "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute",

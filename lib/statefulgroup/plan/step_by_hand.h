@@ -10,6 +10,6 @@ namespace stowage::statefulgroup {
 
 // Returns a suffix for a message, such as "; if the node is off: kubectl taint ...", or an empty
 // string.
-std::string stepByHand(const Member& member, const kubeapi::StatefulGroup& group);
+std::string manualRecoveryHint(const Member& member, const kubeapi::StatefulGroup& group);
 
 }  // namespace stowage::statefulgroup

@@ -91,13 +91,13 @@ Outcome clearOperations(PlanDraft& draft) {
 // at a time.
 Outcome updateMetadata(PlanDraft& draft) {
   const bool refused = draft.any([](const Member& member) {
-    return member.in_place == InPlace::kQuiet && member.operation &&
+    return member.in_place == InPlace::kMetadataOnly && member.operation &&
            member.operation->kind == OperationKind::kUpdate;
   });
   if (draft.context.halted || refused) return Outcome::kNothing;
   const bool can_wait = !draft.isIdle();
   for (const Member& member : draft.shard.members) {
-    if (member.in_place != InPlace::kQuiet || !member.wanted || !hasUndeletedPod(member) ||
+    if (member.in_place != InPlace::kMetadataOnly || !member.wanted || !hasUndeletedPod(member) ||
         member.operation)
       continue;
     draft.act(ChangePod{member.replica,
@@ -188,9 +188,9 @@ Outcome setRoles(PlanDraft& draft) {
 // does not wait for are asked too, unless the plan disrupts a pod, which may have to stay unchanged
 // until then.
 Outcome askAgents(PlanDraft& draft) {
-  const bool disrupts = draft.takesAway();
+  const bool disrupts = draft.disruptsPod();
   for (const Member& member : draft.shard.members) {
-    const auto verb = disrupts ? openHook(member, draft.spec) : openQuestion(member, draft.spec);
+    const auto verb = disrupts ? blockingHook(member, draft.spec) : pendingHook(member, draft.spec);
     if (verb) draft.note(AskMember{member.replica, member.pod, *verb}, "it has started");
     if (member.agent.caught_up && hasUndeletedPod(member) && !disrupts &&
         member.pod->meta.annotations.find(kCaughtUpRunAnnotation) == nullptr)

@@ -11,7 +11,7 @@ namespace {
 constexpr base::Duration kSkew = std::chrono::seconds(10);
 
 // The disruption controller normally reacts at once, so waiting longer than this does not help.
-constexpr base::Duration kEvictionSeen = std::chrono::seconds(5);
+constexpr base::Duration kEvictionObserveTimeout = std::chrono::seconds(5);
 
 std::optional<WallTime> unreadySince(const Member& member) {
   if (!member.wanted) return std::nullopt;
@@ -51,7 +51,8 @@ void UnavailableMembers::recall(Member& member, const Symbol& pod) const {
   member.revisions.next = nextRevision(member, known);
   member.history.pod_gone_since = podGoneSince(member, known);
   member.history.ended_pods = endedPods(member, known);
-  member.history.taken_for_update = isUpdate(member.operation) || !takenFor(member).empty();
+  member.history.deleted_for_update =
+      isUpdate(member.operation) || !pendingUpdateRevision(member).empty();
 }
 
 WallTime UnavailableMembers::since(const Member& member, const Known* known) const {
@@ -63,7 +64,7 @@ WallTime UnavailableMembers::since(const Member& member, const Known* known) con
 }
 
 // Returns the revision to which the status says the member is being updated, if any.
-Symbol UnavailableMembers::takenFor(const Member& member) const {
+Symbol UnavailableMembers::pendingUpdateRevision(const Member& member) const {
   const auto found = updated_.find(member.replica.shard);
   if (found != updated_.end() && found->second->ordinal == member.replica.ordinal)
     return found->second->revision;
@@ -83,7 +84,7 @@ Symbol UnavailableMembers::nextRevision(const Member& member, const Known* known
   if (isUpdate(member.operation)) return member.operation->revision;
   if (known != nullptr) return known->revision;
   if (member.hasPod()) return member.revisions.pod;
-  const Symbol taken = takenFor(member);
+  const Symbol taken = pendingUpdateRevision(member);
   return taken.empty() ? member.revisions.served : taken;
 }
 
@@ -124,7 +125,7 @@ WallTime awakeSince(const kubeapi::StatefulGroup& group, WallTime now) {
 }
 
 bool isOmitted(const Member& member, const kubeapi::StatefulGroup& group) {
-  return !member.history.listed && !member.history.taken_for_update &&
+  return !member.history.listed && !member.history.deleted_for_update &&
          group.status.unhealthy_replicas_omitted > 0;
 }
 
@@ -141,8 +142,8 @@ std::optional<base::Duration> heldBackFor(std::optional<WallTime> evicted, WallT
   if (!evicted) return std::nullopt;
   const base::Duration since = now - *evicted;
   // Ignore a time far in the future, so that a wrong clock cannot cause a long wait.
-  if (since >= kEvictionSeen || since <= -kEvictionSeen) return std::nullopt;
-  return kEvictionSeen - since;
+  if (since >= kEvictionObserveTimeout || since <= -kEvictionObserveTimeout) return std::nullopt;
+  return kEvictionObserveTimeout - since;
 }
 
 }  // namespace stowage::statefulgroup

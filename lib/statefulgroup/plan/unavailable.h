@@ -31,7 +31,7 @@ class UnavailableMembers {
                                                      const Known* known) const;
   [[nodiscard]] int endedPods(const Member& member, const Known* known) const;
   [[nodiscard]] Symbol nextRevision(const Member& member, const Known* known) const;
-  [[nodiscard]] Symbol takenFor(const Member& member) const;
+  [[nodiscard]] Symbol pendingUpdateRevision(const Member& member) const;
   [[nodiscard]] Symbol servedRevision(const Member& member) const;
 
   const kubeapi::StatefulGroup& group_;

@@ -31,7 +31,7 @@ namespace {
 
 // How the member gets to its revision. When the API server has refused a change in place, the
 // record on the pod says that it needs a new pod.
-InPlace wayOf(const Member& member) {
+InPlace updateMethodOf(const Member& member) {
   const bool recreates =
       !member.outdated() || (member.operation && member.operation->kind == OperationKind::kUpdate &&
                              member.operation->revision == member.revisions.target);
@@ -46,23 +46,24 @@ std::string spareObstacle(const PlanDraft& draft, const Member& member) {
 }
 
 // Returns what prevents the member's update, if anything. group_plan.cc computes these reasons:
-//   voluntary_off  the shard's PodDisruptionBudget is not in force yet, or conflicts with another
-//   updates_off    the rollout has halted, the new revision cannot be created, or
-//                  maxUnavailableShards is reached
-//   restarts_off   the PodDisruptionBudget counts too few healthy pods for a restart in place
-Obstacle updateObstacle(const PlanDraft& draft, const Member& member, InPlace way) {
+//   disruption_obstacle  the shard's PodDisruptionBudget is not in force yet, or has a conflict
+//   update_obstacle      the rollout has halted, the new revision cannot be created, or
+//                        maxUnavailableShards is reached
+//   restart_obstacle     the PodDisruptionBudget counts too few healthy pods for a restart in place
+Obstacle updateObstacle(const PlanDraft& draft, const Member& member, InPlace method) {
   const ShardContext& context = draft.context;
-  if (way == InPlace::kNo &&
+  if (method == InPlace::kNo &&
       rollingUpdateOf(draft.spec).pod_update_policy == PodUpdatePolicy::kInPlaceOnly)
     return {
         fmt::format("{} needs a new pod, and podUpdatePolicy is InPlaceOnly", draft.podOf(member))};
-  if (way != InPlace::kResize && !context.voluntary_off.empty()) return {context.voluntary_off};
-  if (!context.updates_off.text.empty()) return context.updates_off;
-  if (way != InPlace::kResize) {
+  if (method != InPlace::kResize && !context.disruption_obstacle.empty())
+    return {context.disruption_obstacle};
+  if (!context.update_obstacle.text.empty()) return context.update_obstacle;
+  if (method != InPlace::kResize) {
     if (std::string why = spareObstacle(draft, member); !why.empty()) return {std::move(why)};
   }
   const bool recorded = member.operation && member.operation->kind == OperationKind::kInPlace;
-  return {way == InPlace::kRestart && recorded ? context.restarts_off : std::string()};
+  return {method == InPlace::kRestart && recorded ? context.restart_obstacle : std::string()};
 }
 
 // The next pod of the member would not get its volumes: the member keeps its pod, and the status
@@ -79,31 +80,31 @@ bool isRecreationBlocked(PlanDraft& draft, const Member& member) {
 // can also wait for that removal. So after membership.timeoutSeconds the operator alternates
 // between them. Each turn is twice as long as the last one, up to eight times that timeout.
 bool isTurnOfUpdate(PlanDraft& draft, const Member& member) {
-  constexpr std::int64_t kLongest = 8;
+  constexpr std::int64_t kMaxTurnLength = 8;
   const auto since = leavesSince(member, draft.spec);
   if (!since) return false;
-  const base::Duration patience = membershipTimeoutOf(draft.spec);
+  const base::Duration timeout = membershipTimeoutOf(draft.spec);
   const base::Duration waited = draft.context.now - *since;
-  if (waited < patience) return false;
+  if (waited < timeout) return false;
   std::int64_t begins = 1;
   std::int64_t length = 1;
   bool update = true;
-  while (patience * (begins + length) <= waited) {
+  while (timeout * (begins + length) <= waited) {
     // All turns have the same length from here on.
-    const std::int64_t whole = length == kLongest ? (waited / patience - begins) / length : 1;
+    const std::int64_t whole = length == kMaxTurnLength ? (waited / timeout - begins) / length : 1;
     begins += whole * length;
     update = update == (whole % 2 == 0);
-    length = std::min(length * 2, kLongest);
+    length = std::min(length * 2, kMaxTurnLength);
   }
-  draft.requeueAfter(patience * (begins + length) - waited);
+  draft.requeueAfter(timeout * (begins + length) - waited);
   return update;
 }
 
-void updateMember(PlanDraft& draft, const Member& member, InPlace way, std::string reason) {
+void updateMember(PlanDraft& draft, const Member& member, InPlace method, std::string reason) {
   if (reason.empty())
     reason = fmt::format("update from {} to {}", member.revisions.pod.view(),
                          member.revisions.target.view());
-  if (way != InPlace::kNo) {
+  if (method != InPlace::kNo) {
     draft.act(changeInPlace(member, draft.context.now, true), "in place: " + reason,
               draft.plan.work);
     return;
@@ -144,8 +145,8 @@ Outcome replaceRequestedPods(PlanDraft& draft) {
     if (!member.wanted || !member.replacement_asked) continue;
     draft.plan.work = ShardWork::kRollingOut;
     if (isRecreationBlocked(draft, member)) continue;
-    if (!draft.context.voluntary_off.empty()) {
-      draft.waitFor(draft.context.voluntary_off);
+    if (!draft.context.disruption_obstacle.empty()) {
+      draft.waitFor(draft.context.disruption_obstacle);
       return Outcome::kWaits;
     }
     // A member with a pending update counts as unavailable, and the update would wait for this one.
@@ -172,19 +173,20 @@ Outcome updateMembers(PlanDraft& draft) {
     std::string reason;
     if (!member.outdated()) reason = whyRecreated(member, draft.spec, draft.context.now);
     if (!member.outdated() && reason.empty()) continue;
-    const InPlace way = wayOf(member);
-    if (way == InPlace::kQuiet) continue;  // update-metadata does that
+    const InPlace method = updateMethodOf(member);
+    if (method == InPlace::kMetadataOnly) continue;  // update-metadata does that
     draft.plan.work = ShardWork::kRollingOut;
-    const bool recreates = way == InPlace::kNo && rollingUpdateOf(draft.spec).pod_update_policy !=
-                                                      PodUpdatePolicy::kInPlaceOnly;
+    const bool recreates =
+        method == InPlace::kNo &&
+        rollingUpdateOf(draft.spec).pod_update_policy != PodUpdatePolicy::kInPlaceOnly;
     if (recreates && isRecreationBlocked(draft, member)) return Outcome::kWaits;
     if (isOutdatedAndUnanswered(member, draft.spec) && postponeOthers(draft, member))
       return Outcome::kActs;
-    if (Obstacle obstacle = updateObstacle(draft, member, way); !obstacle.text.empty()) {
+    if (Obstacle obstacle = updateObstacle(draft, member, method); !obstacle.text.empty()) {
       draft.waitFor(std::move(obstacle.text), obstacle.wait);
       return Outcome::kWaits;
     }
-    updateMember(draft, member, way, std::move(reason));
+    updateMember(draft, member, method, std::move(reason));
     return Outcome::kActs;
   }
   return Outcome::kNothing;

@@ -16,7 +16,7 @@ namespace {
 
 std::string describe(const Member& member) {
   if (!member.hasPod()) return "absent";
-  if (member.node.state == ObservedNode::State::kSilent && !member.available())
+  if (member.node.state == ObservedNode::State::kUnreachable && !member.available())
     return fmt::format("{} on node {}, which does not answer", text(member.phase),
                        member.pod->node_name.view());
   for (const auto& container : member.pod->container_statuses) {
@@ -86,7 +86,7 @@ bool waitsForSuccessor(PlanDraft& draft, const Member& member) {
 
 bool waitsFor(PlanDraft& draft, const Member& member) {
   if (waitsForSuccessor(draft, member)) return true;
-  const auto open = openHook(member, draft.spec);
+  const auto open = blockingHook(member, draft.spec);
   if (open && member.available()) {
     draft.waitFor(fmt::format("{} has not {} yet", draft.podOf(member),
                               *open == HookVerb::kJoin ? "joined" : "caught up"));
@@ -103,7 +103,7 @@ bool waitsFor(PlanDraft& draft, const Member& member) {
     return false;
   draft.waitFor(fmt::format("{} is {}{}{}", draft.podOf(member), describe(member),
                             lastingRoleError(draft, member),
-                            stepByHand(member, draft.context.group)));
+                            manualRecoveryHint(member, draft.context.group)));
   if (member.phase == MemberPhase::kReady) draft.requeueAfter(untilAvailable(draft, member));
   return true;
 }

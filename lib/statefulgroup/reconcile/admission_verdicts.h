@@ -25,7 +25,7 @@ class AdmissionVerdicts {
  public:
   void add(const std::string& key, const AdmissionVerdict& verdict) {
     const base::MutexLock lock(mutex_);
-    if (verdicts_.size() >= kMost) verdicts_.clear();
+    if (verdicts_.size() >= kMaxEntries) verdicts_.clear();
     verdicts_[key] = verdict;
   }
   [[nodiscard]] std::optional<AdmissionVerdict> find(const std::string& key) const {
@@ -35,7 +35,7 @@ class AdmissionVerdicts {
   }
 
   // No event tells when an entry is obsolete, so the cache is cleared when it reaches this size.
-  static constexpr std::size_t kMost = 4096;
+  static constexpr std::size_t kMaxEntries = 4096;
 
  private:
   mutable base::Mutex mutex_;

@@ -26,7 +26,7 @@ using Charges = std::map<std::string, Quantity, std::less<>>;
 
 // Parses a list such as "a=1,b=2" that follows `label`. Returns nullopt if it is missing or
 // malformed.
-std::optional<Charges> amountsBehind(std::string_view label, std::string_view message) {
+std::optional<Charges> amountsAfter(std::string_view label, std::string_view message) {
   const std::size_t begin = message.find(label);
   if (begin == std::string_view::npos) return std::nullopt;
   std::string_view list = message.substr(begin + label.size());
@@ -196,9 +196,9 @@ bool isOverQuota(const Answer& answer) {
 }
 
 bool fitsQuotaInsteadOf(const Pod& old, std::string_view message) {
-  const auto requested = amountsBehind(", requested: ", message);
-  const auto used = amountsBehind(", used: ", message);
-  const auto limited = amountsBehind(", limited: ", message);
+  const auto requested = amountsAfter(", requested: ", message);
+  const auto used = amountsAfter(", used: ", message);
+  const auto limited = amountsAfter(", limited: ", message);
   if (!requested || !used || !limited) return true;
   return std::all_of(requested->begin(), requested->end(), [&](const auto& one) {
     const auto in_use = used->find(one.first);

@@ -93,7 +93,7 @@ Answer GroupWrites::evict(const std::string& pod, const Preconditions& precondit
   return removed(object, preconditions, api_.evict(object, preconditions));
 }
 
-void GroupWrites::awaitSight(Resource resource, const std::string& name) {
+void GroupWrites::expectInCache(Resource resource, const std::string& name) {
   const ObjectName object = nameOf(resource, name);
   const Answer answer = readLive(object);
   if (!answer.ok()) return;

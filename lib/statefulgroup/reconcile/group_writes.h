@@ -41,7 +41,7 @@ class GroupWrites {
                   std::string_view changes);
   // Another client has changed the object: the next reconcile waits until the caches show its
   // present state.
-  void awaitSight(Resource resource, const std::string& name);
+  void expectInCache(Resource resource, const std::string& name);
   // Reads the object from the API server instead of a cache.
   Answer get(Resource resource, const std::string& name);
   // A page of the objects in the namespace; `next`: the metadata.continue of the page before.

@@ -5,7 +5,7 @@
 namespace stowage::statefulgroup {
 
 HookStates::Question& HookStates::question(const std::string& text) {
-  if (questions_.size() >= kMost && !questions_.contains(text)) questions_.clear();
+  if (questions_.size() >= kMaxEntries && !questions_.contains(text)) questions_.clear();
   return questions_[text];
 }
 
@@ -47,9 +47,9 @@ bool HookStates::end(const std::string& text) {
   return recorded;
 }
 
-void HookStates::beginBehind(const base::Symbol& group_uid, int shard) {
+void HookStates::resumeAfterShard(const base::Symbol& group_uid, int shard) {
   const base::MutexLock lock(mutex_);
-  if (behind_.size() >= kMost && !behind_.contains(group_uid)) behind_.clear();
+  if (behind_.size() >= kMaxEntries && !behind_.contains(group_uid)) behind_.clear();
   behind_[group_uid] = shard;
 }
 
@@ -59,7 +59,7 @@ int HookStates::firstShard(const base::Symbol& group_uid, int shards) const {
   return found == behind_.end() || shards <= 0 ? 0 : (found->second + 1) % shards;
 }
 
-void HookStates::beginAnywhere(const base::Symbol& group_uid) {
+void HookStates::resetFirstShard(const base::Symbol& group_uid) {
   const base::MutexLock lock(mutex_);
   behind_.erase(group_uid);
 }
@@ -70,7 +70,7 @@ void HookStates::hadTrouble(const base::Symbol& pod_uid, bool had) {
     trouble_.erase(pod_uid);
     return;
   }
-  if (trouble_.size() >= kMost && !trouble_.contains(pod_uid)) trouble_.clear();
+  if (trouble_.size() >= kMaxEntries && !trouble_.contains(pod_uid)) trouble_.clear();
   trouble_[pod_uid] = ++troubles_;
 }
 

@@ -32,11 +32,11 @@ class HookStates {
   bool end(const std::string& question);
 
   // Makes the next reconcile begin after this shard, which used up the time of the current one.
-  void beginBehind(const base::Symbol& group_uid, int shard);
+  void resumeAfterShard(const base::Symbol& group_uid, int shard);
   // The index of the shard with which the next reconcile begins.
   [[nodiscard]] int firstShard(const base::Symbol& group_uid, int shards) const;
   // Makes the next reconcile begin with the first shard again.
-  void beginAnywhere(const base::Symbol& group_uid);
+  void resetFirstShard(const base::Symbol& group_uid);
 
   // Records whether the pod's agent was slow or failed. If so, the shard's other agents are asked
   // first.
@@ -46,7 +46,7 @@ class HookStates {
 
   [[nodiscard]] std::size_t size() const;
   // No event tells when an entry is obsolete, so each map is cleared when it reaches this size.
-  static constexpr std::size_t kMost = 4096;
+  static constexpr std::size_t kMaxEntries = 4096;
 
  private:
   enum class Recorded : std::uint8_t { kNothing, kStays, kGoes };

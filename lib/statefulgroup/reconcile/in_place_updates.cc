@@ -90,8 +90,8 @@ std::optional<AdmissionVerdict> InPlaceUpdates::tryPods(const PodInputs& from, c
 
 // One dry run covers all shards with the same overrides. A rollback gives its revision a new
 // number, so that revision is tried again.
-bool InPlaceUpdates::isAdmittedAlike(const Member& member, const PodInputs& from,
-                                     const Revision& to, const InPlaceChange& change) {
+bool InPlaceUpdates::isAdmittedEqually(const Member& member, const PodInputs& from,
+                                       const Revision& to, const InPlaceChange& change) {
   const std::string rollout = fmt::format("{} {} {} {}", context_.group.meta.uid.view(),
                                           from.revision.name(), to.name(), to.number());
   const int shard = member.replica.shard;
@@ -112,7 +112,7 @@ bool InPlaceUpdates::isAdmittedAlike(const Member& member, const PodInputs& from
   return why.empty();
 }
 
-InPlace InPlaceUpdates::wayOf(const Member& member) {
+InPlace InPlaceUpdates::updateMethodOf(const Member& member) {
   const kubeapi::group::Spec& spec = context_.group.spec;
   if (!member.outdated() || spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete ||
       rollingUpdateOf(spec).pod_update_policy == kubeapi::group::PodUpdatePolicy::kRecreate ||
@@ -128,10 +128,10 @@ InPlace InPlaceUpdates::wayOf(const Member& member) {
   const bool concerns_admission =
       change.users_metadata || change.images || change.tolerations || change.resources;
   if (concerns_admission && modeOf(context_.group) == GroupMode::kRunning &&
-      !isAdmittedAlike(member, from, *to, change))
+      !isAdmittedEqually(member, from, *to, change))
     return InPlace::kNo;
   if (change.restarts_containers) return InPlace::kRestart;
-  return change.resources ? InPlace::kResize : InPlace::kQuiet;
+  return change.resources ? InPlace::kResize : InPlace::kMetadataOnly;
 }
 
 }  // namespace stowage::statefulgroup

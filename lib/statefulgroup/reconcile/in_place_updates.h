@@ -19,13 +19,13 @@ class InPlaceUpdates {
   InPlaceUpdates(const GroupContext& context, const RevisionHistory& history)
       : context_(context), history_(history) {}
 
-  InPlace wayOf(const Member& member);
+  InPlace updateMethodOf(const Member& member);
   // Returns the error of a failed dry run, if any. No member may be updated after such a failure.
   [[nodiscard]] const std::string& failure() const { return failure_; }
 
  private:
-  bool isAdmittedAlike(const Member& member, const PodInputs& from, const Revision& to,
-                       const InPlaceChange& change);
+  bool isAdmittedEqually(const Member& member, const PodInputs& from, const Revision& to,
+                         const InPlaceChange& change);
   std::optional<AdmissionVerdict> tryPods(const PodInputs& from, const Revision& to);
 
   const GroupContext& context_;

@@ -27,7 +27,7 @@ constexpr base::Duration kSlow = std::chrono::seconds(1);
 
 // During the first seconds of a switchover, reconciles skip other checks so that the new leader
 // gets its label quickly.
-constexpr base::Duration kHurry = std::chrono::seconds(10);
+constexpr base::Duration kFastPathDuration = std::chrono::seconds(10);
 
 // By then the agents that are asked first have answered or reached their timeout.
 constexpr base::Duration kUntilOthersAnswered = std::chrono::seconds(2);
@@ -44,7 +44,7 @@ bool hasNoAgent(const Member& member) {
 }
 
 // spec.agent may have only one hook of a pair, such as leave without join.
-bool isLeftOut(HookVerb verb, const kubeapi::group::Agent& agent) {
+bool isHookOmitted(HookVerb verb, const kubeapi::group::Agent& agent) {
   switch (verb) {
     case HookVerb::kSwitchover:
       return agent.switchover.empty();
@@ -69,14 +69,14 @@ std::string changedKey(const Operation& operation) { return "changed " + operati
 std::string stayId(const Operation& operation) { return operation.id + "/stay"; }
 
 // The parts of the event that reports a hook's timeout.
-struct Lateness {
+struct TimeoutEvent {
   const char* reason;
   const char* action;
   const char* what;   // "db-0-1 <what> within 60 s"
   const char* waits;  // "and <waits>"
   const char* goes_on;
 };
-Lateness latenessOf(HookVerb verb) {
+TimeoutEvent timeoutEventOf(HookVerb verb) {
   switch (verb) {
     case HookVerb::kSwitchover:
       return {"SwitchoverFailed", "SwitchingOver", "has not switched over", "keeps running",
@@ -141,7 +141,7 @@ kubeapi::hooks::Request MemberHooks::factsFor(HookVerb verb,
 HookAnswer MemberHooks::ask(const Question& question) {
   if (question.mode == Mode::kNone) return {};
   if (question.http && question.http->of_agent &&
-      isLeftOut(question.verb, *context_.group.spec.agent))
+      isHookOmitted(question.verb, *context_.group.spec.agent))
     return {};
   if (question.mode == Mode::kHttp && !may_ask_)
     return {HookAnswer::Kind::kNotAsked, "the operator waits for other agents of the group first"};
@@ -202,7 +202,7 @@ ActionResult MemberHooks::judgeRefusal(HookVerb verb, const kubeapi::MemberPod& 
                     std::chrono::seconds(timeout.seconds);
   const bool goes_on = late && timeout.policy == HookFailure::kProceed;
   if (late && context_.ports.hook_states.late(key, goes_on)) {
-    const Lateness event = latenessOf(verb);
+    const TimeoutEvent event = timeoutEventOf(verb);
     context_.warningEvent(
         event.reason, event.action, pod.meta.name.str(),
         fmt::format("{} {} within {} s ({}), and {}", name, event.what, timeout.seconds, words,
@@ -216,7 +216,7 @@ ActionResult MemberHooks::askHealthGate(const Disruption& disruption, const Memb
   const auto& gates = context_.group.spec.health_gates;
   if (gates.mode == GateMode::kNone) return {};
   const HookAnswer answer = ask({HookVerb::kPreDisruption, Mode::kHttp, gates.http, *member.pod,
-                                 *member.pod, disruption.operation.id, disruption.forGood()});
+                                 *member.pod, disruption.operation.id, disruption.isPermanent()});
   if (answer.kind == HookAnswer::Kind::kDone) return {};
   return judgeRefusal(HookVerb::kPreDisruption, disruption.pod, disruption.operation.id, answer,
                       {gates.timeout_seconds, gates.failure_policy});
@@ -243,7 +243,7 @@ const kubeapi::MemberPod* MemberHooks::peerOf(const Member& member, const ShardV
 ActionResult MemberHooks::leave(const Disruption& disruption, const Member& member,
                                 const ShardView& shard) {
   const auto& membership = context_.group.spec.membership;
-  if (membership.mode == Mode::kNone || !disruption.forGood() || !shard.wanted) return {};
+  if (membership.mode == Mode::kNone || !disruption.isPermanent() || !shard.wanted) return {};
   const kubeapi::MemberPod* peer = peerOf(member, shard);
   const bool available = member.available();
   if (!available && peer == nullptr) return {End::kDenied, "no available member can be asked"};
@@ -299,11 +299,11 @@ ActionResult MemberHooks::awaitSuccessor(const Disruption& disruption) {
   const auto [shard, member] = find(disruption.replica);
   if (member == nullptr || !shard->wanted || !member->operation ||
       member->operation->id != disruption.operation.id || !isSwitchingOver(*member) ||
-      member->agent.switchover->start <= context_.now - kHurry ||
+      member->agent.switchover->start <= context_.now - kFastPathDuration ||
       successorOf(*shard, *member, context_.group.spec) != nullptr)
     return {};
   const auto timeout = std::chrono::seconds(context_.group.spec.switchover.timeout_seconds);
-  if (timeout <= kHurry || !member->agent.role_reported) return {};
+  if (timeout <= kFastPathDuration || !member->agent.role_reported) return {};
   may_ask_ = !isOutOfTime();
   return switchOver(disruption, *member, *shard, context_.group.spec.switchover.failure_policy);
 }
@@ -327,7 +327,8 @@ ActionResult MemberHooks::beforeDisruption(const Disruption& disruption) {
   };
   const bool switches = isSwitchingOver(*member);
   // The successor's label waits for this reconcile, so the gate is asked again only afterwards.
-  const bool hurries = switches && member->agent.switchover->start > context_.now - kHurry;
+  const bool hurries =
+      switches && member->agent.switchover->start > context_.now - kFastPathDuration;
   ActionResult result = hurries ? switch_over() : ActionResult();
   if (result.done() && !skips_gate) result = askHealthGate(disruption, *member);
   // During a switchover the others follow the new leader, so they are asked before and after it.

@@ -23,7 +23,7 @@ struct Disruption {
   const kubeapi::MemberPod& pod;
   const Operation& operation;
 
-  [[nodiscard]] bool forGood() const {
+  [[nodiscard]] bool isPermanent() const {
     return operation.kind == OperationKind::kScaleIn || operation.kind == OperationKind::kReplace;
   }
 };
@@ -51,7 +51,7 @@ class MemberHooks {
   ActionResult leaveInAbsence(const Disruption& disruption);
   // Asks a leader to switch over whose pod another client deletes. Never done: the next plan sees
   // the successor. kDenied until switchover.timeoutSeconds, so that no other member is disrupted
-  // meanwhile, and kTaken afterwards. `reason`: "before it stops".
+  // meanwhile, and kRejected afterwards. `reason`: "before it stops".
   ActionResult handOver(Replica replica, const std::string& reason);
   // Turns a user's request into a recorded switchover, once the other members are in sync.
   ActionResult beginRequestedSwitchover(Replica replica, const std::string& reason);

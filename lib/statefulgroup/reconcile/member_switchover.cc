@@ -21,7 +21,7 @@ using kubeapi::group::HookFailure;
 namespace {
 
 // Retries are quick, because the leader's pod may already be in its grace period.
-constexpr base::Duration kHandOverAgain = std::chrono::milliseconds(500);
+constexpr base::Duration kHandOverRetry = std::chrono::milliseconds(500);
 
 bool isOnlyMember(const Member& member, const ShardView& shard) {
   return std::none_of(shard.members.begin(), shard.members.end(), [&](const Member& other) {
@@ -153,13 +153,13 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   context_.ports.hook_states.setLastAnswer(key, words);
   const std::string error = fmt::format("switchover of {}: {}", name, words);
   if (isWithinTimeout(record, context_))
-    return {ActionResult::End::kDenied, error, {}, kHandOverAgain};
+    return {ActionResult::End::kDenied, error, {}, kHandOverRetry};
   if (context_.ports.hook_states.late(key, false))
     context_.warningEvent(
         "SwitchoverFailed", "SwitchingOver", name,
         fmt::format("{} has not switched over within {} s ({}), and may be evicted as the leader",
                     name, context_.group.spec.switchover.timeout_seconds, words));
-  return {ActionResult::End::kTaken, error + " (timed out)"};
+  return {ActionResult::End::kRejected, error + " (timed out)"};
 }
 
 ActionResult MemberHooks::beginRequestedSwitchover(Replica replica, const std::string& reason) {

@@ -19,7 +19,7 @@ constexpr base::Duration kSyncPeriod = std::chrono::seconds(20);
 // A problem is shown once it has lasted this long, and is checked this often.
 constexpr base::Duration kProblemPeriod = std::chrono::seconds(10);
 // A 202 means that the check runs, or that the member catches up. No check takes this long.
-constexpr base::Duration kLongestSyncCheck = std::chrono::seconds(30);
+constexpr base::Duration kMaxSyncCheckDuration = std::chrono::seconds(30);
 constexpr base::Duration kSyncRetry = std::chrono::seconds(1);
 // Slow agents do not all answer in one reconcile, so their answers must hold for a while.
 constexpr base::Duration kSlowAnswerHolds = std::chrono::seconds(10);
@@ -64,7 +64,7 @@ HookAnswer MemberHooks::askWhetherInSync(const Member& member) {
   if (answer.kind == HookAnswer::Kind::kNotAsked) return answer;
   if (answer.kind == HookAnswer::Kind::kWorking) {
     const auto timeout = std::chrono::seconds(context_.group.spec.health_gates.timeout_seconds);
-    if (context_.now - since < std::min<base::Duration>(kLongestSyncCheck, timeout)) {
+    if (context_.now - since < std::min<base::Duration>(kMaxSyncCheckDuration, timeout)) {
       record.asked_since = since;
       return answer;
     }

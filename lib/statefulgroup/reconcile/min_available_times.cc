@@ -16,31 +16,31 @@ using kubeapi::group::ShardStatus;
 
 namespace {
 
-bool isOn(const Member& member, const std::optional<InFlight>& flight) {
-  return flight && flight->ordinal == member.replica.ordinal;
+bool isOn(const Member& member, const std::optional<InFlight>& in_flight) {
+  return in_flight && in_flight->ordinal == member.replica.ordinal;
 }
 
 // A member that the operator is scaling in does not count as missing. A surplus member that is
 // drained or fails does.
-bool isLeaving(const Member& member, const std::optional<InFlight>& flight) {
+bool isLeaving(const Member& member, const std::optional<InFlight>& in_flight) {
   if (member.wanted) return false;
   if (isTerminating(member))
     return member.operation && member.operation->kind == OperationKind::kScaleIn;
-  return isOn(member, flight) && flight->operation == text(OperationKind::kScaleIn);
+  return isOn(member, in_flight) && in_flight->operation == text(OperationKind::kScaleIn);
 }
 
 // The operator disrupts the member: it recreates the pod or restarts its containers. A resize
 // disrupts nothing, a replacement follows a loss, and a member that was down before had another
 // cause.
-bool isDisrupted(const Member& member, const std::optional<InFlight>& flight) {
-  if (!isOn(member, flight) || flight->down_before) return false;
-  if (flight->operation == text(OperationKind::kInPlace))
+bool isDisrupted(const Member& member, const std::optional<InFlight>& in_flight) {
+  if (!isOn(member, in_flight) || in_flight->down_before) return false;
+  if (in_flight->operation == text(OperationKind::kInPlace))
     return member.hasPod() && !isTerminating(member) && member.phase != MemberPhase::kEnded;
-  return flight->operation == text(OperationKind::kUpdate);
+  return in_flight->operation == text(OperationKind::kUpdate);
 }
 
 void addShard(const ShardView& shard, const kubeapi::group::Spec& spec,
-              const std::optional<InFlight>& flight, MinAvailableTimes::States& states) {
+              const std::optional<InFlight>& in_flight, MinAvailableTimes::States& states) {
   int voters = 0;
   bool missing = false;
   bool voluntary = true;
@@ -48,9 +48,9 @@ void addShard(const ShardView& shard, const kubeapi::group::Spec& spec,
     // The minimum is that of all existing members: one that is to leave counts until it has left.
     if (!member.voter || (!member.wanted && !member.hasPod())) continue;
     voters += member.wanted ? 1 : 0;
-    if (member.available() || isLeaving(member, flight)) continue;
+    if (member.available() || isLeaving(member, in_flight)) continue;
     missing = true;
-    voluntary = voluntary && isDisrupted(member, flight);
+    voluntary = voluntary && isDisrupted(member, in_flight);
   }
   // A voter has become an observer.
   if (voters < wantedVoters(spec)) {

@@ -53,7 +53,7 @@ std::size_t indexOf(ActionResult::End end) {
       return 1;
     case ActionResult::End::kStale:
       return 2;
-    case ActionResult::End::kTaken:
+    case ActionResult::End::kRejected:
     case ActionResult::End::kFailed:
       break;
   }
@@ -129,8 +129,8 @@ void OperatorMetrics::denied(Guard guard) {
   guards_.at(static_cast<std::size_t>(guard))->increment();
 }
 
-void OperatorMetrics::ended(const EndedOperation& flight) {
-  took(static_cast<std::size_t>(flight.kind), flight.success, flight.took);
+void OperatorMetrics::ended(const EndedOperation& in_flight) {
+  took(static_cast<std::size_t>(in_flight.kind), in_flight.success, in_flight.took);
 }
 
 void OperatorMetrics::ended(const EndedExpansion& expansion) {

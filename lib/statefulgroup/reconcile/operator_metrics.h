@@ -28,7 +28,7 @@ class OperatorMetrics {
   // Counts the replacement of a lost volume.
   void replaced();
   // Records the duration of an operation on a member.
-  void ended(const EndedOperation& flight);
+  void ended(const EndedOperation& in_flight);
   // Records the duration of a group's volume expansion.
   void ended(const EndedExpansion& expansion);
   // An object was read from the API server, not from a cache.

@@ -162,7 +162,7 @@ std::string syncServices(const GroupContext& context, const ObservedGroup& group
 
 void findBudgetDrift(const GroupContext& context, ObservedGroup& group) {
   for (ObservedBudget& budget : group.budgets.shards) {
-    if (budget.wanted && budget.right())
+    if (budget.wanted && budget.isUpToDate())
       budget.drifted = !contains(
           *budget.budget,
           renderBudget(context.group, context.names, budget.shard, *budget.wanted, budget.policy)
@@ -172,7 +172,7 @@ void findBudgetDrift(const GroupContext& context, ObservedGroup& group) {
 
 void syncBudgets(const GroupContext& context, const ObservedGroup& group, ResultBuilder& result) {
   for (const ObservedBudget& budget : group.budgets.shards) {
-    if (budget.right() || !budget.name_conflict.empty()) continue;
+    if (budget.isUpToDate() || !budget.name_conflict.empty()) continue;
     Answer answer;
     std::string json;
     if (budget.wanted) {

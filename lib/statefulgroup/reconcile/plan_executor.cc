@@ -36,11 +36,11 @@ bool asksAgents(const Action& action) {
 std::optional<kubeapi::group::InFlight> begunBy(const Action& action, const ActionResult& result) {
   if (const auto* removal = std::get_if<RemovePod>(&action.step);
       removal != nullptr && removal->operation && result.done())
-    return flightOf(removal->replica, *removal->operation, removal->pod->meta.uid);
+    return operationInProgress(removal->replica, *removal->operation, removal->pod->meta.uid);
   if (const auto* replacement = std::get_if<ReplaceVolumes>(&action.step);
       replacement != nullptr && result.begun)
-    return flightOf(replacement->replica, *result.begun,
-                    replacement->pod ? replacement->pod->meta.uid : Symbol());
+    return operationInProgress(replacement->replica, *result.begun,
+                               replacement->pod ? replacement->pod->meta.uid : Symbol());
   return std::nullopt;
 }
 
@@ -59,7 +59,7 @@ PlanExecutor::PlanExecutor(const GroupContext& context, const ObservedGroup& gro
   report_.begun.resize(group.shards.size());
 }
 
-bool PlanExecutor::isLong() const { return creating_ >= kMaxCreating; }
+bool PlanExecutor::isCreationTimeUsedUp() const { return creating_ >= kMaxCreating; }
 
 void PlanExecutor::run(const GroupPlan& plan) {
   const std::size_t count = plan.shards.size();
@@ -74,7 +74,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
     const std::size_t i = (first + turn) % count;
     runShard(actions[i], i, Agents::kSkip, progress[i]);
     if (plan.shards[i].requeue_after) result_.requeueAfter(*plan.shards[i].requeue_after);
-    if (!last && isLong()) last = i;
+    if (!last && isCreationTimeUsedUp()) last = i;
   }
   for (std::size_t turn = 0; turn < count; ++turn) {
     const std::size_t i = (first + turn) % count;
@@ -82,9 +82,9 @@ void PlanExecutor::run(const GroupPlan& plan) {
     if (!last && hooks_.isOutOfTime()) last = i;
   }
   if (last) {
-    states.beginBehind(group_uid, static_cast<int>(*last));
+    states.resumeAfterShard(group_uid, static_cast<int>(*last));
   } else {
-    states.beginAnywhere(group_uid);
+    states.resetFirstShard(group_uid);
   }
   if (plan.mode != GroupMode::kRunning || stop_.stop_requested()) return;
   if (const auto next = hooks_.checkSync()) result_.requeueAfter(*next);
@@ -114,9 +114,9 @@ void PlanExecutor::runShard(const std::vector<Action>& actions, std::size_t shar
   for (; progress.next < actions.size() && !stop_.stop_requested(); ++progress.next) {
     const Action& action = actions[progress.next];
     if (!progress.allows(action)) continue;
-    if (isCreation(action) && isLong()) {
+    if (isCreation(action) && isCreationTimeUsedUp()) {
       result_.requeueAfter(kUntilNextTurn);
-      progress.putOff();
+      progress.postponeCreation();
       continue;
     }
     if (agents == Agents::kSkip && asksAgents(action)) return;
@@ -147,7 +147,7 @@ void PlanExecutor::requeueAfter(const Action& action, const ActionResult& result
     case End::kDenied:
       result_.requeueAfter(result.requeue_after.value_or(kAfterDenial));
       break;
-    case End::kTaken:
+    case End::kRejected:
       if (std::holds_alternative<ChangeClaim>(action.step)) report_.claim_refusal = result.error;
       result_.requeueAfter(kRequeueAfterRejection);
       break;

@@ -44,7 +44,7 @@ class PlanExecutor {
   ActionResult runAction(const Action& action, std::size_t shard);
   void requeueAfter(const Action& action, const ActionResult& result);
   [[nodiscard]] std::vector<Action> inOrder(const ShardPlan& plan) const;
-  [[nodiscard]] bool isLong() const;
+  [[nodiscard]] bool isCreationTimeUsedUp() const;
 
   const GroupContext& context_;
   const std::stop_token& stop_;

@@ -28,7 +28,7 @@ ObservedGroup viewGroup(const GroupContext& context, const RevisionControl& revi
   InPlaceUpdates updates(context, revisions.history());
   ObservedGroup group = observeGroup(
       context.observed, context.names, revisions.targets(), context.now,
-      [&](const Member& member) { return held ? InPlace::kNo : updates.wayOf(member); });
+      [&](const Member& member) { return held ? InPlace::kNo : updates.updateMethodOf(member); });
   if (held) revisions.holdMembers(group);
   group.held = held ? revisions.heldBecause() : updates.failure();
   if (!updates.failure().empty()) result.fail(updates.failure());
@@ -65,9 +65,9 @@ ReconcileResult reconcileUnreadable(const GroupContext& context, ResultBuilder& 
 // During a switchover, writing the status would delay the new leader's label, so it is postponed.
 bool statusCanWait(const ObservedGroup& group, const ExecutionReport& report,
                    const kubeapi::group::Spec& spec) {
-  constexpr base::Duration kLongest = std::chrono::seconds(3);
+  constexpr base::Duration kMaxDuration = std::chrono::seconds(3);
   const auto has_stepped_down = [&](const Member& member) {
-    return isSwitchingOver(member) && member.agent.switchover->start > group.now - kLongest;
+    return isSwitchingOver(member) && member.agent.switchover->start > group.now - kMaxDuration;
   };
   return std::ranges::none_of(report.begun, [](const auto& each) { return each.has_value(); }) &&
          std::ranges::any_of(group.shards, [&](const ShardView& shard) {

@@ -15,7 +15,7 @@ namespace {
 
 // A watch is a few milliseconds behind. If a cache does not show a write for this long, the
 // reconciler asks the API server about the object.
-constexpr base::Duration kPatience = std::chrono::seconds(10);
+constexpr base::Duration kCacheTimeout = std::chrono::seconds(10);
 constexpr base::Duration kFirstCheck = std::chrono::milliseconds(20);
 constexpr base::Duration kLaterCheck = std::chrono::milliseconds(500);
 
@@ -86,7 +86,7 @@ std::optional<ReconcileResult> Reconciler::waitForCaches(const std::string& requ
   const auto missing = expectations_.behind(request, observed);
   if (!missing) return std::nullopt;
   const base::Duration waited = clock_.now() - missing->since;
-  if (waited >= kPatience && isSettled(*missing, observed)) {
+  if (waited >= kCacheTimeout && isSettled(*missing, observed)) {
     expectations_.settle(request, missing->object);
     return waitForCaches(request, observed);
   }

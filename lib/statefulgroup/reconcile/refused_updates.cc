@@ -4,7 +4,7 @@ namespace stowage::statefulgroup {
 
 void RefusedUpdates::add(const base::Symbol& pod_uid, const base::Symbol& revision) {
   const base::MutexLock lock(mutex_);
-  if (refused_.size() >= kMost) refused_.clear();
+  if (refused_.size() >= kMaxEntries) refused_.clear();
   refused_.emplace(pod_uid, revision);
 }
 

@@ -18,7 +18,7 @@ class RefusedUpdates {
   [[nodiscard]] bool has(const base::Symbol& pod_uid, const base::Symbol& revision) const;
 
   // No event tells when an entry is obsolete, so the set is cleared when it reaches this size.
-  static constexpr std::size_t kMost = 4096;
+  static constexpr std::size_t kMaxEntries = 4096;
 
  private:
   mutable base::Mutex mutex_;

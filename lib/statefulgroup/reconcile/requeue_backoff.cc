@@ -9,7 +9,7 @@ namespace stowage::statefulgroup {
 using controlloop::ReconcileResult;
 
 ReconcileResult RequeueBackoff::after(const std::string& key, ReconcileResult result, bool wrote) {
-  constexpr base::Duration kLongest = std::chrono::seconds(1);
+  constexpr base::Duration kMaxDuration = std::chrono::seconds(1);
   const base::MutexLock lock(mutex_);
   if (wrote || result.kind != ReconcileResult::Kind::kRequeueAfter ||
       result.requeue_after > kRequeueSoon) {
@@ -17,7 +17,7 @@ ReconcileResult RequeueBackoff::after(const std::string& key, ReconcileResult re
     return result;
   }
   base::Duration& pause = pauses_[key];
-  pause = std::clamp<base::Duration>(pause * 2, kRequeueSoon, kLongest);
+  pause = std::clamp<base::Duration>(pause * 2, kRequeueSoon, kMaxDuration);
   result.requeue_after = pause;
   return result;
 }

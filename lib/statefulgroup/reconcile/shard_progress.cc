@@ -55,7 +55,7 @@ bool ShardProgress::allows(const Action& action) const {
        std::holds_alternative<ChangePod>(action.step)) &&
       relabelled_.contains(replicaOf(action)))
     return false;
-  if (isIndependent(action) || (isMetadataChange(action) && !quiet_failed_)) return true;
+  if (isIndependent(action) || (isMetadataChange(action) && !metadata_failed_)) return true;
   if (replacing_ && !repairsAnother(action, *replacing_)) return false;
   // A member that cannot be created is absent either way, and delays no other creation.
   return !failed_ || isCreation(action);
@@ -64,18 +64,18 @@ bool ShardProgress::allows(const Action& action) const {
 void ShardProgress::record(const Action& action, const ActionResult& result) {
   // This includes a pod that another client created, and a name that a terminating pod still holds.
   created_ = created_ || (std::holds_alternative<CreateMember>(action.step) &&
-                          result.end != End::kFailed && result.end != End::kTaken);
+                          result.end != End::kFailed && result.end != End::kRejected);
   if (const auto* role = std::get_if<SetRole>(&action.step)) {
     if (result.done()) relabelled_.insert(role->replica);
     label_stuck_ = label_stuck_ || (!result.done() && role->effect == SetRole::Effect::kLoses);
     return;
   }
   if (result.done()) return;
-  quiet_failed_ = quiet_failed_ || isMetadataChange(action);
+  metadata_failed_ = metadata_failed_ || isMetadataChange(action);
   if (const auto* replacement = std::get_if<ReplaceVolumes>(&action.step)) {
     replacing_ = replacement->replica;
   } else if (!isCreation(action)) {
-    failed_ = failed_ || result.end != End::kTaken;
+    failed_ = failed_ || result.end != End::kRejected;
   }
 }
 

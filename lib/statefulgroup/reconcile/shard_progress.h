@@ -21,13 +21,13 @@ class ShardProgress {
   // Records the result of an executed action.
   void record(const Action& action, const ActionResult& result);
   // Records that a creation was postponed to the next reconcile, where it may succeed.
-  void putOff() { created_ = true; }
+  void postponeCreation() { created_ = true; }
 
   std::size_t next = 0;  // index of the next action
 
  private:
   bool failed_ = false;               // only actions that depend on no other one may run
-  bool quiet_failed_ = false;         // a change of metadata was refused: the next one may be, too
+  bool metadata_failed_ = false;      // a change of metadata was refused: the next one may be, too
   bool created_ = false;              // the shard has a member more than the planner saw
   bool label_stuck_ = false;          // a former leader still has its label
   std::set<Replica> relabelled_;      // the plan has an earlier version of their pods

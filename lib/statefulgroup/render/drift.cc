@@ -12,12 +12,12 @@ namespace {
 using kubeapi::SelectorOperator;
 
 // How a field is compared, which depends on its name.
-enum class Manner { kInside, kEqual, kSet, kAmounts };
-Manner mannerOf(std::string_view name) {
-  if (name == "selector") return Manner::kEqual;
-  if (name == "ownerReferences" || name == "finalizers") return Manner::kSet;
-  if (name == "requests" || name == "limits") return Manner::kAmounts;
-  return Manner::kInside;
+enum class MatchMode { kInside, kEqual, kSet, kAmounts };
+MatchMode matchModeOf(std::string_view name) {
+  if (name == "selector") return MatchMode::kEqual;
+  if (name == "ownerReferences" || name == "finalizers") return MatchMode::kSet;
+  if (name == "requests" || name == "limits") return MatchMode::kAmounts;
+  return MatchMode::kInside;
 }
 
 std::string amountOf(const Json& value) {
@@ -44,15 +44,15 @@ bool areAmountsInside(const Json& live, const Json& rendered) {
 }
 
 // Compares the live and rendered values of the field `name`.
-bool isThere(std::string_view name, const Json& live, const Json& rendered) {
-  switch (mannerOf(name)) {
-    case Manner::kInside:
+bool fieldMatches(std::string_view name, const Json& live, const Json& rendered) {
+  switch (matchModeOf(name)) {
+    case MatchMode::kInside:
       return isInside(live, rendered);
-    case Manner::kEqual:
+    case MatchMode::kEqual:
       return live == rendered;
-    case Manner::kSet:
+    case MatchMode::kSet:
       return isInSet(live, rendered);
-    case Manner::kAmounts:
+    case MatchMode::kAmounts:
       return areAmountsInside(live, rendered);
   }
   return false;
@@ -70,7 +70,7 @@ bool isInside(const Json& live, const Json& rendered) {
     const Json* there = memberOf(live, wanted.key());
     if (wanted.value().is_null() && there == nullptr) continue;
     if (there == nullptr) return false;
-    if (!isThere(wanted.key(), *there, wanted.value())) return false;
+    if (!fieldMatches(wanted.key(), *there, wanted.value())) return false;
   }
   return true;
 }
@@ -143,11 +143,11 @@ Json healing(const Json& live, const Json& rendered) {
       if (!wanted.value().is_null()) patch[wanted.key()] = wanted.value();
       continue;
     }
-    if (isThere(wanted.key(), *there, wanted.value())) continue;
-    const Manner manner = mannerOf(wanted.key());
-    if (manner == Manner::kSet && there->is_array() && wanted.value().is_array()) {
+    if (fieldMatches(wanted.key(), *there, wanted.value())) continue;
+    const MatchMode mode = matchModeOf(wanted.key());
+    if (mode == MatchMode::kSet && there->is_array() && wanted.value().is_array()) {
       patch[wanted.key()] = united(*there, wanted.value());
-    } else if (manner == Manner::kEqual) {
+    } else if (mode == MatchMode::kEqual) {
       patch[wanted.key()] = replacing(*there, wanted.value());
     } else if (there->is_object() && wanted.value().is_object()) {
       patch[wanted.key()] = healing(*there, wanted.value());

@@ -54,11 +54,11 @@ class RuleWriter {
       spreadShard(domain);
       spreadSlot(domain);
     }
-    if (content.exclusive) keepToOurselves(*content.exclusive);
+    if (content.exclusive) addExclusiveRules(*content.exclusive);
     if (content.leader_spread == LeaderSpread::kPreferred && inputs_.first_of_shard) {
       Json firsts = {{kGroupUidLabel, inputs_.group.uid.view()},
                      {kOrdinalLabel, std::to_string(inputs_.replica.ordinal)}};
-      wish("podAntiAffinity", term(kHostname, matching(std::move(firsts))), kLeaderWeight);
+      addPreferred("podAntiAffinity", term(kHostname, matching(std::move(firsts))), kLeaderWeight);
     }
   }
 
@@ -74,7 +74,7 @@ class RuleWriter {
       capShard(domain, must);
       return;
     }
-    repel(term(domain.topology_key.view(), matching(ourShard())), must, kSpreadWeight);
+    addAntiAffinity(term(domain.topology_key.view(), matching(ourShard())), must, kSpreadWeight);
   }
 
   void capShard(const FailureDomain& domain, bool must) {
@@ -106,23 +106,24 @@ class RuleWriter {
     if (domain.quorum_safe == QuorumSafe::kOff || !inputs_.slot || isRequiredApart(domain)) return;
     Json slot = ourShard();
     slot[std::string(kSlotLabel)] = std::to_string(*inputs_.slot);
-    repel(term(domain.topology_key.view(), matching(std::move(slot))),
-          domain.quorum_safe == QuorumSafe::kRequired, kQuorumWeight);
+    addAntiAffinity(term(domain.topology_key.view(), matching(std::move(slot))),
+                    domain.quorum_safe == QuorumSafe::kRequired, kQuorumWeight);
   }
 
-  void keepToOurselves(const kubeapi::group::ExclusiveTopology& exclusive) {
+  void addExclusiveRules(const kubeapi::group::ExclusiveTopology& exclusive) {
     const std::string_view key = exclusive.topology_key.view();
     const bool by_shard = exclusive.scope == ExclusiveScope::kShard;
     const std::string_view uid = inputs_.group.uid.view();
     const std::string shard = std::to_string(inputs_.replica.shard);
-    demand("podAffinity", term(key, matching(by_shard ? ourShard() : Json{{kGroupUidLabel, uid}})));
+    addRequired("podAffinity",
+                term(key, matching(by_shard ? ourShard() : Json{{kGroupUidLabel, uid}})));
     Json others =
         term(key, {{"matchExpressions", Json::array({expression(kGroupUidLabel, "Exists"),
                                                      expression(kGroupUidLabel, "NotIn", uid)})}});
     others["namespaceSelector"] = Json::object();  // all of them
-    demand("podAntiAffinity", std::move(others));
+    addRequired("podAntiAffinity", std::move(others));
     if (!by_shard) return;
-    demand(
+    addRequired(
         "podAntiAffinity",
         term(key, {{"matchLabels", {{kGroupUidLabel, uid}}},
                    {"matchExpressions", Json::array({expression(kShardLabel, "Exists"),
@@ -137,17 +138,17 @@ class RuleWriter {
     return {{"topologyKey", topology_key}, {"labelSelector", std::move(selector)}};
   }
 
-  void repel(Json term, bool must, int weight) {
+  void addAntiAffinity(Json term, bool must, int weight) {
     if (must) {
-      demand("podAntiAffinity", std::move(term));
+      addRequired("podAntiAffinity", std::move(term));
     } else {
-      wish("podAntiAffinity", std::move(term), weight);
+      addPreferred("podAntiAffinity", std::move(term), weight);
     }
   }
-  void demand(std::string_view kind, Json term) {
+  void addRequired(std::string_view kind, Json term) {
     append(rules(kind, "requiredDuringSchedulingIgnoredDuringExecution"), std::move(term));
   }
-  void wish(std::string_view kind, Json term, int weight) {
+  void addPreferred(std::string_view kind, Json term, int weight) {
     append(rules(kind, "preferredDuringSchedulingIgnoredDuringExecution"),
            {{"weight", weight}, {"podAffinityTerm", std::move(term)}});
   }

@@ -21,7 +21,7 @@ namespace {
 constexpr Duration kGrace = std::chrono::minutes(1);
 
 // The operator deletes or creates the pod, or the pod has yet to serve for the first time.
-bool isComing(const Member& member, WallTime since) {
+bool isStartingUp(const Member& member, WallTime since) {
   return member.phase != MemberPhase::kStarting || member.operation || !hasServed(member, since);
 }
 
@@ -86,7 +86,7 @@ class Judge {
     if (!on_lost_node && !lost_volume && !isOverdue(member)) return;
     const std::string cause = roleErrorOf(member);
     overdue_.add(cause.empty() ? what : what + ": " + cause);
-    if (step_.empty()) step_ = stepByHand(member, group_);
+    if (step_.empty()) step_ = manualRecoveryHint(member, group_);
     node_lost_ = node_lost_ || on_lost_node;
     at_floor_ = at_floor_ || at_floor;
   }
@@ -104,7 +104,7 @@ class Judge {
     if (managed_) since = std::max(since, awakeSince(group_, view_.now));
     // While the group is paused, the operator creates no pods.
     const Duration grace =
-        managed_ && isComing(member, since) ? deadline_ : std::min(kGrace, deadline_);
+        managed_ && isStartingUp(member, since) ? deadline_ : std::min(kGrace, deadline_);
     // Avoid `now - since`, which could overflow because users can write any time into the status.
     return hasPassed(since + grace);
   }

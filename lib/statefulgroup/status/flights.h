@@ -15,14 +15,15 @@ struct StatusInput;
 
 // Returns the operation in the view's shard at this position. It looks at the pods, then at what
 // this reconcile began, and then at the last status.
-std::optional<kubeapi::group::InFlight> flightOf(const StatusInput& input, std::size_t shard);
+std::optional<kubeapi::group::InFlight> operationInProgress(const StatusInput& input,
+                                                            std::size_t shard);
 
-kubeapi::group::InFlight flightOf(Replica replica, const Operation& operation,
-                                  const Symbol& pod_uid);
+kubeapi::group::InFlight operationInProgress(Replica replica, const Operation& operation,
+                                             const Symbol& pod_uid);
 // Returns nullopt for a kind that this operator does not know.
-std::optional<OperationKind> kindOf(const kubeapi::group::InFlight& flight);
+std::optional<OperationKind> kindOf(const kubeapi::group::InFlight& in_flight);
 // The operation gives a member another volume.
-bool isReplacement(const std::optional<kubeapi::group::InFlight>& flight);
+bool isReplacement(const std::optional<kubeapi::group::InFlight>& in_flight);
 
 struct EndedOperation {
   OperationKind kind = OperationKind::kUpdate;

@@ -320,7 +320,7 @@ class Conditions {
                           view_.budgets.conflict)};
     for (const ObservedBudget& budget : view_.budgets.shards) {
       if (!budget.name_conflict.empty()) return {"False", "Conflict", budget.name_conflict};
-      if (!budget.inStep())
+      if (!budget.isInForce())
         return {"False", "NotObserved",
                 fmt::format("PodDisruptionBudget {} is not in force yet", budget.name)};
     }
@@ -349,7 +349,8 @@ class Conditions {
     }
     // The refusal stays until no claim has to change, also while no change is tried.
     const Condition* before = kubeapi::findCondition(group_.status.conditions, "StorageResizing");
-    if (before != nullptr && claimsWereRefused(group_) && anyClaimLacks(view_.shards, group_.spec))
+    if (before != nullptr && claimsWereRefused(group_) &&
+        anyClaimNeedsChange(view_.shards, group_.spec))
       return {"False", std::string(kClaimsRefused), before->message};
     return {"False", "Idle", ""};
   }

@@ -64,7 +64,7 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
     status.leader = leader->pod->meta.name;
     status.leader_term = leader->agent.role.term;
   }
-  status.in_flight = flightOf(input, i);
+  status.in_flight = operationInProgress(input, i);
   const std::string& error = input.errors.at(i);
   status.reason = bounded(error.empty() ? input.plan.shards[i].waits_for : error);
   if (status.reason.empty()) status.reason = bounded(roleProblemOf(shard, spec));
@@ -141,7 +141,7 @@ void addClaims(const StatusInput& input, GroupStatus& status) {
           one.resizing += isChanging(claim) ? 1 : 0;
           const bool labelled =
               !member.wanted || !member.hasPod() || !claimMetadataPatch(wanted, claim.meta);
-          one.updated += labelled && !lacks(claim, wanted) && !isChanging(claim) ? 1 : 0;
+          one.updated += labelled && !needsChange(claim, wanted) && !isChanging(claim) ? 1 : 0;
         }
       }
     }

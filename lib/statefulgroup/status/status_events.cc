@@ -19,13 +19,13 @@ namespace {
 constexpr std::string_view kDeadline = "ProgressDeadlineExceeded";
 
 // When the condition gets this reason, the operator records this event.
-struct Turn {
+struct Transition {
   const char* type;
   std::string_view reason;
   const char* event;
   const char* action;
 };
-constexpr std::array<Turn, 14> kTurns = {{
+constexpr std::array<Transition, 14> kTransitions = {{
     {"Ready", kSpecInvalid, "SpecInvalid", "Reading"},
     {"Available", "QuorumLost", "QuorumLost", "Watching"},
     {"Available", kNoLeader, "LeaderLost", "Watching"},
@@ -56,10 +56,14 @@ bool begins(const GroupStatus& before, const GroupStatus& after, const char* typ
 
 std::vector<GroupEvent> statusEvents(const GroupStatus& before, const GroupStatus& after) {
   std::vector<GroupEvent> events;
-  for (const Turn& turn : kTurns) {
-    if (!begins(before, after, turn.type, turn.reason)) continue;
-    const std::string& message = kubeapi::findCondition(after.conditions, turn.type)->message;
-    events.push_back({true, turn.event, turn.action, message.empty() ? turn.event : message, {}});
+  for (const Transition& transition : kTransitions) {
+    if (!begins(before, after, transition.type, transition.reason)) continue;
+    const std::string& message = kubeapi::findCondition(after.conditions, transition.type)->message;
+    events.push_back({true,
+                      transition.event,
+                      transition.action,
+                      message.empty() ? transition.event : message,
+                      {}});
   }
   const int waiting = after.total_replicas - after.updated_replicas;
   if (waiting > 0 && begins(before, after, "Progressing", kDeadline))

@@ -364,7 +364,7 @@ bool InvariantChecker::isOnSilentNode(const std::string& pod,
   const auto node = caches_.nodes.find(
       base::Symbol(textAt(*cluster.find(Resource::kPods, pod), "/spec/nodeName")));
   return node != caches_.nodes.end() &&
-         node->second.state == statefulgroup::ObservedNode::State::kSilent;
+         node->second.state == statefulgroup::ObservedNode::State::kUnreachable;
 }
 
 // I1, I2: a pod that serves is only deleted if enough others serve and no other is terminating.

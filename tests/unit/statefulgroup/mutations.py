@@ -29,7 +29,7 @@ MUTATIONS = [
     ("held: a withdrawn revision is rolled out", RECONCILE + "revision_control.cc",
      "if (!targets_.current.empty()) targets_.update = targets_.current;\n  held_ = why;", "static_cast<void>(why);"),
     ("live: the other members are not read before a removal", ACTIONS + "remove_pod.cc",
-     "if (ActionResult check = checkFloor(context, action.replica, isForGood(action)); !check.done()) return check;", ""),
+     "if (ActionResult check = checkFloor(context, action.replica, isPermanentRemoval(action)); !check.done()) return check;", ""),
     ("flights: the planner does not wait for an unavailable member", PLAN + "wait_for_members.cc",
      "if (!waits) return Outcome::kNothing;", "if (!waits || waits) return Outcome::kNothing;"),
     ("stuck: an outdated pod that never ran is left alone", PLAN + "replace_unready.cc",

@@ -28,7 +28,7 @@ ActionResult nameConflict(const GroupContext& context, const char* kind, const s
                           const std::string& owner) {
   std::string note = conflictText(kind, name, owner);
   context.warningEvent("NameConflict", "Creating", name, note);
-  return {End::kTaken, std::move(note)};
+  return {End::kRejected, std::move(note)};
 }
 
 }  // namespace stowage::statefulgroup

@@ -13,10 +13,10 @@ namespace stowage::statefulgroup {
 struct ActionResult {
   enum class End : std::uint8_t {
     kDone,
-    kStale,   // the objects that it was planned for have changed: reconcile again at once
-    kDenied,  // a PodDisruptionBudget, an agent or a live check does not allow it yet
-    kTaken,   // another owner has the name, or the API server refuses it; other members go on
-    kFailed,  // with `error`
+    kStale,     // the objects that it was planned for have changed: reconcile again at once
+    kDenied,    // a PodDisruptionBudget, an agent or a live check does not allow it yet
+    kRejected,  // another owner has the name, or the API server refuses it; other members go on
+    kFailed,    // with `error`
   } end = End::kDone;
   std::string error;
   // An operation that has begun and is recorded on no pod.

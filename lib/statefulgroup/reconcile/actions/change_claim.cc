@@ -30,7 +30,7 @@ ClaimChange changeTowards(const kubeapi::group::ClaimTemplate& wanted,
                           const kubeapi::PersistentVolumeClaim& claim) {
   ClaimChange change;
   std::vector<std::string> parts;
-  const bool less = asksTooMuch(claim, wanted);
+  const bool less = canLowerRequest(claim, wanted);
   if (less || claim.request < wanted.storage) {
     change.patch["spec"]["resources"]["requests"]["storage"] = wanted.storage.toString();
     parts.push_back((less ? "ask for " : "grow to ") + wanted.storage.toString());
@@ -62,7 +62,7 @@ ActionResult patchClaim(const ChangeClaim& action, const kubeapi::PersistentVolu
   std::string failure = fmt::format("claim {} cannot {}: {}", name, change.text, answer.message);
   if (answer.code != base::Code::kConflict)
     context.warningEvent("ExpansionFailed", "Expanding", pod, failure);
-  return isRefused(answer) ? ActionResult{End::kTaken, std::move(failure)} : resultOf(answer);
+  return isRefused(answer) ? ActionResult{End::kRejected, std::move(failure)} : resultOf(answer);
 }
 
 }  // namespace
@@ -78,7 +78,7 @@ ActionResult execute(const SetClaimMetadata& action, const std::string& /*reason
   std::string failure = fmt::format(
       "claim {} cannot get the labels and annotations of its template: {}", name, answer.message);
   context.warningEvent("FailedUpdate", "Updating", context.names.pod(action.replica), failure);
-  return {End::kTaken, std::move(failure)};
+  return {End::kRejected, std::move(failure)};
 }
 
 ActionResult execute(const ChangeClaim& action, const std::string& reason,
@@ -92,7 +92,7 @@ ActionResult execute(const ChangeClaim& action, const std::string& reason,
     const auto live = decode<kubeapi::PersistentVolumeClaim>(
         context.writes.get(Resource::kClaims, action.claim->meta.name.str()));
     const bool same = live != nullptr && live->meta.uid == action.claim->meta.uid;
-    if (!same || live->meta.deletion_time || !lacks(*live, *wanted)) break;
+    if (!same || live->meta.deletion_time || !needsChange(*live, *wanted)) break;
     result = patchClaim(action, *live, *wanted, reason, context);
   }
   return result;

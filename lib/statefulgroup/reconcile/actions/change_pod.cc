@@ -87,7 +87,7 @@ ActionResult recreateInstead(const ActionContext& context, const ChangePod& acti
     return {End::kDenied, answer.message};
   // For a resize the quota counts only the difference: it would refuse a new pod as well. Source:
   // k8s.io/apiserver 1.36, pkg/admission/plugin/resourcequota/controller.go, checkRequest().
-  if (action.can_wait || isOverQuota(answer)) return {End::kTaken, answer.message};
+  if (action.can_wait || isOverQuota(answer)) return {End::kRejected, answer.message};
   Operation update = newOperation(uid, OperationKind::kUpdate, action.to, context.now);
   update.down_before = action.operation && action.operation->down_before;
   const Answer written =

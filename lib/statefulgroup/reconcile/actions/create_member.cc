@@ -24,7 +24,7 @@ ActionResult checkNotEvicted(const ActionContext& context, Replica replica) {
   if (budget == nullptr) return {};
   const auto* evicted = kubeapi::findDisrupted(*budget, Symbol(context.names.pod(replica)));
   if (evicted == nullptr || !heldBackFor(evicted->since, context.now)) return {};
-  context.writes.awaitSight(Resource::kBudgets, name);
+  context.writes.expectInCache(Resource::kBudgets, name);
   return {End::kStale, {}};
 }
 

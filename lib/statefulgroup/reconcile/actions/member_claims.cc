@@ -46,7 +46,7 @@ ActionResult adoptMemberClaim(const ActionContext& context, const Answer& live, 
           fmt::format("claim {} already exists, and the operator cannot find out whose it is: {}",
                       name, holder.error().message());
       context.warningEvent("FailedCreate", "Adopting", context.names.pod(replica), note);
-      return {End::kTaken, std::move(note)};
+      return {End::kRejected, std::move(note)};
     }
     if (!holder->empty()) return nameConflict(context, "claim", name, *holder);
   }

@@ -77,11 +77,11 @@ Answer recordOperation(const ActionContext& context, const kubeapi::MemberPod& p
   return answer;
 }
 
-bool hasHooksBefore(const kubeapi::group::Spec& spec, bool for_good) {
+bool hasHooksBefore(const kubeapi::group::Spec& spec, bool permanent) {
   using kubeapi::group::GateMode;
   using kubeapi::group::HookMode;
   return spec.switchover.mode != HookMode::kNone || spec.health_gates.mode != GateMode::kNone ||
-         (for_good && spec.membership.mode != HookMode::kNone);
+         (permanent && spec.membership.mode != HookMode::kNone);
 }
 
 ActionResult askAgentsBefore(const ActionContext& context, Replica replica,

@@ -19,8 +19,8 @@ Answer recordOperation(const ActionContext& context, const kubeapi::MemberPod& p
 ActionResult checkUnchanged(const ActionContext& context, const kubeapi::MemberPod& pod,
                             const Operation& operation, Preconditions& preconditions);
 
-// Whether the spec has hooks that are called before a disruption. `for_good`: the member leaves.
-bool hasHooksBefore(const kubeapi::group::Spec& spec, bool for_good);
+// Whether the spec has hooks that are called before a disruption. `permanent`: the member leaves.
+bool hasHooksBefore(const kubeapi::group::Spec& spec, bool permanent);
 
 // Succeeds when all required hooks allow the disruption.
 ActionResult askAgentsBefore(const ActionContext& context, Replica replica,

@@ -74,7 +74,7 @@ ActionResult checkClaim(const ActionContext& context, const kubeapi::group::Clai
   if (claim->meta.deletion_time || mounts(*action.pod, claim->meta.name)) return {};
   // The claims of a new template may have names that others use.
   ActionResult reused = reuseClaim(context, name, action.replica);
-  if (reused.end == End::kTaken || reused.end == End::kDenied)
+  if (reused.end == End::kRejected || reused.end == End::kDenied)
     return keepsPod(fmt::format("{} keeps its pod: {}", pod, reused.error));
   if (!reused.done()) return reused;
   return claim->phase == "Pending" ? checkBinding(context, pod, *claim) : ActionResult();

@@ -13,14 +13,15 @@ namespace {
 
 using End = ActionResult::End;
 
-bool isForGood(const RemovePod& action) {
+bool isPermanentRemoval(const RemovePod& action) {
   return action.operation && action.operation->kind == OperationKind::kScaleIn;
 }
 
 // The shard can spare the member, and the member can be recreated.
 ActionResult checkRemoval(const ActionContext& context, const RemovePod& action) {
   if (action.voluntary) {
-    if (ActionResult check = checkFloor(context, action.replica, isForGood(action)); !check.done())
+    if (ActionResult check = checkFloor(context, action.replica, isPermanentRemoval(action));
+        !check.done())
       return check;
     if (ActionResult check = checkRecreation(context, action); !check.done()) return check;
   }
@@ -30,12 +31,12 @@ ActionResult checkRemoval(const ActionContext& context, const RemovePod& action)
 // The operator asks the agents whether the member may be disrupted. Other members can fail
 // meanwhile. So if no PodDisruptionBudget guards the removal, the operator checks the shard again.
 ActionResult prepareVoluntary(const ActionContext& context, const RemovePod& action) {
-  const bool for_good = isForGood(action);
+  const bool permanent = isPermanentRemoval(action);
   ActionResult ready = askAgentsBefore(context, action.replica, *action.pod, *action.operation);
   const bool has_budget = action.removal == Removal::kEvict &&
                           context.group.spec.disruption.budget != kubeapi::group::BudgetType::kNone;
-  if (ready.done() && for_good) ready = markClaimsLeft(context, action.replica);
-  if (ready.done() && !has_budget) ready = checkFloor(context, action.replica, for_good);
+  if (ready.done() && permanent) ready = markClaimsLeft(context, action.replica);
+  if (ready.done() && !has_budget) ready = checkFloor(context, action.replica, permanent);
   return ready;
 }
 
@@ -45,7 +46,7 @@ ActionResult prepare(const ActionContext& context, const RemovePod& action,
                      Preconditions& preconditions) {
   const Answer written = recordOperation(context, *action.pod, *action.operation, preconditions);
   if (isRefused(written) && action.voluntary &&
-      hasHooksBefore(context.group.spec, isForGood(action)))
+      hasHooksBefore(context.group.spec, isPermanentRemoval(action)))
     return {End::kDenied,
             fmt::format("pod {} cannot be changed, and its agents are asked only with a record of "
                         "the operation on it: {}",
@@ -127,7 +128,7 @@ ActionResult execute(const RemovePod& action, const std::string& reason,
   // The next reconcile must see this pod in the budget's disruptedPods. The planner delays the
   // pod's successor until that entry is removed, for five seconds at most.
   if (result.done() && evict)
-    context.writes.awaitSight(Resource::kBudgets, context.names.budget(action.replica.shard));
+    context.writes.expectInCache(Resource::kBudgets, context.names.budget(action.replica.shard));
   recordRemoval(context, action, reason, result, answer.message);
   return result;
 }

@@ -34,22 +34,22 @@ ActionResult readNode(const ActionContext& context, const Symbol& name, Observed
 }
 
 ActionResult judgeShard(const ActionContext& context, const ShardView& shard, Replica replica,
-                        bool for_good) {
+                        bool permanent) {
   const kubeapi::group::Spec& spec = context.group.spec;
   for (const Member& member : shard.members) {
     if (!(member.replica == replica)) {
-      const bool written_off = for_good && !member.wanted && hangsTerminating(member);
+      const bool written_off = permanent && !member.wanted && hangsTerminating(member);
       if (isTerminating(member) && !written_off)
         return {End::kStale, fmt::format("{} is terminating", context.names.pod(member.replica))};
       continue;
     }
-    if (!(for_good ? mayLeave(shard, member, spec) : maySpare(shard, member, spec)))
+    if (!(permanent ? mayLeave(shard, member, spec) : maySpare(shard, member, spec)))
       return {End::kDenied, "the other members of the shard have changed"};
   }
   return {};
 }
 
-ActionResult judgeLive(const ActionContext& context, Replica replica, bool for_good) {
+ActionResult judgeLive(const ActionContext& context, Replica replica, bool permanent) {
   Observed live = context.observed;
   for (kubeapi::MemberPodPtr& pod : live.pods) {
     const auto place = context.names.replicaOf(pod->meta.name.view());
@@ -60,15 +60,15 @@ ActionResult judgeLive(const ActionContext& context, Replica replica, bool for_g
   }
   for (const ShardView& shard : viewShards(live, context.names, context.targets, context.now)) {
     if (shard.index == replica.shard && shard.wanted)
-      return judgeShard(context, shard, replica, for_good);
+      return judgeShard(context, shard, replica, permanent);
   }
   return {};
 }
 
 }  // namespace
 
-ActionResult checkFloor(const ActionContext& context, Replica replica, bool for_good) {
-  ActionResult check = judgeLive(context, replica, for_good);
+ActionResult checkFloor(const ActionContext& context, Replica replica, bool permanent) {
+  ActionResult check = judgeLive(context, replica, permanent);
   if (check.end == End::kDenied) context.ports.metrics.denied(OperatorMetrics::Guard::kFloor);
   return check;
 }
@@ -81,7 +81,8 @@ ActionResult checkAlone(const ActionContext& context, Replica replica) {
     const auto place = context.names.replicaOf(other->meta.name.view());
     if (!place || place->shard != replica.shard || *place == replica) continue;
     const auto node = context.observed.nodes.find(other->node_name);
-    if (node != context.observed.nodes.end() && node->second.state == ObservedNode::State::kSilent)
+    if (node != context.observed.nodes.end() &&
+        node->second.state == ObservedNode::State::kUnreachable)
       continue;
     const std::string name = other->meta.name.str();
     const Answer live = context.writes.get(Resource::kPods, name);

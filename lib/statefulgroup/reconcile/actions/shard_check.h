@@ -9,8 +9,8 @@ namespace stowage::statefulgroup {
 
 // Returns kDenied unless enough other members are available (minAvailableVoters() in
 // plan/disruption.h), and kStale if another pod of the shard is terminating or was replaced.
-// `for_good` means that the member leaves the group. A shard that is being removed always passes.
-ActionResult checkFloor(const ActionContext& context, Replica replica, bool for_good);
+// `permanent` means that the member leaves the group. A shard that is being removed always passes.
+ActionResult checkFloor(const ActionContext& context, Replica replica, bool permanent);
 
 // Succeeds if no other pod of the shard is terminating.
 ActionResult checkAlone(const ActionContext& context, Replica replica);

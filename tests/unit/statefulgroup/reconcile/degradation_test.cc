@@ -225,7 +225,7 @@ TEST_F(GroupDegradation, TheMessageHasTheStepThatOnlyAPersonCanDo) {
   settle();
   EXPECT_THAT(message(), HasSubstr("kubectl delete pvc data-db-0-1 -n ns --wait=false && "
                                    "kubectl stowage replace db-0-1 -n ns"));
-  view.nodes["node-of-db-0-1"].state = statefulgroup::ObservedNode::State::kSilent;
+  view.nodes["node-of-db-0-1"].state = statefulgroup::ObservedNode::State::kUnreachable;
   settle();
   EXPECT_THAT(message(), HasSubstr("if the node is off: kubectl taint node node-of-db-0-1 "));
 }

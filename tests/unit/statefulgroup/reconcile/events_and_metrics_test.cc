@@ -184,24 +184,24 @@ TEST(HookStatesTest, RecordsEachEventOnceAndForgetsAnsweredQuestions) {
   EXPECT_EQ(talks.since("b", now + std::chrono::seconds(5)), now);
   EXPECT_FALSE(talks.end("b"));  // nobody was told of it
   EXPECT_EQ(talks.since("b", now + std::chrono::seconds(5)), now + std::chrono::seconds(5));
-  for (std::size_t i = 0; i < 2 * HookStates::kMost; ++i) {
+  for (std::size_t i = 0; i < 2 * HookStates::kMaxEntries; ++i) {
     talks.begin(std::to_string(i));
-    talks.beginBehind(base::Symbol(std::to_string(i)), 0);
+    talks.resumeAfterShard(base::Symbol(std::to_string(i)), 0);
   }
-  EXPECT_LE(talks.size(), 2 * HookStates::kMost);
+  EXPECT_LE(talks.size(), 2 * HookStates::kMaxEntries);
 }
 
 TEST(HookStatesTest, TheNextReconcileBeginsBehindTheSlowShard) {
   HookStates talks;
   EXPECT_EQ(talks.firstShard("u1", 3), 0);
-  talks.beginBehind("u1", 1);
+  talks.resumeAfterShard("u1", 1);
   EXPECT_EQ(talks.firstShard("u1", 3), 2);
   EXPECT_EQ(talks.firstShard("u2", 3), 0);
-  talks.beginBehind("u1", 2);
+  talks.resumeAfterShard("u1", 2);
   EXPECT_EQ(talks.firstShard("u1", 3), 0);
   EXPECT_EQ(talks.firstShard("u1", 2), 1);  // it was scaled in
   EXPECT_EQ(talks.firstShard("u1", 0), 0);
-  talks.beginAnywhere("u1");
+  talks.resetFirstShard("u1");
   EXPECT_EQ(talks.firstShard("u1", 3), 0);
 }
 

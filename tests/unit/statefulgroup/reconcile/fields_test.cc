@@ -33,7 +33,7 @@ TEST_F(GroupFields, APodOnAFencedNodeIsDeletedAfterItsGracePeriodAndNotOneOnASil
       {"recovery", {{"nodeLoss", "ReplaceWhenFenced"}, {"nodeLossGraceSeconds", 60}}}};
   put(1, 3, spec);
   takeRemovals();
-  becomes("db-0-1", ObservedNode::State::kSilent);
+  becomes("db-0-1", ObservedNode::State::kUnreachable);
   clock.advance(seconds(3600));
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());

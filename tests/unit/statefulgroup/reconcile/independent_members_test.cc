@@ -48,7 +48,7 @@ TEST_F(IndependentMembers, AnUpdateFixesMembersWhileAPodHangsOnASilentNode) {
   hanging = {"db-0-2"};
   const Json* pod = cluster.find(Resource::kPods, "db-0-2");
   view.nodes[base::Symbol(textAt(*pod, "/spec/nodeName"))] = {
-      statefulgroup::ObservedNode::State::kSilent, clock.wallNow(), {}};
+      statefulgroup::ObservedNode::State::kUnreachable, clock.wallNow(), {}};
   asAnotherClient([&] { cluster.remove({Resource::kPods, "ns", "db-0-2"}, {}); });
   settle();
   clock.advance(minutes(10));

@@ -12,7 +12,7 @@ using ::testing::HasSubstr;
 class SilentNodes : public GroupTest {
  protected:
   void silence(const std::string& pod) {
-    view.nodes["node-of-" + pod].state = statefulgroup::ObservedNode::State::kSilent;
+    view.nodes["node-of-" + pod].state = statefulgroup::ObservedNode::State::kUnreachable;
     hanging = unready = {pod};
     kubelet();
   }
