@@ -52,9 +52,12 @@ PlanExecutor::PlanExecutor(const GroupContext& context, const ObservedGroup& gro
     : context_(context),
       stop_(stop),
       result_(result),
-      hooks_(context, group.shards),
+      calls_(context, group.shards),
+      sync_check_(context, calls_),
+      switchovers_(context, calls_, sync_check_),
+      hooks_(context, calls_, sync_check_, switchovers_),
       claim_rights_(context.group, context.writes),
-      action_context_{context, group.targets, history, hooks_, claim_rights_} {
+      action_context_{context, group.targets, history, hooks_, switchovers_, claim_rights_} {
   report_.errors.resize(group.shards.size());
   report_.begun.resize(group.shards.size());
 }
@@ -79,7 +82,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
   for (std::size_t turn = 0; turn < count; ++turn) {
     const std::size_t i = (first + turn) % count;
     runShard(actions[i], i, Agents::kAsk, progress[i]);
-    if (!last && hooks_.isOutOfTime()) last = i;
+    if (!last && calls_.isOutOfTime()) last = i;
   }
   if (last) {
     states.resumeAfterShard(group_uid, static_cast<int>(*last));
@@ -87,7 +90,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
     states.resetFirstShard(group_uid);
   }
   if (plan.mode != GroupMode::kRunning || stop_.stop_requested()) return;
-  if (const auto next = hooks_.checkSync()) result_.requeueAfter(*next);
+  if (const auto next = sync_check_.checkSync()) result_.requeueAfter(*next);
 }
 
 // Roles come first: clients wait for the label of a new leader. Agents that did not answer come

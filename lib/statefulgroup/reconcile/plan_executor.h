@@ -49,6 +49,9 @@ class PlanExecutor {
   const GroupContext& context_;
   const std::stop_token& stop_;
   ResultBuilder& result_;
+  AgentCalls calls_;
+  SyncCheck sync_check_;
+  Switchovers switchovers_;
   MemberHooks hooks_;
   ClaimRights claim_rights_;
   ActionContext action_context_;

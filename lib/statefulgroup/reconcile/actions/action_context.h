@@ -17,6 +17,7 @@ struct ActionContext : GroupContext {
   const Targets& targets;
   const RevisionHistory& history;
   MemberHooks& hooks;
+  Switchovers& switchovers;
   ClaimRights& claim_rights;
 };
 

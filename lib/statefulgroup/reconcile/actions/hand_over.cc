@@ -5,8 +5,8 @@ namespace stowage::statefulgroup {
 
 ActionResult execute(const HandOver& action, const std::string& reason,
                      const ActionContext& context) {
-  return action.new_request ? context.hooks.beginRequestedSwitchover(action.replica, reason)
-                            : context.hooks.handOver(action.replica, reason);
+  return action.new_request ? context.switchovers.beginRequestedSwitchover(action.replica, reason)
+                            : context.switchovers.handOver(action.replica, reason);
 }
 
 ActionResult execute(const RefuseSwitchover& action, const std::string& reason,
@@ -23,7 +23,7 @@ ActionResult execute(const RefuseSwitchover& action, const std::string& reason,
 
 ActionResult execute(const EndSwitchover& action, const std::string& /*reason*/,
                      const ActionContext& context) {
-  return context.hooks.endSwitchover(action.replica, action.keep);
+  return context.switchovers.endSwitchover(action.replica, action.keep);
 }
 
 }  // namespace stowage::statefulgroup

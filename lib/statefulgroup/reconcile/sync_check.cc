@@ -1,6 +1,5 @@
-// MemberHooks: a member that has caught up can fall out of sync without a restart. So the operator
-// asks `post-restart` again: before it disrupts another member, and from time to time, because a
-// drain asks only the PodDisruptionBudget. A member that denies it is behind, as after its start.
+#include "statefulgroup/reconcile/sync_check.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,9 +8,10 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/reconcile/live_objects.h"
-#include "statefulgroup/reconcile/member_hooks.h"
 
 namespace stowage::statefulgroup {
+
+using kubeapi::group::HookMode;
 
 namespace {
 
@@ -49,18 +49,18 @@ base::Duration periodOf(const SyncRecord& record) {
 
 }  // namespace
 
-SyncRecord& MemberHooks::syncRecordOf(const Member& member) {
+SyncRecord& SyncCheck::syncRecordOf(const Member& member) {
   const SyncRecord first{context_.now, member.agent.role.role, member.agent.role.term};
-  return sync_.try_emplace(member.pod->meta.uid, first).first->second;
+  return records_.try_emplace(member.pod->meta.uid, first).first->second;
 }
 
-HookAnswer MemberHooks::askWhetherInSync(const Member& member) {
+HookAnswer SyncCheck::askWhetherInSync(const Member& member) {
   SyncRecord& record = syncRecordOf(member);
   const WallTime since = record.asked_since.value_or(context_.now);
   const kubeapi::MemberPod& pod = *member.pod;
-  HookAnswer answer =
-      ask({HookVerb::kPostRestart, Mode::kHttp, context_.group.spec.health_gates.http, pod, pod,
-           fmt::format("{}/post-restart/{}/{}", pod.meta.uid.view(), runOf(pod), inMillis(since))});
+  HookAnswer answer = calls_.ask(
+      {HookVerb::kPostRestart, HookMode::kHttp, context_.group.spec.health_gates.http, pod, pod,
+       fmt::format("{}/post-restart/{}/{}", pod.meta.uid.view(), runOf(pod), inMillis(since))});
   if (answer.kind == HookAnswer::Kind::kNotAsked) return answer;
   if (answer.kind == HookAnswer::Kind::kWorking) {
     const auto timeout = std::chrono::seconds(context_.group.spec.health_gates.timeout_seconds);
@@ -79,7 +79,7 @@ HookAnswer MemberHooks::askWhetherInSync(const Member& member) {
 
 // The pod keeps the problem, so that the conditions survive a restart of the operator. The next
 // check repeats a write that fails.
-void MemberHooks::recordProblem(const Member& member, const std::string& message) {
+void SyncCheck::recordProblem(const Member& member, const std::string& message) {
   std::optional<WallTime>& since = syncRecordOf(member).problem_since;
   const Symbol* shown = member.pod->meta.annotations.find(kProblemAnnotation);
   nlohmann::json value;
@@ -98,12 +98,12 @@ void MemberHooks::recordProblem(const Member& member, const std::string& message
                         annotationPatch(kProblemAnnotation, value));
 }
 
-HookAnswer MemberHooks::deposedAnswer() {
+HookAnswer SyncCheck::deposedAnswer() {
   return {HookAnswer::Kind::kRefused,
           "another member has become the leader, and this one does not follow it yet"};
 }
 
-ActionResult MemberHooks::markAsBehind(const Member& member, const HookAnswer& answer) {
+ActionResult SyncCheck::markAsBehind(const Member& member, const HookAnswer& answer) {
   const std::string name = member.pod->meta.name.str();
   const std::string mark =
       fmt::format("{}{}{}", runOf(*member.pod), kFellBehindMark, inMillis(context_.now));
@@ -115,7 +115,7 @@ ActionResult MemberHooks::markAsBehind(const Member& member, const HookAnswer& a
 }
 
 // An agent that does not answer confirms nothing: its node may be frozen.
-ActionResult MemberHooks::confirmOthers(const Member& member, const ShardView& shard) {
+ActionResult SyncCheck::confirmOthers(const Member& member, const ShardView& shard) {
   ActionResult result;
   // A member that is behind itself holds no copy that the shard relies on.
   if (!member.inSync()) return result;
@@ -138,7 +138,7 @@ ActionResult MemberHooks::confirmOthers(const Member& member, const ShardView& s
 }
 
 // Only a refusal counts: an operator that cannot reach the agents must not block all drains.
-std::optional<base::Duration> MemberHooks::checkSync() {
+std::optional<base::Duration> SyncCheck::checkSync() {
   const kubeapi::group::Spec& spec = context_.group.spec;
   // A switchover that has timed out may never end, and must not suspend the checks forever.
   const auto switches = [&](const Member& member) {
@@ -148,7 +148,7 @@ std::optional<base::Duration> MemberHooks::checkSync() {
   };
   SyncRecords::ByPod present;
   std::vector<std::pair<WallTime, const Member*>> due;
-  for (const ShardView& shard : shards_) {
+  for (const ShardView& shard : calls_.shards()) {
     // Between two leaders no member is in sync.
     const bool elects = lacksLeader(shard, spec) ||
                         std::any_of(shard.members.begin(), shard.members.end(), switches);
@@ -165,15 +165,15 @@ std::optional<base::Duration> MemberHooks::checkSync() {
           &member);
     }
   }
-  sync_ = std::move(present);
+  records_ = std::move(present);
   std::stable_sort(due.begin(), due.end(),
                    [](const auto& a, const auto& b) { return a.first < b.first; });
   std::optional<base::Duration> next;
-  may_ask_ = !isOutOfTime();
-  const base::Duration limit = waited_ + kSyncChecksAtOnce;
+  calls_.beginMember();
+  const base::Duration limit = calls_.waited() + kSyncChecksAtOnce;
   for (const auto& [time, member] : due) {
     base::Duration wait = std::max<base::Duration>(time - context_.now, kSyncRetry);
-    if (time <= context_.now && waited_ < limit) {
+    if (time <= context_.now && calls_.waited() < limit) {
       const HookAnswer answer = askWhetherInSync(*member);
       if (answer.kind == HookAnswer::Kind::kRefused) markAsBehind(*member, answer);
       if (answer.kind != HookAnswer::Kind::kWorking && answer.kind != HookAnswer::Kind::kNotAsked)

@@ -1,9 +1,5 @@
-// MemberHooks: switchovers, before the operator disrupts a leader and when another client does.
-//
-//   leads --record, ask--> steps down --another member reports the role--> may be disrupted
-//
-// The agent's answer is never enough. Both kinds share one record on the pod, so that a drain
-// during an update makes one request of the agent, and not two.
+#include "statefulgroup/reconcile/switchovers.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,12 +7,13 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/switchover_request.h"
 #include "statefulgroup/reconcile/live_objects.h"
-#include "statefulgroup/reconcile/member_hooks.h"
 
 namespace stowage::statefulgroup {
 
 using kubeapi::group::HookFailure;
+using kubeapi::group::HookMode;
 
 namespace {
 
@@ -41,13 +38,13 @@ bool isWithinTimeout(const SwitchoverRecord& record, const GroupContext& context
 
 }  // namespace
 
-const SwitchoverRecord* MemberHooks::recordOf(const Member& member) const {
+const SwitchoverRecord* Switchovers::recordOf(const Member& member) const {
   if (const auto found = recorded_.find(member.replica); found != recorded_.end())
     return &found->second;
   return member.agent.switchover ? &*member.agent.switchover : nullptr;
 }
 
-ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id,
+ActionResult Switchovers::recordSwitchover(const Member& member, std::string id,
                                            std::optional<std::string> requested) {
   SwitchoverRecord record{
       std::move(id), member.agent.role.role, member.agent.role.term, context_.now,
@@ -58,7 +55,7 @@ ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id,
   // The same write removes the request, so that it is carried out only once.
   if (record.requested) annotations[std::string(kSwitchoverToAnnotation)] = nullptr;
   // By annotation, one write both records and asks.
-  if (context_.group.spec.switchover.mode == Mode::kPodAnnotation)
+  if (context_.group.spec.switchover.mode == HookMode::kPodAnnotation)
     annotations[std::string(kRequestAnnotation)] =
         fmt::format("{} {}", text(HookVerb::kSwitchover), record.id);
   // Without the resourceVersion: the operation may just have been recorded on the pod.
@@ -68,29 +65,33 @@ ActionResult MemberHooks::recordSwitchover(const Member& member, std::string id,
   if (!written.ok()) {
     // The next reconcile has to come to the same request without the record.
     record.id = fmt::format("{}/Switchover/{}", member.pod->meta.uid.view(), record.term);
-    record.start =
-        context_.ports.hook_states.since(keyOf(HookVerb::kSwitchover, record.id), context_.now);
+    record.start = context_.ports.hook_states.since(questionKey(HookVerb::kSwitchover, record.id),
+                                                    context_.now);
   }
   recorded_[member.replica] = std::move(record);
   return {};
 }
 
-HookAnswer MemberHooks::askToSwitchOver(const Member& member, const std::string& key,
+HookAnswer Switchovers::askToSwitchOver(const Member& member, const std::string& key,
                                         const std::string& reason) {
   const auto& switchover = context_.group.spec.switchover;
-  if (may_ask_ && context_.ports.hook_states.begin(key))
+  if (calls_.mayAsk() && context_.ports.hook_states.begin(key))
     context_.normalEvent(
         "SwitchoverStarted", "SwitchingOver", member.pod->meta.name.str(),
         fmt::format("asked {} to switch over role {} {}", member.pod->meta.name.view(),
                     member.agent.role.role.view(), reason));
-  HookAnswer answer = ask({HookVerb::kSwitchover, switchover.mode, switchover.http, *member.pod,
-                           *member.pod, recordOf(member)->id});
+  const SwitchoverRecord& record = *recordOf(member);
+  const Member* chosen = record.requested ? requestedCandidate(*calls_.find(member.replica).shard,
+                                                               member, *record.requested)
+                                          : nullptr;
+  HookAnswer answer = calls_.ask({HookVerb::kSwitchover, switchover.mode, switchover.http,
+                                  *member.pod, *member.pod, record.id, false, chosen});
   if (answer.kind == HookAnswer::Kind::kDone)
     answer.message = "no other member has reported the role in a later term yet";
   return answer;
 }
 
-void MemberHooks::reportSuccessor(const std::string& key, const Member& member,
+void Switchovers::reportSuccessor(const std::string& key, const Member& member,
                                   const Member* successor) {
   if (!context_.ports.hook_states.end(key) || successor == nullptr) return;
   context_.normalEvent("SwitchoverSucceeded", "SwitchingOver", member.pod->meta.name.str(),
@@ -99,12 +100,12 @@ void MemberHooks::reportSuccessor(const std::string& key, const Member& member,
                                    successor->pod->meta.name.view(), successor->agent.role.term));
 }
 
-ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member& member,
+ActionResult Switchovers::switchOver(const Operation& operation, const Member& member,
                                      const ShardView& shard, HookFailure policy) {
   const kubeapi::group::Spec& spec = context_.group.spec;
-  if (spec.switchover.mode == Mode::kNone || isOnlyMember(member, shard)) return {};
-  const std::string& id = disruption.operation.id;
-  const std::string key = keyOf(HookVerb::kSwitchover, id);
+  if (spec.switchover.mode == HookMode::kNone || isOnlyMember(member, shard)) return {};
+  const std::string& id = operation.id;
+  const std::string key = questionKey(HookVerb::kSwitchover, id);
   const bool leads = claimsToLead(member, spec);
   // A role name that is not in the spec may be the database's name for its leader.
   const Symbol& role = member.agent.role.role;
@@ -132,13 +133,13 @@ ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member&
     }
     answer = askToSwitchOver(member, key, "before it stops");
   }
-  return judgeRefusal(HookVerb::kSwitchover, disruption.pod, id, answer,
-                      {spec.switchover.timeout_seconds, policy});
+  return calls_.judgeRefusal(HookVerb::kSwitchover, *member.pod, id, answer,
+                             {spec.switchover.timeout_seconds, policy});
 }
 
-ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
-  may_ask_ = !isOutOfTime();
-  const Member& member = *find(replica).member;
+ActionResult Switchovers::handOver(Replica replica, const std::string& reason) {
+  calls_.beginMember();
+  const Member& member = *calls_.find(replica).member;
   if (const SwitchoverRecord* record = recordOf(member); record == nullptr || record->done) {
     const std::string id =
         fmt::format("{}/Handover/{}", member.pod->meta.uid.view(), member.agent.role.term);
@@ -146,7 +147,7 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
     if (!recorded.done()) return recorded;
   }
   const SwitchoverRecord& record = *recordOf(member);
-  const std::string key = keyOf(HookVerb::kSwitchover, record.id);
+  const std::string key = questionKey(HookVerb::kSwitchover, record.id);
   const HookAnswer answer = askToSwitchOver(member, key, reason);
   const std::string name = member.pod->meta.name.str();
   const std::string words = answer.message.empty() ? "no answer yet" : answer.message;
@@ -162,10 +163,11 @@ ActionResult MemberHooks::handOver(Replica replica, const std::string& reason) {
   return {ActionResult::End::kRejected, error + " (timed out)"};
 }
 
-ActionResult MemberHooks::beginRequestedSwitchover(Replica replica, const std::string& reason) {
-  may_ask_ = !isOutOfTime();
-  const auto [shard, member] = find(replica);
-  if (ActionResult others = confirmOthers(*member, *shard); !others.done()) return others;
+ActionResult Switchovers::beginRequestedSwitchover(Replica replica, const std::string& reason) {
+  calls_.beginMember();
+  const auto [shard, member] = calls_.find(replica);
+  if (ActionResult others = sync_check_.confirmOthers(*member, *shard); !others.done())
+    return others;
   const std::string successor = member->pod->meta.annotations.find(kSwitchoverToAnnotation)->str();
   // Hooks that normally let the system choose can tell from the id that a user has chosen.
   const std::string id =
@@ -175,12 +177,12 @@ ActionResult MemberHooks::beginRequestedSwitchover(Replica replica, const std::s
   return recorded.done() ? handOver(replica, reason) : recorded;
 }
 
-ActionResult MemberHooks::endSwitchover(Replica replica, bool keep) {
-  const auto [shard, member] = find(replica);
+ActionResult Switchovers::endSwitchover(Replica replica, bool keep) {
+  const auto [shard, member] = calls_.find(replica);
   // This reconcile has already begun a new switchover.
   if (recorded_.contains(replica)) return {};
   SwitchoverRecord record = *member->agent.switchover;
-  const std::string key = keyOf(HookVerb::kSwitchover, record.id);
+  const std::string key = questionKey(HookVerb::kSwitchover, record.id);
   const Member* successor = successorOf(*shard, *member, context_.group.spec);
   if (record.requested && !record.done && successor == nullptr) {
     const std::string answer = context_.ports.hook_states.lastAnswer(key);
