@@ -72,7 +72,11 @@ std::string RunningMove::whyFailed(const MoveRules& rules, const kubeapi::Pod* r
   if (old == nullptr || terminates) return late("no replacement was created");
   if (snapshot::isGroupMember(*old) && waited >= kOperatorTimeout &&
       old->meta.annotations.find(kubeapi::group::kOperationAnnotation) == nullptr)
-    return "the operator has not begun to move it; see kubectl stowage status";
+    return fmt::format(
+        "the operator has not begun to move it; see kubectl stowage status {} -n {}",
+        std::ranges::find(old->meta.owners, true, &kubeapi::OwnerReference::controller)
+            ->name.view(),
+        old->meta.ns.view());
   return late("it was not evicted");
 }
 

@@ -171,7 +171,9 @@ base::Result<std::string> Verbs::restart(const std::string& name) {
     text += "Note: updateStrategy is OnDelete: a pod changes only after you delete it\n";
   if (statefulgroup::floorOf(group.spec, statefulgroup::wantedVoters(group.spec)) >=
       statefulgroup::wantedVoters(group.spec))
-    text += "Note: the shards cannot spare a member: see disruption.singleReplica\n";
+    text +=
+        "Note: the shards cannot spare a member: see disruption.singleReplica, whose value Allow "
+        "accepts downtime\n";
   return text;
 }
 
@@ -186,8 +188,9 @@ base::Result<std::string> Verbs::manage(const std::string& name, bool paused) {
       !set.ok())
     return base::fail(set);
   return paused ? fmt::format(
-                      "{}: paused; the operator changes nothing until kubectl stowage resume {}\n",
-                      name, name)
+                      "{}: paused; the operator changes nothing until kubectl stowage resume {} -n "
+                      "{}\n",
+                      name, name, ns_)
                 : fmt::format("{}: managed again\n", name);
 }
 

@@ -23,7 +23,7 @@ bool holdsDeletedVolume(const Member& member) {
 
 bool keepsDeletedVolume(PlanDraft& draft, const Member& member) {
   if (!holdsDeletedVolume(member)) return false;
-  draft.waitFor(recreationObstacle(member, draft.podOf(member), draft.spec));
+  draft.waitFor(recreationObstacle(member, draft.podOf(member), draft.context.group));
   draft.plan.recreation_blocked = true;
   return true;
 }
@@ -35,20 +35,20 @@ std::string volumeObstacle(const ObservedClaim& claim) {
 }
 
 std::string recreationObstacle(const Member& member, const std::string& pod,
-                               const kubeapi::group::Spec& spec) {
+                               const kubeapi::StatefulGroup& group) {
   for (const ObservedClaim& claim : member.claims) {
     const std::string why = volumeObstacle(claim);
     if (why.empty()) continue;
-    if (member.replacement_asked && (claim.terminating() || replacesVolumes(spec))) continue;
+    if (member.replacement_asked && (claim.terminating() || replacesVolumes(group.spec))) continue;
     return claim.terminating()
                ? fmt::format(
                      "{} keeps its pod: {}, and its volume with the pod; for an empty "
-                     "volume: kubectl stowage replace {}",
-                     pod, why, pod)
+                     "volume: kubectl stowage replace {} -n {}",
+                     pod, why, pod, group.meta.ns.view())
                : fmt::format(
                      "{} keeps its pod: {}; for an empty volume: delete the claim, then "
-                     "kubectl stowage replace {}",
-                     pod, why, pod);
+                     "kubectl stowage replace {} -n {}",
+                     pod, why, pod, group.meta.ns.view());
   }
   return {};
 }

@@ -26,6 +26,6 @@ std::string volumeObstacle(const ObservedClaim& claim);
 // Returns why the pod must not be recreated and what the user can do, or an empty string. If the
 // claim is being deleted, `kubectl stowage replace` is the user's consent to an empty volume.
 std::string recreationObstacle(const Member& member, const std::string& pod,
-                               const kubeapi::group::Spec& spec);
+                               const kubeapi::StatefulGroup& group);
 
 }  // namespace stowage::statefulgroup

@@ -57,7 +57,7 @@ ShardPlan planStop(const ShardView& shard, const kubeapi::StatefulGroup& group) 
                                    member.pod->meta.name.view(), member.pod->node_name.view());
   }
   if (kept != nullptr && plan.waits_for.empty()) {
-    plan.waits_for = recreationObstacle(*kept, kept->pod->meta.name.str(), group.spec);
+    plan.waits_for = recreationObstacle(*kept, kept->pod->meta.name.str(), group);
     plan.recreation_blocked = true;
   }
   if (!plan.waits_for.empty()) plan.work = ShardWork::kScalingIn;

@@ -49,7 +49,7 @@ bool isStoppedByHalt(const PlanDraft& draft, const Member& member) {
 // in-place change keeps its record, because it would otherwise be tried in place again.
 bool isBlocked(const PlanDraft& draft, const Member& member) {
   return member.operation->kind == OperationKind::kUpdate && member.in_place == InPlace::kNo &&
-         !recreationObstacle(member, draft.podOf(member), draft.spec).empty();
+         !recreationObstacle(member, draft.podOf(member), draft.context.group).empty();
 }
 
 bool hasAnnotation(const Member& member, std::string_view key, int count) {

@@ -69,7 +69,7 @@ Obstacle updateObstacle(const PlanDraft& draft, const Member& member, InPlace me
 // The next pod of the member would not get its volumes: the member keeps its pod, and the status
 // says what a user can do.
 bool isRecreationBlocked(PlanDraft& draft, const Member& member) {
-  std::string why = recreationObstacle(member, draft.podOf(member), draft.spec);
+  std::string why = recreationObstacle(member, draft.podOf(member), draft.context.group);
   if (why.empty()) return false;
   draft.waitFor(std::move(why));
   draft.plan.recreation_blocked = true;

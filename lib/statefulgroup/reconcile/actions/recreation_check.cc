@@ -69,7 +69,7 @@ ActionResult checkClaim(const ActionContext& context, const kubeapi::group::Clai
   Member member;
   member.claims.push_back({wanted.name, name, claim});
   member.replacement_asked = action.pod->meta.annotations.find(kReplaceAnnotation) != nullptr;
-  std::string why = recreationObstacle(member, pod, context.group.spec);
+  std::string why = recreationObstacle(member, pod, context.group);
   if (!why.empty()) return keepsPod(std::move(why));
   if (claim->meta.deletion_time || mounts(*action.pod, claim->meta.name)) return {};
   // The claims of a new template may have names that others use.
