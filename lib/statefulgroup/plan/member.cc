@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 
 #include "statefulgroup/labels.h"
@@ -45,6 +46,16 @@ std::string roleErrorOf(const Member& member) {
   return starts && !member.agent.role.unreachable ? member.agent.role.error : std::string();
 }
 
+bool hasAgentSidecar(const kubeapi::MemberPod& pod) {
+  return std::ranges::any_of(
+      pod.init_containers, [](const auto& container) { return container.name == "stowage-agent"; });
+}
+
+bool hasAnsweredJoin(const Member& member, const Spec& spec) {
+  const auto& hook = spec.membership.http;
+  return member.agent.joined && !(hook && hook->of_agent && spec.agent->join.empty());
+}
+
 bool hasSyncCheck(const Spec& spec) {
   const auto& gates = spec.health_gates;
   return gates.mode != GateMode::kNone &&
@@ -58,8 +69,8 @@ bool owesAnswer(const Member& member, const Spec& spec) {
 
 bool isOutdatedAndUnanswered(const Member& member, const Spec& spec) {
   const bool disrupts = member.in_place == InPlace::kNo || member.in_place == InPlace::kRestart;
-  return owesAnswer(member, spec) && member.wanted && member.outdated() && disrupts &&
-         spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete;
+  return (member.agent.missing || owesAnswer(member, spec)) && member.wanted && member.outdated() &&
+         disrupts && spec.update_strategy.type != kubeapi::group::UpdateType::kOnDelete;
 }
 
 std::optional<HookVerb> blockingHook(const Member& member, const Spec& spec) {
@@ -69,7 +80,7 @@ std::optional<HookVerb> blockingHook(const Member& member, const Spec& spec) {
 std::optional<HookVerb> pendingHook(const Member& member, const Spec& spec) {
   const bool runs = member.phase == MemberPhase::kStarting || member.phase == MemberPhase::kReady ||
                     member.phase == MemberPhase::kAvailable;
-  if (!runs || !member.wanted) return std::nullopt;
+  if (!runs || !member.wanted || member.agent.missing) return std::nullopt;
   if (spec.membership.mode != HookMode::kNone && !member.agent.joined) return HookVerb::kJoin;
   if (spec.health_gates.mode != GateMode::kNone && !member.agent.caught_up && member.available() &&
       member.settled())

@@ -108,6 +108,8 @@ struct MemberAgent {
   // same. A deposed leader is behind, too.
   bool behind = false;
   std::optional<kubeapi::hooks::MemberProblem> problem;
+  // The pod is outdated and predates the group's agent, so no hook can be called in it.
+  bool missing = false;
 };
 
 // These combinations cannot occur:
@@ -186,6 +188,11 @@ std::string runOf(const kubeapi::MemberPod& pod);
 bool hasFallenBehind(const kubeapi::MemberPod& pod);
 // Returns why the role hook of an unready member fails, in the agent's own words, or nothing.
 std::string roleErrorOf(const Member& member);
+// Returns whether the pod has the sidecar that answers the hooks of spec.agent.
+bool hasAgentSidecar(const kubeapi::MemberPod& pod);
+// Returns whether an agent has really answered `join`. If spec.agent has only `leave`, members
+// count as joined without a call.
+bool hasAnsweredJoin(const Member& member, const kubeapi::group::Spec& spec);
 // Returns whether the spec has a `post-restart` hook.
 bool hasSyncCheck(const kubeapi::group::Spec& spec);
 // Returns whether the spec requires a `join` or `post-restart` that has not succeeded yet.

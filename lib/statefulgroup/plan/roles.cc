@@ -85,6 +85,8 @@ bool lacksLeader(const ShardView& shard, const Spec& spec) {
     const MemberAgent& agent = member.agent;
     const Symbol role = agent.keeps_label ? labelledRole(member) : agent.role.role;
     if (isSingleRole(spec, role) && !agent.deposed) return false;
+    // A member without an agent may be the leader.
+    if (agent.missing && role.empty()) return false;
     // Only spec.agent must use the names in spec.roles. For other agents, an unknown name may mean
     // the leader.
     if (!role.empty() && !isKnownRole(spec, role) && !spec.agent) return false;

@@ -1,13 +1,13 @@
 #include "statefulgroup/plan/shard_view.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <unordered_map>
 #include <utility>
 
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/agent_view.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/unavailable.h"
@@ -17,7 +17,6 @@ namespace stowage::statefulgroup {
 using kubeapi::MemberPod;
 using kubeapi::group::HookMode;
 using kubeapi::group::Retention;
-using kubeapi::group::RoleQuorum;
 using kubeapi::group::Spec;
 
 namespace {
@@ -34,75 +33,6 @@ MemberPhase phaseOf(const MemberPod& pod, const Spec& spec, WallTime now) {
 Symbol labelOf(const kubeapi::ObjectMeta& meta, std::string_view key) {
   const Symbol* value = meta.labels.find(key);
   return value == nullptr ? Symbol() : *value;
-}
-
-// Reads the last reported role from the pod's label and annotation.
-ObservedRole writtenRole(const kubeapi::ObjectMeta& meta) {
-  ObservedRole role{labelOf(meta, kRoleLabel), 0};
-  if (const Symbol* term = meta.annotations.find(kTermAnnotation)) {
-    const std::string_view digits = term->view();
-    std::from_chars(digits.data(), digits.data() + digits.size(), role.term);
-  }
-  return role;
-}
-
-bool isAnnotated(const Member& member, std::string_view key) {
-  return member.hasPod() && member.pod->meta.annotations.find(key) != nullptr;
-}
-
-bool hasCaughtUp(const MemberPod& pod) {
-  const Symbol* run = pod.meta.annotations.find(kCaughtUpRunAnnotation);
-  return pod.meta.annotations.find(kCaughtUpAnnotation) != nullptr &&
-         (run == nullptr || run->view() == runOf(pod));
-}
-
-// A voter whose node returns with an empty disk starts again as a learner, in the same pod.
-bool hasRestartedSinceJoin(const MemberPod& pod) {
-  const Symbol* joined = pod.meta.annotations.find(kJoinedAnnotation);
-  if (joined == nullptr || joined->view() == runOf(pod)) return false;
-  // A pod from a backup has no restarts, but its annotations describe the original's containers.
-  const Symbol* run = pod.meta.annotations.find(kCaughtUpRunAnnotation);
-  if (run != nullptr && !run->view().starts_with(runOf(pod))) return true;
-  return std::any_of(pod.container_statuses.begin(), pod.container_statuses.end(),
-                     [](const auto& container) { return container.restarts > 0; });
-}
-
-// The agent in its pod has answered some call.
-bool hasAnswered(const Member& member) {
-  return member.agent.role_reported || member.agent.joined ||
-         isAnnotated(member, kCaughtUpAnnotation) || isAnnotated(member, kCaughtUpRunAnnotation) ||
-         isAnnotated(member, kTermAnnotation);
-}
-
-// A pod that predates the hooks has no agent and can never answer them, so it is not behind.
-void findMembersBehind(ShardView& shard, const Spec& spec) {
-  for (Member& member : shard.members) {
-    if (!member.wanted || !member.hasPod() || !owesAnswer(member, spec)) continue;
-    member.agent.behind =
-        !member.outdated() ||
-        std::any_of(shard.members.begin(), shard.members.end(), [&](const Member& any) {
-          return any.revisions.pod == member.revisions.pod && hasAnswered(any);
-        });
-  }
-}
-
-// A leader that does not know of its successor receives no writes. During a switchover, it is
-// normal for the successor to report the role first.
-void markDeposedAsBehind(ShardView& shard, const Spec& spec, WallTime now) {
-  if (spec.role_probe.source != kubeapi::group::RoleSource::kHttp) return;
-  const auto timeout = std::chrono::seconds(spec.switchover.timeout_seconds);
-  for (Member& member : shard.members) {
-    const auto& switchover = member.agent.switchover;
-    if (member.agent.deposed && member.agent.role_reported &&
-        !(switchover && switchover->start > now - timeout))
-      member.agent.behind = true;
-  }
-}
-
-bool observes(const Spec& spec, const Symbol& role) {
-  return std::any_of(spec.roles.begin(), spec.roles.end(), [&](const auto& known) {
-    return known.name == role && known.quorum == RoleQuorum::kObserves;
-  });
 }
 
 // The pod of the member is gone, and its claims do not say that it has left the consensus.
@@ -233,9 +163,7 @@ class ShardObserver {
       if (in_place_of_) member.in_place = in_place_of_(member);
       view.members.push_back(std::move(member));
     }
-    findMembersBehind(view, spec_);
-    judgeRoles(view, spec_);
-    markDeposedAsBehind(view, spec_, now_);
+    judgeAgents(view, spec_, now_);
     return view;
   }
 
@@ -292,21 +220,6 @@ class ShardObserver {
     if (serves && exists && !(at == targets_.update)) member.revisions.target = at;
   }
 
-  void fillRole(Member& member, const MemberPod& pod) const {
-    member.agent.role = writtenRole(pod.meta);
-    if (const Symbol* record = pod.meta.annotations.find(kSwitchoverAnnotation))
-      member.agent.switchover = decodeSwitchover(record->view());
-    const auto found = observed_.roles.find(pod.meta.uid);
-    if (found == observed_.roles.end()) return;
-    const ObservedRole& probed = found->second;
-    // A pod from before the probe was added has no agent. Its label is the user's.
-    if (probed.unanswered && member.outdated() && !hasAnswered(member)) return;
-    const std::int64_t written_term = member.agent.role.term;
-    member.agent.role = probed;
-    if (probed.term == 0) member.agent.role.term = written_term;
-    member.agent.role_reported = !probed.unanswered;
-  }
-
   void fillFromPod(Member& member, const MemberPod& pod) {
     member.phase = phaseOf(pod, spec_, now_);
     member.orphan = controllerOf(pod.meta) == nullptr;
@@ -317,18 +230,8 @@ class ShardObserver {
     // ends it.
     if (isReady(member) && member.node.state == ObservedNode::State::kGone)
       member.phase = MemberPhase::kNodeGone;
-    member.agent.joined = pod.meta.annotations.find(kJoinedAnnotation) != nullptr;
-    member.agent.caught_up = hasCaughtUp(pod);
-    if (const Symbol* problem = pod.meta.annotations.find(kProblemAnnotation);
-        problem != nullptr && member.wanted && member.available() && member.agent.caught_up &&
-        hasSyncCheck(spec_))
-      member.agent.problem = kubeapi::hooks::problemIn(problem->view());
-    fillRole(member, pod);
+    observeAgent(member, observed_);
     member.replacement_asked = pod.meta.annotations.find(kReplaceAnnotation) != nullptr;
-    if (observes(spec_, member.agent.role.role)) {
-      if (member.voter && hasRestartedSinceJoin(pod)) member.agent.joined = false;
-      member.voter = false;
-    }
     if (const Symbol* record = pod.meta.annotations.find(kOperationAnnotation))
       member.operation = decodeOperation(record->view());
     if (!member.operation) return;

@@ -33,7 +33,8 @@ bool hasNoAgent(const Member& member) {
 
 // An outdated member that has never joined or caught up may have no working agent.
 bool skipsHealthGate(const Member& member, const kubeapi::group::Spec& spec) {
-  return isOutdatedAndUnanswered(member, spec) && !hasFallenBehind(*member.pod);
+  return member.agent.missing ||
+         (isOutdatedAndUnanswered(member, spec) && !hasFallenBehind(*member.pod));
 }
 
 enum class HookStep : std::uint8_t { kHealthGate, kSyncCheck, kSwitchover };
@@ -86,8 +87,13 @@ ActionResult MemberHooks::askHealthGate(const Disruption& disruption, const Memb
 ActionResult MemberHooks::switchOver(const Disruption& disruption, const Member& member,
                                      const ShardView& shard) {
   const kubeapi::group::Spec& spec = context_.group.spec;
-  const bool silent =
-      skipsHealthGate(member, spec) && !member.agent.role_reported && !member.agent.joined;
+  const auto& hook = spec.switchover.http;
+  const bool of_sidecar = hook && hook->of_agent;
+  if (of_sidecar && !hasAgentSidecar(*member.pod)) return {};
+  // A missing sidecar says nothing about a custom agent that answers the switchover.
+  const bool silent = skipsHealthGate(member, spec) &&
+                      !(member.agent.missing && spec.agent && spec.agent->hasHooks()) &&
+                      !member.agent.role_reported && !hasAnsweredJoin(member, spec);
   if (silent && !claimsToLead(member, spec) && !isSwitchingOver(member)) return {};
   return switchovers_.switchOver(disruption.operation, member, shard,
                                  silent ? HookFailure::kProceed : spec.switchover.failure_policy);
@@ -129,12 +135,13 @@ ActionResult MemberHooks::leave(const Disruption& disruption, const Member& memb
     return calls_.ask({HookVerb::kLeave, membership.mode, membership.http, agent, disruption.pod,
                        disruption.operation.id});
   };
-  HookAnswer answer = askOf(available ? *member.pod : *peer);
+  const bool by_peer = peer != nullptr && (!available || member.agent.missing);
+  HookAnswer answer = askOf(by_peer ? *peer : *member.pod);
   const bool cannot =
       answer.kind == HookAnswer::Kind::kFailed || answer.kind == HookAnswer::Kind::kRefused;
   const std::string unable = unableKey(disruption.operation);
   if (!cannot && answer.kind != HookAnswer::Kind::kNotAsked) context_.ports.hook_states.end(unable);
-  if (available && cannot && peer != nullptr && membership.mode == HookMode::kHttp &&
+  if (!by_peer && cannot && peer != nullptr && membership.mode == HookMode::kHttp &&
       context_.now - context_.ports.hook_states.since(unable, context_.now) >=
           std::chrono::seconds(membership.timeout_seconds))
     answer = askOf(*peer);
