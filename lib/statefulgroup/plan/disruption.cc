@@ -118,8 +118,7 @@ bool updateInFlight(const Member& member) {
   // its turn.
   if (!member.wanted || member.available())
     return member.wanted && member.operation && member.operation->kind != OperationKind::kScaleIn &&
-           !(member.operation->kind == OperationKind::kUpdate &&
-             member.in_place == InPlace::kMetadataOnly);
+           !(member.operation->kind == OperationKind::kUpdate && isMetadataOnly(member.in_place));
   return !hasUndeletedPod(member) || !member.outdated();
 }
 

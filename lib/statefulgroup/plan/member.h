@@ -50,9 +50,13 @@ enum class Membership : std::uint8_t {
 enum class InPlace : std::uint8_t {
   kNo,            // it needs a new pod
   kMetadataOnly,  // labels, annotations or tolerations change: no container notices
+  kHookCommands,  // only the annotation with the commands of spec.agent changes
   kResize,        // resources change, and no container is restarted
   kRestart,       // containers are restarted, and the member is unavailable meanwhile
 };
+inline bool isMetadataOnly(InPlace method) {
+  return method == InPlace::kMetadataOnly || method == InPlace::kHookCommands;
+}
 
 // Returns the id of the operation that removes the claim's member from the consensus, if there is
 // one.

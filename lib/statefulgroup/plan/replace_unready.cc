@@ -20,6 +20,9 @@ namespace {
 
 // Updates an outdated, unavailable pod. Returns false if it must stay or another rule updates it.
 bool updateUnavailable(PlanDraft& draft, const Member& member, const char* trouble) {
+  // The rule update-metadata patches new commands in. A new pod would only restart a slow start.
+  if (member.in_place == InPlace::kHookCommands && !member.operation && !draft.context.halted)
+    return false;
   const std::string reason =
       fmt::format("the pod {}, and is at {} instead of {}", trouble, member.revisions.pod.view(),
                   member.revisions.target.view());
@@ -35,7 +38,7 @@ bool updateUnavailable(PlanDraft& draft, const Member& member, const char* troub
     draft.act(std::move(step), reason, ShardWork::kRollingOut);
     return true;
   }
-  if (member.in_place == InPlace::kMetadataOnly) return false;
+  if (isMetadataOnly(member.in_place)) return false;
   if (member.in_place == InPlace::kNo) {
     draft.waitFor(
         fmt::format("{} {} and cannot be updated in place, and podUpdatePolicy is "

@@ -91,13 +91,13 @@ Outcome clearOperations(PlanDraft& draft) {
 // at a time.
 Outcome updateMetadata(PlanDraft& draft) {
   const bool refused = draft.any([](const Member& member) {
-    return member.in_place == InPlace::kMetadataOnly && member.operation &&
+    return isMetadataOnly(member.in_place) && member.operation &&
            member.operation->kind == OperationKind::kUpdate;
   });
   if (draft.context.halted || refused) return Outcome::kNothing;
   const bool can_wait = !draft.isIdle();
   for (const Member& member : draft.shard.members) {
-    if (member.in_place != InPlace::kMetadataOnly || !member.wanted || !hasUndeletedPod(member) ||
+    if (!isMetadataOnly(member.in_place) || !member.wanted || !hasUndeletedPod(member) ||
         member.operation)
       continue;
     draft.act(ChangePod{member.replica,

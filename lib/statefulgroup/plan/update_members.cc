@@ -174,7 +174,7 @@ Outcome updateMembers(PlanDraft& draft) {
     if (!member.outdated()) reason = whyRecreated(member, draft.spec, draft.context.now);
     if (!member.outdated() && reason.empty()) continue;
     const InPlace method = updateMethodOf(member);
-    if (method == InPlace::kMetadataOnly) continue;  // update-metadata does that
+    if (isMetadataOnly(method)) continue;  // update-metadata does that
     draft.plan.work = ShardWork::kRollingOut;
     const bool recreates =
         method == InPlace::kNo &&

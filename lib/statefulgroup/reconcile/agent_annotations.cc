@@ -14,7 +14,7 @@ namespace {
 // a wrong one would block the update that corrects it. Its preStop settings belong to the pod.
 void addNewestHooks(const Member& member, const Revision* newest, Json& changes) {
   const kubeapi::Labels& present = member.pod->meta.annotations;
-  if (newest == nullptr || !newest->hasAgentHooks() || member.in_place == InPlace::kMetadataOnly ||
+  if (newest == nullptr || !newest->hasAgentHooks() || isMetadataOnly(member.in_place) ||
       present.find(kAgentPortAnnotation) == nullptr)
     return;
   const auto settings = parseJson(present.find(kAgentAnnotation)->view());

@@ -131,6 +131,7 @@ InPlace InPlaceUpdates::updateMethodOf(const Member& member) {
       !isAdmittedEqually(member, from, *to, change))
     return InPlace::kNo;
   if (change.restarts_containers) return InPlace::kRestart;
+  if (change.metadata && !concerns_admission) return InPlace::kHookCommands;
   return change.resources ? InPlace::kResize : InPlace::kMetadataOnly;
 }
 
