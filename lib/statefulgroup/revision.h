@@ -19,9 +19,9 @@ namespace stowage::statefulgroup {
 using base::Result;
 using base::Symbol;
 
-// The version of the rendering rules. The rules of a version never change. Rules that give other
-// pods get a new version, and existing revisions keep theirs. Version 2 adds stowage-agent.
-// Revisions without it have version 1, which older operators can read.
+// The version of the rendering rules. A change in what pods run or require needs a new version, and
+// existing revisions keep theirs. Version 2 adds stowage-agent. Revisions without the agent have
+// version 1, which older operators can read.
 inline constexpr int kRenderVersion = 2;
 
 // What decides how pods are rendered, as canonical JSON (canonical_template.h): the template,

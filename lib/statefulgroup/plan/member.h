@@ -142,6 +142,7 @@ struct Member {
   // The remaining fields describe the member's current pod.
   kubeapi::MemberPodPtr pod;  // null: absent
   ObservedNode node;
+  int other_leaders_on_node = 0;   // leaders of other shards (countLeadersOnNodes() in roles.h)
   bool orphan = false;             // the pod has no owner: it is to be adopted
   bool replacement_asked = false;  // a user asked for a new pod, by an annotation
   std::optional<Operation> operation;

@@ -1,6 +1,7 @@
 #include "statefulgroup/plan/roles.h"
 
 #include <algorithm>
+#include <map>
 #include <tuple>
 
 #include "statefulgroup/labels.h"
@@ -112,6 +113,26 @@ const Member* successorOf(const ShardView& shard, const Member& member, const Sp
   return nullptr;
 }
 
+void countLeadersOnNodes(std::vector<ShardView>& shards, const Spec& spec) {
+  std::map<Symbol, int> leaders;
+  for (const ShardView& shard : shards) {
+    if (const Member* leader = leaderOf(shard, spec)) ++leaders[leader->pod->node_name];
+  }
+  for (ShardView& shard : shards) {
+    const Member* leader = leaderOf(shard, spec);
+    if (leader != nullptr) --leaders[leader->pod->node_name];
+    for (Member& member : shard.members) {
+      if (member.hasPod()) member.other_leaders_on_node = leaders[member.pod->node_name];
+    }
+    if (leader == nullptr) continue;
+    // A drain moves several leaders at once, so later shards count this one at its destination.
+    const bool moves =
+        isSwitchingOver(*leader) || isTerminating(*leader) || leader->node.isDraining();
+    const Member* successor = moves ? candidateFor(shard, leader->replica) : nullptr;
+    ++leaders[(successor != nullptr ? successor : leader)->pod->node_name];
+  }
+}
+
 // A member that is about to be disrupted itself would have to pass the role on.
 std::vector<const Member*> peersOf(const ShardView& shard, Replica replica) {
   std::vector<const Member*> peers;
@@ -121,7 +142,7 @@ std::vector<const Member*> peersOf(const ShardView& shard, Replica replica) {
   const auto drawbacks = [](const Member* member) {
     return std::tuple(!isAbleToLead(*member), member->node.state != ObservedNode::State::kReady,
                       member->node.isDraining(), !member->wanted, member->operation.has_value(),
-                      member->outdated(), member->replica.ordinal);
+                      member->outdated(), member->other_leaders_on_node, member->replica.ordinal);
   };
   std::sort(peers.begin(), peers.end(),
             [&](const Member* a, const Member* b) { return drawbacks(a) < drawbacks(b); });

@@ -39,6 +39,9 @@ inline bool isSwitchingOver(const Member& member) {
 const Member* successorOf(const ShardView& shard, const Member& member,
                           const kubeapi::group::Spec& spec);
 
+// Sets Member::other_leaders_on_node in all shards.
+void countLeadersOnNodes(std::vector<ShardView>& shards, const kubeapi::group::Spec& spec);
+
 // The members with pods, except that replica. The best one to take over a role comes first.
 std::vector<const Member*> peersOf(const ShardView& shard, Replica replica);
 // Returns the first of peersOf() if it can lead, and nullptr otherwise.

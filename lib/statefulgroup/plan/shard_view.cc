@@ -91,6 +91,7 @@ class ShardObserver {
     if (spec_.claim_retention.when_scaled == Retention::kDelete || asksPeers(spec_)) placeClaims();
     std::vector<ShardView> views;
     for (auto& [index, pods] : shards_) views.push_back(shard(index, pods));
+    countLeadersOnNodes(views, spec_);
     return views;
   }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 
+#include "statefulgroup/plan/roles.h"
 #include "statefulgroup/quorum.h"
 #include "statefulgroup/slots.h"
 
@@ -72,6 +73,44 @@ SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const Spec& spec
     }
   }
   return worst;
+}
+
+std::string findLeaderConcentration(const std::vector<ShardView>& shards,
+                                    const kubeapi::StatefulGroup& group,
+                                    const std::map<Symbol, int>& domains) {
+  std::map<Symbol, int> leaders;
+  for (const ShardView& shard : shards) {
+    const Member* leader = shard.wanted ? leaderOf(shard, group.spec) : nullptr;
+    if (leader != nullptr && !leader->pod->node_name.empty()) ++leaders[leader->pod->node_name];
+  }
+  const auto fullest =
+      std::ranges::max_element(leaders, {}, [](const auto& entry) { return entry.second; });
+  if (fullest == leaders.end() || group.spec.topology.failure_domains.empty()) return {};
+  const auto& [node, count] = *fullest;
+  if (count < 2 || 2 * count <= group.spec.shards) return {};
+  const std::string finding = fmt::format("node {} has the leaders of {} of {} shards", node.view(),
+                                          count, group.spec.shards);
+  const Member* movable = nullptr;
+  for (const ShardView& shard : shards) {
+    const Member* leader = shard.wanted ? leaderOf(shard, group.spec) : nullptr;
+    if (leader == nullptr || leader->pod->node_name != node) continue;
+    movable = leader;
+    const Member* candidate = candidateFor(shard, leader->replica);
+    if (candidate == nullptr || candidate->node.isDraining() ||
+        candidate->other_leaders_on_node + 1 >= count)
+      continue;
+    const std::string_view successor = candidate->pod->meta.name.view();
+    if (group.spec.switchover.mode == kubeapi::group::HookMode::kNone)
+      return fmt::format("{}; make {} the leader of its shard", finding, successor);
+    return fmt::format("{}; to move one: kubectl stowage switchover {} --to {} -n {}", finding,
+                       group.meta.name.view(), successor, group.meta.ns.view());
+  }
+  const auto nodes = domains.find(Symbol("kubernetes.io/hostname"));
+  if (movable == nullptr || nodes == domains.end() ||
+      nodes->second * (count - 1) < group.spec.shards)
+    return {};
+  return fmt::format("{}; to reschedule one: kubectl stowage replace {} -n {}", finding,
+                     movable->pod->meta.name.view(), group.meta.ns.view());
 }
 
 }  // namespace stowage::statefulgroup

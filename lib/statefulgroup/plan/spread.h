@@ -26,4 +26,10 @@ struct SpreadFinding {
 SpreadFinding judgeSpread(const std::vector<ShardView>& shards, const kubeapi::group::Spec& spec,
                           const std::map<Symbol, int>& domains);
 
+// Returns a message with a remedy if one node has most of the group's leaders although other nodes
+// could take some. Otherwise it returns an empty string.
+std::string findLeaderConcentration(const std::vector<ShardView>& shards,
+                                    const kubeapi::StatefulGroup& group,
+                                    const std::map<Symbol, int>& domains);
+
 }  // namespace stowage::statefulgroup

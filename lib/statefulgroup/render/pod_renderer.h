@@ -1,6 +1,5 @@
-// Renders pods: a pure function of a revision and a replica, and never of the present spec. The
-// same inputs give the same bytes in every version of the operator, for as long as the revision
-// exists.
+// Renders a pod as a pure function of its revision and its PodInputs. Every version of the operator
+// gives a revision the same containers, volumes and required placement rules.
 #pragma once
 
 #include <optional>

@@ -5,6 +5,7 @@
 #include "statefulgroup/labels.h"
 #include "statefulgroup/render/owned_meta.h"
 #include "statefulgroup/revision_content.h"
+#include "statefulgroup/slots.h"
 
 namespace stowage::statefulgroup {
 
@@ -17,11 +18,19 @@ using kubeapi::group::QuorumSafe;
 using kubeapi::group::Unsatisfiable;
 
 constexpr std::string_view kHostname = "kubernetes.io/hostname";
+constexpr std::string_view kZone = "topology.kubernetes.io/zone";
 // The weights of preferences. Surviving the loss of a domain matters most, then spreading a shard,
 // and then spreading the leaders' load.
 constexpr int kQuorumWeight = 100;
 constexpr int kSpreadWeight = 50;
 constexpr int kLeaderWeight = 10;
+// These count once for each pod of the group in a domain. They are small so that their sum does not
+// outweigh the preferences of a shard.
+constexpr int kGroupNodeWeight = 3;
+constexpr int kGroupZoneWeight = 1;
+// In a soft constraint, a higher maxSkew only weakens the score. This is about as strong as
+// kube-scheduler's default spreading, and weaker than quorumSafe (docs/decisions/0055).
+constexpr int kGroupMaxSkew = 5;
 
 // Returns the named field, and sets it to `empty` if it is missing. Returns nullptr if it has
 // another type.
@@ -60,6 +69,7 @@ class RuleWriter {
                      {kOrdinalLabel, std::to_string(inputs_.replica.ordinal)}};
       addPreferred("podAntiAffinity", term(kHostname, matching(std::move(firsts))), kLeaderWeight);
     }
+    if (!content.failure_domains.empty()) spreadGroup();
   }
 
  private:
@@ -78,28 +88,49 @@ class RuleWriter {
   }
 
   void capShard(const FailureDomain& domain, bool must) {
-    Json* constraints = memberOrNew(&spec_, "topologySpreadConstraints", Json::array());
-    if (constraints == nullptr) return;
     Json constraint = {{"topologyKey", domain.topology_key.view()},
                        {"maxSkew", *domain.max_per_domain},
                        {"whenUnsatisfiable", text(domain.when_unsatisfiable)},
                        {"labelSelector", matching(ourShard())}};
-    if (must) {
-      constraint["minDomains"] = std::numeric_limits<std::int32_t>::max();
-      // Count all pods of the domain, including those on nodes that this pod's node selector
-      // excludes.
-      constraint["nodeAffinityPolicy"] = "Ignore";
-    } else {
-      // The API server refuses two constraints of one key and kind: the user's own one is kept. If
-      // both are required, the API server refuses the pod, and no limit is dropped without notice.
-      for (const Json& theirs : *constraints) {
-        if (textOf(theirs, "topologyKey") == domain.topology_key.view() &&
-            textOf(theirs, "whenUnsatisfiable") == text(domain.when_unsatisfiable)) {
-          return;
-        }
-      }
+    if (!must) return addSoftConstraint(std::move(constraint));
+    constraint["minDomains"] = std::numeric_limits<std::int32_t>::max();
+    // Count all pods of the domain, including those on nodes that this pod's selector excludes.
+    constraint["nodeAffinityPolicy"] = "Ignore";
+    // If the template requires the same key, the API server rejects the pod. That is better than
+    // dropping a limit without notice.
+    append(constraints(), std::move(constraint));
+  }
+
+  // The API server rejects two soft constraints with the same key, so an existing one wins.
+  void addSoftConstraint(Json constraint) {
+    Json* list = constraints();
+    if (list == nullptr) return;
+    for (const Json& existing : *list) {
+      if (textOf(existing, "topologyKey") == textOf(constraint, "topologyKey") &&
+          textOf(existing, "whenUnsatisfiable") == "ScheduleAnyway")
+        return;
     }
-    constraints->push_back(std::move(constraint));
+    list->push_back(std::move(constraint));
+  }
+
+  // Zones get no spread constraint, because schedulers ignore all of a pod's soft constraints on
+  // nodes that lack one of their labels.
+  void spreadGroup() {
+    const Json group = {{kGroupUidLabel, inputs_.group.uid.view()}};
+    // The shard's own rules already cover a single shard that fits into one slot.
+    if (inputs_.shards == 1 && inputs_.replicas <= kSlotSize) return;
+    addPreferred("podAntiAffinity", term(kZone, matching(group)), kGroupZoneWeight);
+    if (inputs_.shards == 1) return;
+    addPreferred("podAntiAffinity", term(kHostname, matching(group)), kGroupNodeWeight);
+    addSoftConstraint({{"topologyKey", kHostname},
+                       {"maxSkew", kGroupMaxSkew},
+                       {"whenUnsatisfiable", "ScheduleAnyway"},
+                       {"labelSelector", matching(group)}});
+    // All shards start and update in the same order, so their leaders tend to share an ordinal.
+    Json same_ordinal = group;
+    same_ordinal[std::string(kOrdinalLabel)] = std::to_string(inputs_.replica.ordinal);
+    addPreferred("podAntiAffinity", term(kZone, matching(same_ordinal)), kGroupZoneWeight);
+    addPreferred("podAntiAffinity", term(kHostname, matching(same_ordinal)), kGroupNodeWeight);
   }
 
   void spreadSlot(const FailureDomain& domain) {
@@ -152,6 +183,7 @@ class RuleWriter {
     append(rules(kind, "preferredDuringSchedulingIgnoredDuringExecution"),
            {{"weight", weight}, {"podAffinityTerm", std::move(term)}});
   }
+  Json* constraints() { return memberOrNew(&spec_, "topologySpreadConstraints", Json::array()); }
   Json* rules(std::string_view kind, std::string_view list) {
     Json* affinity = memberOrNew(&spec_, "affinity", Json::object());
     return memberOrNew(memberOrNew(affinity, kind, Json::object()), list, Json::array());

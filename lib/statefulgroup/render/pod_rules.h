@@ -10,6 +10,8 @@
 //  - exclusive becomes an affinity for the own group or shard, and an anti-affinity against all
 //    others in all namespaces.
 //  - leaderSpread becomes a preferred anti-affinity between the first members of all shards.
+//  - The whole group prefers different nodes and zones. This depends on the group's size when the
+//    pod is created. It is not part of the revision, so it never restarts a pod.
 #pragma once
 
 #include "statefulgroup/json_value.h"

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/text.h"
-#include "statefulgroup/plan/claim_progress.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/spread.h"
 #include "statefulgroup/status/degradation.h"
@@ -15,6 +14,7 @@
 #include "statefulgroup/status/member_health.h"
 #include "statefulgroup/status/needed_voters.h"
 #include "statefulgroup/status/role_problems.h"
+#include "statefulgroup/status/storage_condition.h"
 
 namespace stowage::statefulgroup {
 
@@ -24,12 +24,6 @@ using kubeapi::group::ShardStatus;
 namespace {
 
 constexpr std::size_t kMaxMessage = 4096;
-
-struct Finding {
-  std::string_view status;  // "True", "False", "Unknown"
-  std::string reason;
-  std::string message;
-};
 
 // "0, 3, 7 and 12 more"
 std::string listed(const std::vector<int>& shards) {
@@ -55,7 +49,7 @@ class Conditions {
     add("Spread", spread());
     add("TemplateValid", templateValid());
     add("BudgetsSynced", budgetsSynced());
-    if (!group_.spec.claim_templates.empty()) add("StorageResizing", storageResizing());
+    if (!group_.spec.claim_templates.empty()) add("StorageResizing", storageResizing(input_));
     add("Paused", flag(input_.plan.mode == GroupMode::kPaused, "Paused", "Managed"));
     add("Hibernated",
         flag(input_.plan.mode == GroupMode::kHibernated && input_.plan.stopped, "Hibernated",
@@ -287,6 +281,13 @@ class Conditions {
 
   Finding spread() {
     SpreadFinding finding = judgeSpread(view_.shards, group_.spec, view_.observed.domains);
+    if (std::string leaders = findLeaderConcentration(view_.shards, group_, view_.observed.domains);
+        !leaders.empty()) {
+      if (finding.kind == SpreadFinding::Kind::kSatisfied ||
+          finding.kind == SpreadFinding::Kind::kUnknown)
+        return {"False", "LeadersConcentrated", std::move(leaders)};
+      finding.message = withCause(finding.message, leaders);
+    }
     switch (finding.kind) {
       case SpreadFinding::Kind::kSatisfied:
         return {"True", "Satisfied", ""};
@@ -325,34 +326,6 @@ class Conditions {
                 fmt::format("PodDisruptionBudget {} is not in force yet", budget.name)};
     }
     return {"True", "Synced", ""};
-  }
-
-  Finding storageResizing() {
-    if (!input_.claim_refusal.empty())
-      return {"False", std::string(kClaimsRefused), input_.claim_refusal};
-    for (const ShardView& shard : view_.shards) {
-      for (const Member& member : shard.members) {
-        for (const ObservedClaim& observed : member.claims) {
-          if (!observed.claim) continue;
-          const auto* wanted = claimTemplate(group_.spec, observed.claim_template);
-          if (wanted != nullptr && hasFailed(*observed.claim, *wanted))
-            return {"False", "Infeasible",
-                    "the volume of claim " + observed.name +
-                        " cannot get the requested size or attributes class"};
-          if (!isChanging(*observed.claim)) continue;
-          const bool file_system = kubeapi::findCondition(observed.claim->conditions,
-                                                          "FileSystemResizePending") != nullptr;
-          return {"True", file_system ? "FileSystemResizePending" : "Resizing",
-                  "claim " + observed.name};
-        }
-      }
-    }
-    // The refusal stays until no claim has to change, also while no change is tried.
-    const Condition* before = kubeapi::findCondition(group_.status.conditions, "StorageResizing");
-    if (before != nullptr && claimsWereRefused(group_) &&
-        anyClaimNeedsChange(view_.shards, group_.spec))
-      return {"False", std::string(kClaimsRefused), before->message};
-    return {"False", "Idle", ""};
   }
 
   const StatusInput& input_;

@@ -8,6 +8,13 @@
 
 namespace stowage::statefulgroup {
 
+// A condition without its type and timestamps.
+struct Finding {
+  std::string_view status;  // "True", "False", "Unknown"
+  std::string reason;
+  std::string message;
+};
+
 // The reason when the operator cannot read the spec.
 inline constexpr std::string_view kSpecInvalid = "SpecInvalid";
 
