@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/parse_number.h"
 #include "base/text.h"
 #include "k8sclient/config/bounded_json.h"
 #include "k8sclient/config/client_config.h"
@@ -45,6 +46,13 @@ Hook readHook(const Json& from, int default_seconds) {
   hook.role_pointer = from.value("rolePointer", hook.role_pointer);
   hook.term_pointer = from.value("termPointer", hook.term_pointer);
   hook.names = from.value("names", hook.names);
+  // If the status code is the role, every code that has a name is a valid response.
+  if (hook.step.http && hook.role_pointer.empty()) {
+    for (const auto& [key, name] : hook.names) {
+      if (const auto code = base::parseNumber<int>(key))
+        hook.step.http->role_codes.push_back(*code);
+    }
+  }
   return hook;
 }
 
@@ -69,7 +77,7 @@ base::Result<Settings> PodFiles::settings() const {
   try {
     if (root.contains(part)) settings.pre_stop = readPreStop(root.at(part));
     for (const char* name :
-         {"role", "preDisruption", "switchover", "leave", "join", "postRestart"}) {
+         {"role", "preDisruption", "switchover", "leave", "join", "postRestart", "removeShard"}) {
       part = name;
       if (root.contains(part))
         settings.hooks[part] = readHook(root.at(part), part == "role" ? 5 : 60);

@@ -22,8 +22,9 @@ struct HttpStep {
   TextMap headers;
   TextMap header_files;
   std::string ca_file;
-  std::vector<int> status_codes;  // empty: 200 to 299
-  TextMap expect;                 // JSON pointer -> shell pattern
+  std::vector<int> status_codes;     // empty: 200 to 299
+  TextMap expect;                    // JSON pointer -> shell pattern
+  std::vector<int> role_codes = {};  // status codes that name a role, and so also count as success
 };
 
 // A command, or else a request.

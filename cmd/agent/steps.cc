@@ -70,14 +70,16 @@ base::Result<k8sclient::HttpRequest> requestOf(const HttpStep& step, const Varia
 base::Result<StepOutput> judgeResponse(const HttpStep& step, k8sclient::HttpResponse response,
                                        const Variables& variables) {
   const std::vector<int>& codes = step.status_codes;
-  if (codes.empty() ? response.status / 100 != 2
-                    : std::find(codes.begin(), codes.end(), response.status) == codes.end()) {
+  const bool succeeded =
+      codes.empty() ? response.status / 100 == 2 : std::ranges::count(codes, response.status) > 0;
+  if (!succeeded && std::ranges::count(step.role_codes, response.status) == 0) {
     return stepFailure(fmt::format("HTTP status {}", response.status),
                        base::utf8Prefix(response.body, kShownOutput));
   }
   if (!step.expect.empty()) {
     const auto body = k8sclient::parseBoundedJson(response.body);
-    for (const auto& [pointer, pattern] : step.expect) {
+    for (const auto& [key, pattern] : step.expect) {
+      const std::string pointer = expand(key, variables);
       const auto value = textAtPointer(body, pointer);
       if (!value) return stepFailure("the response has no value at " + pointer, {});
       if (::fnmatch(expand(pattern, variables).c_str(), value->c_str(), 0) != 0)
@@ -92,7 +94,8 @@ struct RoleWords {
   std::string term;
 };
 
-base::Result<RoleWords> roleWordsIn(const StepOutput& output, const Hook& hook) {
+base::Result<RoleWords> roleWordsIn(const StepOutput& output, const Hook& hook,
+                                    const Variables& variables) {
   RoleWords words;
   if (!hook.step.http) {
     std::istringstream stream(output.text);
@@ -106,8 +109,10 @@ base::Result<RoleWords> roleWordsIn(const StepOutput& output, const Hook& hook) 
   if (body.is_discarded() && !(hook.role_pointer.empty() && hook.term_pointer.empty()))
     return stepFailure("the response is not JSON", base::utf8Prefix(output.text, kShownOutput));
   // A member between two roles may report neither role nor term.
-  if (!hook.role_pointer.empty()) words.role = textAtPointer(body, hook.role_pointer).value_or("");
-  if (!hook.term_pointer.empty()) words.term = textAtPointer(body, hook.term_pointer).value_or("");
+  if (!hook.role_pointer.empty())
+    words.role = textAtPointer(body, expand(hook.role_pointer, variables)).value_or("");
+  if (!hook.term_pointer.empty())
+    words.term = textAtPointer(body, expand(hook.term_pointer, variables)).value_or("");
   return words;
 }
 
@@ -138,7 +143,7 @@ base::Result<StepOutput> StepRunner::run(const Step& step, const Variables& vari
 
 base::Result<kubeapi::hooks::Role> roleIn(const StepOutput& output, const Hook& hook,
                                           const Variables& variables) {
-  const auto words = roleWordsIn(output, hook);
+  const auto words = roleWordsIn(output, hook, variables);
   if (!words) return base::fail(words.error());
   const std::string role = nameOfRole(words->role, hook.names, variables);
   if (!kubeapi::isLabelValue(role))
