@@ -3,6 +3,7 @@
 //   role                    runs during the call
 //   the other hooks         run in the background; a call waits briefly, and then answers 202
 //   switchover, join, leave run one at a time, and not again once their operation has succeeded
+//   removeShard             the same
 //
 // One call gets the result of a gate or a failure. The call after it runs the hook again.
 // Thread safety: any thread. Ownership: steps and clock outlive it. Destroying it ends the hooks
@@ -29,10 +30,11 @@ struct Verb {
   const char* hook;  // in the spec
   enum Lane : std::uint8_t { kChange, kGateBefore, kGateAfter } lane;
 };
-inline constexpr std::array<Verb, 5> kVerbs = {
+inline constexpr std::array<Verb, 6> kVerbs = {
     {{"switchover", "switchover", Verb::kChange},
      {"join", "join", Verb::kChange},
      {"leave", "leave", Verb::kChange},
+     {"remove-shard", "removeShard", Verb::kChange},
      {"pre-disruption", "preDisruption", Verb::kGateBefore},
      {"post-restart", "postRestart", Verb::kGateAfter}}};
 

@@ -64,23 +64,30 @@ Variables ownVariables() {
 }
 
 Variables withRequest(Variables own, const kubeapi::hooks::Request& request) {
-  Variables call = {{"OPERATION_ID", request.operation_id},
-                    {"SUBJECT", request.pod},
-                    {"SUBJECT_ORDINAL", request.pod.substr(request.pod.rfind('-') + 1)},
-                    {"SUBJECT_HOST", hostOfMember(own, request.pod)},
-                    {"LEADER", request.leader},
-                    {"LEADER_HOST", request.leader_host},
-                    {"LEADER_IP", request.leader_ip},
-                    {"CANDIDATE", request.candidate},
-                    {"CANDIDATE_HOST", ""},
-                    {"CANDIDATE_IP", ""},
-                    {"PEERS", ""},
-                    {"PEER_HOSTS", ""},
-                    {"PEER_IPS", ""},
-                    {"AVAILABLE_PEER_HOSTS", ""},
-                    {"LEAVING", request.leaving ? "true" : "false"},
-                    {"BOOTSTRAP", request.bootstrap ? "true" : "false"},
-                    {"REQUEST", kubeapi::hooks::encodeRequest(request)}};
+  Variables call = {
+      {"OPERATION_ID", request.operation_id},
+      {"SUBJECT", request.pod},
+      {"SUBJECT_ORDINAL", request.pod.substr(request.pod.rfind('-') + 1)},
+      {"SUBJECT_HOST", hostOfMember(own, request.pod)},
+      {"LEADER", request.leader},
+      {"LEADER_HOST", request.leader_host},
+      {"LEADER_IP", request.leader_ip},
+      {"CANDIDATE", request.candidate},
+      {"CANDIDATE_HOST", ""},
+      {"CANDIDATE_IP", ""},
+      {"PEERS", ""},
+      {"PEER_HOSTS", ""},
+      {"PEER_IPS", ""},
+      {"AVAILABLE_PEER_HOSTS", ""},
+      {"LEAVING", request.leaving ? "true" : "false"},
+      {"BOOTSTRAP", request.bootstrap ? "true" : "false"},
+      {"NEW_SHARD", request.new_shard ? "true" : "false"},
+      {"DESIRED_SHARDS", request.desired_shards > 0 ? std::to_string(request.desired_shards) : ""},
+      {"OTHER_SHARD_HOSTS", ""},
+      {"OTHER_SHARD_IPS", ""},
+      {"GROUP_HOST", fmt::format("{}-members.{}.svc", valueOf(own, "STOWAGE_GROUP"),
+                                 valueOf(own, "STOWAGE_NAMESPACE"))},
+      {"REQUEST", kubeapi::hooks::encodeRequest(request)}};
   for (const kubeapi::hooks::Peer& peer : request.peers) {
     appendWord(call["PEERS"], peer.pod);
     appendWord(call["PEER_HOSTS"], peer.host);
@@ -90,6 +97,10 @@ Variables withRequest(Variables own, const kubeapi::hooks::Request& request) {
       call["CANDIDATE_HOST"] = peer.host;
       call["CANDIDATE_IP"] = peer.ip;
     }
+  }
+  for (const kubeapi::hooks::Peer& member : request.other_shards) {
+    appendWord(call["OTHER_SHARD_HOSTS"], member.host);
+    appendWord(call["OTHER_SHARD_IPS"], member.ip);
   }
   for (auto& [name, value] : call) own["STOWAGE_" + name] = std::move(value);
   return own;

@@ -57,6 +57,8 @@ inline constexpr std::string_view kAgentPortAnnotation = "stowage.dev/agent-port
 inline constexpr std::string_view kSwitchoverAnnotation = "stowage.dev/switchover";
 // A user asks this leader to switch over. The value is the successor's pod, or empty for any.
 inline constexpr std::string_view kSwitchoverToAnnotation = "stowage.dev/switchover-to";
+// The pod's shard has been asked to prepare for its removal. The value is the operation id.
+inline constexpr std::string_view kShardRemovalAnnotation = "stowage.dev/shard-removal";
 // The problem that the member's agent reports (kubeapi/stowage/member_problem.h).
 inline constexpr std::string_view kProblemAnnotation = "stowage.dev/problem";
 // The ordinals in the pod's shard whose claims may hold restored data, separated by spaces.

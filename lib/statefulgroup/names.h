@@ -36,6 +36,7 @@ class Names {
   // The Service that gives pods their DNS names: "<group>-<shard>-peers", or what a StatefulSet
   // would name.
   [[nodiscard]] std::string headlessService(int shard) const;
+  [[nodiscard]] std::string groupService() const { return group_ + "-members"; }
   [[nodiscard]] std::string clientService(int shard) const;
   [[nodiscard]] std::string roleService(int shard, std::string_view role) const;
   [[nodiscard]] std::string budget(int shard) const;

@@ -71,6 +71,12 @@ struct Observed {
   // agent accepts. The account is empty if it is unknown or the group has no such agent.
   std::string agent_image = "stowage";
   std::string operator_account;
+  // The number of shards at the end of group->spec.shards that the user has removed, but that
+  // agent.removeShard has not released yet (plan/shard_lifecycle.h).
+  int unreleased_shards = 0;
+
+  // Returns spec.shards as the user wrote it.
+  [[nodiscard]] int desiredShards() const { return group->spec.shards - unreleased_shards; }
 };
 
 // Provides the cached state from which a reconcile starts.

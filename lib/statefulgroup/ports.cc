@@ -14,8 +14,8 @@ std::string_view pluralOf(Resource resource) {
 }
 
 std::string_view text(HookVerb verb) {
-  constexpr std::array<std::string_view, 5> kVerbs = {"switchover", "join", "leave",
-                                                      "pre-disruption", "post-restart"};
+  constexpr std::array<std::string_view, 6> kVerbs = {
+      "switchover", "join", "leave", "pre-disruption", "post-restart", "remove-shard"};
   return kVerbs.at(static_cast<std::size_t>(verb));
 }
 

@@ -84,7 +84,14 @@ class ObjectApi {
 };
 
 // What an agent in a member's pod is asked to do; docs/reference/hooks.md is the contract.
-enum class HookVerb : std::uint8_t { kSwitchover, kJoin, kLeave, kPreDisruption, kPostRestart };
+enum class HookVerb : std::uint8_t {
+  kSwitchover,
+  kJoin,
+  kLeave,
+  kPreDisruption,
+  kPostRestart,
+  kRemoveShard
+};
 std::string_view text(HookVerb verb);  // "switchover", as in the path
 
 struct HookAnswer {
@@ -98,6 +105,7 @@ struct HookAnswer {
   std::string message;
   // How long the caller waited.
   base::Duration took{};
+  bool unknown_hook = false;  // the agent answered 404
 };
 
 struct HookRequest {

@@ -47,6 +47,7 @@ Json agentData(const kubeapi::group::Agent& agent) {
   add("leave", agent.leave);
   add("join", agent.join);
   add("postRestart", agent.post_restart);
+  add("removeShard", agent.remove_shard);
   return data;
 }
 

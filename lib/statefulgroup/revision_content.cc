@@ -148,10 +148,10 @@ void readAgent(DataReader& reader, const Json& root, RevisionContent& out) {
       out.pre_stop = *pre_stop;
   }
   const Json* agent = memberOf(root, "agent");
-  if (agent == nullptr ||
-      !reader.object(*agent, "agent",
-                     {"image", "imagePullPolicy", "container", "port", "resources", "role",
-                      "preDisruption", "switchover", "leave", "join", "postRestart"})) {
+  if (agent == nullptr || !reader.object(*agent, "agent",
+                                         {"image", "imagePullPolicy", "container", "port",
+                                          "resources", "role", "preDisruption", "switchover",
+                                          "leave", "join", "postRestart", "removeShard"})) {
     return;
   }
   out.agent = *agent;
@@ -204,7 +204,8 @@ Status readVersion(const Json& root, int& out) {
 
 Json hooksOfAgent(const Json& agent) {
   Json hooks = Json::object();
-  for (const char* name : {"role", "preDisruption", "switchover", "leave", "join", "postRestart"}) {
+  for (const char* name :
+       {"role", "preDisruption", "switchover", "leave", "join", "postRestart", "removeShard"}) {
     if (const Json* hook = memberOf(agent, name)) hooks[name] = *hook;
   }
   return hooks;

@@ -6,6 +6,7 @@
 
 #include "kubeapi/decode.h"
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 
 namespace stowage::kubectl {
 
@@ -81,6 +82,7 @@ base::Result<ReadGroup> GroupReader::everything(const std::string& name) {
   if (status.ok()) status = list(api_, kRevisions, ns_, of_group, read->observed.revisions);
   if (status.ok()) status = list(api_, kBudgets, ns_, {}, read->observed.budgets);
   if (!status.ok()) return base::fail(status);
+  statefulgroup::includeUnreleasedShards(read->observed);
   return read;
 }
 

@@ -116,6 +116,12 @@ base::Result<Rollback> planRollback(const std::string& group_json,
   const std::string present = statefulgroup::revisionData(group);
   Json before = Json::parse(present);
   Json after = Json::parse(revision.data());
+  if (observed.unreleased_shards > 0 && !after.contains("/agent/removeShard"_json_pointer))
+    return base::fail(
+        base::Code::kInvalidArgument,
+        fmt::format("revision {} has no agent.removeShard, so shards would be removed without "
+                    "moving their data; wait for their removal, or set spec.shards back to {}",
+                    revision.number(), group.spec.shards));
   // Numbers, not names: `claims` and the version of rendering are not the spec's to change.
   Json operations = Json::array();
   Json changed_before = Json::object();

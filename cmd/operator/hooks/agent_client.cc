@@ -152,7 +152,8 @@ HookAnswer AgentClient::askNow(const HookRequest& request) {
     case kubeapi::hooks::Verdict::kFailed:
       break;
   }
-  return {HookAnswer::Kind::kFailed, failureText(answer->status, message)};
+  return {
+      HookAnswer::Kind::kFailed, failureText(answer->status, message), {}, answer->status == 404};
 }
 
 base::Result<kubeapi::hooks::Role> AgentClient::role(const kubeapi::MemberPod& pod,

@@ -43,6 +43,17 @@ std::string encodePeer(const Peer& peer) {
   return out + (peer.updated ? R"(,"updated":true})" : R"(,"updated":false})");
 }
 
+// Agents reject a longer body, so hundreds of shards with long names are not all listed.
+void appendOtherShards(std::string& out, const std::vector<Peer>& members) {
+  std::string list;
+  for (const Peer& member : members) {
+    const std::string entry = (list.empty() ? R"(,"otherShards":[)" : ",") + encodePeer(member);
+    if (out.size() + list.size() + entry.size() + 2 > kMaxAnswer) break;
+    list += entry;
+  }
+  if (!list.empty()) out += list + ']';
+}
+
 // False: the value is no text. A null `target` takes any value.
 bool readHookText(std::string_view value, std::string* target) {
   if (target == nullptr) return true;
@@ -116,6 +127,10 @@ std::string encodeRequest(const Request& request) {
   }
   if (!request.candidate.empty()) appendMember(out, "candidate", request.candidate);
   if (request.bootstrap) out += R"(,"bootstrap":true)";
+  if (request.new_shard) out += R"(,"newShard":true)";
+  if (request.desired_shards > 0)
+    out += R"(,"desiredShards":)" + std::to_string(request.desired_shards);
+  appendOtherShards(out, request.other_shards);
   return out + "}";
 }
 
@@ -135,6 +150,12 @@ base::Result<Request> decodeRequest(std::string_view body) {
     if (scan.key() == "peers" && !readPeers(scan.value(), request.peers))
       return base::fail(
           wrong("peers must be a list of objects with the strings pod, host, ip and role"));
+    if (scan.key() == "newShard") request.new_shard = scan.value() == "true";
+    if (scan.key() == "desiredShards")
+      request.desired_shards =
+          std::max(base::parseNumber<std::int32_t>(scan.value()).value_or(0), 0);
+    if (scan.key() == "otherShards" && !readPeers(scan.value(), request.other_shards))
+      return base::fail(wrong("otherShards must be a list like peers"));
     target = scan.key() == "leader"       ? &request.leader
              : scan.key() == "leaderHost" ? &request.leader_host
              : scan.key() == "leaderIP"   ? &request.leader_ip

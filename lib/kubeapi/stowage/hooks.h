@@ -60,6 +60,11 @@ struct Request {
   std::string leader_ip = {};
   std::string candidate = {};  // switchover: the peer that should take over; empty: none can
   bool bootstrap = false;      // join: the shard has never had a member
+  // The shard was added to an existing group, and has not been complete yet.
+  bool new_shard = false;
+  std::int32_t desired_shards = 0;  // spec.shards, or 0 if an older operator sent the request
+  // One available member, preferably the leader, of each other shard that the spec wants.
+  std::vector<Peer> other_shards = {};
 };
 std::string encodeRequest(const Request& request);
 base::Result<Request> decodeRequest(std::string_view body);

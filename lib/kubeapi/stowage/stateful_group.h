@@ -132,10 +132,11 @@ struct Agent {
   RawJson leave;
   RawJson join;
   RawJson post_restart;
+  RawJson remove_shard = {};
 
   [[nodiscard]] bool hasHooks() const {
     return !role.empty() || !pre_disruption.empty() || !switchover.empty() || !leave.empty() ||
-           !join.empty() || !post_restart.empty();
+           !join.empty() || !post_restart.empty() || !remove_shard.empty();
   }
 };
 
@@ -197,6 +198,10 @@ struct ClientService {
   std::vector<Symbol> roles;
 };
 
+struct GroupService {
+  ServicePolicy policy = ServicePolicy::kNone;
+};
+
 struct ServicePort {
   Symbol name;
   std::int32_t port = 0;
@@ -210,6 +215,7 @@ struct Services {
   ReplicaServices per_replica;
   ClientService client;
   std::vector<ServicePort> ports;
+  std::optional<GroupService> group = {};
 };
 
 struct Recovery {

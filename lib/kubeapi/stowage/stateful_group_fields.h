@@ -137,6 +137,7 @@ void describe(V& v, Agent& a) {
   v.raw("leave", a.leave, RawKind::kObject);
   v.raw("join", a.join, RawKind::kObject);
   v.raw("postRestart", a.post_restart, RawKind::kObject);
+  v.raw("removeShard", a.remove_shard, RawKind::kObject);
 }
 
 template <typename V>
@@ -205,6 +206,11 @@ void describe(V& v, ClientService& s) {
 }
 
 template <typename V>
+void describe(V& v, GroupService& s) {
+  v.field("policy", s.policy);
+}
+
+template <typename V>
 void describe(V& v, ServicePort& p) {
   v.field("name", p.name);
   v.number("port", p.port, 1, kMaxPort);
@@ -218,6 +224,7 @@ void describe(V& v, Services& s) {
   v.field("headless", s.headless);
   v.field("perReplica", s.per_replica);
   v.field("client", s.client);
+  v.field("group", s.group);
   v.list("ports", s.ports, 16);
 }
 
@@ -335,6 +342,8 @@ void describe(V& v, Status& s) {
   v.field("quorateShards", s.quorate_shards);
   v.field("availableShards", s.available_shards);
   v.field("updatedShards", s.updated_shards);
+  v.field("activeShards", s.active_shards);
+  v.field("establishedShards", s.established_shards);
   v.field("currentRevision", s.current_revision);
   v.field("updateRevision", s.update_revision);
   v.field("collisionCount", s.collision_count);

@@ -80,6 +80,11 @@ struct Status {
   std::vector<ServedRevision> served_revisions;
   std::vector<ClaimStatus> volume_claims;
   std::vector<Condition> conditions;
+  // The shards below this index are in service. It exceeds spec.shards until agent.removeShard has
+  // released the surplus shards. 0 means that no operator has written it yet.
+  std::int32_t active_shards = 0;
+  // The shards from this index on were added to the existing group, and have not been complete yet.
+  std::int32_t established_shards = 0;
 };
 
 }  // namespace stowage::kubeapi::group

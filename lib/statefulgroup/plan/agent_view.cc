@@ -131,6 +131,10 @@ void observeAgent(Member& member, const Observed& observed) {
       hasSyncCheck(spec))
     member.agent.problem = kubeapi::hooks::problemIn(problem->view());
   fillRole(member, pod, observed);
+  // The shard is wanted again after agent.removeShard may have taken it out of its cluster.
+  if (isAnnotated(member, kShardRemovalAnnotation) &&
+      member.replica.shard < observed.desiredShards())
+    member.agent.joined = false;
   if (observes(spec, member.agent.role.role)) {
     if (member.voter && hasRestartedSinceJoin(pod)) member.agent.joined = false;
     member.voter = false;

@@ -34,6 +34,8 @@ bool isHookOmitted(HookVerb verb, const kubeapi::group::Agent& agent) {
       return agent.post_restart.empty();
     case HookVerb::kLeave:
       return agent.leave.empty();
+    case HookVerb::kRemoveShard:
+      return agent.remove_shard.empty();
     case HookVerb::kJoin:
       break;
   }
@@ -62,6 +64,7 @@ TimeoutEvent timeoutEventOf(HookVerb verb) {
     case HookVerb::kLeave:
       return {"MembershipFailed", "Leaving", "has not left its shard's membership", "keeps running",
               ""};
+    case HookVerb::kRemoveShard:  // reported by a condition instead (shard_removal.cc)
     case HookVerb::kJoin:
       break;
   }
@@ -90,6 +93,7 @@ kubeapi::hooks::Request AgentCalls::factsFor(const Question& question) const {
   const ShardView* shard = replica ? find(*replica).shard : nullptr;
   if (shard == nullptr) return {};
   kubeapi::hooks::Request facts = shardFacts(context_.group, *shard, *replica, question.verb);
+  addGroupFacts(context_.observed, shards_, shard->index, facts);
   if (question.candidate != nullptr) facts.candidate = question.candidate->pod->meta.name.str();
   return facts;
 }

@@ -220,6 +220,9 @@ ActionResult MemberHooks::afterStart(Replica replica, const kubeapi::MemberPod& 
   if (!join || pod.meta.annotations.find(kJoinedAnnotation) != nullptr)
     id += "/" + (hasFallenBehind(pod) ? pod.meta.annotations.find(kCaughtUpRunAnnotation)->str()
                                       : runOf(pod));
+  if (const Symbol* removal = pod.meta.annotations.find(kShardRemovalAnnotation);
+      join && removal != nullptr)
+    id += "/" + removal->str();
   const auto& membership = context_.group.spec.membership;
   const Member* member = calls_.find(replica).member;
   HookAnswer answer;

@@ -50,6 +50,7 @@ PlanExecutor::PlanExecutor(const GroupContext& context, const ObservedGroup& gro
                            const RevisionHistory& history, const std::stop_token& stop,
                            ResultBuilder& result)
     : context_(context),
+      group_(group),
       stop_(stop),
       result_(result),
       calls_(context, group.shards),
@@ -90,6 +91,7 @@ void PlanExecutor::run(const GroupPlan& plan) {
     states.resetFirstShard(group_uid);
   }
   if (plan.mode != GroupMode::kRunning || stop_.stop_requested()) return;
+  report_.shard_removal = releaseLastShard(context_, group_, plan, calls_, result_);
   if (const auto next = sync_check_.checkSync()) result_.requeueAfter(*next);
 }
 

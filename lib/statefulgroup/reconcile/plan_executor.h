@@ -16,6 +16,7 @@
 #include "statefulgroup/reconcile/group_context.h"
 #include "statefulgroup/reconcile/result_builder.h"
 #include "statefulgroup/reconcile/shard_progress.h"
+#include "statefulgroup/reconcile/shard_removal.h"
 #include "statefulgroup/revision_history.h"
 
 namespace stowage::statefulgroup {
@@ -26,6 +27,7 @@ struct ExecutionReport {
   std::vector<std::optional<kubeapi::group::InFlight>> begun;
   std::set<std::size_t> recreation_refused;
   std::string claim_refusal;
+  ShardRemoval shard_removal;
 };
 
 class PlanExecutor {
@@ -47,6 +49,7 @@ class PlanExecutor {
   [[nodiscard]] bool isCreationTimeUsedUp() const;
 
   const GroupContext& context_;
+  const ObservedGroup& group_;
   const std::stop_token& stop_;
   ResultBuilder& result_;
   AgentCalls calls_;

@@ -14,6 +14,7 @@
 #include "statefulgroup/reconcile/plan_executor.h"
 #include "statefulgroup/reconcile/result_builder.h"
 #include "statefulgroup/reconcile/revision_control.h"
+#include "statefulgroup/reconcile/statefulset_conflict.h"
 #include "statefulgroup/reconcile/status_writer.h"
 
 namespace stowage::statefulgroup {
@@ -123,7 +124,7 @@ ReconcileResult reconcileGroup(const GroupContext& context, const std::stop_toke
   writeStatus(context,
               {group, plan, revisions.templateCheck(), revisions.collisions(), report.errors,
                result.error(), report.claim_refusal, report.begun, report.recreation_refused,
-               headless_conflict},
+               headless_conflict, report.shard_removal, findStatefulSetConflict(context, result)},
               result);
   return result.result(report.errors);
 }

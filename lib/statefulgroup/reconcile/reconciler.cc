@@ -4,6 +4,7 @@
 
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/reconcile/group_context.h"
 #include "statefulgroup/reconcile/reconcile_group.h"
 
@@ -63,6 +64,7 @@ ReconcileResult Reconciler::reconcile(const std::string& request, const std::sto
   }
   observed->operated_since = operatedSince();
   if (auto wait = waitForCaches(request, *observed)) return *wait;
+  includeUnreleasedShards(*observed);
   const Names names(*observed->group);
   GroupWrites writes(request, ns, ports_.api, expectations_, clock_, metrics_);
   const GroupContext context{*observed, *observed->group, names, writes, ports_, clock_.wallNow()};

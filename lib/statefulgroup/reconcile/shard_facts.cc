@@ -6,6 +6,7 @@
 
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/roles.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/reconcile/older_claims.h"
 
 namespace stowage::statefulgroup {
@@ -23,22 +24,27 @@ bool mayHaveJoined(const Member& member, const kubeapi::StatefulGroup& group) {
          });
 }
 
+kubeapi::hooks::Peer describePeer(const Member& member, const kubeapi::StatefulGroup& group) {
+  const std::string pod = member.pod->meta.name.str();
+  return {pod,
+          fmt::format("{}.{}.{}.svc", pod, Names(group).headlessService(member.replica.shard),
+                      group.meta.ns.view()),
+          member.pod->ip,
+          member.agent.deposed ? std::string() : member.agent.role.role.str(),
+          member.inSync(),
+          !member.outdated()};
+}
+
 }  // namespace
 
 kubeapi::hooks::Request shardFacts(const kubeapi::StatefulGroup& group, const ShardView& shard,
                                    Replica subject, HookVerb verb) {
-  const std::string service = Names(group).headlessService(shard.index);
-  const auto hostOf = [&](const Member& member) {
-    return fmt::format("{}.{}.{}.svc", member.pod->meta.name.view(), service, group.meta.ns.view());
-  };
   kubeapi::hooks::Request facts;
   for (const Member* peer : peersOf(shard, subject))
-    facts.peers.push_back({peer->pod->meta.name.str(), hostOf(*peer), peer->pod->ip,
-                           peer->agent.deposed ? std::string() : peer->agent.role.role.str(),
-                           peer->inSync(), !peer->outdated()});
+    facts.peers.push_back(describePeer(*peer, group));
   if (const Member* leader = leaderOf(shard, group.spec)) {
     facts.leader = leader->pod->meta.name.str();
-    facts.leader_host = hostOf(*leader);
+    facts.leader_host = describePeer(*leader, group).host;
     facts.leader_ip = leader->pod->ip;
   }
   const Member* candidate = verb == HookVerb::kSwitchover ? candidateFor(shard, subject) : nullptr;
@@ -48,6 +54,22 @@ kubeapi::hooks::Request shardFacts(const kubeapi::StatefulGroup& group, const Sh
       std::none_of(shard.members.begin(), shard.members.end(),
                    [&](const Member& member) { return mayHaveJoined(member, group); });
   return facts;
+}
+
+void addGroupFacts(const Observed& observed, const std::vector<ShardView>& shards, int index,
+                   kubeapi::hooks::Request& facts) {
+  facts.new_shard = isNewShard(observed, index);
+  facts.desired_shards = observed.desiredShards();
+  for (const ShardView& shard : shards) {
+    if (shard.index == index || shard.index >= facts.desired_shards) continue;
+    const Member* contact = leaderOf(shard, observed.group->spec);
+    if (contact == nullptr || !contact->available()) {
+      const auto available = std::ranges::find_if(shard.members, &Member::available);
+      if (available == shard.members.end()) continue;
+      contact = &*available;
+    }
+    facts.other_shards.push_back(describePeer(*contact, *observed.group));
+  }
 }
 
 }  // namespace stowage::statefulgroup

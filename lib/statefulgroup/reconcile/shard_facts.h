@@ -10,4 +10,8 @@ namespace stowage::statefulgroup {
 kubeapi::hooks::Request shardFacts(const kubeapi::StatefulGroup& group, const ShardView& shard,
                                    Replica subject, HookVerb verb);
 
+// Adds what the members of shard `index` need to know about the rest of the group.
+void addGroupFacts(const Observed& observed, const std::vector<ShardView>& shards, int index,
+                   kubeapi::hooks::Request& facts);
+
 }  // namespace stowage::statefulgroup

@@ -43,6 +43,13 @@ class ServiceWriter {
     add(names_.headlessService(shard), shard, {}, std::move(spec));
   }
 
+  void wholeGroup() {
+    add(names_.groupService(), std::nullopt, {},
+        {{"type", "ClusterIP"},
+         {"clusterIP", "None"},
+         {"selector", {{kGroupUidLabel, group_.meta.uid.view()}}}});
+  }
+
   void client(int shard) {
     add(names_.clientService(shard), shard, {},
         {{"type", "ClusterIP"}, {"selector", shardSelector(group_.meta, shard)}});
@@ -73,9 +80,9 @@ class ServiceWriter {
     return always ? Json(true) : Json(nullptr);
   }
 
-  void add(const std::string& name, int shard, const Json& more_labels, Json spec) {
+  void add(const std::string& name, std::optional<int> shard, const Json& more_labels, Json spec) {
     Json metadata = ownedMeta(group_.meta, name);
-    metadata["labels"][std::string(kShardLabel)] = std::to_string(shard);
+    if (shard) metadata["labels"][std::string(kShardLabel)] = std::to_string(*shard);
     if (!more_labels.empty()) metadata["labels"].update(more_labels);
     metadata["ownerReferences"] =
         Json::array({ownerReference(group_.meta, Ownership::kController)});
@@ -110,6 +117,9 @@ std::vector<RenderedObject> renderServices(const kubeapi::StatefulGroup& group, 
   if (group.spec.services.per_replica.policy == ServicePolicy::kCreate) {
     for (const Replica& member : all) writer.ofMember(member);
   }
+  if (const auto& service = group.spec.services.group;
+      service && service->policy == ServicePolicy::kCreate)
+    writer.wholeGroup();
   return writer.take();
 }
 

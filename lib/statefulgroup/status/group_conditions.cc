@@ -149,7 +149,14 @@ class Conditions {
       if (!reason.empty() && input_.plan.shards[i].wait == Wait::kForItself)
         return fmt::format("shard {}: {}", view_.shards[i].index, reason);
     }
-    return {};
+    return shardRemoval();
+  }
+
+  [[nodiscard]] std::string shardRemoval() const {
+    const std::string& reason = input_.shard_removal.waits_for;
+    return reason.empty()
+               ? reason
+               : fmt::format("shard {} is not removed yet: {}", group_.spec.shards - 1, reason);
   }
 
   Finding ready() {
@@ -230,6 +237,9 @@ class Conditions {
     if (input_.plan.mode == GroupMode::kPaused) return {"False", "Paused", ""};
     if (!input_.plan.halted.empty())
       return {"False", "ProgressDeadlineExceeded", input_.plan.halted};
+    if (input_.shard_removal.blocked) return {"False", "ShardRemovalBlocked", shardRemoval()};
+    if (view_.observed.unreleased_shards > 0 && input_.plan.mode == GroupMode::kRunning)
+      return {"True", "RemovingShard", shardRemoval()};
     // Replacing a volume also creates a pod, but "Replacing" is the more informative reason.
     const bool replaces = std::any_of(shards_.begin(), shards_.end(), [](const ShardStatus& shard) {
       return isReplacement(shard.in_flight);
@@ -272,6 +282,9 @@ class Conditions {
 
   Finding degraded() {
     Degradation found = judgeDegradation(view_);
+    if (!found.now && !input_.statefulset_conflict.empty())
+      return {"True", "StatefulSetConflict", input_.statefulset_conflict};
+    found.message = withCause(found.message, input_.statefulset_conflict);
     if (!found.now && !input_.headless_conflict.empty())
       return {"True", "NameConflict",
               input_.headless_conflict + ": members may not find each other by name"};

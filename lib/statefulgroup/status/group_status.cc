@@ -10,6 +10,7 @@
 #include "statefulgroup/plan/claim_progress.h"
 #include "statefulgroup/plan/roles.h"
 #include "statefulgroup/plan/rollout.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/plan/unavailable.h"
 #include "statefulgroup/render/claim_renderer.h"
 #include "statefulgroup/replica_ranges.h"
@@ -67,6 +68,8 @@ ShardStatus shardStatus(const StatusInput& input, std::size_t i) {
   status.in_flight = operationInProgress(input, i);
   const std::string& error = input.errors.at(i);
   status.reason = bounded(error.empty() ? input.plan.shards[i].waits_for : error);
+  if (status.reason.empty() && shard.index == spec.shards - 1)
+    status.reason = bounded(input.shard_removal.waits_for);
   if (status.reason.empty()) status.reason = bounded(roleProblemOf(shard, spec));
   status.rule = input.plan.shards[i].rule;
   return status;
@@ -194,6 +197,7 @@ bool rolledOut(const ObservedGroup& view) {
 }
 
 bool asWanted(const ObservedGroup& view) {
+  if (view.observed.unreleased_shards > 0) return false;
   const bool on_delete =
       view.observed.group->spec.update_strategy.type == kubeapi::group::UpdateType::kOnDelete;
   return std::all_of(view.shards.begin(), view.shards.end(), [&](const ShardView& shard) {
@@ -212,6 +216,8 @@ GroupStatus statusOf(const StatusInput& input) {
   GroupStatus status;
   status.observed_generation = group.meta.generation;
   status.selector = selectorOf(group);
+  status.active_shards = group.spec.shards - (input.shard_removal.released ? 1 : 0);
+  status.established_shards = establishedShards(input.view);
   for (std::size_t i = 0; i < input.view.shards.size(); ++i) {
     const ShardView& shard = input.view.shards[i];
     // Shards that are not wanted any more are listed only while they have members.

@@ -17,6 +17,13 @@ struct TemplateCheck {
   std::string message;  // the API server's error
 };
 
+// The progress of agent.removeShard in the last unreleased shard.
+struct ShardRemoval {
+  bool released = false;
+  bool blocked = false;  // the first failure was at least membership.timeoutSeconds ago
+  std::string waits_for = {};
+};
+
 struct StatusInput {
   const ObservedGroup& view;
   const GroupPlan& plan;
@@ -35,6 +42,9 @@ struct StatusInput {
   std::set<std::size_t> recreation_refused = {};
   // If not empty, this says that another owner has the name of a headless Service.
   std::string headless_conflict = {};
+  ShardRemoval shard_removal = {};
+  // If not empty, this says that a StatefulSet competes for the names of the group's pods.
+  std::string statefulset_conflict = {};
 };
 
 // At most 64 unhealthy replicas are listed, and a text has at most 1 KiB.

@@ -25,7 +25,7 @@ struct Transition {
   const char* event;
   const char* action;
 };
-constexpr std::array<Transition, 14> kTransitions = {{
+constexpr std::array<Transition, 16> kTransitions = {{
     {"Ready", kSpecInvalid, "SpecInvalid", "Reading"},
     {"Available", "QuorumLost", "QuorumLost", "Watching"},
     {"Available", kNoLeader, "LeaderLost", "Watching"},
@@ -35,6 +35,8 @@ constexpr std::array<Transition, 14> kTransitions = {{
     {"BudgetsSynced", "Conflict", "BudgetConflict", "Protecting"},
     {"Progressing", kDeadline, "RolloutStuck", "Updating"},
     {"Progressing", kRolledBack, "RolloutRolledBack", "Updating"},
+    {"Progressing", "ShardRemovalBlocked", "ShardRemovalBlocked", "RemovingShard"},
+    {"Degraded", "StatefulSetConflict", "StatefulSetConflict", "Watching"},
     {"Degraded", "NodeLost", "ReplicaLost", "Watching"},
     {"Degraded", "VolumeLost", "ReplicaLost", "Watching"},
     {"Degraded", kClaimTerminating, "ClaimTerminating", "Watching"},

@@ -266,6 +266,25 @@ class Operations(AgentCase):
             {f"STOWAGE_{name}={value}" for name, value in wanted.items()} - set(self.lines("variables")), set()
         )
 
+    def test_remove_shard_runs_once_and_knows_the_other_shards(self):
+        self.hooks(removeShard=sh("echo $STOWAGE_NEW_SHARD $STOWAGE_DESIRED_SHARDS $STOWAGE_OTHER_SHARD_HOSTS >>calls"))
+        others = [{"pod": f"db-{n}-0", "host": f"h{n}"} for n in (0, 1)]
+        for _ in range(2):
+            self.assertEqual(self.result("remove-shard", newShard=True, desiredShards=2, otherShards=others)[0], 200)
+        self.assertEqual(self.lines("calls"), ["true 2 h0 h1"])
+
+    def test_pointers_can_contain_variables(self):
+        self.db.pages["/"] = 200, {"db-0-1": "leader"}
+        request = {"url": self.url, "expect": {"/$(STOWAGE_POD)": "lead*"}}
+        self.hooks(role={"http": request, "rolePointer": "/$(STOWAGE_POD)"})
+        self.assertEqual(self.role(), (200, {"role": "leader", "term": 0}))
+
+    def test_a_status_code_that_names_a_role_is_a_success(self):
+        self.hooks(role={"http": {"url": self.url}, "names": {"200": "leader", "429": "follower", "*": ""}})
+        for status, wanted in ((200, "leader"), (429, "follower"), (500, None)):
+            self.db.pages["/"] = status, {}
+            self.assertEqual(self.role()[1].get("role"), wanted)
+
     def test_requests(self):
         (self.folder / "secret").write_text("Basic abc\n")
         self.hooks(

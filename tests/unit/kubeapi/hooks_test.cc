@@ -13,6 +13,15 @@ TEST(Hooks, RequestsAreReadAsTheyWereWritten) {
   EXPECT_EQ(request->pod_uid, "u1");
 }
 
+TEST(Hooks, AListOfShardsNeverMakesARequestTooLong) {
+  Request sent{"id", "db-0-1", "u1"};
+  sent.other_shards.assign(255,
+                           {std::string(63, 'p'), std::string(195, 'h'), "10.0.0.1", "leader"});
+  const auto request = decodeRequest(encodeRequest(sent));
+  ASSERT_TRUE(request.has_value()) << request.error().message();
+  EXPECT_GT(request->other_shards.size(), 150U);
+}
+
 TEST(Hooks, RequestsNameThePeersAndTheLeader) {
   Request sent{"id", "db-0-1", "u1"};
   sent.peers = {{"db-0-2", "db-0-2.peers.ns.svc", "10.0.0.2", "follower", true, false},

@@ -129,6 +129,16 @@ TEST_F(RollbackTest, SaysWhatKeepsPodsFromFollowing) {
   EXPECT_THAT(plan().remarks, ElementsAre(HasSubstr("OnDelete")));
 }
 
+TEST_F(RollbackTest, DoesNotDropTheHookOfAShardThatIsBeingRemoved) {
+  harness_.put(1, 3);
+  harness_.put(1, 3, testing::withImage("x:2"));
+  auto seen = observed();
+  seen.unreleased_shards = 1;
+  const auto refused = planRollback(groupJson(), seen, {});
+  ASSERT_FALSE(refused.has_value());
+  EXPECT_THAT(refused.error().message(), HasSubstr("has no agent.removeShard"));
+}
+
 TEST_F(RollbackTest, NoSuchRevision) {
   harness_.put(1, 3);
   const auto none = planRollback(groupJson(), observed(), 7);

@@ -76,10 +76,11 @@ spec:
                 (has(self.consensus.voters) ? self.consensus.voters : self.replicas) % 2 == 1
               message: >-
                 an even number of voters tolerates no more failures than one voter less; choose an odd number, or set
-                consensus.memberParity to Any
+                consensus.type to PrimaryReplica if the members do not vote (one disruption at a time). Setting
+                consensus.memberParity to Any protects only a majority, so a drain may evict 2 of 6 members at once
               fieldPath: .replicas
             - rule: self.shards >= oldSelf.shards || self.shardScaleInPolicy == 'Allow'
-              message: fewer shards would give up their data; set shardScaleInPolicy to Allow to do so
+              message: fewer shards would give up their data; set shardScaleInPolicy to Allow to do so, and agent.removeShard to move the data first
               fieldPath: .shards
             - rule: >-
                 !has(self.agent) || !has(self.agent.role) ||
@@ -101,7 +102,7 @@ spec:
                 healthGates.http
             - rule: >-
                 !has(self.agent) || has(self.agent.role) || has(self.agent.preDisruption) || has(self.agent.postRestart) ||
-                has(self.agent.switchover) || has(self.agent.join) || has(self.agent.leave) ||
+                has(self.agent.switchover) || has(self.agent.join) || has(self.agent.leave) || has(self.agent.removeShard) ||
                 (has(self.switchover.preStop) && self.switchover.preStop == 'Wait')
               message: agent has nothing to do; give it a hook such as agent.role, or set switchover.preStop to Wait
             - rule: >-
@@ -137,9 +138,9 @@ spec:
                 (has(self.consensus.voters) ? self.consensus.voters : self.replicas) != 2
               message: >-
                 with two voters every disruption breaks the quorum; use an odd number, or accept downtime with
-                disruption.budget MinAvailable
+                disruption.budget MinAvailable. For a primary with one replica, set consensus.type to PrimaryReplica
             - rule: self.replicas >= 1 || self.runPolicy == 'Hibernated' || self.consensus.type == 'None'
-              message: replicas 0 needs runPolicy Hibernated or consensus.type None
+              message: replicas 0 needs runPolicy Hibernated or consensus.type None, which protects no quorum
               fieldPath: .replicas
             - rule: >-
                 self.volumeExpansionPolicy == 'Manual' || !has(oldSelf.volumeClaimTemplates) ||
@@ -206,7 +207,7 @@ spec:
                 type: string
                 enum: [Forbid, Allow]
                 default: Forbid
-                description: Whether you may lower shards. The data of the removed shards is given up.
+                description: Whether you may lower shards. The data of the removed shards is given up, unless agent.removeShard moves it.
               replicas:
                 type: integer
                 format: int32
@@ -352,7 +353,7 @@ spec:
                     type: string
                     enum: [Odd, Any]
                     default: Odd
-                    description: Whether the number of voters must be odd (type Quorum).
+                    description: Whether the number of voters must be odd (type Quorum). With Any, the budget still protects only a majority.
                   minHealthy:
                     type: integer
                     format: int32
@@ -702,7 +703,7 @@ spec:
                       http: &agentHttp
                         type: object
                         required: [url]
-                        description: An HTTP request. The agent replaces $(NAME) in url, body and headers by the variable NAME.
+                        description: An HTTP request. The agent replaces $(NAME) in url, body, headers and expect by the variable NAME.
                         x-kubernetes-validations:
                         - rule: "!has(self.body) || (has(self.method) && self.method != 'GET')"
                           message: a request with a body needs a method such as POST
@@ -801,6 +802,13 @@ spec:
                   leave:
                     type: object
                     description: Removes the member STOWAGE_SUBJECT from the consensus. It may run on another member.
+                    x-kubernetes-validations: [*commandOrHttp]
+                    properties: *agentChange
+                  removeShard:
+                    type: object
+                    description: >-
+                      Prepares the shard for its removal, for example by moving its data to the other shards. It runs on one
+                      member after shards was lowered, and the shard stays in service until it succeeds.
                     x-kubernetes-validations: [*commandOrHttp]
                     properties: *agentChange
               volumeClaimTemplates:
@@ -1107,6 +1115,15 @@ spec:
                         description: >-
                           The name of the Service with naming StatefulSet; immutable. Default: the name of the group.
                           With naming Sharded the name is always <group>-<shard>-peers.
+                  group:
+                    type: object
+                    description: The headless Service <group>-members, which selects the ready members of all shards.
+                    properties:
+                      policy:
+                        type: string
+                        enum: [None, Create]
+                        default: None
+                        description: Whether the operator creates this Service.
                   perReplica:
                     type: object
                     default: {}
@@ -1297,6 +1314,8 @@ spec:
               quorateShards: {type: integer, format: int32, description: Shards that hold their quorum.}
               availableShards: {type: integer, format: int32, description: Shards whose members are all available.}
               updatedShards: {type: integer, format: int32, description: Shards whose members are all at updateRevision.}
+              activeShards: {type: integer, format: int32, description: 'Shards in service, including those that agent.removeShard has not released yet.'}
+              establishedShards: {type: integer, format: int32, description: Hooks are told that the shards from this index on are new.}
               currentRevision: {type: string, description: The revision that was last wholly rolled out.}
               updateRevision: {type: string, description: The revision of the spec.}
               collisionCount: {type: integer, format: int32, description: How often the name of a revision was taken.}

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "statefulgroup/plan/ownership.h"
+#include "statefulgroup/plan/shard_lifecycle.h"
 #include "statefulgroup/reconcile/live_objects.h"
 
 namespace stowage::statefulgroup {
@@ -21,7 +22,8 @@ tl::expected<kubeapi::StatefulGroupPtr, ActionResult> liveGroup(const GroupConte
     return tl::unexpected(ActionResult{End::kFailed, "the group cannot be read"});
   if (!(live->meta.uid == context.group.meta.uid) || live->meta.deletion_time)
     return tl::unexpected(ActionResult{End::kStale, "the group has been deleted or replaced"});
-  return live;
+  return context.observed.unreleased_shards > 0 ? withAtLeastShards(live, context.group.spec.shards)
+                                                : live;
 }
 
 ActionResult nameConflict(const GroupContext& context, const char* kind, const std::string& name,
