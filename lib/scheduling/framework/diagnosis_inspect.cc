@@ -3,6 +3,7 @@
 #include <bit>
 
 #include "scheduling/framework/diagnosis.h"
+#include "scheduling/framework/group_spreading.h"
 
 namespace stowage::scheduling {
 
@@ -78,8 +79,11 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
     found.chosen = cache_.state().nodeName(choice.node);
   }
   if (const NodeIndex crowded = search_.crowdedNode(); crowded != placement::kNoNode) {
-    found.selection = "Packing: " + cache_.state().nodeName(crowded).str() +
-                      " scores best, but has more than half of the replicas (spreadReplicas)";
+    found.selection =
+        "Packing: " + cache_.state().nodeName(crowded).str() +
+        (spreadsWholeGroup(attempt.pod)
+             ? " scores best, but another node spreads the StatefulGroup better"
+             : " scores best, but has more than half of the replicas (spreadReplicas)");
   } else if (const NodeIndex exposed = search_.exposedNode(); exposed != placement::kNoNode) {
     found.selection = "Packing: " + cache_.state().nodeName(exposed).str() +
                       " scores best, but it or its zone has too many replicas (spreadReplicas)";

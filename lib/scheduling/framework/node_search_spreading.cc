@@ -6,6 +6,7 @@
 
 #include "placement/score_index.h"
 #include "placement/selection/first.h"
+#include "scheduling/framework/group_spreading.h"
 #include "scheduling/framework/node_search.h"
 
 namespace stowage::scheduling {
@@ -115,7 +116,18 @@ void NodeSearch::selectZone(const Attempt& attempt, Choice& choice) {
 void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || totals_.size() < 2) return;
   ReplicaSpreading& spreading = *plugins_.spreading;
-  if (const Share share = spreading.shareOf(attempt.pod, choice.node); share != Share::kFair) {
+  if (!extra_.empty() && spreadsWholeGroup(attempt.pod)) {
+    // A group's spreading must be weaker than the rules of its shards, so Packing would outweigh
+    // it. Take the node that best meets the preferences between pods, even if it is empty.
+    const std::int64_t best = std::ranges::max(extra_);
+    std::vector<std::uint64_t> shortfall(std::ranges::max(candidates_) + 1);
+    for (std::size_t i = 0; i < candidates_.size(); ++i)
+      shortfall[candidates_[i]] = static_cast<std::uint64_t>(best - extra_[i]);
+    if (shortfall[choice.node] > 0)
+      crowded_ =
+          passOver(attempt, Share::kAll, choice, [&](NodeIndex node) { return shortfall[node]; });
+  } else if (const Share share = spreading.shareOf(attempt.pod, choice.node);
+             share != Share::kFair) {
     crowded_ = passOver(attempt, share, choice, [first = choice.node](NodeIndex node) {
       return node == first ? std::uint64_t{1} : 0;
     });
