@@ -7,7 +7,7 @@
 namespace stowage::placement {
 namespace {
 
-// The fullest device on which the share fits, of several the first; kTightestDevice: there is none.
+// Returns the first of the fullest devices on which the amount fits, or else kTightestDevice.
 std::uint32_t tightest(std::span<const std::int32_t> devices, std::int64_t amount) {
   std::uint32_t found = kTightestDevice;
   for (std::uint32_t d = 0; d < devices.size(); ++d) {
@@ -21,7 +21,7 @@ std::uint32_t tightest(std::span<const std::int32_t> devices, std::int64_t amoun
 
 void Devices::setCount(NodeIndex node, std::size_t count) {
   if (free_.size() <= node) free_.resize(node + 1);
-  free_[node].assign(std::min(count, kMostOnNode), shares_);
+  free_[node].assign(std::min(count, kMaxOnNode), shares_);
 }
 
 void Devices::setFree(NodeIndex node, std::span<const std::int32_t> free) {

@@ -1,8 +1,6 @@
-// Devices: the devices that a resource of the nodes consists of, and what is free on each of them.
-// An amount of the resource is counted in shares. A request for less than a device fits on one
-// device; a larger one takes whole devices. ClusterState holds the sums; this table tells whether
-// the free shares are where a pod can use them.
-// Single-threaded, pure.
+// Devices tracks the free shares of each device of one resource, such as shared GPUs. A request for
+// less than a device must fit on one device, and a larger request takes whole devices. ClusterState
+// has only the totals, which cannot tell whether a request fits. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -15,20 +13,20 @@ namespace stowage::placement {
 
 // Devices of one node that a pod occupies; bit d is device d.
 using DeviceSet = std::uint64_t;
-// Instead of the number of a device: the fullest one on which the share fits.
+// Pass this as a device number to select the fullest device on which the request fits.
 inline constexpr std::uint32_t kTightestDevice = ~std::uint32_t{0};
 
 class Devices {
  public:
-  static constexpr std::size_t kMostOnNode = 64;  // more devices of a node are not counted
+  static constexpr std::size_t kMaxOnNode = 64;  // Further devices of a node are ignored.
 
-  // `shares`: how many make up one device, at least 1.
+  // `shares` is the number of shares in one device, at least 1.
   Devices(ResourceId resource, std::int32_t shares) : resource_(resource), shares_(shares) {}
 
   [[nodiscard]] ResourceId resource() const { return resource_; }
   [[nodiscard]] std::int32_t shares() const { return shares_; }
 
-  // All devices of the node are free then.
+  // Sets the number of the node's devices, and makes them all free.
   void setCount(NodeIndex node, std::size_t count);
   void setFree(NodeIndex node, std::span<const std::int32_t> free);
   // Free shares of each device of the node.
@@ -36,18 +34,18 @@ class Devices {
     return node < free_.size() ? std::span<const std::int32_t>(free_[node])
                                : std::span<const std::int32_t>();
   }
-  // Devices that a request of this amount takes as a whole; 0: it shares one.
+  // Returns the number of whole devices that a request takes, or 0 if it shares one.
   [[nodiscard]] std::int64_t wholeDevices(std::int64_t amount) const {
     return amount < shares_ ? 0 : (amount + shares_ - 1) / shares_;
   }
 
-  // Takes the amount from the free shares of a node's devices. Returns what was free on the device
-  // that gives a share; 0 for whole devices. What does not fit takes what there is.
+  // Subtracts the amount from the free shares of a node's devices, as far as it fits. If it is less
+  // than a device, returns what was free on the chosen device before. Otherwise returns 0.
   static std::int32_t takeFrom(std::span<std::int32_t> devices, std::int32_t shares,
                                std::int64_t amount);
 
   [[nodiscard]] bool fits(NodeIndex node, std::int64_t amount) const;
-  // The amount fits on the node. A share takes `device`.
+  // The amount must fit on the node. If it is less than a device, `device` is tried first.
   DeviceSet take(NodeIndex node, std::int64_t amount, std::uint32_t device = kTightestDevice);
   // `taken` is what take() returned for this amount.
   void giveBack(NodeIndex node, std::int64_t amount, DeviceSet taken);

@@ -32,7 +32,7 @@ Packing::Packing(Cluster& cluster, const placement::PackingWeights& weights)
   }
   for (const Workload::Node& node : workload.nodes)
     labels_[0].push_back(
-        static_cast<std::uint8_t>(std::min<std::size_t>(node.kind, kMostPools - 1)));
+        static_cast<std::uint8_t>(std::min<std::size_t>(node.kind, kMaxPools - 1)));
 }
 
 void Packing::occupancyOf(NodeIndex node, Occupancy& out) const {

@@ -8,28 +8,29 @@ namespace stowage::placement {
 namespace {
 
 constexpr double kSmall = 1e-9;
-constexpr int kMostPatterns = 400;  // a few dozen suffice for 32 sizes
+constexpr int kMaxPatterns = 400;  // A few dozen are enough for 32 sizes.
 
-// The linear program: as few devices as possible, each filled by some pattern of shares, so that
-// every share gets a place. Patterns are added while one is worth more than a device.
-class Program {
+// A linear program that packs all requested shares into as few devices as possible. Each device is
+// filled by a pattern of shares. Patterns are added while one is worth more than a device.
+class CuttingStockProgram {
  public:
-  Program(std::size_t capacity, const std::vector<DeviceValue::Demand>& demand)
+  CuttingStockProgram(std::size_t capacity, const std::vector<DeviceValue::Demand>& demand)
       : capacity_(capacity), best_(capacity + 1), last_(capacity + 1) {
     const std::size_t rows = demand.size();
     inverse_.assign(rows, std::vector<double>(rows, 0));
     for (std::size_t i = 0; i < rows; ++i) {
       sizes_.push_back(static_cast<std::size_t>(demand[i].shares));
-      const std::size_t fit = capacity / sizes_[i];  // of this size alone
+      // The first patterns have shares of one size each.
+      const std::size_t fit = capacity / sizes_[i];
       const auto copies = static_cast<double>(fit);
       inverse_[i][i] = 1 / copies;
       devices_.push_back(static_cast<double>(demand[i].devices) / copies);
     }
   }
 
-  // The worth of every free part, of a whole device about 1.
+  // Returns the worth of each number of free shares. A whole device is worth about 1.
   const std::vector<double>& solve() {
-    for (int i = 0; i < kMostPatterns; ++i) {
+    for (int i = 0; i < kMaxPatterns; ++i) {
       valueParts();
       if (best_[capacity_] <= 1 + kSmall || !take(bestPattern())) break;
     }
@@ -37,7 +38,8 @@ class Program {
   }
 
  private:
-  // Prices of the shares, and with them the best filling of each part.
+  // Computes the dual price of each size, and from it the best filling of each number of free
+  // shares.
   void valueParts() {
     std::vector<double> prices(sizes_.size(), 0);
     for (const std::vector<double>& row : inverse_) {
@@ -56,7 +58,7 @@ class Program {
       }
     }
   }
-  // How many of each share the best filling of a whole device has.
+  // Returns how many shares of each size are in the best filling of a whole device.
   [[nodiscard]] std::vector<double> bestPattern() const {
     std::vector<double> pattern(sizes_.size(), 0);
     for (std::size_t part = capacity_; part > 0;) {
@@ -69,7 +71,7 @@ class Program {
     }
     return pattern;
   }
-  // One step of the simplex method. False: no pattern can leave.
+  // Performs one step of the simplex method. Returns false if no pattern can leave the basis.
   bool take(const std::vector<double>& pattern) {
     const std::size_t rows = sizes_.size();
     std::vector<double> column(rows, 0);
@@ -97,10 +99,11 @@ class Program {
 
   std::size_t capacity_;
   std::vector<std::size_t> sizes_;
-  std::vector<std::vector<double>> inverse_;  // of the patterns in use
-  std::vector<double> devices_;               // filled by each of them
-  std::vector<double> best_;                  // [free shares]
-  std::vector<std::size_t> last_;             // [free shares]: a share of the best filling, or none
+  std::vector<std::vector<double>> inverse_;  // The inverse of the matrix of the patterns in use.
+  std::vector<double> devices_;               // The number of devices that each pattern fills.
+  std::vector<double> best_;                  // The best worth for each number of free shares.
+  // The index of one size in each best filling, or sizes_.size() if a share stays unused.
+  std::vector<std::size_t> last_;
 };
 
 }  // namespace
@@ -112,14 +115,14 @@ DeviceValue::DeviceValue(std::int32_t shares_of_device, std::vector<Demand> dema
     return d.devices == 0 || d.shares < 1 || d.shares > shares_of_device;
   });
   std::ranges::stable_sort(demand, std::greater<>(), &Demand::devices);
-  if (demand.size() > kMostSizes) demand.resize(kMostSizes);
+  if (demand.size() > kMaxSizes) demand.resize(kMaxSizes);
   if (demand.empty()) {
     for (std::size_t part = 0; part <= whole; ++part) {
       values_[part] = kWhole * static_cast<std::int64_t>(part) / static_cast<std::int64_t>(whole);
     }
     return;
   }
-  const std::vector<double> worth = Program(whole, demand).solve();
+  const std::vector<double> worth = CuttingStockProgram(whole, demand).solve();
   for (std::size_t part = 0; part <= whole; ++part) {
     values_[part] = std::llround(worth[part] / worth[whole] * static_cast<double>(kWhole));
   }

@@ -1,7 +1,7 @@
-// DeviceValue: what the free part of a device is worth, given the sizes of the shares that pods ask
-// for. A whole free device is worth kWhole. The worth of a part is that of the best shares that
-// still fit into it: where most pods take 810 of 1,000 shares, the 190 left over are worth nothing,
-// and such a pod costs a whole device. A pod that wastes nothing costs as much on every device.
+// DeviceValue computes the worth of the free part of a device from the sizes that pods request. A
+// whole device is worth kWhole, and a part is worth as much as the best requests that fit into it.
+// For example, if most pods take 810 of 1,000 shares, the remaining 190 are worth nothing, and such
+// a pod costs a whole device. A pod that wastes nothing costs the same on every device.
 //
 // The worth of a share is its dual price in the linear program that packs all shares into as few
 // devices as possible (Gilmore and Gomory, 1961). Pure; plain value.
@@ -15,24 +15,24 @@ namespace stowage::placement {
 class DeviceValue {
  public:
   static constexpr std::int64_t kWhole = std::int64_t{1} << 20;
-  static constexpr std::size_t kMostSizes = 32;  // sizes beyond the most frequent ones do not count
+  static constexpr std::size_t kMaxSizes = 32;  // Only the most frequent sizes count.
 
   struct Demand {
-    std::int32_t shares = 0;    // 1 to those of a whole device
-    std::uint64_t devices = 0;  // how many such parts of devices pods ask for
+    std::int32_t shares = 0;    // The size of a request, from 1 to the shares of a whole device.
+    std::uint64_t devices = 0;  // The number of requests of this size.
   };
 
   DeviceValue() = default;
-  // Sizes differ. Without any demand a part is worth its share.
+  // Each size may occur only once. Without any demand, the worth is proportional to the shares.
   DeviceValue(std::int32_t shares_of_device, std::vector<Demand> demand);
 
-  // The worth of a device with so many free shares.
+  // Returns the worth of a device with this number of free shares.
   [[nodiscard]] std::int64_t of(std::int32_t free) const {
     return values_[static_cast<std::size_t>(free)];
   }
 
  private:
-  std::vector<std::int64_t> values_{0};  // [free shares]
+  std::vector<std::int64_t> values_{0};  // Indexed by the number of free shares.
 };
 
 }  // namespace stowage::placement

@@ -11,11 +11,11 @@ namespace {
 
 // The most frequent shapes that make up this share of the pods count, as in FGD.
 constexpr double kTypicalShare = 0.95;
-constexpr double kMostCopies = 1'000'000;
-// A product of two rounded factors may fall short of the whole number that it stands for.
+constexpr double kMaxCopies = 1'000'000;
+// Without this factor, rounding could turn an exact fit of 3 copies into 2.999.
 constexpr double kRounding = 1 + 1e-9;
-// More than a request of any use, and little enough for an integer.
-constexpr double kMostShares = 1e9;
+// This exceeds every realistic request, and still fits into 32 bits.
+constexpr double kMaxShares = 1e9;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ void Fragmentation::renew(std::span<const TypicalPod> pods) {
     sizes_[s] = scale_.capacity(pod, kPlain);
     for (std::size_t r = 0; r < pod.size(); ++r) {
       copies_[r][s] = pod[r] > 0 ? kRounding / pod[r] : 0;
-      bias_[r][s] = pod[r] > 0 ? 0 : kMostCopies;
+      bias_[r][s] = pod[r] > 0 ? 0 : kMaxCopies;
     }
     const DeviceDemand demand = demandOf(pod);
     const auto known = std::ranges::find(demands_, demand);
@@ -50,7 +50,7 @@ Fragmentation::DeviceDemand Fragmentation::demandOf(const ResourceScale::Amounts
     if (scale_.resources()[r].accelerator && pod[r] > 0) demand.accelerators |= 1U << r;
   }
   if (hasDevices() && pod[device_resource_] > 0) {
-    const auto amount = static_cast<std::int32_t>(std::min(pod[device_resource_], kMostShares));
+    const auto amount = static_cast<std::int32_t>(std::min(pod[device_resource_], kMaxShares));
     demand.devices = std::max(static_cast<std::int32_t>(devices_->wholeDevices(amount)), 1);
     demand.shares = std::min(amount, devices_->shares());
   }
@@ -58,8 +58,9 @@ Fragmentation::DeviceDemand Fragmentation::demandOf(const ResourceScale::Amounts
 }
 
 void Fragmentation::valueDevices(std::span<const TypicalPod> pods) {
-  constexpr double kPods = 1 << 16;        // DeviceValue counts whole ones
-  std::map<std::int32_t, double> devices;  // by the size of the share
+  // DeviceValue needs integers, so shares of all pods are scaled by this.
+  constexpr double kPods = 1 << 16;
+  std::map<std::int32_t, double> devices;  // The key is the requested number of shares.
   for (const TypicalPod& pod : pods) {
     const DeviceDemand demand = demandOf(scale_.requested(pod.amounts));
     if (demand.devices > 0) devices[demand.shares] += kPods * pod.share * demand.devices;
@@ -73,11 +74,11 @@ void Fragmentation::valueDevices(std::span<const TypicalPod> pods) {
 
 Fragmentation::Free Fragmentation::freeOn(NodeIndex node, NodeClass node_class,
                                           const ResourceScale::Amounts& amounts,
-                                          std::uint64_t refusing) const {
+                                          std::uint64_t excluded_shapes) const {
   Free free;
   free.node_class = node_class;
   free.amounts = amounts;
-  free.refusing = refusing;
+  free.excluded_shapes = excluded_shapes;
   if (hasDevices()) {
     const std::span<const std::int32_t> devices = devices_->free(node);
     free.device_count = devices.size();
@@ -89,10 +90,10 @@ Fragmentation::Free Fragmentation::freeOn(NodeIndex node, NodeClass node_class,
 double Fragmentation::take(Free& free, const ResourceScale::Amounts& pod) const {
   free.amounts = scale_.without(free.amounts, pod);
   if (free.device_count == 0 || pod[device_resource_] <= 0) return 0;
-  const auto amount = static_cast<std::int32_t>(std::min(pod[device_resource_], kMostShares));
+  const auto amount = static_cast<std::int32_t>(std::min(pod[device_resource_], kMaxShares));
   const std::int32_t before = Devices::takeFrom(std::span(free.devices).first(free.device_count),
                                                 devices_->shares(), amount);
-  if (before == 0) return 0;  // whole devices
+  if (before == 0) return 0;  // The pod takes whole devices.
   const std::int64_t lost =
       device_value_.of(before) - device_value_.of(before - amount) - device_value_.of(amount);
   const double device =
@@ -100,11 +101,11 @@ double Fragmentation::take(Free& free, const ResourceScale::Amounts& pod) const 
   return device * static_cast<double>(std::max<std::int64_t>(lost, 0)) / DeviceValue::kWhole;
 }
 
-// How often each shape fits, by the sums of the resources.
+// Counts how many copies of each shape fit, without looking at single devices.
 void Fragmentation::countCopies(const Free& free, PerShape& copies) const {
   for (std::size_t first = 0; first < shapes_; first += kBlock) {
     std::array<double, kBlock> least;
-    least.fill(kMostCopies);
+    least.fill(kMaxCopies);
     for (std::size_t r = 0; r < scale_.resources().size(); ++r) {
       const double amount = free.amounts[r];
       const double* each = copies_[r].data() + first;
@@ -116,8 +117,9 @@ void Fragmentation::countCopies(const Free& free, PerShape& copies) const {
     }
     std::ranges::copy(least, copies.begin() + static_cast<std::ptrdiff_t>(first));
   }
-  for (std::uint64_t refusing = free.refusing; refusing != 0; refusing &= refusing - 1)
-    copies[static_cast<std::size_t>(std::countr_zero(refusing))] = 0;
+  for (std::uint64_t excluded_shapes = free.excluded_shapes; excluded_shapes != 0;
+       excluded_shapes &= excluded_shapes - 1)
+    copies[static_cast<std::size_t>(std::countr_zero(excluded_shapes))] = 0;
 }
 
 double Fragmentation::unusedByCopies(double capacity, const PerShape& copies) const {
@@ -134,7 +136,7 @@ double Fragmentation::unusedByCopies(double capacity, const PerShape& copies) co
   return std::accumulate(sums.begin(), sums.end(), 0.0);
 }
 
-// Of a pod for which the sums of the resources are enough.
+// Returns the free accelerator capacity that a shape cannot use. The shape must fit by its totals.
 double Fragmentation::unusedBy(const DeviceDemand& demand, const Free& free,
                                double capacity) const {
   const std::vector<ResourceScale::Resource>& resources = scale_.resources();

@@ -69,16 +69,17 @@ std::size_t NodeUsage::kindOf(const Node& node) {
            kind.allocatable == node.allocatable;
   });
   const auto kind = static_cast<std::size_t>(known - kinds_.begin());
-  if (known == kinds_.end() && kind < kMostKinds) kinds_.push_back(node);
+  if (known == kinds_.end() && kind < kMaxKinds) kinds_.push_back(node);
   return kind;
 }
 
 void NodeUsage::count(const Node& node, std::int64_t sign) {
   if (!node.present) return;
-  // A node that came after the scale was made may be any number of mean nodes.
-  constexpr double kMostCapacity = 1e12;
+  // A node that joined after the scale was renewed can be arbitrarily large by that scale. The
+  // limit keeps the sums from overflowing.
+  constexpr double kMaxCapacity = 1e12;
   const auto capacity = [&](const ResourceScale::Amounts& amounts) {
-    const double exact = std::min(scale_.capacity(amounts, node.node_class), kMostCapacity);
+    const double exact = std::min(scale_.capacity(amounts, node.node_class), kMaxCapacity);
     return sign * static_cast<std::int64_t>(exact);
   };
   Sums& sums = sums_[node.node_class];

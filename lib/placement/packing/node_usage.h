@@ -1,5 +1,6 @@
-// NodeUsage: what each node has and what is free on it, as Packing sees it. A node without workload
-// pods is empty, and what terminating pods hold counts as free. Single-threaded.
+// NodeUsage tracks the allocatable and free resources of each node for Packing. A node without
+// workload pods counts as empty, and the requests of terminating pods count as free.
+// Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -13,46 +14,48 @@ namespace stowage::placement {
 
 class NodeUsage {
  public:
-  static constexpr std::size_t kMostKinds = 64;
+  static constexpr std::size_t kMaxKinds = 64;
 
   struct Node {
     bool present = false;
     bool in_use = false;
-    bool tainted = false;  // known of empty nodes only
+    bool tainted = false;  // This is set only for empty nodes.
     bool has_evicted_pod = false;
     NodeClass node_class = kPlain;
-    // Equal for empty nodes with the same amounts and price. kMostKinds: it has none.
-    std::size_t empty_kind = kMostKinds;
+    // Empty nodes with the same resources and price are of the same kind. The value is kMaxKinds
+    // for a node in use, or if there are too many kinds.
+    std::size_t empty_kind = kMaxKinds;
     std::int64_t workload_pods = 0;
-    double pinned_share = 0;  // of the workload pods
+    double pinned_share = 0;  // The share of the workload pods that are pinned.
     double price = 0;
     ResourceScale::Amounts allocatable{};
     ResourceScale::Amounts free{};
     double free_capacity = 0;
-    std::uint64_t version = 0;  // ClusterState::nodeVersion()
+    std::uint64_t version = 0;  // The ClusterState::nodeVersion() that was read.
   };
-  // Of the nodes of one class. Capacities are whole numbers, so that sums are exact.
+  // The totals of the nodes of one class. They are integers, so that adding and removing a node
+  // leaves no rounding error.
   struct Sums {
     std::int64_t capacity = 0;
-    std::int64_t in_use = 0;     // capacity of these nodes
-    std::int64_t requested = 0;  // on them
+    std::int64_t in_use = 0;     // The capacity of the nodes in use.
+    std::int64_t requested = 0;  // The requests on the nodes in use.
   };
 
-  // All three outlive it.
+  // The arguments must outlive this object.
   NodeUsage(const ClusterState& state, const ClusterFacts& facts, const ResourceScale& scale)
       : state_(state), facts_(facts), scale_(scale) {}
 
-  // Reads all nodes: the scale has changed.
+  // Reads all nodes again. Call this after the scale has changed.
   void renew();
-  // Reads the nodes that have changed. False: one has a resource that the scale does not know.
+  // Reads the nodes that have changed. Returns false if one has a resource that the scale lacks.
   bool update();
 
-  // As it is now. An absent node is not in use.
+  // Returns the current usage. A node that does not exist counts as not in use.
   const Node& at(NodeIndex node) {
     if (node >= nodes_.size() || nodes_[node].version != state_.nodeVersion(node)) read(node);
     return nodes_[node];
   }
-  // By slot, and their sums, as of renew() or update().
+  // These are up to date only after renew() or update().
   [[nodiscard]] const std::vector<Node>& all() const { return nodes_; }
   [[nodiscard]] const std::array<Sums, kNodeClasses>& sums() const { return sums_; }
   [[nodiscard]] std::int64_t workloadPods() const { return workload_pods_; }
@@ -70,8 +73,8 @@ class NodeUsage {
   std::array<Sums, kNodeClasses> sums_{};
   std::int64_t workload_pods_ = 0;
   std::uint64_t version_ = 0;
-  std::vector<NodeIndex> changed_;     // scratch
-  ClusterFacts::Occupancy occupancy_;  // scratch
+  std::vector<NodeIndex> changed_;     // A reused buffer.
+  ClusterFacts::Occupancy occupancy_;  // A reused buffer.
 };
 
 }  // namespace stowage::placement

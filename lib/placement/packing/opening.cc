@@ -7,46 +7,48 @@ namespace {
 
 using Amounts = ResourceScale::Amounts;
 
-// Pods are expected to request this much more than they do now. It bounds the free room that is
-// opened in advance.
+// The total requests are expected to grow by this share. That limits how much free capacity Packing
+// opens in advance.
 constexpr double kExpectedGrowth = 0.1;
-// The share of the next pods that are like the one at hand, such as its replicas.
+// The share of the next pods that are expected to resemble this pod, such as its replicas.
 constexpr double kShareAlike = 0.4;
-// Of a node's worth: what a pod without requests counts for.
-constexpr double kLeastUse = 1e-4;
-constexpr double kMostRelativePrice = 1e6;
+// A pod without requests counts as this share of the mean node's worth.
+constexpr double kMinUse = 1e-4;
+constexpr double kMaxRelativePrice = 1e6;
 
 }  // namespace
 
 void Opening::renew(std::span<const NodeUsage::Node> nodes) {
   expected_ = {};
   cheapest_ = {};
-  double plain_room = 0;
+  double plain_usable = 0;
   double plain_requested = 0;
-  double most_room = 0;
+  double largest_usable = 0;
   for (const NodeUsage::Node& node : nodes) {
     if (!node.present) continue;
     const NodeClass of = node.node_class;
-    const double room = usable(node.free, scale_.meanPod(of));
+    const double usable_worth = usable(node.free, scale_.meanPod(of));
     if (node.in_use) {
       const double requested = scale_.worth(node.allocatable) - scale_.worth(node.free);
-      expected_[of] += kExpectedGrowth * requested - room;
+      expected_[of] += kExpectedGrowth * requested - usable_worth;
       if (of == kPlain) {
-        plain_room += room;
+        plain_usable += usable_worth;
         plain_requested += requested;
-        most_room = std::max(most_room, room);
+        largest_usable = std::max(largest_usable, usable_worth);
       }
     } else if (!node.tainted && node.price > 0) {
-      const double price = node.price / (room > 0 ? room : scale_.worth(node.allocatable));
+      const double price =
+          node.price / (usable_worth > 0 ? usable_worth : scale_.worth(node.allocatable));
       if (cheapest_[of] == 0 || price < cheapest_[of]) cheapest_[of] = price;
     }
   }
   // A growing cluster fills two nodes at a time, because replicas do not share one.
-  const double gaps = std::max(plain_room - 2 * most_room, 0.0);
+  const double gaps = std::max(plain_usable - 2 * largest_usable, 0.0);
   slack_ = plain_requested > 0 ? gaps / plain_requested : 0;
 }
 
-// The worth of as many such pods as fit, less half a pod for what the last one leaves over.
+// Returns the worth of the copies of `pod` that fit. Half a pod is subtracted for the usual
+// remainder.
 double Opening::usable(const Amounts& free, const Amounts& pod) const {
   double copies = free[ResourceScale::kPodsAt];
   for (std::size_t r = 0; r < scale_.resources().size(); ++r) {
@@ -68,13 +70,13 @@ double Opening::relativePrice(const NodeUsage::Node& node, const Amounts& pod) c
   }
   const double whole = scale_.worth(node.allocatable);
   if (whole <= 0) return 1;
-  // A node of the wrong shape is dear even while little of it is needed.
+  // A node with the wrong ratio of resources is expensive even while little of it is needed.
   const double usable_share = (own + usable(scale_.without(node.free, pod), next)) / whole;
   const double needed = std::min(own + std::max(expected_[node.node_class], 0.0), whole);
-  const double used = std::max(usable_share * needed, kLeastUse * scale_.meanWorth());
+  const double used = std::max(usable_share * needed, kMinUse * scale_.meanWorth());
   const double cheapest = cheapest_[node.node_class];
   if (used <= 0) return 1;
-  return std::clamp(node.price / used / (cheapest > 0 ? cheapest : 1), 1.0, kMostRelativePrice);
+  return std::clamp(node.price / used / (cheapest > 0 ? cheapest : 1), 1.0, kMaxRelativePrice);
 }
 
 }  // namespace stowage::placement

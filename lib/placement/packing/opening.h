@@ -1,7 +1,7 @@
-// Opening: what an empty node costs for the part of it that pods will use. DaemonSets, the limit of
-// pods and another ratio of cpu to memory than the pods' make that part smaller. So does free room
-// on the nodes in use, which the next pods fill first: then the smallest node is the cheapest.
-// A snapshot. Single-threaded.
+// Opening estimates the price of an empty node relative to the part of it that pods will use. That
+// part is smaller if the node has DaemonSets, a low pod limit, or another ratio of CPU to memory
+// than the pods. It is also smaller if the next pods still fit on the nodes in use, in which case
+// the smallest node is the cheapest. The estimate changes only in renew(). Single-threaded.
 #pragma once
 
 #include <array>
@@ -14,11 +14,12 @@ namespace stowage::placement {
 
 class Opening {
  public:
-  // `scale` outlives it.
+  // `scale` must outlive this object.
   explicit Opening(const ResourceScale& scale) : scale_(scale) {}
 
   void renew(std::span<const NodeUsage::Node> nodes);
-  // As a multiple of the price of the cheapest empty node, when mean pods fill that; at least 1.
+  // Returns a multiple of the price that the cheapest empty node has when mean pods fill it. The
+  // result is at least 1.
   [[nodiscard]] double relativePrice(const NodeUsage::Node& node,
                                      const ResourceScale::Amounts& pod) const;
 
@@ -31,8 +32,10 @@ class Opening {
                               const ResourceScale::Amounts& pod) const;
 
   const ResourceScale& scale_;
-  std::array<double, kNodeClasses> expected_{};  // worth of the next pods that need new nodes
-  std::array<double, kNodeClasses> cheapest_{};  // price of a unit of worth
+  // The worth of the next pods that will need empty nodes.
+  std::array<double, kNodeClasses> expected_{};
+  // The lowest price of an empty node for one unit of worth.
+  std::array<double, kNodeClasses> cheapest_{};
   double slack_ = 0;
 };
 

@@ -1,6 +1,20 @@
+// The formula of Packing. A pod goes to the node with the lowest cost, which is a sum of points:
+//
+//   cost = fullness + opening + stranding + fragmentation       How well does the pod fit here?
+//        + scarcity + pinning + partitions                      What does it take from other pods?
+//        + the strict rules that it breaks
+//
+// `fullness` is the idea of MostAllocated. The other terms correct what that policy ignores: nodes
+// have different prices, one resource can run out before the others, and some pods fit only on a
+// few nodes. Each function below returns points. packing_weights.cc has the weights of both modes.
+//
+// A node is "in use" if it has a workload pod, and "plain" if it has no accelerators. The "worth"
+// of some resources is their sum, weighted by their prices. "Capacity" is measured in thousandths
+// of the mean node. docs/decisions/0003-packing.md has a worked example.
 #include "placement/packing/packing.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "placement/packing/stranding.h"
@@ -9,260 +23,270 @@
 namespace stowage::placement {
 namespace {
 
-// In mode Consolidate, how well a pod fits a node counts between these. All nodes in use thus get
-// the same points beside the pod's preferences (Normalise::kNearMax).
+// The strict rules, in the order in which Packing gives them up if no node keeps them all.
+enum StrictRule : std::uint8_t {
+  kKeepSpareCapacity,
+  kKeepPoolThatRunsShort,
+  kAvoidOvercommitment,
+  kKeepScarceResourceUsable,
+  kUsePreferredDevices,
+};
+struct PointRange {
+  double slightly_broken;
+  double fully_broken;
+};
+// The first row is above what the weighted terms add up to on ordinary nodes.
+constexpr auto kStrictRules = std::to_array<PointRange>({
+    {50'000, 75'000},          // kKeepSpareCapacity
+    {75'000, 75'000},          // kKeepPoolThatRunsShort
+    {100'000, 200'000},        // kAvoidOvercommitment
+    {300'000, 300'000},        // kKeepScarceResourceUsable
+    {10'000'000, 10'000'000},  // kUsePreferredDevices
+});
+static_assert(std::ranges::adjacent_find(kStrictRules,
+                                         [](const PointRange& rule, const PointRange& next) {
+                                           return rule.fully_broken > next.slightly_broken;
+                                         }) == kStrictRules.end());
+
+// `degree` runs from 0 to 1, and decides between nodes that break the same rule.
+double costOfBreaking(StrictRule rule, double degree = 1) {
+  const auto [slightly, fully] = kStrictRules[rule];
+  return slightly + (fully - slightly) * std::min(degree, 1.0);
+}
+
+// In mode Consolidate, fullness, stranding and pinning together stay in this range. All plain nodes
+// in use therefore get the same normalised score, and the pod's preferences decide among them.
 constexpr double kBestFit = -600;
 constexpr double kWorstFit = 1400;
 static_assert(kWorstFit - kBestFit <= kNearMaxRange);
-// More than the other terms can add up to, in this order.
-constexpr double kTakesSpare = 50'000;
-constexpr double kTakesAllSpare = 75'000;
-constexpr double kOvercommitted = 100'000;
-constexpr double kStrandsScarceResource = 300'000;
-constexpr double kFallback = 10'000'000;
-// Demand counts from the first value to the second. Below it, the nodes will have room to spare
-// even if twice as many pods come for them.
-constexpr double kLeastDemand = 0.4;
-constexpr double kMostDemand = 2;
-// From this demand on, the nodes will be full before the rest of the cluster is.
-constexpr double kShortDemand = 1;
-// The share of the lower demand that counts on a node in use.
-constexpr double kDemandInUse = 0.1;
-// Between these values of Opening::slack(), stranding on plain nodes counts less and less.
-constexpr double kLittleSlack = 0.03;
-constexpr double kMuchSlack = 0.1;
 
-}  // namespace
+// One pod on one node.
+struct PodOnNode {
+  PodOnNode(PackingSnapshot& snapshot, const ScaledPod& scaled_pod, NodeIndex node_index)
+      : cluster(snapshot),
+        weights(snapshot.weights()),
+        scale(snapshot.scale()),
+        pod(scaled_pod),
+        index(node_index),
+        node(snapshot.usageOf(node_index)),
+        scarcity(snapshot.scarcity().at(node_index)) {}
 
-PackingScore::PackingScore(ClusterState& state, ClusterFacts& facts, const PackingWeights& weights,
-                           const Devices* devices)
-    : state_(state),
-      facts_(facts),
-      weights_(weights),
-      typical_pods_(state, std::max<std::size_t>(weights.window, 1)),
-      scale_(state),
-      usage_(state, facts, scale_),
-      fragmentation_(scale_, devices),
-      scarcity_(scale_),
-      opening_(scale_) {}
+  const PackingSnapshot& cluster;
+  const PackingWeights& weights;
+  const ResourceScale& scale;
+  const ScaledPod& pod;
+  NodeIndex index;
+  const NodeUsage::Node& node;
+  const Scarcity::Node& scarcity;
+};
 
-void PackingScore::arrived(const Requests& requests, const NodeSelection& selection) {
-  typical_pods_.arrived(requests, selection);
-  ++arrivals_;
+// fullness = -weight * (requested share of the node's worth) - weight * (1 - 1 / sqrt(pods))
+// Fuller nodes are better, so that the others can become empty. The second part applies to plain
+// nodes: one with many pods is unlikely to become empty anyway.
+double fullnessCost(const PodOnNode& at) {
+  if (!at.node.in_use || at.pod.pod_class != at.node.node_class) return 0;
+  const double whole = at.scale.worth(at.node.allocatable);
+  if (whole <= 0) return 0;
+  const double points = -at.weights.fullness * (1 - at.scale.worth(at.node.free) / whole);
+  if (at.node.node_class != kPlain) return points;
+  const auto pods = static_cast<double>(at.node.workload_pods);
+  return points - at.weights.many_pods * (1 - 1 / std::sqrt(pods));
 }
 
-bool PackingScore::renewIfStale() {
-  const bool stale = snapshot_ == 0 || !usage_.update() || isStale();
-  if (stale) renew();
-  return stale;
+// opening = weight + weight * log2(price of this node / price of the cheapest empty node)
+// Using an empty node adds it to the bill. Both prices are per unit of what pods will use of it.
+double openingCost(const PodOnNode& at) {
+  if (at.node.in_use) return 0;
+  const double relative_price = at.cluster.opening().relativePrice(at.node, at.pod.amounts);
+  return at.weights.opening + at.weights.price * std::log2(relative_price);
 }
 
-void PackingScore::setDevices(const Devices* devices) {
-  fragmentation_.setDevices(devices);
-  renew();
+// A resource is stranded if it is free but unusable, because the node has run out of another one.
+// stranding = weight * (capacity that the pod strands)
+double strandingCostInPack(const PodOnNode& at) {
+  const NodeClass of = at.node.node_class;
+  const double mean_pods = strandedBy(at.scale, at.node, at.pod.amounts, at.weights.stranding[of]);
+  if (mean_pods == 0) return 0;
+  return at.weights.stranding[of].points * mean_pods * at.scale.capacity(at.scale.meanPod(of), of);
 }
 
-bool PackingScore::isStale() const {
-  constexpr std::int64_t kParts = 64;
-  const auto has_moved = [&](NodeClass of) {
-    const NodeUsage::Sums& then = sums_then_[of];
-    const NodeUsage::Sums& now = usage_.sums()[of];
-    return std::max({std::abs(now.capacity - then.capacity), std::abs(now.in_use - then.in_use),
-                     std::abs(now.requested - then.requested)}) > then.capacity / kParts;
+// stranding = urgency * weight * (what the pod strands) / (what it requests), both in mean pods
+// The ratio makes the choice between stranding and opening a node independent of the pod's size.
+// On plain nodes, the urgency falls from 1 to 0 as the gaps in the cluster grow. Pods then leave
+// faster than others come, and it matters more that nodes become empty.
+double strandingCostInConsolidate(const PodOnNode& at) {
+  constexpr double kMinSizeInMeanPods = 0.1;
+  constexpr double kLittleSlack = 0.03;
+  constexpr double kMuchSlack = 0.1;
+  const NodeClass of = at.node.node_class;
+  const double mean_pods = strandedBy(at.scale, at.node, at.pod.amounts, at.weights.stranding[of]);
+  if (mean_pods == 0) return 0;
+  const double mean_worth = at.scale.worth(at.scale.meanPod(of));
+  if (mean_worth <= 0) return 0;
+  const double slack = of == kPlain ? at.cluster.opening().slack() : 0;
+  const double urgency = std::clamp((kMuchSlack - slack) / (kMuchSlack - kLittleSlack), 0.0, 1.0);
+  const double size = std::max(at.scale.worth(at.pod.amounts) / mean_worth, kMinSizeInMeanPods);
+  return urgency * at.weights.stranding[of].points * mean_pods / size;
+}
+
+// fragmentation = weight * (growth of the free capacity that typical pods cannot use)
+//               + weight * (capacity that the pod's share makes useless on its device)
+// The gaps that a pod leaves should fit the next pods. Only mode Pack has the first part.
+double fragmentationCost(const PodOnNode& at, PackingCache& cache) {
+  const Fragmentation& measure = at.cluster.fragmentation();
+  if (at.weights.fragmentation == 0 && !measure.hasDevices()) return 0;
+  Fragmentation::Free free =
+      measure.freeOn(at.index, at.node.node_class, at.node.free, at.scarcity.excluded_shapes);
+  if (at.weights.fragmentation == 0)
+    return at.weights.device_shares * measure.take(free, at.pod.amounts);
+  const double before = cache.fragmentationOf(at.index, free);
+  const double wasted = measure.take(free, at.pod.amounts);
+  return at.weights.fragmentation * (measure.of(free) - before) + at.weights.device_shares * wasted;
+}
+
+// The demand for a node is the share of its free capacity that pods with few other choices will
+// need. Below kLowDemand, there is enough even for twice as many of them. From kFullDemand on,
+// their pool runs short: it will be full before the rest of the cluster.
+constexpr double kLowDemand = 0.4;
+constexpr double kFullDemand = 1;
+constexpr double kMaxDemand = 2;
+
+double demandAbove(double threshold, const PodOnNode& at) {
+  // A pod without accelerators does not compete for those of a node.
+  if (at.scarcity.demand <= threshold || at.pod.pod_class != at.node.node_class) return 0;
+  return at.weights.demand * (std::min(at.scarcity.demand, kMaxDemand) - threshold);
+}
+
+// demand = weight * (demand for the node - kLowDemand)
+// Pods that can run anywhere should leave a pool to the pods that depend on it. A plain node in use
+// is already paid for, so there only a share of the demand counts, unless its pool runs short.
+double demandCost(const PodOnNode& at) {
+  const double points = demandAbove(kLowDemand, at);
+  if (points == 0 || !at.node.in_use || at.node.node_class != kPlain) return points;
+  const double share = at.weights.share_of_demand_in_use;
+  return share * points + (1 - share) * demandAbove(kFullDemand, at);
+}
+
+// last node = weight * (how nearly it is the last empty node of its size, from 0 to 1)
+//           + weight * (the same for its pool)
+// A pod that needs such a node may come later, even if none has come so far.
+double lastNodePenalty(const PodOnNode& at) {
+  if (at.node.in_use) return 0;
+  const double for_size = at.weights.last_of_size * at.scarcity.last_of_size;
+  // A GPU cluster fills best if its common kinds of nodes are used evenly.
+  if (at.weights.mode == PackingMode::kPack && at.node.node_class == kAccelerated)
+    return at.scarcity.rare_size ? for_size : 0;
+  return for_size + at.weights.last_of_pool * at.scarcity.last_of_pool;
+}
+
+// pinning = weight * (share of the node's pods that are of the other kind, pinned or movable)
+// One pinned pod keeps its node in use, so such pods should share nodes. Movable pods pay too,
+// because they would otherwise fill each node that a pinned pod has just opened.
+double pinningCost(const PodOnNode& at, bool pinned) {
+  if (!at.node.in_use) return 0;
+  return at.weights.pinning * (pinned ? 1 - at.node.pinned_share : at.node.pinned_share);
+}
+
+// partitions = weight * (free partitions that the pod makes unusable, in thousandths of a device)
+// A small partition should not split an unused GPU.
+double partitionsCost(const PodOnNode& at, DeviceChoice choice) {
+  return at.weights.partitions * static_cast<double>(choice.blocked);
+}
+
+// Strict rule: the configured share of each node's CPU and memory stays free.
+// degree = the part of that share that is taken with the pod on the node
+double spareCapacityCost(const PodOnNode& at) {
+  // For these pods, the rule would leave accelerators idle, or give a large pod a far larger node.
+  if (at.weights.spare <= 0 || at.pod.pod_class == kAccelerated || !at.node.in_use) return 0;
+  double taken = 0;
+  for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
+    const double spare = std::floor(at.weights.spare * at.node.allocatable[r]);
+    if (at.pod.amounts[r] > 0 && spare > 0)
+      taken = std::max(taken, 1 - (at.node.free[r] - at.pod.amounts[r]) / spare);
+  }
+  return taken > 0 ? costOfBreaking(kKeepSpareCapacity, taken) : 0;
+}
+
+// Strict rule: keeping spare capacity must not push pods into a pool that runs short.
+double shortPoolCost(const PodOnNode& at) {
+  if (at.weights.spare <= 0 || demandAbove(kFullDemand, at) <= 0) return 0;
+  return costOfBreaking(kKeepPoolThatRunsShort);
+}
+
+// Strict rule: pods without requests do not pile up on one node. As in kube-scheduler's scores,
+// each of their containers counts as 100m and 200Mi.
+// degree = (how far that count exceeds the node, in nodes) / 10
+double overcommitmentCost(const PodOnNode& at) {
+  constexpr double kMaxExcess = 10;
+  if (!at.pod.best_effort) return 0;
+  const ClusterState& state = at.cluster.state();
+  const auto excess_of = [&](ResourceId resource, std::int64_t counted, std::int64_t asked) {
+    const auto whole = static_cast<double>(state.allocatable(resource, at.index));
+    return whole > 0 ? (static_cast<double>(counted) + static_cast<double>(asked)) / whole - 1 : 0;
   };
-  return arrivals_ >= renewal_due_ || has_moved(kPlain) || has_moved(kAccelerated);
+  const double excess =
+      std::max(excess_of(kCpu, state.nonZeroCpu(at.index), at.pod.requests.non_zero_cpu),
+               excess_of(kMemory, state.nonZeroMemory(at.index), at.pod.requests.non_zero_memory));
+  return excess > 0 ? costOfBreaking(kAvoidOvercommitment, excess / kMaxExcess) : 0;
 }
 
-void PackingScore::renew() {
-  facts_.renew();
-  const std::vector<TypicalPod> pods = typical_pods_.estimate(facts_);
-  scale_.renew(facts_, pods);
-  usage_.renew();
-  fragmentation_.renew(pods);
-  scarcity_.renew(facts_, usage_.all(), pods);
-  if (weights_.price > 0) opening_.renew(usage_.all());
-  ++snapshot_;
-  sums_then_ = usage_.sums();
-  // A snapshot reads all nodes and pods: so many arrivals share that work.
-  const auto running = static_cast<std::uint64_t>(usage_.workloadPods());
-  const auto longest =
-      std::max<std::uint64_t>({weights_.window, running / 8, state_.nodeCount(), 1});
-  renewal_due_ =
-      arrivals_ + std::clamp<std::uint64_t>(3 * std::max(arrivals_, running), 1, longest);
+// Strict rule: a pod leaves the CPU and memory that a node's free GPUs need, unless it uses them.
+// The same applies to other scarce resources.
+double scarceResourceCost(const PodOnNode& at) {
+  if (!at.cluster.scarcity().strands(at.node, at.pod.amounts)) return 0;
+  return costOfBreaking(kKeepScarceResourceUsable);
 }
 
-void PackingScore::setPod(const Requests& requests) {
-  if (pod_.snapshot == snapshot_ && pod_.requests == requests) return;
-  pod_.requests = requests;
-  ++pod_.number;
-  pod_.snapshot = snapshot_;
-  pod_.amounts = scale_.requested(requests.amounts);
-  pod_.pod_class = scale_.classOf(pod_.amounts);
-  pod_.best_effort = requests.amounts.empty() || requests.amounts.front().resource > kMemory;
+// Strict rule: a claim gets the earliest entry of its firstAvailable. Each skipped entry counts.
+double fallbackCost(DeviceChoice choice) {
+  return costOfBreaking(kUsePreferredDevices) * static_cast<double>(choice.skipped);
 }
 
-PackingTerms PackingScore::terms(NodeIndex index, const Requests& requests, bool pinned,
-                                 DeviceChoice choice) {
-  if (snapshot_ == 0) renew();
-  setPod(requests);
-  const NodeUsage::Node& node = usage_.at(index);
-  const Scarcity::Node& scarce = scarcity_.at(index);
+// Returns the terms that depend only on resources and prices, and are thus equal on equal nodes.
+PackingTerms fitTerms(const PodOnNode& at, PackingCache& cache) {
   PackingTerms terms;
-  // Only fragmentation depends on the labels that typical pods ask for.
-  const std::uint64_t refusing = weights_.fragmentation > 0 ? scarce.refusing : 0;
-  if (node.empty_kind < by_kind_.size() && fragmentation_.isWhole(index)) {
-    // Kinds with the same labels get different places, and those with other labels mostly do.
-    KindTerms& known = by_kind_[(node.empty_kind + refusing % 61) % by_kind_.size()];
-    if (known.pod != pod_.number || known.refusing != refusing)
-      known = {pod_.number, refusing, fitOf(index, node, refusing)};
-    terms = known.terms;
-  } else {
-    terms = fitOf(index, node, refusing);
+  terms.fragmentation = fragmentationCost(at, cache);
+  terms.scarcity = scarceResourceCost(at);
+  terms.spare = spareCapacityCost(at);
+  if (at.weights.mode == PackingMode::kPack) {
+    terms.stranding = strandingCostInPack(at);
+    return terms;
   }
-  terms.scarcity += demandOf(node, scarce) + lastOf(node, scarce);
-  // Spare capacity is used up before a pool that runs short.
-  if (weights_.spare > 0 && demandAbove(kShortDemand, node, scarce) > 0)
-    terms.scarcity += kTakesAllSpare;
-  terms.partitions = weights_.partitions * static_cast<double>(choice.blocked);
-  terms.fallback = kFallback * static_cast<double>(choice.skipped);
-  if (pod_.best_effort) terms.overcommitment = overcommitmentOf(index);
-  if (pinned || node.pinned_share > 0) {
-    const double left = std::max(kWorstFit - terms.stranding - terms.fullness, 0.0);
-    terms.pinning = std::min(pinningOf(node, pinned), left);
-  }
-  return terms;
-}
-
-// The terms that follow from the node's resources.
-PackingTerms PackingScore::fitOf(NodeIndex index, const NodeUsage::Node& node,
-                                 std::uint64_t refusing) {
-  PackingTerms terms;
-  terms.fragmentation = fragmentationOf(index, node, refusing);
-  terms.stranding = strandingOf(node);
-  if (scarcity_.strands(node, pod_.amounts)) terms.scarcity = kStrandsScarceResource;
-  if (weights_.spare > 0) terms.spare = spareOf(node);
-  if (weights_.mode == PackingMode::kPack) return terms;
-  const double whole = scale_.worth(node.allocatable);
-  if (!node.in_use) {
-    const double doublings = std::log2(opening_.relativePrice(node, pod_.amounts));
-    terms.opening = weights_.opening + weights_.price * doublings;
-  } else if (whole > 0 && pod_.pod_class == node.node_class) {
-    terms.fullness = -weights_.fullness * (1 - scale_.worth(node.free) / whole);
-    // The more pods a node has, the less likely it is to become empty.
-    if (node.node_class == kPlain) {
-      const auto pods = static_cast<double>(node.workload_pods);
-      terms.fullness -= weights_.many_pods * (1 - 1 / std::sqrt(pods));
-    }
-  }
-  // Stranded accelerators are worth opening a node.
-  if (node.node_class == kPlain) {
+  terms.opening = openingCost(at);
+  terms.fullness = fullnessCost(at);
+  terms.stranding = strandingCostInConsolidate(at);
+  // There is no limit for accelerators, because stranding them is worse than opening a node.
+  if (at.node.node_class == kPlain) {
     terms.stranding =
         std::clamp(terms.stranding, kBestFit - terms.fullness, kWorstFit - terms.fullness);
   }
   return terms;
 }
 
-double PackingScore::fragmentationOf(NodeIndex index, const NodeUsage::Node& node,
-                                     std::uint64_t refusing) {
-  if (weights_.fragmentation == 0 && !fragmentation_.hasDevices()) return 0;
-  Fragmentation::Free free = fragmentation_.freeOn(index, node.node_class, node.free, refusing);
-  if (weights_.fragmentation == 0)
-    return weights_.device_shares * fragmentation_.take(free, pod_.amounts);
-  if (index >= fragmentation_of_.size()) fragmentation_of_.resize(state_.slots());
-  KnownFragmentation& before = fragmentation_of_[index];
-  if (before.snapshot != snapshot_ || before.version != node.version)
-    before = {node.version, snapshot_, fragmentation_.of(free)};
-  const double spoiled = fragmentation_.take(free, pod_.amounts);
-  return weights_.fragmentation * (fragmentation_.of(free) - before.value) +
-         weights_.device_shares * spoiled;
-}
+}  // namespace
 
-// Consolidate weighs it against opening a node, which must not depend on the size of the pod.
-double PackingScore::strandingOf(const NodeUsage::Node& node) const {
-  constexpr double kSmallestPod = 0.1;  // of the mean pod
-  const PackingWeights::Stranding& weights = weights_.stranding[node.node_class];
-  const double pods = strandedBy(scale_, node, pod_.amounts, weights);
-  if (pods == 0) return 0;
-  const ResourceScale::Amounts& mean = scale_.meanPod(node.node_class);
-  if (weights_.mode == PackingMode::kPack)
-    return weights.points * pods * scale_.capacity(mean, node.node_class);
-  const double worth = scale_.worth(mean);
-  if (worth <= 0) return 0;
-  // Where pods leave gaps faster than others fill them, it is better to let nodes become empty.
-  const double urgency =
-      node.node_class == kPlain
-          ? std::clamp((kMuchSlack - opening_.slack()) / (kMuchSlack - kLittleSlack), 0.0, 1.0)
-          : 1;
-  return urgency * weights.points * pods /
-         std::max(scale_.worth(pod_.amounts) / worth, kSmallestPod);
-}
-
-double PackingScore::demandAbove(double least, const NodeUsage::Node& node,
-                                 const Scarcity::Node& scarce) const {
-  // A pod without accelerators takes none of a node's.
-  if (scarce.demand <= least || pod_.pod_class != node.node_class) return 0;
-  return weights_.demand * (std::min(scarce.demand, kMostDemand) - least);
-}
-
-// A node in use is already paid for. Unless its pool runs short, filling it is better than opening
-// a large node of which little is needed.
-double PackingScore::demandOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
-  const double points = demandAbove(kLeastDemand, node, scarce);
-  if (points == 0 || !node.in_use || node.node_class != kPlain ||
-      weights_.mode == PackingMode::kPack)
-    return points;
-  return kDemandInUse * points + (1 - kDemandInUse) * demandAbove(kShortDemand, node, scarce);
-}
-
-double PackingScore::lastOf(const NodeUsage::Node& node, const Scarcity::Node& scarce) const {
-  if (node.in_use) return 0;
-  // A GPU cluster fills best when nodes of all kinds are left until the end.
-  if (weights_.mode == PackingMode::kPack && node.node_class == kAccelerated)
-    return scarce.rare_size ? weights_.last_of_size * scarce.last_of_size : 0;
-  return weights_.last_of_size * scarce.last_of_size + weights_.last_of_pool * scarce.last_of_pool;
-}
-
-// Pods that may move pay too: they would else fill each node that a pinned pod has just opened.
-double PackingScore::pinningOf(const NodeUsage::Node& node, bool pinned) const {
-  if (!node.in_use) return 0;
-  return weights_.pinning * (pinned ? 1 - node.pinned_share : node.pinned_share);
-}
-
-// If the pod takes spare capacity on every node, the node that keeps most of it is best.
-double PackingScore::spareOf(const NodeUsage::Node& node) const {
-  // It would leave accelerators idle, or give a large pod a far larger node.
-  if (pod_.pod_class == kAccelerated || !node.in_use) return 0;
-  double taken = 0;  // the share of the spare capacity
-  for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
-    const double spare = std::floor(weights_.spare * node.allocatable[r]);
-    if (pod_.amounts[r] > 0 && spare > 0)
-      taken = std::max(taken, 1 - (node.free[r] - pod_.amounts[r]) / spare);
-  }
-  return taken > 0 ? kTakesSpare + (kTakesAllSpare - kTakesSpare) * std::min(taken, 1.0) : 0;
-}
-
-// By the count of kube-scheduler's scores: 100m and 200Mi for a container without requests. Of
-// nodes that are full by it, the least overcommitted one is best.
-double PackingScore::overcommitmentOf(NodeIndex node) const {
-  constexpr double kMost = 10;  // times the node
-  const auto beyond = [&](ResourceId resource, std::int64_t counted, std::int64_t asked) {
-    const auto whole = static_cast<double>(state_.allocatable(resource, node));
-    return whole > 0 ? (static_cast<double>(counted) + static_cast<double>(asked)) / whole - 1 : 0;
-  };
-  const double most =
-      std::max(beyond(kCpu, state_.nonZeroCpu(node), pod_.requests.non_zero_cpu),
-               beyond(kMemory, state_.nonZeroMemory(node), pod_.requests.non_zero_memory));
-  return most <= 0 ? 0 : kOvercommitted * (1 + std::min(most / kMost, 1.0));
+PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, bool pinned,
+                                 DeviceChoice choice) {
+  if (snapshot_.generation() == 0) snapshot_.renew();
+  const PodOnNode at(snapshot_, cache_.setPod(requests), node);
+  PackingTerms terms = cache_.fitOn(node, at.node, [&] { return fitTerms(at, cache_); });
+  terms.scarcity += demandCost(at) + lastNodePenalty(at);
+  terms.scarcity += shortPoolCost(at);
+  terms.partitions = partitionsCost(at, choice);
+  terms.fallback = fallbackCost(choice);
+  terms.overcommitment = overcommitmentCost(at);
+  const double up_to_worst_fit = std::max(kWorstFit - terms.stranding - terms.fullness, 0.0);
+  terms.pinning = std::min(pinningCost(at, pinned), up_to_worst_fit);
+  return terms;
 }
 
 std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool pinned,
                                  DeviceChoice choice) {
-  constexpr double kMostCost = 1e15;
-  // Many pods cost nothing on many nodes: 0 must not be the border between two steps.
+  constexpr double kMaxCost = 1e15;
+  // Shift the rounding, so that costs just above and below zero get the same score.
   constexpr double kOffset = 0.25;
-  const std::int64_t quantum = std::max<std::int64_t>(weights_.quantum, 1);
-  const double cost =
-      std::clamp(terms(node, requests, pinned, choice).sum(), -kMostCost, kMostCost);
+  const std::int64_t quantum = std::max<std::int64_t>(snapshot_.weights().quantum, 1);
+  const double cost = std::clamp(terms(node, requests, pinned, choice).sum(), -kMaxCost, kMaxCost);
   return -quantum *
          static_cast<std::int64_t>(std::floor(cost / static_cast<double>(quantum) + kOffset));
 }
@@ -271,42 +295,21 @@ bool PackingScore::isAlternative(const Requests& requests, NodeIndex best, NodeI
                                  bool may_open) {
   PackingTerms here = terms(best, requests);
   const PackingTerms there = terms(other, requests);
-  const NodeUsage::Node& chosen = usage_.at(best);
-  const NodeUsage::Node& node = usage_.at(other);
-  // An empty node of the same pool is no scarcer than the one in use.
-  if (!node.in_use) {
-    const Scarcity::Node& scarce = scarcity_.at(best);
-    here.scarcity += demandAbove(kLeastDemand, chosen, scarce) - demandOf(chosen, scarce);
-  }
-  const double last = lastOf(node, scarcity_.at(other));
-  const bool consolidates = weights_.mode == PackingMode::kConsolidate;
-  // Demand that the pod itself is part of, since it has no other nodes, is on both.
-  const double tolerated = weights_.demand / 10 + (consolidates ? last : 0);
+  const PodOnNode on_best(snapshot_, cache_.setPod(requests), best);
+  const PodOnNode at(snapshot_, on_best.pod, other);
+  // Undo the discount for a node in use, because an empty node of the same pool is no scarcer.
+  if (!at.node.in_use) here.scarcity += demandAbove(kLowDemand, on_best) - demandCost(on_best);
+  const bool consolidates = at.weights.mode == PackingMode::kConsolidate;
+  // Compare the two nodes, because a pod that depends on a scarce pool must be able to spread in
+  // it.
+  const double tolerated = at.weights.demand / 10 + (consolidates ? lastNodePenalty(at) : 0);
   if (there.scarcity > here.scarcity + tolerated) return false;
   if (there.overcommitment > 0 && here.overcommitment == 0) return false;
   if (there.spare > 0 && here.spare == 0 && !may_open) return false;
-  if (node.in_use) return true;
-  if (scarcity_.hasScarceResource(node) || (!consolidates && node.node_class == kAccelerated))
-    return false;
+  if (at.node.in_use) return true;
+  if (snapshot_.scarcity().hasScarceResource(at.node)) return false;
+  if (!consolidates && at.node.node_class == kAccelerated) return false;
   return may_open || there.sum() - here.scarcity <= kWorstFit;
-}
-
-bool PackingScore::isFullerAndAlike(NodeIndex node, NodeIndex other) {
-  const NodeUsage::Node here = usage_.at(node);
-  const NodeUsage::Node& there = usage_.at(other);
-  return here.node_class == there.node_class &&
-         scale_.worth(here.free) * scale_.worth(there.allocatable) <
-             scale_.worth(there.free) * scale_.worth(here.allocatable);
-}
-
-std::int64_t PackingScore::meanPodsThatFit(const NodeUsage::Node& node) const {
-  constexpr double kMostPods = 1e6;
-  const ResourceScale::Amounts& mean = scale_.meanPod(node.node_class);
-  double pods = std::min(node.free[ResourceScale::kPodsAt], kMostPods);
-  for (std::size_t r = 0; r < scale_.resources().size(); ++r) {
-    if (mean[r] > 0 && node.allocatable[r] > 0) pods = std::min(pods, node.free[r] / mean[r]);
-  }
-  return static_cast<std::int64_t>(pods);
 }
 
 }  // namespace stowage::placement

@@ -16,7 +16,8 @@ PackingWeights packingWeights(PackingMode mode) {
             .demand = 20'000,
             .last_of_size = 4000,
             .last_of_pool = 2000,
-            .pinning = 650,  // just above opening, fullness and many_pods together
+            .pinning = 650,  // This is just above opening, fullness and many_pods together.
+            .share_of_demand_in_use = 0.1,
             .quantum = 20};
   }
   return {.mode = mode,

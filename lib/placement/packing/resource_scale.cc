@@ -32,7 +32,8 @@ void ResourceScale::renew(const ClusterFacts& facts, std::span<const TypicalPod>
   measureMeanPods(pods);
 }
 
-// Beside cpu, memory and pods: accelerators, then what most pods request, then what is scarce.
+// CPU, memory and pods always count. The other positions go to accelerators, then to the resources
+// that most pods request, and then to scarce ones.
 void ResourceScale::chooseResources(const ClusterFacts& facts, std::span<const TypicalPod> pods) {
   std::vector<double> asking(state_.resources(), 0);
   for (const TypicalPod& pod : pods) {

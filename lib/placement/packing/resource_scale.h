@@ -1,8 +1,8 @@
-// ResourceScale: the resources that Packing looks at, and one measure for all of them. Capacity is
-// a sum of resources by their weights, in thousandths of the mean node. A node with accelerators
-// (extended resources that have a weight, such as GPUs) is there for their sake: only they are its
-// capacity, and cpu and memory decide whether pods can still use them.
-// A snapshot. Single-threaded.
+// ResourceScale selects the resources that Packing considers, and converts them to one number.
+// Capacity is the weighted sum of resources, in thousandths of the mean node. Accelerators are
+// extended resources with a weight, such as GPUs. A node is bought for its accelerators, so only
+// they count as its capacity, and its CPU and memory decide whether pods can still use them.
+// The scale changes only in renew(). Single-threaded.
 #pragma once
 
 #include <array>
@@ -17,13 +17,13 @@
 
 namespace stowage::placement {
 
-// Of a node, and of a pod by what it requests. An index of arrays.
+// Says whether a node has accelerators, or a pod requests them. It is used as an array index.
 enum NodeClass : std::uint8_t { kPlain, kAccelerated, kNodeClasses };
 
 class ResourceScale {
  public:
   static constexpr std::size_t kMaxResources = 8;
-  // By position in resources(). The first three are these:
+  // One amount for each entry of resources(). The first three positions are fixed.
   using Amounts = std::array<double, kMaxResources>;
   static constexpr std::size_t kCpuAt = 0;
   static constexpr std::size_t kMemoryAt = 1;
@@ -33,11 +33,11 @@ class ResourceScale {
     ResourceId id = 0;
     double weight = 0;
     bool accelerator = false;
-    bool scarce = false;  // pods that do not request it should leave it usable
-    std::array<double, kNodeClasses> capacity{};  // of one unit
+    bool scarce = false;  // Pods that do not request the resource should leave it usable.
+    std::array<double, kNodeClasses> capacity{};  // The capacity of one unit of the resource.
   };
 
-  // `state` outlives it.
+  // `state` must outlive this object.
   explicit ResourceScale(ClusterState& state) : state_(state) {}
   ~ResourceScale();
   ResourceScale(const ResourceScale&) = delete;
@@ -48,24 +48,24 @@ class ResourceScale {
   [[nodiscard]] bool hasNewResource(NodeIndex node) const;
 
   [[nodiscard]] const std::vector<Resource>& resources() const { return resources_; }
-  // kMaxResources: Packing does not look at it.
+  // Returns kMaxResources for a resource that Packing ignores.
   [[nodiscard]] std::size_t positionOf(ResourceId id) const {
     return id < positions_.size() ? positions_[id] : kMaxResources;
   }
   [[nodiscard]] Amounts allocatable(NodeIndex node) const;
-  // Of one pod.
+  // Converts the requests of one pod, and adds its pod slot.
   [[nodiscard]] Amounts requested(std::span<const Amount> amounts) const;
-  // Negative amounts are 0.
+  // Returns 0 for a resource that is overcommitted.
   [[nodiscard]] Amounts free(NodeIndex node) const;
 
-  // Of the typical pods of a class; all 0 if there are none.
+  // Returns the mean requests of the typical pods of a class, or zeros if there are none.
   [[nodiscard]] const Amounts& meanPod(NodeClass of) const { return mean_pods_[of]; }
-  // Of a node.
+  // Returns the worth of the mean node.
   [[nodiscard]] double meanWorth() const { return mean_worth_; }
 
   [[nodiscard]] NodeClass classOf(const Amounts& amounts) const;
   [[nodiscard]] double capacity(const Amounts& amounts, NodeClass of) const;
-  // The sum of all resources by their weights.
+  // Returns the weighted sum of all resources.
   [[nodiscard]] double worth(const Amounts& amounts) const;
   [[nodiscard]] bool holds(const Amounts& free, const Amounts& pod) const;
   [[nodiscard]] Amounts without(Amounts free, const Amounts& pod) const;
@@ -78,8 +78,8 @@ class ResourceScale {
 
   ClusterState& state_;
   std::vector<Resource> resources_;
-  std::vector<std::uint8_t> positions_;  // [id]
-  std::vector<bool> offered_;            // [id]
+  std::vector<std::uint8_t> positions_;  // Indexed by ResourceId.
+  std::vector<bool> offered_;            // Says for each ResourceId whether some node has it.
   std::array<Amounts, kNodeClasses> mean_pods_{};
   double mean_worth_ = 0;
 };

@@ -11,29 +11,30 @@ namespace {
 using Amounts = ResourceScale::Amounts;
 using Nodes = std::span<const NodeUsage::Node>;
 
-// Each is asked about every node. Pods with other selectors count as if they accepted all nodes.
-constexpr std::size_t kMostSelectors = 32;
-constexpr std::size_t kMostShapes = 256;
-// Shares of all nodes that are few: the largest ones, those of a pool, and those that a pod
-// refuses.
+// Each selector is evaluated on every node. Pods with further selectors count as if they accepted
+// all nodes.
+constexpr std::size_t kMaxSelectors = 32;
+constexpr std::size_t kMaxShapes = 256;
+// Up to these shares of all nodes, the following count as few: the largest nodes, the nodes of a
+// pool, and the nodes on which a pod cannot run.
 constexpr double kFewLarge = 0.15;
 constexpr double kFewInPool = 0.25;
 constexpr double kFewOthers = 0.25;
-// So many larger nodes with accelerators are few, however small their pool is.
+// This number of large nodes with accelerators counts as few, however small the cluster is.
 constexpr double kFewGpuNodes = 8;
 // Nodes of one type differ a little in what they reserve.
 constexpr double kSameSize = 1.05;
 
-// Which nodes each selector accepts, asked once.
+// Caches which nodes each selector accepts.
 class Selectors {
  public:
   explicit Selectors(Nodes nodes) : nodes_(nodes) {}
-  // By slot. Null: all.
+  // Returns a flag for each node, or null if the pod accepts all nodes.
   const std::vector<std::uint8_t>* acceptedBy(const TypicalPod& pod) {
     if (pod.nodes == nullptr) return nullptr;
     if (const auto known = accepted_.find(pod.nodes_key); known != accepted_.end())
       return &known->second;
-    if (accepted_.size() == kMostSelectors) return nullptr;
+    if (accepted_.size() == kMaxSelectors) return nullptr;
     std::vector<std::uint8_t>& accepted = accepted_[pod.nodes_key];
     for (NodeIndex node = 0; node < nodes_.size(); ++node)
       accepted.push_back(nodes_[node].present && pod.nodes->accepts(node) ? 1 : 0);
@@ -47,8 +48,8 @@ class Selectors {
 
 struct ClassTotals {
   double nodes = 0;
-  double free = 0;     // capacity
-  Amounts smallest{};  // of each resource on one node
+  double free = 0;     // The free capacity of all nodes.
+  Amounts smallest{};  // The smallest amount of each resource that a node has.
 };
 
 std::array<ClassTotals, kNodeClasses> totalsOf(const ResourceScale& scale, Nodes nodes) {
@@ -65,7 +66,7 @@ std::array<ClassTotals, kNodeClasses> totalsOf(const ResourceScale& scale, Nodes
 }
 
 // A pod cannot count on an empty node with a taint.
-bool counts(const NodeUsage::Node& node, NodeClass of) {
+bool isAvailable(const NodeUsage::Node& node, NodeClass of) {
   return node.present && node.node_class == of && !node.tainted;
 }
 
@@ -73,15 +74,15 @@ bool counts(const NodeUsage::Node& node, NodeClass of) {
 
 void Scarcity::renew(const ClusterFacts& facts, Nodes nodes, std::span<const TypicalPod> pods) {
   nodes_.assign(nodes.size(), {});
-  addDemand(nodes, pods.first(std::min(pods.size(), kMostShapes)));
+  addDemand(nodes, pods.first(std::min(pods.size(), kMaxShapes)));
   for (const NodeClass of : {kPlain, kAccelerated}) {
     rankBySize(nodes, of);
     for (const ClusterFacts::PoolLabel& label : facts.poolLabels()) rankByPool(nodes, of, label);
   }
 }
 
-// The pods of a shape will take their share of all free capacity, from the nodes that can have
-// them.
+// Assumes that each shape will take its present share of the cluster's free capacity, and divides
+// that among the nodes on which the shape can run.
 void Scarcity::addDemand(Nodes nodes, std::span<const TypicalPod> pods) {
   const std::array<ClassTotals, kNodeClasses> totals = totalsOf(scale_, nodes);
   std::array<double, kNodeClasses> all_asked{};
@@ -101,7 +102,8 @@ void Scarcity::addDemand(Nodes nodes, std::span<const TypicalPod> pods) {
     double hosts_free = 0;
     for (NodeIndex n = 0; n < nodes.size(); ++n) {
       if (accepted != nullptr && (*accepted)[n] == 0) {
-        if (shape < Fragmentation::kMaxShapes) nodes_[n].refusing |= std::uint64_t{1} << shape;
+        if (shape < Fragmentation::kMaxShapes)
+          nodes_[n].excluded_shapes |= std::uint64_t{1} << shape;
       } else if (nodes[n].present && nodes[n].node_class == of &&
                  scale_.holds(nodes[n].allocatable, requests)) {
         hosts.push_back(n);
@@ -118,11 +120,12 @@ void Scarcity::addDemand(Nodes nodes, std::span<const TypicalPod> pods) {
   }
 }
 
-// Pods that need a whole large node are too rare to wait for one to come.
+// Pods that need a whole large node are too rare to be among the typical pods, so the largest empty
+// nodes are always used last.
 void Scarcity::rankBySize(Nodes nodes, NodeClass of) {
   std::vector<std::pair<double, NodeIndex>> largest_first;
   for (NodeIndex n = 0; n < nodes.size(); ++n) {
-    if (counts(nodes[n], of))
+    if (isAvailable(nodes[n], of))
       largest_first.emplace_back(scale_.capacity(nodes[n].allocatable, of), n);
   }
   if (largest_first.empty()) return;
@@ -131,7 +134,7 @@ void Scarcity::rankBySize(Nodes nodes, NodeClass of) {
   const double few = std::max(kFewLarge * static_cast<double>(largest_first.size()),
                               of == kAccelerated ? kFewGpuNodes : 0);
   // Nodes of one size get one value, so that their names do not decide which one is opened.
-  double left = 0;  // empty nodes that are at least as large
+  double left = 0;  // The number of empty nodes that are at least this large.
   for (auto first = largest_first.begin(); first != largest_first.end() && left < few;) {
     const double size = first->first;
     if (size <= kSameSize * largest_first.back().first) return;
@@ -150,17 +153,17 @@ void Scarcity::rankBySize(Nodes nodes, NodeClass of) {
 
 // Pools that are about equal, such as zones, are not scarce.
 void Scarcity::rankByPool(Nodes nodes, NodeClass of, const ClusterFacts::PoolLabel& pool_of) {
-  std::array<double, ClusterFacts::kMostPools> empty{};
+  std::array<double, ClusterFacts::kMaxPools> empty{};
   double all = 0;
   for (NodeIndex n = 0; n < nodes.size(); ++n) {
-    if (!counts(nodes[n], of)) continue;
+    if (!isAvailable(nodes[n], of)) continue;
     ++all;
     if (!nodes[n].in_use) ++empty[pool_of[n]];
   }
   const double few = std::min(kFewInPool * all, std::ranges::max(empty) / 2);
   if (std::ranges::none_of(empty, [&](double left) { return left > 0 && left < few; })) return;
   for (NodeIndex n = 0; n < nodes.size(); ++n) {
-    if (!counts(nodes[n], of) || nodes[n].in_use) continue;
+    if (!isAvailable(nodes[n], of) || nodes[n].in_use) continue;
     nodes_[n].last_of_pool = std::max(nodes_[n].last_of_pool, 1 - empty[pool_of[n]] / few);
   }
 }

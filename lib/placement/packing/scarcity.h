@@ -1,5 +1,6 @@
-// Scarcity: which nodes other pods will need, and a pod that can go elsewhere should leave alone.
-// A snapshot; nodes that come later count by their slot until the next one. Single-threaded.
+// Scarcity estimates which nodes other pods will need, so that a pod with a choice can avoid them.
+// The estimate changes only in renew(). Until then, a new node gets the values of the node that had
+// its slot before. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -17,15 +18,17 @@ namespace stowage::placement {
 class Scarcity {
  public:
   struct Node {
-    // The share of its free capacity that pods will need that fit on few other nodes, by their
-    // labels or their size, if pods go on to come as typical ones until the cluster is full.
+    // Some pods fit on only a few nodes, because of their size or selectors. This is the share of
+    // the node's free capacity that they will need if typical pods arrive until the cluster is
+    // full.
     double demand = 0;
-    // Of an empty node, whatever pods have come: 1 for the last one that is so large, and for the
-    // last one that has one of its labels; 0 while many others are left.
+    // These are 1 for the last empty node that is so large, or that has one of its labels. They are
+    // 0 while many such nodes are left, and do not depend on the typical pods.
     double last_of_size = 0;
     double last_of_pool = 0;
-    bool rare_size = false;      // at most a third of all nodes are as large, or a handful
-    std::uint64_t refusing = 0;  // the first 64 typical pods whose labels it lacks, a bit each
+    bool rare_size = false;  // At most a third of all nodes, or only a handful, are as large.
+    // Bit i is set if the selectors of typical pod i reject the node.
+    std::uint64_t excluded_shapes = 0;
   };
 
   explicit Scarcity(const ResourceScale& scale) : scale_(scale) {}
@@ -36,8 +39,8 @@ class Scarcity {
   [[nodiscard]] const Node& at(NodeIndex node) const {
     return node < nodes_.size() ? nodes_[node] : unknown_;
   }
-  // Whether the pod leaves less of the node's cpu, memory or pods than the share that belongs to
-  // what is free of a scarce resource that it does not request.
+  // If half of a node's GPUs are free, they need half of its CPU, memory and pod slots. Returns
+  // whether the pod would take some of that share of any scarce resource that it does not request.
   [[nodiscard]] bool strands(const NodeUsage::Node& node, const ResourceScale::Amounts& pod) const;
   [[nodiscard]] bool hasScarceResource(const NodeUsage::Node& node) const;
 
@@ -48,7 +51,7 @@ class Scarcity {
                   const ClusterFacts::PoolLabel& pool_of);
 
   const ResourceScale& scale_;
-  std::vector<Node> nodes_;  // [slot]
+  std::vector<Node> nodes_;  // Indexed by node.
   Node unknown_;
 };
 

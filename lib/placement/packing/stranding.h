@@ -1,6 +1,6 @@
-// Stranded resources (Verma et al., "Large-scale cluster management at Google with Borg",
-// EuroSys'15): free, but of no use, because the node lacks another resource that pods need beside
-// them. Pure.
+// A resource is stranded if it is free but unusable, because the node lacks another resource that
+// pods also need. Source: Verma et al., "Large-scale cluster management at Google with Borg",
+// EuroSys'15.
 #pragma once
 
 #include "placement/packing/node_usage.h"
@@ -9,9 +9,10 @@
 
 namespace stowage::placement {
 
-// How much more is stranded on the node with the pod than without it, in mean pods. Only a resource
-// that the node is there for counts: its accelerators, or else the one that mean pods use up first.
-// Pods can use `tolerance` times as much of it beside the other resources as the mean pod does.
+// Returns how much more is stranded on the node with the pod than without it, in mean pods. Only
+// the node's accelerators count, or on a plain node the resource that mean pods use up first.
+// Relative to their other requests, pods are assumed to use up to `tolerance` times as much of it
+// as the mean pod.
 //
 // With `forgives_remainder`, what mean pods leave over on a full node does not count, and neither
 // does less than one mean pod. Otherwise the pod that completes a node pays for a remainder that it

@@ -7,8 +7,8 @@
 namespace stowage::placement {
 namespace {
 
-// A pod counts by so many resources at most (the standard ones come first), so that one that names
-// thousands costs no more than others.
+// Only this many resources of a pod count, so that a pod that names thousands takes no longer than
+// others. The standard resources come first.
 constexpr std::size_t kMaxAmounts = 16;
 
 std::uint64_t mixed(std::uint64_t hash, std::uint64_t value) {
@@ -29,7 +29,7 @@ TypicalPods::~TypicalPods() {
   while (!arrivals_.empty()) forgetOldest();
 }
 
-// Shapes with the same hash count as one: this is an estimate.
+// Hash collisions are ignored, because the result is only an estimate.
 TypicalPods::Shapes::iterator TypicalPods::count(Shapes& shapes, const Requests& requests,
                                                  const NodeSelection& selection) {
   const auto amounts =

@@ -106,7 +106,7 @@ SelectionReason ConsistentHashPlugin::explain(const kubeapi::Pod& pod, const Sha
                          podKey(pod, args_), 1 + args_.epsilon, order.size());
   for (std::size_t i = 0; i < order.size(); ++i) {
     const HashedNode& node = *order[i].second;
-    const bool room = placement::hasRoom(node, question.pod, question.limits);
+    const bool room = placement::isBelowLoadLimit(node, question.pod, question.limits);
     if (room && node.node != selected) why.ranking.push_back(node.node);
     if (i >= kNamed) continue;
     const double share = question.limits.mean_load * node.capacity;

@@ -123,7 +123,7 @@ void CacheFacts::findPoolLabels() {
     for (const auto& [key, value] : cache_.nodeAt(node).node->meta.labels) {
       if (labels.size() == kMostLabelKeys && !labels.contains(key)) continue;
       Label& label = labels[key];
-      if (label.values.size() == kMostPools) continue;
+      if (label.values.size() == kMaxPools) continue;
       const auto pool = std::ranges::find(label.values, value) - label.values.begin();
       if (pool == std::ssize(label.values)) label.values.push_back(value);
       label.pool_of.resize(state.slots());
@@ -134,7 +134,7 @@ void CacheFacts::findPoolLabels() {
   for (auto& [key, label] : labels) {
     const bool all_alike = std::cmp_equal(std::ranges::count(label.pool_of, 1), state.nodeCount());
     const bool one_each = label.values.size() == state.nodeCount();
-    if (label.values.size() < kMostPools && !all_alike && !one_each &&
+    if (label.values.size() < kMaxPools && !all_alike && !one_each &&
         !conventions::isInstanceTypeLabel(key))
       pool_labels_.push_back(std::move(label.pool_of));
   }

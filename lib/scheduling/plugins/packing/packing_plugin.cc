@@ -45,7 +45,7 @@ bool PackingPlugin::renewed() {
   devices_.update();
   if (shared_ == devices_.shared()) return score_->renewIfStale();
   shared_ = devices_.shared();
-  score_->setDevices(shared_.get());
+  score_->snapshot().setDevices(shared_.get());
   return true;
 }
 
@@ -59,7 +59,7 @@ std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
 // A node is opened only for a workload that has no second node yet.
 bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
                                   NodeIndex other) {
-  if (share == Share::kFair && !score_->usageOf(other).in_use) return false;
+  if (share == Share::kFair && !score_->snapshot().usageOf(other).in_use) return false;
   placement::DeviceChoice here;
   placement::DeviceChoice there;
   devices_.on(shape, best, here);
@@ -112,7 +112,7 @@ bool PackingPlugin::isExposedOn(const kubeapi::Pod& pod, NodeIndex node) {
 }
 
 bool PackingPlugin::hasChoiceOfZone(NodeIndex node) {
-  return spread_replicas_ && !score_->usageOf(node).in_use &&
+  return spread_replicas_ && !score_->snapshot().usageOf(node).in_use &&
          severalZones(cache_.peers()) != nullptr;
 }
 
@@ -121,7 +121,7 @@ NodeIndex PackingPlugin::selectZone(const kubeapi::Pod& pod, const placement::Sc
                                     std::span<const placement::FilterResult> results) {
   const bool has_replicas = exposure_.prepare(cache_.peers(), pod, placement::kNoNode);
   return chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
-                    *severalZones(cache_.peers()), *score_);
+                    *severalZones(cache_.peers()), score_->snapshot());
 }
 
 // No filter keeps such pods together, but on a second node the volume would not attach.

@@ -48,11 +48,11 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
     return exposure_.on(node);
   }
   [[nodiscard]] bool hasEvictedPod(placement::NodeIndex node) override {
-    return score_->usageOf(node).has_evicted_pod;
+    return score_->snapshot().usageOf(node).has_evicted_pod;
   }
   [[nodiscard]] bool isFullerAndAlike(placement::NodeIndex node,
                                       placement::NodeIndex other) override {
-    return score_->isFullerAndAlike(node, other);
+    return score_->snapshot().isFullerAndAlike(node, other);
   }
   [[nodiscard]] bool hasChoiceOfZone(placement::NodeIndex node) override;
   [[nodiscard]] placement::NodeIndex selectZone(

@@ -8,7 +8,7 @@
 namespace stowage::scheduling {
 
 placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
-                                placement::PackingScore& score) {
+                                placement::PackingSnapshot& snapshot) {
   using placement::NodeIndex;
   // Nodes of one type differ a little in what they reserve, and so in their price and points.
   constexpr double kSamePrice = 0.01;
@@ -17,15 +17,15 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
     std::int64_t free_slots = 0;
     std::int64_t nodes_in_use = 0;
   };
-  const placement::NodeUsage::Node best = score.usageOf(choice.best.node);
+  const placement::NodeUsage::Node best = snapshot.usageOf(choice.best.node);
   std::vector<Zone> usage(zones.size());
   for (NodeIndex index = 0; index < choice.results.size(); ++index) {
     // The capacity of other pools is of no use to such pods.
     if (choice.results[index].fit == placement::Fit::kUnresolvable) continue;
-    const placement::NodeUsage::Node& node = score.usageOf(index);
+    const placement::NodeUsage::Node& node = snapshot.usageOf(index);
     if (!node.in_use || node.node_class != best.node_class) continue;
     Zone& zone = usage[zones.of()[index]];
-    zone.free_slots += score.meanPodsThatFit(node);
+    zone.free_slots += snapshot.meanPodsThatFit(node);
     ++zone.nodes_in_use;
   }
   const auto rank = [&](NodeIndex node) {
@@ -36,7 +36,7 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
   NodeIndex chosen = choice.best.node;
   for (const placement::ScoredNode& other : choice.equals) {
     if (std::abs(other.tie - choice.best.tie) > kSamePoints) continue;
-    const placement::NodeUsage::Node& node = score.usageOf(other.node);
+    const placement::NodeUsage::Node& node = snapshot.usageOf(other.node);
     if (!node.in_use && std::abs(node.price - best.price) <= kSamePrice * best.price &&
         rank(other.node) < rank(chosen))
       chosen = other.node;

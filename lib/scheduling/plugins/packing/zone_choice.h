@@ -5,7 +5,7 @@
 #include <span>
 
 #include "placement/filter_result.h"
-#include "placement/packing/packing.h"
+#include "placement/packing/packing_snapshot.h"
 #include "placement/selection/selection.h"
 #include "scheduling/cache/peers/node_topology.h"
 #include "scheduling/plugins/packing/replica_exposure.h"
@@ -22,6 +22,6 @@ struct ZoneChoice {
 // Returns an empty node with the price of `best`. Its zone exposes the pod least. If several do, it
 // has the least free capacity on nodes in use, and then the fewest such nodes.
 placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
-                                placement::PackingScore& score);
+                                placement::PackingSnapshot& snapshot);
 
 }  // namespace stowage::scheduling

@@ -1,0 +1,25 @@
+// PackingTerms holds the parts of the cost of one pod on one node, in points. packing.cc has the
+// formula of each.
+#pragma once
+
+namespace stowage::placement {
+
+struct PackingTerms {
+  double fragmentation = 0;
+  double stranding = 0;
+  double fullness = 0;
+  double opening = 0;
+  double scarcity = 0;
+  double overcommitment = 0;
+  double spare = 0;
+  double pinning = 0;
+  double partitions = 0;
+  double fallback = 0;
+
+  [[nodiscard]] double sum() const {
+    return fragmentation + stranding + fullness + opening + scarcity + overcommitment + spare +
+           pinning + partitions + fallback;
+  }
+};
+
+}  // namespace stowage::placement
