@@ -8,8 +8,8 @@
 namespace stowage::placement {
 namespace {
 
-// Changes that are remembered. A shape that missed more than this evaluates every node again, which
-// costs no more than replaying the changes in clusters of up to 15,000 nodes.
+// The number of changes in the log. A shape that has missed more evaluates every node again. With
+// up to 15,000 nodes, that costs no more than replaying the changes.
 constexpr std::size_t kChangeLogSize = std::size_t{1} << 15;
 
 template <typename T>
@@ -29,7 +29,7 @@ T popLowest(std::vector<T>& heap) {
 }  // namespace
 
 ClusterState::ClusterState() : change_log_(kChangeLogSize, kNoNode) {
-  // Held for ever: the state itself refers to them.
+  // These are never released, because their ids are constants.
   for (const char* name : {"cpu", "memory", "ephemeral-storage", "pods"}) acquireResource(name);
 }
 
@@ -57,10 +57,10 @@ void ClusterState::releaseResource(ResourceId resource) {
   STOWAGE_CHECK(resource < columns_.size() && columns_[resource].references > 0,
                 "a resource is released more often than acquired");
   --columns_[resource].references;
-  giveBackIfUnused(resource);
+  freeColumnIfUnused(resource);
 }
 
-void ClusterState::giveBackIfUnused(ResourceId resource) {
+void ClusterState::freeColumnIfUnused(ResourceId resource) {
   Column& column = columns_[resource];
   if (!column.in_use || column.references > 0 || column.amounts > 0) return;
   resource_by_name_.erase(column.name);
@@ -109,7 +109,7 @@ void ClusterState::removeNode(NodeIndex node) {
     setAmount(resource, node, 0);
     Column& column = columns_[resource];
     if (!column.requested.empty()) addRequested(resource, node, -column.requested[node]);
-    giveBackIfUnused(resource);
+    freeColumnIfUnused(resource);
   }
   non_zero_cpu_[node] = 0;
   non_zero_memory_[node] = 0;
@@ -123,14 +123,14 @@ void ClusterState::removeNode(NodeIndex node) {
 
 void ClusterState::setAllocatable(NodeIndex node, std::span<const Amount> amounts) {
   STOWAGE_CHECK(node < present_.size() && present_[node] != 0, "allocatable of an absent node");
-  // Given back only after the new amounts are in: a column that stays must not lose its number.
+  // Hold all columns meanwhile, so that a resource that the node still has keeps its id.
   for (Column& column : columns_) ++column.references;
   for (ResourceId resource = 0; resource < columns_.size(); ++resource)
     setAmount(resource, node, 0);
   for (const Amount& amount : amounts) setAmount(amount.resource, node, amount.value);
   for (ResourceId resource = 0; resource < columns_.size(); ++resource) {
     --columns_[resource].references;
-    giveBackIfUnused(resource);
+    freeColumnIfUnused(resource);
   }
   logChange(node);
 }
@@ -171,7 +171,7 @@ void ClusterState::remove(NodeIndex node, const Requests& requests) {
   logChange(node);
 }
 
-// Sets one allocatable amount; the caller gives unused columns back.
+// Sets one allocatable amount. The caller must free the column if it becomes unused.
 void ClusterState::setAmount(ResourceId resource, NodeIndex node, std::int64_t value) {
   STOWAGE_CHECK(resource < columns_.size(), "no such resource");
   Column& column = columns_[resource];
@@ -198,7 +198,7 @@ void ClusterState::addRequested(ResourceId resource, NodeIndex node, Wide delta)
   if (before == 0 && slot > 0) ++column.amounts;
   if (before > 0 && slot == 0) {
     --column.amounts;
-    giveBackIfUnused(resource);
+    freeColumnIfUnused(resource);
   }
 }
 

@@ -1,10 +1,9 @@
-// ClusterState: the cluster as dense columns of integers: one slot per node, one column per
-// resource. Filters and scores read these arrays linearly. Sums are kept exactly and read
-// saturated: huge requests of one tenant never hide those of another one, and removing a pod always
-// frees what it had requested.
-// A column costs memory only once a node has, or uses, some of the resource. A name that a tenant
-// invents and no node offers costs a few words.
-// Single-threaded: the scheduling thread owns it. Pure: no clock, no I/O, no randomness.
+// ClusterState stores the cluster as arrays of integers, with one slot for each node and one column
+// for each resource. Sums are exact, and are capped only when they are read. Removing a pod
+// therefore frees exactly what it requested, even beside a pod with huge requests.
+// A column is allocated only when a node has or uses the resource, so a name that a tenant invents
+// costs only a few bytes.
+// Only the scheduling thread uses this object. It has no clock, I/O or randomness.
 #pragma once
 
 #include <cstddef>
@@ -21,7 +20,7 @@ namespace stowage::placement {
 
 using base::Symbol;
 using NodeIndex = std::uint32_t;
-using ResourceId = std::uint32_t;  // wide enough that made-up names cannot exhaust it
+using ResourceId = std::uint32_t;  // Invented resource names cannot exhaust this range.
 inline constexpr NodeIndex kNoNode = ~NodeIndex{0};
 
 // The first four resources are always there; scalar resources (extended, hugepages) follow.
@@ -37,12 +36,12 @@ struct Amount {
   friend bool operator==(const Amount&, const Amount&) = default;
 };
 
-// What one pod adds to the node it is placed on. `amounts` is sorted by resource, unique,
-// positive, without kPods (every pod counts one).
+// The requests of one pod. `amounts` is sorted by resource, and has only positive values and no
+// duplicates. It omits kPods, because every pod counts as one.
 struct Requests {
   std::vector<Amount> amounts;
-  std::int64_t non_zero_cpu = 0;     // for scores only: with upstream's 100m default
-  std::int64_t non_zero_memory = 0;  // for scores only: with upstream's 200 MiB default
+  std::int64_t non_zero_cpu = 0;     // For scores. A container without a request counts as 100m.
+  std::int64_t non_zero_memory = 0;  // For scores. A container without a request counts as 200Mi.
   friend bool operator==(const Requests&, const Requests&) = default;
 };
 
@@ -50,27 +49,24 @@ class ClusterState {
  public:
   ClusterState();
 
-  // Columns are counted: if no node and no shape refers to a name any more, another name gets its
-  // column. So names that tenants write cannot grow the state. acquireResource() returns the same
-  // number for the same name while it is held. A column that still has amounts of a node stays
-  // until they are removed, so an early release only costs memory.
+  // Columns are reference-counted and reused, so that invented resource names cannot grow the state
+  // without limit. A name keeps its id until it is released and no node has or uses the resource.
   ResourceId acquireResource(const Symbol& name);
   void releaseResource(ResourceId resource);
   [[nodiscard]] const Symbol& resourceName(ResourceId resource) const;
-  // Upper end of the numbers in use; released ones in between have an empty name.
+  // All resource ids are below this number. Unused ones have an empty name.
   [[nodiscard]] std::size_t resources() const { return columns_.size(); }
 
-  // A slot for a node; the lowest free slot is used first. Of nodes with equal scores, the one in
-  // the lowest slot wins. A node that is there already keeps its slot.
+  // Returns the node's slot. A new node gets the lowest free one. If nodes have equal scores, the
+  // one in the lowest slot wins.
   NodeIndex addNode(const Symbol& name);
-  // Its placements must have been removed or are forgotten with it.
+  // Also forgets the pods that are still placed on the node.
   void removeNode(NodeIndex node);
   // Amounts absent from the list become zero; negative ones count as zero.
   void setAllocatable(NodeIndex node, std::span<const Amount> amounts);
-  // For an acquired resource that place() and remove() are never given.
+  // Sets both totals directly. The resource must be acquired, and never be passed to place().
   void setUsage(ResourceId resource, NodeIndex node, std::int64_t allocatable, std::int64_t used);
-  // Something that the columns do not hold changed (labels, taints, ports): cached filter results
-  // are stale.
+  // Invalidates the node's cached results after a change of its labels, taints or ports.
   void touch(NodeIndex node);
 
   // The node must be present; remove() must be given what place() was given for that pod.
@@ -104,24 +100,23 @@ class ClusterState {
 
   // Every change to a node raises the version and is remembered for a while.
   [[nodiscard]] std::uint64_t version() const { return version_; }
-  // Version after the last change of this slot: what was derived from it then is good while it
-  // stays.
+  // Returns the version of the node's last change. Cached results are valid until it changes.
   [[nodiscard]] std::uint64_t nodeVersion(NodeIndex node) const { return node_version_[node]; }
-  // Appends the nodes changed after `since` (possibly with repeats). False when the log does not
-  // reach back that far: every node may have changed.
+  // Appends the nodes that changed after `since`, possibly more than once. Returns false if the log
+  // does not reach back that far, in which case any node may have changed.
   bool changedSince(std::uint64_t since, std::vector<NodeIndex>& changed) const;
 
  private:
-  // Wide enough for more pods than can exist, each with the largest amount.
+  // Sums of this type cannot overflow, even if every pod requests the largest amount.
   __extension__ using Wide = __int128;
 
   struct Column {
     Symbol name;
-    bool in_use = false;           // false: given back, waiting for its next name
-    std::uint32_t references = 0;  // acquired minus released
-    std::uint32_t amounts = 0;     // nodes with allocatable > 0, plus nodes with requested > 0
-    std::vector<std::int64_t> allocatable;  // empty until some node has any
-    std::vector<Wide> requested;            // empty until some pod takes any
+    bool in_use = false;  // An unused column is reused for the next new name.
+    std::uint32_t references = 0;
+    std::uint32_t amounts = 0;              // The number of positive entries in the two vectors.
+    std::vector<std::int64_t> allocatable;  // This is empty until a node has the resource.
+    std::vector<Wide> requested;            // This is empty until a placed pod requests it.
   };
 
   static std::int64_t saturated(Wide value) {
@@ -131,7 +126,7 @@ class ClusterState {
   }
   void setAmount(ResourceId resource, NodeIndex node, std::int64_t value);
   void addRequested(ResourceId resource, NodeIndex node, Wide delta);
-  void giveBackIfUnused(ResourceId resource);
+  void freeColumnIfUnused(ResourceId resource);
   void logChange(NodeIndex node);
 
   std::vector<Column> columns_;
@@ -146,7 +141,7 @@ class ClusterState {
   std::size_t node_count_ = 0;
   std::uint64_t version_ = 0;
   std::vector<std::uint64_t> node_version_;
-  std::vector<NodeIndex> change_log_;  // ring; change number i is entry i modulo its size
+  std::vector<NodeIndex> change_log_;  // A ring buffer of the changed nodes, indexed by version.
 };
 
 }  // namespace stowage::placement

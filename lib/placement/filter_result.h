@@ -7,15 +7,15 @@ namespace stowage::placement {
 
 enum class Fit : std::uint8_t {
   kFits,
-  kUnschedulable,  // removing pods may help: preemption looks at such nodes
-  kUnresolvable,   // only a change of the node or of the pod can help
+  kUnschedulable,  // Removing pods may help, so preemption considers the node.
+  kUnresolvable,   // Only a change of the node or of the pod can help.
 };
 
 struct FilterResult {
-  // Bits whose meaning the rule defines (for resources: one bit per resource, bit 63 = "one beyond
-  // resource 62, ask again"). 0 when the rule has one reason only.
+  // Each filter defines these bits, and uses 0 if it has only one reason. The resource filter sets
+  // the bit of each missing resource, and bit 63 for all resources with higher ids.
   std::uint64_t reasons = 0;
-  std::uint8_t rule = 0;  // index of the rule that said no, in the order of the profile
+  std::uint8_t rule = 0;  // The position of the rejecting filter in the profile.
   Fit fit = Fit::kFits;
   friend bool operator==(const FilterResult&, const FilterResult&) = default;
 };

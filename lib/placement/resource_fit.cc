@@ -17,7 +17,7 @@ FilterResult fitInto(const ClusterState& state, NodeIndex node, const Requests& 
                      std::uint8_t rule, const Free& free) {
   std::uint64_t reasons = 0;
   bool beyond_allocatable = false;
-  // Upstream counts the pod limit as resolvable whatever the limit is.
+  // kube-scheduler always treats the pod limit as resolvable by preemption.
   if (free(kPods) < 1) reasons |= reasonBit(kPods);
   for (const Amount& amount : requests.amounts) {
     if (amount.value <= free(amount.resource) || amount.value <= 0) continue;
@@ -43,7 +43,7 @@ FilterResult resourceFitIfFreed(const ClusterState& state, NodeIndex node, const
   return fitInto(state, node, requests, rule, [&](ResourceId resource) {
     std::int64_t free = state.free(resource, node);
     for (const Amount& amount : freed) {
-      // Sums of requests saturate: so does what is free without them.
+      // Cap the result, as ClusterState does with its sums.
       if (amount.resource == resource && __builtin_add_overflow(free, amount.value, &free)) {
         free = std::numeric_limits<std::int64_t>::max();
       }

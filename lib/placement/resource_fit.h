@@ -1,4 +1,4 @@
-// resource_fit: does a demand fit into what is free on a node. Pure function over ClusterState.
+// Pure functions that check whether a pod's requests fit into the free resources of a node.
 // Source of the semantics: kube-scheduler noderesources/fit.go, v1.36.3.
 #pragma once
 
@@ -9,13 +9,12 @@
 
 namespace stowage::placement {
 
-// All insufficient resources are reported (bit d of FilterResult::reasons; kPods = "Too many
-// pods"). kUnresolvable when any of them asks for more than the node's whole allocatable (the pod
-// limit never does: v1.36.3 leaves it resolvable).
+// Reports every insufficient resource in FilterResult::reasons, where kPods means "Too many pods".
+// The result is kUnresolvable if a request exceeds the node's whole allocatable amount.
 FilterResult resourceFit(const ClusterState& state, NodeIndex node, const Requests& requests,
                          std::uint8_t rule);
 
-// The same if `freed` were free there, too (kPods: so many pods less).
+// Like resourceFit(), but counts `freed` as free. Its entry kPods is the number of pods that leave.
 FilterResult resourceFitIfFreed(const ClusterState& state, NodeIndex node, const Requests& requests,
                                 std::uint8_t rule, std::span<const Amount> freed);
 

@@ -16,7 +16,7 @@ std::int64_t saturate(Wide value) {
   return static_cast<std::int64_t>(std::clamp<Wide>(value, Limits::min(), Limits::max()));
 }
 
-// 100 * part / whole, truncated. Whole is not 0.
+// Returns 100 * part / whole, truncated. `whole` must not be 0.
 std::int64_t percent(Wide part, Wide whole) {
   constexpr Wide kSmall = std::numeric_limits<std::int64_t>::max() / kMaxScore;
   if (part < kSmall && part > -kSmall && whole < kSmall && whole > -kSmall) [[likely]] {
@@ -78,7 +78,7 @@ std::int64_t ScoreSums::of(const std::int64_t* raw) const {
   return saturate(sum);
 }
 
-// Normalisation is monotone: one end of the range gives the most.
+// Normalisation is monotonic, so the highest value is at one end of the range.
 std::int64_t ScoreSums::bound(const ScoreRange* group) const {
   Wide sum = common_;
   for (const std::size_t c : differing_) {

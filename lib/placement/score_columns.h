@@ -1,5 +1,5 @@
-// ScoreColumn: what becomes of one score's raw values when nodes are compared: how they are brought
-// to 0..100, their weight, whether they break ties. Plain values, pure.
+// A ScoreColumn says how the raw values of one score plugin are normalised to 0..100, how they are
+// weighted, and whether they break ties.
 // Source of the semantics: kube-scheduler framework/runtime/framework.go (RunScorePlugins) and
 // plugins/helper/normalize_score.go, v1.36.3.
 #pragma once
@@ -23,25 +23,23 @@ enum class Normalise : std::uint8_t {
 };
 inline constexpr std::int64_t kNearMaxRange = 2000;
 
-// One raw value on the scale 0..100, given the range of the column over the feasible nodes.
-// Truncating; exact for every input (products that do not fit 64 bits are formed wider). Monotone
-// in raw, which the index relies on.
+// Converts a raw value to 0..100, given the range of the column over the feasible nodes. It
+// truncates, and never overflows. ScoreIndex relies on it being monotonic in `raw`.
 std::int64_t normalised(Normalise how, std::int64_t raw, std::int64_t lowest, std::int64_t highest);
 
 struct ScoreColumn {
   Normalise normalise = Normalise::kNone;
   std::int64_t weight = 1;
-  // This column's raw value decides between nodes with equal sums, higher first. For scores whose
-  // raw values are finer than 100 steps: one far-off node then cannot blur the others. Of several
-  // such columns the first one counts.
+  // If nodes have equal sums, the higher raw value of this column wins. Otherwise one outlier could
+  // compress the differences between all other nodes to nothing. Only the first such column counts.
   bool raw_breaks_ties = false;
 };
 
-// The position of that column; columns.size() when there is none.
+// Returns the position of the column that breaks ties, or columns.size() if there is none.
 std::size_t tieColumn(std::span<const ScoreColumn> columns);
 
 struct Choice {
-  NodeIndex node = kNoNode;   // kNoNode: no node is feasible
+  NodeIndex node = kNoNode;   // This stays kNoNode if no node is feasible.
   std::int64_t score = 0;     // weighted sum of normalised columns
   std::size_t feasible = 0;   // number of feasible nodes
   std::size_t evaluated = 0;  // nodes that this decision had to evaluate (cache misses)
@@ -62,15 +60,15 @@ struct ScoreRange {
   }
 };
 
-// Weighted sums of nodes, and of groups of nodes, given the ranges over all feasible nodes. Columns
-// in which all nodes are equal add the same to each of them and are summed once. Saturating.
+// Computes the weighted sums of nodes without overflow. Columns in which all feasible nodes are
+// equal are added up only once.
 class ScoreSums {
  public:
-  // `columns` outlive it; one range for each.
+  // `columns` must outlive this object. `ranges` has each column's range over the feasible nodes.
   ScoreSums(std::span<const ScoreColumn> columns, std::vector<ScoreRange> ranges);
   // The sum of a node with these raw values, one for each column.
   [[nodiscard]] std::int64_t of(const std::int64_t* raw) const;
-  // No node of a group with these ranges has a higher sum.
+  // Returns an upper bound for the sum of any node whose raw values are within these ranges.
   [[nodiscard]] std::int64_t bound(const ScoreRange* group) const;
 
  private:

@@ -1,8 +1,7 @@
-// ScoreIndex: the raw scores of the feasible nodes for one shape, and their selection by the policy
-// selectFirst without a pass over all nodes. Nodes are summarised in blocks, and blocks in groups.
-// A selection reads the groups, and only those blocks and nodes that can still win; a change costs
-// its own block and group. A selection among 15,000 nodes then costs little more than one among
-// 1,000. Single-threaded, pure.
+// ScoreIndex holds the raw scores of the feasible nodes for one shape, and finds the best node
+// without reading them all. It summarises nodes in blocks, and blocks in groups. A search skips the
+// groups and blocks that cannot win, and a change updates only one block and group. A search among
+// 15,000 nodes therefore costs little more than one among 1,000. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +21,7 @@ class ScoreIndex {
   explicit ScoreIndex(std::span<const ScoreColumn> columns)
       : columns_(columns), tie_column_(tieColumn(columns)) {}
 
-  // Slots that are new hold no feasible node.
+  // New slots start as not feasible.
   void resize(std::size_t slots);
   [[nodiscard]] std::size_t slots() const { return feasible_.size(); }
 
@@ -32,32 +31,31 @@ class ScoreIndex {
     return {raw_.data() + node * columns_.size(), columns_.size()};
   }
 
-  // After one of these, summarise() must be called before the next choice.
+  // After setFeasible() or change(), call summarise() before reading the index.
   void setFeasible(NodeIndex node, bool feasible);
   std::span<std::int64_t> change(NodeIndex node);
   void summarise();
 
-  // What selectFirst selects among all feasible nodes. `except` counts for the range of each score,
-  // but is not selected.
+  // Returns the node that selectFirst() would select. `except` counts for the normalisation, but is
+  // never selected.
   [[nodiscard]] Choice best(NodeIndex except = kNoNode) const;
-  // Replaces `out` by the total scores of `candidates`: feasible nodes in the order of slots.
-  // `extra` is added to their sums (same length, or empty). Costs a pass over the candidates.
+  // Sets `out` to the total scores of `candidates`, which must be feasible and sorted. `extra` is
+  // empty, or has points to add for each candidate.
   void totals(std::span<const NodeIndex> candidates, std::span<const std::int64_t> extra,
               std::vector<ScoredNode>& out) const;
   // Replaces `out` by the feasible nodes in the order of slots.
   void list(std::vector<NodeIndex>& out) const;
-  // How many nodes are feasible, and the one at a position among them. Neither costs a pass over
-  // the nodes.
+  // Return the number of feasible nodes, and the one at a position, without reading all nodes.
   [[nodiscard]] std::size_t count() const;
   [[nodiscard]] NodeIndex at(std::size_t position) const;
-  // Whether some column distinguishes the feasible nodes.
+  // Returns whether the feasible nodes differ in any score.
   [[nodiscard]] bool distinguishes() const;
 
  private:
-  // Some nodes taken together.
+  // The summaries of all blocks, or of all groups. Each block or group is one part.
   struct Level {
-    std::vector<std::uint32_t> counts;  // feasible nodes
-    std::vector<ScoreRange> ranges;     // [part][column], over these
+    std::vector<std::uint32_t> counts;  // The number of feasible nodes in each part.
+    std::vector<ScoreRange> ranges;     // The range of each column in each part.
     std::vector<std::uint8_t> stale;
     std::vector<std::size_t> stale_list;
     void resize(std::size_t parts, std::size_t width);

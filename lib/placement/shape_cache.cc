@@ -41,10 +41,10 @@ Choice chooseNaively(const ClusterState& state, NodeRules& rules,
 // Everything known about one shape.
 struct ShapeCache::Entry {
   explicit Entry(std::span<const ScoreColumn> columns) : index(columns) {}
-  bool complete = false;          // false: nothing is known yet
-  std::uint64_t version = 0;      // of the state that the verdicts belong to
-  std::uint64_t score_epoch = 0;  // that the scores belong to
-  bool scores_known = true;       // false: this shape's were forgotten
+  bool complete = false;          // All nodes have been evaluated once.
+  std::uint64_t version = 0;      // The version of ClusterState that the verdicts belong to.
+  std::uint64_t score_epoch = 0;  // The value of score_epoch_ when the scores were computed.
+  bool scores_known = true;       // forgetScores(shape) resets this.
   std::uint64_t last_use = 0;
   std::vector<FilterResult> verdicts;  // [slot]
   ScoreIndex index;
@@ -74,7 +74,7 @@ ShapeCache::Entry& ShapeCache::entryOf(ShapeId shape) {
   return *entries_.emplace(shape, std::make_unique<Entry>(columns_)).first->second;
 }
 
-// A scan: a new shape looks at every node anyway, which costs more.
+// A linear search is fast enough, because the new shape has to evaluate every node anyway.
 void ShapeCache::evictLeastRecentlyUsed() {
   const auto oldest = std::min_element(
       entries_.begin(), entries_.end(),
@@ -82,7 +82,7 @@ void ShapeCache::evictLeastRecentlyUsed() {
   entries_.erase(oldest);
 }
 
-// Leaves in changed_ each node once that changed since the entry was brought up to date.
+// Sets changed_ to the nodes that have changed since the entry's last refresh, without duplicates.
 void ShapeCache::collectChanged(Entry& entry) {
   changed_.clear();
   entry.complete = entry.complete && state_.changedSince(entry.version, changed_);
@@ -135,7 +135,7 @@ void ShapeCache::score(ShapeId shape, Entry& entry, NodeIndex node) {
   rules_.score(shape, node, entry.index.change(node));
 }
 
-// The nodes that this refresh has not scored already.
+// Scores the feasible nodes that this refresh has not scored yet.
 void ShapeCache::rescoreOthers(ShapeId shape, Entry& entry, std::size_t& evaluated) {
   for (NodeIndex node = 0; node < entry.index.slots(); ++node) {
     if (!entry.index.feasible(node) || node_mark_[node] == mark_) continue;

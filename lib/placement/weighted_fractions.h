@@ -1,5 +1,5 @@
-// The frame that MostAllocated, LeastAllocated and RequestedToCapacityRatio share: one score per
-// resource, weighted mean, integer arithmetic. Pure functions over ClusterState.
+// The integer arithmetic that MostAllocated, LeastAllocated and RequestedToCapacityRatio share.
+// Each scores the resources one by one, and takes the weighted mean.
 // Source: kube-scheduler noderesources/{resource_allocation,most_allocated,least_allocated}.go,
 // v1.36.3.
 #pragma once
@@ -19,21 +19,21 @@ struct WeightedResource {
   std::int64_t weight = 1;
 };
 
-// What would be used of a resource with the pod on the node: for cpu and memory with upstream's
-// defaults for containers that ask for none, for others as asked. Saturates.
+// Returns the node's requests of a resource with the pod on it, capped at INT64_MAX. Containers
+// without a request for CPU or memory count with kube-scheduler's defaults.
 std::int64_t usedWith(const ClusterState& state, NodeIndex node, const Requests& requests,
                       ResourceId resource);
 
 // The requested amount of one resource; 0 when absent.
 std::int64_t amountOf(const Requests& requests, ResourceId resource);
 
-// Sum of two amounts that are not negative; stops at the largest.
+// Returns the sum of two non-negative amounts, capped at INT64_MAX.
 inline std::int64_t saturatedSum(std::int64_t a, std::int64_t b) {
-  constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
-  return a > kMost - b ? kMost : a + b;
+  constexpr std::int64_t kMax = std::numeric_limits<std::int64_t>::max();
+  return a > kMax - b ? kMax : a + b;
 }
 
-// Product of two amounts that are not negative; stops at the largest.
+// Returns the product of two non-negative amounts, capped at INT64_MAX.
 inline std::int64_t saturatedProduct(std::int64_t a, std::int64_t b) {
   std::int64_t product = 0;
   return __builtin_mul_overflow(a, b, &product) ? std::numeric_limits<std::int64_t>::max()
@@ -54,7 +54,7 @@ template <typename Each>
 void forEachCounted(const ClusterState& state, NodeIndex node, const Requests& requests,
                     std::span<const WeightedResource> resources, const Each& each) {
   for (const auto& [resource, weight] : resources) {
-    if (resource == kPods) continue;  // upstream finds no such resource in its table
+    if (resource == kPods) continue;  // kube-scheduler does not score the number of pods.
     if (resource >= kFirstScalar && amountOf(requests, resource) == 0) continue;
     const std::int64_t allocatable = state.allocatable(resource, node);
     if (allocatable != 0) each(resource, weight, allocatable);

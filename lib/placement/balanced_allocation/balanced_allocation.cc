@@ -39,13 +39,13 @@ std::int64_t evenness(std::span<const double> fractions) {
 
 std::int64_t balancedAllocation(const ClusterState& state, NodeIndex node, const Requests& requests,
                                 std::span<const ResourceId> resources, BalanceScore score) {
-  // Profiles name a handful of resources; more do not fit the stack and take the slow way.
+  // Profiles name only a few resources, so an allocation is rarely needed.
   constexpr std::size_t kOnStack = 16;
   std::array<double, 2 * kOnStack> on_stack{};
   std::vector<double> on_heap(resources.size() > kOnStack ? 2 * resources.size() : 0);
-  const std::span<double> room = on_heap.empty() ? std::span<double>(on_stack) : on_heap;
-  const std::span<double> with = room.first(room.size() / 2);
-  const std::span<double> without = room.last(room.size() / 2);
+  const std::span<double> buffer = on_heap.empty() ? std::span<double>(on_stack) : on_heap;
+  const std::span<double> with = buffer.first(buffer.size() / 2);
+  const std::span<double> without = buffer.last(buffer.size() / 2);
   std::size_t count = 0;
   for (const ResourceId resource : resources) {
     const std::int64_t asked = amountOf(requests, resource);

@@ -9,17 +9,17 @@
 
 namespace stowage::placement {
 
-// 50..100: 100 when every fraction is equal. Fractions are 0..1. Double arithmetic in upstream's
-// order, as the last bit can decide a truncation.
+// Returns 50 to 100 for fractions from 0 to 1, and 100 if they are all equal. The operations are in
+// kube-scheduler's order, because a rounding error can change the truncated result.
 std::int64_t evenness(std::span<const double> fractions);
 
 enum class BalanceScore {
-  kGain,      // 50..100: what the pod changes; 75 for no change. Since 1.36
-  kEvenness,  // evenness() with the pod on the node. Until 1.35
+  kGain,      // Since 1.36: the change of evenness(), from 50 to 100. No change gives 75.
+  kEvenness,  // Until 1.35: evenness() with the pod on the node.
 };
 
-// Score of the node for the pod. Real requests count, not those with defaults. Extended
-// resources count only if the pod asks for them, resources only if the node has them.
+// Returns the node's score. Missing requests count as 0. A resource counts only if the node has it,
+// and an extended resource only if the pod also requests it.
 std::int64_t balancedAllocation(const ClusterState& state, NodeIndex node, const Requests& requests,
                                 std::span<const ResourceId> resources,
                                 BalanceScore score = BalanceScore::kGain);

@@ -7,19 +7,20 @@
 namespace stowage::placement {
 namespace {
 
-// If epsilon gives room for fewer pods, rounding down would keep nodes from their keys.
+// If epsilon allows fewer extra pods than this, the limit is rounded up to whole pods. Otherwise
+// many pods would miss their first choice.
 constexpr double kFewPods = 4;
-// Sums of many loads are not exact.
+// This tolerates the rounding errors in a sum of many loads.
 constexpr double kSumRounding = 1 + 1e-9;
 
-// Uniform in (0, 1), without both ends.
+// Returns a hash that is uniformly distributed between 0 and 1, excluding both.
 double drawOf(std::uint64_t key_hash, const HashedNode& node) {
   return (static_cast<double>(hashOfBoth(key_hash, node.name_hash) >> 12) + 0.5) * 0x1.0p-52;
 }
 
 double rankOf(double draw, double capacity) { return capacity / -std::log(draw); }
 
-// Whether the rank is surely not above `rank`. Much cheaper: -log(x) is at least 1 - x.
+// Rules out most nodes without computing a logarithm, because -log(x) is at least 1 - x.
 bool surelyBehind(double draw, double capacity, double rank) {
   return capacity <= rank * (1 - draw);
 }
@@ -30,7 +31,7 @@ double rankInOrder(std::uint64_t key_hash, const HashedNode& node) {
   return rankOf(drawOf(key_hash, node), node.capacity);
 }
 
-bool hasRoom(const HashedNode& node, const HashedPod& pod, const HashLimits& limits) {
+bool isBelowLoadLimit(const HashedNode& node, const HashedPod& pod, const HashLimits& limits) {
   const double share = limits.mean_load * node.capacity;
   const double cap = (1 + limits.epsilon) * share;
   if (node.load + pod.size <= cap * kSumRounding) return true;
@@ -52,7 +53,7 @@ NodeIndex selectByHash(std::span<const HashedNode> nodes, const HashedPod& pod,
     if (!outranks && surelyBehind(draw, node.capacity, best_rank)) continue;
     const double rank = rankOf(draw, node.capacity);
     if (!outranks && rank <= best_rank) continue;
-    if (!hasRoom(node, pod, limits)) continue;
+    if (!isBelowLoadLimit(node, pod, limits)) continue;
     best = &node;
     best_rank = rank;
   }

@@ -6,10 +6,10 @@ namespace stowage::placement {
 namespace {
 
 constexpr std::int64_t kMegabyte = std::int64_t{1} << 20;
-// Less is not worth a pull, more per container not worth a detour.
-constexpr std::int64_t kLeast = 23 * kMegabyte;
-constexpr std::int64_t kMostPerContainer = 1000 * kMegabyte;
-// More containers than any pod has; products stay far from overflow.
+// Images below the first size score 0, and sizes above the second one gain nothing more.
+constexpr std::int64_t kMinBytes = 23 * kMegabyte;
+constexpr std::int64_t kMaxBytesPerContainer = 1000 * kMegabyte;
+// No pod has this many containers, and the limit prevents an overflow.
 constexpr std::size_t kMaxContainers = std::size_t{1} << 20;
 
 }  // namespace
@@ -22,8 +22,8 @@ std::int64_t imageWorth(std::int64_t bytes, std::size_t having, std::size_t node
 
 std::int64_t imageLocality(std::int64_t sum, std::size_t containers) {
   const std::size_t counted = std::clamp<std::size_t>(containers, 1, kMaxContainers);
-  const std::int64_t most = kMostPerContainer * static_cast<std::int64_t>(counted);
-  return 100 * (std::clamp(sum, kLeast, most) - kLeast) / (most - kLeast);
+  const std::int64_t most = kMaxBytesPerContainer * static_cast<std::int64_t>(counted);
+  return 100 * (std::clamp(sum, kMinBytes, most) - kMinBytes) / (most - kMinBytes);
 }
 
 }  // namespace stowage::placement

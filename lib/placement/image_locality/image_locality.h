@@ -7,11 +7,11 @@
 
 namespace stowage::placement {
 
-// What an image of `bytes` is worth that `having` of `nodes` nodes hold: less while few have it, so
-// that a popular image does not draw all pods onto its first node. Double arithmetic, truncated.
+// Returns the image's size multiplied by the share of the nodes that have it, truncated. That keeps
+// a new image from drawing all its pods to the first node that pulls it.
 std::int64_t imageWorth(std::int64_t bytes, std::size_t having, std::size_t nodes);
 
-// Score of a node whose images are worth `sum` to a pod of so many containers.
+// Returns a node's score. `sum` is the total imageWorth() of the pod's images on the node.
 std::int64_t imageLocality(std::int64_t sum, std::size_t containers);
 
 }  // namespace stowage::placement

@@ -10,7 +10,7 @@
 
 namespace stowage::placement {
 
-// Score of the node with the pod on it. Resources: as the profile's scoring strategy names them.
+// Returns the node's score with the pod on it. `resources` come from the scoring strategy.
 std::int64_t leastAllocated(const ClusterState& state, NodeIndex node, const Requests& requests,
                             std::span<const WeightedResource> resources);
 

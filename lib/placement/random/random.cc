@@ -20,7 +20,7 @@ std::vector<std::size_t> drawPositions(std::size_t size, std::size_t count, base
     const std::size_t position = rng.below(last + 1);
     const auto at = std::lower_bound(drawn.begin(), drawn.end(), position);
     if (at != drawn.end() && *at == position) {
-      drawn.push_back(last);  // higher than all drawn so far
+      drawn.push_back(last);  // This keeps the list sorted.
     } else {
       drawn.insert(at, position);
     }
@@ -36,8 +36,8 @@ std::vector<NodeIndex> drawNodes(const Candidates& nodes, std::size_t count, bas
   return drawn;
 }
 
-// A weighted sample of a larger uniform one: each node draws an exponential time with its capacity
-// as the rate, and the earliest ones win.
+// Takes a weighted sample from a larger uniform one. Each node draws an exponentially distributed
+// time with its capacity as the rate, and the earliest nodes win.
 std::vector<NodeIndex> drawNodesByCapacity(const Candidates& nodes, std::size_t count,
                                            base::Rng& rng,
                                            const std::function<std::int64_t(NodeIndex)>& capacity) {

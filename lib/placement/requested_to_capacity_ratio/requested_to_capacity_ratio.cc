@@ -30,7 +30,7 @@ std::int64_t requestedToCapacityRatio(const ClusterState& state, NodeIndex node,
                    sum += height * weight;
                    weights += weight;
                  });
-  // To the nearest, halves up. Upstream rounds a quotient of doubles: the same for sums below 2^53.
+  // Round to the nearest integer. kube-scheduler uses doubles, with equal results below 2^53.
   return weights == 0 ? 0 : (2 * sum + weights) / (2 * weights);
 }
 

@@ -17,12 +17,12 @@ struct CurvePoint {
   std::int64_t score = 0;        // 0..100
 };
 
-// Height of the curve: level before the first and after the last point, and between two points on
-// the line that joins them, truncated. 0 without points.
+// Interpolates linearly between the points, and truncates. The curve is flat before the first point
+// and after the last. Returns 0 if there are no points.
 std::int64_t heightAt(std::span<const CurvePoint> curve, std::int64_t utilization);
 
-// Score of the node with the pod on it. A resource whose height is 0 counts on neither side of the
-// mean, which is rounded to the nearest integer.
+// Returns the node's score with the pod on it: the rounded weighted mean of the curve's heights. A
+// resource whose height is 0 is left out of the mean.
 std::int64_t requestedToCapacityRatio(const ClusterState& state, NodeIndex node,
                                       const Requests& requests,
                                       std::span<const WeightedResource> resources,

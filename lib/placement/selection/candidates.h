@@ -1,6 +1,6 @@
-// Candidates: the nodes that a policy selects from, in the order of slots. A view of a list, or of
-// all feasible nodes of a ScoreIndex: a policy that looks at a few nodes then needs no list of all.
-// Refers to the list or the index.
+// Candidates is a view of the sorted nodes that a policy selects from. It refers either to a list
+// or to all feasible nodes of a ScoreIndex, so a policy that reads only a few nodes needs no full
+// list. The list or index must outlive the view.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,7 @@ class Candidates {
   [[nodiscard]] NodeIndex at(std::size_t position) const {
     return index_ == nullptr ? nodes_[position] : index_->at(position);
   }
-  // Replaces `out` by all of them.
+  // Sets `out` to all candidates.
   void list(std::vector<NodeIndex>& out) const {
     if (index_ == nullptr) {
       out.assign(nodes_.begin(), nodes_.end());

@@ -1,6 +1,5 @@
-// selectFirst: the node with the highest total score; of several the one with the highest tie
-// value, then the first in the order of slots. Nodes of equal worth thus fill up one after the
-// other. Pure.
+// Selects the node with the highest total score. Ties go to the highest tie value, and then to the
+// lowest slot, so equal nodes fill up one after another.
 #pragma once
 
 #include <span>
@@ -9,8 +8,7 @@
 
 namespace stowage::placement {
 
-// The policy for nodes that come one at a time, in the order of slots. ScoreIndex passes only the
-// nodes that can still win.
+// Finds that node among nodes that are offered one at a time, in the order of their slots.
 class FirstOfBest {
  public:
   // Whether a node with these values would be selected now.
@@ -21,7 +19,7 @@ class FirstOfBest {
   void offer(const ScoredNode& node) {
     if (beatenBy(node.score, node.tie)) selected_ = node;
   }
-  // kNoNode: none was offered.
+  // The result has kNoNode if no node was offered.
   [[nodiscard]] const ScoredNode& selected() const { return selected_; }
 
  private:

@@ -3,7 +3,8 @@
 //
 //   selectFirst   first.h            the highest sum of scores; of equal nodes the first
 //   selectRandom  ../random          the best of a few nodes drawn at random
-//   selectByHash  ../consistent_hash the first node with room in the order of the pod's key
+//   selectByHash  ../consistent_hash the first node in the order of the pod's key that is not
+//   overloaded
 //
 // selectFirst gets all feasible nodes with their scores. The others get Candidates: the nodes that
 // the pod prefers. What else a policy needs is an argument, such as random numbers (base::Rng). A

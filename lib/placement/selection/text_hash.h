@@ -1,5 +1,5 @@
-// hashOfText: a hash of a text that is the same in every process, on every machine and in every
-// version: what a policy decides by it stays after a restart. Pure. XXH3, 64 bits.
+// Hashes that are the same in every process, machine and version, so that decisions based on them
+// survive a restart. Texts are hashed with the 64 bits of XXH3.
 #pragma once
 
 #include <cstdint>
@@ -11,9 +11,9 @@ namespace stowage::placement {
 
 std::uint64_t hashOfText(std::string_view text);
 
-// One hash of two, in this order.
+// Combines two hashes. Their order matters.
 inline std::uint64_t hashOfBoth(std::uint64_t first, std::uint64_t second) {
-  // The finaliser of splitmix64 after each of them: every bit counts, and the order, too.
+  // Rng::next() applies the finaliser of splitmix64, so every input bit affects the result.
   return base::Rng(base::Rng(first).next() ^ second).next();
 }
 
