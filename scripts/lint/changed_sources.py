@@ -7,7 +7,7 @@ import subprocess
 
 DAY = 24 * 3600
 # All changes up to this commit have been checked, so a fresh clone need not look further back.
-CHECKED_UP_TO = "5fb916b1"
+CHECKED_UP_TO = "911582ff"
 # Whatever the user has configured.
 PLAIN_DIFF = ("--find-renames", "--unified=0", "--no-prefix", "--no-color", "--no-ext-diff")
 Lines = list[tuple[int, int]]
