@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "kubeapi/meta.h"
@@ -25,6 +26,9 @@ struct ContainerPort {
   std::int32_t container_port = 0;
 };
 
+// A GitHub Actions runner with this environment variable runs each job in a pod of its own.
+inline constexpr std::string_view kRunnerHooksVariable = "ACTIONS_RUNNER_CONTAINER_HOOKS";
+
 struct Container {
   Symbol name;
   std::string image;
@@ -36,6 +40,7 @@ struct Container {
   bool has_bind_mount_options = false;  // a volume mount has some
   bool has_resource_claims = false;
   std::int32_t startup_seconds = 0;  // The time that its startupProbe allows, or 0 without one.
+  bool has_runner_hooks = false;     // Its environment sets kRunnerHooksVariable.
 };
 
 struct ContainerStatus {
@@ -149,6 +154,8 @@ struct PodSpec {
   std::vector<PodResourceClaim> resource_claims = {};
   Symbol priority_class = {};
   std::int64_t termination_grace_seconds = 30;
+  // Whether the pod's creator set nodeName. This is known only for bound pods with managedFields.
+  std::optional<bool> created_with_node = std::nullopt;
 };
 
 struct PodStatus {

@@ -58,6 +58,17 @@ void readContainerStatuses(JsonReading& reading, JsonElement element,
   });
 }
 
+// A binding sets nodeName without becoming its manager, so only the pod's creator can own the
+// field.
+std::optional<bool> hasManagerOfNodeName(JsonElement pod) {
+  simdjson::dom::array managers;
+  if (pod["metadata"]["managedFields"].get(managers) != simdjson::SUCCESS) return std::nullopt;
+  for (const JsonElement manager : managers) {
+    if (manager["fieldsV1"]["f:spec"]["f:nodeName"].error() == simdjson::SUCCESS) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out) {
@@ -103,6 +114,7 @@ void decodeInto(JsonReading& reading, JsonElement element, Pod& out) {
       readPodStatus(reading, value, out.status);
     }
   });
+  if (!out.spec.node_name.empty()) out.spec.created_with_node = hasManagerOfNodeName(element);
 }
 
 }  // namespace stowage::kubeapi

@@ -60,6 +60,18 @@ bool hasBindMountOptions(JsonReading& reading, JsonElement mounts) {
   return found;
 }
 
+// Nothing else of the environment is kept, so a malformed entry is no reason to refuse the pod.
+bool setsRunnerHooks(JsonElement env) {
+  simdjson::dom::array variables;
+  if (env.get(variables) != simdjson::SUCCESS) return false;
+  for (const JsonElement variable : variables) {
+    std::string_view name;
+    if (variable["name"].get(name) == simdjson::SUCCESS && name == kRunnerHooksVariable)
+      return true;
+  }
+  return false;
+}
+
 // The API server replaces a period or threshold of 0 with its default.
 std::int32_t readStartupSeconds(JsonReading& reading, JsonElement probe) {
   if (probe.is_null()) return 0;
@@ -93,6 +105,8 @@ void readContainer(JsonReading& reading, JsonElement element, Container& out) {
       out.restarts_all = restartsAll(reading, value);
     } else if (key == "startupProbe") {
       out.startup_seconds = readStartupSeconds(reading, value);
+    } else if (key == "env") {
+      out.has_runner_hooks = setsRunnerHooks(value);
     } else if (key == "volumeMounts") {
       out.has_bind_mount_options = hasBindMountOptions(reading, value);
     }

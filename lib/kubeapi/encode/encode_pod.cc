@@ -29,6 +29,8 @@ void encodeContainers(std::string_view name, const std::vector<Container>& conta
     if (container.restarts_all)
       out.objects("restartPolicyRules", one,
                   [&](int) { out.text("action", "RestartAllContainers"); });
+    if (container.has_runner_hooks)
+      out.objects("env", one, [&](int) { out.text("name", kRunnerHooksVariable); });
     if (container.has_bind_mount_options)
       out.objects("volumeMounts", one,
                   [&](int) { out.texts("bindMountOptions", std::vector<std::string>{"hidden"}); });

@@ -69,6 +69,19 @@ TEST(DecodePod, ScalarsOfTheSpec) {
   EXPECT_EQ(spec.pod_requests->front().second.value(), std::int64_t{1} << 30);
 }
 
+TEST(DecodePod, TheHooksOfARunnerAndTheOwnerOfNodeName) {
+  const PodPtr pod = decodePod(R"({"metadata":{"name":"a","managedFields":[
+      {"fieldsV1":{"f:status":{}}},{"fieldsV1":{"f:spec":{"f:nodeName":{}}}}]},
+    "spec":{"nodeName":"n","containers":[{"env":null},{"env":[1,{"name":"PATH"}]},
+      {"env":[{"name":"ACTIONS_RUNNER_CONTAINER_HOOKS","value":"index.js"}]}]}})");
+  EXPECT_EQ(pod->spec.created_with_node, true);
+  EXPECT_FALSE(pod->spec.containers[1].has_runner_hooks);
+  EXPECT_TRUE(pod->spec.containers[2].has_runner_hooks);
+  EXPECT_EQ(
+      decodePod(R"({"metadata":{"name":"a"},"spec":{"nodeName":"n"}})")->spec.created_with_node,
+      std::nullopt);
+}
+
 TEST(DecodePod, TimesToStartAndToStop) {
   const PodPtr pod = decodePod(R"({"metadata":{"name":"a"},"spec":{
     "terminationGracePeriodSeconds":5,"containers":[{"startupProbe":null},{"startupProbe":{}},
