@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/version.h"
 #include "cmd/scheduler/app.h"
+#include "cmd/scheduler/config/config_reload.h"
 #include "cmd/scheduler/config/options.h"
 #include "cmd/scheduler/config/startup.h"
 #include "k8sclient/transport/cpprest_transport.h"
@@ -21,10 +22,7 @@ void logStart(const scheduler_cmd::Settings& settings) {
   base::log().info("starting", {{"version", base::version()},
                                 {"commit", base::commit()},
                                 {"cluster", settings.client.origin}});
-  for (const config::Notice& notice : settings.config.notices) {
-    base::log().info("differs from kube-scheduler",
-                     {{"field", notice.field}, {"what", notice.text}});
-  }
+  scheduler_cmd::logNotices(settings.config);
 }
 
 int run(const scheduler_cmd::Options& options) {

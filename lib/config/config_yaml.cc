@@ -105,6 +105,7 @@ std::string schedulerConfigYaml(const SchedulerConfig& config, const PluginCatal
   for (const Profile& profile : config.profiles) {
     out.text(0, "- schedulerName", profile.scheduler_name);
     out.value(1, "percentageOfNodesToScore", profile.percentage_of_nodes_to_score);
+    if (profile.yield_period) out.duration(1, "yieldPeriod", *profile.yield_period);
     writePlugins(out, profile);
     writePluginConfig(out, profile.args, catalogue);
   }

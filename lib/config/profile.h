@@ -4,9 +4,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/clock.h"
 #include "config/plugin_args.h"
 #include "config/plugin_set.h"
 
@@ -17,6 +19,8 @@ struct Profile {
   std::int64_t percentage_of_nodes_to_score = 0;  // 0: all
   ResolvedPlugins plugins;                        // by extension point
   PluginArgs args;
+  // How long a bind may wait for another scheduler. scheduling::yieldPeriodOf() adds the default.
+  std::optional<base::Duration> yield_period = std::nullopt;
 
   // The plugins of one extension point.
   [[nodiscard]] const std::vector<PluginUse>& at(ExtensionPoint point) const {

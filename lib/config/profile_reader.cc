@@ -109,8 +109,16 @@ void readArgs(const PluginInfo& plugin, const YamlNode& node, const std::string&
   reader.finish();
 }
 
-void readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue, Problems& problems,
-                      PluginArgs& args) {
+// An entry of pluginConfig.
+struct GivenArgs {
+  const PluginInfo* plugin;
+  const YamlNode* values;
+  std::string path;
+};
+
+std::vector<GivenArgs> readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue,
+                                        Problems& problems, PluginArgs& args) {
+  std::vector<GivenArgs> given;
   std::set<std::string> seen;
   profile.objects("pluginConfig", [&](const YamlNode& node, const std::string& path) {
     ObjectReader item(node, path, problems);
@@ -128,8 +136,69 @@ void readPluginConfig(ObjectReader& profile, const PluginCatalogue& catalogue, P
       item.problem("name", fmt::format("{} is configured twice", name), "remove one of them");
     } else if (values != nullptr) {
       readArgs(*plugin, *values, item.pathOf("args"), problems, args);
+      given.push_back({plugin, values, item.pathOf("args")});
     }
   });
+  return given;
+}
+
+bool hasDefaultArgs(const Profile& profile, const PluginInfo& plugin) {
+  if (plugin.args.write == nullptr) return true;
+  YamlWriter actual;
+  YamlWriter defaults;
+  plugin.args.write(actual, profile.args);
+  plugin.args.write(defaults, {});
+  return actual.take() == defaults.take();
+}
+
+// Returns whether only the plugin's score reads this argument.
+bool isArgOfScore(const PluginInfo& plugin, std::string_view field) {
+  if (field == "apiVersion" || field == "kind") return false;
+  return plugin.score_role == ScoreRole::kSelection || field == "scoringStrategy" ||
+         field == "shape" || field == "resources" || field == "mode";
+}
+
+// The plugin Random can use a score that is not enabled, by naming it in its argument `best`.
+bool usesScoreOf(const PluginInfo& plugin, const Profile& profile,
+                 const std::vector<GivenArgs>& all) {
+  const auto is_enabled = [&](const PluginUse& use) { return use.name == plugin.name; };
+  const auto is_named = [&](const GivenArgs& given) {
+    return std::ranges::any_of(given.values->members, [&](const YamlMember& member) {
+      return member.key == "best" && member.value->text == plugin.name;
+    });
+  };
+  return std::ranges::any_of(profile.at(ExtensionPoint::kScore), is_enabled) ||
+         std::ranges::any_of(all, is_named);
+}
+
+void warnOfIgnoredArgs(const Profile& profile, const GivenArgs& given,
+                       const std::vector<GivenArgs>& all, bool lists_plugins,
+                       std::vector<Notice>& notices) {
+  const PluginInfo& plugin = *given.plugin;
+  // A configuration that a scheduler has written lists the default arguments of all plugins.
+  if (lists_plugins && hasDefaultArgs(profile, plugin)) return;
+  const bool scores = usesScoreOf(plugin, profile, all);
+  for (const YamlMember& member : given.values->members) {
+    const std::string field = given.path + "." + member.key;
+    if (member.key == "yieldPeriod" && profile.yield_period)
+      notices.push_back({field, "is ignored, because the profile has its own yieldPeriod", true});
+    if (scores || !isArgOfScore(plugin, member.key)) continue;
+    notices.push_back(
+        {field,
+         !lists_plugins && plugin.upstream_default
+             ? "is ignored, because a profile without plugins scores with Packing. To use "
+               "kube-scheduler's scores, add plugins: {} to the profile"
+             : fmt::format("is ignored, because {} is not enabled in plugins.score", plugin.name),
+         true});
+  }
+}
+
+void readYieldPeriod(ObjectReader& reader, Profile& profile) {
+  base::Duration period{};
+  if (!reader.duration("yieldPeriod", period)) return;
+  if (period.count() < 0 || period > std::chrono::minutes(1))
+    reader.problem("yieldPeriod", "is out of range", "give 0s (no wait) to 1m");
+  profile.yield_period = period;
 }
 
 // Adds a notice for the plugins of the profile that do less than upstream's.
@@ -207,7 +276,8 @@ Profile readProfile(const YamlNode& node, const std::string& path, const PluginC
       plugin.args.use_packing_defaults(profile.args);
     }
   }
-  readPluginConfig(reader, catalogue, problems, profile.args);
+  readYieldPeriod(reader, profile);
+  const std::vector<GivenArgs> given = readPluginConfig(reader, catalogue, problems, profile.args);
   reader.finish();
   if (plugins == nullptr) {
     useDefaultPlugins(profile, path, catalogue, problems, notices);
@@ -217,6 +287,8 @@ Profile readProfile(const YamlNode& node, const std::string& path, const PluginC
     profile.plugins = resolvePlugins(custom, catalogue, problems);
     checkSelection(profile, path, catalogue, plugins->place, problems, notices);
   }
+  for (const GivenArgs& each : given)
+    warnOfIgnoredArgs(profile, each, given, plugins != nullptr, notices);
   noteUnbuilt(profile, path, catalogue, notices);
   return profile;
 }

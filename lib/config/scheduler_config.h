@@ -48,6 +48,7 @@ struct LeaderElectionConfig {
 struct Notice {
   std::string field;
   std::string text;
+  bool is_warning = false;  // The user has set something that is ignored.
 };
 
 struct SchedulerConfig {

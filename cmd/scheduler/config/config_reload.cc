@@ -68,6 +68,17 @@ std::vector<std::string> restartFields(const config::SchedulerConfig& in_use,
   return fields;
 }
 
+void logNotices(const config::SchedulerConfig& config) {
+  for (const config::Notice& notice : config.notices) {
+    if (notice.is_warning) {
+      base::log().warn("a setting has no effect", {{"field", notice.field}, {"what", notice.text}});
+    } else {
+      base::log().info("differs from kube-scheduler",
+                       {{"field", notice.field}, {"what", notice.text}});
+    }
+  }
+}
+
 ConfigReload::ConfigReload(Source source, config::SchedulerConfig in_use, Apply apply,
                            SelfEvents& events, base::Clock& clock, base::MetricSink& metrics)
     : source_(std::move(source)),
@@ -151,10 +162,7 @@ void ConfigReload::take(config::SchedulerConfig next) {
   }
   std::string note = "the configuration of " + source_.file + " is in use";
   if (!restart.empty()) note += "; these need a restart: " + joined(restart);
-  for (const config::Notice& notice : next.notices) {
-    base::log().info("differs from kube-scheduler",
-                     {{"field", notice.field}, {"what", notice.text}});
-  }
+  logNotices(next);
   base::log().info("configuration reloaded",
                    {{"file", source_.file}, {"needsRestart", joined(restart)}});
   {

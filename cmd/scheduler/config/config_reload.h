@@ -20,6 +20,9 @@
 
 namespace stowage::scheduler_cmd {
 
+// Logs where the configuration differs from kube-scheduler, and warns of settings that are ignored.
+void logNotices(const config::SchedulerConfig& config);
+
 class ConfigReload {
  public:
   struct Source {

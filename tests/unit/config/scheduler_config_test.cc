@@ -251,6 +251,32 @@ TEST(SchedulerConfig, DifferencesFromUpstreamAreListed) {
               Contains("clientConnection.contentType"));
 }
 
+TEST(SchedulerConfig, ArgumentsThatAreIgnoredGetAWarning) {
+  const auto warnings = [](const std::string& profile) {
+    std::string text;
+    for (const Notice& notice : load(withHeader("profiles: [{" + profile + "}]\n")).notices) {
+      if (notice.is_warning) text += notice.field + " " + notice.text;
+    }
+    return text;
+  };
+  const std::string fit =
+      "pluginConfig: [{name: NodeResourcesFit, args: {scoringStrategy: {type: LeastAllocated}}}]";
+  EXPECT_THAT(warnings(fit), HasSubstr("args.scoringStrategy is ignored"));
+  EXPECT_EQ(warnings("plugins: {}, " + fit), "");
+  const std::string pack = "pluginConfig: [{name: Packing, args: {mode: Pack}}]";
+  EXPECT_EQ(warnings(pack), "");
+  EXPECT_THAT(warnings("plugins: {}, " + pack), HasSubstr("Packing is not enabled"));
+  EXPECT_THAT(warnings("yieldPeriod: 3s, pluginConfig: [{name: DynamicResources, args: "
+                       "{apiVersion: config.stowage.dev/v1alpha1, yieldPeriod: 5s}}]"),
+              HasSubstr("args.yieldPeriod is ignored"));
+}
+
+TEST(SchedulerConfig, AProfileHasAYieldPeriod) {
+  EXPECT_EQ(load(withHeader("profiles: [{yieldPeriod: 5s}]\n")).profiles[0].yield_period,
+            std::chrono::seconds(5));
+  EXPECT_EQ(load(withHeader("")).profiles[0].yield_period, std::nullopt);
+}
+
 TEST(SchedulerConfig, WhatIsWrittenReadsBackToTheSame) {
   const SchedulerConfig config = load(withHeader(R"(
 clientConnection: {qps: 7.25, burst: 3, kubeconfig: "a \"b\"\n\u00e9"}

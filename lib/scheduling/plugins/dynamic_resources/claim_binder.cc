@@ -108,7 +108,7 @@ base::Status ClaimBinder::reserve(const PodOnNode& pod) {
   pending.scheduler = pod.profile.scheduler_name;
   const auto& args = pod.profile.args.get<DynamicResourcesArgs>();
   pending.binding_timeout = args.binding_timeout;
-  if (!environment_.alone) pending.yield_period = args.yield_period;
+  if (!environment_.alone) pending.yield_period = yieldPeriodOf(pod.profile);
   for (const ClaimKey& key : keys) join(pending, key);
   if (!mappings.empty()) claims_[keys.back()].extended = std::move(made.extended);
   pending.mappings = std::move(mappings);

@@ -3,6 +3,7 @@
 
 #include <chrono>
 
+#include "config/profile.h"
 #include "scheduling/framework/registry.h"
 
 namespace stowage::scheduling {
@@ -13,7 +14,7 @@ struct DynamicResourcesArgs {
   // No effect: steps bound the search, since one thread decides all pods.
   base::Duration filter_timeout = std::chrono::seconds(10);
   base::Duration binding_timeout = std::chrono::seconds(600);
-  // The time that another scheduler gets to write its allocations, and to bind its pods.
+  // An alias of the profile's yieldPeriod.
   base::Duration yield_period = kYieldPeriod;
 
   void read(config::ObjectReader& reader) {
@@ -45,5 +46,10 @@ struct DynamicResourcesArgs {
     out.duration(0, "bindingTimeout", binding_timeout);
   }
 };
+
+// Returns the time that another scheduler gets to write its allocations, and to bind its pods.
+inline base::Duration yieldPeriodOf(const config::Profile& profile) {
+  return profile.yield_period.value_or(profile.args.get<DynamicResourcesArgs>().yield_period);
+}
 
 }  // namespace stowage::scheduling
