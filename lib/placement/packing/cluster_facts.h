@@ -35,6 +35,8 @@ class ClusterFacts {
     std::int64_t pinned_pods = 0;              // The workload pods that can never be moved.
     std::vector<const Requests*> terminating;  // These are valid until the next call.
     bool has_evicted_pod = false;              // One of the terminating pods was evicted.
+    std::int64_t followed_pods = 0;  // The workload pods that others must follow onto the node.
+    std::vector<const Requests*> followers;  // The pods that have followed them so far.
   };
   using VisitPod = std::function<void(const Requests&, const NodeSelection&)>;
   // A label that divides the nodes into pools. It holds the number of each node's pool.

@@ -37,6 +37,8 @@ void NodeUsage::read(NodeIndex index) {
   occupancy_.pinned_pods = 0;
   occupancy_.terminating.clear();
   occupancy_.has_evicted_pod = false;
+  occupancy_.followed_pods = 0;
+  occupancy_.followers.clear();
   facts_.occupancyOf(index, occupancy_);
   node.present = true;
   node.workload_pods = occupancy_.workload_pods;
@@ -54,6 +56,12 @@ void NodeUsage::read(NodeIndex index) {
     const ResourceScale::Amounts freed = scale_.requested(requests->amounts);
     for (std::size_t r = 0; r < freed.size(); ++r)
       node.free[r] = std::min(node.free[r] + freed[r], node.allocatable[r]);
+  }
+  node.followed_pods = occupancy_.followed_pods;
+  for (const Requests* requests : occupancy_.followers) {
+    const ResourceScale::Amounts held = scale_.requested(requests->amounts);
+    for (std::size_t r = 0; r < node.held_by_followers.size(); ++r)
+      node.held_by_followers[r] += held[r];
   }
   node.free_capacity = scale_.capacity(node.free, node.node_class);
   if (!node.in_use) {

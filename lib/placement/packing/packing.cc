@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <limits>
 
 #include "placement/packing/stranding.h"
 #include "placement/score_columns.h"
@@ -28,6 +29,7 @@ enum StrictRule : std::uint8_t {
   kKeepSpareCapacity,
   kKeepPoolThatRunsShort,
   kAvoidOvercommitment,
+  kLeaveCapacityForFollowers,
   kKeepScarceResourceUsable,
   kUsePreferredDevices,
 };
@@ -40,6 +42,7 @@ constexpr auto kStrictRules = std::to_array<PointRange>({
     {50'000, 75'000},          // kKeepSpareCapacity
     {75'000, 75'000},          // kKeepPoolThatRunsShort
     {100'000, 200'000},        // kAvoidOvercommitment
+    {200'000, 290'000},        // kLeaveCapacityForFollowers
     {300'000, 300'000},        // kKeepScarceResourceUsable
     {10'000'000, 10'000'000},  // kUsePreferredDevices
 });
@@ -230,6 +233,25 @@ double overcommitmentCost(const PodOnNode& at) {
   return excess > 0 ? costOfBreaking(kAvoidOvercommitment, excess / kMaxExcess) : 0;
 }
 
+// Strict rule: capacity stays free beside a pod that others must follow. The size of the followers
+// is unknown, so the node that leaves most for each followed pod is best.
+// share = (free + held by followers) / (followed pods), but at most what is free
+// degree = 1 / (1 + share), in mean nodes of the resource of which the share is smallest
+double followersCost(const PodOnNode& at, bool is_followed) {
+  const auto followed = static_cast<double>(at.node.followed_pods + (is_followed ? 1 : 0));
+  // Terminating pods still count here, because the kubelet would reject a follower beside them.
+  const ResourceScale::Amounts free = at.scale.without(at.scale.free(at.index), at.pod.amounts);
+  const auto share_of = [&](std::size_t r) {
+    return std::min(free[r], (free[r] + at.node.held_by_followers[r]) / followed);
+  };
+  if (share_of(ResourceScale::kPodsAt) < 1) return costOfBreaking(kLeaveCapacityForFollowers);
+  double share = std::numeric_limits<double>::max();
+  for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
+    if (at.scale.meanNode()[r] > 0) share = std::min(share, share_of(r) / at.scale.meanNode()[r]);
+  }
+  return costOfBreaking(kLeaveCapacityForFollowers, 1 / (1 + share));
+}
+
 // Strict rule: a pod leaves the CPU and memory that a node's free GPUs need, unless it uses them.
 // The same applies to other scarce resources.
 double scarceResourceCost(const PodOnNode& at) {
@@ -265,10 +287,16 @@ PackingTerms fitTerms(const PodOnNode& at, PackingCache& cache) {
 
 }  // namespace
 
-PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, bool pinned,
+PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, PodTraits traits,
                                  DeviceChoice choice) {
   if (snapshot_.generation() == 0) snapshot_.renew();
   const PodOnNode at(snapshot_, cache_.setPod(requests), node);
+  // The weighted terms prefer full nodes, which is the opposite of what followers need.
+  if (traits.followed || (at.node.followed_pods > 0 && !at.pod.best_effort)) {
+    return {.scarcity = scarceResourceCost(at),
+            .fallback = fallbackCost(choice),
+            .followers = followersCost(at, traits.followed)};
+  }
   PackingTerms terms = cache_.fitOn(node, at.node, [&] { return fitTerms(at, cache_); });
   terms.scarcity += demandCost(at) + lastNodePenalty(at);
   terms.scarcity += shortPoolCost(at);
@@ -276,17 +304,17 @@ PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, bool 
   terms.fallback = fallbackCost(choice);
   terms.overcommitment = overcommitmentCost(at);
   const double up_to_worst_fit = std::max(kWorstFit - terms.stranding - terms.fullness, 0.0);
-  terms.pinning = std::min(pinningCost(at, pinned), up_to_worst_fit);
+  terms.pinning = std::min(pinningCost(at, traits.pinned), up_to_worst_fit);
   return terms;
 }
 
-std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, bool pinned,
+std::int64_t PackingScore::score(NodeIndex node, const Requests& requests, PodTraits traits,
                                  DeviceChoice choice) {
   constexpr double kMaxCost = 1e15;
   // Shift the rounding, so that costs just above and below zero get the same score.
   constexpr double kOffset = 0.25;
   const std::int64_t quantum = std::max<std::int64_t>(snapshot_.weights().quantum, 1);
-  const double cost = std::clamp(terms(node, requests, pinned, choice).sum(), -kMaxCost, kMaxCost);
+  const double cost = std::clamp(terms(node, requests, traits, choice).sum(), -kMaxCost, kMaxCost);
   return -quantum *
          static_cast<std::int64_t>(std::floor(cost / static_cast<double>(quantum) + kOffset));
 }
@@ -306,6 +334,7 @@ bool PackingScore::isAlternative(const Requests& requests, NodeIndex best, NodeI
   if (there.scarcity > here.scarcity + tolerated) return false;
   if (there.overcommitment > 0 && here.overcommitment == 0) return false;
   if (there.spare > 0 && here.spare == 0 && !may_open) return false;
+  if (there.followers > here.followers && !may_open) return false;
   if (at.node.in_use) return true;
   if (snapshot_.scarcity().hasScarceResource(at.node)) return false;
   if (!consolidates && at.node.node_class == kAccelerated) return false;

@@ -17,6 +17,11 @@ struct DeviceChoice {
   std::int64_t skipped = 0;  // The number of preferred kinds of devices that the node cannot offer.
 };
 
+struct PodTraits {
+  bool pinned = false;    // The pod can never be moved.
+  bool followed = false;  // Later pods must run on the same node, as a CI job beside its runner.
+};
+
 class PackingScore {
  public:
   // `state`, `facts` and `devices` must outlive the score. `devices` is null if none are shared.
@@ -32,12 +37,12 @@ class PackingScore {
   bool renewIfStale() { return snapshot_.renewIfStale(); }
   PackingSnapshot& snapshot() { return snapshot_; }
 
-  // Returns the cost of a pod on a node on which it fits. A `pinned` pod can never be moved.
-  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests, bool pinned = false,
+  // Returns the cost of a pod on a node on which it fits.
+  [[nodiscard]] PackingTerms terms(NodeIndex node, const Requests& requests, PodTraits traits = {},
                                    DeviceChoice choice = {});
   // Returns the negated cost, so higher is better. It is rounded, so that similar nodes tie. The
   // first of them then fills up, and the others stay empty.
-  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, bool pinned = false,
+  [[nodiscard]] std::int64_t score(NodeIndex node, const Requests& requests, PodTraits traits = {},
                                    DeviceChoice choice = {});
 
   // Returns whether a replica may go to `other` instead of `best` without taking what other pods

@@ -15,10 +15,11 @@ struct PackingTerms {
   double pinning = 0;
   double partitions = 0;
   double fallback = 0;
+  double followers = 0;
 
   [[nodiscard]] double sum() const {
     return fragmentation + stranding + fullness + opening + scarcity + overcommitment + spare +
-           pinning + partitions + fallback;
+           pinning + partitions + fallback + followers;
   }
 };
 

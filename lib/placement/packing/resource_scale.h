@@ -60,6 +60,7 @@ class ResourceScale {
 
   // Returns the mean requests of the typical pods of a class, or zeros if there are none.
   [[nodiscard]] const Amounts& meanPod(NodeClass of) const { return mean_pods_[of]; }
+  [[nodiscard]] const Amounts& meanNode() const { return mean_node_; }
   // Returns the worth of the mean node.
   [[nodiscard]] double meanWorth() const { return mean_worth_; }
 
@@ -81,6 +82,7 @@ class ResourceScale {
   std::vector<std::uint8_t> positions_;  // Indexed by ResourceId.
   std::vector<bool> offered_;            // Says for each ResourceId whether some node has it.
   std::array<Amounts, kNodeClasses> mean_pods_{};
+  Amounts mean_node_{};
   double mean_worth_ = 0;
 };
 

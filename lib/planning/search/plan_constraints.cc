@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "conventions/followed_pods.h"
 #include "scheduling/algorithm/move_check.h"
 #include "scheduling/plugins/packing/packing_args.h"
 
@@ -63,6 +64,11 @@ PlanConstraints::PlanConstraints(Layout& layout, const SavingScope& scope,
       is_guarded |= layout.state().allocatable(id, node) == 0;
     if (is_guarded && prices.weightOf(layout.state().resourceName(id).view()) > 0)
       accelerators_.push_back(id);
+  }
+  for (const Layout::Pod& pod : layout.pods()) {
+    if (!conventions::isFollowed(*pod.read)) continue;
+    has_followed_pod_.resize(layout.nodes().size());
+    has_followed_pod_[pod.home] = true;
   }
 }
 
@@ -125,8 +131,16 @@ bool PlanConstraints::strandsAccelerators(const Layout::Pod& pod, NodeId node) c
   });
 }
 
+// The size of future followers is unknown, so no move is known to leave them enough capacity.
+bool PlanConstraints::crowdsFollowers(const Layout::Pod& pod, NodeId node) const {
+  if (has_followed_pod_.empty() || node == pod.home) return false;
+  return (has_followed_pod_[node] && !isWithoutRequests(pod)) ||
+         (has_followed_pod_[pod.home] && conventions::isFollowed(*pod.read));
+}
+
 bool PlanConstraints::crowds(PodId pod, NodeId node) const {
-  return overcommits(layout_.pods()[pod], node) || strandsAccelerators(layout_.pods()[pod], node);
+  return crowdsFollowers(layout_.pods()[pod], node) || overcommits(layout_.pods()[pod], node) ||
+         strandsAccelerators(layout_.pods()[pod], node);
 }
 
 bool PlanConstraints::overloadsMemory(PodId id, NodeId node) const {
@@ -194,6 +208,11 @@ std::string PlanConstraints::why(PodId id, const Refusal& refusal) const {
       return fmt::format("it would block the removal of {} after that node's Jobs have finished",
                          name);
     case Cause::kCrowding:
+      if (conventions::isFollowed(*pod.read))
+        return "other pods must follow it, and they need the free capacity of its node";
+      if (crowdsFollowers(pod, refusal.target))
+        return fmt::format("the free capacity of {} is left for pods that must follow a pod there",
+                           name);
       return overcommits(pod, refusal.target)
                  ? fmt::format("{} is full if pods without requests count 100m and 200Mi", name)
                  : fmt::format("it would use capacity that the free GPUs of {} need", name);

@@ -42,7 +42,8 @@ class PlanConstraints {
   // Returns why the plan must keep the pod off the node, for reasons that no scheduler knows.
   [[nodiscard]] std::optional<Cause> closedFor(PodId pod, NodeId node) const;
   [[nodiscard]] bool limitsFullness() const { return options_.max_fullness < 1; }
-  // Whether the pod would take the share of pods without requests, or of free GPUs.
+  // Whether the pod would take the share of pods without requests, of free GPUs, or of pods
+  // that must follow another pod.
   [[nodiscard]] bool crowds(PodId pod, NodeId node) const;
   // Whether the node would lack memory if each pod counts with its request or its higher usage.
   [[nodiscard]] bool overloadsMemory(PodId pod, NodeId node) const;
@@ -58,11 +59,13 @@ class PlanConstraints {
   [[nodiscard]] bool exceedsFullness(const Layout::Pod& pod, NodeId node) const;
   [[nodiscard]] bool overcommits(const Layout::Pod& pod, NodeId node) const;
   [[nodiscard]] bool strandsAccelerators(const Layout::Pod& pod, NodeId node) const;
+  [[nodiscard]] bool crowdsFollowers(const Layout::Pod& pod, NodeId node) const;
 
   Layout& layout_;
   const SavingOptions& options_;
   const SpreadRules spread_rules_;
   std::vector<placement::ResourceId> accelerators_;
+  std::vector<bool> has_followed_pod_;  // Indexed by node. It is empty if no node has one.
   bool any_without_requests_ = false;
   bool fills_job_nodes_ = false;
   const bool starts_first_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "conventions/followed_pods.h"
 #include "scheduling/cache/device_columns.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cache/self_check.h"
@@ -236,6 +237,7 @@ std::unique_ptr<CachedPod> ClusterCache::newPod(const kubeapi::PodPtr& pod) {
   auto fresh = std::make_unique<CachedPod>();
   fresh->pod = pod;
   fresh->pinned = isPinned(*pod);
+  fresh->followed = conventions::isFollowed(*pod);
   fresh->requests = requestsOf(*pod);
   fresh->ports = kubeapi::hostPorts(*pod);
   return fresh;
@@ -248,6 +250,7 @@ void ClusterCache::move(CachedPod& known, const kubeapi::PodPtr& pod) {
   detach(known);
   known.pod = pod;
   known.pinned = isPinned(*pod);
+  known.followed = conventions::isFollowed(*pod);
   known.requests = std::move(requests);
   known.ports = kubeapi::hostPorts(*pod);
   attach(known, to);
@@ -294,13 +297,15 @@ void ClusterCache::replaceObject(CachedPod& pod, const kubeapi::PodPtr& fresh) {
   const bool counts_alike =
       before.labels == fresh->meta.labels && before.owners == fresh->meta.owners &&
       before.deletion_time.has_value() == fresh->meta.deletion_time.has_value() &&
-      (before.annotations == fresh->meta.annotations || pod.pinned == isPinned(*fresh));
+      (before.annotations == fresh->meta.annotations ||
+       (pod.pinned == isPinned(*fresh) && pod.followed == conventions::isFollowed(*fresh)));
   const bool recount = !counts_alike && pod.node->index != kNoNode;
   if (recount) peers_.podLeft(pod);
   pod.pod = fresh;
   if (counts_alike) return;
   pod.role = roleOf(*fresh);
   pod.pinned = isPinned(*fresh);
+  pod.followed = conventions::isFollowed(*fresh);
   ++changes_;
   if (!recount) return;
   peers_.podPlaced(pod);
@@ -313,6 +318,7 @@ void ClusterCache::assume(const kubeapi::PodPtr& pod, placement::NodeIndex node,
   auto assumed = std::make_unique<CachedPod>();
   assumed->pod = pod;
   assumed->pinned = isPinned(*pod);
+  assumed->followed = conventions::isFollowed(*pod);
   assumed->requests = std::move(requests);
   assumed->ports = kubeapi::hostPorts(*pod);
   // The cache owns the pod before its node refers to it: either step may run out of memory.

@@ -32,6 +32,7 @@ struct CachedPod {
   bool assumed = false;
   PodRole role = PodRole::kWorkload;
   bool pinned = false;        // isPinned()
+  bool followed = false;      // conventions::isFollowed()
   std::int32_t priority = 0;  // as counted on the node
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;

@@ -101,7 +101,7 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   for (std::size_t i = 0; i < found.scores.size() && choice.node != placement::kNoNode; ++i)
     found.scores[i].terms =
         plugins_.scores[i]->describe(shape, cache_.view(cache_.nodeAt(choice.node)));
-  plugins_.inter_pod.inspectScores(feasible, found.scores);
+  if (search_.scoresPeersOf(shape)) plugins_.inter_pod.inspectScores(feasible, found.scores);
   inspectSelection(attempt, blocked, feasible, found);
   addFacts(attempt, nodes, found.nodes);
   return found;

@@ -49,6 +49,12 @@ FilterResult InterPodRules::combined(const FilterResult& local, NodeIndex node,
   return local;
 }
 
+FilterResult InterPodRules::checkOne(std::uint8_t rule, NodeIndex node) const {
+  const auto filter = std::ranges::find(filters_, rule, &Filter::rule);
+  if (filter == filters_.end() || !filter->active) return {};
+  return filter->plugin->check(node, rule);
+}
+
 void InterPodRules::keepFeasible(std::vector<NodeIndex>& nodes,
                                  std::span<std::uint64_t> evaluations, CycleTimer& timer) const {
   for (const Filter& filter : filters_) {

@@ -41,6 +41,9 @@ class InterPodRules {
   [[nodiscard]] placement::FilterResult combined(const placement::FilterResult& local,
                                                  placement::NodeIndex node,
                                                  std::span<std::uint64_t> evaluations) const;
+  // Runs the filter at this position of the profile, if it is a prepared filter between pods.
+  [[nodiscard]] placement::FilterResult checkOne(std::uint8_t rule,
+                                                 placement::NodeIndex node) const;
   // Drops the nodes that a prepared filter rejects.
   void keepFeasible(std::vector<placement::NodeIndex>& nodes, std::span<std::uint64_t> evaluations,
                     CycleTimer& timer) const;

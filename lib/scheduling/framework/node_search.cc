@@ -173,11 +173,11 @@ Choice NodeSearch::decideAmongAll(const Attempt& attempt,
   const std::size_t feasible = candidates_.size();
   keepLeastAvoided(candidates_, attempt.avoided, [](NodeIndex node) { return node; });
   timer_.enter(CycleTimer::Phase::kScore);
+  extra_.clear();
   if (candidates_.size() > 1) {
-    plugins_.inter_pod.score(candidates_, extra_, evaluations_.scores, timer_);
+    if (scoresPeersOf(shapes_.at(attempt.shape)))
+      plugins_.inter_pod.score(candidates_, extra_, evaluations_.scores, timer_);
     addExtenderScores(attempt);
-  } else {
-    extra_.clear();
   }
   cached_results_.totals(attempt.shape, candidates_, extra_, totals_);
   return selectFromTotals(attempt, feasible);
@@ -221,6 +221,24 @@ FilterResult NodeSearch::checkPrepared(ShapeId shape, NodeIndex node) {
 FilterResult NodeSearch::checkNow(const Attempt& attempt, NodeIndex node) {
   if (plugins_.inter_pod.prepareFilters(attempt, shapes_.at(attempt.shape))) spendOnAllNodes();
   return checkPrepared(attempt.shape, node);
+}
+
+std::vector<FilterResult> NodeSearch::rejectionsNow(const Attempt& attempt, NodeIndex node,
+                                                    std::span<const std::string_view> filters) {
+  const Shape& shape = shapes_.at(attempt.shape);
+  if (plugins_.inter_pod.prepareFilters(attempt, shape)) spendOnAllNodes();
+  cache_.steps().spend(kStepsOfFilters);
+  std::vector<FilterResult> rejections;
+  for (std::size_t i = 0; i < plugins_.filters.size(); ++i) {
+    if (std::ranges::count(filters, std::string_view(plugins_.filter_names[i])) == 0) continue;
+    const auto rule = static_cast<std::uint8_t>(i);
+    const FilterResult result =
+        (shape.active_filters >> i & 1) != 0
+            ? plugins_.filters[i].plugin->check(shape, cache_.view(cache_.nodeAt(node)), rule)
+            : plugins_.inter_pod.checkOne(rule, node);
+    if (result.fit != Fit::kFits) rejections.push_back(result);
+  }
+  return rejections;
 }
 
 std::vector<NodeFilterResult> NodeSearch::resolvableNodes(const Attempt& attempt) {

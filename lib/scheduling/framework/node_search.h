@@ -53,6 +53,10 @@ class NodeSearch final : private placement::NodeRules {
   // The result of all filters for one node, without cached results: for trials, which change the
   // ClusterCache for a moment (trial.h).
   placement::FilterResult checkNow(const Attempt& attempt, placement::NodeIndex node);
+  // Like checkNow(), but runs each of the named filters, even if an earlier one rejects the node.
+  std::vector<placement::FilterResult> rejectionsNow(const Attempt& attempt,
+                                                     placement::NodeIndex node,
+                                                     std::span<const std::string_view> filters);
   // `now` is a result of checkNow(). Returns the result after pods that hold `freed` have left the
   // node, if the node is then still too small; nullopt: only a trial on the cache can tell.
   std::optional<placement::FilterResult> stillTooSmall(const Attempt& attempt,
@@ -69,6 +73,12 @@ class NodeSearch final : private placement::NodeRules {
   };
   PreferenceChange comparePreferences(const Attempt& attempt, placement::NodeIndex node,
                                       placement::NodeIndex other);
+
+  // Returns whether soft rules between pods count for this shape. Packing leaves full nodes, and a
+  // followed pod must not go to one of them just to avoid its peers, as Tekton's assistants would.
+  [[nodiscard]] bool scoresPeersOf(const Shape& shape) const {
+    return !shape.spec.followed || plugins_.spreading == nullptr;
+  }
 
   // Single steps, for Diagnosis. prepareFilters() comes before the next two.
   void prepareFilters(const Attempt& attempt);
@@ -134,7 +144,7 @@ class NodeSearch final : private placement::NodeRules {
   placement::Choice selectAndSpread(const Attempt& attempt);
   void spreadFromTotals(const Attempt& attempt, placement::Choice& choice);
   void avoidEvictingNode(const Attempt& attempt, placement::Choice& choice);
-  void selectZone(const Attempt& attempt, placement::Choice& choice);
+  void breakTie(const Attempt& attempt, placement::Choice& choice);
   [[nodiscard]] std::size_t positionOf(placement::NodeIndex candidate) const;
   template <typename Rank>
   placement::NodeIndex passOver(const Attempt& attempt, ReplicaSpreading::Share share,

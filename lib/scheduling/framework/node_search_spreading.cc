@@ -36,7 +36,7 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   const auto after_other_rules = [&] {
     if (!plugins_.spreading->isExposedOn(attempt.pod, choice.node) &&
         !plugins_.spreading->hasEvictedPod(choice.node) &&
-        !plugins_.spreading->hasChoiceOfZone(choice.node))
+        !plugins_.spreading->mayBreakTie(attempt.pod, choice.node))
       return choice;
     crowded_ = kNoNode;
     return decideAmongAll(attempt, {});
@@ -103,14 +103,14 @@ void NodeSearch::avoidEvictingNode(const Attempt& attempt, Choice& choice) {
   });
 }
 
-void NodeSearch::selectZone(const Attempt& attempt, Choice& choice) {
+void NodeSearch::breakTie(const Attempt& attempt, Choice& choice) {
   const placement::ScoredNode best = totals_[positionOf(choice.node)];
   std::vector<placement::ScoredNode> equals;
   for (const placement::ScoredNode& other : totals_) {
     if (other.score == best.score) equals.push_back(other);
   }
-  choice.node = plugins_.spreading->selectZone(attempt.pod, best, equals,
-                                               cached_results_.verdicts(attempt.shape));
+  choice.node = plugins_.spreading->breakTie(attempt.pod, best, equals,
+                                             cached_results_.verdicts(attempt.shape));
 }
 
 void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
@@ -137,7 +137,7 @@ void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
                         [&](NodeIndex node) { return spreading.exposureOn(node); });
   }
   if (spreading.hasEvictedPod(choice.node)) avoidEvictingNode(attempt, choice);
-  if (spreading.hasChoiceOfZone(choice.node)) selectZone(attempt, choice);
+  if (spreading.mayBreakTie(attempt.pod, choice.node)) breakTie(attempt, choice);
 }
 
 }  // namespace stowage::scheduling

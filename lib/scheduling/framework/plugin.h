@@ -119,11 +119,12 @@ class ReplicaSpreading {
   [[nodiscard]] virtual bool isFullerAndAlike(placement::NodeIndex node,
                                               placement::NodeIndex other) = 0;
 
-  // The last rule. The node is empty, and the cluster has several zones.
-  [[nodiscard]] virtual bool hasChoiceOfZone(placement::NodeIndex node) = 0;
+  // The last rule. Returns whether a node of equal cost could be better, because of its zone or its
+  // images.
+  [[nodiscard]] virtual bool mayBreakTie(const kubeapi::Pod& pod, placement::NodeIndex node) = 0;
   // Returns `best` or one of the nodes with an equal sum of scores. `results` are those of the
   // filters.
-  [[nodiscard]] virtual placement::NodeIndex selectZone(
+  [[nodiscard]] virtual placement::NodeIndex breakTie(
       const kubeapi::Pod& pod, const placement::ScoredNode& best,
       std::span<const placement::ScoredNode> equals,
       std::span<const placement::FilterResult> results) = 0;

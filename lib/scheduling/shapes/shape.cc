@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "conventions/followed_pods.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/hashing.h"
 
@@ -101,6 +102,7 @@ ShapeSpec shapeSpecOf(const kubeapi::Pod& pod, bool with_images,
   spec.ports = kubeapi::hostPorts(pod);
   spec.features = kubeapi::requiredFeatures(pod, features);
   spec.pinned = isPinned(pod);
+  spec.followed = conventions::isFollowed(pod);
   if (with_images) spec.images = podImages(pod, features);
   spec.volumes = volumeNeedsOf(pod);
   return spec;

@@ -43,6 +43,7 @@ struct ShapeSpec {
   std::vector<kubeapi::HostPort> ports;
   kubeapi::FeatureSet features = 0;  // that its node must declare
   bool pinned = false;               // isPinned(); no filter reads it
+  bool followed = false;             // conventions::isFollowed(); no filter reads it
   // Only in profiles that score by images: elsewhere they would only split shapes.
   std::optional<PodImages> images;
   std::optional<VolumeNeeds> volumes;  // only of pods with volumes that filters read

@@ -302,6 +302,14 @@ TEST_P(Plans, LeaveFreeGpusTheirShareOfTheNode) {
   EXPECT_THAT(reasons(), Contains(HasSubstr("capacity that the free GPUs of gpu need")));
 }
 
+TEST_P(Plans, LeaveTheCapacityBesideAFollowedPod) {
+  add({"ci", "n1"}, 4);
+  run("runner", {"ci"}, marked(wanting("100m")).annotation("stowage.dev/leave-capacity", "true"));
+  run("web", {"n1"}, marked(wanting("3")));
+  EXPECT_THAT(plan(), IsEmpty());
+  EXPECT_THAT(reasons(), Contains(HasSubstr("must follow")));
+}
+
 TEST_P(Plans, NameADaemonSetThatLosesItsLastPod) {
   add({"n1", "n2", "edge"}, 4);
   run("web", {"n1", "n2"}, wanting("3"));

@@ -8,55 +8,10 @@
 
 #include "scheduling/plugins/packing/packing_args.h"
 #include "testing/builders/storage_builder.h"
-#include "testing/scheduling/scheduler_harness.h"
+#include "unit/scheduling/packing_cluster.h"
 
 namespace stowage::testing {
 namespace {
-
-using PodsByNode = std::map<std::string, int>;
-
-class PackingCluster : public ::testing::Test {
- protected:
-  static constexpr const char* kGpu = "nvidia.com/gpu";
-
-  // To be changed before the first node.
-  scheduling::PackingArgs& args() { return options_.profile.args.edit<scheduling::PackingArgs>(); }
-  SchedulerHarness& harness() {
-    if (harness_ == nullptr) harness_ = std::make_unique<SchedulerHarness>(options_);
-    return *harness_;
-  }
-  static NodeBuilder sized(const std::string& name, int cores) {
-    return makeNode(name).cpu(std::to_string(cores)).memory(std::to_string(4 * cores) + "Gi");
-  }
-  static PodBuilder wanting(int millicores, const std::string& name = "") {
-    return makePod(name)
-        .cpu(std::to_string(millicores) + "m")
-        .memory(std::to_string(4 * millicores) + "Mi");
-  }
-  void add(const kubeapi::NodePtr& node) { harness().add(node); }
-  void run(int millicores, const std::string& node) {
-    harness().add(wanting(millicores, "running-" + std::to_string(++pods_)).node(node));
-  }
-  // Pods of a new controller. Those that wait count for the node "".
-  PodsByNode place(int count, PodBuilder pod, const char* controller = "Job") {
-    pod.owner(controller, "workload-" + std::to_string(++pods_));
-    PodsByNode placed;
-    for (int i = 0; i < count; ++i) {
-      const std::string name = "pod-" + std::to_string(++pods_);
-      pod.edit().meta.name = name;
-      harness().add(pod.uid(name).build());
-      harness().settle();
-      ++placed[harness().boundTo(name)];
-    }
-    return placed;
-  }
-  PodsByNode deploy(int count, const PodBuilder& pod) { return place(count, pod, "ReplicaSet"); }
-
- private:
-  HarnessOptions options_;
-  std::unique_ptr<SchedulerHarness> harness_;
-  int pods_ = 0;
-};
 
 class PackingInBothModes : public PackingCluster,
                            public ::testing::WithParamInterface<placement::PackingMode> {

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "conventions/followed_pods.h"
 #include "conventions/node_labels.h"
 #include "placement/selection/text_hash.h"
 #include "scheduling/hashing.h"
@@ -67,6 +68,17 @@ bool wasEvicted(const kubeapi::Pod& pod) {
   const kubeapi::Condition* disruption = kubeapi::findCondition(pod.status.conditions, type);
   return disruption != nullptr && disruption->status.view() == "True" &&
          disruption->reason == "EvictionByEvictionAPI";
+}
+
+void addFollowers(const NodeInfo& node, placement::ClusterFacts::Occupancy& out) {
+  for (const CachedPod* pod : node.pods) {
+    const auto is_followed_by_pod = [&](const CachedPod* other) {
+      return other->followed && conventions::seemsToFollow(*pod->pod, *other->pod);
+    };
+    if (pod->role == PodRole::kWorkload && !pod->followed &&
+        std::ranges::any_of(node.pods, is_followed_by_pod))
+      out.followers.push_back(&pod->requests->amounts());
+  }
 }
 
 }  // namespace
@@ -146,6 +158,7 @@ void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
     if (pod->role == PodRole::kWorkload) {
       ++out.workload_pods;
       out.pinned_pods += pod->pinned ? 1 : 0;
+      out.followed_pods += pod->followed ? 1 : 0;
     }
     if (pod->role != PodRole::kTerminating) continue;
     out.has_evicted_pod |= wasEvicted(*pod->pod);
@@ -153,6 +166,7 @@ void CacheFacts::occupancyOf(NodeIndex node, Occupancy& out) const {
                                   ? &terminating_.emplace_back(devices_.ofRunning(*pod))
                                   : &pod->requests->amounts());
   }
+  if (out.followed_pods > 0) addFollowers(cache_.nodeAt(node), out);
 }
 
 void CacheFacts::visitWorkloadPods(const VisitPod& visit) const {

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "scheduling/framework/registry.h"
+#include "scheduling/plugins/packing/large_images.h"
 #include "scheduling/plugins/packing/zone_choice.h"
 
 namespace stowage::scheduling {
@@ -32,7 +33,9 @@ PackingPlugin::PackingPlugin(ClusterCache& cache, const PackingArgs& args)
       spread_replicas_(args.spread_replicas),
       devices_(cache, args.prices),
       facts_(cache, devices_, args.prices),
-      score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), facts_, weights_)) {}
+      score_(std::make_unique<placement::PackingScore>(cache.stateForScores(), facts_, weights_)) {
+  cache.countImages();
+}
 
 void PackingPlugin::setArrivals(std::span<const Shape* const> shapes) {
   score_ = std::make_unique<placement::PackingScore>(cache_.stateForScores(), facts_, weights_);
@@ -53,12 +56,14 @@ std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
   placement::DeviceChoice choice;
   const placement::Requests& requests =
       shape.spec.devices ? devices_.on(shape, node.info.index, choice) : shape.requests->amounts();
-  return score_->score(node.info.index, requests, shape.spec.pinned, choice);
+  return score_->score(node.info.index, requests, {shape.spec.pinned, shape.spec.followed}, choice);
 }
 
 // A node is opened only for a workload that has no second node yet.
 bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
                                   NodeIndex other) {
+  // The cost already spreads followed pods, and any other node has less capacity for followers.
+  if (shape.spec.followed) return false;
   if (share == Share::kFair && !score_->snapshot().usageOf(other).in_use) return false;
   placement::DeviceChoice here;
   placement::DeviceChoice there;
@@ -78,7 +83,7 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
   placement::DeviceChoice choice;
   const placement::Requests& requests = devices_.on(shape, node.info.index, choice);
   const placement::PackingTerms terms =
-      score_->terms(node.info.index, requests, shape.spec.pinned, choice);
+      score_->terms(node.info.index, requests, {shape.spec.pinned, shape.spec.followed}, choice);
   std::string text;
   for (const auto& [name, points] : {std::pair("fragmentation", terms.fragmentation),
                                      {"stranding", terms.stranding},
@@ -89,7 +94,8 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
                                      {"spare capacity", terms.spare},
                                      {"pinning", terms.pinning},
                                      {"partitions", terms.partitions},
-                                     {"fallback", terms.fallback}}) {
+                                     {"fallback", terms.fallback},
+                                     {"followers", terms.followers}}) {
     if (const long long whole = std::llround(points); whole != 0)
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", name, whole);
   }
@@ -116,12 +122,36 @@ bool PackingPlugin::hasChoiceOfZone(NodeIndex node) {
          severalZones(cache_.peers()) != nullptr;
 }
 
-NodeIndex PackingPlugin::selectZone(const kubeapi::Pod& pod, const placement::ScoredNode& best,
-                                    std::span<const placement::ScoredNode> equals,
-                                    std::span<const placement::FilterResult> results) {
-  const bool has_replicas = exposure_.prepare(cache_.peers(), pod, placement::kNoNode);
-  return chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
-                    *severalZones(cache_.peers()), score_->snapshot());
+bool PackingPlugin::mayBreakTie(const kubeapi::Pod& pod, NodeIndex node) {
+  return hasChoiceOfZone(node) || LargeImages(cache_, pod).bytesMissingOn(node) > 0;
+}
+
+NodeIndex PackingPlugin::breakTie(const kubeapi::Pod& pod, const placement::ScoredNode& best,
+                                  std::span<const placement::ScoredNode> equals,
+                                  std::span<const placement::FilterResult> results) {
+  const bool has_replicas =
+      spread_replicas_ && exposure_.prepare(cache_.peers(), pod, placement::kNoNode);
+  NodeIndex chosen = best.node;
+  if (hasChoiceOfZone(best.node)) {
+    chosen = chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
+                        *severalZones(cache_.peers()), score_->snapshot());
+  }
+  // The nodes that have the image often run the other replicas, so their rules come first.
+  const auto is_as_safe = [&, first = chosen](NodeIndex node) {
+    return shareOf(pod, node) <= shareOf(pod, first) && !hasEvictedPod(node) &&
+           (!has_replicas || exposure_.on(node) <= exposure_.on(first));
+  };
+  const LargeImages images(cache_, pod);
+  std::int64_t missing = images.bytesMissingOn(chosen);
+  for (const placement::ScoredNode& other : equals) {
+    if (missing == 0) break;
+    if (!costsTheSame(other, best, score_->snapshot())) continue;
+    const std::int64_t missing_there = images.bytesMissingOn(other.node);
+    if (missing_there >= missing || !is_as_safe(other.node)) continue;
+    chosen = other.node;
+    missing = missing_there;
+  }
+  return chosen;
 }
 
 // No filter keeps such pods together, but on a second node the volume would not attach.

@@ -54,11 +54,12 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
                                       placement::NodeIndex other) override {
     return score_->snapshot().isFullerAndAlike(node, other);
   }
-  [[nodiscard]] bool hasChoiceOfZone(placement::NodeIndex node) override;
-  [[nodiscard]] placement::NodeIndex selectZone(
+  [[nodiscard]] bool mayBreakTie(const kubeapi::Pod& pod, placement::NodeIndex node) override;
+  [[nodiscard]] placement::NodeIndex breakTie(
       const kubeapi::Pod& pod, const placement::ScoredNode& best,
       std::span<const placement::ScoredNode> equals,
       std::span<const placement::FilterResult> results) override;
+  [[nodiscard]] bool hasChoiceOfZone(placement::NodeIndex node);
   [[nodiscard]] bool sharesSingleNodeClaim(const kubeapi::Pod& pod) const;
 
   ClusterCache& cache_;

@@ -7,12 +7,22 @@
 
 namespace stowage::scheduling {
 
-placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
-                                placement::PackingSnapshot& snapshot) {
-  using placement::NodeIndex;
+bool costsTheSame(const placement::ScoredNode& node, const placement::ScoredNode& best,
+                  placement::PackingSnapshot& snapshot) {
   // Nodes of one type differ a little in what they reserve, and so in their price and points.
   constexpr double kSamePrice = 0.01;
   constexpr std::int64_t kSamePoints = 50;
+  if (std::abs(node.tie - best.tie) > kSamePoints) return false;
+  if (snapshot.usageOf(best.node).in_use)
+    return node.tie == best.tie && snapshot.usageOf(node.node).in_use;
+  const double price = snapshot.usageOf(best.node).price;
+  const placement::NodeUsage::Node& usage = snapshot.usageOf(node.node);
+  return !usage.in_use && std::abs(usage.price - price) <= kSamePrice * price;
+}
+
+placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
+                                placement::PackingSnapshot& snapshot) {
+  using placement::NodeIndex;
   struct Zone {
     std::int64_t free_slots = 0;
     std::int64_t nodes_in_use = 0;
@@ -35,10 +45,7 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
   };
   NodeIndex chosen = choice.best.node;
   for (const placement::ScoredNode& other : choice.equals) {
-    if (std::abs(other.tie - choice.best.tie) > kSamePoints) continue;
-    const placement::NodeUsage::Node& node = snapshot.usageOf(other.node);
-    if (!node.in_use && std::abs(node.price - best.price) <= kSamePrice * best.price &&
-        rank(other.node) < rank(chosen))
+    if (costsTheSame(other, choice.best, snapshot) && rank(other.node) < rank(chosen))
       chosen = other.node;
   }
   return chosen;

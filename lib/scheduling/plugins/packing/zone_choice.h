@@ -19,6 +19,11 @@ struct ZoneChoice {
   const ReplicaExposure* exposure = nullptr;         // null: the pod has no replicas to avoid
 };
 
+// Returns whether both nodes are in use with equal points, or both are empty with about equal
+// points and prices.
+bool costsTheSame(const placement::ScoredNode& node, const placement::ScoredNode& best,
+                  placement::PackingSnapshot& snapshot);
+
 // Returns an empty node with the price of `best`. Its zone exposes the pod least. If several do, it
 // has the least free capacity on nodes in use, and then the fewest such nodes.
 placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,

@@ -1,0 +1,96 @@
+// Packing leaves capacity beside pods that others must follow.
+#include "conventions/followed_pods.h"
+
+#include "unit/scheduling/packing_cluster.h"
+
+namespace stowage::testing {
+namespace {
+
+class FollowedPods : public PackingCluster {
+ protected:
+  void addWithFree(const std::string& name, int millicores) {
+    add(sized(name, 8));
+    if (millicores < 8000) run(8000 - millicores, name);
+  }
+  static PodBuilder runner(const std::string& name = "") {
+    PodBuilder pod = wanting(100, name);
+    pod.edit().spec.containers[0].has_runner_hooks = true;
+    return pod;
+  }
+  static PodBuilder assistant() {
+    PodBuilder pod = wanting(50).label("app.kubernetes.io/component", "affinity-assistant");
+    auto& apart = pod.edit().spec.affinity.pod_anti_affinity.preferred.emplace_back();
+    apart.weight = 100;
+    apart.term.label_selector = selector("app.kubernetes.io/component=affinity-assistant");
+    apart.term.topology_key = "kubernetes.io/hostname";
+    return pod;
+  }
+};
+
+TEST_F(FollowedPods, CiSystemsAreRecognisedAndTheAnnotationOverridesThat) {
+  addWithFree("full", 1000);
+  addWithFree("free", 7000);
+  for (const PodBuilder& pod :
+       {runner(), assistant(), wanting(100).annotation(conventions::kLeaveCapacity, "True")})
+    EXPECT_EQ(place(1, pod), (PodsByNode{{"free", 1}}));
+  EXPECT_EQ(place(1, runner().annotation(conventions::kLeaveCapacity, "false")),
+            (PodsByNode{{"full", 1}}));
+}
+
+TEST_F(FollowedPods, ABurstDividesTheFreeCapacityEvenAgainstItsAntiAffinity) {
+  addWithFree("full", 200);
+  addWithFree("half", 4400);
+  addWithFree("most", 6600);
+  EXPECT_EQ(place(5, assistant()), (PodsByNode{{"half", 2}, {"most", 3}}));
+}
+
+TEST_F(FollowedPods, ReplicasAreNotSeparatedOntoAFullNode) {
+  args().mode = placement::PackingMode::kPack;
+  addWithFree("full", 200);
+  addWithFree("empty", 8000);
+  EXPECT_EQ(deploy(3, runner()), (PodsByNode{{"empty", 3}}));
+}
+
+TEST_F(FollowedPods, AJobThatAlreadyRunsIsNotCountedTwice) {
+  addWithFree("tight", 1500);
+  addWithFree("busy", 8000);
+  for (const std::string name : {"a", "b"}) {
+    harness().add(runner(name).node("busy"));
+    harness().add(wanting(2000, name + "-workflow").label("runner-pod", name).node("busy"));
+  }
+  EXPECT_EQ(place(1, runner()), (PodsByNode{{"busy", 1}}));
+}
+
+TEST_F(FollowedPods, FollowersNeedMemoryAndAPodSlotToo) {
+  add(sized("no-slot", 32).pods("1"));
+  add(sized("no-memory", 32).memory("1Gi"));
+  addWithFree("half", 4000);
+  EXPECT_EQ(place(1, runner()), (PodsByNode{{"half", 1}}));
+}
+
+TEST_F(FollowedPods, OtherPodsTakeTheCapacityOnlyIfNothingElseIsFree) {
+  addWithFree("ci", 4000);
+  addWithFree("empty", 8000);
+  harness().add(runner("idle").node("ci"));
+  EXPECT_EQ(place(8, wanting(1000)), (PodsByNode{{"empty", 8}}));
+  EXPECT_EQ(place(1, wanting(1000)), (PodsByNode{{"ci", 1}}));
+}
+
+TEST_F(FollowedPods, AnnotatingARunningPodTakesEffect) {
+  addWithFree("ci", 4000);
+  addWithFree("other", 7000);
+  harness().add(wanting(100, "agent").node("ci"));
+  EXPECT_EQ(place(1, wanting(100)), (PodsByNode{{"ci", 1}}));
+  harness().update(
+      wanting(100, "agent").node("ci").annotation(conventions::kLeaveCapacity, "true"));
+  EXPECT_EQ(place(1, wanting(100)), (PodsByNode{{"other", 1}}));
+}
+
+TEST_F(FollowedPods, GpuNodesStayFree) {
+  add(sized("gpu", 64).allocatable(kGpu, "8"));
+  addWithFree("plain", 4000);
+  EXPECT_EQ(place(1, runner()), (PodsByNode{{"plain", 1}}));
+}
+
+}  // namespace
+}  // namespace stowage::testing
