@@ -1,7 +1,6 @@
 #include "scheduling/binding/bind_conflicts.h"
 
 #include <algorithm>
-#include <array>
 #include <unordered_map>
 
 #include "conventions/pod_marks.h"
@@ -166,25 +165,23 @@ std::vector<WokenPod> wokenPods(const Context& context, const CachedPod& assumed
 
 }  // namespace
 
-NodeRejection recheckNode(Context& context, const QueuedPod& entry, const CachedPod& assumed,
-                          std::span<const kubeapi::PodPtr> guests) {
-  // The other filters would count the pod's own volumes and devices against it.
-  constexpr std::array<std::string_view, 6> kContested = {"NodeResourcesFit", "NodePorts",
-                                                          "InterPodAffinity", "PodTopologySpread",
-                                                          "NodeVolumeLimits", "VolumeRestrictions"};
+std::string_view recheckNode(Context& context, const QueuedPod& entry, const CachedPod& assumed,
+                             std::span<const std::string_view> filters,
+                             std::span<const kubeapi::PodPtr> guests) {
   ProfileRunner& profile = *context.profiles[entry.profile];
   const placement::NodeIndex node = assumed.node->index;
   Trial trial(context.cache);
   trial.takeOff(assumed);
   for (const kubeapi::PodPtr& guest : guests) trial.putOn(guest, node);
-  const placement::FilterResult result = profile.search().checkNow({*entry.pod, entry.shape}, node);
-  const auto& filters = profile.plugins().filter_names;
-  if (result.fit == placement::Fit::kFits || result.rule >= filters.size()) return {};
-  const std::string_view filter = filters[result.rule];
-  // Required affinity depends on the order in which the members of a gang were decided.
-  const bool lacks_peer =
-      filter == "InterPodAffinity" && result.fit == placement::Fit::kUnresolvable;
-  return {filter, !lacks_peer && std::ranges::count(kContested, filter) > 0};
+  for (const placement::FilterResult& result :
+       profile.search().rejectionsNow({*entry.pod, entry.shape}, node, filters)) {
+    const std::string_view filter = profile.plugins().filter_names[result.rule];
+    // Required affinity depends on the order in which the members of a gang were decided.
+    const bool lacks_peer =
+        filter == "InterPodAffinity" && result.fit == placement::Fit::kUnresolvable;
+    if (!lacks_peer) return filter;
+  }
+  return {};
 }
 
 std::vector<Competitor> findCompetitors(Context& context, const QueuedPod& entry,
@@ -213,7 +210,7 @@ std::vector<Competitor> findCompetitors(Context& context, const QueuedPod& entry
   }
   // Each of them may fit beside our pod although all of them together do not.
   if (!conflicts && !guests.empty())
-    conflicts = recheckNode(context, entry, assumed, guests).by_other_pods;
+    conflicts = !recheckNode(context, entry, assumed, kContestedFilters, guests).empty();
   if (!conflicts) found.clear();
   return found;
 }

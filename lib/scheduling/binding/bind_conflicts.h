@@ -3,6 +3,7 @@
 // and leave it as it was.
 #pragma once
 
+#include <array>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -11,13 +12,17 @@
 
 namespace stowage::scheduling {
 
-// The filter that rejects an assumed pod on its node, if `guests` are there, too.
-struct NodeRejection {
-  std::string_view filter;     // empty: the node takes the pod
-  bool by_other_pods = false;  // the filter counts what pods compete for
-};
-NodeRejection recheckNode(Context& context, const QueuedPod& entry, const CachedPod& assumed,
-                          std::span<const kubeapi::PodPtr> guests = {});
+// The filters of what pods compete for. The other filters of volumes and devices are left out,
+// because they would count the pod's own volumes and devices against it.
+inline constexpr auto kContestedFilters = std::to_array<std::string_view>(
+    {"NodeResourcesFit", "NodePorts", "InterPodAffinity", "PodTopologySpread", "NodeVolumeLimits",
+     "VolumeRestrictions"});
+
+// Returns one of `filters` that rejects an assumed pod on its node if `guests` are there too, or an
+// empty name if none does.
+std::string_view recheckNode(Context& context, const QueuedPod& entry, const CachedPod& assumed,
+                             std::span<const std::string_view> filters,
+                             std::span<const kubeapi::PodPtr> guests = {});
 
 struct Competitor {
   kubeapi::PodPtr pod;

@@ -62,7 +62,7 @@ base::Duration periodTowards(const kubeapi::Pod& ours, const kubeapi::Pod& their
 bool BindDelays::mustWait(const QueuedPod& entry, base::SteadyTime decided_at, bool is_preemptor) {
   const Symbol& uid = entry.pod->meta.uid;
   const Profile& profile = context_.profiles[entry.profile]->profile();
-  const base::Duration period = profile.args.get<DynamicResourcesArgs>().yield_period;
+  const base::Duration period = yieldPeriodOf(profile);
   const base::SteadyTime now = context_.clock.now();
   const CachedPod* pod = context_.cache.find(uid);
   forget(uid);
@@ -122,6 +122,13 @@ std::vector<Symbol> BindDelays::due() {
     for (const Symbol& competitor : delay.competitors) context_.others.passedUp(competitor, now);
   }
   std::ranges::sort(pods, std::greater(), [&](const Symbol& uid) { return delays_.at(uid).rank; });
+  return pods;
+}
+
+std::vector<Symbol> BindDelays::waiting() const {
+  std::vector<Symbol> pods;
+  pods.reserve(delays_.size());
+  for (const auto& [uid, delay] : delays_) pods.push_back(uid);
   return pods;
 }
 

@@ -33,6 +33,8 @@ class BindDelays {
   }
   // The waiting pods on the nodes that suit a DaemonSet pod.
   [[nodiscard]] std::vector<Symbol> inTheWayOf(const kubeapi::Pod& daemon) const;
+  // Returns the UIDs of all waiting pods, in no particular order.
+  [[nodiscard]] std::vector<Symbol> waiting() const;
 
  private:
   struct Delay {

@@ -103,6 +103,8 @@ class BindingCycle final : private BindingHandle {
   void onPodSettled(const kubeapi::Pod& pod) { delays_.onPodSettled(pod); }
   // A DaemonSet pod of ours has entered the queue. Pods that wait for it give their nodes back.
   void makeWayFor(const kubeapi::Pod& daemon);
+  // Another node has become usable. Replicas that all wait for the same node are decided again.
+  void separateReplicas(const kubeapi::Node& opened);
 
   void runTimers();
   [[nodiscard]] base::SteadyTime nextTimer() const;

@@ -3,8 +3,10 @@
 // another check of the node.
 #include <fmt/format.h>
 
+#include <array>
 #include <utility>
 
+#include "scheduling/algorithm/gangs/gang_room.h"
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/state/nominations.h"
 
@@ -15,17 +17,16 @@ namespace {
 // A bind may take as long to reach the API server.
 constexpr base::Duration kShortWait = std::chrono::milliseconds(250);
 
-bool isAboutTheNode(std::string_view filter) {
-  return filter == "NodeUnschedulable" || filter == "TaintToleration" || filter == "NodeAffinity";
-}
-
-// A new volume ties the pod to its node, so then only the kubelet's checks count. Spreading and
-// volumes are left out, because PreBind and the order of a gang's members change their results.
-bool endsBinding(const NodeRejection& rejection, bool is_tied) {
-  if (rejection.filter == "NodeResourcesFit" || rejection.filter == "NodePorts") return true;
-  const bool anti_affinity = rejection.filter == "InterPodAffinity" && rejection.by_other_pods;
-  return !is_tied && (anti_affinity || isAboutTheNode(rejection.filter));
-}
+constexpr auto kNodeFilters =
+    std::to_array<std::string_view>({"NodeUnschedulable", "TaintToleration", "NodeAffinity"});
+// A new volume ties the pod to its node, so then only the kubelet's checks of capacity count.
+constexpr auto kFiltersOfTiedPod =
+    std::to_array<std::string_view>({"NodeResourcesFit", "NodePorts"});
+// Spreading and volumes are left out, because PreBind and the order of a gang's members change
+// their results.
+constexpr auto kFiltersBeforeBind =
+    std::to_array<std::string_view>({"NodeUnschedulable", "TaintToleration", "NodeAffinity",
+                                     "NodeResourcesFit", "NodePorts", "InterPodAffinity"});
 
 // kube-scheduler nominates a pod while it binds the pod's volumes.
 std::vector<kubeapi::PodPtr> nominatedByOthers(const Context& context, const CachedPod& pod) {
@@ -48,10 +49,12 @@ bool BindingCycle::failsOnRecheck(const PendingBind& pending) {
   const CachedPod* pod = context_.cache.find(uid);
   if (entry == nullptr || pod == nullptr || !pod->assumed || pod->node->node == nullptr)
     return false;
-  const NodeRejection rejection = recheckNode(context_, *entry, *pod);
-  if (!endsBinding(rejection, pending.waited_for_controller)) return false;
+  const std::string_view filter = pending.waited_for_controller
+                                      ? recheckNode(context_, *entry, *pod, kFiltersOfTiedPod)
+                                      : recheckNode(context_, *entry, *pod, kFiltersBeforeBind);
+  if (filter.empty()) return false;
   fail(uid, fmt::format("node {} changed while the pod waited for its binding: {} now rejects it",
-                        pending.request.node.view(), rejection.filter));
+                        pending.request.node.view(), filter));
   return true;
 }
 
@@ -74,12 +77,12 @@ void BindingCycle::endYield(const Symbol& uid) {
   const QueuedPod* entry = context_.queue.find(uid);
   const CachedPod& pod = *context_.cache.find(uid);
   if (entry == nullptr || pod.node->node == nullptr) return decideAgain(uid, {});
-  const NodeRejection rejection =
-      recheckNode(context_, *entry, pod, nominatedByOthers(context_, pod));
   const Symbol winner = delays_.schedulerAwaitedBy(uid);
   delays_.forget(uid);
-  if (isAboutTheNode(rejection.filter)) return decideAgain(uid, {});
-  if (!rejection.by_other_pods) return run(found->second);
+  if (!recheckNode(context_, *entry, pod, kNodeFilters).empty()) return decideAgain(uid, {});
+  const std::vector<kubeapi::PodPtr> nominated = nominatedByOthers(context_, pod);
+  if (recheckNode(context_, *entry, pod, kContestedFilters, nominated).empty())
+    return run(found->second);
   if (!winner.empty()) reporter_.yielded(*entry->pod, pod.node->name, winner);
   context_.metrics.capacityYielded();
   decideAgain(uid, winner);
@@ -110,6 +113,27 @@ void BindingCycle::decideAgain(const Symbol& uid, const Symbol& winner, base::Du
     } else {
       context_.queue.putBack(*entry);
     }
+  }
+}
+
+// The nodes of a scale-up become ready one after another, and pending pods fill the first one
+// before the second is known. Their binds wait for its DaemonSets anyway, so they can still be
+// corrected.
+void BindingCycle::separateReplicas(const kubeapi::Node& opened) {
+  for (const Symbol& uid : delays_.waiting()) {
+    const PendingBind& pending = pending_.at(uid);
+    const QueuedPod* entry = context_.queue.find(uid);
+    const NodeInfo& node = *context_.cache.find(uid)->node;
+    if (entry == nullptr || pending.is_preemptor || pending.barrier != nullptr ||
+        node.node == nullptr || node.name == opened.meta.name)
+      continue;
+    const ReplicaSpreading* spreading = context_.profiles[entry->profile]->plugins().spreading;
+    // The pod counts among its own replicas here, so the last one on the node stays.
+    const auto* replicas = context_.cache.peers().replicas().siblingsOf(*entry->pod);
+    if (spreading != nullptr && replicas != nullptr && replicas->all > 1 &&
+        spreading->shareOf(*entry->pod, node.index) == ReplicaSpreading::Share::kAll &&
+        suits(opened, *entry->pod))
+      decideAgain(uid, {});
   }
 }
 

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "conventions/followed_pods.h"
 #include "conventions/pod_marks.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cycle/before_attempt.h"
@@ -207,7 +208,8 @@ void EventHandlers::updateQueuedPod(QueuedPod& entry, const kubeapi::PodPtr& pod
                             ? "TargetPodUpdatePodGeneratedResourceClaim"
                             : "UnschedulablePodUpdatePodGeneratedResourceClaim");
   const bool same_labels = old->meta.labels == pod->meta.labels;
-  if (specUnchanged(*old, *pod) && isPinned(*old) == isPinned(*pod)) {
+  if (specUnchanged(*old, *pod) && isPinned(*old) == isPinned(*pod) &&
+      conventions::isFollowed(*old) == conventions::isFollowed(*pod)) {
     context_.queue.replacePod(entry, pod);
     if (!same_labels) context_.queue.requeueUpdated(entry, *old);
     return;
@@ -253,9 +255,11 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
 }
 
 void EventHandlers::onPodRejected(const kubeapi::Pod& pod, const NodeInfo& node) {
+  if (conventions::bypassedSchedulers(pod)) return;
   const bool is_foreign = preemption_.isForeign(pod);
   const auto is_of_other_side = [&](const CachedPod* each) {
-    return preemption_.isForeign(*each->pod) != is_foreign;
+    return preemption_.isForeign(*each->pod) != is_foreign &&
+           !conventions::bypassedSchedulers(*each->pod);
   };
   if (std::ranges::none_of(node.pods, is_of_other_side)) return;
   context_.metrics.podRejected(!is_foreign);
@@ -273,8 +277,10 @@ void EventHandlers::onChange(const NodeChange& change) {
   if (cached.resource_appeared) {
     for (const auto& profile : context_.profiles) profile->resourceAppeared();
   }
-  if (opensToDaemons(context_, cached))
+  if (opensToDaemons(context_, cached)) {
     context_.others.onNodeOpened(node->meta.name, context_.clock.now());
+    binding_.separateReplicas(*node);
+  }
   binding_.onChange(change);
   const NodeView view = context_.cache.view(*cached.info);
   ClusterEvent event;

@@ -188,6 +188,22 @@ TEST_F(BindDelays, ADaemonSetPodOfOursGoesFirstOnANodeThatBecomesReady) {
   EXPECT_THAT(sent(), ::testing::MatchesRegex("agent [ab]"));
 }
 
+TEST_F(BindDelays, ReplicasThatWaitForANewNodeAreSeparatedWhenTheNextOneIsReady) {
+  for (const char* name : {"n", "next"})
+    h.add(node(name).taint("node.kubernetes.io/not-ready", ""));
+  for (const std::string name : {"a1", "a2", "b1", "b2"})
+    submit(wanting(name, "2", 0).owner("ReplicaSet", name.substr(0, 1)));
+  for (const char* name : {"n", "next"}) {
+    h.add(node(name));
+    pass(500ms);
+  }
+  pass(kYieldPeriod);
+  for (const std::string name : {"a", "b"}) {
+    EXPECT_THAT((std::vector{h.boundTo(name + "1"), h.boundTo(name + "2")}),
+                ::testing::UnorderedElementsAre("n", "next"));
+  }
+}
+
 TEST_F(BindDelays, TheWaitForADaemonSetEndsWithItsNewPod) {
   h.add(daemon("old").node("n"));
   end("old");
@@ -205,6 +221,29 @@ TEST_F(BindDelays, ACollisionThatRemainsIsCounted) {
   rejected.phase("Failed").edit().status.reason = "OutOfcpu";
   h.update(rejected);
   EXPECT_EQ(h.metrics.value("stowage_scheduler_rejected_pods_total", "scheduler=other"), 1);
+}
+
+TEST_F(BindDelays, APodThatWasCreatedWithItsNodeIsNoCollision) {
+  h.add(running("ours", "n", "3"));
+  PodBuilder rejected = theirs("theirs", "3").node("n").phase("Pending");
+  rejected.edit().spec.created_with_node = true;
+  h.add(rejected);
+  rejected.phase("Failed").edit().status.reason = "OutOfcpu";
+  h.update(rejected);
+  EXPECT_EQ(h.metrics.value("stowage_scheduler_rejected_pods_total", "scheduler=other"), 0);
+}
+
+TEST_F(BindDelays, TheProfileSetsTheWait) {
+  scheduling::SchedulerOptions changed;
+  changed.profiles = {scheduling::defaultProfile("stowage-scheduler")};
+  changed.profiles[0].yield_period = 10s;
+  h.scheduler->reconfigure(changed);
+  h.add(theirs("theirs", "3"));
+  submit(wanting("ours", "3", 0));
+  pass(9s);
+  EXPECT_EQ(sent(), "");
+  pass(2s);
+  EXPECT_EQ(sent(), "ours");
 }
 
 }  // namespace

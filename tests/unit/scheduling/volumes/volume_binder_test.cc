@@ -73,6 +73,23 @@ TEST(VolumeBinder, AVolumeIsClaimedThenAwaitedThenThePodIsBound) {
   EXPECT_EQ(h.scheduler->assumedPods(), 0U);
 }
 
+TEST(VolumeBinder, ACordonDoesNotHideThatTheNodeHasFilledUp) {
+  for (const bool fills : {false, true}) {
+    Bench h;
+    h.see(makeVolume("pv").cls("local"));
+    h.see(makeClaim("data").cls("local"));
+    h.add(makePod("p").cpu("2").claim("data"));
+    h.settle();
+    h.answer(0, "2");
+    h.advance(1s);
+    h.add(makeNode("n1").cpu("4").memory("8Gi").unschedulable());
+    h.add(makePod("other").scheduler("default-scheduler").cpu(fills ? "3" : "1").node("n1"));
+    h.see(boundVolume("2"));
+    h.see(makeClaim("data").cls("local").version("3").boundTo("pv"));
+    EXPECT_EQ(h.boundTo("p"), fills ? "" : "n1");
+  }
+}
+
 TEST(VolumeBinder, WhereNoVolumeCouldBeMadeIsTriedLast) {
   Bench h;
   h.add(makeNode("n2").cpu("4").memory("8Gi"));
