@@ -2,7 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "base/one_line.h"
+#include "conventions/followed_pods.h"
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
 #include "explain/object_text.h"
@@ -38,11 +41,32 @@ void showPausedPreemption(const kubeapi::Pod& pod, const std::string& why, Expla
   out.sentence = fmt::format("{} is pending, and its preemption is paused: {}", podName(pod), why);
 }
 
+std::string adviceForFollower(const ClusterFacts& facts, const kubeapi::Pod& pod) {
+  const NodeFacts* node = facts.find(pod.spec.node_name);
+  const auto is_followed = [&](const kubeapi::PodPtr& other) {
+    return conventions::isFollowed(*other) && conventions::seemsToFollow(pod, *other);
+  };
+  if (pod.meta.labels.find(Symbol(conventions::kRunnerPodLabel)) != nullptr ||
+      (node != nullptr && std::ranges::any_of(node->pods, is_followed))) {
+    return "It had to follow another pod onto that node. Keep more capacity free, or run fewer "
+           "such "
+           "jobs at a time.";
+  }
+  return fmt::format("If it must follow another pod, give that pod the annotation {}: \"true\".",
+                     conventions::kLeaveCapacity);
+}
+
 }  // namespace
+
+std::string_view schedulerThatTookCapacityOf(const kubeapi::Pod& pod) {
+  const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
+  if (last == nullptr || last->reason != "Unschedulable") return {};
+  return schedulerAfter(scheduling::kYieldedTo, last->message);
+}
 
 kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod& rejected) {
   const NodeFacts* node = facts.find(rejected.spec.node_name);
-  if (node == nullptr) return nullptr;
+  if (node == nullptr || conventions::bypassedSchedulers(rejected)) return nullptr;
   for (const auto& [name, amount] :
        kubeapi::podRequests(rejected, kubeapi::RequestSource::kSpec).amounts) {
     if (amount > node->allocatableOf(name))
@@ -55,7 +79,9 @@ kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod
     const auto& ours = rejected.status.start_time;
     const base::Duration apart =
         theirs && ours ? std::chrono::abs(*theirs - *ours) : kCollisionWindow;
-    if (haveOneScheduler(*pod, rejected) || apart > nearest) continue;
+    if (haveOneScheduler(*pod, rejected) || conventions::bypassedSchedulers(*pod) ||
+        apart > nearest)
+      continue;
     partner = pod;
     nearest = apart;
   }
@@ -71,11 +97,16 @@ void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explan
   }
   out.sentence = fmt::format("{} was rejected by the kubelet of {}: {}", podName(pod),
                              pod.spec.node_name.view(), reason);
-  if (const kubeapi::PodPtr partner = collisionPartnerOf(facts, pod)) {
+  if (conventions::bypassedSchedulers(pod)) {
+    out.notes.push_back(fmt::format(
+        "No scheduler placed this pod. Its creator set nodeName to a node that was too full. {}",
+        adviceForFollower(facts, pod)));
+  } else if (const kubeapi::PodPtr partner = collisionPartnerOf(facts, pod)) {
     out.notes.push_back(
         fmt::format("{} also placed a pod on this node, so two schedulers probably gave away the "
                     "same capacity. To find the cause, run: kubectl stowage check",
                     partner->spec.scheduler_name.view()));
+    if (!pod.spec.created_with_node) out.notes.emplace_back(kUnknownCreator);
   }
   if (controllerOf(pod.meta) == nullptr)
     out.notes.emplace_back("No controller replaces this pod. Delete it and create it again.");
@@ -84,7 +115,7 @@ void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explan
 void explainOtherSchedulers(const kubeapi::Pod& pod, Explanation& out) {
   const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
   if (last == nullptr || last->reason != "Unschedulable") return;
-  if (const auto other = schedulerAfter(scheduling::kYieldedTo, last->message); !other.empty()) {
+  if (const auto other = schedulerThatTookCapacityOf(pod); !other.empty()) {
     out.notes.push_back(
         fmt::format("Pending pods of {} take free capacity first. Add nodes, or give those pods "
                     "the same scheduler as this one.",

@@ -1,10 +1,20 @@
 // What `explain` and `check` say about conflicts between schedulers. Pure functions.
 #pragma once
 
+#include <string_view>
+
 #include "explain/cluster_facts.h"
 #include "explain/explanation.h"
 
 namespace stowage::explain {
+
+// Qualifies the diagnosis of a collision if the input has no managedFields.
+inline constexpr std::string_view kUnknownCreator =
+    "A pod that was created with its nodeName is no collision. To tell the two apart in a dump, "
+    "create it with --show-managed-fields.";
+
+// Returns the scheduler that last took the capacity chosen for a pending pod, or an empty name.
+std::string_view schedulerThatTookCapacityOf(const kubeapi::Pod& pod);
 
 // The pod of another scheduler that reached the node at about the time when the kubelet rejected
 // `rejected`. Returns null if there is none.

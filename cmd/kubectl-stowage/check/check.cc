@@ -203,6 +203,7 @@ std::vector<CheckFinding> checkPodsAndNodes(const CheckInput& input,
   checkPods(snapshot, findings);
   checkNodes(snapshot, findings);
   checkRejectedPods(snapshot, findings);
+  checkStarvingPods(input, snapshot, findings);
   checkPreemption(input, snapshot, findings);
   checkFullNodes(input, snapshot, findings);
   if (findings.empty())

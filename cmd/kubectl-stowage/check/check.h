@@ -155,6 +155,8 @@ void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out);
 void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& out);
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkStarvingPods(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                       std::vector<CheckFinding>& out);
 void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
                      std::vector<CheckFinding>& out);
 void checkFullNodes(const CheckInput& input, const snapshot::Snapshot& snapshot,

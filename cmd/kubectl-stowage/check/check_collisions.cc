@@ -8,6 +8,7 @@
 #include <set>
 
 #include "cmd/kubectl-stowage/check/check.h"
+#include "conventions/followed_pods.h"
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
 #include "explain/object_text.h"
@@ -27,6 +28,8 @@ constexpr std::size_t kMaxWorkloadsWithCommands = 20;
 bool isLive(const kubeapi::Pod& pod) {
   return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
 }
+
+bool isPending(const kubeapi::Pod& pod) { return isLive(pod) && pod.spec.node_name.empty(); }
 
 std::set<std::string_view> stowageNames(const CheckInput& input,
                                         const snapshot::Snapshot& snapshot) {
@@ -155,22 +158,42 @@ std::vector<std::string> handOverCommands(const CheckInput& input,
   return commands;
 }
 
+void addNewCommands(const std::vector<std::string>& commands, CheckFinding& finding) {
+  for (const std::string& command : commands) {
+    if (!command.empty() && std::ranges::count(finding.commands, command) == 0)
+      finding.commands.push_back(command);
+  }
+}
+
 }  // namespace
 
 void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
   const explain::ClusterFacts facts(snapshot.objects, snapshot.features);
   std::vector<std::string> names;
   std::set<std::string_view> schedulers;
+  std::vector<std::string> never_scheduled;
   bool has_recent_collision = false;
+  bool lacks_creator = false;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (!conventions::wasRejectedForCapacity(*pod)) continue;
-    names.push_back(fmt::format("{} ({} on {})", explain::podName(*pod), pod->status.reason.view(),
-                                pod->spec.node_name.view()));
+    (conventions::bypassedSchedulers(*pod) ? never_scheduled : names)
+        .push_back(fmt::format("{} ({} on {})", explain::podName(*pod), pod->status.reason.view(),
+                               pod->spec.node_name.view()));
     const kubeapi::PodPtr partner = explain::collisionPartnerOf(facts, *pod);
     if (partner == nullptr) continue;
+    lacks_creator |= !pod->spec.created_with_node.has_value();
     schedulers.insert({pod->spec.scheduler_name.view(), partner->spec.scheduler_name.view()});
     const auto& time = pod->status.start_time ? pod->status.start_time : pod->meta.creation_time;
     has_recent_collision |= time > snapshot.taken - kRecentRejection;
+  }
+  if (!never_scheduled.empty()) {
+    out.push_back(
+        {Severity::kNote, "rejected-pods",
+         fmt::format("kubelets have rejected {} whose creator set nodeName to a full node: {}",
+                     explain::counted(never_scheduled.size(), "pod"),
+                     input::firstFewNames(never_scheduled)),
+         "no scheduler places such pods. If they follow another pod, see "
+         "docs/guides/placement.md#pods-that-others-follow"});
   }
   if (names.empty()) return;
   out.push_back(
@@ -183,6 +206,45 @@ void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFind
                  "{} probably gave away the same capacity. Give competing workloads the "
                  "same scheduler (docs/guides/two-schedulers.md), and delete the failed pods",
                  fmt::join(schedulers, " and "))});
+  if (lacks_creator) out.back().next += fmt::format(". {}", explain::kUnknownCreator);
+}
+
+void checkStarvingPods(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                       std::vector<CheckFinding>& out) {
+  std::vector<kubeapi::PodPtr> starving;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (isPending(*pod) && !explain::schedulerThatTookCapacityOf(*pod).empty())
+      starving.push_back(pod);
+  }
+  if (starving.empty()) return;
+  std::ranges::stable_sort(starving, std::greater(),
+                           [](const auto& pod) { return pod->spec.priority; });
+  const kubeapi::Pod& first = *starving.front();
+  const std::string_view other = explain::schedulerThatTookCapacityOf(first);
+  std::map<std::string, std::vector<kubeapi::PodPtr>> backlog;
+  bool is_inverted = false;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (!isPending(*pod) || pod->spec.scheduler_name.view() != other) continue;
+    is_inverted |= pod->spec.priority < first.spec.priority;
+    if (const auto workload = explain::workloadOf(*pod); workload && !conventions::isDaemon(*pod))
+      backlog[pod->meta.ns.str() + "/" + workload->name].push_back(pod);
+  }
+  std::vector<std::string> names;
+  names.reserve(starving.size());
+  for (const kubeapi::PodPtr& pod : starving) names.push_back(explain::podName(*pod));
+  CheckFinding finding{
+      is_inverted ? Severity::kWrong : Severity::kNote, "starving-pods",
+      fmt::format("pods of {} take free capacity before {} of Stowage{}: {}", other,
+                  explain::counted(names.size(), "pod"),
+                  is_inverted ? ", even with a lower priority" : "", input::firstFewNames(names)),
+      "priorities apply only within one scheduler. Add nodes, or give the competing workloads the "
+      "same scheduler"};
+  const explain::ClusterFacts facts(snapshot.objects, snapshot.features);
+  for (const auto& [name, pods] : backlog) {
+    if (finding.commands.size() >= kMaxWorkloadsWithCommands) break;
+    addNewCommands(handOverCommands(input, facts, pods, first.spec.scheduler_name.view()), finding);
+  }
+  out.push_back(std::move(finding));
 }
 
 void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
@@ -219,10 +281,7 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
   for (const auto& [key, pods] : exposed) {
     names.push_back(key.second);
     if (names.size() > kMaxWorkloadsWithCommands) continue;
-    for (std::string& command : handOverCommands(input, facts, pods, scheduler)) {
-      if (!command.empty() && std::ranges::count(finding.commands, command) == 0)
-        finding.commands.push_back(std::move(command));
-    }
+    addNewCommands(handOverCommands(input, facts, pods, scheduler), finding);
   }
   if (names.size() > kMaxWorkloadsWithCommands)
     finding.commands.emplace_back("# Then run the check again for the other workloads.");

@@ -6,8 +6,8 @@ namespace stowage::explain {
 
 Cause causeOf(const StuckPod& stuck) {
   if (!stuck.found.refusal.empty() || stuck.facts.nodes().empty()) return {};
-  for (const auto find :
-       {lostVolume, nodesNotStarted, stuckRollout, silentDevicePlugin, fullNodeOfDaemon}) {
+  for (const auto find : {lostVolume, nodesNotStarted, stuckRollout, silentDevicePlugin,
+                          fullNodeOfDaemon, fullNodeOfFollowedPod}) {
     if (std::optional<Cause> cause = find(stuck)) return std::move(*cause);
   }
   return {};

@@ -28,9 +28,7 @@ CONFIG = f"""apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 profiles:
 - schedulerName: stowage-scheduler
-  pluginConfig:
-  - name: DynamicResources
-    args: {{apiVersion: config.stowage.dev/v1alpha1, yieldPeriod: {os.environ.get("STOWAGE_YIELD_PERIOD") or "10s"}}}
+  yieldPeriod: {os.environ.get("STOWAGE_YIELD_PERIOD") or "10s"}
 """
 DRIVER = "disk.example.test"
 APPS = ("old", "ours", "theirs")
@@ -225,6 +223,7 @@ class SharedNodes(unittest.TestCase):
             self.assertIn(
                 "Pending pods of batch-scheduler", self.cluster.plugin("explain", f"{scenario.namespace}/ours")
             )
+            self.assertIn(f"{scenario.namespace}/ours", self.findings("starving-pods")[0]["text"])
             events = scenario.path("Event") + "?fieldSelector=reason=CapacityYielded"
             self.assertIn(
                 "batch-scheduler", wait_for("an event", lambda: scenario.api.must("GET", events)["items"])[0]["message"]
@@ -235,11 +234,64 @@ class SharedNodes(unittest.TestCase):
             (node,) = scenario.add_nodes(1)
             self.assertEqual(self.findings("rejected-pods"), [])
             for name, scheduler in (("theirs", KUBE_SCHEDULER), ("ours", STOWAGE)):
-                scenario.add_pod(name, scheduler, cpu="3", nodeName=node)
+                # The selector keeps both schedulers from placing the pod, so that the test can cause the collision.
+                scenario.add_pod(name, scheduler, cpu="3", nodeSelector={"no": "node"})
+                binding = {"metadata": {"name": name}, "target": {"name": node}}
+                scenario.api.must("POST", scenario.path("Pod", f"{name}/binding"), binding)
             (finding,) = wait_for("check finds it", lambda: self.findings("rejected-pods"))
             self.assertEqual(finding["severity"], "wrong")
             for text in (json.dumps(finding), self.cluster.plugin("explain", f"{scenario.namespace}/ours")):
                 self.assertRegex(text, f"(?s)OutOfcpu.*{KUBE_SCHEDULER}")
+
+    def test_a_pod_that_is_created_on_a_full_node_is_no_collision(self):
+        with Scenario(self.cluster) as scenario:
+            scenario.add_pod("service", STOWAGE, cpu="3")
+            (node,) = scenario.add_nodes(1)
+            scenario.await_running(1, "service")
+            scenario.add_pod("task", KUBE_SCHEDULER, cpu="3", nodeName=node)
+            (finding,) = wait_for("check finds it", lambda: self.findings("rejected-pods"))
+            self.assertEqual(finding["severity"], "note")
+            for text in (json.dumps(finding), self.cluster.plugin("explain", f"{scenario.namespace}/task")):
+                self.assertIn("creator set nodeName", " ".join(text.split()))
+                self.assertNotIn("gave away", text)
+
+    def test_ci_jobs_can_follow_their_runners_and_assistants(self):
+        def play(scenario):
+            scenario.add_nodes(6, cores=8, per_zone=6)
+            scenario.add_workload("Deployment", "service", scenario.scheduler, 16, cpu="1300m")
+            scenario.await_running(16, "service")
+            hooks = {"env": [{"name": "ACTIONS_RUNNER_CONTAINER_HOOKS", "value": "index.js"}]}
+            for run in "123":
+                assistant = {"app.kubernetes.io/component": "affinity-assistant", "run": run}
+                scenario.add_pod(f"assistant-{run}", scenario.scheduler, cpu="50m", labels=assistant)
+                scenario.add_pod(f"runner-{run}", scenario.scheduler, container=hooks)
+            scenario.await_running(6, "assistant", "runner")
+            for run, runner in zip("123", scenario.running("runner"), strict=True):
+                scenario.add_pod(f"job-{run}", KUBE_SCHEDULER, cpu="2", nodeName=runner["spec"]["nodeName"])
+                term = {"topologyKey": HOSTNAME, "labelSelector": {"matchLabels": {"run": run}}}
+                beside = {"podAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [term]}}
+                scenario.add_pod(f"task-{run}", scenario.scheduler, cpu="2", affinity=beside)
+
+            def answered():
+                return scenario.running("job", "task") + scenario.unschedulable("task") + scenario.kubelets.rejected
+
+            wait_for("every job has an answer", lambda: len(answered()) == 6, 120)
+            return len(scenario.running("job", "task"))
+
+        with_stowage, in_control = self.cluster.with_control(play)
+        self.assertEqual(with_stowage, 6, f"{in_control} run in the control")
+
+    def test_replicas_are_separated_when_new_nodes_become_ready_one_after_another(self):
+        with Scenario(self.cluster) as scenario:
+            nodes = scenario.add_nodes(2, taints=[NOT_READY])
+            for app in "abcd":
+                scenario.add_workload("Deployment", app, STOWAGE, 2, cpu="1")
+                scenario.await_unschedulable(2, app)
+            for node in nodes:
+                scenario.untaint(node)
+            scenario.await_running(8, *"abcd")
+            for app in "abcd":
+                self.assertCountEqual([pod["spec"]["nodeName"] for pod in scenario.running(app)], nodes)
 
     def test_check_names_a_daemonset_that_cannot_roll_out_and_a_node_that_throttles_pulls(self):
         with Scenario(self.cluster) as scenario:

@@ -313,5 +313,16 @@ TEST_F(Causes, AMisspeltOrMissingStorageClassIsNamed) {
   EXPECT_THAT(explainPod("p").sentence, HasSubstr("no default StorageClass"));
 }
 
+TEST_F(Causes, APodThatMustFollowAnotherOntoAFullNodeNamesIt) {
+  for (const char* name : {"n1", "n2"}) add(makeNode(name).cpu("4"));
+  add(makePod("service").cpu("3").node("n1"));
+  add(makePod("agent").label("run", "1").node("n1"));
+  add(makePod("task").cpu("2").affinity("run=1", "kubernetes.io/hostname"));
+  const explain::Explanation found = explainPod("task");
+  EXPECT_THAT(found.sentence, HasSubstr("must follow default/agent onto n1"));
+  EXPECT_THAT(found.notes, ::testing::Contains(HasSubstr("stowage.dev/leave-capacity")));
+  EXPECT_FALSE(found.autoscaler->helps);
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "cmd/kubectl-stowage/check/check.h"
+#include "scheduling/algorithm/condition_notes.h"
 #include "testing/builders/node_builder.h"
 #include "testing/builders/pod_builder.h"
 
@@ -90,6 +91,38 @@ TEST_F(CheckCollisions, AnOldRejectionDoesNotFailTheCheck) {
   checkRejectedPods(snapshot_, found);
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found.front().severity, Severity::kNote);
+}
+
+TEST_F(CheckCollisions, APodThatWasCreatedWithItsNodeIsNoCollision) {
+  auto pod = makePod("task").cpu("2").node("n").phase("Failed").started(snapshot_.taken);
+  pod.edit().status.reason = "OutOfcpu";
+  const auto finding = [&] {
+    add(pod);
+    std::vector<CheckFinding> found;
+    checkRejectedPods(snapshot_, found);
+    return found.at(0);
+  };
+  EXPECT_THAT(finding().next, HasSubstr("--show-managed-fields"));
+  pod.label("runner-pod", "runner");
+  EXPECT_THAT(finding().text, HasSubstr("whose creator set nodeName"));
+  EXPECT_EQ(finding().severity, Severity::kNote);
+  pod.edit().spec.created_with_node = false;
+  EXPECT_EQ(finding().severity, Severity::kWrong);
+}
+
+TEST_F(CheckCollisions, APodThatLosesToALowerPriorityIsNamed) {
+  add(makePod("batch-0").scheduler("default-scheduler").owner("StatefulSet", "batch"));
+  auto urgent = makePod("urgent").preemptNever().condition(
+      "PodScheduled", "False", "Unschedulable",
+      std::string(scheduling::kYieldedTo) + "default-scheduler.");
+  for (const auto& [priority, severity] : {std::pair(0, Severity::kNote), {1, Severity::kWrong}}) {
+    add(urgent.priority(priority));
+    std::vector<CheckFinding> found;
+    checkStarvingPods(input_, snapshot_, found);
+    EXPECT_EQ(found.at(0).severity, severity);
+    EXPECT_THAT(found.at(0).text, HasSubstr("default/urgent"));
+    EXPECT_THAT(found.at(0).commands, ElementsAre(HasSubstr("statefulset/batch")));
+  }
 }
 
 }  // namespace
