@@ -97,6 +97,7 @@ std::string schedulerConfigYaml(const SchedulerConfig& config, const PluginCatal
   writeElection(out, config.leader_election);
   writeExtenders(out, config.extenders);
   // Only if they are set: earlier versions, which read snapshots too, refuse these fields.
+  if (config.all_namespaces) out.value(0, "allNamespaces", true);
   if (config.rebalancing != RebalancingConfig()) config.rebalancing.write(out);
   if (config.start_first != StartFirstConfig()) config.start_first.write(out);
   if (config.hot_nodes != HotNodesConfig()) config.hot_nodes.write(out);

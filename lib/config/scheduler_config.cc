@@ -151,6 +151,7 @@ SchedulerConfig readConfig(const YamlNode& root, const PluginCatalogue& catalogu
   finishProfiles(config, places, overrides, problems);
   std::vector<std::string> names(config.profiles.size());
   std::ranges::transform(config.profiles, names.begin(), &Profile::scheduler_name);
+  reader.boolean("allNamespaces", config.all_namespaces);
   config.rebalancing.read(reader, names);
   config.start_first.read(reader);
   config.hot_nodes.read(reader);

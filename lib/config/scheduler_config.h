@@ -63,6 +63,8 @@ struct SchedulerConfig {
   bool delay_cache_until_active = false;  // read, not acted on yet
   std::vector<ExtenderConfig> extenders;
   std::vector<Profile> profiles;  // at least one
+  // Namespaces take part without a label, as conventions/opt_in.h describes.
+  bool all_namespaces = false;
   RebalancingConfig rebalancing;
   StartFirstConfig start_first;
   HotNodesConfig hot_nodes;

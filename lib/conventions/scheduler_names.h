@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "base/text.h"
+#include "conventions/opt_in.h"
 #include "kubeapi/pod.h"
 
 namespace stowage::conventions {
@@ -15,12 +16,12 @@ inline bool isDefaultScheduler(std::string_view name) {
 
 // The labels ask the chart's admission policy to send such a pod to Stowage
 // (docs/guides/routing.md). `of_namespace` may be null.
-inline bool asksForRouting(const kubeapi::Pod& pod, const kubeapi::Labels* of_namespace) {
-  static const base::Symbol label("stowage.dev/schedule");
-  const base::Symbol* for_all = of_namespace == nullptr ? nullptr : of_namespace->find(label);
-  const base::Symbol* own = pod.meta.labels.find(label);
-  return isDefaultScheduler(pod.spec.scheduler_name.view()) && for_all != nullptr &&
-         for_all->view() == "true" && (own == nullptr || base::lowerCase(own->view()) != "false");
+inline bool asksForRouting(const kubeapi::Pod& pod, const kubeapi::Labels* of_namespace,
+                           bool all_namespaces = false) {
+  const base::Symbol* own = pod.meta.labels.find(routingLabel());
+  return isDefaultScheduler(pod.spec.scheduler_name.view()) &&
+         podOptsIn(routingLabel(), pod, of_namespace, all_namespaces) &&
+         (own == nullptr || base::lowerCase(own->view()) != "false");
 }
 
 }  // namespace stowage::conventions

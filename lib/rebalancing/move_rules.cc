@@ -131,14 +131,23 @@ bool MoveRules::willBeRetriedSoon(const kubeapi::Node& node) const {
   return stays;
 }
 
-bool MoveRules::namespaceHas(const Symbol& ns, const Symbol& label) const {
-  const auto found = snapshot_.objects.find<kubeapi::Namespace>({}, ns);
-  return found != nullptr && hasValue(found->meta.labels, label, "true");
+bool MoveRules::optsIn(const base::Symbol& label, const kubeapi::Pod& pod) const {
+  const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, pod.meta.ns);
+  return ns != nullptr &&
+         conventions::podOptsIn(label, pod, &ns->meta.labels, config_.all_namespaces);
 }
 
 bool MoveRules::hasOptedIn(const kubeapi::Pod& pod) const {
-  static const Symbol rebalance("stowage.dev/rebalance");
-  return namespaceHas(pod.meta.ns, rebalance);
+  return optsIn(conventions::rebalanceLabel(), pod);
+}
+
+std::string MoveRules::whyNotOptedIn(const kubeapi::Pod& pod) const {
+  const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, pod.meta.ns);
+  if (!config_.all_namespaces || ns == nullptr)
+    return "its namespace lacks the label stowage.dev/rebalance=true";
+  if (ns->meta.labels.find(conventions::rebalanceLabel()) != nullptr)
+    return "its namespace has opted out with the label stowage.dev/rebalance";
+  return "allNamespaces leaves out system pods (docs/reference/namespaces.md)";
 }
 
 bool MoveRules::startsFirst(const kubeapi::Pod& pod) const {
@@ -154,16 +163,15 @@ bool MoveRules::isOwnScheduler(const Symbol& name) const {
 
 // The same conditions as in the chart's admission policy.
 Symbol MoveRules::schedulerOf(const kubeapi::Pod& pod) const {
-  static const Symbol schedule("stowage.dev/schedule");
   static const Symbol routed("stowage.dev/routed");
   static const Symbol upstream("default-scheduler");
   const Symbol& in_template =
       hasValue(pod.meta.annotations, routed, "true") ? upstream : pod.spec.scheduler_name;
   if (isOwnScheduler(in_template)) return in_template;
   const config::RebalancingConfig& settings = config_.rebalancing;
-  const Symbol* own_label = pod.meta.labels.find(schedule);
+  const Symbol* own_label = pod.meta.labels.find(conventions::routingLabel());
   const bool is_routed = isDefaultScheduler(in_template.view()) &&
-                         namespaceHas(pod.meta.ns, schedule) &&
+                         optsIn(conventions::routingLabel(), pod) &&
                          (own_label == nullptr || base::lowerCase(own_label->view()) != "false") &&
                          std::ranges::count(settings.unrouted_namespaces, pod.meta.ns.view()) == 0;
   return is_routed ? Symbol(settings.routed_to) : Symbol();
@@ -193,8 +201,7 @@ std::optional<Reason> MoveRules::whyNotEligible(const kubeapi::Pod& pod) const {
     return Reason{Cause::kNotRouted,
                   "the pods of its namespace are never routed to Stowage; use a nodeSelector to "
                   "keep them on a few nodes"};
-  if (!hasOptedIn(pod))
-    return Reason{Cause::kNotOptedIn, "its namespace lacks the label stowage.dev/rebalance=true"};
+  if (!hasOptedIn(pod)) return Reason{Cause::kNotOptedIn, whyNotOptedIn(pod)};
   if (!schedulerOf(pod).empty()) return std::nullopt;
   const Symbol& named = pod.spec.scheduler_name;
   if (!isDefaultScheduler(named.view()) && !isOwnScheduler(named))

@@ -58,6 +58,8 @@ class MoveRules {
   [[nodiscard]] Symbol schedulerOf(const kubeapi::Pod& pod) const;
   [[nodiscard]] bool isOwnScheduler(const Symbol& name) const;
   [[nodiscard]] bool hasOptedIn(const kubeapi::Pod& pod) const;
+  // Explains why hasOptedIn() is false.
+  [[nodiscard]] std::string whyNotOptedIn(const kubeapi::Pod& pod) const;
   // Returns whether a move should start the replacement first, provided that both pods fit.
   [[nodiscard]] bool startsFirst(const kubeapi::Pod& pod) const;
   // Its namespace has opted in, and its replacement would come to Stowage.
@@ -78,7 +80,7 @@ class MoveRules {
   [[nodiscard]] std::optional<planning::Reason> workloadRule(const kubeapi::Pod& pod) const;
   // Prefers the profile that receives routed pods. Its spreadReplicas counts for a plan.
   [[nodiscard]] const config::Profile& firstProfile() const;
-  [[nodiscard]] bool namespaceHas(const Symbol& ns, const Symbol& label) const;
+  [[nodiscard]] bool optsIn(const base::Symbol& label, const kubeapi::Pod& pod) const;
 
   const snapshot::Snapshot& snapshot_;
   const config::SchedulerConfig& config_;

@@ -19,8 +19,6 @@ using planning::ReleaseCause;
 using planning::ReleaseRefusal;
 using snapshot::Release;
 
-constexpr const char* kNotOptedIn = "its namespace lacks the label stowage.dev/rebalance=true";
-
 std::optional<GiveBack> whyDrainIsOver(const MoveRules& rules, const ReleasedPod& released) {
   const kubeapi::NodePtr node = rules.node(released.pod->spec.node_name);
   if (node == nullptr || !isCordonedOrDraining(*node))
@@ -75,7 +73,8 @@ BlockingPod judgeBlocking(const MoveRules& rules, const DrainSigns& signs,
                                        budget.meta.name.view(), budget.current_healthy,
                                        budget.expected_pods)}};
   }
-  if (!rules.hasOptedIn(*pod)) return {pod, ReleaseRefusal{ReleaseCause::kNotOptedIn, kNotOptedIn}};
+  if (!rules.hasOptedIn(*pod))
+    return {pod, ReleaseRefusal{ReleaseCause::kNotOptedIn, rules.whyNotOptedIn(*pod)}};
   if (auto refusal = rules.disruption().releases().whyNot(*pod)) return {pod, refusal, true};
   if (signs.hasNoEvictor(*pod))
     return {pod, ReleaseRefusal{ReleaseCause::kWaiting,
@@ -146,7 +145,7 @@ std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& r
                                 *before, *now),
                     GiveBack::Cause::kScaledUp};
   if (!rules.config().start_first.enabled) return GiveBack{"startFirst is off"};
-  if (!rules.hasOptedIn(*released.pod)) return GiveBack{kNotOptedIn};
+  if (!rules.hasOptedIn(*released.pod)) return GiveBack{rules.whyNotOptedIn(*released.pod)};
   // What cannot be read has been checked at the release.
   if (auto refusal = rules.disruption().releases().whyNot(released.owned);
       refusal && refusal->cause != ReleaseCause::kInputMissing)

@@ -4,6 +4,7 @@
 
 #include <string_view>
 
+#include "conventions/opt_in.h"
 #include "kubeapi/node.h"
 
 namespace stowage::rebalancing {
@@ -17,10 +18,9 @@ inline constexpr std::string_view kSelfTestFailed = "Stowage's eviction webhook 
 inline constexpr std::string_view kNamespaceWithoutWebhook = "kube-system";
 
 // A terminating namespace refuses evictions before any webhook sees them.
-inline bool isCoveredByWebhook(const kubeapi::Namespace& ns) {
-  const base::Symbol* label = ns.meta.labels.find("stowage.dev/rebalance");
-  return label != nullptr && label->view() == "true" && !ns.meta.deletion_time &&
-         ns.meta.name.view() != kNamespaceWithoutWebhook;
+inline bool isCoveredByWebhook(const kubeapi::Namespace& ns, bool all_namespaces) {
+  return conventions::namespaceOptsIn(conventions::rebalanceLabel(), ns.meta, all_namespaces) &&
+         !ns.meta.deletion_time && ns.meta.name.view() != kNamespaceWithoutWebhook;
 }
 
 }  // namespace stowage::rebalancing

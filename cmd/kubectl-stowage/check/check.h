@@ -21,6 +21,9 @@
 
 namespace stowage::kubectl {
 
+// The chart refuses older versions of Kubernetes.
+inline constexpr int kOldestServerMinor = 34;
+
 enum class Severity : std::uint8_t { kGood, kNote, kWrong };
 std::string_view nameOf(Severity severity);  // "wrong"
 
@@ -49,6 +52,10 @@ struct InstalledProgram {
   std::vector<std::string> profiles = {};  // the names of a scheduler, if they could be read
   config::StartFirstConfig start_first = {};
   bool serves_webhook = false;
+  bool all_namespaces = false;
+  bool has_own_config = false;  // It uses scheduler.existingConfigMap.
+  std::string release = {};     // It is empty unless Helm manages the Deployment.
+  std::string release_namespace = {};
 
   [[nodiscard]] bool movesPods() const {
     return rebalancing && rebalancing->mode == config::RebalancingMode::kEnabled;
@@ -81,6 +88,7 @@ struct RoutingPolicy {
   std::string scheduler;              // the schedulerName that it sets
   std::vector<std::string> excluded;  // namespaces
   bool lacks_binding = false;         // false if the bindings could not be read
+  bool all_namespaces = false;
 };
 struct RoutingState {
   bool served = false;  // whether the API server has such policies
@@ -101,8 +109,10 @@ enum class PolicyEffect : std::uint8_t {
 struct PodMovers {
   std::vector<std::string> consolidating_pools = {};  // NodePools of Karpenter
   std::vector<std::string> when_empty_pools = {};
-  bool cluster_autoscaler = false;  // It runs, and removes nodes that are not empty.
-  std::string descheduler = {};     // Its workload, which is read only if the rebalancer is on.
+  bool cluster_autoscaler = false;      // It runs, and removes nodes that are not empty.
+  std::string descheduler = {};         // The name of its workload.
+  bool autoscaler_unread = false;       // Cluster Autoscaler may run outside the cluster.
+  std::string allowed_schedulers = {};  // Cluster Autoscaler's --allowed-scheduler-names.
 };
 
 // A ValidatingWebhookConfiguration that has Stowage's eviction webhook.
@@ -167,6 +177,8 @@ void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<Ch
 
 using rebalancing::isDefaultScheduler;
 bool isOnGke(const snapshot::Snapshot& snapshot);
+// Returns whether the cluster shows a sign of AKS Automatic.
+bool mayRefuseOtherSchedulers(const CheckInput& input, const snapshot::Snapshot& snapshot);
 
 bool anyWrong(const std::vector<CheckFinding>& findings);
 std::string checkText(const std::vector<CheckFinding>& findings, bool colours = false);

@@ -96,8 +96,10 @@ bool canBeRouted(const CheckInput& input, const kubeapi::Pod& pod) {
 bool isRouted(const CheckInput& input, const snapshot::ClusterObjects& objects,
               const kubeapi::Pod& pod) {
   const auto ns = objects.find<kubeapi::Namespace>({}, pod.meta.ns);
+  const bool all_namespaces =
+      input.routing && std::ranges::any_of(input.routing->policies, &RoutingPolicy::all_namespaces);
   return ns != nullptr && !conventions::isDaemon(pod) &&
-         conventions::asksForRouting(pod, &ns->meta.labels) &&
+         conventions::asksForRouting(pod, &ns->meta.labels, all_namespaces) &&
          (!input.routing || canBeRouted(input, pod));
 }
 

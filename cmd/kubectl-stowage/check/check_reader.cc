@@ -124,6 +124,9 @@ void CheckReader::readPrograms() {
     program.ready = numberAt(item, "/status/readyReplicas");
     if (program.component != "scheduler" && program.component != "operator") continue;
     program.serves_webhook = servesEvictionWebhook(item);
+    program.release = textAt(item, "/metadata/annotations/meta.helm.sh~1release-name");
+    program.release_namespace =
+        textAt(item, "/metadata/annotations/meta.helm.sh~1release-namespace");
     readLease(program);
     if (program.component == "scheduler") readPermissions(program, item);
     input_.programs.push_back(std::move(program));
@@ -151,6 +154,8 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
   if (config) {
     program.rebalancing = config->rebalancing;
     program.start_first = config->start_first;
+    program.all_namespaces = config->all_namespaces;
+    program.has_own_config = mountedConfigName(deployment) != program.name;
     for (const auto& profile : config->profiles) program.profiles.push_back(profile.scheduler_name);
   }
   if (config && config->rebalancing.mode == config::RebalancingMode::kEnabled) {
@@ -238,7 +243,8 @@ void CheckReader::readRouting() {
         return textAt(binding, "/spec/policyName") == name;
       });
       state.policies.push_back(
-          {name, scheduler, excludedNamespaces(item), list.is_object() && !bound});
+          {name, scheduler, excludedNamespaces(item), list.is_object() && !bound,
+           textAt(item, "/metadata/annotations/stowage.dev~1all-namespaces") == "true"});
     }
     break;
   }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "cmd/kubectl-stowage/check/check.h"
+#include "conventions/opt_in.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
 
@@ -19,8 +20,10 @@ constexpr std::string_view kRoutedAnnotation = "stowage.dev/routed";
 constexpr const char* kTurnRoutingOn =
     "set scheduler.routing.enabled=true (docs/guides/routing.md)";
 
-bool selects(const RoutingPolicy& policy, const std::string& ns) {
-  return std::ranges::count(policy.excluded, ns) == 0;
+bool selects(const RoutingPolicy& policy, const kubeapi::Namespace& ns) {
+  return conventions::namespaceOptsIn(conventions::routingLabel(), ns.meta,
+                                      policy.all_namespaces) &&
+         std::ranges::count(policy.excluded, ns.meta.name.view()) == 0;
 }
 
 // Without a policy: whether all schedulers are. False if that is not known.
@@ -33,8 +36,7 @@ bool schedulerIsDown(const CheckInput& input, const RoutingPolicy* policy) {
 }
 
 CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy,
-                            const snapshot::ClusterObjects& objects,
-                            std::vector<std::string> labelled) {
+                            const snapshot::ClusterObjects& objects) {
   if (policy.lacks_binding)
     return {Severity::kWrong, "routing",
             fmt::format("the policy {} routes no pod: it has no binding", policy.name),
@@ -49,12 +51,15 @@ CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy
     return {Severity::kNote, "routing",
             fmt::format("routing to {} is on; the namespaces could not be read", policy.scheduler),
             ""};
-  std::erase_if(labelled, [&](const std::string& ns) { return !selects(policy, ns); });
-  if (labelled.empty())
+  std::vector<std::string> selected;
+  for (const auto& ns : objects.all<kubeapi::Namespace>()) {
+    if (selects(policy, *ns)) selected.push_back(ns->meta.name.str());
+  }
+  if (selected.empty())
     return {Severity::kNote, "routing",
             fmt::format("routing to {} is on, but no namespace uses it", policy.scheduler),
             fmt::format("kubectl label namespace NAMESPACE {}=true", kScheduleLabel)};
-  const std::set<std::string_view> routed(labelled.begin(), labelled.end());
+  const std::set<std::string_view> routed(selected.begin(), selected.end());
   std::size_t all = 0;
   std::size_t ours = 0;
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
@@ -64,20 +69,22 @@ CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy
   }
   return {Severity::kGood, "routing",
           fmt::format("new pods in {} go to {}, which has {} of the {} there",
-                      input::firstFewNames(labelled), policy.scheduler, ours,
+                      input::firstFewNames(selected), policy.scheduler, ours,
                       explain::counted(all, "pod")),
           ""};
 }
 
-// Each labelled namespace needs exactly one policy.
-void checkLabelled(const RoutingState& routing, const std::vector<std::string>& labelled,
+// A labelled namespace needs a policy, and no namespace may have two.
+void checkLabelled(const RoutingState& routing, const snapshot::ClusterObjects& objects,
                    std::vector<CheckFinding>& out) {
   std::vector<std::string> unrouted;
   std::vector<std::string> contested;
-  for (const std::string& ns : labelled) {
+  for (const auto& ns : objects.all<kubeapi::Namespace>()) {
     const auto count = std::ranges::count_if(
-        routing.policies, [&](const RoutingPolicy& policy) { return selects(policy, ns); });
-    if (count != 1) (count == 0 ? unrouted : contested).push_back(ns);
+        routing.policies, [&](const RoutingPolicy& policy) { return selects(policy, *ns); });
+    if (count > 1) contested.push_back(ns->meta.name.str());
+    if (count == 0 && conventions::namespaceOptsIn(conventions::routingLabel(), ns->meta, false))
+      unrouted.push_back(ns->meta.name.str());
   }
   if (!contested.empty())
     out.push_back({Severity::kWrong, "routing",
@@ -141,8 +148,8 @@ void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
   if (!input.routing) return;
   const RoutingState& routing = *input.routing;
   for (const RoutingPolicy& policy : routing.policies)
-    out.push_back(describePolicy(input, policy, snapshot.objects, labelled));
-  checkLabelled(routing, labelled, out);
+    out.push_back(describePolicy(input, policy, snapshot.objects));
+  checkLabelled(routing, snapshot.objects, out);
   if (routing.policies.empty() && labelled.empty() && !schedulerIsDown(input, nullptr))
     out.push_back({Severity::kNote, "routing",
                    "routing is off: Stowage places only the pods that name it",

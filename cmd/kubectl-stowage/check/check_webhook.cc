@@ -86,7 +86,8 @@ CheckFinding findingOfProbe(const WebhookProbe& probe) {
     return {Severity::kNote,
             kWebhookCheck,
             "the eviction webhook protects no pod, because no namespace has opted in",
-            "label the namespaces that it should protect. It never covers kube-system",
+            "set scheduler.allNamespaces=true, or label the namespaces that it should protect. It "
+            "never covers kube-system",
             {"kubectl label namespace NAME stowage.dev/rebalance=true"}};
   }
   if (probe.result == kUnknown) {

@@ -59,9 +59,10 @@ void CheckReader::readWebhook(const snapshot::ClusterObjects& objects) {
                             list.error().message);
   }
   if (is_served) {
-    input_.webhook_probe = probeEvictionWebhook(api_, objects, server->ns, server->name);
+    input_.webhook_probe =
+        probeEvictionWebhook(api_, objects, server->all_namespaces, server->ns, server->name);
   } else if (input_.webhooks && !input_.webhooks->empty()) {
-    input_.webhook_probe = probeEvictionWebhook(api_, objects, "", "");
+    input_.webhook_probe = probeEvictionWebhook(api_, objects, false, "", "");
   }
 }
 

@@ -23,12 +23,16 @@ base::Result<nlohmann::json> getJson(k8sclient::ApiClient& api, const std::strin
 
 }  // namespace
 
+std::string mountedConfigName(const nlohmann::json& deployment) {
+  for (const nlohmann::json& volume : fieldAt(deployment, "/spec/template/spec/volumes")) {
+    if (textAt(volume, "/name") == "config") return textAt(volume, "/configMap/name");
+  }
+  return {};
+}
+
 base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
                                                     const nlohmann::json& deployment) {
-  std::string name;
-  for (const nlohmann::json& volume : fieldAt(deployment, "/spec/template/spec/volumes")) {
-    if (textAt(volume, "/name") == "config") name = textAt(volume, "/configMap/name");
-  }
+  const std::string name = mountedConfigName(deployment);
   if (name.empty())
     return base::fail(base::invalid("the scheduler's Deployment mounts no ConfigMap as config"));
   const auto map =

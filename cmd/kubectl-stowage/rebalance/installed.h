@@ -12,6 +12,9 @@
 
 namespace stowage::kubectl {
 
+// Returns the name of the scheduler's ConfigMap, or "" if the Deployment mounts none.
+std::string mountedConfigName(const nlohmann::json& deployment);
+
 // From the ConfigMap that the Deployment of a scheduler mounts.
 base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
                                                     const nlohmann::json& deployment);

@@ -64,7 +64,7 @@ class RebalanceCommand final : public Command {
         "  kubectl stowage rebalance --scheduler-url https://127.0.0.1:10259 "
         "--scheduler-insecure\n\n"
         "This command changes nothing. Pods move if the scheduler has rebalancing.mode: Enabled,\n"
-        "and their namespace has the label stowage.dev/rebalance=true.\n"
+        "and allNamespaces or the label stowage.dev/rebalance=true selects their namespace.\n"
         "With startFirst, it also lists the released pods, and why other pods block a drain.\n"
         "The plan is computed locally with the scheduler's planner. --scheduler-url shows the\n"
         "leader's plan instead, which also reflects hot nodes and the progress of each move.\n"

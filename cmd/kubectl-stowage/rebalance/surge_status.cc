@@ -47,8 +47,9 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
   using enum WebhookProbe::Result;
   if (api == nullptr || !serves_webhook.value_or(true)) return false;
   const config::LeaderElectionConfig& lease = rules.config().leader_election;
-  const WebhookProbe probe = probeEvictionWebhook(*api, rules.snapshot().objects,
-                                                  lease.resource_namespace, lease.resource_name);
+  const WebhookProbe probe =
+      probeEvictionWebhook(*api, rules.snapshot().objects, rules.config().all_namespaces,
+                           lease.resource_namespace, lease.resource_name);
   if (!serves_webhook.has_value()) return probe.result == kWorks;
   if (probe.result == kFails)
     plan.notes.push_back("the eviction webhook fails: " + probe.why +

@@ -63,14 +63,14 @@ std::string reportedWebhookFailure(k8sclient::ApiClient& api, const std::string&
 }  // namespace
 
 WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
-                                  const snapshot::ClusterObjects& objects,
+                                  const snapshot::ClusterObjects& objects, bool all_namespaces,
                                   const std::string& lease_namespace,
                                   const std::string& lease_name) {
   using enum WebhookProbe::Result;
   WebhookProbe probe;
   int probed = 0;
   for (const kubeapi::NamespacePtr& ns : objects.all<kubeapi::Namespace>()) {
-    if (!rebalancing::isCoveredByWebhook(*ns)) continue;
+    if (!rebalancing::isCoveredByWebhook(*ns, all_namespaces)) continue;
     probe = runSelfTest(api, ns->meta.name.view());
     ++probed;
     if (probe.result != kUnknown || probed == kMaxProbedNamespaces) break;

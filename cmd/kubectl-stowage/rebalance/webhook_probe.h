@@ -24,7 +24,7 @@ struct WebhookProbe {
 // Runs the test of rebalancing/webhook_self_test.h. If the user may not, it reads the events of the
 // scheduler's Lease instead, unless `lease_namespace` is empty.
 WebhookProbe probeEvictionWebhook(k8sclient::ApiClient& api,
-                                  const snapshot::ClusterObjects& objects,
+                                  const snapshot::ClusterObjects& objects, bool all_namespaces,
                                   const std::string& lease_namespace,
                                   const std::string& lease_name);
 

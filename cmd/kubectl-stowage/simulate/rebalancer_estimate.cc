@@ -36,6 +36,7 @@ config::SchedulerConfig assumedConfig(const planning::SavingScope& scope,
     packing.prices = scope.prices();
     packing.spare_capacity_percent = std::lround(100 * (1 - options.max_fullness));
   }
+  config.all_namespaces = true;
   config.start_first.enabled = options.start_first;
   config::RebalancingConfig& rebalancing = config.rebalancing;
   rebalancing.relax = options.relax;
@@ -51,7 +52,7 @@ config::SchedulerConfig assumedConfig(const planning::SavingScope& scope,
   return config;
 }
 
-snapshot::Snapshot withNamespacesOptedIn(const planning::SavingScope& scope) {
+snapshot::Snapshot withAssumedNamespaces(const planning::SavingScope& scope) {
   snapshot::Snapshot snapshot = scope.snapshot();
   std::set<base::Symbol> names;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>())
@@ -61,10 +62,6 @@ snapshot::Snapshot withNamespacesOptedIn(const planning::SavingScope& scope) {
     auto ns =
         std::make_shared<kubeapi::Namespace>(known != nullptr ? *known : kubeapi::Namespace());
     ns->meta.name = name;
-    if (name.view() != "kube-system") {
-      ns->meta.labels.set("stowage.dev/schedule", "true");
-      ns->meta.labels.set("stowage.dev/rebalance", "true");
-    }
     if (scope.options().accepted.allowsOutageIn(name, snapshot.objects))
       ns->meta.labels.set(conventions::kAllowBriefOutageLabel, "true");
     snapshot.objects.put<kubeapi::Namespace>(std::move(ns));
@@ -88,7 +85,7 @@ RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
                                       const RebalancerSettings& settings,
                                       const planning::Saving& manual,
                                       const snapshot::Progress& progress) {
-  const snapshot::Snapshot snapshot = withNamespacesOptedIn(scope);
+  const snapshot::Snapshot snapshot = withAssumedNamespaces(scope);
   const config::SchedulerConfig config = assumedConfig(scope, settings);
   const rebalancing::History history;
   const rebalancing::MoveRules rules(snapshot, config, history);

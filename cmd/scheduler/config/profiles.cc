@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "scheduling/plugins/node_resources_fit/node_resources_fit_args.h"
 
 namespace stowage::scheduler_cmd {
@@ -10,6 +11,10 @@ namespace stowage::scheduler_cmd {
 std::vector<scheduling::Profile> schedulingProfiles(const config::SchedulerConfig& config) {
   std::vector<scheduling::Profile> profiles = config.profiles;
   for (scheduling::Profile& profile : profiles) {
+    auto& preemption = profile.args.edit<scheduling::DefaultPreemptionArgs>();
+    preemption.routes_all_namespaces =
+        config.all_namespaces && !config.rebalancing.routed_to.empty();
+    preemption.unrouted_namespaces = config.rebalancing.unrouted_namespaces;
     auto& ignored = profile.args.edit<scheduling::NodeResourcesFitArgs>().ignored_resources;
     for (const config::ExtenderConfig& extender : config.extenders) {
       for (const config::ExtenderResource& resource : extender.managed_resources) {

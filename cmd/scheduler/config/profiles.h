@@ -10,7 +10,8 @@
 
 namespace stowage::scheduler_cmd {
 
-// NodeResourcesFit ignores the resources that extenders manage alone (ignoredByScheduler).
+// NodeResourcesFit ignores the resources that extenders manage alone (ignoredByScheduler), and
+// DefaultPreemption learns which namespaces are routed.
 std::vector<scheduling::Profile> schedulingProfiles(const config::SchedulerConfig& config);
 // Positions in the configuration's `extenders` in the order in which they are asked: those that may
 // be ignored come last. Source: kube-scheduler scheduler.go (buildExtenders), v1.36.3.

@@ -184,10 +184,10 @@ snapshot::Snapshot EvictionCaches::snapshotFor(const kubeapi::PodPtr& pod) const
   return snapshot;
 }
 
-std::vector<std::string> EvictionCaches::protectedNamespaces() const {
+std::vector<std::string> EvictionCaches::protectedNamespaces(bool all_namespaces) const {
   std::vector<std::string> names;
   for (const kubeapi::NamespacePtr& ns : namespaces_.list()) {
-    if (rebalancing::isCoveredByWebhook(*ns)) names.push_back(ns->meta.name.str());
+    if (rebalancing::isCoveredByWebhook(*ns, all_namespaces)) names.push_back(ns->meta.name.str());
   }
   std::ranges::sort(names);
   return names;

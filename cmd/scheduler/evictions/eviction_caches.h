@@ -25,7 +25,7 @@ class EvictionCaches {
   // Returns what rebalancing::reviewEviction() needs.
   [[nodiscard]] snapshot::Snapshot snapshotFor(const kubeapi::PodPtr& pod) const;
   // Returns the sorted names of the namespaces whose evictions should reach the webhook.
-  [[nodiscard]] std::vector<std::string> protectedNamespaces() const;
+  [[nodiscard]] std::vector<std::string> protectedNamespaces(bool all_namespaces) const;
 
  private:
   void addPods(const kubeapi::PodPtr& pod, snapshot::Snapshot& snapshot) const;

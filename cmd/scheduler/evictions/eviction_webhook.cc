@@ -98,7 +98,8 @@ void EvictionWebhook::supervise(const std::stop_token& stop) {
     keepServing();
     if (!deps_.leads || deps_.clock.now() < next_test) continue;
     std::vector<std::string> namespaces;
-    if (deps_.config()->start_first.enabled) namespaces = caches_.protectedNamespaces();
+    if (const auto config = deps_.config(); config->start_first.enabled)
+      namespaces = caches_.protectedNamespaces(config->all_namespaces);
     const base::Duration pause = self_test.run(namespaces, stop);
     next_test = deps_.clock.now() + pause;
     deps_.works = self_test.problem().empty();

@@ -42,6 +42,19 @@ TEST_F(CheckRoutingTest, CountsThePodsOfRoutedNamespaces) {
             "good   new pods in shop go to stowage-scheduler, which has 1 of the 2 pods there\n");
 }
 
+TEST_F(CheckRoutingTest, APolicyForAllNamespacesNeedsNoLabel) {
+  routing_.policies[0].all_namespaces = true;
+  label("off", "false");
+  for (const char* name : {"shop", "home", "calico-system"}) {
+    auto ns = std::make_shared<kubeapi::Namespace>();
+    ns->meta.name = name;
+    snapshot_.objects.put(kubeapi::NamespacePtr(ns));
+  }
+  EXPECT_THAT(text(), HasSubstr("new pods in shop go to"));
+  routing_.policies.push_back(routing_.policies[0]);
+  EXPECT_THAT(text(), HasSubstr("several releases route the pods in shop\n"));
+}
+
 TEST_F(CheckRoutingTest, SaysWhyNothingIsRouted) {
   label("lab", "yes");
   label("off", "false");

@@ -138,6 +138,21 @@ TEST_F(RebalancerTest, MovesOnlyPodsWhoseReplacementsComeToStowage) {
   EXPECT_EQ(whyStays(), "NotRouted") << "the label would not help";
 }
 
+TEST_F(RebalancerTest, AllNamespacesRespectsOptOutsAndLeavesSystemPodsOut) {
+  web(makePod("web").annotation("stowage.dev/routed", "true"));
+  cluster.configure(
+      "allNamespaces: true\nrebalancing: {interval: 1m, relax: [Headroom], mode: Enabled, routing: "
+      "{schedulerName: stowage-scheduler}}");
+  cluster.setNamespace("default", labels({{"stowage.dev/schedule", "false"}}));
+  EXPECT_EQ(whyStays(), "NotRouted");
+  cluster.setNamespace("default", labels({{"stowage.dev/rebalance", "no"}}));
+  EXPECT_EQ(whyStays(), "NotOptedIn");
+  cluster.setNamespace("default", {});
+  EXPECT_EQ(whyStays(), "");
+  web(makePod("typha").label("k8s-app", "calico-typha"));
+  EXPECT_EQ(whyStays(), "NotOptedIn");
+}
+
 TEST_F(RebalancerTest, TakesASingleReplicaDownOnlyWithStowagesOwnAnnotation) {
   cluster.add(makePod("one")
                   .owner("StatefulSet", "one")

@@ -82,9 +82,12 @@ class NodeUnderTrial final : public WhatIf {
     if (attempt_.awaitsRoom() || !view_.preemption->isForeign(victim) ||
         victim.meta.deletion_time || conventions::controllerOf(victim) == nullptr)
       return false;
+    const auto& args = profile_.profile().args.get<DefaultPreemptionArgs>();
     return conventions::isDaemon(victim) ||
+           std::ranges::count(args.unrouted_namespaces, victim.meta.ns.view()) > 0 ||
            !conventions::asksForRouting(victim,
-                                        view_.cache.peers().namespaces().find(victim.meta.ns));
+                                        view_.cache.peers().namespaces().find(victim.meta.ns),
+                                        args.routes_all_namespaces);
   }
   [[nodiscard]] const BudgetLedger* spent() const override {
     return attempt_.gang == nullptr ? nullptr : attempt_.gang->budgets;

@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "config/object_reader.h"
 #include "config/profile.h"
@@ -17,6 +19,10 @@ struct DefaultPreemptionArgs {
   // Pods of schedulers that are not profiles of this configuration are never evicted. Stowage's own
   // setting: apiVersion config.stowage.dev/v1alpha1.
   bool spare_other_schedulers = false;
+  // These are copied from the top of the configuration. They say which victims of kube-scheduler
+  // are replaced by routed pods.
+  bool routes_all_namespaces = false;
+  std::vector<std::string> unrouted_namespaces = {};
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;

@@ -1,4 +1,5 @@
 // Preemption where its result is not Stowage's alone to decide.
+#include "scheduling/plugins/default_preemption/default_preemption.h"
 #include "unit/scheduling/gangs/gang_fixture.h"
 
 namespace stowage::testing::gangs {
@@ -52,6 +53,20 @@ TEST_F(PreemptionBesideOthers, PrefersANodeWithOwnVictims) {
   h.add(running("ours", "m", "4"));
   preemptFor(wanting("urgent", "2", 10));
   expectVictims({"ours"});
+}
+
+TEST_F(PreemptionBesideOthers, AllNamespacesMakesTheirPodsOrdinaryVictims) {
+  auto ns = std::make_shared<kubeapi::Namespace>();
+  ns->meta.name = "default";
+  h.see(kubeapi::NamespacePtr(ns));
+  scheduling::SchedulerOptions changed;
+  changed.profiles = {scheduling::defaultProfile("stowage-scheduler")};
+  changed.profiles[0].args.edit<scheduling::DefaultPreemptionArgs>().routes_all_namespaces = true;
+  h.scheduler->reconfigure(changed);
+  h.add(theirs("theirs", "2"));
+  h.add(running("ours", "n", "2"));
+  preemptFor(wanting("urgent", "2", 10));
+  expectVictims({"theirs"});
 }
 
 TEST_F(PreemptionBesideOthers, PriorityCountsMore) {
