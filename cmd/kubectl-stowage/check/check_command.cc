@@ -2,6 +2,7 @@
 
 #include "cmd/kubectl-stowage/check/check.h"
 #include "cmd/kubectl-stowage/check/check_reader.h"
+#include "cmd/kubectl-stowage/check/setup_advice.h"
 #include "cmd/kubectl-stowage/commands.h"
 
 namespace stowage::kubectl {
@@ -23,6 +24,7 @@ CommandText CheckCommand::text() const {
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
       "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
+      "It ends with the helm command that turns Stowage on for all namespaces of this cluster.\n"
       "Exit codes: 0 no problem was found; 1 a problem was found; 2 the check could not run."};
 }
 
@@ -36,21 +38,26 @@ void CheckCommand::addFlags(CLI::App& app) {
 
 int CheckCommand::run(Session& session) {
   input_.wantFailedPods();
+  if (!input_.fromFiles()) input_.wantControllers();
   const auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
   std::vector<CheckFinding> findings;
+  std::vector<CheckFinding> advice;
   if (input_.fromFiles()) {
     findings = checkObjects(*snapshot);
   } else {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);
-    findings = checkCluster(CheckReader(**api).read(session.clock().wallNow(), snapshot->objects),
-                            *snapshot);
+    const CheckInput cluster =
+        CheckReader(**api).read(session.clock().wallNow(), snapshot->objects);
+    findings = checkCluster(cluster, *snapshot);
+    advice = adviseSetup(cluster, *snapshot, session.connection());
   }
   for (const snapshot::MissingInput& each : snapshot->input.missing) {
     if (!each.only_for_placing)
       findings.push_back({Severity::kNote, "not-checked", each.message, each.command});
   }
+  findings.insert(findings.end(), advice.begin(), advice.end());
   const int printed =
       Session::print(json_ ? checkJson(findings) : checkText(findings, Session::showsColours()));
   return printed != 0 ? 2 : anyWrong(findings) ? 1 : 0;

@@ -18,12 +18,11 @@ std::string placeOf(const InstalledProgram& program) {
 }
 
 void checkServer(const CheckInput& input, std::vector<CheckFinding>& out) {
-  constexpr int kOldest = 34;  // that the chart installs on
   if (input.server_minor == 0) return;
   const std::string server = fmt::format("Kubernetes 1.{}", input.server_minor);
-  if (input.server_minor < kOldest) {
+  if (input.server_minor < kOldestServerMinor) {
     out.push_back({Severity::kWrong, "version", server + " is too old for Stowage",
-                   fmt::format("upgrade to 1.{} or newer", kOldest)});
+                   fmt::format("upgrade to 1.{} or newer", kOldestServerMinor)});
   } else if (input.server_minor > kubeapi::kNewestSchedulerMinor) {
     out.push_back(
         {Severity::kNote, "version",

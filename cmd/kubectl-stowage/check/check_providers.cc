@@ -39,11 +39,14 @@ void checkAksAutomatic(const CheckInput& input, const snapshot::Snapshot& snapsh
       "that name Stowage cannot be created",
       kAksSchedulerPolicy);
   const char* next =
-      "use neither Stowage's scheduler nor routing here; simulate and explain work "
+      "neither route pods to Stowage nor name it in them; simulate and explain work "
       "(docs/start/managed-clusters.md)";
   if (input.aks_policy == PolicyEffect::kDenies) {
     const bool in_use = std::ranges::any_of(input.programs, [](const InstalledProgram& program) {
-      return program.component == "scheduler";
+      const bool only_holds_evictions = program.serves_webhook && program.rebalancing &&
+                                        program.rebalancing->routed_to.empty() &&
+                                        !program.movesPods();
+      return program.component == "scheduler" && !only_holds_evictions;
     });
     out.push_back({in_use ? Severity::kWrong : Severity::kNote, kProviderCheck,
                    "AKS Automatic: " + effect, next});
@@ -107,6 +110,11 @@ void checkEksAutoMode(const CheckInput& input, const snapshot::Snapshot& snapsho
 
 bool isOnGke(const snapshot::Snapshot& snapshot) {
   return anyNodeHasLabel(snapshot, "cloud.google.com/gke-nodepool");
+}
+
+bool mayRefuseOtherSchedulers(const CheckInput& input, const snapshot::Snapshot& snapshot) {
+  return (input.aks_policy != PolicyEffect::kAbsent && input.aks_policy != PolicyEffect::kUnread) ||
+         std::ranges::any_of(snapshot.objects.all<kubeapi::Node>(), isHostedByAks);
 }
 
 void checkProviders(const CheckInput& input, const snapshot::Snapshot& snapshot,

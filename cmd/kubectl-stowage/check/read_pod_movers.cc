@@ -95,17 +95,19 @@ void CheckReader::readClusterAutoscaler(const snapshot::ClusterObjects& objects)
     const auto threshold = containerFlag(spec, "--scale-down-utilization-threshold");
     input_.movers.cluster_autoscaler = containerFlag(spec, "--scale-down-enabled") != "false" &&
                                        base::parseNumber<double>(threshold.value_or("")) != 0.0;
+    input_.movers.allowed_schedulers =
+        containerFlag(spec, "--allowed-scheduler-names").value_or("");
     return;
   }
   const auto status = getAutoscalerStatus(api_);
   if (status == nullptr) return;
   input_.movers.cluster_autoscaler = !status->groups.empty() && !status->isStale(input_.now);
+  input_.movers.autoscaler_unread = !status->error.empty();
   if (!status->error.empty() && std::ranges::any_of(input_.programs, &InstalledProgram::movesPods))
     input_.unread.push_back("Cluster Autoscaler's status could not be read: " + status->error);
 }
 
 void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
-  if (std::ranges::none_of(input_.programs, &InstalledProgram::movesPods)) return;
   const auto evicts = [](const nlohmann::json& spec) {
     return containerFlag(spec, "--dry-run") != "true";
   };
@@ -113,9 +115,10 @@ void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
     input_.movers.descheduler = snapshot::workloadNameOf(*pod);
     return;
   }
-  const std::string list =
-      get(k8sclient::resourcePath({"batch", "v1", "cronjobs"}, ""), "the CronJobs");
-  for (const nlohmann::json& job : listAt(parsedJson(list), "/items")) {
+  const auto list = api_.get(k8sclient::resourcePath({"batch", "v1", "cronjobs"}, ""), {}, {});
+  if (!list && std::ranges::any_of(input_.programs, &InstalledProgram::movesPods))
+    input_.unread.push_back("the CronJobs could not be read: " + list.error().message);
+  for (const nlohmann::json& job : listAt(parsedJson(list.value_or("")), "/items")) {
     const nlohmann::json& spec = fieldAt(job, "/spec/jobTemplate/spec/template/spec");
     if (fieldAt(job, "/spec/suspend") == true || !evicts(spec)) continue;
     for (const nlohmann::json& container : listAt(spec, "/containers")) {

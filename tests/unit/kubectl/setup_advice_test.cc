@@ -1,0 +1,141 @@
+// The helm command that `kubectl stowage check` recommends.
+#include "cmd/kubectl-stowage/check/setup_advice.h"
+
+#include <gmock/gmock.h>
+
+#include "input/read_cluster.h"
+
+namespace stowage::kubectl {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class SetupAdvice : public ::testing::Test {
+ protected:
+  SetupAdvice() {
+    given.server_minor = 36;
+    add("{kind: Namespace, metadata: {name: shop}}");
+  }
+  void add(const std::string& yaml) {
+    input::ClusterReader reader(cluster.objects);
+    reader.readControllers(cluster.controllers);
+    ASSERT_TRUE(reader.readText(yaml, "test").ok());
+    ASSERT_TRUE(reader.report().problems.empty());
+  }
+  void deploy(const std::string& ns, const std::string& name, int replicas = 1,
+              const std::string& strategy = "RollingUpdate") {
+    add("{apiVersion: apps/v1, kind: Deployment, metadata: {namespace: " + ns + ", name: " + name +
+        "}, spec: {replicas: " + std::to_string(replicas) + ", strategy: {type: " + strategy +
+        "}}}");
+    const std::string pod =
+        "{kind: Pod, spec: {containers: [{name: c}]}, metadata: {namespace: " + ns +
+        ", labels: {pod-template-hash: h, app: " + name +
+        "}, ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, controller: true, name: " +
+        name + "-h, uid: " + name + "}], name: " + name;
+    for (int i = 0; i < replicas; ++i) add(pod + std::to_string(i).append("}}"));
+  }
+  InstalledProgram& install() {
+    InstalledProgram& program = given.programs.emplace_back();
+    program.component = "scheduler";
+    program.release = "mine";
+    program.release_namespace = "home";
+    program.rebalancing.emplace();
+    return program;
+  }
+  [[nodiscard]] std::string advice() const {
+    return checkText(adviseSetup(given, cluster, connection));
+  }
+
+  CheckInput given;
+  snapshot::Snapshot cluster;
+  Connection connection;
+};
+
+TEST_F(SetupAdvice, TurnsTheRebalancerOnOnlyIfNothingElseMovesPods) {
+  EXPECT_THAT(advice(), AllOf(HasSubstr("--install"), HasSubstr("mode=Enabled")));
+  const auto only_webhook = AllOf(HasSubstr("Webhook.enabled=true"), Not(HasSubstr("mode=")));
+  for (const PodMovers& movers :
+       {PodMovers{.consolidating_pools = {"a"}}, PodMovers{.when_empty_pools = {"a"}},
+        PodMovers{.cluster_autoscaler = true}, PodMovers{.descheduler = "a"},
+        PodMovers{.autoscaler_unread = true}}) {
+    given.movers = movers;
+    EXPECT_THAT(advice(), only_webhook);
+  }
+  given.movers = {};
+  add("{kind: Node, metadata: {name: a, labels: {karpenter.sh/nodepool: unread}}}");
+  EXPECT_THAT(advice(), only_webhook);
+}
+
+TEST_F(SetupAdvice, OmitsRoutingWhereItCannotWork) {
+  const auto routes = HasSubstr("routing.enabled=true");
+  EXPECT_THAT(advice(), routes);
+  given.server_minor = 35;
+  EXPECT_THAT(advice(), AllOf(Not(routes), HasSubstr("Set schedulerName")));
+  given.routing = RoutingState{true, {}};
+  EXPECT_THAT(advice(), routes);
+  given.movers.allowed_schedulers = "default-scheduler";
+  EXPECT_THAT(advice(), AllOf(Not(routes), HasSubstr("--allowed-scheduler-names")));
+  given.movers.allowed_schedulers += ",stowage-scheduler";
+  EXPECT_THAT(advice(), routes);
+  given.aks_policy = PolicyEffect::kDenies;
+  EXPECT_THAT(advice(), AllOf(Not(routes), Not(HasSubstr("mode=")), HasSubstr("tolerations=null")));
+  given.server_minor = 33;
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SetupAdvice, LooksAfterPodsThatRoutingWouldHarm) {
+  add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: "
+      "{extendedResourceName: a.io/gpu}}");
+  add("{kind: Pod, metadata: {name: p, namespace: shop}, spec: {schedulerName: other, containers: "
+      "[{name: c}]}}");
+  EXPECT_THAT(advice(), AllOf(HasSubstr("resourceClaims.enabled=true"),
+                              HasSubstr("third scheduler in these namespaces: shop")));
+}
+
+TEST_F(SetupAdvice, ListsEveryReplicaThatWouldRunTwiceBeforeTheCommand) {
+  add("{kind: Namespace, metadata: {name: out, labels: {stowage.dev/rebalance: 'false'}}}");
+  add("{kind: Namespace, metadata: {name: gmp-system}}");
+  for (const char* name : {"a", "b", "c", "d", "e", "aws-cluster-autoscaler"}) deploy("shop", name);
+  deploy("shop", "pair", 2);
+  deploy("shop", "recreated", 1, "Recreate");
+  deploy("out", "web");
+  deploy("gmp-system", "rules");
+  EXPECT_LT(advice().find(": shop/a, shop/b, shop/c, shop/d, shop/e\n"), advice().find("helm "))
+      << advice();
+}
+
+TEST_F(SetupAdvice, UpgradesTheInstalledReleaseUntilNothingIsMissing) {
+  InstalledProgram& program = install();
+  EXPECT_THAT(advice(),
+              AllOf(HasSubstr("upgrade mine charts/stowage --namespace home --reset-then"),
+                    Not(HasSubstr("TAG"))));
+  program.version = "0.1.0";
+  EXPECT_THAT(advice(), HasSubstr("image.tag=TAG"));
+  program.all_namespaces = program.serves_webhook = program.start_first.enabled = true;
+  program.rebalancing->routed_to = "stowage-scheduler";
+  program.rebalancing->mode = config::RebalancingMode::kEnabled;
+  EXPECT_EQ(advice(), "");
+  given.movers.cluster_autoscaler = true;
+  EXPECT_THAT(advice(), HasSubstr("mode=Disabled"));
+  install();
+  EXPECT_EQ(advice(), "");
+}
+
+TEST_F(SetupAdvice, PrintsNoCommandThatCouldChangeSomethingElse) {
+  const auto only_values = AllOf(Not(HasSubstr("helm upgrade")), HasSubstr("allNamespaces=true"));
+  connection.context = "my test";
+  EXPECT_THAT(advice(), HasSubstr("--kube-context='my test'"));
+  connection.cluster = "other";
+  EXPECT_THAT(advice(), only_values);
+  connection.cluster.clear();
+  install().has_own_config = true;
+  EXPECT_THAT(advice(), only_values);
+  given.programs.clear();
+  install().release.clear();
+  EXPECT_THAT(advice(), only_values);
+}
+
+}  // namespace
+}  // namespace stowage::kubectl
