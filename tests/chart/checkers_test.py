@@ -12,7 +12,7 @@ IGNORED = {
     "container-security-context-user-group-id": "the image has its own, and OpenShift takes none but the namespace's",
     "container-resources": "a limit of CPU would slow a leader down; one of memory is the administrator's (resources)",
     "container-ephemeral-storage-request-and-limit": "nothing is written: the file systems are read-only",
-    "deployment-has-host-podantiaffinity": "replicas are spread softly, over zones and nodes",
+    "deployment-has-host-podantiaffinity": "spread constraints separate the replicas, and also work on a single node",
 }
 
 

@@ -349,5 +349,18 @@ class RandomClusters(PluginTest):
                 self.check(seed)
 
 
+class OwnPods(PluginTest):
+    def test_their_affinity_to_system_pods_keeps_no_node(self):
+        term = {"weight": 10, "podAffinityTerm": objects.pod_term("dns", "kubernetes.io/hostname")}
+        affinity = {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}
+        pinned = workload("pinned", SIX[2:4], annotations={"stowage.dev/movable": "false"})
+        for application, freed in (("another", set()), ("stowage", set(SIX[:2]))):
+            own = workload("scheduler", SIX[:2], affinity=affinity)
+            for pod in own[1:]:
+                pod["metadata"]["labels"]["app.kubernetes.io/part-of"] = application
+            self.save([*nodes(SIX[:4]), *pinned, *workload("dns", SIX[:2]), *own])
+            self.assertEqual(removed(json.loads(self.text("--consolidate", "-o", "json"))), freed, application)
+
+
 if __name__ == "__main__":
     unittest.main()

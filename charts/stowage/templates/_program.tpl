@@ -60,23 +60,7 @@ spec:
       {{- with $v.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
-      {{- with $v.affinity }}
-      affinity: {{- toYaml . | nindent 8 }}
-      {{- end }}
-      topologySpreadConstraints:
-      {{- if $v.topologySpreadConstraints }}
-      {{- toYaml $v.topologySpreadConstraints | nindent 6 }}
-      {{- else }}
-      {{- $selector := include "stowage.selector" . }}
-      {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
-      - maxSkew: 1
-        topologyKey: {{ . }}
-        whenUnsatisfiable: ScheduleAnyway
-        matchLabelKeys: [pod-template-hash]
-        labelSelector:
-          matchLabels: {{- $selector | nindent 12 }}
-      {{- end }}
-      {{- end }}
+      {{- include "stowage.ownPlacement" . | nindent 6 }}
       containers:
       - name: {{ .program }}
         image: {{ include "stowage.image" $root }}

@@ -23,6 +23,22 @@ simulation::VirtualClusterOptions layoutOptions(const SavingScope& scope,
   return options;
 }
 
+// Stowage's own pods prefer the nodes of system pods only in order to keep no other node. Drains
+// can move both kinds of pods, so that preference must not stop them.
+snapshot::ClusterObjects withoutStowagesAffinity(const SavingScope& scope) {
+  static const Symbol part_of("app.kubernetes.io/part-of");
+  snapshot::ClusterObjects objects = scope.objects();
+  if (scope.options().rebalancer != nullptr) return objects;
+  for (const kubeapi::PodPtr& pod : scope.objects().all<kubeapi::Pod>()) {
+    const Symbol* application = pod->meta.labels.find(part_of);
+    if (application == nullptr || application->view() != "stowage") continue;
+    auto copy = std::make_shared<kubeapi::Pod>(*pod);
+    copy->spec.affinity.pod_affinity.preferred.clear();
+    objects.put<kubeapi::Pod>(std::move(copy));
+  }
+  return objects;
+}
+
 // A pod that no simulation can place never moves, but needs room when its node is lost.
 kubeapi::PodPtr replacementFor(const SavingScope& scope, const kubeapi::PodPtr& read,
                                const kubeapi::PodPtr& running) {
@@ -58,7 +74,8 @@ bool needsOnlyRoom(const Layout::Pod& pod, const RoomIndex& room) {
 }  // namespace
 
 Layout::Layout(const SavingScope& scope, const scheduling::Profile& profile)
-    : evacuation_(scope.objects(), layoutOptions(scope, profile), scope.options().replacement_of),
+    : objects_(withoutStowagesAffinity(scope)),
+      evacuation_(objects_, layoutOptions(scope, profile), scope.options().replacement_of),
       waiting_(evacuation_.placeWaitingPods()) {
   for (const PricedNode& node : scope.today().nodes) {
     if (node.stays && losesPods(*node.stays))
@@ -105,7 +122,8 @@ void Layout::addPods(const SavingScope& scope) {
       cached[each.read.get()] = view_->cache.find(each.now->meta.uid);
   }
   for (const kubeapi::PodPtr& read : scope.objects().all<kubeapi::Pod>()) {
-    const scheduling::CachedPod* known = cached[read.get()];
+    const scheduling::CachedPod* known =
+        cached[objects_.find<kubeapi::Pod>(read->meta.ns, read->meta.name).get()];
     if (known == nullptr) continue;
     const NodeId home = known->node->index;
     Pod pod{.read = read, .home = home, .node = home};

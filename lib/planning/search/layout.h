@@ -108,6 +108,7 @@ class Layout {
   void indexRoom(const scheduling::Prices& prices, bool counts_usage);
   void updateRoom(NodeId node);
 
+  const snapshot::ClusterObjects objects_;  // `evacuation_` refers to them.
   Evacuation evacuation_;
   std::vector<Move> waiting_;
   const scheduling::ClusterView* view_ = nullptr;

@@ -1,0 +1,48 @@
+{{/* {root, program}: the affinity and the spread constraints of a program's pods (docs/decisions/0054-all-namespaces.md). */}}
+{{- define "stowage.ownPlacement" -}}
+{{- $v := index .root.Values .program -}}
+topologySpreadConstraints:
+{{- if $v.topologySpreadConstraints }}
+{{ toYaml $v.topologySpreadConstraints }}
+{{- else }}
+- maxSkew: 1
+  topologyKey: topology.kubernetes.io/zone
+  whenUnsatisfiable: ScheduleAnyway
+  matchLabelKeys: [pod-template-hash]
+  labelSelector:
+    matchLabels: {{- include "stowage.selector" . | nindent 6 }}
+{{- /* The default affinity would outweigh a preference. Unlike anti-affinity, this still works if only one node is usable. */}}
+- maxSkew: 1
+  topologyKey: kubernetes.io/hostname
+  whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" (empty $v.affinity) }}
+  nodeTaintsPolicy: Honor
+  matchLabelKeys: [pod-template-hash]
+  labelSelector:
+    matchLabels: {{- include "stowage.selector" . | nindent 6 }}
+{{- end }}
+{{- if $v.affinity }}
+affinity: {{- toYaml $v.affinity | nindent 2 }}
+{{- else if not $v.topologySpreadConstraints }}
+{{- /* The rebalancer cannot move these pods, so they prefer nodes that stay anyway. An affinity also attracts the pods that it
+       selects. The weights are therefore far below the 100 with which system pods such as CoreDNS usually avoid each other. */}}
+affinity:
+  podAffinity:
+    preferredDuringSchedulingIgnoredDuringExecution:
+    - weight: 10
+      podAffinityTerm:
+        topologyKey: kubernetes.io/hostname
+        namespaces: [kube-system]
+        labelSelector:
+          {{- /* Pods of DaemonSets and Jobs do not keep a node, and Stowage itself may be installed in kube-system. */}}
+          matchExpressions:
+          - {key: controller-revision-hash, operator: DoesNotExist}
+          - {key: batch.kubernetes.io/job-name, operator: DoesNotExist}
+          - {key: app.kubernetes.io/part-of, operator: NotIn, values: [stowage]}
+    - weight: 1
+      podAffinityTerm:
+        topologyKey: kubernetes.io/hostname
+        labelSelector:
+          {{- $other := ternary "operator" "scheduler" (eq .program "scheduler") }}
+          matchLabels: {{- include "stowage.selector" (dict "root" .root "program" $other) | nindent 12 }}
+{{- end }}
+{{- end -}}
