@@ -100,9 +100,9 @@ scheduler:
   nodeSelector: {}
   # tolerations: Tolerations of pods.
   tolerations: [{"key": "CriticalAddonsOnly", "operator": "Exists"}]
-  # affinity: Affinity of pods.
+  # affinity: Affinity of pods. If this and topologySpreadConstraints are empty, the pods prefer nodes that run pods of kube-system, so that they keep no other node from being removed.
   affinity: {}
-  # topologySpreadConstraints: Topology spread constraints of pods; empty: prefer different zones and nodes.
+  # topologySpreadConstraints: Topology spread constraints of pods; empty: prefer different zones, and require different nodes where there are several. With your own affinity, different nodes are only preferred.
   topologySpreadConstraints: []
   # extraArgs: More command line arguments; see --help.
   extraArgs: []
@@ -120,13 +120,15 @@ scheduler:
   extraPodSpec: {}
   # schedulerName: spec.schedulerName of the pods to place; each release needs its own.
   schedulerName: "stowage-scheduler"
+  # allNamespaces: Whether routing, the rebalancer and startFirst apply to namespaces without a label, except for system namespaces and system pods. Each feature must still be turned on (docs/reference/namespaces.md).
+  allNamespaces: false
   routing:
-    # enabled: Whether to send the new pods of namespaces with the label stowage.dev/schedule=true to this scheduler; needs the API MutatingAdmissionPolicy (docs/guides/routing.md).
+    # enabled: Whether to send new pods to this scheduler, in the namespaces that allNamespaces or the label stowage.dev/schedule=true selects; needs the API MutatingAdmissionPolicy (docs/guides/routing.md).
     enabled: false
     # excludedNamespaces: Namespaces that are not routed even with the label, in addition to kube-system and Stowage's own.
     excludedNamespaces: []
   evictionWebhook:
-    # enabled: Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in namespaces with the label stowage.dev/rebalance=true; needs config.startFirst.enabled (docs/guides/start-first.md).
+    # enabled: Whether to hold the eviction of a Deployment's last ready pod during a drain until a new pod is ready, in the namespaces that allNamespaces or the label stowage.dev/rebalance=true selects; needs config.startFirst.enabled (docs/guides/start-first.md).
     enabled: false
     # port: HTTPS port of the webhook. The API server of a private GKE cluster can reach 10250 without a firewall rule. With hostNetwork or on Fargate choose another port, because the kubelet uses this one.
     port: 10250
@@ -147,7 +149,7 @@ scheduler:
   resourceClaims:
     # enabled: Whether to allocate the devices of resource claims (DRA), with the permissions for it and routing of such pods; docs/guides/devices.md describes the limits when kube-scheduler also allocates devices.
     enabled: false
-  # config: Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves.
+  # config: Fields of the KubeSchedulerConfiguration (docs/reference/configuration.md). They override those of the chart, except for the name and namespace of the Lease and rebalancing.routing, for which Helm prints a warning; profiles replace the profile of schedulerName. rebalancing.maxUnavailable (1 to 200, default 5) limits the pods that may be unavailable because of moves.
   config: {}
   # nodePrices: Prices of nodes for all profiles and the rebalancer, as kubectl stowage simulate --price-values prints them (docs/reference/prices.md).
   nodePrices: []
@@ -231,9 +233,9 @@ operator:
   nodeSelector: {}
   # tolerations: Tolerations of pods.
   tolerations: [{"key": "CriticalAddonsOnly", "operator": "Exists"}]
-  # affinity: Affinity of pods.
+  # affinity: Affinity of pods. If this and topologySpreadConstraints are empty, the pods prefer nodes that run pods of kube-system, so that they keep no other node from being removed.
   affinity: {}
-  # topologySpreadConstraints: Topology spread constraints of pods; empty: prefer different zones and nodes.
+  # topologySpreadConstraints: Topology spread constraints of pods; empty: prefer different zones, and require different nodes where there are several. With your own affinity, different nodes are only preferred.
   topologySpreadConstraints: []
   # extraArgs: More command line arguments; see --help.
   extraArgs: []

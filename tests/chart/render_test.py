@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import shutil
 import tempfile
 import unittest
@@ -30,6 +31,21 @@ def refusal(helm, values):
     done = chart.command(helm, "template", "x", chart.CHART, *chart.KUBE, "-f", "-", stdin=json.dumps(values), check=False)
     assert done.returncode, values
     return done.stderr.splitlines()
+
+
+class AllNamespaces(unittest.TestCase):
+    def test_the_chart_and_the_scheduler_leave_out_the_same_names(self):
+        source = (chart.ROOT / "lib/conventions/opt_in.cc").read_text()
+        constants = {"namespaces": "kSystemNamespacePatterns", "applications": "kSystemApplicationPatterns", "nameLabels": "kNameLabels"}
+        lists = {key: re.findall('"(.+?)"', re.search(f"{name} =[^;]+", source)[0]) for key, name in constants.items()}
+        self.assertEqual(lists, yaml.safe_load((chart.CHART / "files/system.yaml").read_text()))
+
+    def test_the_configuration_cannot_disagree_with_the_policies(self):
+        self.assertIn("set scheduler.allNamespaces", str(refusal(HELM, {"scheduler": {"config": {"allNamespaces": True}}})))
+
+    def test_reused_values_of_an_older_chart_lack_the_value(self):
+        rendered = [chart.render(HELM, *ROUTING, *WEBHOOK, f"--set=scheduler.allNamespaces={value}") for value in ("null", "false")]
+        self.assertEqual(*(chart.without_keys(str(each)) for each in rendered))
 
 
 class Render(unittest.TestCase):
@@ -238,6 +254,20 @@ class Notes(unittest.TestCase):
         done = chart.command(HELMS["helm4"], "install", "stowage", chart.CHART, "--namespace", "one", "--dry-run=client", "-f", values, *flags,
                              env={"KUBECONFIG": os.devnull})
         return done.stdout.split("NOTES:\n", 1)[1]
+
+    def test_they_warn_about_each_ignored_part_of_the_configuration(self):
+        prices = [{"price": 1}]
+        profiles = [{"pluginConfig": [{"name": "Packing", "args": {"nodePrices": prices}}]}]
+        for warning, scheduler in {
+                'resourceName "former" is replaced': {"config": {"leaderElection": {"resourceName": "former"}}},
+                'resourceNamespace "other" is replaced': {"config": {"leaderElection": {"resourceNamespace": "other"}}},
+                "replaced by scheduler.nodePrices": {"nodePrices": prices, "config": {"profiles": profiles}},
+                "does not read scheduler.config": {"existingConfigMap": "mine", "config": {"parallelism": 1}},
+                "add allNamespaces: true": {"existingConfigMap": "mine", "allNamespaces": True}}.items():
+            self.assertIn(warning, self.notes(os.devnull, "--set-json", f"scheduler={json.dumps(scheduler)}"))
+        self.assertNotIn("WARNING", self.notes(os.devnull, "--set=scheduler.config.leaderElection.resourceName=stowage-scheduler"))
+        rendered = chart.render(HELM, *ROUTING, "--set=scheduler.config.rebalancing.routing.excludedNamespaces={lab}")
+        self.assertIn("# WARNING: scheduler.config.rebalancing.routing", str(rendered))
 
     def test_they_are_of_what_is_installed(self):
         first, waiting, groups = '"schedulerName":"stowage-scheduler"', "spec.schedulerName=stowage-scheduler,", "get statefulgroups --all-namespaces"

@@ -73,7 +73,7 @@ app.kubernetes.io/component: {{ .program }}
 {{- default .Values.scheduler.schedulerName $profile.schedulerName -}}
 {{- end -}}
 
-{{/* The scheduler's configuration. The user's fields override the chart's, except for the lease's name and namespace, and routing. */}}
+{{/* The scheduler's configuration. The user's fields override the chart's, except for those that _ignored_config.tpl warns about. */}}
 {{- define "stowage.schedulerConfig" -}}
 {{- with .Values.scheduler.config.leaderElection -}}
 {{- if and (hasKey . "leaderElect") (not .leaderElect) -}}
@@ -92,6 +92,10 @@ app.kubernetes.io/component: {{ .program }}
 {{- if eq (len (default list $config.profiles)) 1 -}}
 {{- $_ := set $config "profiles" (list (merge (first $config.profiles) $name)) -}}
 {{- end -}}
+{{- if and (hasKey $config "allNamespaces") (ne (not $config.allNamespaces) (not .Values.scheduler.allNamespaces)) -}}
+{{ fail "set scheduler.allNamespaces instead of scheduler.config.allNamespaces, because the admission policies need it too" }}
+{{- end -}}
+{{- if .Values.scheduler.allNamespaces -}}{{- $_ := set $config "allNamespaces" true -}}{{- end -}}
 {{- if .Values.scheduler.routing.enabled -}}
 {{- $_ := set $config "rebalancing" (set (default dict $config.rebalancing) "routing" (include "stowage.routing" . | fromYaml)) -}}
 {{- end -}}

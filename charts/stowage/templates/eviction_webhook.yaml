@@ -91,8 +91,8 @@ webhooks:
   rules:
   - {apiGroups: [""], apiVersions: [v1], resources: [pods/eviction], operations: [CREATE], scope: Namespaced}
   namespaceSelector:
-    matchLabels: {stowage.dev/rebalance: "true"}
-    # GKE reports a webhook that could match kube-system as unsafe.
-    matchExpressions:
-    - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}
+    # GKE reports a webhook that could match these namespaces as unsafe.
+    {{- $excluded := list "kube-system" }}
+    {{- if .Values.scheduler.allNamespaces }}{{ $excluded = append $excluded "kube-node-lease" }}{{ end }}
+    {{- include "stowage.namespaceSelector" (dict "root" . "label" "stowage.dev/rebalance" "excluded" $excluded) | nindent 4 }}
 {{- end }}

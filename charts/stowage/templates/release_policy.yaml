@@ -46,7 +46,9 @@ spec:
   - {name: newCost, expression: "object.metadata.?annotations[?'{{ $cost }}'].orValue('')"}
   - {name: oldEviction, expression: "oldObject.metadata.?annotations[?'stowage.dev/eviction'].orValue('')"}
   - {name: newEviction, expression: "object.metadata.?annotations[?'stowage.dev/eviction'].orValue('')"}
-  - {name: optedIn, expression: "namespaceObject.metadata.?labels[?'stowage.dev/rebalance'].orValue('') == 'true'"}
+  - name: optedIn
+    expression: >-
+      {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/rebalance") | nindent 6 }}
   validations:
   {{- $remedy := printf "If a mutating webhook or policy adds this change to pod updates, limit it to CREATE, or exclude the service account %s" (include "stowage.serviceAccount" $me) }}
   - message: the scheduler may not change the spec or the finalizers of a pod. {{ $remedy }}
@@ -81,9 +83,10 @@ spec:
       variables.released_controllers.exists(o, o.apiVersion == 'apps/v1' && o.kind == 'Deployment') &&
       variables.released_ownerReferences.exists(o, o.uid == variables.set.uid && o.apiVersion == 'apps/v1' &&
       o.kind == 'ReplicaSet' && o.name == variables.set.name))
-  - message: the scheduler may release pods only in namespaces with the label stowage.dev/rebalance=true
+  {{- $where := ternary "in namespaces with the label stowage.dev/rebalance=true" "where allNamespaces applies" (not .Values.scheduler.allNamespaces) }}
+  - message: the scheduler may release pods only {{ $where }}
     expression: variables.isUnchanged || !variables.releases || variables.optedIn
-  - message: the scheduler may record evictions only in namespaces with the label stowage.dev/rebalance=true
+  - message: the scheduler may record evictions only {{ $where }}
     expression: variables.newEviction == variables.oldEviction || variables.newEviction == '' || variables.optedIn
 ---
 apiVersion: admissionregistration.k8s.io/v1

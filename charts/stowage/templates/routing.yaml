@@ -10,6 +10,9 @@ metadata:
   annotations:
     # For kubectl stowage check.
     stowage.dev/scheduler-name: {{ $routing.schedulerName | quote }}
+    {{- if .Values.scheduler.allNamespaces }}
+    stowage.dev/all-namespaces: "true"
+    {{- end }}
 spec:
   failurePolicy: Ignore
   reinvocationPolicy: Never
@@ -19,9 +22,7 @@ spec:
   matchConstraints:
     matchPolicy: Equivalent
     namespaceSelector:
-      matchLabels: {stowage.dev/schedule: "true"}
-      matchExpressions:
-      - {key: kubernetes.io/metadata.name, operator: NotIn, values: {{ toJson $routing.excludedNamespaces }}}
+      {{- include "stowage.namespaceSelector" (dict "root" . "label" "stowage.dev/schedule" "excluded" $routing.excludedNamespaces) | nindent 6 }}
     objectSelector:
       matchExpressions:
       - {key: stowage.dev/schedule, operator: NotIn, values: ["false", "False", "FALSE"]}
@@ -98,11 +99,15 @@ spec:
       size(variables.podAffinityTerms) <= 128 && size(variables.podAntiAffinityTerms) <= 128 && size(variables.constraints) <= 128 &&
       variables.nodeAffinityTerms.map(t, size(t.?matchExpressions.orValue([])) + size(t.?matchFields.orValue([]))).sum() <= 1000 &&
       variables.entries <= 10000
+  # Conditions cannot read the namespace either.
+  - name: optedIn
+    expression: >-
+      {{- include "stowage.optsIn" (dict "root" . "label" "stowage.dev/schedule") | nindent 6 }}
   mutations:
   - patchType: JSONPatch
     jsonPatch:
       expression: >-
-        !variables.withinLimits ? [] : [
+        !variables.optedIn || !variables.withinLimits ? [] : [
         JSONPatch{op: 'replace', path: '/spec/schedulerName', value: {{ toJson $routing.schedulerName }}},
         size(object.metadata.?annotations.orValue({})) > 0
         ? JSONPatch{op: 'add', path: '/metadata/annotations/stowage.dev~1routed', value: 'true'}

@@ -14,6 +14,7 @@
 {{- fail "scheduler.nodePrices has no effect with scheduler.existingConfigMap: put nodePrices into the args of Packing in your ConfigMap" }}
 {{- end }}
 {{- if not .Values.scheduler.existingConfigMap }}
+{{- include "stowage.checkFormerScheduler" . }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -22,6 +23,8 @@ metadata:
   labels: {{- include "stowage.labels" $me | nindent 4 }}
 data:
   scheduler.yaml: |
+    {{- /* helm template and GitOps tools do not show the notes. */}}
+    {{- include "stowage.ignoredConfig" . | replace "\n" "\n    # " }}
     {{- include "stowage.schedulerConfig" . | nindent 4 }}
 ---
 {{- end }}
