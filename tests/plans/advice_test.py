@@ -350,6 +350,14 @@ class RandomClusters(PluginTest):
 
 
 class OwnPods(PluginTest):
+    def test_their_spread_constraint_keeps_no_third_node_as_headroom(self):
+        apart = objects.spreading("scheduler", "kubernetes.io/hostname", 1, True) | {"nodeTaintsPolicy": "Honor"}
+        own = workload("scheduler", SIX[:2], schedulerName="default-scheduler", topologySpreadConstraints=[apart])
+        for pod in own[1:]:
+            pod["metadata"]["labels"]["app.kubernetes.io/part-of"] = "stowage"
+        self.save(nodes() + workload("web", SIX) + own)
+        self.assertEqual(removed(self.ask("rebalance")), set(SIX[2:]))
+
     def test_their_affinity_to_system_pods_keeps_no_node(self):
         term = {"weight": 10, "podAffinityTerm": objects.pod_term("dns", "kubernetes.io/hostname")}
         affinity = {"podAffinity": {"preferredDuringSchedulingIgnoredDuringExecution": [term]}}

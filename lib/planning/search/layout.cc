@@ -23,17 +23,20 @@ simulation::VirtualClusterOptions layoutOptions(const SavingScope& scope,
   return options;
 }
 
-// Stowage's own pods prefer the nodes of system pods only in order to keep no other node. Drains
-// can move both kinds of pods, so that preference must not stop them.
-snapshot::ClusterObjects withoutStowagesAffinity(const SavingScope& scope) {
+// The chart places Stowage's pods so that they keep no node. Its rules must not keep one in a plan.
+snapshot::ClusterObjects withStowagesPodsRelaxed(const SavingScope& scope) {
   static const Symbol part_of("app.kubernetes.io/part-of");
   snapshot::ClusterObjects objects = scope.objects();
-  if (scope.options().rebalancer != nullptr) return objects;
   for (const kubeapi::PodPtr& pod : scope.objects().all<kubeapi::Pod>()) {
     const Symbol* application = pod->meta.labels.find(part_of);
     if (application == nullptr || application->view() != "stowage") continue;
     auto copy = std::make_shared<kubeapi::Pod>(*pod);
-    copy->spec.affinity.pod_affinity.preferred.clear();
+    // Manual drains can also move the system pods that these pods prefer.
+    if (scope.options().rebalancer == nullptr) copy->spec.affinity.pod_affinity.preferred.clear();
+    // A node that fails gets a taint, so the replicas may then share the last node.
+    std::erase_if(copy->spec.spread, [](const auto& each) {
+      return each.do_not_schedule && each.node_taints_policy.view() == "Honor";
+    });
     objects.put<kubeapi::Pod>(std::move(copy));
   }
   return objects;
@@ -74,7 +77,7 @@ bool needsOnlyRoom(const Layout::Pod& pod, const RoomIndex& room) {
 }  // namespace
 
 Layout::Layout(const SavingScope& scope, const scheduling::Profile& profile)
-    : objects_(withoutStowagesAffinity(scope)),
+    : objects_(withStowagesPodsRelaxed(scope)),
       evacuation_(objects_, layoutOptions(scope, profile), scope.options().replacement_of),
       waiting_(evacuation_.placeWaitingPods()) {
   for (const PricedNode& node : scope.today().nodes) {
