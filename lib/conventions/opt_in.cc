@@ -45,7 +45,7 @@ constexpr auto kSystemNamespacePatterns = std::to_array<std::string_view>({"kube
 constexpr auto kSystemApplicationPatterns = std::to_array<std::string_view>(
     {"karpenter", "*cluster-autoscaler", "*cloud-controller-manager", "calico-*", "tigera-operator",
      "cilium-operator", "antrea", "kube-ovn-*", "ovn-central", "ovnkube-*", "coredns", "kube-dns",
-     "kyverno", "stowage"});
+     "kyverno"});
 
 bool matchesAnyPattern(std::string_view name, std::span<const std::string_view> patterns) {
   return std::ranges::any_of(patterns, [&](std::string_view pattern) {

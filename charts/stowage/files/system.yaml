@@ -13,5 +13,5 @@ namespaces: [
 applications: [
   karpenter, "*cluster-autoscaler", "*cloud-controller-manager",
   calico-*, tigera-operator, cilium-operator, antrea, kube-ovn-*, ovn-central, ovnkube-*,
-  coredns, kube-dns, kyverno, stowage]
+  coredns, kube-dns, kyverno]
 nameLabels: [app.kubernetes.io/name, app.kubernetes.io/part-of, k8s-app, app, name]
