@@ -73,7 +73,7 @@ class SetupAdvisor {
   }
 
   void adviseStartFirst() {
-    features_.emplace_back("starts new pods before evictions");
+    features_.emplace_back("startFirst, the eviction webhook");
     setUnless(current_.start_first.enabled, "scheduler.config.startFirst.enabled=true");
     setUnless(current_.serves_webhook, "scheduler.evictionWebhook.enabled=true");
     if (current_.all_namespaces && current_.start_first.enabled && current_.serves_webhook) return;
@@ -129,7 +129,7 @@ class SetupAdvisor {
       setUnless(!isRoutingOn(), "scheduler.routing.enabled=false");
       return;
     }
-    features_.emplace_back("places new pods");
+    features_.emplace_back("routing");
     setUnless(isRoutingOn(), "scheduler.routing.enabled=true");
     if (isRoutingOn() && current_.all_namespaces) return;
     adviseDevices();
@@ -190,7 +190,7 @@ class SetupAdvisor {
                                (!current_.rebalancing->node_selector.empty() ||
                                 (movers.consolidating_pools.empty() && !movers.cluster_autoscaler));
     if (why.empty() || is_deliberate) {
-      features_.emplace_back("moves pods so that nodes can be removed");
+      features_.emplace_back("the rebalancer, which moves running pods");
       setUnless(current_.movesPods(), "scheduler.config.rebalancing.mode=Enabled");
       return;
     }
@@ -227,10 +227,11 @@ std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::S
   const HelmCommand command =
       helmCommandFor(installed, input.own_version, advisor.values(), connection);
   std::vector<CheckFinding> findings = advisor.notes();
-  findings.push_back({Severity::kNote, "setup",
-                      fmt::format("you can turn Stowage on for all namespaces. It then {}",
-                                  fmt::join(advisor.features(), ", and ")),
-                      command.instruction});
+  findings.push_back(
+      {Severity::kNote, "setup",
+       fmt::format("you can turn Stowage on for all namespaces, with these features: {}",
+                   fmt::join(advisor.features(), ", ")),
+       command.instruction});
   if (!command.line.empty()) findings.back().commands.push_back(command.line);
   return findings;
 }
