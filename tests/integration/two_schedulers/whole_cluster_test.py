@@ -1,0 +1,259 @@
+#!/usr/bin/env python3
+"""Installs the chart with the command that `kubectl stowage check` prints, beside the real kube-scheduler.
+
+tests/integration/two_schedulers/whole_cluster_test.py BUILD [unittest's arguments]
+"""
+
+import contextlib
+import json
+import os
+import pathlib
+import shlex
+import subprocess
+import sys
+import time
+import unittest
+
+import yaml
+
+sys.path.extend(str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in (".", "chart"))
+import chart
+from cluster import policy_options
+from harness import MERGE, run, wait_for
+from harness.control_plane import ControlPlane
+from harness.kubelets import Kubelets
+from harness.scenario import HOSTNAME, KUBE_SCHEDULER, PRIORITIES, STOWAGE, WORKLOADS, Scenario, template
+from harness.webhook import Webhook, free_port
+
+BUILD = pathlib.Path(sys.argv.pop(1)).resolve()
+SYSTEM, NAME = "stowage-system", "app.kubernetes.io/name"
+SCHEDULE, REBALANCE = "stowage.dev/schedule", "stowage.dev/rebalance"
+SLOTS = 14
+
+
+class ChartTest(unittest.TestCase):
+    """Each subclass gets its own control plane."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.plane = cls.enterClassContext(ControlPlane("--no-node-taints", *policy_options()))
+        cls.api, cls.helm_path = cls.plane.api, chart.tool("helm")
+        cls.plane.start_controllers(*(kind.lower() for kind in WORKLOADS), "disruption", "resourcequota")
+        cls.plane.start_kube_scheduler()
+        cls.add_namespace(SYSTEM)
+        cls.kubelets = cls.enterClassContext(contextlib.closing(Kubelets(cls.plane, SYSTEM)))
+
+    @classmethod
+    def helm(cls, *words):
+        return run(cls.helm_path, *words, "--kubeconfig", cls.plane.kubeconfig, "--namespace", SYSTEM)
+
+    @classmethod
+    def add_namespace(cls, name, labels=None):
+        cls.api.must("POST", "/api/v1/namespaces", {"metadata": {"name": name, "labels": labels}})
+
+    @classmethod
+    def add_node(cls, name, taints=()):
+        cls.kubelets.allocatable[name] = capacity = {"cpu": "8", "memory": "32Gi", "pods": "110"}
+        status = {"capacity": capacity, "conditions": [{"type": "Ready", "status": "True"}]}
+        node = {"metadata": {"name": name, "labels": {HOSTNAME: name}}, "spec": {"taints": taints}, "status": status}
+        cls.api.must("POST", "/api/v1/nodes", node)
+
+
+class OwnPods(ChartTest):
+    """Stowage's scheduler never runs here, and the nodes have no zones."""
+
+    def roll_out(self, *flags):
+        """Returns the nodes of the scheduler's new pods, and those of the operator's."""
+        stamp = f"at-{time.time_ns()}"
+        values = f"--set=commonAnnotations.rollout={stamp},terminationGracePeriodSeconds=1"
+        self.helm("upgrade", "--install", "stowage", chart.CHART, "--reset-values", "--wait", values, *flags)
+        wait_for(
+            "only new pods are left",
+            lambda: [each["metadata"]["annotations"]["rollout"] for each in self.kubelets.pods()] == [stamp] * 4,
+        )
+        return [
+            {pod["spec"]["nodeName"] for pod in self.kubelets.pods() if program in pod["metadata"]["name"]}
+            for program in ("scheduler", "operator")
+        ]
+
+    def test_they_join_system_pods_and_stay_apart(self):
+        self.add_node("control-plane", [{"key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"}])
+        self.add_node("n0")
+        self.assertEqual(self.roll_out(), [{"n0"}] * 2, "one usable node is enough")
+
+        for number in range(1, 8):
+            self.add_node(f"n{number}")
+        for number, node in enumerate(["n1"] * 12 + ["n2"]):
+            pod = template("addon", KUBE_SCHEDULER, cpu="3" if node == "n2" else "200m", nodeName=node)
+            pod["metadata"]["name"] = f"addon-{number}"
+            self.api.must("POST", "/api/v1/namespaces/kube-system/pods", pod)
+        control = self.roll_out(
+            *(f'--set-json={each}.affinity={{"podAffinity":{{}}}}' for each in ("scheduler", "operator"))
+        )
+        self.assertFalse(set.union(*control) & {"n1", "n2"}, "without the affinity they take empty nodes")
+        self.assertEqual(self.roll_out(), [{"n1", "n2"}] * 2)
+
+    def test_helm_refuses_a_copied_configuration_while_its_scheduler_runs(self):
+        path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+        now = time.strftime("%Y-%m-%dT%H:%M:%S.000000Z", time.gmtime())
+        spec = {"holderIdentity": "former", "renewTime": now, "leaseDurationSeconds": 3600}
+        self.api.must("POST", path, {"metadata": {"name": "packer"}, "spec": spec})
+        values = "--set=scheduler.config.leaderElection.resourceName=packer,crds.install=false"
+        install = ("install", "copy", chart.CHART, "--dry-run=server", values)
+        with self.assertRaisesRegex(AssertionError, "holds the Lease kube-system/packer"):
+            self.helm(*install)
+        self.api.must("PATCH", f"{path}/packer", {"spec": {"renewTime": "2020-01-01T00:00:00.000000Z"}}, MERGE)
+        self.assertIn('resourceName "packer" is replaced', self.helm(*install).partition("NOTES:")[2])
+
+
+class AllNamespaces(ChartTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        for name, value in PRIORITIES.items():
+            cls.plane.kubectl("create", "priorityclass", name, f"--value={value}")
+        cls.add_node("system")
+        (cls.command,) = cls.check()["setup"]["commands"]
+        run(cls.helm_path, *shlex.split(cls.command)[1:])
+        # Scenarios need the cluster's nodes to themselves. No controller here deletes the pods of a missing node.
+        cls.api.must("DELETE", "/api/v1/nodes/system")
+        cls.start_scheduler()
+        wait_for("the policy routes pods", lambda: cls.is_routed("default"))
+
+    @classmethod
+    def start_scheduler(cls):
+        """Does what a kubelet would do, with the account and the configuration of the release."""
+        folder, port = cls.plane.folder, free_port()
+        identity = yaml.safe_load(cls.plane.kubeconfig.read_text())
+        identity["users"][0]["user"] = {"token": cls.plane.kubectl("create", "token", STOWAGE, "-n", SYSTEM)}
+        (folder / "release.kubeconfig").write_text(yaml.safe_dump(identity))
+        config = cls.api.must("GET", f"/api/v1/namespaces/{SYSTEM}/configmaps/{STOWAGE}")
+        (folder / "release.yaml").write_text(config["data"]["scheduler.yaml"])
+        webhook = Webhook(cls.api, folder)
+        flags = ["--kubeconfig", folder / "release.kubeconfig", "--config", folder / "release.yaml"]
+        flags += ["--bind-address=127.0.0.1", "--secure-port=0", "--resource-claims=false", *webhook.flags(port)]
+        with open(folder / "release.log", "w") as log:
+            process = subprocess.Popen([BUILD / "cmd/scheduler" / STOWAGE, *flags], stdout=log, stderr=log)
+        cls.addClassCleanup(process.wait, 30)
+        cls.addClassCleanup(process.terminate)
+        webhook.point_at(port)
+        # The chart's timeout is too short for a machine that runs several control planes.
+        patch = [{"op": "replace", "path": "/webhooks/0/timeoutSeconds", "value": 30}]
+        cls.api.must("PATCH", webhook.path, patch, "application/json-patch+json")
+        webhook.await_working("default")
+
+    @classmethod
+    def check(cls):
+        plugin = BUILD / "cmd/kubectl-stowage/kubectl-stowage"
+        answer = chart.command(plugin, "check", "-o", "json", "--kubeconfig", cls.plane.kubeconfig, check=False)
+        return {finding["check"]: finding for finding in json.loads(answer.stdout)["findings"]}
+
+    @classmethod
+    def is_routed(cls, namespace, **options):
+        pod = template("probe", KUBE_SCHEDULER, **options)
+        pod["metadata"]["name"] = "probe"
+        admitted = cls.api.must("POST", f"/api/v1/namespaces/{namespace}/pods?dryRun=All", pod)
+        return admitted["spec"]["schedulerName"] == STOWAGE
+
+    @contextlib.contextmanager
+    def scheduler_not_ready(self):
+        """The policy then routes nothing, which also makes it the control."""
+
+        def set_ready(is_ready):
+            for pod in self.kubelets.pods():
+                self.kubelets.report(pod, "Running", conditions=[{"type": "Ready", "status": str(is_ready)}])
+            wait_for("the policy has noticed", lambda: self.is_routed("default") == is_ready)
+
+        set_ready(False)
+        try:
+            yield
+        finally:
+            set_ready(True)
+
+    def test_the_guide_shows_the_printed_command(self):
+        guide = (chart.ROOT / "docs/guides/savings.md").read_text().replace("\\\n  ", "")
+        self.assertIn(self.command.partition(" --kubeconfig")[0], guide.splitlines())
+
+    def test_check_has_nothing_to_add(self):
+        findings = self.check()
+        self.assertNotIn("setup", findings)
+        self.assertEqual([findings[name]["severity"] for name in ("routing", "eviction-webhook")], ["good"] * 2)
+
+    def test_namespaces_are_routed_unless_they_opt_out_or_belong_to_the_system(self):
+        for name, value, is_routed in (
+            ("shop", None, True),
+            ("kubeflow", None, True),
+            ("billing-system", None, True),
+            ("out", "false", False),
+            ("mistyped", "No", False),
+            ("calico-system", None, False),
+            ("openshift-dns", None, False),
+            ("kyverno", None, False),
+            ("kube-prometheus", "true", True),
+        ):
+            self.add_namespace(name, value and {SCHEDULE: value})
+            self.assertEqual(self.is_routed(name), is_routed, name)
+        for name in ("kube-system", SYSTEM):
+            self.assertFalse(self.is_routed(name), name)
+
+    def test_system_pods_are_left_out_in_any_namespace(self):
+        for labels in (
+            {NAME: "karpenter"},
+            {NAME: "aws-cluster-autoscaler"},
+            {"app": "cluster-autoscaler"},
+            {"k8s-app": "calico-typha"},
+            {"name": "cilium-operator"},
+            {"app.kubernetes.io/part-of": "kyverno"},
+            {SCHEDULE: "false"},
+        ):
+            self.assertFalse(self.is_routed("default", labels=labels), labels)
+        self.assertFalse(self.is_routed("default", priorityClassName="system-cluster-critical"))
+        self.assertTrue(self.is_routed("default", labels={NAME: "karpenter"}, priorityClassName="placeholder"))
+
+    def test_the_schedulers_account_cannot_touch_pods_that_are_left_out(self):
+        account = f"--as=system:serviceaccount:{SYSTEM}:{STOWAGE}"
+        patch = json.dumps({"metadata": {"annotations": {"stowage.dev/eviction": "x"}}})
+        for name, labels in (("gmp-system", None), ("unmoved", {REBALANCE: "false"})):
+            self.add_namespace(name, labels)
+            self.plane.kubectl("run", "web", "-n", name, "--image=web", '--overrides={"spec":{"nodeName":"system"}}')
+            with self.assertRaisesRegex(AssertionError, "only where allNamespaces applies"):
+                self.plane.kubectl("patch", "pod", "web", "-n", name, "-p", patch, account)
+
+    def test_pods_that_preempt_placeholders_are_not_rejected(self):
+        def play(scheduler, later):
+            with Scenario(self.plane) as scenario:
+                scenario.add_nodes(SLOTS)
+                # The placeholders are older than the routing, as they are right after an installation.
+                with self.scheduler_not_ready():
+                    scenario.add_workload(
+                        "Deployment", "spare", KUBE_SCHEDULER, SLOTS, cpu="3", priorityClassName="placeholder"
+                    )
+                    scenario.await_running(SLOTS, "spare")
+                with later:
+                    for number in range(SLOTS):
+                        scenario.add_pod(f"user-{number}", KUBE_SCHEDULER, cpu="3")
+                        scenario.await_running(number + 1, "user")
+                self.assertEqual({pod["spec"]["schedulerName"] for pod in scenario.pods("user")}, {scheduler})
+                return len(scenario.kubelets.rejected), len(scenario.kubelets.preempted)
+
+        self.assertEqual(play(STOWAGE, contextlib.nullcontext()), (0, SLOTS))
+        self.assertEqual(play(KUBE_SCHEDULER, self.scheduler_not_ready()), (0, SLOTS))
+
+    def test_a_single_replica_stays_up_in_a_drain_unless_its_namespace_opts_out(self):
+        for label, fewest in ((None, 1), ("false", 0)):
+            with Scenario(self.plane) as scenario:
+                patch = {"metadata": {"labels": {REBALANCE: label}}}
+                self.api.must("PATCH", f"/api/v1/namespaces/{scenario.namespace}", patch, MERGE)
+                scenario.add_nodes(2)
+                scenario.add_workload("Deployment", "web", KUBE_SCHEDULER, 1)
+                self.plane.kubectl("rollout", "status", "deployment/web", "-n", scenario.namespace, "--timeout=120s")
+                scenario.await_running(1, "web")
+                scenario.kubelets.fewest_serving["web"] = 1
+                node = scenario.running("web")[0]["spec"]["nodeName"]
+                self.plane.kubectl("drain", node, "--pod-selector=app=web", "--timeout=180s")
+                self.assertEqual(scenario.kubelets.fewest_serving["web"], fewest)
+
+
+if __name__ == "__main__":
+    os.chdir(chart.ROOT)
+    unittest.main()
