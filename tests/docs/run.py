@@ -5,7 +5,7 @@ A block of commands (```sh) under <!-- run --> is run as it stands, the blocks o
 another. The lines of a text block under <!-- output --> must be in what the block before it prints, in that order; `...` stands
 for anything. A block that only reads is read again until it prints them, since events and status come a moment later. What is different from a reader's cluster: simulated kubelets do not run the processes of pods. So after `helm install` the
 programs are started here, with the accounts, the configuration and the arguments of the release; the configuration follows its
-ConfigMap as a kubelet's volume does; and their ports 10259 and 8443 are free ones.
+ConfigMap as a kubelet's volume does; and their ports 10259 and 8443 are free ones. The rebalancer's waits are shortened.
 
 tests/docs/run.py [--show] [BUILD_DIR [PAGE...]]     needs stowage-scheduler, stowage-operator and kubectl-stowage in it
   --show   what each block prints
@@ -25,9 +25,11 @@ import time
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-sys.path[:0] = [str(ROOT / "scripts/lint"), str(ROOT / "tests/chart")]
+sys.path[:0] = [str(ROOT / "scripts/lint"), str(ROOT / "tests/chart"), str(ROOT / "tests")]
 import docs  # noqa: E402
 from cluster import policy_options  # noqa: E402
+from harness import Api  # noqa: E402
+from harness.webhook import Webhook, free_port  # noqa: E402
 
 SHOW = "--show" in sys.argv
 ARGUMENTS = [a for a in sys.argv[1:] if a != "--show"] if __name__ == "__main__" else []
@@ -99,6 +101,7 @@ class Cluster:
     def start_release(self):
         """What the kubelets would do for the pods of both Deployments."""
         config = self.folder / "scheduler.yaml"
+        self.shorten_waits()
         self.follow(config)
         self.closing.clear()
         self.follower = threading.Thread(target=self.keep_following, args=(config,), daemon=True)
@@ -106,10 +109,23 @@ class Cluster:
         for program, port in (("scheduler", "10259"), ("operator", "8443")):
             args = json.loads(self.k("get", "deployment", f"stowage-{program}", "-n", NAMESPACE, "-o",
                                      "jsonpath={.spec.template.spec.containers[0].args}"))
-            args = [a for a in args if not a.startswith(("--config", "--secure-port"))]
+            serves_webhook = any(a.startswith("--eviction-webhook") for a in args)
+            args = [a for a in args if not a.startswith(("--config", "--secure-port", "--eviction-webhook"))]
+            if serves_webhook:
+                webhook, webhook_port = Webhook(Api(self.folder / "cp"), self.folder), free_port()
+                webhook.point_at(webhook_port)
+                args += webhook.flags(webhook_port)
             if program == "scheduler":
                 args += ["--config", config]
             self.start_program(program, [*args, f"--secure-port={self.ports[port]}", "--bind-address=127.0.0.1"])
+
+    def shorten_waits(self):
+        """A reader waits an hour until the example's pods may move, and ten minutes for a plan."""
+        config_map = ("configmap", "stowage-scheduler", "-n", NAMESPACE)
+        config = yaml.safe_load(self.k("get", *config_map, "-o", r"jsonpath={.data.scheduler\.yaml}"))
+        if "mode" in config.get("rebalancing", {}):
+            config["rebalancing"] |= {"minPodAge": "0s", "interval": "2s"}
+            self.k("patch", *config_map, "-p", json.dumps({"data": {"scheduler.yaml": yaml.safe_dump(config)}}))
 
     def start_program(self, program, args):
         identity = yaml.safe_load(self.admin.read_text())
