@@ -86,6 +86,8 @@ data:
     get_note() { server "$1" -p 26379 acl getuser "note-$2" 2>/dev/null | sed -n '/^~/{s/^~//;s/,/ /g;p;}'; }
     volume_note() { get_note "$1" volume; }
 
+    guard_is_stuck() { [ -e /tmp/guard-alive ] && [ $(($(date +%s) - $(date -r /tmp/guard-alive +%s))) -gt 20 ]; }
+
     # The role hook reports this file, so the group's conditions show it.
     report_waiting() { [ "$(cat waiting 2>/dev/null)" = "waiting for $*" ] || echo "waiting for $*" | tee waiting || true; }
 
@@ -350,10 +352,20 @@ data:
       } | cat > valkey.conf
     }
 
+    # A new guard does not know whether the replica has missed writes, so the server first returns to its initial settings.
+    supervise_guard() {
+      while :; do
+        sh /recipe/guard.sh "$primary" || echo "guard: exited with status $?, and starts again"
+        until server "$POD_IP" config set replica-priority 0 primaryauth "" > /dev/null; do sleep 1; done
+        primary=$(server "$POD_IP" role | field slave | grep .) || primary=$me
+        sleep 1
+      done
+    }
+
     trap 'exit 0' TERM
     until find_primary && write_configuration && announce "$kind" && set_note consent none; do sleep 0.5; done
-    rm -f waiting
-    sh /recipe/guard.sh "$primary" &
+    rm -f waiting /tmp/guard-alive
+    supervise_guard &
     exec valkey-server valkey.conf --bind "$POD_IP" --replica-announce-ip "$me"
   seeding.sh: |
     # Chooses the seed: the member whose volume a new shard starts from. Each function takes the members' volume notes,
@@ -552,7 +564,14 @@ data:
       esac
     }
 
+    # check-guard.sh lowers the priority if this file gets old. The pods of earlier releases have no writable /tmp.
+    heartbeat() {
+      true 2>/dev/null > /tmp/guard-alive
+      [ ! -e /tmp/guard-overruled ] || { rm /tmp/guard-overruled; priority=0; }
+    }
+
     while :; do
+      heartbeat
       last_state=$state
       read_sentinel
       read_server || { sleep 0.2; continue; }
@@ -567,6 +586,14 @@ data:
         *) sleep 0.2 ;;
       esac
     done
+  check-guard.sh: |
+    # Part of the readiness probe. Without its guard, a replica could be promoted after it has missed writes.
+    . /recipe/functions.sh
+    # During a failover the priority stays, because this replica may be the only one with an acknowledged write.
+    if guard_is_stuck && server "$POD_IP" info replication | grep -q '^master_link_status:up'; then
+      server "$POD_IP" config set replica-priority 0
+      touch /tmp/guard-overruled
+    fi
   quorums.sh: |
     # A failover needs a majority of the members, and so does a write: the primary and half of the members as replicas.
     # Only members that have joined count, so that a pending pod blocks neither writes nor failovers.
@@ -611,7 +638,7 @@ data:
     configured_minimum=$(sed -n 's/^min-replicas-to-write  *//p' /recipe/valkey.conf | tail -n 1)
     configured_minimum=${configured_minimum:-1}
   diagnose.sh: |
-    # Prints the cause and its remedy if this member's volume or password keeps it from working.
+    # Prints the cause and its remedy if this member's volume, password or guard keeps it from working.
     . /recipe/functions.sh
     if [ $(($(stat -f -c '%a * %S' .))) -lt 4194304 ]; then
       echo "the volume of $POD_NAME is full. Raise the storage request in the group's volumeClaimTemplates"
@@ -619,6 +646,8 @@ data:
       echo "the password contains a blank or a quote. Change the Secret, and delete the pod $POD_NAME"
     elif server "$POD_IP" ping 2>&1 | grep -q WRONGPASS; then
       echo "the containers of $POD_NAME have different passwords, because the Secret has changed. Delete the pod"
+    elif guard_is_stuck && server "$POD_IP" ping > /dev/null; then
+      echo "guard.sh has stopped working in $POD_NAME. Check DNS and the load of its node, or delete the pod"
     fi
   seed.sh: |
     # Makes this member the primary of a shard that waits for your choice. The shard loses the writes that this member lacks.
@@ -676,6 +705,7 @@ spec:
         [ ! -s waiting ] || fail "$(cat waiting)"
         role=$(role "$POD_IP" 2>/dev/null)
         [ -n "$role" ] || fail "the server does not answer. See the log of the container valkey"
+        [ "$role" = master ] || [ ! -e /tmp/guard-overruled ] || fail "guard.sh has stopped working"
         sentinel "$POD_IP" primary db | field '\(ip\|config-epoch\)' | {
           read -r monitored && read -r term || term=''
           # A primary that Sentinel has replaced must not report the epoch of its successor.
@@ -863,6 +893,7 @@ spec:
         - {name: data, mountPath: /data}
         - {name: recipe, mountPath: /recipe}
         - {name: restore, mountPath: /restore}
+        - {name: tmp, mountPath: /tmp}
       containers:
       - name: valkey
         image: *image
@@ -878,6 +909,7 @@ spec:
             - sh
             - -ec
             - |
+              sh /recipe/check-guard.sh || true
               [ "$(valkey-cli -h "$POD_IP" info persistence replication | grep -cE '^(loading:0|role:master|slave_priority:[1-9])')" = 2 ]
           periodSeconds: 2
           timeoutSeconds: 5
@@ -887,5 +919,6 @@ spec:
         volumeMounts: *mounts
       volumes:
       - {name: recipe, configMap: {name: valkey}}
+      - {name: tmp, emptyDir: {medium: Memory}}
       # While the ConfigMap of backup/restore.yaml exists, an older claim that is still empty waits for the Job.
       - {name: restore, configMap: {name: valkey-restore, optional: true}}

@@ -69,6 +69,8 @@ set_note() { server "$POD_IP" -p 26379 acl setuser "note-$1" reset "~$2" > /dev/
 get_note() { server "$1" -p 26379 acl getuser "note-$2" 2>/dev/null | sed -n '/^~/{s/^~//;s/,/ /g;p;}'; }
 volume_note() { get_note "$1" volume; }
 
+guard_is_stuck() { [ -e /tmp/guard-alive ] && [ $(($(date +%s) - $(date -r /tmp/guard-alive +%s))) -gt 20 ]; }
+
 # The role hook reports this file, so the group's conditions show it.
 report_waiting() { [ "$(cat waiting 2>/dev/null)" = "waiting for $*" ] || echo "waiting for $*" | tee waiting || true; }
 

@@ -140,7 +140,14 @@ report() {
   esac
 }
 
+# check-guard.sh lowers the priority if this file gets old. The pods of earlier releases have no writable /tmp.
+heartbeat() {
+  true 2>/dev/null > /tmp/guard-alive
+  [ ! -e /tmp/guard-overruled ] || { rm /tmp/guard-overruled; priority=0; }
+}
+
 while :; do
+  heartbeat
   last_state=$state
   read_sentinel
   read_server || { sleep 0.2; continue; }

@@ -148,8 +148,18 @@ write_configuration() {
   } | cat > valkey.conf
 }
 
+# A new guard does not know whether the replica has missed writes, so the server first returns to its initial settings.
+supervise_guard() {
+  while :; do
+    sh /recipe/guard.sh "$primary" || echo "guard: exited with status $?, and starts again"
+    until server "$POD_IP" config set replica-priority 0 primaryauth "" > /dev/null; do sleep 1; done
+    primary=$(server "$POD_IP" role | field slave | grep .) || primary=$me
+    sleep 1
+  done
+}
+
 trap 'exit 0' TERM
 until find_primary && write_configuration && announce "$kind" && set_note consent none; do sleep 0.5; done
-rm -f waiting
-sh /recipe/guard.sh "$primary" &
+rm -f waiting /tmp/guard-alive
+supervise_guard &
 exec valkey-server valkey.conf --bind "$POD_IP" --replica-announce-ip "$me"

@@ -76,6 +76,25 @@ class Valkey(unittest.TestCase):
             self.cluster.shell(command)
         second.delete()
 
+    def test_a_replica_without_a_working_guard_cannot_be_promoted(self) -> None:
+        replica = self.group.members()[-1]
+        name, namespace = replica["metadata"]["name"], self.group.namespace
+
+        def signal_guard(signal: str) -> None:
+            script = f'kill -{signal} $(grep -lszx "/recipe/guard[.]sh" /proc/[0-9]*/cmdline | cut -d/ -f3) || true'
+            self.cluster.shell(f"kubectl exec {name} -n {namespace} -c valkey -- sh -c '{script}'")
+
+        def priority() -> int:
+            return int(call(self.group, replica, "CONFIG", "GET", "replica-priority")[1])
+
+        for signal in ("CONT", "KILL"):
+            signal_guard("STOP")
+            wait_for("the replica is excluded", lambda: priority() == 0, PATIENCE, 1)
+            await_status(self.group, "guard.sh has stopped working")
+            signal_guard(signal)
+            wait_for("the guard works again", lambda: priority() == 100, PATIENCE, 1)
+            self.group.await_rest()
+
     def test_one_snapshot_of_a_replica_in_all_volumes(self) -> None:
         primary, replica, _ = self.group.members()
         call(self.group, primary, "SADD", "numbers", -20)
