@@ -146,6 +146,7 @@ psql() { echo "$PSQL"; }
 pg_isready() { return "${LINK:-0}"; }
 sed() { echo "${SETTING:-10.0.0.9}"; }
 sleep() { :; }
+id() { [ "$1" = -u ] && echo 4321 || [ -z "$UNKNOWN_USER" ]; }
 """
 FULL, NO_INODES = "0 4096 9 9", "99999 4096 9 0"
 LEADING, DETACHED = {"role": "primary"}, {"role": "replica"}
@@ -165,6 +166,7 @@ class Hooks(unittest.TestCase):
         self.assertEqual(hook("role", LEADING | {"timeline": 12}, SPACE=FULL), "0 primary 12")
         self.assertEqual(hook("role", DETACHED | {"timeline": None}), "0 replica")
         self.assertRegex(hook("role", DETACHED | {"state": "stopped"}, SPACE=FULL), "^1 .*volume is full")
+        self.assertRegex(hook("role", {"state": "stopped"}, UNKNOWN_USER="yes"), "^1 .*4321.*runAsUser")
 
     def test_the_primary_reports_outages_without_failing(self) -> None:
         self.assertEqual(hook("post-restart", LEADING), "0")

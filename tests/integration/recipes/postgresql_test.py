@@ -90,6 +90,16 @@ class Postgresql(unittest.TestCase):
         self.assertEqual(self.cluster.violations, [])
         print(f"0 of {sum(len(writer.acknowledged) for writer in writers)} writes lost in the update", flush=True)
 
+    def test_an_unknown_user_id_is_named(self) -> None:
+        group = Group(self.cluster, "postgresql", namespace="unknown-user")
+        group.change = lambda objects: objects[-1]["spec"]["template"]["spec"]["securityContext"].update(runAsUser=4321)
+        group.create_namespace()
+        self.addCleanup(group.delete)
+        group.submit()
+        await_message(group, "user ID 4321.*Set runAsUser")
+        group.change = lambda objects: None
+        group.apply()
+
     def test_clone_that_never_started_and_a_stale_lock_do_no_harm(self) -> None:
         group = self.group
         group.apply()

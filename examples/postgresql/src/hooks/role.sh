@@ -9,6 +9,12 @@ check_volume() {
   } || fail "PostgreSQL is not running, and its volume is full. Expand the claim data-$PATRONI_NAME"
 }
 
+check_user() {
+  [ -e /data/pgdata/PG_VERSION ] || id -un > /dev/null 2>&1 ||
+    fail "initdb cannot run as the user ID $(id -u), which the image's /etc/passwd lacks. Set runAsUser to a user of the image," \
+      "such as 101 in Spilo"
+}
+
 # This hook runs every second, and starting jq would cost more than all the rest.
 field() {
   case $status in *"\"$1\": "*) value=${status#*"\"$1\": "} ;; *) value= ;; esac
@@ -18,10 +24,11 @@ field() {
 
 [ ! -s /tmp/waiting ] || fail "$(cat /tmp/waiting)"
 case $POD_IP in *:*) api="[$POD_IP]:8008" ;; *) api=$POD_IP:8008 ;; esac
-status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; fail "Patroni does not answer"; }
+status=$(curl -fs --noproxy '*' "http://$api/patroni") || { check_volume; check_user; fail "Patroni does not answer"; }
 field state
 if [ "$value" != running ]; then
   check_volume
+  check_user
   field pause
   [ "$value" != true ] || fail "Patroni is paused, so it does not start PostgreSQL. To resume:" \
     "kubectl exec $PATRONI_NAME -n $STOWAGE_NAMESPACE -c postgresql -- patronictl -c /recipe/patroni.yaml resume"
