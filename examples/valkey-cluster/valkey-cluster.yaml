@@ -1,0 +1,134 @@
+# Valkey in cluster mode: three shards, each with a primary and a replica. See README.md.
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: valkey-cluster}
+data:
+  valkey.conf: |
+    appendonly yes
+    repl-diskless-sync-delay 0
+    cluster-enabled yes
+    cluster-node-timeout 5000
+    # The operator relies on each member staying in its shard.
+    cluster-allow-replica-migration no
+  member.sh: |
+    set -eo pipefail
+    domain=$STOWAGE_PEERS_SERVICE.$STOWAGE_NAMESPACE.svc
+    fail() { echo "$*"; exit 1; }
+    ask() { timeout 5 valkey-cli -e -h "$@" | tr -d '\r'; }
+    has() { grep -qE "^($1)" <<< "$(ask "$POD_IP" info replication; ask "$POD_IP" cluster info)"; }
+    has_slots() { [[ $(ask "$1" cluster nodes | grep myself) == *connected\ [0-9]* ]]; }
+    # ids ADDRESS TEXT prints the ids of the nodes whose line in that member's CLUSTER NODES contains the text.
+    ids() { ask "$1" cluster nodes | sed -n "/$2/s/ .*//p"; }
+    # forget ADDRESS TEXT [ID-TO-KEEP] removes these nodes from the cluster.
+    forget() { for id in $(ids "$1" "$2"); do [[ $id == "${3:-}" ]] || ask "$1" cluster forget "$id"; done; }
+    move_slots() { valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | tail -n 2; }
+
+    start() {
+      # Members remember each other's addresses, so they would stay apart after all pods have been recreated.
+      while sleep 5; do
+        ask "$POD_IP" cluster nodes | sed -nE 's/^\S+ (\S*):[0-9]+@[0-9]+,([^, ]+).*(fail|disconnected).*/\2 \1/p' | while read -r host old; do
+          if new=$(getent ahosts "$host" | sed -n '1s/ .*//p') && [[ $new != "$old" ]]; then ask "$POD_IP" cluster meet "$new" 6379; fi
+        done || true
+      done &
+      exec valkey-server /recipe/valkey.conf --requirepass "$VALKEYCLI_AUTH" --primaryauth "$VALKEYCLI_AUTH" \
+        --bind "$POD_IP" --cluster-announce-ip "$POD_IP" --cluster-announce-hostname "$POD_NAME.$domain"
+    }
+    role() {
+      nodes=$(ask "$POD_IP" cluster nodes)
+      read -r id _ flags _ _ _ epoch _ slots <<< "$(grep myself <<< "$nodes")"
+      # An empty member that has not joined also reports itself as a primary.
+      if [[ $flags == *slave* ]]; then echo "replica $epoch"
+      elif [[ $slots || $nodes == *" $id "* ]]; then echo "primary $epoch"
+      else echo none; fi
+    }
+    join() {
+      role=$(role) primary=$STOWAGE_LEADER_IP
+      if [[ $role == none && ! $primary ]] && ((STOWAGE_SHARD >= STOWAGE_DESIRED_SHARDS)); then return; fi
+      [[ $role != none || $STOWAGE_SHARD == 0 || $STOWAGE_OTHER_SHARD_IPS ]] || fail "waiting for another shard"
+      for ip in $STOWAGE_OTHER_SHARD_IPS $STOWAGE_LEADER_IP; do ask "$POD_IP" cluster meet "$ip" 6379 > /dev/null; done
+      [[ $primary || $STOWAGE_NEW_SHARD != true ]] || primary=$STOWAGE_GROUP-$STOWAGE_SHARD-0.$domain
+      if [[ $role == primary* || $primary == "$STOWAGE_HOST" ]]; then return; fi
+      if [[ $STOWAGE_BOOTSTRAP == true && $STOWAGE_ORDINAL == 0 && ! $primary ]]; then
+        ask "$POD_IP" cluster addslotsrange $((16384 * STOWAGE_SHARD / STOWAGE_DESIRED_SHARDS)) \
+          $((16384 * (STOWAGE_SHARD + 1) / STOWAGE_DESIRED_SHARDS - 1))
+        return
+      fi
+      primary_id=$(ids "${primary:?the shard has no primary}" myself)
+      [[ $role != none ]] || ask "$POD_IP" cluster replicate "$primary_id"
+      has master_link_status:up || fail "waiting for the primary's data"
+      # If this member has lost its volume, the cluster still knows its former id.
+      own_id=$(ids "$POD_IP" myself)
+      forget "$primary" ",$STOWAGE_HOST" "$own_id"
+      # A new shard gets its slots only now that it has a replica. valkey-cli exits with 0 even if a move fails.
+      [[ $STOWAGE_NEW_SHARD == true ]] || return 0
+      has_slots "$primary" ||
+        move_slots reshard "$POD_IP" 6379 --cluster-from all --cluster-to "$primary_id" --cluster-slots $((16384 / STOWAGE_DESIRED_SHARDS))
+      result=$(move_slots rebalance "$POD_IP" 6379) && [[ $result == *'No rebalancing needed'* ]] && has_slots "$primary" ||
+        fail "the slots are not balanced yet: $result"
+    }
+    post_restart() {
+      role=$(role)
+      if [[ $role == none ]]; then
+        [[ $STOWAGE_NEW_SHARD == true ]] || ((STOWAGE_SHARD >= STOWAGE_DESIRED_SHARDS)) ||
+          fail "the volume is empty. Run: kubectl stowage replace $POD_NAME -n $STOWAGE_NAMESPACE"
+        return
+      fi
+      has 'role:master|master_link_status:up' || fail "the replica is not in sync"
+      has cluster_state:ok || echo "outage: some slots have no primary, or this member reaches too few primaries"
+    }
+    switchover() {
+      has role:slave || ask "${STOWAGE_CANDIDATE_IP:?no replica can take over}" cluster failover
+      until has role:slave; do sleep 0.1; done
+    }
+    leave() { forget "${STOWAGE_LEADER_IP:?the shard has no primary}" ",$STOWAGE_SUBJECT_HOST"; }
+    remove_shard() {
+      ((STOWAGE_DESIRED_SHARDS >= 3)) || fail "a failover needs a majority of the primaries, so keep at least three shards"
+      owner=$(ids "${STOWAGE_OTHER_SHARD_IPS%% *}" "\.$domain.*connected [0-9]")
+      [[ ! $owner ]] || move_slots rebalance "$POD_IP" 6379 --cluster-weight "$owner=0"
+      for ip in $STOWAGE_OTHER_SHARD_IPS $POD_IP; do
+        owner=$(ids "$ip" "\.$domain.*connected [0-9]")
+        [[ ! $owner ]] || fail "the shard still has slots"
+      done
+      for ip in $STOWAGE_OTHER_SHARD_IPS; do forget "$ip" "\.$domain"; done
+      # The volumes may be used again. A primary refuses this command while it has keys.
+      for ip in $POD_IP $STOWAGE_PEER_IPS; do ask "$ip" cluster reset hard; done
+    }
+    "$1"
+---
+apiVersion: stowage.dev/v1alpha1
+kind: StatefulGroup
+metadata: {name: valkey-cluster}
+spec:
+  shards: 3
+  replicas: 2
+  shardScaleInPolicy: Allow
+  consensus: {type: PrimaryReplica}
+  roles: [{name: primary, updatePriority: 2, cardinality: One}, {name: replica, updatePriority: 1}]
+  roleProbe: {periodSeconds: 5}
+  agent:
+    role: {command: [bash, /recipe/member.sh, role], names: {primary: primary, replica: replica, none: ""}}
+    join: {command: [bash, /recipe/member.sh, join], timeoutSeconds: 3600}
+    postRestart: {command: [bash, /recipe/member.sh, post_restart]}
+    switchover: {command: [bash, /recipe/member.sh, switchover], timeoutSeconds: 10}
+    leave: {command: [bash, /recipe/member.sh, leave]}
+    removeShard: {command: [bash, /recipe/member.sh, remove_shard], timeoutSeconds: 3600}
+  services: {ports: [{name: valkey, port: 6379}], group: {policy: Create}}
+  volumeClaimTemplates:
+  - {name: data, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+  template:
+    spec:
+      securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
+      containers:
+      - name: valkey
+        image: docker.io/valkey/valkey:9.1.2
+        command: [bash, /recipe/member.sh, start]
+        workingDir: /data
+        env:
+        - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+        - {name: POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: VALKEYCLI_AUTH, valueFrom: {secretKeyRef: {name: valkey-cluster, key: password}}}
+        readinessProbe: {exec: {command: [sh, -c, 'valkey-cli -e -h "$POD_IP" ping']}, periodSeconds: 5, timeoutSeconds: 5}
+        resources: {requests: {cpu: 100m, memory: 256Mi}}
+        securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+        volumeMounts: [{name: data, mountPath: /data}, {name: recipe, mountPath: /recipe}]
+      volumes: [{name: recipe, configMap: {name: valkey-cluster}}]
