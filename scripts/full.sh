@@ -157,7 +157,11 @@ part() {
       for system in $SYSTEMS; do
         step "$1-$system" env STOWAGE_RECIPES="$system" STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
           STOWAGE_RECIPES_COMPARE=1 STOWAGE_RECIPES_SEED="$RANDOM" tests/integration/recipes/recipes_test.py "$BUILD"
-      done ;;
+      done
+      step "$1-spreading" tests/integration/operator/spreading_test.py "$BUILD"
+      step "$1-removed-shard" tests/integration/recipes/removed_shard_test.py "$BUILD"
+      step "$1-migration" tests/integration/recipes/migration_test.py "$BUILD"
+      step "$1-valkey-cluster" tests/integration/recipes/valkey_cluster_test.py "$BUILD" ;;
     faults) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; faults ;;
     restores) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; restores ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
