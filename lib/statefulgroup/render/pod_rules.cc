@@ -1,5 +1,6 @@
 #include "statefulgroup/render/pod_rules.h"
 
+#include <algorithm>
 #include <limits>
 
 #include "statefulgroup/labels.h"
@@ -28,6 +29,8 @@ constexpr int kLeaderWeight = 10;
 // outweigh the preferences of a shard.
 constexpr int kGroupNodeWeight = 3;
 constexpr int kGroupZoneWeight = 1;
+// Two pods repel each other with twice kGroupZoneWeight, because the terms of both count.
+constexpr int kZonePartnerWeight = 2 * kGroupZoneWeight + 1;
 // In a soft constraint, a higher maxSkew only weakens the score. This is about as strong as
 // kube-scheduler's default spreading, and weaker than quorumSafe (docs/decisions/0055).
 constexpr int kGroupMaxSkew = 5;
@@ -131,6 +134,17 @@ class RuleWriter {
     same_ordinal[std::string(kOrdinalLabel)] = std::to_string(inputs_.replica.ordinal);
     addPreferred("podAntiAffinity", term(kZone, matching(same_ordinal)), kGroupZoneWeight);
     addPreferred("podAntiAffinity", term(kHostname, matching(same_ordinal)), kGroupNodeWeight);
+    if (inputs_.shards == 3 && inputs_.replicas == 2 && !inputs_.first_of_shard)
+      joinZoneOfNextShard();
+  }
+
+  // Three pairs fill three zones evenly only if no two pairs use the same two zones. Otherwise the
+  // last pod shares a node, and one failover gives that node two of the three leaders. Schedulers
+  // do not look ahead, so each second member prefers the zone of the next shard's first member.
+  void joinZoneOfNextShard() {
+    Json partner = shardSelector(inputs_.group, (inputs_.replica.shard + 1) % inputs_.shards);
+    partner[std::string(kOrdinalLabel)] = std::to_string(std::max(inputs_.replica.ordinal - 1, 0));
+    addPreferred("podAffinity", term(kZone, matching(std::move(partner))), kZonePartnerWeight);
   }
 
   void spreadSlot(const FailureDomain& domain) {
