@@ -141,7 +141,7 @@ TEST_F(KubectlStowageIt, PauseHoldsARestartUntilItIsResumed) {
   createGroup("db", Json::object());
   await("db", "Ready", "True/AllReady");
   const auto before = uids("db");
-  done({"pause", "db"});
+  EXPECT_THAT(done({"pause", "db"}), HasSubstr("kubectl stowage resume db -n " + ns_));
   EXPECT_THAT(done({"pause", "db"}), HasSubstr("already"));
   EXPECT_THAT(done({"restart", "db"}), HasSubstr("Note: the group is paused"));
   await("db", "Progressing", "False/Paused");

@@ -39,19 +39,30 @@ class MemberPlacementIt : public OperatorWorld {
   std::vector<std::string> nodes_;
 };
 
-// Packing puts single members together wherever they fit.
+// Without failure domains the group is not spread, so Packing puts its members together.
 TEST_F(MemberPlacementIt, WithLeaderSpreadTheFirstMembersRunOnDifferentNodes) {
-  const Json spec = {{"shards", 3}, {"replicas", 1}};
+  const Json spec = {
+      {"shards", 3}, {"replicas", 1}, {"topology", {{"failureDomains", Json::array()}}}};
   createGroup("together", spec);
   awaitRest("together");
   EXPECT_THAT(nodesOf("together"), SizeIs(1));
   ASSERT_EQ(cluster_.kubectl({"delete", "sfg", "together", "-n", ns_, "--timeout=60s"}).exit_code,
             0);
   Json apart = spec;
-  apart["topology"] = {{"leaderSpread", "Preferred"}};
+  apart["topology"]["leaderSpread"] = "Preferred";
   createGroup("apart", apart);
   awaitRest("apart");
   EXPECT_THAT(nodesOf("apart"), SizeIs(3));
+}
+
+TEST_F(MemberPlacementIt, ByDefaultShardsDoNotShareNodes) {
+  addSmallNodes(6);
+  Json spec = imagePatch("example.test/db:1");
+  spec["shards"] = 2;
+  spec["template"]["spec"]["nodeSelector"] = onSmallNodes();
+  createGroup("db", spec);
+  awaitRest("db");
+  EXPECT_THAT(nodesOf("db"), SizeIs(6));
 }
 
 // strimzi/proposals#236, kubernetes#49906: others wait for room on each node of the group's, and

@@ -1,6 +1,6 @@
 // Golden files of tests/golden/statefulgroup: what is rendered, for people to read. With
-// STOWAGE_UPDATE_GOLDEN=1 in the environment a test writes them instead of comparing; what render
-// version 1 gives must never change, so a difference in a pod is a fault, not a new golden file.
+// STOWAGE_UPDATE_GOLDEN=1 in the environment a test writes them instead of comparing. What a render
+// version makes pods run or require must never change, so such a difference is a bug.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -46,7 +46,7 @@ MUTATIONS = [
      "restarts = 1;", "restarts = 0;"),
     ("behind: the budget counts a member that has not caught up", PLAN + "budgets.cc",
      "behind += isReady(member) && member.agent.behind ? 1 : 0;", ""),
-    ("behind: a member counts as caught up after a crash", PLAN + "shard_view.cc",
+    ("behind: a member counts as caught up after a crash", PLAN + "agent_view.cc",
      "(run == nullptr || run->view() == runOf(pod));", "(run == nullptr || run != nullptr);"),
     ("behind: the group is Ready all the same", "lib/statefulgroup/status/group_status.cc",
      "return serves && member.settled()", "return (serves || member.available()) && member.settled()"),

@@ -2,6 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "statefulgroup/plan/roles.h"
+
 namespace stowage::statefulgroup {
 namespace {
 
@@ -42,6 +44,55 @@ TEST(Spread, ADomainMayHoldAsManyAsMayBeLost) {
   const SpreadFinding skewed = judgeSpread({inZones({"a", "b", "a"})}, specOf(3), {});
   EXPECT_EQ(skewed.kind, Kind::kSkewed);
   EXPECT_THAT(skewed.message, HasSubstr("shard 0: more than 1 in zone a"));
+}
+
+// Each word is a shard, and each letter the node of a member. The first member leads.
+std::vector<ShardView> shardsOnNodes(const std::vector<std::string>& layout, char cordoned = 0) {
+  std::vector<ShardView> shards;
+  for (const std::string& nodes : layout) {
+    ShardView shard = inZones(std::vector<const char*>(nodes.size(), ""));
+    for (Member& member : shard.members) {
+      const char node = nodes.at(member.replica.ordinal);
+      auto pod = std::make_shared<kubeapi::MemberPod>();
+      pod->meta.name =
+          "db-" + std::to_string(shards.size()) + "-" + std::to_string(member.replica.ordinal);
+      pod->node_name = std::string(1, node);
+      member.pod = pod;
+      member.node.unschedulable = node == cordoned;
+    }
+    shard.members.front().agent.role.role = "leader";
+    shards.push_back(std::move(shard));
+  }
+  countLeadersOnNodes(shards, {});
+  return shards;
+}
+
+TEST(Spread, ASuccessorIsPreferablyOnANodeWithoutLeaders) {
+  const auto successor = [](const ShardView& shard) {
+    return candidateFor(shard, shard.members.front().replica)->pod->node_name.str();
+  };
+  EXPECT_EQ(successor(shardsOnNodes({"abc", "bac"})[0]), "c");
+  const auto drained = shardsOnNodes({"abc", "abc"}, 'a');
+  EXPECT_EQ(successor(drained[0]) + successor(drained[1]), "bc");
+}
+
+TEST(Spread, MostLeadersOnOneNodeAreReportedIfOtherNodesCouldTakeThem) {
+  const auto finding = [](const std::vector<std::string>& layout, int nodes) {
+    kubeapi::StatefulGroup group;
+    group.meta.name = "db";
+    group.meta.ns = "shop";
+    group.spec.shards = static_cast<int>(layout.size());
+    group.spec.switchover.mode = kubeapi::group::HookMode::kHttp;
+    return findLeaderConcentration(shardsOnNodes(layout), group,
+                                   {{Symbol("kubernetes.io/hostname"), nodes}});
+  };
+  EXPECT_EQ(finding({"ab", "ac", "bc"}, 3),
+            "node a has the leaders of 2 of 3 shards; to move one: kubectl stowage switchover db "
+            "--to db-1-1 -n shop");
+  EXPECT_THAT(finding({"ab", "ab", "ba"}, 6), HasSubstr("replace db-1-0 -n shop"));
+  EXPECT_EQ(finding({"ab", "ab", "ba"}, 2), "");
+  EXPECT_EQ(finding({"ab", "bc", "ca"}, 3), "");
+  EXPECT_EQ(finding({"ab"}, 3), "");
 }
 
 TEST(Spread, NumbersOfTheUserCountToo) {

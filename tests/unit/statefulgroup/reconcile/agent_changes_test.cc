@@ -38,6 +38,14 @@ TEST_F(AgentChanges, TheMissingHookOfAPairIsNotAsked) {
   EXPECT_THAT(hooks.asked, ElementsAre("leave db-0-3"));
 }
 
+TEST_F(AgentChanges, AChangedCommandDoesNotRestartMembersThatAreNotReadyYet) {
+  unready = {"db-0-0", "db-0-1", "db-0-2"};
+  put(1, 3, withHooks({{"join", "old"}}));
+  put(1, 3, withHooks({{"join", "new"}}));
+  EXPECT_THAT(takeRemovals(), IsEmpty());
+  EXPECT_THAT(commandsOf("db-0-1"), HasSubstr("new"));
+}
+
 TEST_F(AgentChanges, ACorrectedCommandReachesALeaderThatWaitsForItsRestart) {
   hooks.answer = [](const HookRequest&) { return HookAnswer{HookAnswer::Kind::kRefused, "no"}; };
   put(1, 3, withHooks({{"role", "role"}, {"switchover", "broken"}}));

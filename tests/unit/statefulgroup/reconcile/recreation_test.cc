@@ -73,7 +73,7 @@ TEST_F(GroupRecreation, AnUpdateKeepsThePodsOfDeletedClaims) {
   EXPECT_THAT(takeRemovals(), IsEmpty());
   EXPECT_EQ(condition("Progressing"), "False/RecreationBlocked");
   EXPECT_THAT(message("Progressing"), HasSubstr("claim data-db-0-2 is being deleted"));
-  EXPECT_THAT(message("Ready"), HasSubstr("kubectl stowage replace db-0-2"));
+  EXPECT_THAT(message("Ready"), HasSubstr("kubectl stowage replace db-0-2 -n ns"));
   // With this annotation a user asks for an empty volume.
   askForReplacement("db-0-1");
   settle();
@@ -126,7 +126,7 @@ TEST_F(GroupRecreation, AFailedPodKeepsADeletedClaim) {
   cluster.end("db-0-1", "Failed");
   settle();
   EXPECT_THAT(takeRemovals(), IsEmpty());
-  EXPECT_THAT(message("Ready"), HasSubstr("kubectl stowage replace db-0-1"));
+  EXPECT_THAT(message("Ready"), HasSubstr("kubectl stowage replace db-0-1 -n ns"));
   askForReplacement("db-0-1");
   settle();
   EXPECT_THAT(takeRemovals(), ElementsAre("db-0-1"));

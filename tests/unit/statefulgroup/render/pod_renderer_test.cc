@@ -18,7 +18,7 @@ struct Rendered {
       : group(std::move(from)), names(group), revision(revisionOf(group)) {}
 
   [[nodiscard]] std::string text() const {
-    return renderPod({group.meta, names, revision, replica, slot, first, 2, 3});
+    return renderPod({group.meta, names, revision, replica, slot, first, shards, 3});
   }
   [[nodiscard]] Json pod() const { return Json::parse(text()); }
   [[nodiscard]] Json spec() const { return pod()["spec"]; }
@@ -34,6 +34,7 @@ struct Rendered {
   Replica replica{1, 2};
   std::optional<int> slot = 0;
   bool first = false;
+  int shards = 2;
 };
 
 Json topologyOf(const Json& domains) { return {{"topology", {{"failureDomains", domains}}}}; }
@@ -149,43 +150,61 @@ TEST(RenderPod, SetsVariablesThatScalingDoesNotChange) {
   EXPECT_EQ(env.back(), (Json{{"name", "STOWAGE_SHARD"}, {"value", "mine"}}));
 }
 
+// Such a pod has only the rules of its shard.
+Rendered singleShard(kubeapi::StatefulGroup group) {
+  Rendered rendered(std::move(group));
+  rendered.shards = 1;
+  return rendered;
+}
+
 TEST(RenderPod, QuorumSafePodsOfASlotRepelEachOther) {
   const Json selector = {
       {"matchLabels",
        {{"stowage.dev/group-uid", "u-1"}, {"stowage.dev/shard", "1"}, {"stowage.dev/slot", "0"}}}};
-  Rendered required(groupWith(domain({{"quorumSafe", "Required"}})));
+  Rendered required = singleShard(groupWith(domain({{"quorumSafe", "Required"}})));
   EXPECT_EQ(required.repelled("required"),
             Json::array({{{"topologyKey", "zone"}, {"labelSelector", selector}}}));
-  Rendered preferred(groupWith(domain({{"quorumSafe", "Preferred"}})));
+  Rendered preferred = singleShard(groupWith(domain({{"quorumSafe", "Preferred"}})));
   EXPECT_EQ(preferred.repelled("preferred")[0]["podAffinityTerm"]["labelSelector"], selector);
   required.slot = std::nullopt;
   EXPECT_FALSE(required.spec().contains("affinity"));
 }
 
 TEST(RenderPod, MaxPerDomainIsRepulsionForOneAndACapForMore) {
-  EXPECT_THAT(keys(Rendered(groupWith(domain({{"maxPerDomain", 1}}))).repelled("preferred")),
+  EXPECT_THAT(keys(singleShard(groupWith(domain({{"maxPerDomain", 1}}))).repelled("preferred")),
               ElementsAre("zone"));
   const Json must = {{"maxPerDomain", 1}, {"whenUnsatisfiable", "DoNotSchedule"}};
   Json must_and_safe = must;
   must_and_safe["quorumSafe"] = "Required";
   // One in each domain is safe, too.
-  EXPECT_THAT(keys(Rendered(groupWith(domain(must_and_safe))).repelled("required")),
+  EXPECT_THAT(keys(singleShard(groupWith(domain(must_and_safe))).repelled("required")),
               ElementsAre("zone"));
   const Json cap =
-      Rendered(groupWith(domain({{"maxPerDomain", 2}, {"whenUnsatisfiable", "DoNotSchedule"}})))
+      singleShard(groupWith(domain({{"maxPerDomain", 2}, {"whenUnsatisfiable", "DoNotSchedule"}})))
           .spec()["topologySpreadConstraints"][0];
   EXPECT_EQ(cap["maxSkew"], 2);
   EXPECT_EQ(cap["minDomains"], 2147483647);
   EXPECT_EQ(cap["nodeAffinityPolicy"], "Ignore");
   const Json wish =
-      Rendered(groupWith(domain({{"maxPerDomain", 2}}))).spec()["topologySpreadConstraints"][0];
+      singleShard(groupWith(domain({{"maxPerDomain", 2}}))).spec()["topologySpreadConstraints"][0];
   EXPECT_EQ(wish["whenUnsatisfiable"], "ScheduleAnyway");
   EXPECT_FALSE(wish.contains("minDomains"));
   // The user's own wish for that key stands.
   Json both = domain({{"maxPerDomain", 2}});
   both["template"]["spec"]["topologySpreadConstraints"] = Json::array(
       {{{"topologyKey", "zone"}, {"maxSkew", 1}, {"whenUnsatisfiable", "ScheduleAnyway"}}});
-  EXPECT_THAT(Rendered(groupWith(both)).spec()["topologySpreadConstraints"], SizeIs(1));
+  EXPECT_THAT(singleShard(groupWith(both)).spec()["topologySpreadConstraints"], SizeIs(1));
+}
+
+TEST(RenderPod, SpreadingTheGroupRequiresNothingAndKeepsTheUsersConstraint) {
+  Json spec = Json::object();
+  EXPECT_EQ(Rendered(groupWith(spec)).repelled("required"),
+            singleShard(groupWith(spec)).repelled("required"));
+  const Json own = Json::array({{{"topologyKey", "kubernetes.io/hostname"},
+                                 {"maxSkew", 1},
+                                 {"whenUnsatisfiable", "ScheduleAnyway"}}});
+  spec["template"]["spec"]["topologySpreadConstraints"] = own;
+  EXPECT_EQ(Rendered(groupWith(spec)).spec()["topologySpreadConstraints"], own);
 }
 
 TEST(RenderPod, ExclusiveTopologyKeepsOthersOut) {

@@ -1,0 +1,65 @@
+// What follows a migration: the group gets hooks, or its StatefulSet comes back.
+#include <gmock/gmock.h>
+
+#include "testing/statefulgroup/simulated_statefulsets.h"
+#include "unit/statefulgroup/reconcile/hooks_fixture.h"
+
+namespace stowage::testing {
+namespace {
+
+using statefulgroup::HookAnswer;
+using statefulgroup::HookRequest;
+using ::testing::Contains;
+using ::testing::Each;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::SizeIs;
+
+// Each bit of the parameter adds one hook to `role`.
+class AddedHooks : public MemberHooksTest, public ::testing::WithParamInterface<int> {};
+
+TEST_P(AddedHooks, PodsWithoutAnAgentAreUpdatedAndNeverAsked) {
+  put(1, 3);
+  Json more;
+  more["agent"]["role"]["command"] = {"true"};
+  int bit = 1;
+  for (const char* name : {"switchover", "join", "leave", "preDisruption", "postRestart"}) {
+    if ((GetParam() & bit) != 0) more["agent"][name]["command"] = {"true"};
+    bit *= 2;
+  }
+  hooks.answer = [](const HookRequest& request) {
+    EXPECT_FALSE(request.agent.init_containers.empty()) << text(request.verb);
+    return HookAnswer();
+  };
+  put(1, 3, more);
+  EXPECT_THAT(takeRemovals(), ElementsAre("db-0-2", "db-0-1", "db-0-0")) << reason();
+}
+
+INSTANTIATE_TEST_SUITE_P(AllCombinations, AddedHooks, ::testing::Range(0, 32));
+
+class MigratedGroup : public MemberHooksTest {};
+
+TEST_F(MigratedGroup, ACustomAgentWithOnlyARoleAndASwitchoverCanBeAdded) {
+  put(1, 3);
+  for (const std::string& pod : pods())
+    view.roles[uidOf(pod)] = {{}, 0, true, "connection refused", true};
+  Json more = hook(withImage("example.test/db:2"), "switchover", "HTTP");
+  more["roleProbe"] = {{"source", "HTTP"}, {"http", {{"port", 7000}}}};
+  put(1, 3, more);
+  EXPECT_THAT(takeRemovals(), SizeIs(3)) << reason();
+}
+
+TEST_F(MigratedGroup, AStatefulSetThatComesBackIsReported) {
+  put(1, 3, {{"naming", "StatefulSet"}});
+  SimulatedStatefulSets statefulsets(cluster);
+  asAnotherClient([&] { statefulsets.put("db", 3); });
+  EXPECT_EQ(pass().kind, controlloop::ReconcileResult::Kind::kRequeueAfter);
+  EXPECT_EQ(condition("Degraded"), "True/StatefulSetConflict");
+  EXPECT_THAT(events.lines, Contains(HasSubstr("delete statefulset db -n ns --cascade=orphan")));
+  asAnotherClient([&] { statefulsets.remove("db", SimulatedStatefulSets::Cascade::kOrphan); });
+  settle();
+  EXPECT_EQ(condition("Degraded"), "False/AsWanted");
+}
+
+}  // namespace
+}  // namespace stowage::testing
