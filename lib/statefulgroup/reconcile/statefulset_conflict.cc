@@ -14,6 +14,8 @@ std::string findStatefulSetConflict(const GroupContext& context, ResultBuilder& 
   // A group that has adopted nothing yet reports the conflict for each pod instead.
   const bool has_adopted = !context.observed.pods.empty() || !group.status.served_revisions.empty();
   if (context.names.sharded() || group.meta.deletion_time || !has_adopted) return {};
+  // A hibernated group has no pods to compete for, and should cause no regular requests.
+  if (group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated) return {};
   result.requeueAfter(kPeriod);
   const Answer answer = context.writes.get(Resource::kStatefulSets, group.meta.name.str());
   if (readFailed(answer)) {
