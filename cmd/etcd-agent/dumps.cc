@@ -16,6 +16,8 @@ namespace stowage::etcd_agent {
 namespace {
 
 constexpr std::size_t kTimeLength = 16;
+// Without a limit, a group that is recreated every day would fill the claim.
+constexpr std::size_t kMaxProtectedBackups = 3;
 
 bool isDumpTime(const std::string& text) {
   return ::fnmatch("[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]T[0-9][0-9][0-9][0-9][0-9][0-9]Z",
@@ -42,6 +44,65 @@ bool hasAllShards(const Path& folder, const std::string& time, int shards) {
     if (!isPresent(dumpPath(folder, time, shard))) return false;
   }
   return true;
+}
+
+Path protectionPath(const Path& folder, const std::string& time) {
+  return folder / (time + ".keep");
+}
+
+// Newest first.
+std::vector<std::string> unprotectedTimes(const Path& folder, int shard) {
+  std::vector<std::string> times;
+  std::size_t protected_backups = 0;
+  for (const std::string& time : dumpTimes(folder, shard)) {
+    if (protected_backups < kMaxProtectedBackups && isPresent(protectionPath(folder, time))) {
+      ++protected_backups;
+    } else {
+      times.push_back(time);
+    }
+  }
+  return times;
+}
+
+base::Status protectFormerDatabase(const Path& new_dump, int shard, int shards) {
+  const Path folder = new_dump.parent_path();
+  const std::vector<std::string> times = dumpTimes(folder, shard);
+  // A dump that cannot be read is not worth keeping.
+  if (times.empty() ||
+      continuesHistory(dumpPath(folder, times.front(), shard), new_dump).value_or(true))
+    return {};
+  base::log().warn("the database has been recreated, so its last backup is kept",
+                   {{"shard", shard}, {"time", times.front()}});
+  base::Status status = writeDurably(protectionPath(folder, times.front()), "");
+  // A restore of the whole group needs a backup that has all shards.
+  const auto complete = std::ranges::find_if(
+      times, [&](const std::string& time) { return hasAllShards(folder, time, shards); });
+  if (status.ok() && complete != times.end())
+    status = writeDurably(protectionPath(folder, *complete), "");
+  return status;
+}
+
+base::Status deleteDump(const Path& file) {
+  base::Status status = removeDurably(file);
+  if (status.ok()) base::log().info("deleted an old dump", {{"file", file.string()}});
+  return status;
+}
+
+// While one shard fails, no backup is complete, and the dumps of the others would fill the claim.
+// The newest dump of each shard always stays.
+base::Status limitIncompleteBackups(const Path& folder, int shards, int keep,
+                                    const std::string& new_time) {
+  for (int shard = 0; shard < shards; ++shard) {
+    std::vector<std::string> times = unprotectedTimes(folder, shard);
+    for (auto excess = std::ssize(times) - keep - 1; excess > 0 && times.size() > 1;
+         times.pop_back()) {
+      if (times.back() == new_time || hasAllShards(folder, times.back(), shards)) continue;
+      if (base::Status deleted = deleteDump(dumpPath(folder, times.back(), shard)); !deleted.ok())
+        return deleted;
+      --excess;
+    }
+  }
+  return {};
 }
 
 std::string unusedTime(const Path& folder, base::Clock& clock) {
@@ -75,15 +136,14 @@ base::Status prune(const Path& folder, int shards, int keep, const std::string& 
   std::vector<Path> expired;
   for (int shard = 0; shard < shards; ++shard) {
     int kept = 1;
-    for (const std::string& time : dumpTimes(folder, shard)) {
+    for (const std::string& time : unprotectedTimes(folder, shard)) {
       if (time == new_time) continue;
       if (kept >= keep) expired.push_back(dumpPath(folder, time, shard));
       if (hasAllShards(folder, time, shards)) ++kept;
     }
   }
   for (const Path& file : expired) {
-    if (base::Status removed = removeDurably(file); !removed.ok()) return removed;
-    base::log().info("deleted an old dump", {{"file", file.string()}});
+    if (base::Status deleted = deleteDump(file); !deleted.ok()) return deleted;
   }
   return {};
 }
@@ -162,7 +222,9 @@ base::Status takeDumps(const Path& folder, int shards, int keep, const Download&
   std::string errors;
   for (int shard = 0; shard < shards; ++shard) {
     const Path file = dumpPath(folder, time, shard);
-    base::Status status = downloadAndVerify(partial, shard, download);
+    base::Status status = limitIncompleteBackups(folder, shards, keep, time);
+    if (status.ok()) status = downloadAndVerify(partial, shard, download);
+    if (status.ok()) status = protectFormerDatabase(partial, shard, shards);
     if (status.ok()) status = renameDurably(partial, file);
     if (status.ok()) {
       base::log().info("wrote a dump", {{"file", file.string()}});

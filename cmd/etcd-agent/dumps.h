@@ -15,7 +15,9 @@ namespace stowage::etcd_agent {
 
 using Download = std::function<base::Status(int shard, File& file)>;
 
-// Dumps every shard, even if one fails. Only if all succeed, it deletes all but the last `keep`.
+// Dumps every shard, even if one fails. Only if all succeed, it deletes all but the last `keep`
+// complete backups. The last backup of a database that has since been recreated gets the file
+// TIME.keep, and stays in addition to those.
 base::Status takeDumps(const Path& folder, int shards, int keep, const Download& download,
                        base::Clock& clock);
 

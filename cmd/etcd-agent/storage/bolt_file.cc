@@ -60,6 +60,19 @@ std::string leafElements(const BoltFile::Bucket& bucket, bool values_are_buckets
   return elements + contents;
 }
 
+// Each element of a branch page has the first key of its child.
+base::Result<std::uint64_t> childWithKey(std::string_view branch, std::uint64_t count,
+                                         std::string_view key) {
+  for (std::uint64_t i = count; i > 0; --i) {
+    const std::size_t element = kPageHeader + (i - 1) * kElementSize;
+    const std::uint64_t first_key = element + readLittleEndian(branch, element, 4);
+    if (first_key > branch.size()) break;
+    if (i == 1 || branch.substr(first_key, readLittleEndian(branch, element + 4, 4)) <= key)
+      return readLittleEndian(branch, element + 8, 8);
+  }
+  return damagedDatabase();
+}
+
 }  // namespace
 
 base::Result<BoltFile> BoltFile::open(const Path& path, int flags) {
@@ -96,7 +109,8 @@ base::Result<std::string> BoltFile::page(std::uint64_t id) const {
   return file_.read(id * page_size_, size);
 }
 
-base::Result<BoltFile::Bucket> BoltFile::walk(const std::string& header, Leaves leaves) const {
+base::Result<BoltFile::Bucket> BoltFile::walk(const std::string& header, Leaves leaves,
+                                              std::string_view wanted_key) const {
   if (header.size() < kBucketHeader) return damagedDatabase();
   Bucket bucket;
   std::uint64_t walked = 0;
@@ -113,6 +127,12 @@ base::Result<BoltFile::Bucket> BoltFile::walk(const std::string& header, Leaves 
     if ((type != kBranchPage && type != kLeafPage) || used > bytes->size() ||
         walked > kMaxWalkedBytes)
       return damagedDatabase();
+    if (type == kBranchPage && leaves == Leaves::kOfKey) {
+      const auto child = childWithKey(*bytes, count, wanted_key);
+      if (!child) return base::fail(child.error());
+      ids.push_back(*child);
+      continue;
+    }
     for (std::uint64_t i = leaves == Leaves::kLast && count > 0 ? count - 1 : 0; i < count; ++i) {
       const std::size_t element = kPageHeader + i * kElementSize;
       if (type == kBranchPage) {
@@ -133,6 +153,13 @@ base::Result<BoltFile::Bucket> BoltFile::walk(const std::string& header, Leaves 
 base::Result<BoltFile::Bucket> BoltFile::bucket(const std::string& name) const {
   if (!root_.contains(name)) return Bucket();
   return walk(root_.at(name), Leaves::kAll);
+}
+
+base::Result<std::string> BoltFile::get(const std::string& name, const std::string& key) const {
+  if (!root_.contains(name)) return std::string();
+  auto leaf = walk(root_.at(name), Leaves::kOfKey, key);
+  if (!leaf) return base::fail(leaf.error());
+  return (*leaf)[key];
 }
 
 base::Result<std::string> BoltFile::lastKey(const std::string& name) const {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <string_view>
 
 #include "base/status.h"
 #include "cmd/etcd-agent/files.h"
@@ -20,16 +21,19 @@ class BoltFile {
 
   // A missing bucket is empty.
   [[nodiscard]] base::Result<Bucket> bucket(const std::string& name) const;
-  // Also works for large buckets.
+  // These two also work for large buckets. A missing key has an empty value.
+  [[nodiscard]] base::Result<std::string> get(const std::string& name,
+                                              const std::string& key) const;
   [[nodiscard]] base::Result<std::string> lastKey(const std::string& name) const;
   // Commits one transaction. No page in use is overwritten, so a crash leaves the previous state.
   base::Status replace(const std::map<std::string, Bucket>& buckets) &&;
 
  private:
-  enum class Leaves : std::uint8_t { kAll, kLast };
+  enum class Leaves : std::uint8_t { kAll, kLast, kOfKey };
   [[nodiscard]] base::Result<std::string> page(std::uint64_t id) const;
   // `header` is a bucket's value in its parent.
-  [[nodiscard]] base::Result<Bucket> walk(const std::string& header, Leaves leaves) const;
+  [[nodiscard]] base::Result<Bucket> walk(const std::string& header, Leaves leaves,
+                                          std::string_view wanted_key = {}) const;
 
   File file_;
   std::string meta_;

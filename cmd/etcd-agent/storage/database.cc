@@ -36,6 +36,19 @@ base::Result<std::string> sha256(const File& file, std::uint64_t size) {
   return digest;
 }
 
+// True also if a compaction may have removed that write.
+base::Result<bool> hasLastWriteOf(const Path& earlier, const Path& later) {
+  const auto before = BoltFile::open(earlier, O_RDONLY);
+  if (!before) return base::fail(before.error());
+  const auto after = BoltFile::open(later, O_RDONLY);
+  if (!after) return base::fail(after.error());
+  const auto revision = before->lastKey("key");
+  if (!revision) return base::fail(revision.error());
+  const std::string compacted = after->get("meta", "scheduledCompactRev").value_or("");
+  return readBigEndian(*revision) <= readBigEndian(compacted) ||
+         before->get("key", *revision).value_or("") == after->get("key", *revision).value_or("");
+}
+
 }  // namespace
 
 base::Result<Database> readDatabase(const Path& path) {
@@ -75,6 +88,20 @@ base::Result<Database> readSnapshot(const Path& path, Checksum checksum) {
   if (*digest != file->read(size, kSha256Size).value_or(""))
     return base::fail(base::Code::kInternal, path.string() + " does not match its checksum");
   return database;
+}
+
+base::Result<bool> continuesHistory(const Path& earlier, const Path& later) {
+  const auto before = readDatabase(earlier);
+  if (!before) return base::fail(before.error());
+  const auto after = readDatabase(later);
+  if (!after) return base::fail(after.error());
+  if (before->revision == 1) return true;
+  // A restore raises the revision, but it replaces all members.
+  const bool shares_member = std::ranges::any_of(before->list.members, [&](const Member& member) {
+    return after->list.byId(member.id) != nullptr;
+  });
+  if (!shares_member || after->revision < before->revision) return false;
+  return hasLastWriteOf(earlier, later);
 }
 
 base::Status resetMembership(const Path& path, const Member& member, std::uint64_t revision) {

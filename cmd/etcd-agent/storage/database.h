@@ -30,6 +30,10 @@ base::Result<Database> readDatabase(const Path& path);
 enum class Checksum : std::uint8_t { kRequired, kOptional };
 base::Result<Database> readSnapshot(const Path& path, Checksum checksum);
 
+// Whether `later` can be a later state of the database `earlier`. This compares their histories,
+// because a recreated group has the same cluster id and member ids as its predecessor.
+base::Result<bool> continuesHistory(const Path& earlier, const Path& later);
+
 // Makes `member` the only member, and clears the quota alarm. Unless `revision` is 0, it becomes
 // the current revision, and all earlier ones count as compacted.
 base::Status resetMembership(const Path& path, const Member& member, std::uint64_t revision);

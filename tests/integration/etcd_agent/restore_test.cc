@@ -172,6 +172,52 @@ TEST_F(EtcdRestoreIt, OnlyCompleteDumpsAreKeptAndRestored) {
   EXPECT_GT(headerOf(copy_, 0, "revision"), kRevisionBump);
 }
 
+TEST_F(EtcdRestoreIt, TheLastDumpOfARecreatedDatabaseIsKept) {
+  // These values fill several pages, and the new database gets the higher revision.
+  const auto write_and_back_up = [&] {
+    for (int i = 0; i < 20; ++i) ASSERT_TRUE(original_.put(0, "b", std::string(1000, 'x')));
+    ASSERT_EQ(backUp().exit_code, 0);
+  };
+  ASSERT_EQ(backUp().exit_code, 0);
+  const Path good = dumps().back();
+  original_.killEtcd(0);
+  original_.loseVolume(0);
+  start(original_, 0);
+  for (int night = 0; night < 3; ++night) write_and_back_up();
+  ASSERT_TRUE(original_.put(0, "b", "last"));
+  ASSERT_TRUE(original_
+                  .etcd(0, "/v3/kv/compaction",
+                        {{"revision", headerOf(original_, 0, "revision")}, {"physical", true}})
+                  .contains("header"));
+  write_and_back_up();
+  EXPECT_THAT(dumps(), ::testing::ElementsAre(good, ::testing::_, ::testing::_));
+  EXPECT_EQ(listFolder(backups_, ".keep")->size(), 1U);
+}
+
+TEST_F(EtcdRestoreIt, AFailedShardDoesNotLetTheOthersFillTheClaim) {
+  std::string snapshot;
+  ASSERT_TRUE(readInto(dumps().front(), snapshot).ok());
+  fs::remove(dumps().front());
+  base::ManualClock clock;
+  const auto back_up = [&](int failed_shard) {
+    clock.advance(std::chrono::hours(1));
+    const auto download = [&](int shard, File& file) {
+      // The claim has space for one more backup than is kept, and for one file.
+      return shard == failed_shard || dumps().size() >= 10 ? base::invalid("no dump")
+                                                           : file.append(snapshot);
+    };
+    return takeDumps(backups_, 3, 2, download, clock).ok();
+  };
+  for (int failed_shard = 0; failed_shard < 3; ++failed_shard) {
+    for (int night = 0; night < 2; ++night) ASSERT_TRUE(back_up(-1));
+    const std::vector<Path> complete = dumps();
+    ASSERT_EQ(complete.size(), 6U);
+    for (int attempt = 0; attempt < 6; ++attempt) ASSERT_FALSE(back_up(failed_shard));
+    EXPECT_THAT(dumps(), ::testing::IsSupersetOf(complete));
+    ASSERT_TRUE(back_up(-1)) << "the shard has been repaired";
+  }
+}
+
 TEST_F(EtcdRestoreIt, DamagedFilesAreRefusedButATornWriteIsNot) {
   ASSERT_TRUE(original_.put(0, "b", std::string(3000, 'x')));
   original_.killEtcd(0);
