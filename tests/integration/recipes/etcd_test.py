@@ -62,6 +62,25 @@ class Etcd(unittest.TestCase):
         self.addCleanup(group.delete)
         return group
 
+    def test_a_removed_shard_returns_with_its_data(self) -> None:
+        group, shard = self.group("returning"), Group(self.cluster, "etcd", namespace="returning")
+        shard.labels["stowage.dev/shard"] = "1"
+
+        def set_shards(count: int) -> None:
+            group.change = lambda objects: objects[-1]["spec"].update(shards=count, shardScaleInPolicy="Allow")
+            group.submit()
+
+        set_shards(2)
+        shard.await_rest()
+        numbers, members = write(shard), call(shard, "cluster/member/list", {})["members"]
+        set_shards(1)
+        group.await_rest()
+        self.assertEqual(shard.pods(), [])
+        set_shards(2)
+        shard.await_rest()
+        self.assertEqual((numbers | write(shard)) - shard.writer.read(), set())
+        self.assertEqual(call(shard, "cluster/member/list", {})["members"], members)
+
     def test_conditions_lead_out_of_a_lost_quorum(self) -> None:
         group = self.group("lost", replicas=5)
         group.apply()
