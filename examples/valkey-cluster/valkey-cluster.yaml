@@ -61,6 +61,7 @@ data:
       forget "$primary" ",$STOWAGE_HOST" "$own_id"
       # A new shard gets its slots only now that it has a replica. valkey-cli exits with 0 even if a move fails.
       [[ $STOWAGE_NEW_SHARD == true ]] || return 0
+      [[ $(ask "$primary" cluster info) == *cluster_state:ok* ]] || fail "the new primary would still refuse writes"
       has_slots "$primary" ||
         move_slots reshard "$POD_IP" 6379 --cluster-from all --cluster-to "$primary_id" --cluster-slots $((16384 / STOWAGE_DESIRED_SHARDS))
       result=$(move_slots rebalance "$POD_IP" 6379) && [[ $result == *'No rebalancing needed'* ]] && has_slots "$primary" ||
@@ -89,7 +90,10 @@ data:
         owner=$(ids "$ip" "\.$domain.*connected [0-9]")
         [[ ! $owner ]] || fail "the shard still has slots"
       done
-      for ip in $STOWAGE_OTHER_SHARD_IPS; do forget "$ip" "\.$domain"; done
+      sleep 5  # Meanwhile the members redirect clients that have not noticed the move.
+      # A replica that has not heard of this yet would meet the members again after their reset.
+      members=$(getent ahosts "$STOWAGE_GROUP_HOST" | cut -d' ' -f1 | sort -u)
+      for ip in $members; do [[ " $POD_IP $STOWAGE_PEER_IPS " == *" $ip "* ]] || forget "$ip" "\.$domain"; done
       # The volumes may be used again. A primary refuses this command while it has keys.
       for ip in $POD_IP $STOWAGE_PEER_IPS; do ask "$ip" cluster reset hard; done
     }
