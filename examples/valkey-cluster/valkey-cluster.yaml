@@ -21,7 +21,8 @@ data:
     ids() { ask "$1" cluster nodes | sed -n "/$2/s/ .*//p"; }
     # forget ADDRESS TEXT [ID-TO-KEEP] removes these nodes from the cluster.
     forget() { for id in $(ids "$1" "$2"); do [[ $id == "${3:-}" ]] || ask "$1" cluster forget "$id"; done; }
-    move_slots() { valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | tail -n 2; }
+    # valkey-cli can hang if two shards move slots at once. After the timeout, the next call of the hook continues.
+    move_slots() { timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | tail -n 2; }
 
     start() {
       # Members remember each other's addresses, so they would stay apart after all pods have been recreated.
