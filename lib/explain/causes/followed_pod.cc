@@ -56,6 +56,10 @@ std::optional<Cause> fullNodeOfFollowedPod(const StuckPod& stuck) {
           : fmt::format("To make Stowage leave capacity beside such a pod, add the annotation "
                         "{}: \"true\" to the template of {}, and recreate that pod.",
                         conventions::kLeaveCapacity, podName(*followed)));
+  if (!followed->spec.node_selector.empty() || followed->spec.affinity.node_required)
+    cause.notes.emplace_back(
+        "If these jobs have a pool of their own, taint it, so that other pods cannot fill it "
+        "between jobs.");
   return cause;
 }
 

@@ -233,11 +233,22 @@ double overcommitmentCost(const PodOnNode& at) {
   return excess > 0 ? costOfBreaking(kAvoidOvercommitment, excess / kMaxExcess) : 0;
 }
 
+// A pod without requests takes only a pod slot, which matters once half of them are used.
+bool competesWithFollowers(const PodOnNode& at) {
+  constexpr std::size_t kSlots = ResourceScale::kPodsAt;
+  return at.node.followed_pods > 0 &&
+         (!at.pod.best_effort || at.node.free[kSlots] < at.node.allocatable[kSlots] / 2);
+}
+
 // Strict rule: capacity stays free beside a pod that others must follow. The size of the followers
 // is unknown, so the node that leaves most for each followed pod is best.
 // share = (free + held by followers) / (followed pods), but at most what is free
 // degree = 1 / (1 + share), in mean nodes of the resource of which the share is smallest
 double followersCost(const PodOnNode& at, bool is_followed) {
+  // Beyond this share, a node with free GPUs counts little. It is thus used only when jobs might
+  // fail on all other nodes.
+  constexpr double kMaxShareBesideGpus = 0.5;
+  constexpr double kWeightOfExcess = 0.01;
   const auto followed = static_cast<double>(at.node.followed_pods + (is_followed ? 1 : 0));
   // Terminating pods still count here, because the kubelet would reject a follower beside them.
   const ResourceScale::Amounts free = at.scale.without(at.scale.free(at.index), at.pod.amounts);
@@ -249,6 +260,8 @@ double followersCost(const PodOnNode& at, bool is_followed) {
   for (const std::size_t r : {ResourceScale::kCpuAt, ResourceScale::kMemoryAt}) {
     if (at.scale.meanNode()[r] > 0) share = std::min(share, share_of(r) / at.scale.meanNode()[r]);
   }
+  if (share > kMaxShareBesideGpus && at.cluster.scarcity().strands(at.node, at.pod.amounts))
+    share = kMaxShareBesideGpus + kWeightOfExcess * (share - kMaxShareBesideGpus);
   return costOfBreaking(kLeaveCapacityForFollowers, 1 / (1 + share));
 }
 
@@ -292,8 +305,8 @@ PackingTerms PackingScore::terms(NodeIndex node, const Requests& requests, PodTr
   if (snapshot_.generation() == 0) snapshot_.renew();
   const PodOnNode at(snapshot_, cache_.setPod(requests), node);
   // The weighted terms prefer full nodes, which is the opposite of what followers need.
-  if (traits.followed || (at.node.followed_pods > 0 && !at.pod.best_effort)) {
-    return {.scarcity = scarceResourceCost(at),
+  if (traits.followed || competesWithFollowers(at)) {
+    return {.scarcity = traits.followed ? 0 : scarceResourceCost(at),
             .fallback = fallbackCost(choice),
             .followers = followersCost(at, traits.followed)};
   }

@@ -70,7 +70,7 @@ void ResourceScale::measureMeanNodes() {
   std::array<double, kNodeClasses> nodes{};
   std::array<double, kNodeClasses> total{};
   mean_worth_ = 0;
-  mean_node_ = {};
+  std::array<Amounts, kNodeClasses> sums{};
   for (Resource& resource : resources_)
     resource.capacity[resource.accelerator ? kAccelerated : kPlain] = resource.weight;
   for (NodeIndex node = 0; node < state_.slots(); ++node) {
@@ -80,9 +80,11 @@ void ResourceScale::measureMeanNodes() {
     ++nodes[of];
     total[of] += capacity(amounts, of);
     mean_worth_ += worth(amounts) / static_cast<double>(state_.nodeCount());
-    for (std::size_t r = 0; r < resources_.size(); ++r)
-      mean_node_[r] += amounts[r] / static_cast<double>(state_.nodeCount());
+    for (std::size_t r = 0; r < resources_.size(); ++r) sums[of][r] += amounts[r];
   }
+  const NodeClass usual = nodes[kPlain] > 0 ? kPlain : kAccelerated;
+  for (std::size_t r = 0; r < kMaxResources; ++r)
+    mean_node_[r] = sums[usual][r] / std::max(nodes[usual], 1.0);
   for (const NodeClass of : {kPlain, kAccelerated}) {
     if (total[of] <= 0) continue;
     for (Resource& resource : resources_)

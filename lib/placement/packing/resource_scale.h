@@ -60,6 +60,7 @@ class ResourceScale {
 
   // Returns the mean requests of the typical pods of a class, or zeros if there are none.
   [[nodiscard]] const Amounts& meanPod(NodeClass of) const { return mean_pods_[of]; }
+  // Returns the mean of the plain nodes, or of all nodes if none is plain.
   [[nodiscard]] const Amounts& meanNode() const { return mean_node_; }
   // Returns the worth of the mean node.
   [[nodiscard]] double meanWorth() const { return mean_worth_; }

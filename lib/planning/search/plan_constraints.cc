@@ -134,7 +134,7 @@ bool PlanConstraints::strandsAccelerators(const Layout::Pod& pod, NodeId node) c
 // The size of future followers is unknown, so no move is known to leave them enough capacity.
 bool PlanConstraints::crowdsFollowers(const Layout::Pod& pod, NodeId node) const {
   if (has_followed_pod_.empty() || node == pod.home) return false;
-  return (has_followed_pod_[node] && !isWithoutRequests(pod)) ||
+  return has_followed_pod_[node] ||
          (has_followed_pod_[pod.home] && conventions::isFollowed(*pod.read));
 }
 

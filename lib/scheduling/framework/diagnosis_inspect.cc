@@ -101,7 +101,12 @@ PodInspection Diagnosis::inspect(const Attempt& attempt,
   for (std::size_t i = 0; i < found.scores.size() && choice.node != placement::kNoNode; ++i)
     found.scores[i].terms =
         plugins_.scores[i]->describe(shape, cache_.view(cache_.nodeAt(choice.node)));
-  if (search_.scoresPeersOf(shape)) plugins_.inter_pod.inspectScores(feasible, found.scores);
+  if (!search_.scoresPeersOf(shape)) {
+    found.selection =
+        "Packing: other pods must follow this one, so it gets free capacity, and its preferences "
+        "about pods count only on empty nodes";
+  }
+  plugins_.inter_pod.inspectScores(feasible, found.scores);
   inspectSelection(attempt, blocked, feasible, found);
   addFacts(attempt, nodes, found.nodes);
   return found;

@@ -22,6 +22,15 @@ constexpr std::size_t kFewNames = 64;
 constexpr std::int64_t kStepsOfFilters = 4;
 constexpr std::int64_t kStepsOfScores = 8;
 
+// Soft rules between pods may still send a followed pod to an empty node, as kube-scheduler would.
+void keepScoresOfEmptyNodes(const ClusterCache& cache, std::span<const NodeIndex> nodes,
+                            std::span<std::int64_t> scores) {
+  for (std::size_t i = 0; i < scores.size(); ++i) {
+    if (std::ranges::count(cache.nodeAt(nodes[i]).pods, PodRole::kWorkload, &CachedPod::role) > 0)
+      scores[i] = 0;
+  }
+}
+
 }  // namespace
 
 NodeSearch::NodeSearch(ProfilePlugins& plugins, ClusterCache& cache, std::size_t max_shapes,
@@ -175,8 +184,9 @@ Choice NodeSearch::decideAmongAll(const Attempt& attempt,
   timer_.enter(CycleTimer::Phase::kScore);
   extra_.clear();
   if (candidates_.size() > 1) {
-    if (scoresPeersOf(shapes_.at(attempt.shape)))
-      plugins_.inter_pod.score(candidates_, extra_, evaluations_.scores, timer_);
+    plugins_.inter_pod.score(candidates_, extra_, evaluations_.scores, timer_);
+    if (!scoresPeersOf(shapes_.at(attempt.shape)))
+      keepScoresOfEmptyNodes(cache_, candidates_, extra_);
     addExtenderScores(attempt);
   }
   cached_results_.totals(attempt.shape, candidates_, extra_, totals_);

@@ -74,8 +74,8 @@ class NodeSearch final : private placement::NodeRules {
   PreferenceChange comparePreferences(const Attempt& attempt, placement::NodeIndex node,
                                       placement::NodeIndex other);
 
-  // Returns whether soft rules between pods count for this shape. Packing leaves full nodes, and a
-  // followed pod must not go to one of them just to avoid its peers, as Tekton's assistants would.
+  // Returns whether soft rules between pods count on nodes in use. Packing fills those, so a
+  // followed pod must not go to one just to avoid its peers, as Tekton's assistants would.
   [[nodiscard]] bool scoresPeersOf(const Shape& shape) const {
     return !shape.spec.followed || plugins_.spreading == nullptr;
   }

@@ -86,10 +86,23 @@ TEST_F(FollowedPods, AnnotatingARunningPodTakesEffect) {
   EXPECT_EQ(place(1, wanting(100)), (PodsByNode{{"other", 1}}));
 }
 
-TEST_F(FollowedPods, GpuNodesStayFree) {
+TEST_F(FollowedPods, GpuNodesAreUsedOnlyWhenTheOthersRunShort) {
   add(sized("gpu", 64).allocatable(kGpu, "8"));
-  addWithFree("plain", 4000);
+  addWithFree("plain", 8000);
   EXPECT_EQ(place(1, runner()), (PodsByNode{{"plain", 1}}));
+  EXPECT_EQ(place(1, runner()), (PodsByNode{{"gpu", 1}}));
+}
+
+TEST_F(FollowedPods, PodsWithoutRequestsLeavePodSlots) {
+  for (const char* name : {"ci", "other"}) add(sized(name, 8).pods("16"));
+  harness().add(runner("idle").node("ci"));
+  EXPECT_EQ(place(20, makePod("")), (PodsByNode{{"ci", 8}, {"other", 12}}));
+}
+
+TEST_F(FollowedPods, TheirAntiAffinityCountsWhileNodesAreEmpty) {
+  add(sized("large", 16).memory("32Gi"));
+  add(sized("small", 4).memory("32Gi"));
+  EXPECT_EQ(place(2, assistant()), (PodsByNode{{"large", 1}, {"small", 1}}));
 }
 
 }  // namespace
