@@ -278,6 +278,9 @@ base::Result<snapshot::Snapshot> ClusterInput::load(Session& session) {
   auto snapshot = readObjects(session);
   if (!snapshot) return snapshot;
   loaded_ = std::move(*config);
+  for (const config::Notice& notice : loaded_.notices) {
+    if (notice.is_warning) Session::complain("warning: " + notice.field + " " + notice.text, 0);
+  }
   snapshot->profiles = loaded_.profiles;
   if (!loaded_.extenders.empty())
     snapshot->input.missing.push_back(

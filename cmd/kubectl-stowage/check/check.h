@@ -142,6 +142,7 @@ struct CheckInput {
   PodMovers movers = {};
   std::optional<std::vector<WebhookConfiguration>> webhooks = {};  // nullopt: they were not read
   std::optional<WebhookProbe> webhook_probe = {};                  // nullopt: no webhook was found
+  std::vector<std::string> pod_webhook_namespaces = {};            // See namespacesOfPodWebhooks().
 };
 
 // The worst first.
@@ -176,6 +177,10 @@ void checkNodes(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& o
 void checkRivals(const std::vector<kubeapi::EventPtr>& scheduled, std::vector<CheckFinding>& out);
 
 using rebalancing::isDefaultScheduler;
+bool isImageOf(std::string_view image, std::string_view program);
+// Returns the namespaces of the webhooks without which no pod can be created or bound. `list` is a
+// JSON list of webhook configurations.
+std::vector<std::string> namespacesOfPodWebhooks(const std::string& list);
 bool isOnGke(const snapshot::Snapshot& snapshot);
 // Returns whether the cluster shows a sign of AKS Automatic.
 bool mayRefuseOtherSchedulers(const CheckInput& input, const snapshot::Snapshot& snapshot);

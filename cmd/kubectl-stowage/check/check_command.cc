@@ -24,7 +24,7 @@ CommandText CheckCommand::text() const {
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
       "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
-      "It ends with the helm command that turns Stowage on for all namespaces of this cluster.\n"
+      "On a live cluster, it ends with the helm command that turns Stowage on everywhere.\n"
       "Exit codes: 0 no problem was found; 1 a problem was found; 2 the check could not run."};
 }
 

@@ -12,12 +12,6 @@
 namespace stowage::kubectl {
 namespace {
 
-// Mirrors change the registry of an image, but keep its name.
-bool isImageOf(std::string_view image, std::string_view program) {
-  const std::string_view name = image.substr(image.rfind('/') + 1);
-  return name.substr(0, name.find_first_of(":@")) == program;
-}
-
 // Returns the first pod that runs the program permanently, or null.
 kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObjects& objects) {
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
@@ -57,6 +51,16 @@ void noteConsolidation(const nlohmann::json& pool, PodMovers& movers) {
 }
 
 }  // namespace
+
+// Mirrors change the registry, vendors add a prefix, and some builds add their architecture.
+bool isImageOf(std::string_view image, std::string_view program) {
+  std::string_view name = image.substr(image.rfind('/') + 1);
+  name = name.substr(0, name.find_first_of(":@"));
+  for (const std::string_view architecture : {"-amd64", "-arm64", "-s390x", "-ppc64le"}) {
+    if (name.ends_with(architecture)) name.remove_suffix(architecture.size());
+  }
+  return name == program || name.ends_with("-" + std::string(program));
+}
 
 void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   const bool starts_first = std::ranges::any_of(

@@ -134,6 +134,25 @@ class SetupAdvisor {
     if (isRoutingOn() && current_.all_namespaces) return;
     adviseDevices();
     noteOtherSchedulers();
+    notePodWebhooks();
+  }
+
+  // If such a webhook's pod waits for Stowage while Stowage's pods wait for it, neither recovers.
+  void notePodWebhooks() {
+    std::set<std::string> namespaces;
+    for (const std::string& name : input_.pod_webhook_namespaces) {
+      const auto ns = snapshot_.objects.find<kubeapi::Namespace>({}, name);
+      if (ns != nullptr &&
+          conventions::namespaceOptsIn(conventions::routingLabel(), ns->meta, true))
+        namespaces.insert(name);
+    }
+    if (namespaces.empty()) return;
+    note("setup-routing",
+         fmt::format("Stowage's own pods may be unable to start without the admission webhooks in "
+                     "these namespaces: {}",
+                     fmt::join(namespaces, ", ")),
+         "first label the namespaces with stowage.dev/schedule=false, so that the webhooks never "
+         "wait for Stowage");
   }
 
   // The policy cannot see that a DeviceClass serves a request such as nvidia.com/gpu.

@@ -53,6 +53,25 @@ class SetupAdvice : public ::testing::Test {
   Connection connection;
 };
 
+TEST_F(SetupAdvice, NamesTheWebhooksThatNewPodsNeed) {
+  const auto advice_with = [&](const std::string& policy, const std::string& resource) {
+    given.pod_webhook_namespaces = namespacesOfPodWebhooks(
+        R"({"items":[{"webhooks":[{"clientConfig":{"service":{"namespace":"shop"}},"failurePolicy":")" +
+        policy + R"(","rules":[{"operations":["*"],"apiGroups":[""],"resources":[")" + resource +
+        R"("]}]}]}]})");
+    return advice();
+  };
+  EXPECT_THAT(advice_with("Fail", "pods"), HasSubstr("shop"));
+  EXPECT_THAT(advice_with("Ignore", "pods"), Not(HasSubstr("shop")));
+  EXPECT_THAT(advice_with("Fail", "services"), Not(HasSubstr("shop")));
+}
+
+TEST_F(SetupAdvice, RecognisesTheImagesOfVendorsAndArchitectures) {
+  EXPECT_TRUE(isImageOf("example.test/cluster-autoscaler-arm64:v1", "cluster-autoscaler"));
+  EXPECT_TRUE(isImageOf("example.test/oci-cluster-autoscaler@sha256:0", "cluster-autoscaler"));
+  EXPECT_FALSE(isImageOf("example.test/cluster-autoscaler-operator", "cluster-autoscaler"));
+}
+
 TEST_F(SetupAdvice, TurnsTheRebalancerOnOnlyIfNothingElseMovesPods) {
   EXPECT_THAT(advice(), AllOf(HasSubstr("--install"), HasSubstr("mode=Enabled")));
   const auto only_webhook = AllOf(HasSubstr("Webhook.enabled=true"), Not(HasSubstr("mode=")));
