@@ -3,7 +3,6 @@
 import base64
 import json
 import os
-import re
 import shutil
 import tempfile
 import unittest
@@ -11,6 +10,7 @@ import unittest
 import yaml
 
 import chart
+from all_namespaces import AllNamespaces  # noqa: F401 (unittest finds it here)
 
 HELMS = chart.helms()
 HELM = HELMS["helm"]
@@ -31,21 +31,6 @@ def refusal(helm, values):
     done = chart.command(helm, "template", "x", chart.CHART, *chart.KUBE, "-f", "-", stdin=json.dumps(values), check=False)
     assert done.returncode, values
     return done.stderr.splitlines()
-
-
-class AllNamespaces(unittest.TestCase):
-    def test_the_chart_and_the_scheduler_leave_out_the_same_names(self):
-        source = (chart.ROOT / "lib/conventions/opt_in.cc").read_text()
-        constants = {"namespaces": "kSystemNamespacePatterns", "applications": "kSystemApplicationPatterns", "nameLabels": "kNameLabels"}
-        lists = {key: re.findall('"(.+?)"', re.search(f"{name} =[^;]+", source)[0]) for key, name in constants.items()}
-        self.assertEqual(lists, yaml.safe_load((chart.CHART / "files/system.yaml").read_text()))
-
-    def test_the_configuration_cannot_disagree_with_the_policies(self):
-        self.assertIn("set scheduler.allNamespaces", str(refusal(HELM, {"scheduler": {"config": {"allNamespaces": True}}})))
-
-    def test_reused_values_of_an_older_chart_lack_the_value(self):
-        rendered = [chart.render(HELM, *ROUTING, *WEBHOOK, f"--set=scheduler.allNamespaces={value}") for value in ("null", "false")]
-        self.assertEqual(*(chart.without_keys(str(each)) for each in rendered))
 
 
 class Render(unittest.TestCase):

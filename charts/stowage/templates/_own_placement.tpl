@@ -26,6 +26,10 @@ affinity: {{- toYaml $v.affinity | nindent 2 }}
 {{- /* The rebalancer cannot move these pods, so they prefer nodes that stay anyway. An affinity also attracts the pods that it
        selects. The weights are therefore far below the 100 with which system pods such as CoreDNS usually avoid each other. */}}
 affinity:
+  nodeAffinity:
+    requiredDuringSchedulingIgnoredDuringExecution:
+      nodeSelectorTerms:
+      - matchExpressions: [{key: kubernetes.io/os, operator: NotIn, values: [windows]}]
   podAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:
     - weight: 10
