@@ -24,7 +24,9 @@ bool isOrphanOf(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& g
     const base::Symbol* value = meta.labels.find(key);
     return value == nullptr ? std::string_view() : value->view();
   };
-  return meta.owners.empty() && !meta.deletion_time && label(kManagedByLabel) == kManagedBy &&
+  // The pod of a migrated group may have the managed-by label of its template instead.
+  const bool is_managed = label(kManagedByLabel) == kManagedBy || !label(kPodNameLabel).empty();
+  return meta.owners.empty() && !meta.deletion_time && is_managed &&
          label(kGroupLabel) == group.meta.name.view() && !label(kGroupUidLabel).empty();
 }
 

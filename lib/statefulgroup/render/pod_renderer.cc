@@ -91,6 +91,9 @@ Json metadataOf(const PodInputs& inputs, const Json& user) {
       theirs != nullptr && theirs->is_object()) {
     annotations = withoutReserved(*theirs);
   }
+  // The Services of a migrated Helm chart may select its own value of this label.
+  if (!inputs.names.sharded() && labels.contains(std::string(kManagedByLabel)))
+    ours.erase(std::string(kManagedByLabel));
   labels.update(ours);
   annotations.update(Json{{kShardsAnnotation, std::to_string(inputs.shards)},
                           {kReplicasAnnotation, std::to_string(inputs.replicas)}});

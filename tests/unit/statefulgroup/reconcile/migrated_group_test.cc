@@ -49,6 +49,17 @@ TEST_F(MigratedGroup, ACustomAgentWithOnlyARoleAndASwitchoverCanBeAdded) {
   EXPECT_THAT(takeRemovals(), SizeIs(3)) << reason();
 }
 
+TEST_F(MigratedGroup, PodsKeepTheManagedByLabelThatTheServicesOfAChartSelect) {
+  constexpr const char* kLabel = "app.kubernetes.io/managed-by";
+  Json more = withImage("example.test/db:2");
+  more["naming"] = "StatefulSet";
+  more["template"]["metadata"]["labels"][kLabel] = "Helm";
+  put(1, 3, more);
+  const Json* created = cluster.find(statefulgroup::Resource::kPods, "db-0");
+  ASSERT_NE(created, nullptr);
+  EXPECT_EQ(created->at("metadata").at("labels").at(kLabel), "Helm");
+}
+
 TEST_F(MigratedGroup, AStatefulSetThatComesBackIsReported) {
   put(1, 3, {{"naming", "StatefulSet"}});
   SimulatedStatefulSets statefulsets(cluster);
