@@ -3,9 +3,8 @@
 import re
 import unittest
 
-import yaml
-
 import chart
+import yaml
 
 HELM = chart.helms()["helm"]
 ROUTING = ("--set", "scheduler.routing.enabled=true")

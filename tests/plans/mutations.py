@@ -45,8 +45,8 @@ MUTATIONS = [
     (
         "crowding: pods without requests need nothing",
         PROMISES,
-        "return overcommits(layout_.pods()[pod], node) ||",
-        "return",
+        "|| overcommits(layout_.pods()[pod], node)",
+        "",
     ),
     ("crowding: free GPUs need nothing", PROMISES, "|| strandsAccelerators(layout_.pods()[pod], node)", ""),
     ("saving: prepaid nodes go", RULES, "if (conventions::isPrepaid(node))", "if (false)"),
