@@ -22,7 +22,7 @@ data:
     # forget ADDRESS TEXT [ID-TO-KEEP] removes these nodes from the cluster.
     forget() { for id in $(ids "$1" "$2"); do [[ $id == "${3:-}" ]] || ask "$1" cluster forget "$id"; done; }
     # valkey-cli can hang if two shards move slots at once. After the timeout, the next call of the hook continues.
-    move_slots() { timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | tail -n 2; }
+    move_slots() { timeout 30 valkey-cli --cluster "$@" --cluster-yes --cluster-use-atomic-slot-migration 2>&1 | tr -d '#' | sed -nE '$p;$!{/WARNING|ERR/p}'; }
 
     start() {
       # Members remember each other's addresses, so they would stay apart after all pods have been recreated.
@@ -63,8 +63,11 @@ data:
       # A new shard gets its slots only now that it has a replica. valkey-cli exits with 0 even if a move fails.
       [[ $STOWAGE_NEW_SHARD == true ]] || return 0
       [[ $(ask "$primary" cluster info) == *cluster_state:ok* ]] || fail "the new primary would still refuse writes"
-      has_slots "$primary" ||
+      if ! has_slots "$primary"; then
+        # Functions do not move with the slots.
+        timeout 30 valkey-cli -e -D '' -h "${STOWAGE_OTHER_SHARD_IPS%% *}" function dump | ask "$primary" -X DUMP function restore DUMP replace
         move_slots reshard "$POD_IP" 6379 --cluster-from all --cluster-to "$primary_id" --cluster-slots $((16384 / STOWAGE_DESIRED_SHARDS))
+      fi
       result=$(move_slots rebalance "$POD_IP" 6379) && [[ $result == *'No rebalancing needed'* ]] && has_slots "$primary" ||
         fail "the slots are not balanced yet: $result"
     }

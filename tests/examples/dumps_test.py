@@ -61,6 +61,9 @@ class Dumps(unittest.TestCase):
     def test_a_database_that_is_recreated_every_day_does_not_fill_the_claim(self) -> None:
         self.assertEqual(self.contents_after(*"abcde"), [*"bcde"])
 
+    def test_the_last_dump_of_an_emptied_database_is_kept(self) -> None:
+        self.assertEqual(self.contents_after("a b c d", "a", "a"), ["a b c d", "a"])
+
     def test_a_much_larger_dump_without_an_identity_is_kept(self) -> None:
         (self.folder / OLD[-1]).write_text("much data")
         self.assertEqual(self.contents_after("a"), ["much data", "a"])

@@ -30,15 +30,14 @@ data:
     # Otherwise the dumps of a group that was recreated without its data would gradually replace all good ones.
     protect_former_database() (
       previous=$(sed -n 1p "$BACKUP_DIR/.identity" 2>/dev/null) || true
-      if [ -s "$2.identity" ] && [ -f "$BACKUP_DIR/$previous" ]; then
-        ! grep -qxFf "$2.identity" "$BACKUP_DIR/.identity" || exit 0
-      else
-        # Uploaded dumps and those of earlier releases have no identity, so only their size can tell.
+      if [ ! -s "$2.identity" ] || [ ! -f "$BACKUP_DIR/$previous" ] || grep -qxFf "$2.identity" "$BACKUP_DIR/.identity"; then
+        # Only the size can tell if the same database has been emptied, or if a dump has no identity, as uploaded ones do.
         previous=$(list_dumps "$1" | sed -n 1p)
         [ -n "$previous" ] && [ "$(wc -c < "$BACKUP_DIR/$previous")" -gt $((2 * $(wc -c < "$2"))) ] || exit 0
       fi
       touch "$BACKUP_DIR/${previous%%.*}.keep"
-      echo "warning: the database seems to have been recreated, so $previous is kept until you delete ${previous%%.*}.keep"
+      echo "warning: the database seems to have been recreated or emptied, so $previous is kept until you delete ${previous%%.*}.keep," \
+        "or until three newer dumps are protected"
     )
 
     # At most three dumps are protected, because a group that is recreated every day would otherwise fill the claim.

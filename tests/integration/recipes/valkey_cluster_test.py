@@ -131,6 +131,14 @@ class GroupAlone(Trial):
         for shards in (4, 3, 5, 3):
             self.assert_no_loss(f"to {shards} shards", lambda shards=shards: self.group.set_shards(shards))
 
+    def test_a_new_shard_gets_the_functions(self) -> None:
+        library = "#!lua name=library\nserver.register_function('one', function() return 1 end)"
+        for pod in primaries(self.group):
+            call(pod, "FUNCTION", "LOAD", library)
+        self.assert_no_loss("to 4 shards", lambda: self.group.set_shards(4))
+        self.assertEqual([call(pod, "FCALL", "one", 0) for pod in primaries(self.group)], [1] * 4)
+        self.assert_no_loss("to 3 shards", lambda: self.group.set_shards(3))
+
     def test_a_third_member_joins_and_leaves(self) -> None:
         def scale() -> None:
             for members in (3, 2):
