@@ -1315,7 +1315,7 @@ spec:
               availableShards: {type: integer, format: int32, description: Shards whose members are all available.}
               updatedShards: {type: integer, format: int32, description: Shards whose members are all at updateRevision.}
               activeShards: {type: integer, format: int32, description: 'Shards in service, including those that agent.removeShard has not released yet.'}
-              establishedShards: {type: integer, format: int32, description: Hooks are told that the shards from this index on are new.}
+              establishedShards: {type: integer, format: int32, description: The number of established shards. The operator reports any further shard as new when it calls a hook.}
               currentRevision: {type: string, description: The revision that was last wholly rolled out.}
               updateRevision: {type: string, description: The revision of the spec.}
               collisionCount: {type: integer, format: int32, description: How often the name of a revision was taken.}
