@@ -1,0 +1,1 @@
+stowage_library(stowage_shell DEPS stowage_base)

@@ -1,0 +1,1 @@
+stowage_test(stowage_shell_test DEPS stowage_shell)
