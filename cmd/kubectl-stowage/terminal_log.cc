@@ -2,14 +2,15 @@
 
 #include "base/text.h"
 #include "cmd/kubectl-stowage/session.h"
+#include "k8sclient/log_messages.h"
 
 namespace stowage::kubectl {
 
 void TerminalLog::write(base::LogLevel level, std::string_view message, base::LogFields fields) {
-  // Of k8sclient. A watch goes on after them, so no error of a verb would tell.
-  const bool matters = message == "API server warns" || message.starts_with("the API server ") ||
-                       message.starts_with("credentials ") ||
-                       message.starts_with("object cannot be decoded");
+  // A request can succeed despite these problems, so the verb's own error may never mention them.
+  const bool matters =
+      message == k8sclient::kLogServerWarning || message == k8sclient::kLogNoAnswer ||
+      message == k8sclient::kLogCredentialsRefused || message == k8sclient::kLogRefreshFailed;
   if (!enabled(level) || !matters) return;
   std::string text = "warning: " + std::string(message);
   for (const base::LogField& field : fields) {

@@ -1,5 +1,5 @@
-// TerminalLog: what a person needs of the libraries' log, as sentences. The rest, such as the log
-// of the simulated scheduler, appears only with -v. Thread safe.
+// Prints the libraries' warnings about the API server as sentences. The rest of the log, such as
+// that of the simulated scheduler, appears only with -v. It is thread safe.
 #pragma once
 
 #include "base/log.h"

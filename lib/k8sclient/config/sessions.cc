@@ -7,6 +7,7 @@
 
 #include "base/log.h"
 #include "k8sclient/config/header_values.h"
+#include "k8sclient/log_messages.h"
 
 namespace stowage::k8sclient {
 
@@ -47,8 +48,7 @@ bool hasRepeatedNames(const std::vector<Header>& headers) {
 }
 
 void warnKept(const char* what, const base::Status& status) {
-  base::log().warn("credentials could not be refreshed, the old ones stay in use",
-                   {{"what", what}, {"error", status.message()}});
+  base::log().warn(kLogRefreshFailed, {{"what", what}, {"error", status.message()}});
 }
 
 }  // namespace

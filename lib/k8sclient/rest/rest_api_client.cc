@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/stop_tree.h"
 #include "base/version.h"
+#include "k8sclient/log_messages.h"
 #include "k8sclient/rest/foreign_answer.h"
 #include "k8sclient/rest/protobuf.h"
 #include "kubeapi/decode.h"
@@ -219,8 +220,7 @@ void RestApiClient::noteFailure(Outage::Kind kind, const std::string& server,
   if (!report) return;
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(report->lasted).count();
   base::log().error(
-      kind == Outage::Kind::kNoConnection ? "the API server does not answer"
-                                          : "the API server does not accept the credentials",
+      kind == Outage::Kind::kNoConnection ? kLogNoAnswer : kLogCredentialsRefused,
       {{"server", server}, {"error", error}, {"advice", report->advice}, {"seconds", seconds}});
 }
 

@@ -2,6 +2,7 @@
 
 #include "base/log.h"
 #include "base/text.h"
+#include "k8sclient/log_messages.h"
 
 namespace stowage::k8sclient {
 
@@ -60,7 +61,7 @@ void WarningLog::record(std::string_view header) {
       const base::MutexLock lock(mutex_);
       if (seen_.size() >= max_texts_ || !seen_.insert(text).second) continue;
     }
-    base::log().warn("API server warns", {{"text", text}});
+    base::log().warn(kLogServerWarning, {{"text", text}});
   }
 }
 
