@@ -5,17 +5,17 @@
 
 namespace stowage::explain {
 
-// Why the pod is on its node: how the scheduler would decide about it today.
+// Explains why the pod is on its node, by simulating how it would be scheduled today.
 void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                    const kubeapi::PodPtr& pod, Explanation& out);
-// False: the pod, which has a node, is not in the phase Pending.
+// Explains a bound pod in the phase Pending. Returns false for any other phase.
 bool explainNotStarted(const ClusterFacts& facts, const kubeapi::Pod& pod, Explanation& out);
 // Names the pod that preempts this one, and other nodes on which preemption would have helped.
-// False: no scheduler preempts the pod.
+// Returns false if the pod is not being preempted.
 bool explainVictim(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                    const kubeapi::PodPtr& pod, Explanation& out);
 
-// The pod as if it had just been created.
+// Returns a copy of the pod without its node and status, as if it had just been created.
 kubeapi::PodPtr asPending(const kubeapi::Pod& pod);
 
 }  // namespace stowage::explain

@@ -15,7 +15,8 @@ namespace {
 
 using Kind = kubeapi::PodVolume::Kind;
 
-// kubernetes.io/hostname, metadata.name, and keys of drivers such as topology.topolvm.io/node.
+// Returns whether the key identifies a single node. Examples are kubernetes.io/hostname,
+// metadata.name, and keys of drivers such as topology.topolvm.io/node.
 bool namesOneNode(std::string_view key) {
   const std::string name = base::lowerCase(key);
   return std::ranges::any_of(
@@ -40,7 +41,7 @@ std::vector<PodClaim> claimsOf(const snapshot::ClusterObjects& objects, const ku
   return claims;
 }
 
-std::string placeOf(const kubeapi::PersistentVolume& volume) {
+std::string topologyTextOf(const kubeapi::PersistentVolume& volume) {
   std::vector<std::string> terms;
   if (!volume.node_affinity) return {};
   for (const auto& term : volume.node_affinity->terms) {
@@ -53,7 +54,7 @@ std::string placeOf(const kubeapi::PersistentVolume& volume) {
   return fmt::format("{}", fmt::join(terms, " or "));
 }
 
-std::string homeOf(const kubeapi::PersistentVolume& volume) {
+std::string localNodeOf(const kubeapi::PersistentVolume& volume) {
   if (!volume.node_affinity) return {};
   for (const auto& term : volume.node_affinity->terms) {
     for (const auto* rules : {&term.match_expressions, &term.match_fields}) {
@@ -69,7 +70,7 @@ std::string homeOf(const kubeapi::PersistentVolume& volume) {
 
 bool hasLocalVolume(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod) {
   return std::ranges::any_of(claimsOf(objects, pod), [](const PodClaim& claim) {
-    return claim.volume != nullptr && !homeOf(*claim.volume).empty();
+    return claim.volume != nullptr && !localNodeOf(*claim.volume).empty();
   });
 }
 

@@ -1,5 +1,4 @@
-// Claims: the PersistentVolumeClaims of a pod with the volumes behind them, as the objects show
-// them. Plain values.
+// Looks up the PersistentVolumeClaims of a pod, and their volumes. The functions are pure.
 #pragma once
 
 #include <string>
@@ -12,19 +11,19 @@ namespace stowage::explain {
 
 struct PodClaim {
   Symbol name;
-  kubeapi::PersistentVolumeClaimPtr claim;  // null: it does not exist
-  kubeapi::PersistentVolumePtr volume;      // null: the claim has none, or it does not exist
-  bool waits_for_pod = false;               // its class binds it when the pod is placed
+  kubeapi::PersistentVolumeClaimPtr claim;  // It is null if the claim does not exist.
+  kubeapi::PersistentVolumePtr volume;      // It is null if no such volume is bound.
+  bool waits_for_pod = false;               // The class has WaitForFirstConsumer.
 };
 
 std::vector<PodClaim> claimsOf(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod);
 
-// "topology.kubernetes.io/zone=a": where the volume can be used; empty: everywhere.
-std::string placeOf(const kubeapi::PersistentVolume& volume);
-// The node whose disk holds the volume, as its node affinity names it; empty: it is no local
-// volume.
-std::string homeOf(const kubeapi::PersistentVolume& volume);
-// No new node can have the data of one of its volumes.
+// Says where the volume can be used, as in "topology.kubernetes.io/zone=a". Returns an empty string
+// if it can be used everywhere.
+std::string topologyTextOf(const kubeapi::PersistentVolume& volume);
+// Returns the node that the affinity of a local volume names, or an empty string for other volumes.
+std::string localNodeOf(const kubeapi::PersistentVolume& volume);
+// Returns whether the pod has a volume that is tied to one node, so that a new node cannot help.
 bool hasLocalVolume(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod);
 
 }  // namespace stowage::explain

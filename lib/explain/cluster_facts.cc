@@ -23,7 +23,8 @@ std::int64_t amountIn(const kubeapi::ResourceAmounts& amounts, const Symbol& res
 void add(NodeFacts& facts, const kubeapi::Pod& pod) {
   const auto requests = kubeapi::podRequests(pod, RequestSource::kSpecOrStatus, facts.features);
   for (auto& [name, amount] : facts.requested) {
-    // A node that has moved from a device plugin to DRA still lists the resource, with 0.
+    // Do not count a request that a DRA claim serves. A node that has moved from a device plugin to
+    // DRA still lists the resource with 0, and would look overcommitted.
     if (!pod.status.extended_resource_claim.empty() && facts.allocatableOf(name) == 0) continue;
     const std::int64_t more = name == podCount() ? 1 : amountIn(requests.amounts, name);
     amount = kubeapi::saturatingAdd(amount, more);
@@ -54,23 +55,24 @@ ClusterFacts::ClusterFacts(const snapshot::ClusterObjects& objects,
     : objects_(objects), features_(features) {
   nodes_.reserve(objects.all<kubeapi::Node>().size());
   for (const kubeapi::NodePtr& node : objects.all<kubeapi::Node>()) {
-    places_.emplace(node->meta.name, nodes_.size());
+    node_indexes_.emplace(node->meta.name, nodes_.size());
     nodes_.push_back(factsOf(node, {}, features));
   }
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
     if (kubeapi::isTerminal(*pod)) continue;
     const bool placed = !pod->spec.node_name.empty();
-    const auto found = places_.find(placed ? pod->spec.node_name : pod->status.nominated_node);
-    if (found == places_.end()) continue;
+    const auto found =
+        node_indexes_.find(placed ? pod->spec.node_name : pod->status.nominated_node);
+    if (found == node_indexes_.end()) continue;
     NodeFacts& facts = nodes_[found->second];
-    (placed ? facts.pods : facts.promised).push_back(pod);
+    (placed ? facts.pods : facts.nominated_pods).push_back(pod);
     if (placed) add(facts, *pod);
   }
 }
 
 const NodeFacts* ClusterFacts::find(const Symbol& node) const {
-  const auto found = places_.find(node);
-  return found == places_.end() ? nullptr : &nodes_[found->second];
+  const auto found = node_indexes_.find(node);
+  return found == node_indexes_.end() ? nullptr : &nodes_[found->second];
 }
 
 const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta) {

@@ -1,6 +1,6 @@
-// ClusterFacts: what an explanation needs to know of a cluster beside the scheduler's answers:
-// which pods are on which node, and how much of each resource they request. Made once for many
-// pods; linear in the cluster. Never changes. Ownership: the objects outlive it.
+// An immutable index of which pods are on each node, and how much they request. Building it takes
+// time in proportion to the cluster's size, so build it once for many pods. The objects must
+// outlive it.
 #pragma once
 
 #include <cstdint>
@@ -18,17 +18,17 @@ using base::Symbol;
 
 struct NodeFacts {
   kubeapi::NodePtr node;
-  std::vector<kubeapi::PodPtr> pods;      // that occupy it
-  std::vector<kubeapi::PodPtr> promised;  // waiting pods that the node is nominated for
+  std::vector<kubeapi::PodPtr> pods;            // The unfinished pods that are bound to the node.
+  std::vector<kubeapi::PodPtr> nominated_pods;  // The pending pods nominated for the node.
   kubeapi::ResourceAmounts allocatable;
-  kubeapi::ResourceAmounts requested;   // in the order of `allocatable`
-  kubeapi::SchedulerFeatures features;  // by which requests are counted
+  kubeapi::ResourceAmounts requested;   // It has the same order as `allocatable`.
+  kubeapi::SchedulerFeatures features;  // They decide how requests are counted.
 
-  // Zero for a resource that the node lacks.
+  // Returns 0 for a resource that the node lacks.
   [[nodiscard]] std::int64_t allocatableOf(const Symbol& resource) const;
 };
 
-// With what these pods request.
+// Returns the facts of the node as if exactly these pods were bound to it.
 NodeFacts factsOf(kubeapi::NodePtr node, std::vector<kubeapi::PodPtr> pods,
                   const kubeapi::SchedulerFeatures& features);
 
@@ -39,17 +39,17 @@ class ClusterFacts {
   [[nodiscard]] const snapshot::ClusterObjects& objects() const { return objects_; }
   [[nodiscard]] const kubeapi::SchedulerFeatures& features() const { return features_; }
   [[nodiscard]] const std::vector<NodeFacts>& nodes() const { return nodes_; }
-  // Null: there is no such node.
+  // Returns null if there is no such node.
   [[nodiscard]] const NodeFacts* find(const Symbol& node) const;
 
  private:
   const snapshot::ClusterObjects& objects_;
   kubeapi::SchedulerFeatures features_;
   std::vector<NodeFacts> nodes_;
-  std::unordered_map<Symbol, std::size_t> places_;
+  std::unordered_map<Symbol, std::size_t> node_indexes_;
 };
 
-// The controller that made the pod; null: there is none.
+// Returns the owner that controls the object, or null if there is none.
 const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta);
 
 }  // namespace stowage::explain

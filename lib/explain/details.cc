@@ -19,9 +19,9 @@ using kubeapi::Pod;
 using scheduling::FilterFacts;
 using scheduling::NodeFinding;
 
-constexpr std::size_t kNearest = 3;
+constexpr std::size_t kMaxNearestNodes = 3;
 
-std::string ofRoom(const FilterFacts& found) {
+std::string resourceDetail(const FilterFacts& found) {
   std::vector<std::string> parts;
   for (const Shortage& lack : shortagesOf(found)) {
     if (lack.resource.view() == "pods") {
@@ -35,13 +35,13 @@ std::string ofRoom(const FilterFacts& found) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofTaints(const FilterFacts& found) {
+std::string taintDetail(const FilterFacts& found) {
   std::vector<std::string> parts;
   for (const kubeapi::Taint& taint : found.taints) parts.push_back(taintText(taint));
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofLabels(const FilterFacts& found, const kubeapi::Node& node) {
+std::string labelDetail(const FilterFacts& found, const kubeapi::Node& node) {
   std::vector<std::string> parts;
   for (const auto& rule : found.node_selector) {
     const Symbol* has = node.meta.labels.find(rule.key);
@@ -52,12 +52,12 @@ std::string ofLabels(const FilterFacts& found, const kubeapi::Node& node) {
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofVolumes(const FilterFacts& found, const std::vector<PodClaim>& claims) {
+std::string volumeDetail(const FilterFacts& found, const std::vector<PodClaim>& claims) {
   std::vector<std::string> parts;
   for (const PodClaim& claim : claims) {
     if (claim.volume == nullptr || std::ranges::count(found.unreachable_claims, claim.name) == 0)
       continue;
-    const std::string place = placeOf(*claim.volume);
+    const std::string place = topologyTextOf(*claim.volume);
     parts.push_back(fmt::format("claim {}: volume {} is {}", claim.name.view(),
                                 claim.volume->meta.name.view(),
                                 place.empty() ? "in another zone" : "in " + place));
@@ -65,7 +65,7 @@ std::string ofVolumes(const FilterFacts& found, const std::vector<PodClaim>& cla
   return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string ofPorts(const Pod& pod, const NodeFacts& node) {
+std::string portDetail(const Pod& pod, const NodeFacts& node) {
   for (const kubeapi::HostPort& port : kubeapi::hostPorts(pod)) {
     for (const kubeapi::PodPtr& other : node.pods) {
       const auto taken = kubeapi::hostPorts(*other);
@@ -77,7 +77,7 @@ std::string ofPorts(const Pod& pod, const NodeFacts& node) {
   return {};
 }
 
-std::string ofSpreading(const FilterFacts& found) {
+std::string spreadDetail(const FilterFacts& found) {
   if (found.spread.empty()) return {};
   const scheduling::SpreadViolation& first = found.spread.front();
   if (!first.domain) return fmt::format("no label {}", first.topology_key.view());
@@ -91,15 +91,15 @@ std::string ofSpreading(const FilterFacts& found) {
   return text + fmt::format("; maxSkew is {}", first.max_skew);
 }
 
-// Whatever is free on such a node is of no use to the pod.
-bool isClosedToPod(ReasonCode code) {
+// Returns whether this reason excludes the node regardless of its free capacity.
+bool rejectsEvenIfEmpty(ReasonCode code) {
   using enum ReasonCode;
   return code == kNotNamed || code == kCordoned || code == kTaints || code == kNodeAffinity ||
          code == kProfileAffinity || code == kHostPorts || code == kClaimElsewhere;
 }
 
-// The first pod of the node that uses a claim or a disk of the pod.
-std::string ofSharedVolumes(const ClusterFacts& facts, const Pod& pod) {
+// Names the first pod in the cluster that uses one of this pod's claims or disks.
+std::string sharedVolumeDetail(const ClusterFacts& facts, const Pod& pod) {
   for (const NodeFacts& node : facts.nodes()) {
     for (const kubeapi::PodPtr& other : node.pods) {
       for (const auto& its : other->spec.volumes) {
@@ -126,23 +126,23 @@ std::string detailOf(const ClusterFacts& facts, const Pod& pod, const NodeFacts&
                      const NodeFinding& finding) {
   switch (finding.code) {
     case ReasonCode::kResources:
-      return ofRoom(finding.facts);
+      return resourceDetail(finding.facts);
     case ReasonCode::kTaints:
-      return ofTaints(finding.facts);
+      return taintDetail(finding.facts);
     case ReasonCode::kNotNamed:
     case ReasonCode::kNodeAffinity:
-      return ofLabels(finding.facts, *node.node);
+      return labelDetail(finding.facts, *node.node);
     case ReasonCode::kHostPorts:
-      return ofPorts(pod, node);
+      return portDetail(pod, node);
     case ReasonCode::kVolumeAffinity:
     case ReasonCode::kVolumeZone:
-      return ofVolumes(finding.facts, claimsOf(facts.objects(), pod));
+      return volumeDetail(finding.facts, claimsOf(facts.objects(), pod));
     case ReasonCode::kDiskInUse:
     case ReasonCode::kClaimInUse:
-      return ofSharedVolumes(facts, pod);
+      return sharedVolumeDetail(facts, pod);
     case ReasonCode::kNoTopologyLabel:
     case ReasonCode::kSkew:
-      return ofSpreading(finding.facts);
+      return spreadDetail(finding.facts);
     case ReasonCode::kPodAffinity:
     case ReasonCode::kPodAntiAffinity:
     case ReasonCode::kExistingAntiAffinity:
@@ -177,7 +177,8 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
     group.reasons = key.second;
     group.code = list.front().finding->code;
     group.nodes = list.size();
-    const auto end = list.begin() + static_cast<std::ptrdiff_t>(std::min(kNearest, list.size()));
+    const auto end =
+        list.begin() + static_cast<std::ptrdiff_t>(std::min(kMaxNearestNodes, list.size()));
     std::partial_sort(list.begin(), end, list.end(), [](const Member& a, const Member& b) {
       return std::pair(a.distance, a.node->node->meta.name) <
              std::pair(b.distance, b.node->node->meta.name);
@@ -187,7 +188,7 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
                                detailOf(facts, pod, *member->node, *member->finding),
                                member->finding->facts.devices});
   }
-  // Whatever else keeps the pod from nodes without its devices does not matter.
+  // Nodes without any matching device come last, because the pod could never run there.
   const auto lacks_devices = [](const ReasonGroup& group) {
     const auto& requests = group.nearest.front().devices;
     return !requests.empty() && std::ranges::all_of(requests, [](const auto& request) {
@@ -200,29 +201,30 @@ std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const Pod& pod,
   return groups;
 }
 
-std::vector<ResourceRoom> roomFor(const std::vector<NodeFinding>& nodes) {
-  std::vector<ResourceRoom> rooms;
-  if (std::ranges::all_of(nodes, isClosedToPod, &NodeFinding::code)) return rooms;
+std::vector<FreeCapacity> freeCapacityFor(const std::vector<NodeFinding>& nodes) {
+  std::vector<FreeCapacity> capacities;
+  if (std::ranges::all_of(nodes, rejectsEvenIfEmpty, &NodeFinding::code)) return capacities;
   for (const NodeFinding& finding : nodes) {
-    // "pods" is last. A node leaves out the resources that a claim serves there.
+    // Skip the last entry, which is "pods". The lists differ between nodes, because each omits the
+    // resources that a ResourceClaim provides on that node.
     const auto& resources = finding.facts.resources;
     for (std::size_t i = 0; i + 1 < resources.size(); ++i) {
       const scheduling::ResourceFact& there = resources[i];
-      const auto known = std::ranges::find(rooms, there.resource, &ResourceRoom::resource);
-      ResourceRoom& room = known == rooms.end() ? rooms.emplace_back() : *known;
-      room.resource = there.resource;
-      room.asked = there.asked;
-      if (isClosedToPod(finding.code)) continue;
-      room.allocatable = std::max(room.allocatable, there.allocatable);
+      const auto known = std::ranges::find(capacities, there.resource, &FreeCapacity::resource);
+      FreeCapacity& capacity = known == capacities.end() ? capacities.emplace_back() : *known;
+      capacity.resource = there.resource;
+      capacity.asked = there.asked;
+      if (rejectsEvenIfEmpty(finding.code)) continue;
+      capacity.allocatable = std::max(capacity.allocatable, there.allocatable);
       if (there.free == 0) continue;
-      ++room.nodes;
-      room.sum = kubeapi::saturatingAdd(room.sum, there.free);
-      if (there.free <= room.largest) continue;
-      room.largest = there.free;
-      room.largest_on = finding.node;
+      ++capacity.nodes;
+      capacity.sum = kubeapi::saturatingAdd(capacity.sum, there.free);
+      if (there.free <= capacity.largest) continue;
+      capacity.largest = there.free;
+      capacity.largest_on = finding.node;
     }
   }
-  return rooms;
+  return capacities;
 }
 
 }  // namespace stowage::explain

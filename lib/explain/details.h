@@ -1,5 +1,5 @@
-// Details: what a filter's reason leaves out: which taint, which volume in which zone, how much of
-// a resource, which domain has too many pods. Pure functions.
+// Adds the details that a filter's reason omits, such as the taint, the zone of a volume, the free
+// amount of a resource, or the domain with too many pods. The functions are pure.
 #pragma once
 
 #include <string>
@@ -10,17 +10,18 @@
 
 namespace stowage::explain {
 
-// Of one node that rejects the pod; empty: there is nothing to add.
+// Returns the details for one node that rejects the pod, or an empty string if there are none.
 std::string detailOf(const ClusterFacts& facts, const kubeapi::Pod& pod, const NodeFacts& node,
                      const scheduling::NodeFinding& finding);
 
-// Nodes by plugin and reasons, largest group first; the nearest of each with details.
+// Groups the rejecting nodes by plugin and reasons, with the largest group first. In each group,
+// the nodes that come closest to fitting get details.
 std::vector<ReasonGroup> groupsOf(const ClusterFacts& facts, const kubeapi::Pod& pod,
                                   const std::vector<scheduling::NodeFinding>& nodes);
 
-// For each resource that the pod asks for: how much of it is free, on one node and in sum. Only of
-// nodes whose taints, labels and ports suit the pod; empty if there is none. All of `nodes` reject
-// the pod.
-std::vector<ResourceRoom> roomFor(const std::vector<scheduling::NodeFinding>& nodes);
+// Returns the free amounts of each resource that the pod requests. Only nodes whose taints, labels
+// and ports suit the pod count, and the result is empty without such a node. All of `nodes` must
+// have rejected the pod.
+std::vector<FreeCapacity> freeCapacityFor(const std::vector<scheduling::NodeFinding>& nodes);
 
 }  // namespace stowage::explain

@@ -66,17 +66,18 @@ std::string claimsElsewhere(const snapshot::ClusterObjects& objects, const kubea
   return names.empty() ? "" : fmt::format("the devices of claim {} are elsewhere", listed(names));
 }
 
-bool haveLikeClaims(const snapshot::ClusterObjects& objects, const kubeapi::Pod& a,
-                    const kubeapi::Pod& b) {
-  const auto is_open = [](const kubeapi::ResourceClaimPtr& claim) {
+bool haveEquivalentClaims(const snapshot::ClusterObjects& objects, const kubeapi::Pod& a,
+                          const kubeapi::Pod& b) {
+  const auto is_unallocated = [](const kubeapi::ResourceClaimPtr& claim) {
     return claim != nullptr && claim->allocation == nullptr && !claim->meta.deletion_time;
   };
-  return std::ranges::equal(
-      snapshot::claimSourcesOf(a, objects), snapshot::claimSourcesOf(b, objects),
-      [&](const auto& one, const auto& other) {
-        return (!one.name.empty() && one.name == other.name) ||
-               (is_open(one.claim) && is_open(other.claim) && *one.spec == *other.spec);
-      });
+  return std::ranges::equal(snapshot::claimSourcesOf(a, objects),
+                            snapshot::claimSourcesOf(b, objects),
+                            [&](const auto& one, const auto& other) {
+                              return (!one.name.empty() && one.name == other.name) ||
+                                     (is_unallocated(one.claim) && is_unallocated(other.claim) &&
+                                      *one.spec == *other.spec);
+                            });
 }
 
 void addDeviceNotes(const snapshot::Snapshot& snapshot, const kubeapi::Pod& pod, Explanation& out) {

@@ -9,20 +9,21 @@
 
 namespace stowage::explain {
 
-// How many more free devices the request needs.
+// Returns how many more free devices the request needs.
 std::int64_t shortfallOf(const scheduling::DeviceFact& request);
 
-// Of a node on which the allocator finds no devices.
+// Says why the allocator cannot satisfy the pod's requests on one node.
 std::string deviceDetail(const scheduling::FilterFacts& found);
-// The pod's claims that are allocated for other nodes.
+// Names the pod's claims whose allocated devices this node cannot reach. The text may be empty.
 std::string claimsElsewhere(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod,
                             const kubeapi::Node& node);
 
-// Two replicas ask for the same devices, and their own claims have none yet.
-bool haveLikeClaims(const snapshot::ClusterObjects& objects, const kubeapi::Pod& a,
-                    const kubeapi::Pod& b);
+// Returns whether each claim of `a` is shared with `b`, or equals a claim of `b` while neither is
+// allocated.
+bool haveEquivalentClaims(const snapshot::ClusterObjects& objects, const kubeapi::Pod& a,
+                          const kubeapi::Pod& b);
 
-// For a waiting pod: errors of selectors, and what will become of its claims.
+// Adds notes for a pending pod: errors of its selectors, and what will happen to its claims.
 void addDeviceNotes(const snapshot::Snapshot& snapshot, const kubeapi::Pod& pod, Explanation& out);
 
 }  // namespace stowage::explain

@@ -32,11 +32,11 @@ using kubeapi::PodPtr;
 using scheduling::PodInspection;
 
 // cluster-autoscaler leaves pods below this priority pending (--expendable-pods-priority-cutoff).
-constexpr std::int32_t kExpendable = -10;
+constexpr std::int32_t kExpendablePriorityCutoff = -10;
 constexpr const char* kNotForDevices = "no pod is preempted for the devices of its claims";
 
-Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspection& found,
-                    const char* why_not) {
+HelpVerdict preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspection& found,
+                           const char* why_not) {
   if (found.preemption && !found.preemption->candidates.empty()) {
     const auto& candidates = found.preemption->candidates;
     const auto chosen = std::find_if(candidates.begin(), candidates.end(), [&](const auto& each) {
@@ -65,30 +65,31 @@ Help preemptionHelp(const ClusterFacts& facts, const Pod& pod, const PodInspecti
   return {false, why_not};
 }
 
-Help autoscalerHelp(const Pod& pod, const Advice& advice) {
+HelpVerdict autoscalerHelp(const Pod& pod, const Advice& advice) {
   if (advice.autoscaler.text.empty()) return {false, "it fits on none of the cluster's node types"};
   if (!advice.autoscaler.helps) return advice.autoscaler;
-  if (pod.spec.priority < kExpendable)
+  if (pod.spec.priority < kExpendablePriorityCutoff)
     return {false, fmt::format("cluster-autoscaler adds no node for a priority below {} by default",
-                               kExpendable)};
+                               kExpendablePriorityCutoff)};
   return advice.autoscaler;
 }
 
 void noteRestarts(const ClusterFacts& facts, const Pod& pod, Explanation& out) {
   const std::optional<Workload> workload = workloadOf(pod);
   const auto waits = [](const PodPtr& each) { return each->spec.node_name.empty(); };
-  if (workload && canBeSet(*workload) &&
+  if (workload && rollsOutTemplateChanges(*workload) &&
       !std::ranges::all_of(podsOfWorkload(facts.objects().all<Pod>(), pod), waits))
     out.notes.push_back(
         fmt::format("A change of its template also replaces the running pods of {} {}.",
                     workload->kind, workload->name));
 }
 
-void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
-                    const PodPtr& pod, const PodInspection& found, Depth depth, Explanation& out) {
+void explainUnschedulable(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
+                          const PodPtr& pod, const PodInspection& found, Depth depth,
+                          Explanation& out) {
   out.groups = groupsOf(facts, *pod, found.nodes);
-  out.room = roomFor(found.nodes);
-  out.sentence = whyNowhere(out, *pod, found);
+  out.free_capacity = freeCapacityFor(found.nodes);
+  out.sentence = whyNoNodeFits(out, *pod, found);
   out.preemption = preemptionHelp(facts, *pod, found,
                                   "it would fit nowhere even without all pods of lower priority");
   if (out.preemption->helps) {
@@ -105,11 +106,11 @@ void explainNowhere(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   if (advice.changes_template) noteRestarts(facts, *pod, out);
   out.proposals = std::move(advice.proposals);
   out.autoscaler = autoscalerHelp(*pod, advice);
-  out.quota = Help{false, "quotas apply when a pod is created, and this pod already exists"};
-  const bool about_room =
+  out.quota = HelpVerdict{false, "quotas apply when a pod is created, and this pod already exists"};
+  const bool lacks_resources =
       std::any_of(out.groups.begin(), out.groups.end(),
                   [](const ReasonGroup& group) { return group.code == ReasonCode::kResources; });
-  if (about_room)
+  if (lacks_resources)
     out.notes.emplace_back(
         "Schedulers count what pods request, not what they use: kubectl top does not show it.");
 }
@@ -129,11 +130,11 @@ void explainGangPreempts(const Pod& pod, const scheduling::PreemptionFinding& fo
           : fmt::format("evicting {} makes room for its gang", input::firstFewNames(victims));
   out.outcome = Outcome::kPreempts;
   out.node = found.chosen;
-  out.preemption = Help{true, text};
+  out.preemption = HelpVerdict{true, text};
   out.sentence = fmt::format("{} waits for capacity: {}", podName(pod), text);
 }
 
-// No member was tried on a node.
+// Explains a gang that was refused before any member was tried on a node.
 void explainUntriedGang(const Pod& pod, const scheduling::GangFinding& gang, Explanation& out) {
   out.sentence = gang.complete
                      ? fmt::format("{} waits with its gang: {}", podName(pod), gang.message)
@@ -142,7 +143,7 @@ void explainUntriedGang(const Pod& pod, const scheduling::GangFinding& gang, Exp
     out.notes.emplace_back(
         "Check the parallelism of its job, and whether a ResourceQuota refuses the other pods.");
   out.autoscaler = whyNoAutoscalerForGang(gang);
-  // A snapshot does not tell whether the scheduler can read the PodGroups.
+  // Quote the real scheduler, because a snapshot does not show whether it can read the PodGroups.
   noteLastMessage(pod, out);
 }
 
@@ -152,23 +153,23 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   const auto gang = found.gang.value_or(scheduling::GangFinding());
   if (found.preemption) return explainGangPreempts(*pod, *found.preemption, out);
   if (!found.refusal.empty()) {
-    out.sentence = whyNowhere(out, *pod, found);
+    out.sentence = whyNoNodeFits(out, *pod, found);
     return;
   }
   const PodPtr rejected = facts.objects().find<Pod>(pod->meta.ns, gang.inspected);
   if (rejected == nullptr) return explainUntriedGang(*pod, gang, out);
   out.groups = groupsOf(facts, *rejected, found.nodes);
-  out.room = roomFor(found.nodes);
-  const std::size_t with_room = gang.placed + gang.fitting;
-  const std::string state = with_room >= gang.min_count
+  out.free_capacity = freeCapacityFor(found.nodes);
+  const std::size_t with_capacity = gang.placed + gang.fitting;
+  const std::string state = with_capacity >= gang.min_count
                                 ? "is beyond the minimum of its gang"
                                 : fmt::format("waits with its gang, which needs capacity for {}",
                                               counted(gang.min_count, "pod"));
   out.sentence = fmt::format(
       "{} {}{}: {}{}", podName(*pod), state, gang.domain.empty() ? "" : " in " + gang.domain,
-      with_room == 0 ? "" : fmt::format("beside {}, ", counted(with_room, "member")),
-      whyNowhere(out, *rejected, found));
-  if (const auto cause = silentDevicePlugin({cluster, facts, rejected, found, out.sentence}))
+      with_capacity == 0 ? "" : fmt::format("beside {}, ", counted(with_capacity, "member")),
+      whyNoNodeFits(out, *rejected, found));
+  if (const auto cause = brokenDevicePlugin({cluster, facts, rejected, found, out.sentence}))
     out.sentence = cause->sentence;
   if (!gang.fits) {
     out.preemption = preemptionHelp(
@@ -177,7 +178,7 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   }
   if (const auto cause = nodesNotStarted({cluster, facts, rejected, found, out.sentence})) {
     out.sentence = cause->sentence;
-    out.autoscaler = Help{false, cause->why_no_new_node};
+    out.autoscaler = HelpVerdict{false, cause->why_no_new_node};
     return;
   }
   if (depth == Depth::kSentence) return;
@@ -187,7 +188,8 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
   if (out.proposals.empty())
     out.autoscaler->text =
         "the gang would not fit on new nodes of any one of the cluster's node types";
-  if (const auto blind = whyNoAutoscalerForGang(gang); blind && !gang.fits) out.autoscaler = blind;
+  if (const auto no_help = whyNoAutoscalerForGang(gang); no_help && !gang.fits)
+    out.autoscaler = no_help;
   if (out.autoscaler->helps)
     out.notes.emplace_back(
         "Autoscalers are not aware of gangs. If the pool has a lower maximum, the new nodes stay "
@@ -197,10 +199,12 @@ void explainWaitingMember(simulation::VirtualCluster& cluster, const ClusterFact
 void noteAvoided(const std::vector<Symbol>& nodes, fmt::format_string<std::string> why,
                  Explanation& out) {
   if (nodes.empty()) return;
-  constexpr std::size_t kNamed = 5;
+  constexpr std::size_t kMaxNamedNodes = 5;
   std::vector<std::string> names;
-  for (std::size_t i = 0; i < std::min(nodes.size(), kNamed); ++i) names.push_back(nodes[i].str());
-  if (nodes.size() > kNamed) names.push_back(fmt::format("{} more", nodes.size() - kNamed));
+  for (std::size_t i = 0; i < std::min(nodes.size(), kMaxNamedNodes); ++i)
+    names.push_back(nodes[i].str());
+  if (nodes.size() > kMaxNamedNodes)
+    names.push_back(fmt::format("{} more", nodes.size() - kMaxNamedNodes));
   out.notes.push_back(fmt::format(why, listed(names)) +
                       ", so other nodes are preferred regardless of their scores.");
 }
@@ -218,7 +222,7 @@ void explainPending(simulation::VirtualCluster& cluster, const ClusterFacts& fac
   if (found.gang && found.chosen.empty())
     return explainWaitingMember(cluster, facts, pod, found, depth, out);
   if (found.chosen.empty()) {
-    explainNowhere(cluster, facts, pod, found, depth, out);
+    explainUnschedulable(cluster, facts, pod, found, depth, out);
     return;
   }
   out.outcome = Outcome::kFits;
@@ -244,38 +248,38 @@ void explainGated(const Pod& pod, Explanation& out) {
       podName(pod), listed(gates));
 }
 
-void explainUnanswered(const ClusterFacts& facts, const Pod& pod, const ExplainOptions& options,
-                       Explanation& out) {
+void explainMissingScheduler(const ClusterFacts& facts, const Pod& pod,
+                             const ExplainOptions& options, Explanation& out) {
   const std::vector<SchedulerTrace> traces = tracesOf(facts.objects().all<Pod>());
   const auto trace = std::find_if(traces.begin(), traces.end(), [&](const SchedulerTrace& each) {
     return each.name == pod.spec.scheduler_name;
   });
   const auto& known = options.schedulers;
-  if (trace == traces.end() || (trace->answers() && !isOverdue(pod, options.now)) ||
+  if (trace == traces.end() || (trace->seemsToExist() && !isOverdue(pod, options.now)) ||
       std::find(known.begin(), known.end(), pod.spec.scheduler_name.view()) != known.end())
     return;
   out.notes.insert(out.notes.begin(), fmt::format("If a scheduler handled it: {}.", out.sentence));
   out.outcome = Outcome::kNoScheduler;
-  if (trace->answers()) {
+  if (trace->seemsToExist()) {
     out.sentence = fmt::format(
         "{} names the scheduler {}, which has not reported about it for more than {} minutes: it "
         "may have stopped, or hold the pod in a queue of its own",
-        podName(pod), pod.spec.scheduler_name.view(), kLongestSilence.count());
+        podName(pod), pod.spec.scheduler_name.view(), kMaxSilence.count());
     return;
   }
-  const std::string near = nearestScheduler(traces, pod.spec.scheduler_name);
+  const std::string near = similarSchedulerName(traces, pod.spec.scheduler_name);
   out.sentence = fmt::format(
       "{} names the scheduler {}, and no scheduler of that name has ever reported about a pod{}",
       podName(pod), pod.spec.scheduler_name.view(),
       near.empty() ? "" : fmt::format("; did you mean {}?", near));
 }
 
-// The inspection allocates devices, which the pod's scheduler may not do.
+// The simulation always allocates devices, but that may be turned off in the real scheduler.
 void explainAllocationOff(const ClusterFacts& facts, const Pod& pod, Explanation& out) {
-  constexpr std::string_view kValue = "scheduler.resourceClaims.enabled";
+  constexpr std::string_view kChartValue = "scheduler.resourceClaims.enabled";
   const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
   if (last == nullptr || out.outcome != Outcome::kFits) return;
-  if (last->message.find(kValue) != std::string::npos) {
+  if (last->message.find(kChartValue) != std::string::npos) {
     out.notes.insert(out.notes.begin(),
                      fmt::format("If the scheduler could allocate them: {}.", out.sentence));
     out.outcome = Outcome::kNoScheduler;
@@ -293,13 +297,13 @@ void explainAllocationOff(const ClusterFacts& facts, const Pod& pod, Explanation
         continue;
       out.notes.push_back(fmt::format(
           "{} has {} only from a DRA driver. Stowage allocates it only with the chart's value {}.",
-          out.node.view(), name.view(), kValue));
+          out.node.view(), name.view(), kChartValue));
       return;
     }
   }
 }
 
-// Whose rules the answers follow, if they may not be those of the pod's scheduler.
+// Names the simulated scheduler if it may differ from the pod's own. Otherwise returns "".
 std::string judgedBy(const snapshot::Snapshot& snapshot, std::string_view scheduler, bool as_kube) {
   constexpr std::string_view kUpstream = "default-scheduler";
   if (as_kube && scheduler != kUpstream)
@@ -348,9 +352,9 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
     explainGated(*pod, out);
   } else {
     explainProvisioning(facts, *pod, out);
-    explainHeldBack(*pod, out);
+    explainReservationOrQuota(*pod, out);
     explainOtherSchedulers(*pod, out);
-    explainUnanswered(facts, *pod, options, out);
+    explainMissingScheduler(facts, *pod, options, out);
     explainAllocationOff(facts, *pod, out);
   }
   return out;
@@ -361,18 +365,19 @@ simulation::VirtualCluster& SnapshotExplainer::clusterOf(const std::string& sche
   simulation::VirtualClusterOptions options{
       .features = snapshot_.features, .now = snapshot_.taken, .memory = &snapshot_.memory};
   if (!options_.as_kube && simulation::configuredProfile(snapshot_, scheduler) != nullptr) {
-    options.profiles = snapshot_.profiles;  // preemption tells their pods from those of others
+    // Preemption needs all profiles, to distinguish Stowage's pods from those of other schedulers.
+    options.profiles = snapshot_.profiles;
   } else {
     const auto* policy = options_.as_kube ? simulation::findPolicy("kube-scheduler") : nullptr;
     options.profiles = {simulation::profileFor(snapshot_, policy, scheduler)};
   }
-  cluster_.reset();  // one copy of the cluster at a time
+  cluster_.reset();  // Free the old cluster first, so that only one is in memory.
   cluster_ = std::make_unique<simulation::VirtualCluster>(snapshot_.objects, options);
-  // The other members of a gang are part of the answer about one.
+  // A gang is simulated as a whole, so its other members must lose their unread claims too.
   for (const PodPtr& pod : snapshot_.objects.all<Pod>()) {
     if (!pod->spec.node_name.empty() || !scheduling::gangKeyOf(*pod)) continue;
-    const PodPtr judged = withoutUnreadClaims(snapshot_, pod, options_.from_files).pod;
-    if (judged != pod) cluster_->apply(kubeapi::ObjectChange<Pod>{pod, judged});
+    const PodPtr simulated = withoutUnreadClaims(snapshot_, pod, options_.from_files).pod;
+    if (simulated != pod) cluster_->apply(kubeapi::ObjectChange<Pod>{pod, simulated});
   }
   scheduler_ = scheduler;
   return *cluster_;
@@ -382,22 +387,24 @@ Explanation SnapshotExplainer::explainPod(const PodPtr& pod, Depth depth) {
   const std::string scheduler = pod->spec.scheduler_name.str();
   ExplainOptions known{
       judgedBy(snapshot_, scheduler, options_.as_kube), {}, snapshot_.taken, depth};
-  // Only a scheduler that runs has arrivals, for each of its profiles.
+  // Only the snapshot of a running scheduler records arrivals of pods, and it has an entry for each
+  // profile. These scheduler names therefore exist.
   for (const auto& arrivals : snapshot_.memory.arrivals)
     known.schedulers.push_back(arrivals.scheduler_name);
-  const JudgedPod judged = withoutUnreadClaims(snapshot_, pod, options_.from_files);
-  Explanation out = explain(clusterOf(scheduler), facts_, judged.pod, known);
+  const SimulatedPod simulated = withoutUnreadClaims(snapshot_, pod, options_.from_files);
+  Explanation out = explain(clusterOf(scheduler), facts_, simulated.pod, known);
   if (out.gang && pod->spec.scheduling_group.empty() &&
       (options_.as_kube || scheduler == "default-scheduler"))
     out.notes.emplace_back(
         "kube-scheduler ignores this kind of gang, and places its pods one by one.");
   if (pod->spec.node_name.empty()) {
     if (snapshot::asksForDevices(*pod, snapshot_.objects)) addDeviceNotes(snapshot_, *pod, out);
-    // No simulation shows a binding that fails, or a permission that the scheduler lacks.
+    // Quote the real scheduler, because a simulation shows neither failed binds nor missing
+    // permissions.
     noteLastMessage(*pod, out, "SchedulerError");
   }
   addGangNotes(snapshot_.objects, *pod, out);
-  addCaveats(snapshot_, judged, out);
+  addCaveats(snapshot_, simulated, out);
   return out;
 }
 

@@ -1,6 +1,7 @@
-// explain(): why a pod is where it is, or what keeps it from every node, and what would help. The
-// answers come from the scheduler in a VirtualCluster, so they are what the real one decides. Works
-// for pods of any scheduler. Belongs to the thread of the cluster, which is the same afterwards.
+// Explains why a pod is on its node or fits on none, and what would help. It runs the scheduler's
+// own code in a VirtualCluster, so it decides as the real scheduler does. It works for the pods of
+// any scheduler. Call it on the thread that owns the cluster. All changes to the cluster are
+// undone.
 #pragma once
 
 #include <cstdint>
@@ -15,15 +16,16 @@
 
 namespace stowage::explain {
 
-// kSentence: only outcome, node and sentence count; no proposal is searched for.
+// With kSentence, only the outcome, the node and the sentence are reliable, and the search for
+// proposals is skipped.
 enum class Depth : std::uint8_t { kSentence, kAll };
 
 struct ExplainOptions {
-  // Whose rules the cluster's scheduler follows, if not those of the pod's own scheduler.
+  // Names the scheduler that is simulated. It is empty if that is the pod's own scheduler.
   std::string judged_by;
-  // Scheduler names that are answered to, whatever the pods show.
+  // The schedulers that are known to run, even if no pod shows a sign of them.
   std::vector<std::string> schedulers;
-  base::WallTime now = {};  // of the objects
+  base::WallTime now = {};  // The time at which the objects were read.
   Depth depth = Depth::kAll;
 };
 
@@ -32,17 +34,18 @@ Explanation explain(simulation::VirtualCluster& cluster, const ClusterFacts& fac
                     const kubeapi::PodPtr& pod, const ExplainOptions& options = {});
 
 struct SnapshotOptions {
-  bool as_kube = false;     // by kube-scheduler's default profile, whatever the pod's scheduler is
-  bool from_files = false;  // which may hold any part of a cluster
+  bool as_kube = false;     // Use kube-scheduler's default profile for every pod.
+  bool from_files = false;  // Files may hold only a part of the cluster.
 };
 
-// The same in a cluster of its own, by the rules of each pod's scheduler as far as the snapshot
-// knows them, and with what the snapshot lacks. The snapshot outlives it.
+// Runs explain() in a VirtualCluster that it builds from a snapshot. It uses the profile of each
+// pod's scheduler if the snapshot has it, and warns about missing input. The snapshot must outlive
+// this object.
 class SnapshotExplainer {
  public:
   SnapshotExplainer(const snapshot::Snapshot& snapshot, const SnapshotOptions& options)
       : snapshot_(snapshot), options_(options), facts_(snapshot.objects, snapshot.features) {}
-  // The pod is one of the snapshot's.
+  // The pod must be part of the snapshot.
   Explanation explainPod(const kubeapi::PodPtr& pod, Depth depth = Depth::kAll);
 
  private:
@@ -51,11 +54,11 @@ class SnapshotExplainer {
   const snapshot::Snapshot& snapshot_;
   const SnapshotOptions options_;
   const ClusterFacts facts_;
-  std::string scheduler_;  // whose rules cluster_ follows
+  std::string scheduler_;  // The name of the scheduler that cluster_ simulates.
   std::unique_ptr<simulation::VirtualCluster> cluster_;
 };
 
-// For one pod of a snapshot that holds the whole cluster.
+// Explains a single pod. The snapshot must hold the whole cluster.
 Explanation explain(const snapshot::Snapshot& snapshot, const kubeapi::PodPtr& pod, bool as_kube);
 
 }  // namespace stowage::explain

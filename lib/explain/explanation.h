@@ -18,67 +18,67 @@ namespace stowage::explain {
 using base::Symbol;
 
 enum class Outcome : std::uint8_t {
-  kPlaced,       // it has a node
-  kFits,         // it has none yet, and a node takes it now
-  kPreempts,     // a node takes it once pods of lower priority have been evicted
-  kFitsNowhere,  // no node takes it
-  kGated,        // its scheduling gates keep schedulers away
-  kNoScheduler,  // no scheduler seems to answer to its spec.schedulerName, or it may not
-  kEnded,        // it has finished, or is being deleted
+  kPlaced,       // The pod is bound to a node.
+  kFits,         // The pod is not bound yet, but fits on a node now.
+  kPreempts,     // The pod fits once pods of lower priority have been evicted.
+  kFitsNowhere,  // The pod fits on no node.
+  kGated,        // Schedulers ignore the pod because it has scheduling gates.
+  kNoScheduler,  // Its scheduler seems to be absent, or cannot allocate its devices.
+  kEnded,        // The pod has finished, or is being deleted.
 };
-std::string_view nameOf(Outcome outcome);  // "FitsNowhere"
+std::string_view nameOf(Outcome outcome);  // Returns a name such as "FitsNowhere".
 
 using scheduling::ReasonCode;
 using Shortage = scheduling::ResourceFact;
 
-// A node that fails for the reason of its group, and by how much.
+// One of the nodes of a ReasonGroup that come closest to fitting the pod, and what it lacks.
 struct NearMiss {
   Symbol node;
   std::vector<Shortage> lacks;
-  std::string detail;  // "dedicated=gpu:NoSchedule", "3500m of 4 cpu free"
+  std::string detail;  // For example "dedicated=gpu:NoSchedule" or "3500m of 4 cpu free".
   std::vector<scheduling::DeviceFact> devices = {};
 };
 
 // The nodes that a plugin rejects for the same reasons.
 struct ReasonGroup {
   std::string plugin;
-  std::vector<std::string> reasons;  // in kube-scheduler's words
+  std::vector<std::string> reasons;  // They have the same wording as in kube-scheduler.
   ReasonCode code = ReasonCode::kOther;
   std::size_t nodes = 0;
-  std::vector<NearMiss> nearest;  // nearest first, not all of them
+  std::vector<NearMiss> nearest;  // Only a few nodes, with the closest to fitting first.
 };
 
-// Of the nodes whose taints, labels and ports suit the pod.
-struct ResourceRoom {
+// How much of one resource is free on the nodes whose taints, labels and ports suit the pod.
+struct FreeCapacity {
   Symbol resource;
   std::int64_t asked = 0;
-  std::int64_t largest = 0;  // free on one node
+  std::int64_t largest = 0;  // The largest amount that is free on a single node.
   Symbol largest_on;
   std::int64_t sum = 0;
-  std::size_t nodes = 0;         // that have any of it free
-  std::int64_t allocatable = 0;  // of the largest node
+  std::size_t nodes = 0;         // The number of nodes on which any amount is free.
+  std::int64_t allocatable = 0;  // The allocatable amount of the largest node.
 };
 
-// What is changed: the pod's spec, a node that is there, or what the cluster consists of.
+// What a step changes: the pod's spec, an existing node, or other objects of the cluster.
 enum class Subject : std::uint8_t { kPod, kNode, kCluster };
-std::string_view nameOf(Subject subject);  // "pod"
+std::string_view nameOf(Subject subject);  // Returns a name such as "pod".
 
 struct Step {
   Subject subject = Subject::kPod;
-  std::string text;     // "lower the cpu request of container main from 4 to 3500m"
-  std::string command;  // that does it; empty: no single command does
+  std::string text;     // For example "lower the cpu request of container main from 4 to 3".
+  std::string command;  // The text of a shell::Command for this step. It may be empty.
 };
 
-// Changes that together let a node take the pod. Tried in memory.
+// Changes that together make the pod fit. They have been tested in a simulation.
 struct Proposal {
   std::vector<Step> steps;
-  Symbol node;  // that then takes it
-  // The same as changes of objects, in order.
+  Symbol node;  // The node on which the pod fits after the steps.
+  // The steps as changes of API objects, in the order in which they were applied.
   std::vector<scheduling::ResourceChange> changes;
 };
 
-// Whether something could place the pod without a change of it, and why (not).
-struct Help {
+// Says whether preemption, an autoscaler or a larger quota would place the unchanged pod, and why.
+struct HelpVerdict {
   bool helps = false;
   std::string text;
 };
@@ -86,7 +86,8 @@ struct Help {
 struct ScoredNode {
   Symbol node;
   std::int64_t total = 0;
-  std::vector<std::int64_t> points;  // normalised * weight, in the order of Explanation::scores
+  // The normalised score of each plugin times its weight, in the order of Explanation::scores.
+  std::vector<std::int64_t> points;
 };
 
 struct ScorePart {
@@ -96,7 +97,7 @@ struct ScorePart {
 
 // What an answer is based on.
 struct InputSummary {
-  std::string source;  // "context prod"; empty: not known
+  std::string source;  // For example "context prod". It is empty if it is unknown.
   std::size_t nodes = 0;
   std::size_t pods = 0;
   std::vector<snapshot::MissingInput> missing;
@@ -105,34 +106,37 @@ struct InputSummary {
 struct Explanation {
   Symbol ns;
   Symbol pod;
-  Symbol scheduler;       // spec.schedulerName
-  std::string judged_by;  // whose rules these answers follow, when they are not that scheduler's
+  Symbol scheduler;  // The pod's spec.schedulerName.
+  // Names the scheduler that was simulated. It is empty if that is the pod's own scheduler.
+  std::string judged_by;
   Outcome outcome = Outcome::kFitsNowhere;
-  Symbol node;  // that has the pod, or would take it
+  Symbol node;  // The node to which the pod is bound, or on which it would fit.
   std::string sentence;
-  std::string selected;               // which pod of a workload this is; empty: the pod was named
-  std::optional<InputSummary> input;  // nullopt: not known
-  // As in scheduling::PodInspection. They become notes, and are not part of the JSON.
+  // If the user named a workload, this sentence says which of its pods is explained.
+  std::string selected;
+  std::optional<InputSummary> input;  // It is absent if the origin of the objects is unknown.
+  // These two are copied from scheduling::PodInspection. They become notes, and are not in the
+  // JSON.
   std::string device_error;
   bool frees_claims = false;
-  std::vector<std::string> notes;  // what else one should know, a sentence each
+  std::vector<std::string> notes;  // Additional remarks, as whole sentences.
 
-  // Of a pod that is decided with its gang. `inspected` is "namespace/name" here, and `min_count`
-  // is 0 without the PodGroup.
+  // It is set if the pod is scheduled together with a gang. Here, `inspected` has the form
+  // NAMESPACE/NAME. `min_count` is 0 if the PodGroup is missing.
   std::optional<scheduling::GangFinding> gang;
 
-  std::vector<Proposal> proposals;  // least harmful first
+  std::vector<Proposal> proposals;  // The least harmful one comes first.
   std::vector<scheduling::NodeFinding> nodes;
-  std::vector<ReasonGroup> groups;  // largest first
-  std::vector<ResourceRoom> room;
-  std::string message;  // the scheduler's own text
+  std::vector<ReasonGroup> groups;  // The group with the most nodes comes first.
+  std::vector<FreeCapacity> free_capacity;
+  std::string message;  // The message that the simulated scheduler gives.
 
-  std::optional<Help> preemption;
-  std::optional<Help> autoscaler;
-  std::optional<Help> quota;
+  std::optional<HelpVerdict> preemption;
+  std::optional<HelpVerdict> autoscaler;
+  std::optional<HelpVerdict> quota;
 
   std::vector<ScorePart> scores;
-  std::vector<ScoredNode> ranking;  // best first, not all; with the pod's own node
+  std::vector<ScoredNode> ranking;  // The best few nodes in order, and the pod's own node.
 };
 
 }  // namespace stowage::explain

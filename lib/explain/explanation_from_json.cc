@@ -9,7 +9,7 @@ namespace {
 // Keeps the order of the score plugins.
 using Ordered = nlohmann::ordered_json;
 
-constexpr int kDeepestAnswer = 16;
+constexpr int kMaxJsonDepth = 16;
 
 std::string stringAt(const Ordered& object, const char* name) { return object.at(name); }
 
@@ -18,7 +18,7 @@ std::int64_t amountAt(const Ordered& object, const char* name) {
   return quantity ? kubeapi::amountOf(stringAt(object, "resource"), *quantity) : 0;
 }
 
-// `last` stands for a name that a later version has added.
+// Returns `last` for an unknown name, which a newer scheduler may send.
 template <typename Enum>
 Enum enumOf(const std::string& name, Enum last) {
   for (int value = 0; value < static_cast<int>(last); ++value) {
@@ -72,14 +72,14 @@ ReasonGroup groupFrom(const Ordered& object) {
   return group;
 }
 
-ResourceRoom roomFrom(const Ordered& object) {
-  ResourceRoom room;
-  room.resource = stringAt(object, "resource");
-  room.asked = amountAt(object, "requested");
-  room.largest = amountAt(object, "largestFree");
-  room.largest_on = stringAt(object, "largestFreeNode");
-  room.sum = amountAt(object, "sumFree");
-  return room;
+FreeCapacity capacityFrom(const Ordered& object) {
+  FreeCapacity free_capacity;
+  free_capacity.resource = stringAt(object, "resource");
+  free_capacity.asked = amountAt(object, "requested");
+  free_capacity.largest = amountAt(object, "largestFree");
+  free_capacity.largest_on = stringAt(object, "largestFreeNode");
+  free_capacity.sum = amountAt(object, "sumFree");
+  return free_capacity;
 }
 
 scheduling::NodeFinding findingFrom(const Ordered& object) {
@@ -105,9 +105,9 @@ void readScores(const Ordered& nodes, Explanation& out) {
   }
 }
 
-std::optional<Help> helpAt(const Ordered& object, const char* name) {
+std::optional<HelpVerdict> helpAt(const Ordered& object, const char* name) {
   if (!object.contains(name)) return std::nullopt;
-  return Help{object.at(name).at("helps").get<bool>(), stringAt(object.at(name), "text")};
+  return HelpVerdict{object.at(name).at("helps").get<bool>(), stringAt(object.at(name), "text")};
 }
 
 InputSummary inputFrom(const Ordered& object) {
@@ -152,7 +152,7 @@ Explanation explanationFrom(const Ordered& object) {
   out.message = stringAt(object, "message");
   for (const Ordered& each : object.at("proposals")) out.proposals.push_back(proposalFrom(each));
   for (const Ordered& each : object.at("reasons")) out.groups.push_back(groupFrom(each));
-  for (const Ordered& each : object.at("room")) out.room.push_back(roomFrom(each));
+  for (const Ordered& each : object.at("room")) out.free_capacity.push_back(capacityFrom(each));
   out.preemption = helpAt(object, "preemption");
   out.autoscaler = helpAt(object, "autoscaler");
   out.quota = helpAt(object, "quota");
@@ -164,7 +164,7 @@ Explanation explanationFrom(const Ordered& object) {
 }  // namespace
 
 base::Result<Explanation> explanationFromJson(std::string_view json) {
-  const auto shallow = [](int depth, auto, auto&) { return depth <= kDeepestAnswer; };
+  const auto shallow = [](int depth, auto, auto&) { return depth <= kMaxJsonDepth; };
   try {
     return explanationFrom(Ordered::parse(json, shallow));
   } catch (const nlohmann::json::exception&) {

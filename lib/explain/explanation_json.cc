@@ -10,8 +10,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-// As Kubernetes writes it: "3500m", "8Gi".
-std::string exact(const Symbol& resource, std::int64_t amount) {
+// Returns the amount without rounding, as a quantity such as "3500m" or "8Gi".
+std::string exactAmount(const Symbol& resource, std::int64_t amount) {
   return quantityOf(resource, amount).toString();
 }
 
@@ -45,9 +45,9 @@ Json groupJson(const ReasonGroup& group) {
     Json lacks = Json::array();
     for (const Shortage& lack : miss.lacks)
       lacks.push_back({{"resource", lack.resource.view()},
-                       {"requested", exact(lack.resource, lack.asked)},
-                       {"free", exact(lack.resource, lack.free)},
-                       {"allocatable", exact(lack.resource, lack.allocatable)}});
+                       {"requested", exactAmount(lack.resource, lack.asked)},
+                       {"free", exactAmount(lack.resource, lack.free)},
+                       {"allocatable", exactAmount(lack.resource, lack.allocatable)}});
     nearest.push_back(
         {{"node", miss.node.view()}, {"detail", miss.detail}, {"lacks", std::move(lacks)}});
     addDevices(miss.devices, nearest.back());
@@ -58,12 +58,12 @@ Json groupJson(const ReasonGroup& group) {
           {"nearest", std::move(nearest)}};
 }
 
-Json roomJson(const ResourceRoom& room) {
-  return {{"resource", room.resource.view()},
-          {"requested", exact(room.resource, room.asked)},
-          {"largestFree", exact(room.resource, room.largest)},
-          {"largestFreeNode", room.largest_on.view()},
-          {"sumFree", exact(room.resource, room.sum)}};
+Json capacityJson(const FreeCapacity& free_capacity) {
+  return {{"resource", free_capacity.resource.view()},
+          {"requested", exactAmount(free_capacity.resource, free_capacity.asked)},
+          {"largestFree", exactAmount(free_capacity.resource, free_capacity.largest)},
+          {"largestFreeNode", free_capacity.largest_on.view()},
+          {"sumFree", exactAmount(free_capacity.resource, free_capacity.sum)}};
 }
 
 Json nodeJson(const scheduling::NodeFinding& finding) {
@@ -137,8 +137,8 @@ std::string explanationJson(const Explanation& explanation) {
   if (explanation.gang) out["gang"] = gangJson(*explanation.gang);
   out["proposals"] = listOf(explanation.proposals, proposalJson);
   out["reasons"] = listOf(explanation.groups, groupJson);
-  out["room"] = listOf(explanation.room, roomJson);
-  const auto addHelp = [&](const char* name, const std::optional<Help>& help) {
+  out["room"] = listOf(explanation.free_capacity, capacityJson);
+  const auto addHelp = [&](const char* name, const std::optional<HelpVerdict>& help) {
     if (help) out[name] = {{"helps", help->helps}, {"text", help->text}};
   };
   addHelp("preemption", explanation.preemption);

@@ -1,4 +1,5 @@
-// Explanation as JSON with stable fields (docs/guides/explain.md lists them). Pure functions.
+// Converts explanations to and from JSON. The fields are stable, and docs/reference/explain.md
+// lists them. The functions are pure.
 #pragma once
 
 #include <string>
@@ -11,7 +12,8 @@
 namespace stowage::explain {
 
 std::string explanationJson(const Explanation& explanation);
-// The other direction, for the answer of a scheduler. It has what JSON and text are written from.
+// Parses the answer of a running scheduler. It restores only the fields that are needed to print
+// the explanation as text or JSON.
 base::Result<Explanation> explanationFromJson(std::string_view json);
 
 std::string pendingPodsJson(const PendingPods& list);

@@ -10,13 +10,15 @@
 
 namespace stowage::explain {
 
-std::optional<Help> whyNoAutoscalerForGang(const scheduling::GangFinding& gang) {
-  if (!gang.complete) return Help{false, "the gang waits for pods or objects, not for capacity"};
+std::optional<HelpVerdict> whyNoAutoscalerForGang(const scheduling::GangFinding& gang) {
+  if (!gang.complete)
+    return HelpVerdict{false, "the gang waits for pods or objects, not for capacity"};
   if (gang.inspected.empty())
-    return Help{false, "it sees only the pods that exist, and ignores minResources"};
+    return HelpVerdict{false, "it sees only the pods that exist, and ignores minResources"};
   const std::size_t needed = gang.min_count - std::min(gang.min_count, gang.placed);
   if (gang.fitting_anywhere <= gang.fitting) return std::nullopt;
-  return Help{false, fmt::format("it ignores the topology key, and sees capacity for {} of the {} "
+  return HelpVerdict{false,
+                     fmt::format("it ignores the topology key, and sees capacity for {} of the {} "
                                  "in other domains; give the pods a nodeSelector for one domain",
                                  std::min(gang.fitting_anywhere, needed), counted(needed, "pod"))};
 }
@@ -39,7 +41,7 @@ void addGangNotes(const snapshot::ClusterObjects& objects, const kubeapi::Pod& p
   }
 }
 
-void explainHeldBack(const kubeapi::Pod& pod, Explanation& out) {
+void explainReservationOrQuota(const kubeapi::Pod& pod, Explanation& out) {
   const kubeapi::Condition* last = kubeapi::findCondition(pod.status.conditions, "PodScheduled");
   if (last == nullptr || last->reason != "Unschedulable") return;
   const std::string_view message = last->message;
@@ -52,7 +54,7 @@ void explainHeldBack(const kubeapi::Pod& pod, Explanation& out) {
           std::string(rest.substr(0, rest.find('.', rest.find(", "))));
   } else if (quota != std::string_view::npos) {
     why = message.substr(quota);
-    out.quota = Help{true, "a larger one lets the gang's other pods be created"};
+    out.quota = HelpVerdict{true, "a larger one lets the gang's other pods be created"};
   } else {
     return;
   }

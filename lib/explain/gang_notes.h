@@ -1,4 +1,4 @@
-// What an explanation says about gangs, beside the decision about one. Pure.
+// Adds the remarks about gangs that do not follow from simulating the gang. The functions are pure.
 #pragma once
 
 #include "explain/explanation.h"
@@ -6,14 +6,17 @@
 
 namespace stowage::explain {
 
-// Autoscalers place pending pods one by one, and know no gang. nullopt: that does no harm here.
-std::optional<Help> whyNoAutoscalerForGang(const scheduling::GangFinding& gang);
+// Returns why an autoscaler would not help this gang, given that it considers pending pods one by
+// one. Returns nullopt if that makes no difference here.
+std::optional<HelpVerdict> whyNoAutoscalerForGang(const scheduling::GangFinding& gang);
 
-// Marks and fields that have no effect.
+// Adds a note for each gang label, annotation or field of the pod or its PodGroup that has no
+// effect.
 void addGangNotes(const snapshot::ClusterObjects& objects, const kubeapi::Pod& pod,
                   Explanation& out);
 
-// No snapshot shows held room or quotas, so this takes them from the pod's condition.
-void explainHeldBack(const kubeapi::Pod& pod, Explanation& out);
+// Explains a pod that waits because of a quota, or of capacity that is reserved for a gang. The
+// simulation sees neither, so they are read from the pod's condition.
+void explainReservationOrQuota(const kubeapi::Pod& pod, Explanation& out);
 
 }  // namespace stowage::explain

@@ -9,6 +9,7 @@
 #include "scheduling/cache/gangs/membership.h"
 #include "scheduling/volumes/storage_state.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "shell/command.h"
 #include "snapshot/claim_sources.h"
 #include "snapshot/missing_devices.h"
 
@@ -20,30 +21,33 @@ using kubeapi::PersistentVolumeClaim;
 using kubeapi::StorageClass;
 using Effect = snapshot::MissingInput::Effect;
 
-// The object behind the claim that is absent, and may only be unread; empty: there is none.
+// Names the claim, its volume or its class if that object is absent but may exist in the cluster.
+// Otherwise returns an empty string.
 std::string unreadOfClaim(const snapshot::Snapshot& snapshot, const Symbol& ns, const Symbol& name,
-                          bool any_part) {
+                          bool may_be_partial) {
   const snapshot::ClusterObjects& objects = snapshot.objects;
-  // An API server lists all objects of a resource in a namespace, or refuses.
+  // An API server lists either all objects of a resource in a namespace or none. If any was read,
+  // an absent one therefore does not exist.
   const bool refused = !snapshot.input.missing.empty();
   const auto claim = objects.find<PersistentVolumeClaim>(ns, name);
   if (claim == nullptr) {
     const bool none = std::ranges::none_of(objects.all<PersistentVolumeClaim>(),
                                            [&](const auto& each) { return each->meta.ns == ns; });
-    const bool unread = any_part || (refused && none);
+    const bool unread = may_be_partial || (refused && none);
     return unread ? "PersistentVolumeClaim " + name.str() : "";
   }
   if (!claim->volume_name.empty()) {
     if (objects.find<PersistentVolume>({}, claim->volume_name) != nullptr) return {};
-    const bool unread = any_part || (refused && objects.all<PersistentVolume>().empty());
+    const bool unread = may_be_partial || (refused && objects.all<PersistentVolume>().empty());
     return unread ? "PersistentVolume " + claim->volume_name.str() : "";
   }
   const Symbol cls = scheduling::classOf(*claim);
-  const bool unread = !cls.empty() && (any_part || refused) && objects.all<StorageClass>().empty();
+  const bool unread =
+      !cls.empty() && (may_be_partial || refused) && objects.all<StorageClass>().empty();
   return unread ? "StorageClass " + cls.str() : "";
 }
 
-// Why pods that were not read may be on the node; empty: nothing says so.
+// Returns why the node may have pods that were not read, or an empty string.
 std::string whyNodeMayBeFuller(const snapshot::Snapshot& snapshot, const kubeapi::Pod& pod,
                                const Symbol& node) {
   std::vector<std::string_view> reasons;
@@ -59,11 +63,11 @@ std::string whyNodeMayBeFuller(const snapshot::Snapshot& snapshot, const kubeapi
   return fmt::format("{}", fmt::join(reasons, "; "));
 }
 
-void addUnread(const JudgedPod& judged, const std::vector<std::string>& unread, const char* what,
-               const char* command, Explanation& out) {
+void addUnread(const SimulatedPod& simulated, const std::vector<std::string>& unread,
+               const char* what, const std::string& command, Explanation& out) {
   const std::string objects = listed(unread);
   out.input->missing.push_back(
-      {fmt::format("the input lacks {} of pod {}", objects, podName(*judged.pod)),
+      {fmt::format("the input lacks {} of pod {}", objects, podName(*simulated.pod)),
        Effect::kNote,
        {},
        command});
@@ -77,13 +81,14 @@ void addUnread(const JudgedPod& judged, const std::vector<std::string>& unread, 
   out.sentence = fmt::format(
       "{} needs {}, which the input lacks, and which may or may not exist; apart from that, {} "
       "would take the pod",
-      podName(*judged.pod), objects, out.node.view());
+      podName(*simulated.pod), objects, out.node.view());
   out.outcome = Outcome::kFitsNowhere;
   out.node = {};
   out.ranking.clear();
 }
 
-// Without this, the answer would be that the PodGroup does not exist.
+// Corrects the answer if PodGroups were not read. It would otherwise claim that the PodGroup does
+// not exist.
 void addUnreadPodGroup(const snapshot::Snapshot& snapshot, const kubeapi::Pod& pod,
                        Explanation& out) {
   const auto key = scheduling::gangKeyOf(pod);
@@ -103,50 +108,58 @@ InputSummary summaryOf(const snapshot::Snapshot& snapshot) {
           snapshot.objects.all<kubeapi::Pod>().size(), snapshot.input.missing};
 }
 
-JudgedPod withoutUnreadClaims(const snapshot::Snapshot& snapshot, const kubeapi::PodPtr& pod,
-                              bool from_files) {
-  // Only the file of a running scheduler has arrivals, and it holds all that the scheduler knows.
-  const bool any_part = from_files && snapshot.memory.arrivals.empty();
-  JudgedPod judged{pod, {}};
+SimulatedPod withoutUnreadClaims(const snapshot::Snapshot& snapshot, const kubeapi::PodPtr& pod,
+                                 bool from_files) {
+  // Only the snapshot of a running scheduler records arrivals, and such a file is complete.
+  const bool may_be_partial = from_files && snapshot.memory.arrivals.empty();
+  SimulatedPod simulated{pod, {}};
   auto copy = std::make_shared<kubeapi::Pod>(*pod);
   std::erase_if(copy->spec.volumes, [&](const kubeapi::PodVolume& volume) {
     if (!scheduling::isClaim(volume)) return false;
-    std::string unread =
-        unreadOfClaim(snapshot, pod->meta.ns, scheduling::claimNameOf(*pod, volume), any_part);
+    std::string unread = unreadOfClaim(snapshot, pod->meta.ns,
+                                       scheduling::claimNameOf(*pod, volume), may_be_partial);
     if (unread.empty()) return false;
-    if (std::ranges::count(judged.unread, unread) == 0) judged.unread.push_back(std::move(unread));
+    if (std::ranges::count(simulated.unread, unread) == 0)
+      simulated.unread.push_back(std::move(unread));
     return true;
   });
   for (const auto& [resource, text] :
        snapshot::unreadForDevices(*pod, snapshot.objects, snapshot.input)) {
-    // The scheduler waits for the claim, whether or not its template exists.
+    // An unread template does not change the answer, because the scheduler waits for the claim in
+    // any case.
     if (resource == snapshot::kClaimTemplates.plural) break;
-    if (std::ranges::count(judged.unread_devices, text) == 0) judged.unread_devices.push_back(text);
+    if (std::ranges::count(simulated.unread_devices, text) == 0)
+      simulated.unread_devices.push_back(text);
     snapshot::dropResourceClaims(*copy);
   }
-  if (!judged.unread.empty() || !judged.unread_devices.empty()) judged.pod = std::move(copy);
-  return judged;
+  if (!simulated.unread.empty() || !simulated.unread_devices.empty())
+    simulated.pod = std::move(copy);
+  return simulated;
 }
 
-void addCaveats(const snapshot::Snapshot& snapshot, const JudgedPod& judged, Explanation& out) {
+void addCaveats(const snapshot::Snapshot& snapshot, const SimulatedPod& simulated,
+                Explanation& out) {
   out.input = summaryOf(snapshot);
-  addUnreadPodGroup(snapshot, *judged.pod, out);
-  if (!judged.unread.empty())
-    addUnread(judged, judged.unread, "claims and volumes",
-              "kubectl get pvc,pv,storageclasses -A -o json > volumes.json", out);
-  if (!judged.unread_devices.empty()) {
-    addUnread(judged, judged.unread_devices, "claims and devices", snapshot::kSaveDevices, out);
-    // They were tried on nodes that may have no devices at all.
+  addUnreadPodGroup(snapshot, *simulated.pod, out);
+  if (!simulated.unread.empty())
+    addUnread(simulated, simulated.unread, "claims and volumes",
+              shell::kubectl("get pvc,pv,storageclasses -A -o json").savedAs("volumes.json").text(),
+              out);
+  if (!simulated.unread_devices.empty()) {
+    addUnread(simulated, simulated.unread_devices, "claims and devices",
+              snapshot::saveDevicesCommand(), out);
+    // The proposals were tested without the pod's claims, so their nodes may have no devices.
     out.proposals.clear();
     out.autoscaler.reset();
   }
   if (out.outcome == Outcome::kFits || out.outcome == Outcome::kPreempts) {
-    if (const std::string why = whyNodeMayBeFuller(snapshot, *judged.pod, out.node); !why.empty())
+    if (const std::string why = whyNodeMayBeFuller(snapshot, *simulated.pod, out.node);
+        !why.empty())
       out.sentence += ", but this answer may be wrong: " + why;
     return;
   }
   for (const Proposal& proposal : out.proposals) {
-    const std::string why = whyNodeMayBeFuller(snapshot, *judged.pod, proposal.node);
+    const std::string why = whyNodeMayBeFuller(snapshot, *simulated.pod, proposal.node);
     if (why.empty()) continue;
     out.notes.push_back(fmt::format("The proposed changes may not suffice: {}.", why));
     return;

@@ -23,7 +23,7 @@ NodeDistance distanceOf(const scheduling::FilterFacts& facts) {
   }
   distance.size += 4 * static_cast<double>(facts.node_selector.size());
   if (facts.node_affinity) add(4);
-  distance.about_node = distance.size > 0;
+  distance.node_change_helps = distance.size > 0;
   if (facts.profile_affinity) add(kHopeless);
   for (const scheduling::ResourceFact& lack : shortagesOf(facts)) {
     const double part =

@@ -1,5 +1,6 @@
-// NodeDistance: how far a node is from taking a pod, estimated from the facts of the filters. It
-// only orders nodes: whether a node takes the pod is for the scheduler to say. Pure functions.
+// Estimates from the filters' results how much must change before a pod fits on a node. The
+// estimate only chooses the nodes to try, and the simulation decides whether the pod fits. The
+// functions are pure.
 #pragma once
 
 #include <vector>
@@ -9,13 +10,13 @@
 namespace stowage::explain {
 
 struct NodeDistance {
-  double size = 0;          // roughly what the remedies cost (Remedy::cost)
-  bool hopeless = false;    // no remedy makes the node take the pod
-  bool about_node = false;  // a change of the node would bring it nearer
+  double size = 0;                 // An estimate of the remedies' total Remedy::cost.
+  bool hopeless = false;           // No remedy can make the pod fit on the node.
+  bool node_change_helps = false;  // A cordon, a taint or a label is in the way.
 };
 
 NodeDistance distanceOf(const scheduling::FilterFacts& facts);
-// The size for a new node of the same kind: no pod is on it, and nothing is wrong with it.
+// Returns NodeDistance::size for an empty, healthy node of the same kind.
 double distanceOfNewNode(scheduling::FilterFacts facts);
 
 std::vector<scheduling::ResourceFact> shortagesOf(const scheduling::FilterFacts& facts);

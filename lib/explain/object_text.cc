@@ -6,8 +6,6 @@
 #include <array>
 #include <string_view>
 
-#include "base/one_line.h"
-
 namespace stowage::explain {
 namespace {
 
@@ -24,13 +22,14 @@ bool isBytes(std::string_view resource) {
 }
 
 std::string bytesText(std::int64_t bytes) {
-  constexpr std::int64_t kRough = 64 * kGi;  // from here on a tenth of a Gi is exact enough
-  constexpr std::int64_t kLarge = 10'000;
+  constexpr std::int64_t kDecimalsFrom =
+      64 * kGi;  // From this size, a tenth of a Gi is precise enough.
+  constexpr std::int64_t kNextUnitFrom = 10'000;
   constexpr std::array<std::string_view, 4> kUnits = {"Gi", "Ti", "Pi", "Ei"};
   std::size_t unit = 0;
-  for (; bytes / kGi >= kLarge; bytes /= kKi) ++unit;
+  for (; bytes / kGi >= kNextUnitFrom; bytes /= kKi) ++unit;
   if (bytes % kGi == 0) return fmt::format("{}{}", bytes / kGi, kUnits.at(unit));
-  if (bytes >= kRough)
+  if (bytes >= kDecimalsFrom)
     return fmt::format("{}.{}{}", bytes / kGi, bytes % kGi * 10 / kGi, kUnits.at(unit));
   if (bytes >= kMi) return fmt::format("{}Mi", bytes / kMi);
   return bytes >= kKi ? fmt::format("{}Ki", bytes / kKi) : std::to_string(bytes);
@@ -127,31 +126,16 @@ std::string podName(const kubeapi::Pod& pod) {
   return fmt::format("{}/{}", pod.meta.ns.view(), pod.meta.name.view());
 }
 
-std::string shellWord(std::string_view word) {
-  const auto isPlain = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-           std::string_view("-_./:=,").find(c) != std::string_view::npos;
-  };
-  if (!word.empty() && word.front() != '=' && std::ranges::all_of(word, isPlain))
-    return std::string(word);
-  // Shells differ in what a backslash means within single quotes.
-  if (base::oneLine(word) == word && word.find_first_of("'\\") == std::string_view::npos)
-    return fmt::format("'{}'", word);
-  std::string text = "$'";
-  for (const char c : word)
-    text += isPlain(c) ? std::string(1, c) : fmt::format("\\{:03o}", static_cast<unsigned char>(c));
-  return text + "'";
-}
-
-std::string shellCommand(std::string_view pattern, std::initializer_list<std::string_view> words) {
-  std::string command;
-  for (const std::string_view word : words) {
-    if (word.starts_with('-')) return {};
-    const std::size_t place = pattern.find("{}");
-    command.append(pattern.substr(0, place)).append(shellWord(word));
-    pattern.remove_prefix(place + 2);
-  }
-  return command.append(pattern);
+std::string roughDuration(base::Duration duration) {
+  const auto seconds =
+      std::max<std::int64_t>(std::chrono::duration_cast<std::chrono::seconds>(duration).count(), 0);
+  constexpr std::int64_t kMinute = 60;
+  constexpr std::int64_t kHour = 60 * kMinute;
+  constexpr std::int64_t kDay = 24 * kHour;
+  if (seconds < 2 * kMinute) return std::to_string(seconds) + "s";
+  if (seconds < 2 * kHour) return std::to_string(seconds / kMinute) + "m";
+  if (seconds < 2 * kDay) return std::to_string(seconds / kHour) + "h";
+  return std::to_string(seconds / kDay) + "d";
 }
 
 }  // namespace stowage::explain

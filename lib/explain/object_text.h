@@ -1,11 +1,11 @@
-// Amounts, taints, selectors and commands as people write them. Pure functions.
+// Formats amounts, taints, selectors and durations for people. The functions are pure.
 #pragma once
 
 #include <cstdint>
-#include <initializer_list>
 #include <string>
 #include <string_view>
 
+#include "base/clock.h"
 #include "base/plural.h"
 #include "kubeapi/pod.h"
 #include "kubeapi/quantity.h"
@@ -15,28 +15,24 @@ namespace stowage::explain {
 
 using base::Symbol;
 
-// An amount as kubeapi::ResourceAmounts has it: "3500m" of cpu, "7628Mi" of memory, "2". What is
-// left out is rounded down.
+// Formats an amount in the units of kubeapi::ResourceAmounts, such as "3500m" of cpu or "7628Mi" of
+// memory. The amount is rounded down to the unit that is shown.
 std::string amountText(const Symbol& resource, std::int64_t amount);
 kubeapi::Quantity quantityOf(const Symbol& resource, std::int64_t amount);
 
-// "dedicated=gpu:NoSchedule", as `kubectl taint` takes it.
+// Returns a text such as "dedicated=gpu:NoSchedule", which `kubectl taint` accepts.
 std::string taintText(const kubeapi::Taint& taint);
 std::string_view effectText(kubeapi::TaintEffect effect);
-// "app=web,tier in (a,b)"; "all pods" of a selector without requirements.
+// Returns a text such as "app=web,tier in (a,b)", or "all pods" for an empty selector.
 std::string selectorText(const std::optional<kubeapi::LabelSelector>& selector);
 std::string requirementText(const kubeapi::SelectorRequirement& requirement);
-// "1 node", "3 nodes".
+// Returns a text such as "1 node" or "3 nodes".
 using base::counted;
-// "a", "a and b", "a, b and c".
+// Joins the texts in the form "a, b and c".
 std::string listed(const std::vector<std::string>& texts);
-std::string podName(const kubeapi::Pod& pod);  // "default/web"
+std::string podName(const kubeapi::Pod& pod);  // Returns NAMESPACE/NAME.
 
-// A command to paste into a shell: each word is quoted as needed, and takes the place of a "{}".
-// Empty: a word would be read as a flag.
-std::string shellCommand(std::string_view pattern, std::initializer_list<std::string_view> words);
-
-// Quotes the word for a shell if it needs that.
-std::string shellWord(std::string_view word);
+// Returns a rounded duration such as "42s", "5m", "3h" or "12d". A negative one becomes "0s".
+std::string roughDuration(base::Duration duration);
 
 }  // namespace stowage::explain

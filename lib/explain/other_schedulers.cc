@@ -10,20 +10,22 @@
 #include "conventions/scheduler_names.h"
 #include "explain/object_text.h"
 #include "scheduling/algorithm/condition_notes.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
 
-// The binds of a busy kube-scheduler can wait this long for its rate limit.
+// Pods that reach a node within this time may have collided, because the rate limit of a busy
+// kube-scheduler can delay a bind that long.
 constexpr base::Duration kCollisionWindow = std::chrono::minutes(1);
 
-bool haveOneScheduler(const kubeapi::Pod& a, const kubeapi::Pod& b) {
+bool haveSameScheduler(const kubeapi::Pod& a, const kubeapi::Pod& b) {
   return a.spec.scheduler_name == b.spec.scheduler_name ||
          (conventions::isDefaultScheduler(a.spec.scheduler_name.view()) &&
           conventions::isDefaultScheduler(b.spec.scheduler_name.view()));
 }
 
-// The scheduler's name that follows `note` in the message. Empty if the note is not there.
+// Returns the scheduler name that follows `note` in a pod's condition, or "" without that note.
 std::string_view schedulerAfter(std::string_view note, std::string_view message) {
   const std::size_t at = message.find(note);
   if (at == std::string_view::npos) return {};
@@ -34,7 +36,7 @@ std::string_view schedulerAfter(std::string_view note, std::string_view message)
 }
 
 void showPausedPreemption(const kubeapi::Pod& pod, const std::string& why, Explanation& out) {
-  out.preemption = Help{false, why};
+  out.preemption = HelpVerdict{false, why};
   if (out.outcome != Outcome::kPreempts) return;
   out.outcome = Outcome::kFitsNowhere;
   out.node = {};
@@ -70,7 +72,7 @@ kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod
   for (const auto& [name, amount] :
        kubeapi::podRequests(rejected, kubeapi::RequestSource::kSpec).amounts) {
     if (amount > node->allocatableOf(name))
-      return nullptr;  // it would not fit the empty node either
+      return nullptr;  // This is no collision, because the pod is too large for the node.
   }
   kubeapi::PodPtr partner;
   base::Duration nearest = kCollisionWindow;
@@ -79,7 +81,7 @@ kubeapi::PodPtr collisionPartnerOf(const ClusterFacts& facts, const kubeapi::Pod
     const auto& ours = rejected.status.start_time;
     const base::Duration apart =
         theirs && ours ? std::chrono::abs(*theirs - *ours) : kCollisionWindow;
-    if (haveOneScheduler(*pod, rejected) || conventions::bypassedSchedulers(*pod) ||
+    if (haveSameScheduler(*pod, rejected) || conventions::bypassedSchedulers(*pod) ||
         apart > nearest)
       continue;
     partner = pod;
@@ -104,8 +106,8 @@ void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explan
   } else if (const kubeapi::PodPtr partner = collisionPartnerOf(facts, pod)) {
     out.notes.push_back(
         fmt::format("{} also placed a pod on this node, so two schedulers probably gave away the "
-                    "same capacity. To find the cause, run: kubectl stowage check",
-                    partner->spec.scheduler_name.view()));
+                    "same capacity. To find the cause, run: {}",
+                    partner->spec.scheduler_name.view(), shell::kubectl("stowage check").text()));
     if (!pod.spec.created_with_node) out.notes.emplace_back(kUnknownCreator);
   }
   if (controllerOf(pod.meta) == nullptr)
@@ -126,8 +128,8 @@ void explainOtherSchedulers(const kubeapi::Pod& pod, Explanation& out) {
     showPausedPreemption(
         pod, fmt::format("{} gives the freed capacity to the victims' replacements", other), out);
     out.notes.emplace_back(
-        "Let Stowage schedule the pods of lower priority. For the commands, run: kubectl stowage "
-        "check");
+        "Let Stowage schedule the pods of lower priority. For the commands, run: " +
+        shell::kubectl("stowage check").text());
   } else if (last->message.find(scheduling::kPreemptionPausedByRefusal) != std::string::npos) {
     showPausedPreemption(pod, "the API server has refused its binding; its events say why", out);
   }

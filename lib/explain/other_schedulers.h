@@ -8,7 +8,8 @@
 
 namespace stowage::explain {
 
-// Qualifies the diagnosis of a collision if the input has no managedFields.
+// This note follows the report of a collision if the input has no managedFields, which show who set
+// the pod's nodeName.
 inline constexpr std::string_view kUnknownCreator =
     "A pod that was created with its nodeName is no collision. To tell the two apart in a dump, "
     "create it with --show-managed-fields.";

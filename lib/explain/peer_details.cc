@@ -33,15 +33,15 @@ class Peers {
     for (const auto& ns : facts.objects().all<kubeapi::Namespace>()) namespaces_.set(ns);
   }
 
-  // The first pod in the node's domain that the term selects; null: none.
+  // Returns the first pod in the node's topology domain that the term selects, or null.
   [[nodiscard]] const Pod* selectedBy(const PodAffinityTerm& term) const {
     return find(term.topology_key, [&](const Pod& other) {
       return scheduling::selects(term, pod_.meta.ns, other, namespaces_,
                                  UnknownNamespace::kNoMatch);
     });
   }
-  // The first pod whose own rules refuse this one.
-  [[nodiscard]] const Pod* refusing() const {
+  // Returns the first pod whose required anti-affinity keeps our pod off the node, or null.
+  [[nodiscard]] const Pod* excludingPod() const {
     for (const NodeFacts& at : facts_.nodes()) {
       for (const kubeapi::PodPtr& other : at.pods) {
         const auto& terms = other->spec.affinity.pod_anti_affinity.required;
@@ -80,7 +80,7 @@ std::string peerDetail(const ClusterFacts& facts, const Pod& pod, const Node& no
                        scheduling::ReasonCode code) {
   const Peers peers(facts, pod, node);
   if (code == scheduling::ReasonCode::kExistingAntiAffinity) {
-    const Pod* other = peers.refusing();
+    const Pod* other = peers.excludingPod();
     return other == nullptr ? std::string() : fmt::format("{} keeps it away", podName(*other));
   }
   if (code == scheduling::ReasonCode::kPodAntiAffinity) {

@@ -1,4 +1,5 @@
-// Which other pods keep a pod off a node, or are missing there. Pure function.
+// Names the pod that conflicts with an anti-affinity, or that an affinity misses. The function is
+// pure.
 #pragma once
 
 #include <string>
@@ -8,7 +9,8 @@
 
 namespace stowage::explain {
 
-// `code`: of plugin InterPodAffinity. Empty: no pod explains it.
+// `code` must be a reason of the plugin InterPodAffinity. Returns an empty string if no pod
+// explains it.
 std::string peerDetail(const ClusterFacts& facts, const kubeapi::Pod& pod,
                        const kubeapi::Node& node, scheduling::ReasonCode code);
 

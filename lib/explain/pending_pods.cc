@@ -17,8 +17,9 @@ namespace {
 using kubeapi::Pod;
 using kubeapi::PodPtr;
 
-// Replicas of one template get one answer, so thousands of them cost one decision.
-bool waitsLike(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
+// Returns whether two replicas must get the same answer. Thousands of them then need only one
+// simulation.
+bool waitsForSameReason(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
   const kubeapi::OwnerReference* owner = controllerOf(a.meta);
   const kubeapi::OwnerReference* other = controllerOf(b.meta);
   if (owner == nullptr || other == nullptr || !(owner->uid == other->uid)) return false;
@@ -28,13 +29,14 @@ bool waitsLike(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
                       scheduling::gangKeyOf(pod),
                       scheduling::shapeSpecOf(pod, false, snapshot.features));
   };
-  // Rules between pods select by labels, and a label may be the index of a replica.
+  // The labels must be equal too, because affinities and spread constraints select by them, and a
+  // label may hold the index of a replica.
   return a.status.nominated_node.empty() && b.status.nominated_node.empty() &&
          a.meta.labels == b.meta.labels && state(a) == state(b) &&
-         haveLikeClaims(snapshot.objects, a, b);
+         haveEquivalentClaims(snapshot.objects, a, b);
 }
 
-// What keeps a gang from starting keeps each of its members.
+// All members of a gang that cannot start wait for the same reason.
 bool waitsWithGang(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
   const auto state = [&](const Pod& pod) {
     return std::tuple(scheduling::gangKeyOf(pod), pod.spec.node_name, pod.spec.scheduler_name,
@@ -51,7 +53,7 @@ PendingPods listPendingPods(const snapshot::Snapshot& snapshot, const std::strin
   for (const PodPtr& pod : snapshot.objects.all<Pod>()) {
     if (isPending(*pod) && (ns.empty() || pod->meta.ns.view() == ns)) pods.push_back(pod);
   }
-  // The explainer makes a new cluster whenever the scheduler changes.
+  // Sort by scheduler, because the explainer rebuilds its cluster whenever the scheduler changes.
   std::ranges::sort(pods, {}, [](const PodPtr& pod) {
     return std::tuple(pod->spec.scheduler_name.view(), pod->spec.node_name.view(),
                       pod->meta.ns.view(), pod->meta.name.view());
@@ -62,7 +64,7 @@ PendingPods listPendingPods(const snapshot::Snapshot& snapshot, const std::strin
   for (std::size_t i = 0; i < pods.size(); ++i) {
     const Pod& pod = *pods[i];
     PendingPod entry;
-    if (i > 0 && (gang_waits ? waitsWithGang : waitsLike)(pod, *pods[i - 1], snapshot)) {
+    if (i > 0 && (gang_waits ? waitsWithGang : waitsForSameReason)(pod, *pods[i - 1], snapshot)) {
       entry = list.pods.back();
     } else {
       const Explanation found = explainer.explainPod(pods[i], Depth::kSentence);

@@ -1,5 +1,5 @@
-// PendingPods: the pods that wait for a node or for their start, each with its reason in one line.
-// Plain value; pure function.
+// Lists the pods that wait for a node or for their start, each with a reason of one line. The
+// function is pure.
 #pragma once
 
 #include <string>
@@ -13,17 +13,17 @@ struct PendingPod {
   Symbol ns;
   Symbol name;
   Outcome outcome = Outcome::kFitsNowhere;
-  Symbol node;         // that has the pod, or would take it
-  std::string reason;  // "it asks for 20 cpu, and the largest node has 16"
+  Symbol node;         // The node to which the pod is bound, or on which it would fit.
+  std::string reason;  // For example "it asks for 20 cpu, and the largest node has 16".
 };
 
 struct PendingPods {
-  std::string ns;                // that was searched; empty: all
-  std::vector<PendingPod> pods;  // by namespace and name
+  std::string ns;                // It is empty if all namespaces were searched.
+  std::vector<PendingPod> pods;  // They are sorted by namespace and name.
   InputSummary input;
 };
 
-// Each pod is judged as if it were the only one that waits.
+// Evaluates each pod as if no other pod were pending.
 PendingPods listPendingPods(const snapshot::Snapshot& snapshot, const std::string& ns,
                             const SnapshotOptions& options);
 

@@ -7,6 +7,7 @@
 #include "explain/object_text.h"
 #include "explain/ranking.h"
 #include "scheduling/cache/gangs/membership.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -21,8 +22,9 @@ const ScoredNode* rankOf(const Explanation& explanation, const Symbol& node) {
   return found == explanation.ranking.end() ? nullptr : &*found;
 }
 
-// Pods that no scheduler chose a node for.
-std::string bornThere(const Pod& pod) {
+// Explains static pods and DaemonSet pods, whose node no scheduler chose. Returns "" for other
+// pods.
+std::string whyTiedToNode(const Pod& pod) {
   const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
   if (owner == nullptr) return {};
   const std::string_view node = pod.spec.node_name.view();
@@ -44,8 +46,8 @@ std::string whyNotToday(const ClusterFacts& facts, const Pod& pod, const NodeFin
   return detail.empty() ? text : fmt::format("{}: {}", text, detail);
 }
 
-// The node is feasible: why it, and not another one.
-std::string whyThere(const Explanation& out, const Pod& pod) {
+// Compares the score of the pod's node, which must be feasible, with that of the best other node.
+std::string compareWithBestNode(const Explanation& out, const Pod& pod) {
   const std::string name = podName(pod);
   const std::string_view node = out.node.view();
   if (out.ranking.size() == 1)
@@ -88,8 +90,10 @@ bool explainNotStarted(const ClusterFacts& facts, const Pod& pod, Explanation& o
                   facts.find(out.node) == nullptr
                       ? fmt::format("is bound to {}, which is not among the nodes", out.node.view())
                       : fmt::format("waits for the kubelet of {}", out.node.view()));
-  const std::string command =
-      shellCommand("kubectl describe pod {} -n {}", {pod.meta.name.view(), pod.meta.ns.view()});
+  const std::string command = shell::kubectl("describe pod")
+                                  .arg(pod.meta.name.view())
+                                  .inNamespace(pod.meta.ns.view())
+                                  .text();
   if (!command.empty())
     out.notes.insert(
         out.notes.begin(),
@@ -115,7 +119,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
         "It belongs to the gang {}. This answer judges the pod alone, without the gang's topology.",
         gang->name.view()));
   if (explainNotStarted(facts, *pod, out)) return;
-  out.sentence = bornThere(*pod);
+  out.sentence = whyTiedToNode(*pod);
   if (!out.sentence.empty()) return;
   const auto own = std::find_if(found.nodes.begin(), found.nodes.end(),
                                 [&](const NodeFinding& each) { return each.node == out.node; });
@@ -134,7 +138,7 @@ void explainPlaced(simulation::VirtualCluster& cluster, const ClusterFacts& fact
         "{} runs on {}; today {} would reject it ({}), and running pods stay", podName(*pod),
         out.node.view(), out.node.view(), whyNotToday(facts, *pod, *own));
   } else {
-    out.sentence = whyThere(out, *pod);
+    out.sentence = compareWithBestNode(out, *pod);
   }
 }
 

@@ -11,6 +11,7 @@
 #include "explain/object_text.h"
 #include "explain/workload.h"
 #include "kubeapi/label_syntax.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -27,7 +28,8 @@ constexpr ResourceType kResourceTypes[] = {
 constexpr std::string_view kReferenceForms =
     "give NAME, NAMESPACE/NAME, or TYPE/NAME with the type pod, deploy, sts, ds, job, rs or sfg";
 
-// Empty: the word is no type. As in kubectl, its case and an API group do not matter.
+// Returns the kind for a word such as "deploy", or "" if it is unknown. As in kubectl, the case and
+// an API group are ignored.
 std::string_view kindOfType(std::string_view typed) {
   const std::string word = base::lowerCase(typed.substr(0, typed.find('.')));
   for (const ResourceType& type : kResourceTypes) {
@@ -46,7 +48,7 @@ bool isReferredTo(const kubeapi::Pod& pod, const PodReference& reference) {
   return workload->kind == reference.kind && workload->name == reference.name;
 }
 
-// Pods that need an explanation most come first.
+// Returns a lower number for a pod that is more likely to need an explanation.
 int urgencyOf(const kubeapi::Pod& pod) {
   if (isPending(pod)) return pod.spec.node_name.empty() ? 0 : 1;
   return kubeapi::isTerminal(pod) || pod.meta.deletion_time ? 3 : 2;
@@ -74,10 +76,14 @@ std::string whyNoPod(const PodReference& reference, const std::string& ns,
     return fmt::format("{}; select one of these namespaces with -n: {}", message,
                        fmt::join(others, ", "));
   if (!is_pod)
-    return fmt::format("{}; if it exists, its events say why: kubectl describe {} {}{}", message,
-                       base::lowerCase(reference.kind), reference.name,
-                       ns.empty() ? "" : " -n " + ns);
-  // "cronjob/backup" reads as a namespace and a pod.
+    return fmt::format("{}; if it exists, its events say why: {}", message,
+                       shell::kubectl("describe")
+                           .arg(base::lowerCase(reference.kind))
+                           .arg(reference.name)
+                           .inNamespace(ns)
+                           .text());
+  // An unsupported type, as in "cronjob/backup", was parsed as a namespace, so list the valid
+  // forms.
   return reference.ns.empty() ? message : fmt::format("{}; {}", message, kReferenceForms);
 }
 
@@ -107,11 +113,12 @@ base::Result<SelectedPod> selectPod(const std::vector<PodPtr>& pods, const PodRe
                                     const std::string& ns) {
   std::vector<PodPtr> found;
   std::set<std::string> namespaces;
-  PodPtr namesake;  // a namespace may be called "jobs"
+  // "jobs/a" can also mean the pod "a" in a namespace called "jobs". That pod is the fallback.
+  PodPtr fallback;
   for (const PodPtr& pod : pods) {
     if (reference.ns.empty() && pod->meta.ns.view() == reference.type &&
         pod->meta.name.view() == reference.name)
-      namesake = pod;
+      fallback = pod;
     if (!isReferredTo(*pod, reference)) continue;
     found.push_back(pod);
     namespaces.insert(pod->meta.ns.str());
@@ -120,7 +127,7 @@ base::Result<SelectedPod> selectPod(const std::vector<PodPtr>& pods, const PodRe
   if (in.empty() && !namespaces.empty())
     in = namespaces.size() == 1 ? *namespaces.begin() : "default";
   std::erase_if(found, [&](const PodPtr& pod) { return pod->meta.ns.view() != in; });
-  if (found.empty() && namesake != nullptr) return SelectedPod{namesake, {}};
+  if (found.empty() && fallback != nullptr) return SelectedPod{fallback, {}};
   if (found.empty()) return base::fail(base::Code::kNotFound, whyNoPod(reference, in, namespaces));
   return reference.kind == "Pod" ? SelectedPod{found.front(), {}} : oneOfWorkload(found, reference);
 }

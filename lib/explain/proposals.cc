@@ -20,17 +20,17 @@ namespace {
 using scheduling::NodeFinding;
 using scheduling::PodInspection;
 
-constexpr std::size_t kRounds = 8;    // obstacles of one node, one behind the other
-constexpr std::size_t kTargets = 8;   // nodes that are tried
-constexpr std::size_t kAlike = 3;     // of them, with the same reasons
-constexpr std::size_t kShown = 5;     // proposals
-constexpr std::size_t kNewNodes = 6;  // kinds of nodes that are tried
+constexpr std::size_t kMaxObstaclesPerNode = 8;
+constexpr std::size_t kMaxTriedNodes = 8;
+constexpr std::size_t kMaxTriedNodesPerReason = 3;
+constexpr std::size_t kMaxProposals = 5;
+constexpr std::size_t kMaxNewNodeKinds = 6;
 
-// Remedies after which the scheduler takes a node.
+// Remedies after which the pod fits on a node.
 struct Solution {
   Remedies remedies;
   NodeFacts target;
-  Symbol chosen;  // the node that then takes the pod
+  Symbol chosen;  // The node that the scheduler then chooses. It may differ from `target`.
 };
 
 bool changesNode(const Remedies& remedies) {
@@ -48,7 +48,7 @@ const std::vector<NodeFinding>& findingsOf(const PodInspection& found) {
   return found.pre_filter ? found.pre_filter->nodes : found.nodes;
 }
 
-// What keeps the pod off the node; empty `plugin` and `reasons`: nothing.
+// Returns why the node rejects the pod. If it does not, `plugin` and `reasons` are empty.
 NodeFinding obstacleAt(const PodInspection& found, const Symbol& node) {
   const auto at = std::ranges::find(findingsOf(found), node, &NodeFinding::node);
   return at == findingsOf(found).end() ? NodeFinding{} : *at;
@@ -63,23 +63,25 @@ class Search {
   Search(simulation::VirtualCluster& cluster, const ClusterFacts& facts, kubeapi::PodPtr pod)
       : cluster_(cluster), facts_(facts), pod_(std::move(pod)) {}
 
-  // Remedies until the scheduler takes a node; those of `preferred` first. nullopt: none help.
-  std::optional<Solution> towards(const NodeFacts& target, const Remedies& first,
-                                  std::optional<Subject> preferred) {
+  // Applies `first`, and then adds remedies until the pod fits. It prefers those that change the
+  // subject `preferred`. Returns nullopt if the pod still does not fit.
+  std::optional<Solution> solveFor(const NodeFacts& target, const Remedies& first,
+                                   std::optional<Subject> preferred) {
     Sandbox box(cluster_, pod_, target);
     Remedies done = first;
     for (const Remedy& remedy : first) box.apply(remedy);
     PodInspection now = box.inspect();
     const bool is_new = facts_.find(target.node->meta.name) == nullptr;
     for (std::size_t round = 0; now.chosen.empty(); ++round) {
-      if (round == kRounds || !now.refusal.empty() || !step(box, now, is_new, preferred, done))
+      if (round == kMaxObstaclesPerNode || !now.refusal.empty() ||
+          !removeObstacle(box, now, is_new, preferred, done))
         return std::nullopt;
     }
     return Solution{done, target, now.chosen};
   }
 
-  // Without the remedies that turn out not to be needed. The last one is: the scheduler took no
-  // node before it.
+  // Removes the remedies that turn out to be unnecessary. The last one is always needed, because
+  // the pod did not fit before it was added.
   Solution pruned(Solution solution) {
     for (std::size_t i = 0; i + 1 < solution.remedies.size();) {
       Remedies rest = solution.remedies;
@@ -96,12 +98,12 @@ class Search {
     return solution;
   }
 
-  // What the scheduler says of the pod on the new node.
-  std::string whyNotOn(const NewNode& made) {
-    Sandbox box(cluster_, pod_, made.facts);
-    box.apply(made.remedy);
-    const NodeFinding finding = obstacleAt(box.inspect(), made.facts.node->meta.name);
-    return fmt::format("a new node {} would not take it either: {}", made.kind,
+  // Says why the pod does not fit on the new node.
+  std::string whyNotOn(const NewNode& new_node) {
+    Sandbox box(cluster_, pod_, new_node.facts);
+    box.apply(new_node.remedy);
+    const NodeFinding finding = obstacleAt(box.inspect(), new_node.facts.node->meta.name);
+    return fmt::format("a new node {} would not take it either: {}", new_node.kind,
                        fmt::join(finding.reasons, ", "));
   }
 
@@ -119,21 +121,22 @@ class Search {
   }
 
  private:
-  // Removes one obstacle, and leaves in `now` what the scheduler then says.
-  bool step(Sandbox& box, PodInspection& now, bool is_new, std::optional<Subject> preferred,
-            Remedies& done) {
+  // Removes one obstacle, and updates `now` and `done`. Returns false if no remedy has an effect.
+  bool removeObstacle(Sandbox& box, PodInspection& now, bool is_new,
+                      std::optional<Subject> preferred, Remedies& done) {
     const NodeFinding finding = obstacleAt(now, box.target().node->meta.name);
     std::vector<Remedies> choices =
         remediesFor({facts_, box.pod(), box.target(), finding, now.pre_filter.has_value()});
     // Nobody can change a node that does not exist yet.
     if (is_new) std::erase_if(choices, changesNode);
     std::stable_sort(choices.begin(), choices.end(), [&](const Remedies& a, const Remedies& b) {
-      const auto foreign = [&](const Remedies& all) {
+      const auto changes_other_subject = [&](const Remedies& all) {
         return preferred && std::any_of(all.begin(), all.end(), [&](const Remedy& each) {
                  return each.step.subject != *preferred;
                });
       };
-      return std::pair(foreign(a), costOf(a)) < std::pair(foreign(b), costOf(b));
+      return std::pair(changes_other_subject(a), costOf(a)) <
+             std::pair(changes_other_subject(b), costOf(b));
     });
     for (const Remedies& choice : choices) {
       for (const Remedy& remedy : choice) box.apply(remedy);
@@ -158,8 +161,8 @@ struct Target {
   const NodeFinding* finding = nullptr;
   bool control_plane = false;
   double distance = 0;
-  bool node_can_change = false;  // for the better
-  std::size_t group = 0;         // of nodes that reject the pod for the same reasons
+  bool node_can_change = false;  // Changing the node could help the pod.
+  std::size_t group = 0;         // Nodes that reject the pod for the same reasons share a number.
 };
 
 std::vector<Target> allTargets(const ClusterFacts& facts, const PodInspection& now) {
@@ -177,7 +180,8 @@ bool isPartOfDistance(ReasonCode code) {
          code == kResources;
 }
 
-// The nodes that are nearest to taking the pod, not all for the same reason; workers first.
+// Returns the nodes that come closest to fitting the pod, with workers first. Only a few nodes are
+// taken for each reason, so that the proposals vary.
 std::vector<Target> nearestNodes(const ClusterFacts& facts, const kubeapi::Pod& pod,
                                  const PodInspection& now) {
   std::vector<Target> all;
@@ -187,7 +191,7 @@ std::vector<Target> nearestNodes(const ClusterFacts& facts, const kubeapi::Pod& 
         conventions::isOfOtherPlatform(pod, *target.node->node))
       continue;
     target.distance = distance.size + (isPartOfDistance(target.finding->code) ? 0 : 4);
-    target.node_can_change = distance.about_node;
+    target.node_can_change = distance.node_change_helps;
     all.push_back(target);
   }
   std::ranges::stable_sort(
@@ -196,29 +200,30 @@ std::vector<Target> nearestNodes(const ClusterFacts& facts, const kubeapi::Pod& 
   std::vector<std::size_t> sizes;
   std::vector<Target> chosen;
   for (Target& target : all) {
-    if (chosen.size() == kTargets) break;
+    if (chosen.size() == kMaxTriedNodes) break;
     target.group =
         groups
             .try_emplace({target.control_plane, target.finding->plugin, target.finding->reasons},
                          groups.size())
             .first->second;
     sizes.resize(groups.size());
-    if (++sizes[target.group] <= kAlike) chosen.push_back(target);
+    if (++sizes[target.group] <= kMaxTriedNodesPerReason) chosen.push_back(target);
   }
   return chosen;
 }
 
-// One example of each kind: workers first, then the nearest, then the smallest.
+// Returns one model for a new node for each combination of zone and cpu. Workers come first, then
+// the nodes that come closest to fitting, and then the smallest.
 std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const kubeapi::Pod& pod,
                                  const PodInspection& now) {
   static const Symbol cpu("cpu");
   static const Symbol zone("topology.kubernetes.io/zone");
   if (hasLocalVolume(facts.objects(), pod)) return {};
   std::vector<Target> all = allTargets(facts, now);
-  const auto is_foreign = [&](const Target& each) {
+  const auto has_other_platform = [&](const Target& each) {
     return conventions::isOfOtherPlatform(pod, *each.node->node);
   };
-  if (!std::ranges::all_of(all, is_foreign)) std::erase_if(all, is_foreign);
+  if (!std::ranges::all_of(all, has_other_platform)) std::erase_if(all, has_other_platform);
   for (Target& target : all) target.distance = distanceOfNewNode(target.finding->facts);
   std::ranges::stable_sort(all, {}, [](const Target& each) {
     return std::tuple(each.control_plane, each.distance, each.node->allocatableOf(cpu));
@@ -226,7 +231,7 @@ std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const kubeapi::Pod& 
   std::set<std::pair<std::string, std::int64_t>> seen;
   std::vector<Target> kinds;
   for (const Target& target : all) {
-    if (kinds.size() == kNewNodes) break;
+    if (kinds.size() == kMaxNewNodeKinds) break;
     const Symbol* in = target.node->node->meta.labels.find(zone);
     if (seen.emplace(in == nullptr ? "" : in->str(), target.node->allocatableOf(cpu)).second)
       kinds.push_back(target);
@@ -234,10 +239,11 @@ std::vector<Target> kindsOfNodes(const ClusterFacts& facts, const kubeapi::Pod& 
   return kinds;
 }
 
-// The best solution of each kind: what is changed, and which plugins made it necessary.
-class Best {
+// Keeps the best solution of each kind. Two solutions are of the same kind if they change the same
+// subjects to satisfy the same plugins.
+class BestSolutions {
  public:
-  Best(const ClusterFacts& facts, const PodInspection& now) : facts_(facts), now_(now) {}
+  BestSolutions(const ClusterFacts& facts, const PodInspection& now) : facts_(facts), now_(now) {}
 
   void offer(Solution solution) {
     Kind kind;
@@ -248,7 +254,8 @@ class Best {
     if (found == solutions_.end() || rank < found->second.rank)
       solutions_.insert_or_assign(std::move(kind), Ranked{rank, std::move(solution)});
   }
-  // Least harmful first, without those that include one that does no more harm.
+  // Returns the least harmful solutions first. A solution is omitted if another one needs only some
+  // of its kinds of changes and does no more harm.
   [[nodiscard]] std::vector<Solution> take() const {
     std::vector<const Ranked*> kept;
     for (const auto& each : solutions_) {
@@ -261,7 +268,7 @@ class Best {
     }
     std::ranges::stable_sort(kept, {}, &Ranked::rank);
     std::vector<Solution> all;
-    for (std::size_t i = 0; i < std::min(kept.size(), kShown); ++i)
+    for (std::size_t i = 0; i < std::min(kept.size(), kMaxProposals); ++i)
       all.push_back(kept[i]->solution);
     return all;
   }
@@ -274,8 +281,8 @@ class Best {
     Solution solution;
   };
 
-  // The scheduler may choose the control plane after a toleration that was meant for a worker. A
-  // control plane without taints takes workloads as it is.
+  // A toleration that was meant for a worker can make the scheduler choose the control plane. That
+  // is not counted as harm if the control plane already accepts ordinary pods.
   [[nodiscard]] Harm harmOf(const Solution& solution) const {
     const NodeFacts* chosen = facts_.find(solution.chosen);
     if (chosen != nullptr && conventions::isControlPlane(*chosen->node) &&
@@ -298,18 +305,18 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
   Advice advice;
   if (!now.refusal.empty()) return advice;
   Search search(cluster, facts, pod);
-  Best best(facts, now);
+  BestSolutions best(facts, now);
   for (const Attempt& attempt : cause.attempts) {
-    if (auto solution = search.towards(*attempt.target, attempt.remedies, Subject::kPod))
+    if (auto solution = search.solveFor(*attempt.target, attempt.remedies, Subject::kPod))
       best.offer(search.pruned(std::move(*solution)));
   }
   std::set<std::pair<std::size_t, Subject>> solved;
   for (const Target& target : nearestNodes(facts, *pod, now)) {
     for (const Subject preferred : {Subject::kPod, Subject::kNode}) {
       if (preferred == Subject::kNode && !target.node_can_change) continue;
-      // The nearest node of a group stands for the others.
+      // One solution for each group is enough, because its other nodes would get the same remedies.
       if (solved.contains({target.group, preferred})) continue;
-      auto solution = search.towards(*target.node, {}, preferred);
+      auto solution = search.solveFor(*target.node, {}, preferred);
       if (!solution || deletesAny(solution->remedies, cause.old_pods)) continue;
       solved.emplace(target.group, preferred);
       best.offer(search.pruned(std::move(*solution)));
@@ -322,14 +329,14 @@ Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& fa
     if (!cause.why_no_new_node.empty()) break;
     const auto lacks = [&](const Symbol& device) { return kind.node->allocatableOf(device) == 0; };
     if (std::ranges::any_of(cause.missing_devices, lacks)) continue;
-    const NewNode made = nodeLike(facts, *kind.node, *pod, kind.finding->facts);
-    auto solution = search.towards(made.facts, {made.remedy}, Subject::kPod);
+    const NewNode new_node = proposeNodeLike(facts, *kind.node, *pod, kind.finding->facts);
+    auto solution = search.solveFor(new_node.facts, {new_node.remedy}, Subject::kPod);
     const bool suffices = solution && solution->remedies.size() == 1;
     if (solution && !deletesAny(solution->remedies, cause.old_pods))
       best.offer(search.pruned(std::move(*solution)));
-    if (suffices && !made.autoscaler.text.empty()) advice.autoscaler = made.autoscaler;
+    if (suffices && !new_node.autoscaler.text.empty()) advice.autoscaler = new_node.autoscaler;
     if (suffices) break;
-    if (advice.autoscaler.text.empty()) advice.autoscaler.text = search.whyNotOn(made);
+    if (advice.autoscaler.text.empty()) advice.autoscaler.text = search.whyNotOn(new_node);
   }
   for (const Solution& solution : best.take()) {
     advice.proposals.push_back(search.proposalOf(solution));
@@ -345,8 +352,8 @@ Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts&
   const std::size_t waiting = now.gang->members - now.gang->placed;
   for (const Target& kind : kindsOfNodes(facts, rejected, now)) {
     const auto make = [&](std::size_t number) {
-      return nodeLike(facts, *kind.node, rejected, kind.finding->facts,
-                      fmt::format("new-node-{}", number));
+      return proposeNodeLike(facts, *kind.node, rejected, kind.finding->facts,
+                             fmt::format("new-node-{}", number));
     };
     const NewNode first = make(1);
     Sandbox box(cluster, pod, first.facts);

@@ -1,5 +1,5 @@
-// Proposals: the least harmful changes that would place a pod, found by trying remedies on the
-// scheduler itself. Every proposal has been tried: with its changes the scheduler takes a node.
+// Finds the least harmful changes that would make a pod fit. Each proposal is tested: after its
+// changes, the simulated scheduler chooses a node for the pod.
 #pragma once
 
 #include <optional>
@@ -14,21 +14,22 @@
 namespace stowage::explain {
 
 struct Advice {
-  std::vector<Proposal> proposals;  // least harmful first, each of another kind
-  // Whether one more node like those that are there takes the pod as it is: what an autoscaler
-  // does. An empty text: no such node would.
-  Help autoscaler;
-  bool changes_template = false;  // one of the proposals does
+  // The least harmful proposal comes first. No two make the same kinds of changes.
+  std::vector<Proposal> proposals;
+  // Says whether the unchanged pod fits on a copy of an existing node, which is what an autoscaler
+  // would add. The text is empty if it fits on no such node.
+  HelpVerdict autoscaler;
+  bool changes_template = false;  // At least one proposal changes the pod's template.
 };
 
-// The pod has no node, and `now` is what the scheduler says of it. The cluster is the same
-// afterwards.
+// The pod must be pending, and `now` is the result of inspecting it. All changes to the cluster are
+// undone.
 Advice findProposals(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                      const kubeapi::PodPtr& pod, const scheduling::PodInspection& now,
                      const Cause& cause);
 
-// The same for a pod that is decided with its gang; `now` is about the member `rejected`. A remedy
-// for one pod on one node starts no gang, so the only proposal is a number of new nodes.
+// Finds the proposal for a member of a gang. `now` is about the member `rejected`. A remedy for one
+// pod on one node cannot start a gang, so the only proposal is a number of new nodes.
 Advice findNodesForGang(simulation::VirtualCluster& cluster, const ClusterFacts& facts,
                         const kubeapi::PodPtr& pod, const kubeapi::Pod& rejected,
                         const scheduling::PodInspection& now);

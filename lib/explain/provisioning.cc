@@ -11,6 +11,7 @@
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/volumes/csi_migration.h"
 #include "scheduling/volumes/storage_state.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -21,7 +22,8 @@ Symbol driverOf(const kubeapi::StorageClass& storage_class) {
   return plugin != nullptr ? Symbol(plugin->driver) : storage_class.provisioner;
 }
 
-// Provisioners that are no CSI drivers register nowhere. Neither do any if CSINodes were not read.
+// Returns whether no node has this CSI driver. Returns false for other provisioners, which do not
+// register on nodes, and if no CSINode was read.
 bool isMissingDriver(const Symbol& driver, const snapshot::ClusterObjects& objects) {
   const auto& nodes = objects.all<kubeapi::CsiNode>();
   return driver.view().find("csi") != std::string_view::npos && !nodes.empty() &&
@@ -100,13 +102,14 @@ void explainProvisioning(const ClusterFacts& facts, const kubeapi::Pod& pod, Exp
       out.node = {};
       out.ranking.clear();
       out.scores.clear();
-      out.autoscaler = Help{false, "a new node does not provide the volume"};
+      out.autoscaler = HelpVerdict{false, "a new node does not provide the volume"};
     } else {
       out.notes.push_back("In addition, " + why + ".");
     }
-    out.notes.push_back(
-        "The events of the claim say more: " +
-        shellCommand("kubectl describe pvc {} -n {}", {each.name.view(), pod.meta.ns.view()}));
+    out.notes.push_back("The events of the claim say more: " + shell::kubectl("describe pvc")
+                                                                   .arg(each.name.view())
+                                                                   .inNamespace(pod.meta.ns.view())
+                                                                   .text());
   }
 }
 

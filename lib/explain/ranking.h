@@ -1,4 +1,5 @@
-// Ranking: the feasible nodes by score, and which plugin made the difference. Pure functions.
+// Ranks the feasible nodes by score, and finds the plugin that made the difference. The functions
+// are pure.
 #pragma once
 
 #include <string>
@@ -7,11 +8,12 @@
 
 namespace stowage::explain {
 
-// Sets scores and ranking: the best nodes and, if it is feasible, `also`.
-void rankNodes(const scheduling::PodInspection& found, const Symbol& also, Explanation& out);
+// Sets out.scores and out.ranking. The ranking has the best nodes, and always includes `own_node`
+// if that node is feasible.
+void rankNodes(const scheduling::PodInspection& found, const Symbol& own_node, Explanation& out);
 
-// The plugin that speaks most for `better` against `other`, with how much: "ImageLocality (+40)".
-// Empty: their scores are equal.
+// Returns the plugin that gives `better` its largest lead over `other`, as in "ImageLocality
+// (+40)". Returns an empty string if no plugin gives it a lead.
 std::string mainDifference(const Explanation& explanation, const ScoredNode& better,
                            const ScoredNode& other);
 

@@ -11,12 +11,12 @@
 namespace stowage::explain {
 namespace {
 
-// Of names of objects and of label values.
+// Returns whether the character can be part of an object's name or of a label value.
 bool isNameCharacter(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-' || c == '.' || c == '_';
 }
 
-// The name at the beginning of the text, without a full stop behind it.
+// Returns the name at the start of the text, without a trailing full stop.
 std::string_view nameAt(std::string_view text) {
   const auto end = std::find_if_not(text.begin(), text.end(), isNameCharacter);
   text = text.substr(0, static_cast<std::size_t>(end - text.begin()));
@@ -24,7 +24,8 @@ std::string_view nameAt(std::string_view text) {
   return text;
 }
 
-// Texts are searched for names, so that a sentence that is added later cannot reveal one.
+// Every finished text is searched for names, so that a message that a developer adds in the future
+// cannot reveal one by mistake.
 class Redactor {
  public:
   Redactor(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects, const Viewer& viewer)
@@ -51,7 +52,8 @@ class Redactor {
     text = std::move(out);
   }
 
-  // A command about an object without a name is of no use. Commands name pods in their own way.
+  // Drops the command if the step mentions a hidden object, because a placeholder cannot be run.
+  // The step's text is checked too, because only the text names pods as NAMESPACE/NAME.
   void hide(Step& step) {
     const std::string text = step.text;
     const std::string command = step.command;
@@ -61,7 +63,7 @@ class Redactor {
   }
 
  private:
-  // Appends the first word of `rest`, or what stands for it. Returns its length.
+  // Appends the first word of `rest`, or its placeholder, to `out`. Returns the length of the word.
   std::size_t copyWord(std::string_view rest, std::string& out) {
     const std::string_view word = nameAt(rest);
     if (word.empty()) {
@@ -96,7 +98,8 @@ class Redactor {
   const kubeapi::Pod& pod_;
   const snapshot::ClusterObjects& objects_;
   const Viewer viewer_;
-  std::unordered_map<std::string_view, Symbol> hidden_nodes_;  // by name and by host name
+  // Maps both the name and the hostname label of each hidden node to the node's name.
+  std::unordered_map<std::string_view, Symbol> hidden_nodes_;
   Numbers node_numbers_;
   Numbers pod_numbers_;
 };
@@ -127,8 +130,8 @@ Explanation redacted(Explanation out, const kubeapi::Pod& pod,
       redactor.hide(miss.detail);
     }
   }
-  for (ResourceRoom& room : out.room) redactor.hide(room.largest_on);
-  for (std::optional<Help>* help : {&out.preemption, &out.autoscaler, &out.quota}) {
+  for (FreeCapacity& free_capacity : out.free_capacity) redactor.hide(free_capacity.largest_on);
+  for (std::optional<HelpVerdict>* help : {&out.preemption, &out.autoscaler, &out.quota}) {
     if (*help) redactor.hide((*help)->text);
   }
   for (ScoredNode& scored : out.ranking) redactor.hide(scored.node);
@@ -136,7 +139,8 @@ Explanation redacted(Explanation out, const kubeapi::Pod& pod,
   if (out.input) {
     for (snapshot::MissingInput& missing : out.input->missing) redactor.hide(missing.message);
   }
-  if (!viewer.nodes) out.nodes.clear();  // without names, the groups say the same
+  // Without their names, the single nodes would only repeat what the groups say.
+  if (!viewer.nodes) out.nodes.clear();
   return out;
 }
 

@@ -1,6 +1,7 @@
-// Redaction: an explanation for a user who may not read all that it is about. Names that the user
-// may not know become "<node-1>" and "<pod-1>", the same one throughout one explanation. Amounts,
-// taints and label values stay: they are the explanation. Pure function.
+// Hides the names in an explanation that its reader may not list. They become placeholders such as
+// "<node-1>" and "<pod-1>", and each object keeps its placeholder throughout the explanation.
+// Amounts, taints and label values stay, because the explanation is useless without them. The
+// function is pure.
 #pragma once
 
 #include "explain/explanation.h"
@@ -8,10 +9,10 @@
 
 namespace stowage::explain {
 
-// What the user may list. The user may read the pod itself.
+// Says which objects the user may list. The user may always read the explained pod.
 struct Viewer {
   bool nodes = false;
-  bool pods_of_namespace = false;  // that of the pod
+  bool pods_of_namespace = false;  // This means the namespace of the explained pod.
   bool all_pods = false;
 };
 

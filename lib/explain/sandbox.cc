@@ -19,19 +19,19 @@ ResourceChange reversed(const ResourceChange& change) {
       change);
 }
 
-// The node without the pods that the change removes from it.
-void follow(const ResourceChange& change, NodeFacts& target) {
+// If the change deletes a pod of the target node, removes that pod from the node's facts.
+void removeDeletedPod(const ResourceChange& change, NodeFacts& target) {
   const auto* pod = std::get_if<ObjectChange<kubeapi::Pod>>(&change);
   if (pod == nullptr || pod->after != nullptr) return;
   std::vector<kubeapi::PodPtr> rest = target.pods;
   if (std::erase(rest, pod->before) == 0) return;
   NodeFacts now = factsOf(target.node, std::move(rest), target.features);
-  now.promised = std::move(target.promised);
+  now.nominated_pods = std::move(target.nominated_pods);
   target = std::move(now);
 }
 
-// Two changes of one node are one.
-bool continues(ResourceChange& last, const ResourceChange& next) {
+// If both change the same node in sequence, merges `next` into `last` and returns true.
+bool mergeNodeChanges(ResourceChange& last, const ResourceChange& next) {
   auto* before = std::get_if<ObjectChange<kubeapi::Node>>(&last);
   const auto* after = std::get_if<ObjectChange<kubeapi::Node>>(&next);
   if (before == nullptr || after == nullptr || before->after != after->before) return false;
@@ -63,7 +63,7 @@ void Sandbox::apply(const Remedy& remedy) {
   }
   for (const ResourceChange& change : step.changes) {
     send(change);
-    follow(change, target_);
+    removeDeletedPod(change, target_);
   }
 }
 
@@ -79,17 +79,17 @@ void Sandbox::undo(std::size_t count) {
 }
 
 scheduling::PodInspection Sandbox::inspect() const {
-  // A search for victims takes longer than everything else.
-  auto peaceful = std::make_shared<kubeapi::Pod>(*pod_);
-  peaceful->spec.preempt_never = true;
-  return cluster_.inspect(peaceful, target_.node->meta.name);
+  // Turn preemption off, because the search for victims would take longer than everything else.
+  auto non_preempting = std::make_shared<kubeapi::Pod>(*pod_);
+  non_preempting->spec.preempt_never = true;
+  return cluster_.inspect(non_preempting, target_.node->meta.name);
 }
 
 std::vector<ResourceChange> Sandbox::changes() const {
   std::vector<ResourceChange> all;
   for (const Applied& step : steps_) {
     for (const ResourceChange& change : step.changes) {
-      if (all.empty() || !continues(all.back(), change)) all.push_back(change);
+      if (all.empty() || !mergeNodeChanges(all.back(), change)) all.push_back(change);
     }
   }
   if (pod_ != original_) all.emplace_back(ObjectChange<kubeapi::Pod>{original_, pod_});

@@ -1,5 +1,5 @@
-// Sandbox: a cluster in memory on which remedies for one pod and one node are tried and taken back.
-// What it changed is undone when it ends. Not thread safe. Ownership: cluster and facts outlive it.
+// A Sandbox applies remedies for one pod and one node to a simulated cluster. Its destructor undoes
+// all changes. It is not thread safe, and the cluster must outlive it.
 #pragma once
 
 #include <vector>
@@ -11,28 +11,28 @@ namespace stowage::explain {
 
 class Sandbox {
  public:
-  // `target`: the node that is to take the pod.
+  // `target` is the node that should take the pod.
   Sandbox(simulation::VirtualCluster& cluster, kubeapi::PodPtr pod, NodeFacts target);
   ~Sandbox() { undo(steps_.size()); }
   Sandbox(const Sandbox&) = delete;
   Sandbox& operator=(const Sandbox&) = delete;
 
   void apply(const Remedy& remedy);
-  void undo(std::size_t count);  // the last ones
+  void undo(std::size_t count);  // Undoes the last `count` remedies.
 
-  // As they are now.
+  // These include the changes of the applied remedies.
   [[nodiscard]] const kubeapi::Pod& pod() const { return *pod_; }
   [[nodiscard]] const NodeFacts& target() const { return target_; }
-  // What the scheduler does with the pod, without looking for pods to evict. Of the nodes, the
-  // result has only the target.
+  // Simulates scheduling the pod without preemption. The result has details only for the target
+  // node.
   [[nodiscard]] scheduling::PodInspection inspect() const;
-  // All of them, the one of the pod last.
+  // Returns the changes of all applied remedies. The change of the pod comes last.
   [[nodiscard]] std::vector<scheduling::ResourceChange> changes() const;
 
  private:
   struct Applied {
-    kubeapi::PodPtr pod;  // before it
-    NodeFacts target;     // before it
+    kubeapi::PodPtr pod;  // The pod before the remedy.
+    NodeFacts target;     // The target node before the remedy.
     std::vector<scheduling::ResourceChange> changes;
   };
   void send(const scheduling::ResourceChange& change);

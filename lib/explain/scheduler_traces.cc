@@ -12,13 +12,13 @@ constexpr std::string_view kDefault = "default-scheduler";
 bool wasTried(const kubeapi::Pod& pod) {
   static const base::Symbol scheduled("PodScheduled");
   const kubeapi::Condition* condition = kubeapi::findCondition(pod.status.conditions, scheduled);
-  // The API server writes this one itself.
+  // The API server sets the reason SchedulingGated itself, so it is no sign of a scheduler.
   return condition != nullptr && condition->reason != "SchedulingGated";
 }
 
 }  // namespace
 
-bool SchedulerTrace::answers() const { return placed + tried > 0 || name.view() == kDefault; }
+bool SchedulerTrace::seemsToExist() const { return placed + tried > 0 || name.view() == kDefault; }
 
 std::vector<SchedulerTrace> tracesOf(const std::vector<kubeapi::PodPtr>& pods) {
   std::map<base::Symbol, SchedulerTrace> traces;
@@ -39,16 +39,18 @@ std::vector<SchedulerTrace> tracesOf(const std::vector<kubeapi::PodPtr>& pods) {
 }
 
 bool isOverdue(const kubeapi::Pod& pod, base::WallTime now) {
-  // A pod that had scheduling gates has the condition. Its age does not say since when it is due.
+  // A pod that had scheduling gates keeps the condition, and is never overdue. That is intended,
+  // because its age does not show when the gates were removed.
   return pod.spec.node_name.empty() && pod.meta.creation_time &&
-         now - *pod.meta.creation_time > kLongestSilence &&
+         now - *pod.meta.creation_time > kMaxSilence &&
          kubeapi::findCondition(pod.status.conditions, "PodScheduled") == nullptr;
 }
 
-std::string nearestScheduler(const std::vector<SchedulerTrace>& traces, const base::Symbol& name) {
+std::string similarSchedulerName(const std::vector<SchedulerTrace>& traces,
+                                 const base::Symbol& name) {
   std::vector<std::string> known = {std::string(kDefault)};
   for (const SchedulerTrace& trace : traces) {
-    if (trace.answers() && !(trace.name == name)) known.push_back(trace.name.str());
+    if (trace.seemsToExist() && !(trace.name == name)) known.push_back(trace.name.str());
   }
   return base::nearestName(name.view(), known);
 }

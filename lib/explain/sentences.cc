@@ -6,14 +6,15 @@
 #include <string_view>
 
 #include "explain/object_text.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
 
 struct Phrase {
   ReasonCode code;
-  std::string_view many;  // "3 ..."
-  std::string_view one;   // "1 ..."
+  std::string_view many;  // The plural, which follows a number of nodes.
+  std::string_view one;   // The singular.
 };
 constexpr Phrase kPhrases[] = {
     {ReasonCode::kTaints, "have taints that it does not tolerate",
@@ -47,7 +48,7 @@ constexpr Phrase kPhrases[] = {
     {ReasonCode::kProfileAffinity, "lack the labels that its scheduler's profile asks for",
      "lacks the labels that its scheduler's profile asks for"}};
 
-// All nodes of the group lack the same resources.
+// All nodes of the group lack the same resources, so the first node represents them.
 std::string phraseOfShortage(const ReasonGroup& group) {
   const bool one = group.nodes == 1;
   std::vector<std::string> lacking;
@@ -77,58 +78,63 @@ std::string phraseOf(const ReasonGroup& group) {
                      fmt::join(group.reasons, ", "));
 }
 
-// One resource keeps the pod from every node that is open to it.
-std::string whyNoRoom(const std::string& pod, const ResourceRoom& room) {
-  const std::string asked = amountText(room.resource, room.asked);
-  const std::string_view name = room.resource.view();
-  if (room.allocatable == 0)
+// Writes the sentence for a resource of which no suitable node has enough free.
+std::string whyNoCapacity(const std::string& pod, const FreeCapacity& free_capacity) {
+  const std::string asked = amountText(free_capacity.resource, free_capacity.asked);
+  const std::string_view name = free_capacity.resource.view();
+  if (free_capacity.allocatable == 0)
     return fmt::format("{} asks for {} {}, and no node offers any", pod, asked, name);
-  if (room.asked > room.allocatable)
+  if (free_capacity.asked > free_capacity.allocatable)
     return fmt::format("{} asks for {} {}, and the largest node has {}", pod, asked, name,
-                       amountText(room.resource, room.allocatable));
-  if (room.largest == 0)
+                       amountText(free_capacity.resource, free_capacity.allocatable));
+  if (free_capacity.largest == 0)
     return fmt::format("{} asks for {} {}, and all of it is taken", pod, asked, name);
-  const std::string largest = amountText(room.resource, room.largest);
-  if (room.sum >= room.asked && room.nodes > 1)
+  const std::string largest = amountText(free_capacity.resource, free_capacity.largest);
+  if (free_capacity.sum >= free_capacity.asked && free_capacity.nodes > 1)
     return fmt::format("{} asks for {} {}: {} are free in sum, but at most {} on one node ({})",
-                       pod, asked, name, amountText(room.resource, room.sum), largest,
-                       room.largest_on.view());
+                       pod, asked, name, amountText(free_capacity.resource, free_capacity.sum),
+                       largest, free_capacity.largest_on.view());
   return fmt::format("{} asks for {} {}, and at most {} is free on a node ({})", pod, asked, name,
-                     largest, room.largest_on.view());
+                     largest, free_capacity.largest_on.view());
 }
 
-bool isAbout(const ReasonGroup& group, const ResourceRoom& room) {
+bool lacksResource(const ReasonGroup& group, const FreeCapacity& free_capacity) {
   return group.code == ReasonCode::kResources &&
-         std::ranges::count(group.nearest.front().lacks, room.resource, &Shortage::resource) > 0;
+         std::ranges::count(group.nearest.front().lacks, free_capacity.resource,
+                            &Shortage::resource) > 0;
 }
 
 }  // namespace
 
-std::string whyNowhere(const Explanation& explanation, const kubeapi::Pod& pending,
-                       const scheduling::PodInspection& found) {
+std::string whyNoNodeFits(const Explanation& explanation, const kubeapi::Pod& pending,
+                          const scheduling::PodInspection& found) {
   const std::string pod = podName(pending);
   if (!found.refusal.empty() && pending.spec.scheduler_name.view() == "default-scheduler")
-    return fmt::format("{} cannot be simulated, so ask kubectl describe pod: {}", pod,
-                       found.refusal);
+    return fmt::format("{} cannot be simulated: {}; see {}", pod, found.refusal,
+                       shell::kubectl("describe pod")
+                           .arg(pending.meta.name.view())
+                           .inNamespace(pending.meta.ns.view())
+                           .text());
   if (!found.refusal.empty()) return fmt::format("{} cannot be scheduled: {}", pod, found.refusal);
   if (found.pre_filter)
     return fmt::format("{} cannot be scheduled on any node: {}", pod, found.pre_filter->message);
   if (explanation.groups.empty())
     return fmt::format("{} is pending: the cluster has no nodes", pod);
-  // The pod of a DaemonSet names its node, and the others do not matter.
+  // Mention the nodes that the pod does not name last. For a DaemonSet's pod, only its own node
+  // matters.
   std::vector<ReasonGroup> groups = explanation.groups;
   std::ranges::stable_partition(
       groups, [](const auto& each) { return each.code != ReasonCode::kNotNamed; });
-  for (const ResourceRoom& room : explanation.room) {
-    const bool everywhere =
-        std::ranges::all_of(groups, [&](const ReasonGroup& group) { return isAbout(group, room); });
-    if (everywhere) return whyNoRoom(pod, room);
+  for (const FreeCapacity& free_capacity : explanation.free_capacity) {
+    const bool everywhere = std::ranges::all_of(
+        groups, [&](const ReasonGroup& group) { return lacksResource(group, free_capacity); });
+    if (everywhere) return whyNoCapacity(pod, free_capacity);
   }
-  constexpr std::size_t kNamed = 3;
+  constexpr std::size_t kMaxNamedReasons = 3;
   std::vector<std::string> parts;
   std::size_t rest = 0;
   for (const ReasonGroup& group : groups) {
-    if (parts.size() < kNamed) {
+    if (parts.size() < kMaxNamedReasons) {
       parts.push_back(fmt::format("{} {}", group.nodes, phraseOf(group)));
     } else {
       rest += group.nodes;

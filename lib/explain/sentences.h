@@ -1,4 +1,4 @@
-// The sentence that comes first: why no node takes a pod. Pure function.
+// Writes the first sentence about a pod that fits on no node. The function is pure.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace stowage::explain {
 
-// `explanation` has its groups and its room.
-std::string whyNowhere(const Explanation& explanation, const kubeapi::Pod& pending,
-                       const scheduling::PodInspection& found);
+// The caller must have filled in `groups` and `free_capacity` of the explanation.
+std::string whyNoNodeFits(const Explanation& explanation, const kubeapi::Pod& pending,
+                          const scheduling::PodInspection& found);
 
 }  // namespace stowage::explain

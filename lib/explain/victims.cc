@@ -13,17 +13,18 @@ using kubeapi::ObjectChange;
 using kubeapi::Pod;
 using kubeapi::PodPtr;
 
-// The pod that the room is promised to; null: it is not known any more.
+// Returns the nominated pod that preempted this victim, or null if it is unknown.
 PodPtr preemptorOf(const NodeFacts& node, const Pod& victim) {
   PodPtr best;
-  for (const PodPtr& pod : node.promised) {
+  for (const PodPtr& pod : node.nominated_pods) {
     if (pod->spec.priority <= victim.spec.priority) continue;
     if (best == nullptr || pod->spec.priority > best->spec.priority) best = pod;
   }
   return best;
 }
 
-// What the scheduler saw when it decided: nobody evicted, and nothing promised to the preemptor.
+// Repeats the preemptor's scheduling attempt in the earlier state, in which the victims still ran
+// and the preemptor had no nominated node.
 scheduling::PodInspection decisionAbout(simulation::VirtualCluster& cluster, const NodeFacts& node,
                                         const PodPtr& preemptor) {
   std::vector<ObjectChange<Pod>> changes;
@@ -62,10 +63,10 @@ bool explainVictim(simulation::VirtualCluster& cluster, const ClusterFacts& fact
       pod->spec.priority, out.node.view(), podName(*preemptor), preemptor->spec.priority);
   const auto found = decisionAbout(cluster, *node, preemptor);
   if (found.gang || !found.preemption || found.preemption->candidates.empty()) return true;
-  constexpr std::size_t kShown = 5;
+  constexpr std::size_t kMaxNamedNodes = 5;
   std::vector<std::string> others;
   for (const auto& candidate : found.preemption->candidates) {
-    if (candidate.node == out.node || others.size() == kShown) continue;
+    if (candidate.node == out.node || others.size() == kMaxNamedNodes) continue;
     others.push_back(fmt::format("{} ({})", candidate.node.view(), listed(candidate.victims)));
   }
   out.notes.push_back(

@@ -6,6 +6,7 @@
 #include "conventions/pod_marks.h"
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
+#include "shell/command.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::explain {
@@ -18,7 +19,7 @@ std::optional<Workload> workloadOf(const kubeapi::Pod& pod) {
   return Workload{owner->kind.str(), owner->name.str()};
 }
 
-bool canBeSet(const Workload& workload) {
+bool rollsOutTemplateChanges(const Workload& workload) {
   return workload.kind == "Deployment" || workload.kind == "StatefulSet" ||
          workload.kind == "DaemonSet";
 }
@@ -35,17 +36,16 @@ std::vector<kubeapi::PodPtr> podsOfWorkload(const std::vector<kubeapi::PodPtr>& 
   return found;
 }
 
-std::string commandForWorkload(std::string_view verb, const kubeapi::Pod& pod) {
+shell::Command commandForWorkload(const char* verb, const kubeapi::Pod& pod) {
   const std::optional<Workload> workload = workloadOf(pod);
-  if (!workload || !canBeSet(*workload)) return {};
-  const std::string object = shellCommand(
-      "{}/{} -n {}", {base::lowerCase(workload->kind), workload->name, pod.meta.ns.view()});
-  return object.empty() ? object : fmt::format("kubectl {} {}", verb, object);
+  if (!workload || !rollsOutTemplateChanges(*workload)) return {};
+  return shell::kubectl(verb)
+      .arg(base::lowerCase(workload->kind) + "/" + workload->name)
+      .inNamespace(pod.meta.ns.view());
 }
 
 std::string patchCommand(const kubeapi::Pod& pod, std::string_view patch) {
-  const std::string command = commandForWorkload("patch", pod);
-  return command.empty() ? command : command + shellCommand(" -p {}", {patch});
+  return commandForWorkload("patch", pod).flag("-p", patch).text();
 }
 
 std::string lossOfDeleting(const kubeapi::Pod& pod) {

@@ -15,6 +15,7 @@
 #include "input/read/object_kinds.h"
 #include "input/unread_devices.h"
 #include "scheduling/volumes/volume_needs.h"
+#include "shell/command.h"
 #include "simulation/gangs.h"
 
 namespace stowage::input {
@@ -325,7 +326,12 @@ class GapFinder {
           resource, base::counted(pods, "pod")));
       gap.only_for_placing = true;
       gap.resource = resource;
-      if (of_files) gap.command = fmt::format("kubectl get {0} -A -o json > {0}.json", resource);
+      if (of_files)
+        gap.command = shell::kubectl("get")
+                          .arg(resource)
+                          .flag("-A -o json")
+                          .savedAs(fmt::format("{}.json", resource))
+                          .text();
     }
   }
 
@@ -381,8 +387,8 @@ std::string saveCommand() {
     if (each.need >= KnownKind::Need::kOptional && each.kind != "Node" && each.kind != "Pod")
       plurals.append(",").append(each.plural);
   }
-  return "kubectl get " + plurals +
-         ",deployments,networkpolicies,horizontalpodautoscalers -A -o json > cluster.json";
+  plurals += ",deployments,networkpolicies,horizontalpodautoscalers";
+  return shell::kubectl("get").arg(plurals).flag("-A -o json").savedAs("cluster.json").text();
 }
 
 std::string firstFewNames(const std::vector<std::string>& names) {

@@ -54,7 +54,7 @@ std::vector<snapshot::MissingInput> missingDevices(const snapshot::ClusterObject
         {.message = fmt::format("{} the {} of {} pod{} (running ones keep their nodes)",
                                 live ? "the API server refuses to list" : "the files lack",
                                 fmt::join(resources, ", "), pods, pods == 1 ? "" : "s"),
-         .command = live ? "" : snapshot::kSaveDevices,
+         .command = live ? "" : snapshot::saveDevicesCommand(),
          .only_for_placing = true});
   }
   if (!objects.all<kubeapi::ResourceSlice>().empty() &&

@@ -1,1 +1,1 @@
-stowage_library(stowage_snapshot DEPS stowage_scheduling)
+stowage_library(stowage_snapshot DEPS stowage_scheduling stowage_shell)

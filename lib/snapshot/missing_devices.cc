@@ -7,6 +7,7 @@
 
 #include "dra/allocator.h"
 #include "scheduling/cache/pod_marks.h"
+#include "shell/command.h"
 #include "snapshot/claim_sources.h"
 
 namespace stowage::snapshot {
@@ -113,13 +114,20 @@ std::string whyNoDeviceMatches(const kubeapi::Pod& pod, const ClusterObjects& ob
       for (const kubeapi::DeviceSubRequest& each : request.alternatives) {
         const std::string why = whyNothingMatches(objects, inventory, each);
         if (why.empty()) continue;
-        return fmt::format(
-            "No device matches the request {}{}: {}. See kubectl get resourceslices -o yaml.",
-            request.name.view(), request.first_available ? "/" + each.name.str() : "", why);
+        return fmt::format("No device matches the request {}{}: {}. See {}.", request.name.view(),
+                           request.first_available ? "/" + each.name.str() : "", why,
+                           shell::kubectl("get resourceslices -o yaml").text());
       }
     }
   }
   return {};
+}
+
+std::string saveDevicesCommand() {
+  return shell::kubectl("get deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates")
+      .flag("-A -o json")
+      .savedAs("devices.json")
+      .text();
 }
 
 }  // namespace stowage::snapshot

@@ -9,10 +9,9 @@
 
 namespace stowage::snapshot {
 
-// Without devicetaintrules: kubectl prints nothing if the cluster lacks one of the resources.
-inline constexpr const char* kSaveDevices =
-    "kubectl get deviceclasses,resourceslices,resourceclaims,resourceclaimtemplates -A -o json > "
-    "devices.json";
+// Returns the command that saves the objects of DRA. It omits devicetaintrules, because kubectl
+// prints nothing if the cluster lacks one of the resources.
+std::string saveDevicesCommand();
 
 struct AbsentObject {
   std::string resource;  // "resourceclaims"

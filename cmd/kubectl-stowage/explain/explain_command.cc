@@ -58,8 +58,8 @@ void ExplainCommand::addFlags(CLI::App& app) {
       ->check(CLI::IsMember({"json"}));
 }
 
-std::string ExplainCommand::settle() {
-  if (std::string wrong = scheduler_.settle(); !wrong.empty()) return wrong;
+std::string ExplainCommand::validate(const Connection&) {
+  if (std::string wrong = scheduler_.validate(); !wrong.empty()) return wrong;
   if (pod_.empty()) return {};
   if (all_namespaces_)
     return "-A lists the pending pods; for one pod, give NAMESPACE/NAME without -A";
@@ -95,7 +95,7 @@ base::Result<explain::Explanation> ExplainCommand::explainInMemory(Session& sess
 int ExplainCommand::listPending(Session& session) {
   const auto snapshot = load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
-  // Files have no current namespace: without -n, that of the session is empty.
+  // Files have no current namespace, so without -n all namespaces are listed.
   const explain::PendingPods list = explain::listPendingPods(
       *snapshot, all_namespaces_ ? "" : session.ns(), {as_kube_, input_.fromFiles()});
   if (Session::print(json_ ? explain::pendingPodsJson(list)
@@ -110,10 +110,10 @@ int ExplainCommand::run(Session& session) {
     return Session::complain(
         fmt::format("{} names another namespace than -n {}; give one of them", pod_, session.ns()),
         2);
-  // The address may come from the environment: flags that name files go first.
-  const bool asks = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
-  const auto found =
-      asks ? scheduler_.explainPod(session, reference_, as_kube_) : explainInMemory(session);
+  // --from and --config override the scheduler's address, which may come from the environment.
+  const bool asks_scheduler = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
+  const auto found = asks_scheduler ? scheduler_.explainPod(session, reference_, as_kube_)
+                                    : explainInMemory(session);
   if (!found) return Session::complain(found.error().message(), 2);
   const int printed = Session::print(json_ ? explain::explanationJson(*found)
                                            : explanationText(*found, Session::showsColours()));

@@ -1,5 +1,5 @@
-// ExplainCommand: `explain POD`: why a pod is pending, or why it is on its node, and what would
-// help. Without POD: the pending pods.
+// The verb `explain`. It says why a pod is pending or on its node, and what would help. Without an
+// argument, it lists the pending pods.
 #pragma once
 
 #include <string>
@@ -15,8 +15,8 @@ class ExplainCommand final : public Command {
  public:
   [[nodiscard]] CommandText text() const override;
   void addFlags(CLI::App& app) override;
-  std::string settle() override;
-  // 0: the pod has a node, or one takes it. 1: none takes it. 2: there is no answer.
+  std::string validate(const Connection&) override;
+  // Returns 0 if the pod has a node or fits on one, 1 if it fits on none, and 2 after an error.
   int run(Session& session) override;
 
  private:
@@ -26,10 +26,10 @@ class ExplainCommand final : public Command {
 
   ClusterInput input_;
   SchedulerEndpoint scheduler_;
-  std::string pod_;  // as it was typed; empty: list the pending pods
+  std::string pod_;  // The argument as it was typed. It may be empty.
   explain::PodReference reference_;
   bool all_namespaces_ = false;
-  bool as_kube_ = false;  // by kube-scheduler's rules, whatever the pod's scheduler is
+  bool as_kube_ = false;  // Use kube-scheduler's default profile for every pod.
   bool json_ = false;
 };
 

@@ -7,6 +7,7 @@
 #include "base/one_line.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "explain/object_text.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 
@@ -33,15 +34,15 @@ Tint tintOf(Outcome outcome) {
   return Tint::kBad;
 }
 
-std::string head(std::string_view text, bool colours) {
+std::string heading(std::string_view text, bool colours) {
   return "\n" + painted(text, Tint::kHead, colours) + "\n";
 }
 
 // Each proposal is a paragraph: what to change, the command, and where the pod then runs.
-std::string proposals(const Explanation& explanation, bool colours) {
+std::string proposalList(const Explanation& explanation, bool colours) {
   if (explanation.proposals.empty()) return {};
   std::string text =
-      head("Any of these changes makes the pod schedulable (tested in a simulation):", colours);
+      heading("Any of these changes makes the pod schedulable (tested in a simulation):", colours);
   std::size_t number = 0;
   for (const explain::Proposal& proposal : explanation.proposals) {
     std::string lead = fmt::format("{}{}. ", kIndent, ++number);
@@ -71,7 +72,7 @@ std::string gangTable(const Explanation& explanation, bool colours) {
   return text;
 }
 
-std::string reasons(const Explanation& explanation, bool colours) {
+std::string reasonTable(const Explanation& explanation, bool colours) {
   if (explanation.groups.empty()) return {};
   Table table({"NODES", "REASON", "NEAREST"});
   for (const explain::ReasonGroup& group : explanation.groups) {
@@ -80,7 +81,7 @@ std::string reasons(const Explanation& explanation, bool colours) {
       nearest.push_back(miss.detail.empty()
                             ? miss.node.str()
                             : fmt::format("{} ({})", miss.node.view(), miss.detail));
-    // One a line, so that lines stay short.
+    // Each node gets its own row, so that lines stay short.
     for (std::size_t i = 0; i < std::max<std::size_t>(nearest.size(), 1); ++i)
       table.add({i > 0 ? std::string(" ") : std::to_string(group.nodes),
                  i > 0 ? std::string(" ") : fmt::format("{}", fmt::join(group.reasons, ", ")),
@@ -106,10 +107,10 @@ std::string deviceTable(const Explanation& explanation, bool colours) {
   return any ? "\n" + table.text("", colours) : std::string();
 }
 
-std::string room(const Explanation& explanation, bool colours) {
-  if (explanation.room.empty()) return {};
+std::string capacityTable(const Explanation& explanation, bool colours) {
+  if (explanation.free_capacity.empty()) return {};
   Table table({"RESOURCE", "REQUESTED", "LARGEST FREE BLOCK", "FREE IN SUM"});
-  for (const explain::ResourceRoom& each : explanation.room) {
+  for (const explain::FreeCapacity& each : explanation.free_capacity) {
     const std::string largest = explain::amountText(each.resource, each.largest);
     table.add({each.resource.str(), explain::amountText(each.resource, each.asked),
                each.largest_on.empty() ? largest
@@ -119,10 +120,10 @@ std::string room(const Explanation& explanation, bool colours) {
   return "\n" + table.text("", colours);
 }
 
-std::string help(const Explanation& explanation, bool colours) {
+std::string verdictTable(const Explanation& explanation, bool colours) {
   Table table = Table::withoutHead();
   bool any = false;
-  const auto add = [&](const char* name, const std::optional<explain::Help>& given) {
+  const auto add = [&](const char* name, const std::optional<explain::HelpVerdict>& given) {
     if (!given) return;
     any = true;
     table.add(
@@ -136,7 +137,7 @@ std::string help(const Explanation& explanation, bool colours) {
   return any ? "\n" + table.text("", colours) : std::string();
 }
 
-std::string scores(const Explanation& explanation, bool colours) {
+std::string scoreTable(const Explanation& explanation, bool colours) {
   if (explanation.ranking.empty() || explanation.scores.empty()) return {};
   std::vector<std::string> names = {"SCORES OF", "TOTAL"};
   for (const explain::ScorePart& part : explanation.scores) names.push_back(part.plugin);
@@ -164,9 +165,10 @@ std::string explanationText(const Explanation& explanation, bool colours) {
   if (!explanation.selected.empty()) text += base::oneLine(explanation.selected) + "\n";
   if (!explanation.judged_by.empty())
     text += fmt::format("These answers follow {}.\n", base::oneLine(explanation.judged_by));
-  text += proposals(explanation, colours) + gangTable(explanation, colours) +
-          reasons(explanation, colours) + deviceTable(explanation, colours) +
-          room(explanation, colours) + help(explanation, colours) + scores(explanation, colours);
+  text += proposalList(explanation, colours) + gangTable(explanation, colours) +
+          reasonTable(explanation, colours) + deviceTable(explanation, colours) +
+          capacityTable(explanation, colours) + verdictTable(explanation, colours) +
+          scoreTable(explanation, colours);
   if (!explanation.notes.empty()) text += "\n";
   for (const std::string& note : explanation.notes) text += base::oneLine(note) + "\n";
   return explanation.input ? text + basisOf(*explanation.input) : text;
@@ -176,30 +178,30 @@ std::string pendingPodsText(const explain::PendingPods& list, bool colours) {
   const std::string where = list.ns.empty() ? "" : " in namespace " + base::oneLine(list.ns);
   if (list.pods.empty()) {
     std::string text = "No pod is pending" + where;
-    const auto grave =
+    const auto serious_gap =
         std::ranges::find(list.input.missing, snapshot::MissingInput::Effect::kNoAnswer,
                           &snapshot::MissingInput::effect);
-    if (grave != list.input.missing.end())
-      text += ", but this answer may be wrong: " + base::oneLine(grave->message);
+    if (serious_gap != list.input.missing.end())
+      text += ", but this answer may be wrong: " + base::oneLine(serious_gap->message);
     return text + (list.ns.empty() ? ".\n" : ". -A lists all namespaces.\n") + basisOf(list.input);
   }
   std::string text = fmt::format(
       "{} pending{}:\n",
       explain::counted(list.pods.size(), "pod") + (list.pods.size() == 1 ? " is" : " are"), where);
-  // No table: it would cut off long reasons.
+  // A Table is not used here, because it would cut off long reasons.
   std::vector<std::string> names;
   std::size_t width = 0;
   for (const explain::PendingPod& pod : list.pods) {
     names.push_back(base::oneLine(pod.ns.str() + "/" + pod.name.str()));
     width = std::max(width, names.back().size());
   }
-  constexpr std::size_t kWidestName = 64;
+  constexpr std::size_t kMaxNameWidth = 64;
   for (std::size_t i = 0; i < names.size(); ++i)
     text += fmt::format(
-        "{}{:<{}}  {}\n", kIndent, names[i], std::min(width, kWidestName),
+        "{}{:<{}}  {}\n", kIndent, names[i], std::min(width, kMaxNameWidth),
         painted(base::oneLine(list.pods[i].reason), tintOf(list.pods[i].outcome), colours));
-  return text + "\nkubectl stowage explain NAMESPACE/POD shows what would help.\n" +
-         basisOf(list.input);
+  return text + "\n" + shell::kubectl("stowage explain NAMESPACE/POD").text() +
+         " shows what would help.\n" + basisOf(list.input);
 }
 
 }  // namespace stowage::kubectl

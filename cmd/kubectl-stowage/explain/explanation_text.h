@@ -1,5 +1,5 @@
-// An explanation for people: the answer in one sentence, then what would help, then the details.
-// Pure functions.
+// Formats an explanation for the terminal: first the answer in one sentence, then what would help,
+// and then the details. The functions are pure.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@
 
 namespace stowage::kubectl {
 
-// `colours`: for a terminal that shows them.
+// If `colours` is true, the text contains the terminal's colour codes.
 std::string explanationText(const explain::Explanation& explanation, bool colours = false);
 std::string pendingPodsText(const explain::PendingPods& list, bool colours = false);
 

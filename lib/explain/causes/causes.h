@@ -1,6 +1,5 @@
-// Cause: why the room or the node that a pod needs is missing, where the filters' reasons alone
-// would lead to the wrong advice. A plain value. The functions try changes on the cluster, which is
-// the same afterwards.
+// Recognises special causes of a pending pod, for which the filters' reasons alone would lead to
+// the wrong advice. The functions try changes on the simulated cluster, and undo them.
 #pragma once
 
 #include <optional>
@@ -12,39 +11,39 @@
 
 namespace stowage::explain {
 
-// Remedies against the cause. The search for proposals adds what else the node needs.
+// Remedies for the cause on one node. The search for proposals adds any others that are needed.
 struct Attempt {
   const NodeFacts* target = nullptr;
   Remedies remedies;
 };
 
 struct Cause {
-  std::string sentence;  // the answer; empty: the filters' reasons are the answer
+  std::string sentence;  // Unless it is empty, it replaces the explanation's first sentence.
   std::vector<std::string> notes;
   std::vector<Attempt> attempts;
-  // Deleting one of these does not help: its controller creates it again.
+  // Deleting one of these pods does not help, because its controller would recreate it.
   std::vector<kubeapi::PodPtr> old_pods;
-  // A node that offers none of these is no example for a new node.
+  // A node that lacks one of these resources must not serve as the model for a new node.
   std::vector<Symbol> missing_devices;
-  std::string why_no_new_node;  // empty if a new node may help
+  std::string why_no_new_node;  // It is empty if a new node may help.
 };
 
-// A pod that no node takes, also not by preemption.
+// A pod that fits on no node, even with preemption.
 struct StuckPod {
   simulation::VirtualCluster& cluster;
   const ClusterFacts& facts;
   const kubeapi::PodPtr& pod;
   const scheduling::PodInspection& found;
-  const std::string& sentence;  // of the filters' reasons
-  bool only_sentence = false;   // the attempts may be left out
+  const std::string& sentence;  // The summary of the filters' reasons.
+  bool only_sentence = false;   // The caller does not need Cause::attempts.
 };
 
-// The first of those below that applies; else an empty one.
+// Returns the first cause that one of the functions below finds, or an empty Cause.
 Cause causeOf(const StuckPod& stuck);
 
 std::optional<Cause> lostVolume(const StuckPod& stuck);
 std::optional<Cause> nodesNotStarted(const StuckPod& stuck);
-std::optional<Cause> silentDevicePlugin(const StuckPod& stuck);
+std::optional<Cause> brokenDevicePlugin(const StuckPod& stuck);
 std::optional<Cause> stuckRollout(const StuckPod& stuck);
 std::optional<Cause> fullNodeOfDaemon(const StuckPod& stuck);
 std::optional<Cause> fullNodeOfFollowedPod(const StuckPod& stuck);

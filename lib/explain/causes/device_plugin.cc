@@ -1,4 +1,4 @@
-// A node that has a device, and whose device plugin offers none of it.
+// Recognises a node that has the requested hardware, but whose device plugin does not offer it.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,21 +10,23 @@
 #include "explain/node_distance.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
 
 struct GpuVendor {
   std::string_view resource;
-  std::string_view name;    // in the values of the clouds' labels
-  std::string_view pci_id;  // in the labels of Node Feature Discovery
+  std::string_view name;    // The vendor as it appears in the label values of clouds.
+  std::string_view pci_id;  // The vendor as it appears in Node Feature Discovery's labels.
 };
 constexpr std::array kGpuVendors = {GpuVendor{"nvidia.com/gpu", "nvidia", "10de"},
                                     GpuVendor{"amd.com/gpu", "amd", "1002"}};
 
 bool isLabelOfDevice(std::string_view key, std::string_view value, std::string_view resource) {
   if (value == "false" || value == "0") return false;
-  // nvidia.com/gpu.present, amd.com/gpu.family; gpu.deploy.* only steers the GPU Operator.
+  // Labels such as nvidia.com/gpu.present and amd.com/gpu.family show the hardware. The labels
+  // gpu.deploy.* do not, because they only configure the GPU Operator.
   if (key == resource || (key.starts_with(fmt::format("{}.", resource)) &&
                           key.find(".deploy.") == std::string_view::npos))
     return true;
@@ -69,7 +71,9 @@ Remedy repairPlugin(const NodeFacts& node, const Shortage& lack) {
                  fmt::format("start or repair the device plugin on node {}, so that it offers {} "
                              "free {}; look for its pod",
                              name, amountText(lack.resource, lack.asked), lack.resource.view()),
-                 shellCommand("kubectl get pods -A --field-selector spec.nodeName={}", {name})};
+                 shell::kubectl("get pods -A")
+                     .flag("--field-selector", fmt::format("spec.nodeName={}", name))
+                     .text()};
   // Pods that got their devices before the plugin failed keep them.
   std::int64_t amount = lack.asked;
   for (const auto& [resource, requested] : node.requested) {
@@ -87,8 +91,8 @@ Remedy repairPlugin(const NodeFacts& node, const Shortage& lack) {
 
 }  // namespace
 
-std::optional<Cause> silentDevicePlugin(const StuckPod& stuck) {
-  constexpr std::size_t kTried = 4;
+std::optional<Cause> brokenDevicePlugin(const StuckPod& stuck) {
+  constexpr std::size_t kMaxAttempts = 4;
   Cause cause;
   std::vector<std::string> nodes;
   for (const scheduling::NodeFinding& finding : stuck.found.nodes) {
@@ -105,7 +109,7 @@ std::optional<Cause> silentDevicePlugin(const StuckPod& stuck) {
     }
     if (repairs.empty()) continue;
     nodes.push_back(finding.node.str());
-    if (cause.attempts.size() < kTried) cause.attempts.push_back({node, std::move(repairs)});
+    if (cause.attempts.size() < kMaxAttempts) cause.attempts.push_back({node, std::move(repairs)});
   }
   if (nodes.empty()) return std::nullopt;
   cause.sentence =

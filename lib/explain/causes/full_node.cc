@@ -1,4 +1,4 @@
-// The pod of a DaemonSet, whose only node is full: other pods have to make room.
+// Explains a DaemonSet's pod whose node is full. It can run nowhere else, so other pods must leave.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 #include "explain/object_text.h"
 #include "explain/sandbox.h"
 #include "explain/workload.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -18,9 +19,9 @@ namespace {
 using kubeapi::Pod;
 using kubeapi::PodPtr;
 
-constexpr std::int32_t kNodeCritical = 2'000'001'000;  // the priority of system-node-critical
+constexpr std::int32_t kNodeCritical = 2'000'001'000;  // The priority of system-node-critical.
 
-// `kubectl delete` asks no budget.
+// The proposed `kubectl delete` ignores PodDisruptionBudgets, so they are checked here.
 bool isGuardedByBudget(const ClusterFacts& facts, const Pod& pod, std::size_t deletions) {
   return std::ranges::any_of(facts.objects().all<kubeapi::PodDisruptionBudget>(),
                              [&](const auto& budget) {
@@ -30,7 +31,7 @@ bool isGuardedByBudget(const ClusterFacts& facts, const Pod& pod, std::size_t de
                              });
 }
 
-// Pods of other controllers have an identity, or work that would be lost.
+// Only the pods of ReplicaSets qualify. Others have an identity, or work that would be lost.
 bool canMoveAway(const Pod& pod) {
   const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
   return owner != nullptr && owner->kind.view() == "ReplicaSet" && !pod.meta.deletion_time &&
@@ -38,7 +39,8 @@ bool canMoveAway(const Pod& pod) {
          !conventions::optOutOf(pod, std::nullopt).has_value();
 }
 
-// Those that free most of what is missing come first, then the least important, then the smallest.
+// Returns the pods whose move would help. Those that free most of the missing capacity come first.
+// Ties go to the lower priority, and then to the smaller pod.
 std::vector<PodPtr> podsToMove(const NodeFacts& node, const std::vector<Shortage>& lacks) {
   const auto rank = [&](const PodPtr& pod) {
     const NodeFacts alone = factsOf(node.node, {pod}, node.features);
@@ -62,8 +64,9 @@ std::vector<PodPtr> podsToMove(const NodeFacts& node, const std::vector<Shortage
   return pods;
 }
 
-// The next pod of its ReplicaSet, as if its node were cordoned.
-std::shared_ptr<Pod> successorOf(const Pod& pod) {
+// Returns the replacement that the ReplicaSet would create. It avoids the pod's current node, as if
+// that node were cordoned.
+std::shared_ptr<Pod> replacementOf(const Pod& pod) {
   auto next = std::make_shared<Pod>(*asPending(pod));
   next->meta.name = pod.meta.name.str() + "-next";
   next->meta.uid = pod.meta.uid.str() + "-next";
@@ -78,10 +81,10 @@ std::shared_ptr<Pod> successorOf(const Pod& pod) {
   return next;
 }
 
-// nullopt: no other node takes its successor.
+// Returns nullopt if the pod's replacement fits on no other node.
 std::optional<Remedy> moveAway(const StuckPod& stuck, const kubeapi::Node& from,
                                const PodPtr& pod) {
-  const PodPtr next = successorOf(*pod);
+  const PodPtr next = replacementOf(*pod);
   const Symbol to = stuck.cluster.inspect(next, from.meta.name).chosen;
   if (to.empty()) return std::nullopt;
   auto placed = std::make_shared<Pod>(*next);
@@ -93,34 +96,38 @@ std::optional<Remedy> moveAway(const StuckPod& stuck, const kubeapi::Node& from,
   remedy.objects = {kubeapi::ObjectChange<Pod>{pod, nullptr},
                     kubeapi::ObjectChange<Pod>{nullptr, placed}};
   const std::string_view node = from.meta.name.view();
-  const std::string_view name = pod->meta.name.view();
-  const std::string_view ns = pod->meta.ns.view();
+  const shell::Command deletion =
+      shell::kubectl("delete pod").arg(pod->meta.name.view()).inNamespace(pod->meta.ns.view());
   remedy.step = {
       Subject::kCluster,
       fmt::format(
           "move pod {} away: {}delete the pod; its ReplicaSet starts another, which fits on {}",
           podName(*pod), from.unschedulable ? "" : fmt::format("cordon {} and ", node), to.view()),
-      shellCommand("kubectl delete pod {} -n {}", {name, ns})};
+      deletion.text()};
   if (from.unschedulable) return remedy;
-  // Otherwise the successor may win the freed room. Pods of DaemonSets tolerate the cordon.
-  remedy.step.command =
-      shellCommand("kubectl cordon {} && kubectl delete pod {} -n {}", {node, name, ns});
-  remedy.afterwards = Step{
-      Subject::kNode, fmt::format("then uncordon {}, once the DaemonSet's pod is bound", node),
-      shellCommand("kubectl wait --for=condition=PodScheduled pod/{} -n {}; kubectl uncordon {}",
-                   {stuck.pod->meta.name.view(), stuck.pod->meta.ns.view(), node})};
+  // Without a cordon, the replacement could take the freed capacity. DaemonSet pods tolerate the
+  // cordon.
+  remedy.step.command = shell::kubectl("cordon").arg(node).andThen(deletion).text();
+  remedy.afterwards =
+      Step{Subject::kNode, fmt::format("then uncordon {}, once the DaemonSet's pod is bound", node),
+           shell::kubectl("wait --for=condition=PodScheduled")
+               .arg("pod/" + stuck.pod->meta.name.str())
+               .inNamespace(stuck.pod->meta.ns.view())
+               .thenAlways(shell::kubectl("uncordon").arg(node))
+               .text()};
   return remedy;
 }
 
-// Empty: a few moves do not make the room.
+// Returns no remedies if a few moves cannot free enough capacity.
 Remedies movesFrom(const StuckPod& stuck, const NodeFacts& node,
                    const std::vector<Shortage>& lacks) {
-  constexpr std::size_t kTried = 16;
-  constexpr std::size_t kMoves = 3;
+  constexpr std::size_t kMaxTriedPods = 16;
+  constexpr std::size_t kMaxMoves = 3;
   const std::vector<PodPtr> pods = podsToMove(node, lacks);
   Sandbox box(stuck.cluster, stuck.pod, node);
   Remedies moves;
-  for (std::size_t i = 0; i < std::min(pods.size(), kTried) && moves.size() < kMoves; ++i) {
+  for (std::size_t i = 0; i < std::min(pods.size(), kMaxTriedPods) && moves.size() < kMaxMoves;
+       ++i) {
     if (isGuardedByBudget(stuck.facts, *pods[i], moves.size() + 1)) continue;
     std::optional<Remedy> move = moveAway(stuck, *node.node, pods[i]);
     if (!move) continue;
@@ -136,7 +143,7 @@ void makeNodeCritical(Pod& pod) {
   pod.spec.preempt_never = false;
 }
 
-// Empty: preemption does not make the room.
+// Returns no remedies if preemption cannot free enough capacity.
 Remedies raisePriority(const StuckPod& stuck, const NodeFacts& node) {
   auto raised = std::make_shared<Pod>(*stuck.pod);
   makeNodeCritical(*raised);

@@ -1,4 +1,4 @@
-// A volume on the disk of a node that is no longer in the cluster.
+// Recognises a local volume whose node is no longer in the cluster.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -12,7 +12,7 @@ namespace stowage::explain {
 namespace {
 
 bool hasLostItsNode(const PodClaim& claim, const ClusterFacts& facts) {
-  if (claim.volume == nullptr || !claim.volume->node_affinity || homeOf(*claim.volume).empty())
+  if (claim.volume == nullptr || !claim.volume->node_affinity || localNodeOf(*claim.volume).empty())
     return false;
   const kubeapi::NodeSelector& place = *claim.volume->node_affinity;
   return std::ranges::none_of(facts.nodes(), [&](const NodeFacts& each) {
@@ -20,8 +20,8 @@ bool hasLostItsNode(const PodClaim& claim, const ClusterFacts& facts) {
   });
 }
 
-// The first worker, of those without taints if there is one.
-const NodeFacts& plainestNode(const ClusterFacts& facts) {
+// Returns the node with the fewest taints, and prefers workers to the control plane.
+const NodeFacts& leastTaintedNode(const ClusterFacts& facts) {
   return *std::ranges::min_element(facts.nodes(), {}, [](const NodeFacts& each) {
     return std::pair(conventions::isControlPlane(*each.node), each.node->taints.size());
   });
@@ -34,27 +34,29 @@ std::optional<Cause> lostVolume(const StuckPod& stuck) {
   std::erase_if(lost, [&](const PodClaim& each) { return !hasLostItsNode(each, stuck.facts); });
   if (lost.empty()) return std::nullopt;
   const PodClaim& first = lost.front();
-  const std::string home = homeOf(*first.volume);
+  const std::string lost_node = localNodeOf(*first.volume);
   Cause cause;
-  cause.sentence =
-      fmt::format("{} needs the local volume {} of claim {}, and its node {} is gone",
-                  podName(*stuck.pod), first.volume->meta.name.view(), first.name.view(), home);
+  cause.sentence = fmt::format("{} needs the local volume {} of claim {}, and its node {} is gone",
+                               podName(*stuck.pod), first.volume->meta.name.view(),
+                               first.name.view(), lost_node);
   cause.notes.push_back(fmt::format(
       "The data is on the disk of {0}. If {0} returns with that disk, the pod keeps its data. "
       "Another machine of the same name has none of it.",
-      home));
+      lost_node));
   const auto runs_there = [&](const kubeapi::PodPtr& each) {
-    return each->spec.node_name.view() == home && !each->meta.deletion_time &&
+    return each->spec.node_name.view() == lost_node && !each->meta.deletion_time &&
            !kubeapi::isTerminal(*each);
   };
-  // Nobody should give up data because a file lacks a node.
+  // If pods still run on the node, it may only be missing from the input. Do not propose deleting
+  // data in that case.
   if (std::ranges::any_of(stuck.facts.objects().all<kubeapi::Pod>(), runs_there)) {
     cause.sentence += " or was not read: pods are still bound to it";
     return cause;
   }
-  // Of these two, the search keeps the first that places the pod.
+  // Try the new claim without a manually provided volume first. The search keeps the first attempt
+  // that makes the pod fit.
   for (const bool needs_volume : {false, true}) {
-    Attempt& attempt = cause.attempts.emplace_back(Attempt{&plainestNode(stuck.facts), {}});
+    Attempt& attempt = cause.attempts.emplace_back(Attempt{&leastTaintedNode(stuck.facts), {}});
     for (const PodClaim& claim : lost)
       attempt.remedies.push_back(replaceClaim(*stuck.pod, claim.claim, needs_volume));
   }

@@ -1,4 +1,5 @@
-// All nodes wait for the cloud controller manager or the network plugin, as a new one would.
+// Recognises a cluster whose nodes all wait for a component such as the cloud controller manager or
+// the network plugin. A new node would wait for it too.
 #include <fmt/format.h>
 
 #include <map>
@@ -6,6 +7,7 @@
 #include "conventions/node_labels.h"
 #include "explain/causes/causes.h"
 #include "explain/object_text.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -29,7 +31,7 @@ std::string componentBehind(std::string_view taint) {
 }  // namespace
 
 std::optional<Cause> nodesNotStarted(const StuckPod& stuck) {
-  std::map<std::string, std::string_view> components;  // with one of their taints
+  std::map<std::string, std::string_view> components;  // Maps each component to its taint.
   std::size_t waiting = 0;
   for (const NodeFacts& each : stuck.facts.nodes()) {
     bool waits = false;
@@ -45,7 +47,8 @@ std::optional<Cause> nodesNotStarted(const StuckPod& stuck) {
     if (!waits && !conventions::isControlPlane(*each.node)) return std::nullopt;
     if (waits) ++waiting;
   }
-  // A single worker may simply be broken, but that would not keep the cloud from initializing it.
+  // One waiting worker is too little evidence, because that node may simply be broken. The cloud
+  // controller manager is an exception, because it also initializes broken nodes.
   const bool only_node_is_control_plane =
       stuck.facts.nodes().size() == 1 &&
       conventions::isControlPlane(*stuck.facts.nodes().front().node);
@@ -62,8 +65,8 @@ std::optional<Cause> nodesNotStarted(const StuckPod& stuck) {
   cause.sentence = fmt::format(
       "{} is pending because no node has finished starting: they have the taint {}, so check {}",
       podName(*stuck.pod), listed(taints), listed(names));
-  cause.notes.push_back(fmt::format(
-      "Check that {} is installed and running: kubectl get pods -A -o wide", names.front()));
+  cause.notes.push_back(fmt::format("Check that {} is installed and running: {}", names.front(),
+                                    shell::kubectl("get pods -A -o wide").text()));
   cause.why_no_new_node = "a new node would also wait for " + listed(names);
   return cause;
 }

@@ -1,4 +1,5 @@
-// A rollout whose new pod waits for old pods, while the old pods stay until a new one is ready.
+// Recognises a deadlocked rollout: the new pod fits only without old pods, and the old pods stay
+// until a new one is ready.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,11 +17,11 @@ namespace {
 using kubeapi::Pod;
 using kubeapi::PodPtr;
 
-// The pods of a workload, seen from one of them.
+// The pods of a workload, classified relative to the revision of the pending pod.
 struct Revisions {
-  std::vector<PodPtr> old;  // of earlier revisions, with a node
+  std::vector<PodPtr> old;  // The bound pods of earlier revisions.
   std::size_t pending = 0;
-  std::size_t running = 0;  // of any revision
+  std::size_t running = 0;  // It counts the pods of all revisions.
 };
 
 Symbol revisionOf(const Pod& pod, const Workload& workload) {
@@ -37,7 +38,7 @@ std::optional<base::WallTime> creationOfReplicaSet(const ClusterFacts& facts, co
 
 Revisions revisionsOf(const ClusterFacts& facts, const Pod& pod, const Workload& workload) {
   std::vector<PodPtr> siblings = podsOfWorkload(facts.objects().all<Pod>(), pod);
-  // A rollback reuses an old ReplicaSet, so the first pod of a revision dates it.
+  // A rollback reuses an old ReplicaSet, so the age of a revision is that of its oldest pod.
   std::unordered_map<Symbol, std::optional<base::WallTime>> since;
   for (const PodPtr& each : siblings) {
     auto& first =
@@ -62,7 +63,7 @@ Revisions revisionsOf(const ClusterFacts& facts, const Pod& pod, const Workload&
   return revisions;
 }
 
-Remedy endOf(const std::vector<PodPtr>& pods) {
+Remedy deletionOf(const std::vector<PodPtr>& pods) {
   Remedy remedy;
   remedy.kind = "rollout";
   remedy.cost = 0.5;
@@ -71,23 +72,24 @@ Remedy endOf(const std::vector<PodPtr>& pods) {
   return remedy;
 }
 
-// Null: no node takes the pod.
+// Returns the node on which the pending pod fits once `pods` are gone, or null.
 const NodeFacts* nodeWithout(const StuckPod& stuck, const std::vector<PodPtr>& pods) {
   if (pods.empty()) return nullptr;
   Sandbox box(stuck.cluster, stuck.pod, stuck.facts.nodes().front());
-  box.apply(endOf(pods));
+  box.apply(deletionOf(pods));
   return stuck.facts.find(box.inspect().chosen);
 }
 
-// The controller chooses the old pods that stop. These are enough even if it begins with those
-// whose end does not help.
+// Returns enough old pods to stop for the new pod to fit. The controller chooses which ones stop,
+// so this assumes the worst order, in which those that do not help stop first.
 std::vector<PodPtr> enoughToStop(const StuckPod& stuck, const std::vector<PodPtr>& old) {
-  constexpr std::size_t kTried = 32;
+  constexpr std::size_t kMaxTriedPods = 32;
   std::vector<PodPtr> enough;
   std::vector<PodPtr> helpful;
-  for (std::size_t i = 0; i < std::min(old.size(), kTried); ++i)
+  for (std::size_t i = 0; i < std::min(old.size(), kMaxTriedPods); ++i)
     (nodeWithout(stuck, {old[i]}) == nullptr ? enough : helpful).push_back(old[i]);
-  // One may not do: the end of the others can raise the skew.
+  // One helpful pod may not be enough, because stopping the unhelpful ones can raise the topology
+  // skew.
   for (const PodPtr& each : helpful) {
     enough.push_back(each);
     if (nodeWithout(stuck, enough) != nullptr) return enough;
@@ -102,7 +104,7 @@ Remedy stopOldPodsFirst(const StuckPod& stuck, const Workload& workload, const R
     std::vector<PodPtr> here = revisions.old;
     std::erase_if(here,
                   [&](const auto& each) { return each->spec.node_name != target.node->meta.name; });
-    Remedy remedy = endOf(here);
+    Remedy remedy = deletionOf(here);
     remedy.step.text = fmt::format(
         "set maxSurge to 0 and maxUnavailable to 1 in DaemonSet {}, so that the old pod of a node "
         "stops before the new one starts",
@@ -112,10 +114,11 @@ Remedy stopOldPodsFirst(const StuckPod& stuck, const Workload& workload, const R
     return remedy;
   }
   const std::vector<PodPtr> stopped = enoughToStop(stuck, revisions.old);
-  // The strategy is not read. Of the pending pods one is surge, and the others may count already.
+  // The Deployment's strategy is not read. Assume that maxSurge covers one pending pod, and that
+  // the other pending pods already count as unavailable.
   const std::size_t unavailable = stopped.size() + std::max<std::size_t>(revisions.pending, 1) - 1;
   const bool outage = unavailable >= revisions.running;
-  Remedy remedy = endOf(stopped);
+  Remedy remedy = deletionOf(stopped);
   remedy.step.text = fmt::format(
       "raise maxUnavailable of Deployment {} to {}, so that the rollout stops old pods first; {}",
       workload.name, unavailable,
@@ -125,7 +128,8 @@ Remedy stopOldPodsFirst(const StuckPod& stuck, const Workload& workload, const R
   remedy.step.command =
       patchCommand(pod, R"({"spec":{"strategy":{"rollingUpdate":{"maxUnavailable":)" +
                             std::to_string(unavailable) + "}}}}");
-  // More room or another spread constraint spares the outage, also in later rollouts.
+  // Rank this remedy lower if more capacity or a looser spread constraint would help, because those
+  // avoid the outage in this and in later rollouts.
   const auto finding =
       std::ranges::find(stuck.found.nodes, target.node->meta.name, &scheduling::NodeFinding::node);
   if (outage && finding != stuck.found.nodes.end() &&
@@ -152,7 +156,7 @@ std::optional<Cause> stuckRollout(const StuckPod& stuck) {
   std::erase_if(ending, [](const PodPtr& each) { return !each->meta.deletion_time; });
   if (const NodeFacts* freed = nodeWithout(stuck, ending)) {
     cause.sentence = waits + ": the rollout has deleted them, and they are still terminating";
-    Remedy remedy = endOf(ending);
+    Remedy remedy = deletionOf(ending);
     remedy.step.text = "wait until the old pods have terminated";
     cause.attempts.push_back({freed, {std::move(remedy)}});
     return cause;

@@ -1,4 +1,4 @@
-// A node of a kind that is there.
+// The remedy that adds a node, modelled on an existing one.
 #include "simulation/new_node.h"
 
 #include <fmt/format.h>
@@ -18,7 +18,8 @@ using kubeapi::ObjectChange;
 
 const Symbol kHostname("kubernetes.io/hostname");
 
-// Every node of its kind has the pods of DaemonSets and the static pods.
+// Returns whether a new node would also run this pod, as it does for DaemonSet pods and static
+// pods.
 bool comesWithNode(const kubeapi::Pod& pod, bool with_static) {
   const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
   return owner != nullptr &&
@@ -40,7 +41,8 @@ std::string sizeOf(const NodeFacts& node, const kubeapi::Pod& pod) {
 
 using Rules = std::vector<kubeapi::SelectorRequirement>;
 
-// Labels that would make the first term true.
+// If the node does not match the selector, appends the requirements of the first term that a label
+// could satisfy.
 void addMissing(const kubeapi::NodeSelector& selector, const kubeapi::Node& node, Rules& out) {
   if (kubeapi::matches(selector, node.meta.labels, node.meta.name) || selector.terms.empty())
     return;
@@ -50,7 +52,7 @@ void addMissing(const kubeapi::NodeSelector& selector, const kubeapi::Node& node
   }
 }
 
-// What the pod or its volumes ask for, and no node has: a zone, a kind of disk.
+// Returns the labels that the pod or its volumes require and this node lacks, such as a zone.
 Rules missingLabels(const ClusterFacts& facts, const kubeapi::Pod& pod, const kubeapi::Node& node) {
   Rules rules;
   for (const auto& [key, value] : pod.spec.node_selector) {
@@ -62,7 +64,7 @@ Rules missingLabels(const ClusterFacts& facts, const kubeapi::Pod& pod, const ku
     if (claim.volume != nullptr && claim.volume->node_affinity)
       addMissing(*claim.volume->node_affinity, node, rules);
   }
-  // Two nodes cannot have one host name.
+  // The new node cannot take the hostname of an existing node.
   std::erase_if(rules, [&](const auto& rule) {
     return rule.key == kHostname && std::ranges::any_of(facts.nodes(), [&](const NodeFacts& each) {
              return kubeapi::matches(rule, each.node->meta.labels);
@@ -81,18 +83,20 @@ void makeWorker(kubeapi::Node& node) {
   node.taints.clear();
 }
 
-// `pool`: the label of the pool that the node has to be of, if that is not the example's.
-Help autoscalerOf(const NewNode& made, bool differs, const std::string& pool) {
+// `differs` says that the node is no exact copy of its model. `pool` is the pool label that the pod
+// requires, or empty if the model already has it.
+HelpVerdict autoscalerVerdictFor(const NewNode& new_node, bool differs, const std::string& pool) {
   if (!pool.empty())
     return {false, fmt::format("unless it manages the pool {} and can add a node to it", pool)};
   if (differs) return {};
-  return {true, fmt::format("a new node {} takes it", made.kind)};
+  return {true, fmt::format("a new node {} takes it", new_node.kind)};
 }
 
 }  // namespace
 
-NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kubeapi::Pod& pod,
-                 const scheduling::FilterFacts& found, const std::string& name) {
+NewNode proposeNodeLike(const ClusterFacts& facts, const NodeFacts& example,
+                        const kubeapi::Pod& pod, const scheduling::FilterFacts& found,
+                        const std::string& name) {
   const auto node = simulation::newNodeLike(*example.node, name);
   const bool like_control_plane = conventions::isControlPlane(*example.node);
   if (like_control_plane) makeWorker(*node);
@@ -103,7 +107,8 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
     differences.push_back(fmt::format("{}={}", rule.key.view(), rule.values.front().view()));
     if (conventions::isPoolLabel(rule.key)) pool = differences.back();
   }
-  // Of nodes that offer such a resource, one would have been the example.
+  // Add the extended resources that the model lacks. If any node offered them, it would have been
+  // chosen as the model.
   for (const scheduling::ResourceFact& each : found.resources) {
     if (!kubeapi::isScalarResource(each.resource.view()) || each.allocatable > 0) continue;
     if (each.resource.view().starts_with(kubeapi::kDeviceClassPrefix)) continue;
@@ -123,35 +128,39 @@ NewNode nodeLike(const ClusterFacts& facts, const NodeFacts& example, const kube
     if (comesWithNode(*each, !like_control_plane))
       pods.push_back(simulation::daemonPodOn(name, *each));
   }
-  NewNode made;
-  made.remedy.cost = differences.empty() ? 8 : 9;
-  made.remedy.step.subject = Subject::kCluster;
-  made.remedy.harm = conventions::isControlPlane(*node) ? Harm::kControlPlane : Harm::kAddition;
-  made.kind = fmt::format("like {} ({}){}{}", example.node->meta.name.view(), sizeOf(example, pod),
-                          differences.empty() ? "" : ", but with ", listed(differences));
-  made.remedy.step.text =
-      !pool.empty() ? fmt::format("add a node to the pool {}; tried with one {}", pool, made.kind)
-      : like_control_plane && !conventions::isControlPlane(*node) ? "add a worker node " + made.kind
-                                                                  : "add a node " + made.kind;
-  made.autoscaler = like_control_plane && pool.empty()
-                        ? Help{false,
-                               "only a worker like the nodes of the control plane would take it, "
-                               "and there is none"}
-                        : autoscalerOf(made, !differences.empty(), pool);
-  made.remedy.objects.emplace_back(ObjectChange<kubeapi::Node>{nullptr, node});
+  NewNode new_node;
+  new_node.remedy.cost = differences.empty() ? 8 : 9;
+  new_node.remedy.step.subject = Subject::kCluster;
+  new_node.remedy.harm = conventions::isControlPlane(*node) ? Harm::kControlPlane : Harm::kAddition;
+  new_node.kind =
+      fmt::format("like {} ({}){}{}", example.node->meta.name.view(), sizeOf(example, pod),
+                  differences.empty() ? "" : ", but with ", listed(differences));
+  new_node.remedy.step.text =
+      !pool.empty()
+          ? fmt::format("add a node to the pool {}; tried with one {}", pool, new_node.kind)
+      : like_control_plane && !conventions::isControlPlane(*node)
+          ? "add a worker node " + new_node.kind
+          : "add a node " + new_node.kind;
+  new_node.autoscaler =
+      like_control_plane && pool.empty()
+          ? HelpVerdict{false,
+                        "only a worker like the nodes of the control plane would take it, "
+                        "and there is none"}
+          : autoscalerVerdictFor(new_node, !differences.empty(), pool);
+  new_node.remedy.objects.emplace_back(ObjectChange<kubeapi::Node>{nullptr, node});
   if (const auto csi = facts.objects().find<kubeapi::CsiNode>({}, example.node->meta.name)) {
     auto copy = std::make_shared<kubeapi::CsiNode>(*csi);
     copy->meta.name = name;
     copy->meta.uid = name;
-    made.remedy.objects.emplace_back(ObjectChange<kubeapi::CsiNode>{nullptr, copy});
+    new_node.remedy.objects.emplace_back(ObjectChange<kubeapi::CsiNode>{nullptr, copy});
   }
   for (const kubeapi::PodPtr& each : pods)
-    made.remedy.objects.emplace_back(ObjectChange<kubeapi::Pod>{nullptr, each});
+    new_node.remedy.objects.emplace_back(ObjectChange<kubeapi::Pod>{nullptr, each});
   for (auto& change :
        simulation::copiedDevices(facts.objects(), example.node->meta.name, name, pods))
-    made.remedy.objects.push_back(std::move(change));
-  made.facts = factsOf(node, std::move(pods), facts.features());
-  return made;
+    new_node.remedy.objects.push_back(std::move(change));
+  new_node.facts = factsOf(node, std::move(pods), facts.features());
+  return new_node;
 }
 
 }  // namespace stowage::explain

@@ -1,4 +1,4 @@
-// What a node says of itself: cordoned, taints, labels; and host ports.
+// The remedies for cordons, taints, node labels and host ports.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,6 +7,7 @@
 #include "conventions/node_keys.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -25,8 +26,8 @@ Remedy changeOfNode(double cost, std::string text, std::string command) {
   return remedy;
 }
 
-// The node has the labels and the kinds of devices that the pod needs, and no taint keeps it for
-// other pods. It may be full.
+// Returns whether the node has the labels and resources that the pod needs, and no taint reserves
+// it for other pods. The node may be full.
 bool isMeantFor(const Pod& pod, const NodeFacts& facts, const kubeapi::ResourceAmounts& requests) {
   const Node& node = *facts.node;
   const auto keeps_away = [&](const Taint& taint) {
@@ -46,7 +47,8 @@ bool isMeantFor(const Pod& pod, const NodeFacts& facts, const kubeapi::ResourceA
          (!required || kubeapi::matches(*required, node.meta.labels, node.meta.name));
 }
 
-// Otherwise the pod belongs on nodes with this taint, and its author forgot the toleration.
+// Returns whether the taint reserves its nodes for other pods. If the pod requests the resource
+// that the taint names, or suits no other node, its author probably just forgot the toleration.
 bool reservesForOthers(const Obstacle& obstacle, const Taint& taint) {
   const auto requests =
       kubeapi::podRequests(obstacle.pod, kubeapi::RequestSource::kSpec, obstacle.facts.features())
@@ -83,17 +85,18 @@ Remedy removeTaint(const Node& node, const Taint& taint) {
   const std::string_view name = node.meta.name.view();
   Remedy remedy =
       changeOfNode(5, fmt::format("remove the taint {} from node {}", taintText(taint), name),
-                   shellCommand("kubectl taint nodes {} {}-", {name, taintText(taint)}));
+                   shell::kubectl("taint nodes").arg(name).arg(taintText(taint) + "-").text());
   remedy.node = [taint](Node& changed) { std::erase(changed.taints, taint); };
   return remedy;
 }
 
-// Nobody should tolerate it or take it away: the node has to recover.
+// A taint that reports a node's condition should be neither tolerated nor removed by hand. It
+// disappears when the node recovers.
 Remedy recover(const Node& node, const Taint& taint) {
   Remedy remedy = removeTaint(node, taint);
   remedy.step.text =
       fmt::format("node {} recovers: it has the taint {}", node.meta.name.view(), taintText(taint));
-  remedy.step.command = shellCommand("kubectl describe node {}", {node.meta.name.view()});
+  remedy.step.command = shell::kubectl("describe node").arg(node.meta.name.view()).text();
   remedy.harm = Harm::kAddition;
   remedy.cost = 6;
   return remedy;
@@ -102,7 +105,7 @@ Remedy recover(const Node& node, const Taint& taint) {
 Remedy uncordon(const Node& node) {
   const std::string_view name = node.meta.name.view();
   Remedy remedy = changeOfNode(2.5, fmt::format("uncordon node {}", name),
-                               shellCommand("kubectl uncordon {}", {name}));
+                               shell::kubectl("uncordon").arg(name).text());
   remedy.node = [](Node& changed) {
     changed.unschedulable = false;
     std::erase_if(changed.taints,
@@ -111,7 +114,8 @@ Remedy uncordon(const Node& node) {
   return remedy;
 }
 
-// The label that satisfies the requirement. No value: remove the label.
+// Returns the label that satisfies the requirement. If it has no value, the label must be removed.
+// Returns nullopt if no such change can be proposed.
 std::optional<std::pair<Symbol, std::optional<Symbol>>> labelFor(const SelectorRequirement& rule) {
   if (conventions::isManagedLabel(rule.key)) return std::nullopt;
   switch (rule.op) {
@@ -138,7 +142,7 @@ void setLabel(Node& node, const Symbol& key, const std::optional<Symbol>& value)
   node.meta.labels = kubeapi::Labels(std::move(entries));
 }
 
-// nullopt: no label could make it true.
+// Returns nullopt if no change of a label can be proposed for the requirement.
 std::optional<Remedy> label(const Node& node, const SelectorRequirement& rule) {
   const auto wanted = labelFor(rule);
   if (!wanted) return std::nullopt;
@@ -147,11 +151,12 @@ std::optional<Remedy> label(const Node& node, const SelectorRequirement& rule) {
   Remedy remedy;
   if (value) {
     const std::string entry = fmt::format("{}={}", key.view(), value->view());
-    remedy = changeOfNode(4, fmt::format("label node {} with {}", name, entry),
-                          shellCommand("kubectl label node {} {} --overwrite", {name, entry}));
+    remedy =
+        changeOfNode(4, fmt::format("label node {} with {}", name, entry),
+                     shell::kubectl("label node").arg(name).arg(entry).flag("--overwrite").text());
   } else {
     remedy = changeOfNode(4, fmt::format("remove the label {} from node {}", key.view(), name),
-                          shellCommand("kubectl label node {} {}-", {name, key.view()}));
+                          shell::kubectl("label node").arg(name).arg(key.str() + "-").text());
   }
   remedy.node = [wanted = *wanted](Node& changed) {
     setLabel(changed, wanted.first, wanted.second);
@@ -167,7 +172,8 @@ std::vector<SelectorRequirement> unmet(const std::vector<SelectorRequirement>& r
   return list;
 }
 
-// Labels for what the selector asks, and for the term that lacks fewest; empty: impossible.
+// Labels the node for the pod's nodeSelector, and for the affinity term that needs the fewest
+// changes. Returns no remedies if that is impossible.
 Remedies labelNode(const Pod& pod, const Node& node, const scheduling::FilterFacts& found) {
   std::vector<SelectorRequirement> missing = found.node_selector;
   if (found.node_affinity) {
@@ -217,11 +223,11 @@ Remedies dropRules(const scheduling::FilterFacts& found) {
 
 }  // namespace
 
-std::vector<Remedies> openNode(const Obstacle& obstacle) {
+std::vector<Remedies> uncordonNode(const Obstacle& obstacle) {
   return {{uncordon(*obstacle.target.node)}};
 }
 
-std::vector<Remedies> settleTaints(const Obstacle& obstacle) {
+std::vector<Remedies> resolveTaints(const Obstacle& obstacle) {
   const Node& node = *obstacle.target.node;
   Remedies tolerations;
   Remedies removals;
@@ -232,7 +238,8 @@ std::vector<Remedies> settleTaints(const Obstacle& obstacle) {
     tolerations.push_back(taint.key.view() == conventions::kCordonTaint ? uncordon(node)
                           : kind == conventions::TaintKind::kCondition  ? recover(node, taint)
                                                                        : tolerate(obstacle, taint));
-    // Whatever its key is, a taint of the control plane protects it.
+    // Never propose removing a taint from the control plane, because any of its taints may protect
+    // it.
     const bool removable =
         kind == conventions::TaintKind::kOfAdministrator && !conventions::isControlPlane(node);
     removals.push_back(removable ? removeTaint(node, taint) : tolerations.back());
@@ -243,12 +250,12 @@ std::vector<Remedies> settleTaints(const Obstacle& obstacle) {
   return {std::move(tolerations), std::move(removals)};
 }
 
-std::vector<Remedies> settleLabels(const Obstacle& obstacle) {
+std::vector<Remedies> resolveLabels(const Obstacle& obstacle) {
   const Node& node = *obstacle.target.node;
   std::vector<Remedies> choices;
   if (Remedies labels = labelNode(obstacle.pod, node, obstacle.finding.facts); !labels.empty())
     choices.push_back(std::move(labels));
-  // A DaemonSet names the node of each of its pods there.
+  // A DaemonSet uses the node affinity to tie each pod to its node, so that rule cannot be dropped.
   const kubeapi::OwnerReference* owner = controllerOf(obstacle.pod.meta);
   if (owner != nullptr && owner->kind.view() == "DaemonSet") return choices;
   if (conventions::isOfOtherPlatform(obstacle.pod, node)) return choices;

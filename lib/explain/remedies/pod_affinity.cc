@@ -1,4 +1,5 @@
-// InterPodAffinity: terms that ask less, and pods that keep others away.
+// The remedies for InterPodAffinity. They turn required terms into preferred ones, or remove the
+// pods whose anti-affinity excludes this pod.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -26,35 +27,35 @@ bool isSame(const PodAffinityTerm& a, const PodAffinityTerm& b) {
          a.namespaces == b.namespaces && a.namespace_selector == b.namespace_selector;
 }
 
-Remedy prefer(const PodAffinityTerm& term, bool away) {
+Remedy prefer(const PodAffinityTerm& term, bool is_anti_affinity) {
   Remedy remedy;
   remedy.cost = 5;
   remedy.step.text = fmt::format("make its {} to pods {} over {} a preferred one",
-                                 away ? "anti-affinity" : "affinity",
+                                 is_anti_affinity ? "anti-affinity" : "affinity",
                                  selectorText(term.label_selector), term.topology_key.view());
-  remedy.pod = [term, away](Pod& pod) {
+  remedy.pod = [term, is_anti_affinity](Pod& pod) {
     PodAffinityRules& rules =
-        away ? pod.spec.affinity.pod_anti_affinity : pod.spec.affinity.pod_affinity;
+        is_anti_affinity ? pod.spec.affinity.pod_anti_affinity : pod.spec.affinity.pod_affinity;
     std::erase_if(rules.required, [&](const auto& other) { return isSame(other, term); });
     rules.preferred.push_back({100, term});
   };
   return remedy;
 }
 
-// One term alone, else all of them.
-std::vector<Remedies> preferTerms(const PodAffinityRules& rules, bool away) {
+// Returns one alternative for each required term, and a last one that relaxes all terms.
+std::vector<Remedies> preferTerms(const PodAffinityRules& rules, bool is_anti_affinity) {
   std::vector<Remedies> choices;
   Remedies all;
   for (const PodAffinityTerm& term : rules.required) {
-    all.push_back(prefer(term, away));
+    all.push_back(prefer(term, is_anti_affinity));
     choices.push_back({all.back()});
   }
   if (all.size() > 1) choices.push_back(std::move(all));
   return choices;
 }
 
-// Pods in the target's domain whose own rules keep this pod away.
-std::vector<Remedies> removeRefusing(const Obstacle& obstacle) {
+// Proposes removing the pods in the target's topology domain whose anti-affinity excludes this pod.
+std::vector<Remedies> removeExcludingPods(const Obstacle& obstacle) {
   const scheduling::NamespaceLabels namespaces = namespacesOf(obstacle.facts);
   const auto refuses = [&](const Pod& other, const kubeapi::Node& where) {
     const auto& terms = other.spec.affinity.pod_anti_affinity.required;
@@ -89,9 +90,10 @@ std::vector<Remedies> removeRefusing(const Obstacle& obstacle) {
 std::vector<Remedies> relaxPodAffinity(const Obstacle& obstacle) {
   const ReasonCode code = obstacle.finding.code;
   const kubeapi::Affinity& affinity = obstacle.pod.spec.affinity;
-  if (code == ReasonCode::kExistingAntiAffinity) return removeRefusing(obstacle);
-  const bool away = code == ReasonCode::kPodAntiAffinity;
-  return preferTerms(away ? affinity.pod_anti_affinity : affinity.pod_affinity, away);
+  if (code == ReasonCode::kExistingAntiAffinity) return removeExcludingPods(obstacle);
+  const bool is_anti_affinity = code == ReasonCode::kPodAntiAffinity;
+  return preferTerms(is_anti_affinity ? affinity.pod_anti_affinity : affinity.pod_affinity,
+                     is_anti_affinity);
 }
 
 }  // namespace stowage::explain

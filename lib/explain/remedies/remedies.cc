@@ -6,6 +6,7 @@
 
 #include "explain/object_text.h"
 #include "explain/workload.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -13,12 +14,12 @@ namespace {
 std::vector<Remedies> choicesFor(const Obstacle& obstacle) {
   switch (obstacle.finding.code) {
     case ReasonCode::kCordoned:
-      return openNode(obstacle);
+      return uncordonNode(obstacle);
     case ReasonCode::kTaints:
-      return settleTaints(obstacle);
+      return resolveTaints(obstacle);
     case ReasonCode::kNotNamed:
     case ReasonCode::kNodeAffinity:
-      return settleLabels(obstacle);
+      return resolveLabels(obstacle);
     case ReasonCode::kHostPorts:
       return dropHostPorts(obstacle);
     case ReasonCode::kResources:
@@ -36,8 +37,8 @@ std::vector<Remedies> choicesFor(const Obstacle& obstacle) {
     case ReasonCode::kPodAntiAffinity:
     case ReasonCode::kExistingAntiAffinity:
       return relaxPodAffinity(obstacle);
-    default:  // only another node can offer what the pod needs
-      return obstacle.before_nodes ? provideClaims(obstacle) : std::vector<Remedies>();
+    default:  // Unless claims are missing, only another node can help.
+      return obstacle.rejected_by_pre_filter ? provideClaims(obstacle) : std::vector<Remedies>();
   }
 }
 
@@ -69,7 +70,7 @@ std::optional<Step> stepAfter(const Remedies& remedies, const kubeapi::Pod& pod)
     if (each.afterwards) return each.afterwards;
   }
   // With OrderedReady or OnDelete, a StatefulSet never replaces a pending pod (kubernetes#67250).
-  // With Parallel it may have done so already.
+  // With Parallel it may already have deleted the pod, so the command ignores a missing pod.
   const std::optional<Workload> workload = workloadOf(pod);
   if (!workload || workload->kind != "StatefulSet" ||
       (!changesPod(remedies) && std::ranges::none_of(remedies, &Remedy::needs_new_pod)))
@@ -77,8 +78,11 @@ std::optional<Step> stepAfter(const Remedies& remedies, const kubeapi::Pod& pod)
   return Step{Subject::kPod,
               fmt::format("then delete the pending pod, so that StatefulSet {} creates it again",
                           workload->name),
-              shellCommand("kubectl delete pod {} -n {} --ignore-not-found",
-                           {pod.meta.name.view(), pod.meta.ns.view()})};
+              shell::kubectl("delete pod")
+                  .arg(pod.meta.name.view())
+                  .inNamespace(pod.meta.ns.view())
+                  .flag("--ignore-not-found")
+                  .text()};
 }
 
 }  // namespace stowage::explain

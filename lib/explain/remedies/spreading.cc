@@ -1,4 +1,5 @@
-// PodTopologySpread: constraints that count fewer pods or nodes, or allow more.
+// The remedies for PodTopologySpread. They make a constraint count fewer pods or nodes, or allow
+// more skew.
 #include <fmt/format.h>
 
 #include <algorithm>

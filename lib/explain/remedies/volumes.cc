@@ -1,4 +1,5 @@
-// VolumeBinding and VolumeRestrictions: volumes and claims that are missing or in use.
+// The remedies for VolumeBinding and VolumeRestrictions, for volumes and claims that are missing or
+// in use.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include "explain/workload.h"
 #include "kubeapi/kept_annotations.h"
 #include "scheduling/volumes/storage_state.h"
+#include "shell/command.h"
 
 namespace stowage::explain {
 namespace {
@@ -38,8 +40,8 @@ std::shared_ptr<PersistentVolume> volumeFor(const PersistentVolumeClaim& claim) 
   return volume;
 }
 
-// In the node's zone, or on the node itself where there are no zones.
-kubeapi::NodeSelector placeFor(const kubeapi::Node& node) {
+// Returns a selector for the node's zone, or for the node itself if it has no zone.
+kubeapi::NodeSelector affinityFor(const kubeapi::Node& node) {
   static const Symbol zone("topology.kubernetes.io/zone");
   static const Symbol host("kubernetes.io/hostname");
   const Symbol& key = node.meta.labels.find(zone) != nullptr ? zone : host;
@@ -54,7 +56,7 @@ std::string describe(const PersistentVolumeClaim& claim) {
                      cls.empty() ? "" : " of class ", cls.view());
 }
 
-// The claim with this volume, as the controller leaves them.
+// Makes the remedy create a volume and bind the claim to it, as the volume controller would.
 void bindToVolume(Remedy& remedy, const kubeapi::PersistentVolumeClaimPtr& before,
                   const PersistentVolumeClaim& claim) {
   const auto volume = volumeFor(claim);
@@ -94,14 +96,16 @@ Remedy removePod(const Pod& other, const kubeapi::PodPtr& object, std::string_vi
   remedy.step.subject = Subject::kCluster;
   remedy.step.text =
       fmt::format("remove pod {}{}, which uses {}", podName(other), lossOfDeleting(other), what);
-  remedy.step.command =
-      shellCommand("kubectl delete pod {} -n {}", {other.meta.name.view(), other.meta.ns.view()});
+  remedy.step.command = shell::kubectl("delete pod")
+                            .arg(other.meta.name.view())
+                            .inNamespace(other.meta.ns.view())
+                            .text();
   remedy.objects = {ObjectChange<Pod>{object, nullptr}};
   return remedy;
 }
 
-// What both pods mount, and only one may; empty: nothing.
-std::string shared(const Pod& pod, const Pod& other, bool same_node) {
+// Names a claim or a disk that both pods mount, or returns an empty string.
+std::string sharedVolumeOf(const Pod& pod, const Pod& other, bool same_node) {
   for (const kubeapi::PodVolume& mine : pod.spec.volumes) {
     for (const kubeapi::PodVolume& its : other.spec.volumes) {
       if (mine.kind != its.kind) continue;
@@ -122,13 +126,13 @@ std::vector<Remedies> provideVolumes(const Obstacle& obstacle) {
   for (const PodClaim& claim : claimsOf(obstacle.facts.objects(), obstacle.pod)) {
     if (claim.claim == nullptr || !claim.claim->volume_name.empty()) continue;
     const auto volume = volumeFor(*claim.claim);
-    volume->node_affinity = placeFor(*obstacle.target.node);
+    volume->node_affinity = affinityFor(*obstacle.target.node);
     Remedy& remedy = volumes.emplace_back();
     remedy.harm = Harm::kAddition;
     remedy.cost = 6;
     remedy.step.subject = Subject::kCluster;
     remedy.step.text = fmt::format("create a PersistentVolume for claim {}, usable from {}",
-                                   describe(*claim.claim), placeOf(*volume));
+                                   describe(*claim.claim), topologyTextOf(*volume));
     remedy.objects = {ObjectChange<PersistentVolume>{nullptr, volume}};
   }
   if (volumes.empty()) return {};
@@ -141,7 +145,7 @@ std::vector<Remedies> freeVolumes(const Obstacle& obstacle) {
     const bool same_node = node.node->meta.name == obstacle.target.node->meta.name;
     for (const kubeapi::PodPtr& other : node.pods) {
       if (other->spec.volumes.empty()) continue;
-      const std::string what = shared(obstacle.pod, *other, same_node);
+      const std::string what = sharedVolumeOf(obstacle.pod, *other, same_node);
       if (!what.empty()) removals.push_back(removePod(*other, other, what));
     }
   }
@@ -161,8 +165,10 @@ std::vector<Remedies> provideClaims(const Obstacle& obstacle) {
       remedy.cost = 4;
       remedy.step.subject = Subject::kCluster;
       remedy.step.text = fmt::format("provide a volume for claim {}", describe(*claim.claim));
-      remedy.step.command =
-          shellCommand("kubectl describe pvc {} -n {}", {claim.name.view(), pod.meta.ns.view()});
+      remedy.step.command = shell::kubectl("describe pvc")
+                                .arg(claim.name.view())
+                                .inNamespace(pod.meta.ns.view())
+                                .text();
       bindToVolume(remedy, claim.claim, *claim.claim);
     }
   }
@@ -195,7 +201,8 @@ Remedy replaceClaim(const Pod& pod, const kubeapi::PersistentVolumeClaimPtr& old
       needs_volume ? "provide a volume on another node, and " : "", describe(fresh),
       templated ? "" : " and create it again");
   if (templated)
-    remedy.step.command = shellCommand("kubectl delete pvc {} -n {}", {name, pod.meta.ns.view()});
+    remedy.step.command =
+        shell::kubectl("delete pvc").arg(name).inNamespace(pod.meta.ns.view()).text();
   if (needs_volume) {
     bindToVolume(remedy, nullptr, fresh);
   } else {

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "input/read/input_files.h"
+#include "shell/command.h"
 
 namespace stowage::input {
 namespace {
@@ -53,10 +54,9 @@ bool hasFolders(const std::string& path) {
   return false;
 }
 
-base::Status needsRendering(const std::string& path, std::string_view what,
-                            const std::string& command) {
-  return base::invalid(
-      fmt::format("{} is {}; run: {} | kubectl stowage simulate -f -", path, what, command));
+base::Status needsRendering(const std::string& path, std::string_view what, shell::Command render) {
+  render.pipedTo(shell::kubectl("stowage simulate -f -"));
+  return base::invalid(fmt::format("{} is {}; run: {}", path, what, render.text()));
 }
 
 // Its files are not what is applied: patches and values are missing.
@@ -68,11 +68,12 @@ base::Status checkRendered(const std::filesystem::path& path) {
   const auto has = [&](const char* name) {
     return is_folder ? isRegularFile(path / name) : path.filename() == name;
   };
-  if (has("Chart.yaml")) return needsRendering(folder, "a Helm chart", "helm template " + folder);
+  if (has("Chart.yaml"))
+    return needsRendering(folder, "a Helm chart", shell::Command("helm template").arg(folder));
   for (const char* name : {"kustomization.yaml", "kustomization.yml", "Kustomization"}) {
     if (has(name))
       return needsRendering(std::filesystem::path(folder) / name, "an input of Kustomize",
-                            "kubectl kustomize " + folder);
+                            shell::Command("kubectl kustomize").arg(folder));
   }
   return {};
 }
@@ -162,7 +163,7 @@ base::Status blameTemplate(const std::string& file, base::Status error) {
   std::ifstream(file).read(text.data(), static_cast<std::streamsize>(text.size()));
   for (const char* mark : {".Values.", ".Release.", ".Chart.", "{{ include ", "{{- include "}) {
     if (text.find("{{") != std::string::npos && text.find(mark) != std::string::npos)
-      return needsRendering(file, "a Helm template", "helm template CHART");
+      return needsRendering(file, "a Helm template", shell::Command("helm template CHART"));
   }
   if (text.find("{{") == std::string::npos && text.find("${") == std::string::npos) return error;
   return base::invalid(error.message() + "; if the file is a template, fill in its values first");

@@ -323,7 +323,7 @@ std::optional<snapshot::MissingInput> whyDevicesNotSimulated(
     if (workload.pods.empty() || !snapshot::asksForDevices(*workload.pods.front(), objects))
       continue;
     const kubeapi::Pod& pod = *workload.pods.front();
-    const auto because = [&](const std::string& why, const char* command) {
+    const auto because = [&](const std::string& why, const std::string& command) {
       return snapshot::MissingInput{workload.name + " cannot be simulated: " + why,
                                     snapshot::MissingInput::Effect::kNoAnswer,
                                     {},
@@ -331,8 +331,8 @@ std::optional<snapshot::MissingInput> whyDevicesNotSimulated(
     };
     if (const auto unread = snapshot::unreadForDevices(pod, objects, snapshot.input);
         !unread.empty())
-      return because("the input lacks " + unread.front().text, snapshot::kSaveDevices);
-    if (!taken.empty()) return because(taken, snapshot::kSaveDevices);
+      return because("the input lacks " + unread.front().text, snapshot::saveDevicesCommand());
+    if (!taken.empty()) return because(taken, snapshot::saveDevicesCommand());
     if (pod.spec.scheduler_name.view() != "default-scheduler") continue;
     for (const snapshot::ClaimSource& source : snapshot::claimSourcesOf(pod, objects)) {
       if (source.spec == nullptr) continue;

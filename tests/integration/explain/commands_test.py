@@ -94,8 +94,10 @@ class Commands(unittest.TestCase):
             self.assertEqual(done.returncode, code)
             return done.stdout
 
-        answer = json.loads(shell(f"kubectl stowage explain {self.ns}/{pod['metadata']['name']} -o json", 1))
+        flag = f"--kubeconfig={self.cluster.admin}"
+        answer = json.loads(shell(f"kubectl stowage explain {flag} {self.ns}/{pod['metadata']['name']} -o json", 1))
         for step in next(each["changes"] for each in answer["proposals"] if words in each["changes"][0]["text"]):
+            self.assertEqual(step["command"].count(flag), step["command"].count("kubectl "), step)
             shell(step["command"])
 
     def new_image(self, kind, name):

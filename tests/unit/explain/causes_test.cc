@@ -265,7 +265,7 @@ TEST_F(Causes, NoFreeResourcesAreCountedIfAllNodesAreClosedToThePod) {
   add(worker("n1").taint("dedicated", "db"));
   add(worker("n2").label("disk", "hdd"));
   add(makePod("web").cpu("1").nodeSelector("disk", "ssd"));
-  EXPECT_THAT(explainPod("web").room, IsEmpty());
+  EXPECT_THAT(explainPod("web").free_capacity, IsEmpty());
 }
 
 TEST_F(Causes, NoNodeIsProposedWhileNoneHasFinishedStarting) {

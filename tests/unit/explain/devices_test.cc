@@ -37,7 +37,7 @@ TEST_F(ExplainDevicesTest, CountsDevicesAndNamesNoClaimOfOthers) {
   cluster_.running("secret-a", "n1", 0).running("secret-b", "n1", 1);
   const Explanation found = about("p");
   EXPECT_THAT(found.sentence, HasSubstr("on n1, gpu asks for 2: 4 matching, 1 tainted, 2 in use"));
-  EXPECT_THAT(found.preemption.value_or(Help()).text, HasSubstr("no pod is preempted for"));
+  EXPECT_THAT(found.preemption.value_or(HelpVerdict()).text, HasSubstr("no pod is preempted for"));
   EXPECT_THAT(testing::textsOf(found), ::testing::ElementsAre(HasSubstr("add a node like n1")));
   const std::string json = explanationJson(found);
   EXPECT_THAT(json, HasSubstr(R"("inUse": 2)"));
@@ -142,9 +142,9 @@ TEST_F(ExplainDevicesTest, RoomOfDevicePluginsCountsApartFromClaims) {
       .node("n2", 0)
       .pod("p", "", Cluster::kExtended);
   const Explanation found = about("p");
-  ASSERT_THAT(found.room, SizeIs(2));
-  EXPECT_EQ(found.room[0].sum, 0);
-  EXPECT_EQ(found.room[1].sum, 15000);
+  ASSERT_THAT(found.free_capacity, SizeIs(2));
+  EXPECT_EQ(found.free_capacity[0].sum, 0);
+  EXPECT_EQ(found.free_capacity[1].sum, 15000);
 }
 
 TEST_F(ExplainDevicesTest, ARunningPodIsJudgedWithItsDevicesFree) {

@@ -137,7 +137,7 @@ TEST_F(ExplainGangTest, AnAutoscalerDoesNotHelpIfTheMembersFitAcrossDomains) {
   nodes("ab");
   members(3, "3",
           [](kubeapi::Pod& pod) { pod.meta.labels.set("stowage.dev/topology-key", "rack"); });
-  const Help help = about("p0").autoscaler.value_or(Help{true, ""});
+  const HelpVerdict help = about("p0").autoscaler.value_or(HelpVerdict{true, ""});
   EXPECT_FALSE(help.helps);
   EXPECT_THAT(help.text, HasSubstr("it ignores the topology key"));
 }

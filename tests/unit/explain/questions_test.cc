@@ -48,9 +48,9 @@ TEST_F(Questions, WhyNotWhenTheSumOfFreeResourcesSuffices) {
   EXPECT_EQ(found.sentence,
             "default/train asks for 2 nvidia.com/gpu: 3 are free in sum, but at most 1 on one node "
             "(g1)");
-  ASSERT_THAT(found.room, SizeIs(1));
-  EXPECT_EQ(found.room[0].sum, 3);
-  EXPECT_EQ(found.room[0].largest, 1);
+  ASSERT_THAT(found.free_capacity, SizeIs(1));
+  EXPECT_EQ(found.free_capacity[0].sum, 3);
+  EXPECT_EQ(found.free_capacity[0].largest, 1);
   EXPECT_TRUE(found.autoscaler->helps) << found.autoscaler->text;
 }
 
@@ -326,12 +326,12 @@ TEST_F(Questions, WhatKubeSchedulerWouldDo) {
 TEST_F(Questions, NoFreeResourcesAreCountedIfNoNodeWasTried) {
   add(node("n1"));
   add(makePod("db").cpu("1").claim("missing"));
-  EXPECT_THAT(explainPod("db").room, IsEmpty());
+  EXPECT_THAT(explainPod("db").free_capacity, IsEmpty());
   add(makePod("db").cpu("1").claim("missing").node("n1"));
   EXPECT_THAT(explainPod("db").sentence, ::testing::EndsWith("\"missing\" not found"));
 }
 
-// docs/guides/explain.md promises them.
+// docs/reference/explain.md promises them.
 TEST_F(Questions, JsonKeepsItsFields) {
   add(node("n1"));
   add(makePod("placed").cpu("3").node("n1"));

@@ -58,7 +58,7 @@ TEST(ExplanationTextTest, BeginsWithTheAnswerAndThenWhatHelps) {
   group.nodes = 3;
   group.nearest = {{"n1", {}, ""}, {"n2", {}, "4 cpu\033[2J"}};
   explanation.groups = {group};
-  explanation.quota = explain::Help{false, "it exists"};
+  explanation.quota = explain::HelpVerdict{false, "it exists"};
   EXPECT_EQ(explanationText(explanation),
             "default/web does not fit.\n"
             "\n"
@@ -82,8 +82,8 @@ TEST(ExplanationTextTest, EndsWithItsBasisAndHasNoControlCharactersOfOthers) {
   explanation.notes = {bad};
   explanation.proposals = {{{{explain::Subject::kNode, bad, bad}}, bad, {}}};
   explanation.groups = {{bad, {bad}, {}, 1, {{bad, {}, bad}}}};
-  explanation.room = {{bad, 1, 1, bad}};
-  explanation.quota = explain::Help{false, bad};
+  explanation.free_capacity = {{bad, 1, 1, bad}};
+  explanation.quota = explain::HelpVerdict{false, bad};
   explanation.scores = {{bad}};
   explanation.ranking = {{bad, 1, {1}}};
   explanation.input = explain::InputSummary{bad, 3, 1, {}};
