@@ -1,11 +1,24 @@
 #include "cmd/kubectl-stowage/check/check_command.h"
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include <array>
+
+#include "check/check.h"
+#include "check/setup_advice.h"
 #include "cmd/kubectl-stowage/check/check_reader.h"
-#include "cmd/kubectl-stowage/check/setup_advice.h"
+#include "cmd/kubectl-stowage/cluster_flags.h"
 #include "cmd/kubectl-stowage/commands.h"
+#include "cmd/kubectl-stowage/table.h"
 
 namespace stowage::kubectl {
+
+namespace {
+
+std::string paintSeverity(const std::string& name, check::Severity severity) {
+  constexpr std::array kTints = {Tint::kGood, Tint::kCare, Tint::kBad};
+  return painted(name, kTints.at(static_cast<std::size_t>(severity)), Session::showsColours());
+}
+
+}  // namespace
 
 CommandText CheckCommand::text() const {
   return {
@@ -20,7 +33,7 @@ CommandText CheckCommand::text() const {
       "  - which namespaces are routed to Stowage\n"
       "  - whether the eviction webhook works, which it tests with a dry run\n"
       "  - other programs that move pods, and NodePools that Karpenter does not consolidate\n"
-      "  - what does not work on AKS Automatic and EKS Auto Mode\n"
+      "  - what does not work on AKS Automatic, EKS Auto Mode and GKE Autopilot\n"
       "  - pods that were released from their ReplicaSet and that no scheduler manages\n"
       "  - pods that kubelets rejected, and workloads that Stowage cannot preempt reliably\n"
       "  - DaemonSets that could not roll out, and nodes that throttle image pulls\n"
@@ -39,28 +52,29 @@ void CheckCommand::addFlags(CLI::App& app) {
 int CheckCommand::run(Session& session) {
   input_.wantFailedPods();
   if (!input_.fromFiles()) input_.wantControllers();
-  const auto snapshot = input_.load(session);
+  auto snapshot = input_.load(session);
   if (!snapshot) return Session::complain(snapshot.error().message(), 2);
-  std::vector<CheckFinding> findings;
-  std::vector<CheckFinding> advice;
+  std::vector<check::CheckFinding> findings;
+  std::vector<check::CheckFinding> advice;
   if (input_.fromFiles()) {
-    findings = checkObjects(*snapshot);
+    findings = check::checkObjects(*snapshot);
   } else {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);
-    const CheckInput cluster =
+    const check::CheckInput cluster =
         CheckReader(**api).read(session.clock().wallNow(), snapshot->objects);
-    findings = checkCluster(cluster, *snapshot);
-    advice = adviseSetup(cluster, *snapshot, session.connection());
+    snapshot->taken = cluster.now;  // The ages of pods must not depend on the user's clock either.
+    findings = check::checkCluster(cluster, *snapshot);
+    advice = check::adviseSetup(cluster, *snapshot, overridesContext(session.connection()));
   }
   for (const snapshot::MissingInput& each : snapshot->input.missing) {
     if (!each.only_for_placing)
-      findings.push_back({Severity::kNote, "not-checked", each.message, each.command});
+      findings.push_back({check::Severity::kNote, "not-checked", each.message, each.command});
   }
   findings.insert(findings.end(), advice.begin(), advice.end());
-  const int printed =
-      Session::print(json_ ? checkJson(findings) : checkText(findings, Session::showsColours()));
-  return printed != 0 ? 2 : anyWrong(findings) ? 1 : 0;
+  const int printed = Session::print(json_ ? check::checkJson(findings)
+                                           : check::checkText(findings, paintSeverity));
+  return printed != 0 ? 2 : check::anyWrong(findings) ? 1 : 0;
 }
 
 std::unique_ptr<Command> checkCommand() { return std::make_unique<CheckCommand>(); }

@@ -1,4 +1,4 @@
-// CheckCommand: `check`: what is wrong with the schedulers of a cluster, and what to do next.
+// The verb `check`. It reads the cluster, and prints the findings of lib/check.
 #pragma once
 
 #include "cmd/kubectl-stowage/cluster_input.h"
@@ -10,7 +10,7 @@ class CheckCommand final : public Command {
  public:
   [[nodiscard]] CommandText text() const override;
   void addFlags(CLI::App& app) override;
-  // 0: nothing is wrong. 1: something is. 2: there is no answer.
+  // Returns 0 if nothing is wrong, 1 if something is, and 2 if the check could not run.
   int run(Session& session) override;
 
  private:

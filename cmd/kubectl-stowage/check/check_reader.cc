@@ -7,8 +7,9 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/text.h"
 #include "base/version.h"
-#include "cmd/kubectl-stowage/check/scheduler_needs.h"
+#include "check/scheduler_needs.h"
 #include "cmd/kubectl-stowage/json_fields.h"
 #include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "input/read/full_node_signs.h"
@@ -37,7 +38,9 @@ std::vector<std::string> excludedNamespaces(const Json& policy) {
   return names;
 }
 
-k8sclient::Query ofTheChart() { return {{"labelSelector", "app.kubernetes.io/part-of=stowage"}}; }
+k8sclient::Query chartSelector() {
+  return {{"labelSelector", "app.kubernetes.io/part-of=stowage"}};
+}
 
 k8sclient::CallOptions withQuery(k8sclient::Query query = {}) {
   k8sclient::CallOptions options;
@@ -46,7 +49,8 @@ k8sclient::CallOptions withQuery(k8sclient::Query query = {}) {
   return options;
 }
 
-std::string reviewOf(const InstalledProgram& program, const Need& need) {
+std::string reviewOf(const check::InstalledProgram& program,
+                     const check::RequiredPermission& need) {
   const std::string_view resource = need.resource;
   const std::size_t slash = resource.find('/');
   Json attributes = {
@@ -81,15 +85,16 @@ std::string CheckReader::get(const std::string& path, const std::string& what,
   return {};
 }
 
-CheckInput CheckReader::read(base::WallTime now, const snapshot::ClusterObjects& objects) {
+check::CheckInput CheckReader::read(base::WallTime local_time,
+                                    const snapshot::ClusterObjects& objects) {
   input_ = {};
-  input_.now = now;
+  input_.now = readServerTime().value_or(local_time);
   input_.own_version = base::version();
   readVersion();
   readPrograms();
-  readDefinition();
+  readCrd();
   readRouting();
-  input_.aks_policy = effectOfPolicy(kAksSchedulerPolicy);
+  input_.aks_policy = effectOfPolicy(check::kAksSchedulerPolicy);
   readEvents();
   readFullNodeSigns();
   readKarpenter(objects);
@@ -99,22 +104,32 @@ CheckInput CheckReader::read(base::WallTime now, const snapshot::ClusterObjects&
   return std::move(input_);
 }
 
+// A Lease lasts only 15 seconds, and the clock of a laptop can be wrong by more than that. The API
+// server writes its own time into a SelfSubjectReview, which every user may create and which is not
+// stored.
+std::optional<base::WallTime> CheckReader::readServerTime() {
+  const auto answer = api_.create(
+      resourcePath({"authentication.k8s.io", "v1", "selfsubjectreviews"}, ""),
+      R"({"apiVersion":"authentication.k8s.io/v1","kind":"SelfSubjectReview"})", withQuery(), {});
+  return base::parseTime(textAt(parsedJson(answer.value_or("")), "/metadata/creationTimestamp"));
+}
+
 void CheckReader::readVersion() {
   const Json version = parsedJson(get("/version", "the version of Kubernetes"));
   // An API server with --emulated-version serves the APIs of that version.
   std::string minor = textAt(version, "/emulationMinor");
   if (minor.empty()) minor = textAt(version, "/minor");
-  // Some providers write "37+".
+  // Only the leading digits are parsed, because some providers write "37+".
   std::from_chars(minor.data(), minor.data() + minor.size(), input_.server_minor);
 }
 
 void CheckReader::readPrograms() {
   const Json list = parsedJson(
-      get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments", ofTheChart()));
+      get(resourcePath({"apps", "v1", "deployments"}, ""), "the Deployments", chartSelector()));
   input_.programs_unread = !list.is_object();
   if (!list.is_object() || !list.contains("items") || !list["items"].is_array()) return;
   for (const Json& item : list["items"]) {
-    InstalledProgram program;
+    check::InstalledProgram program;
     program.component = textAt(item, "/metadata/labels/app.kubernetes.io~1component");
     program.version = textAt(item, "/metadata/labels/app.kubernetes.io~1version");
     program.ns = textAt(item, "/metadata/namespace");
@@ -133,7 +148,7 @@ void CheckReader::readPrograms() {
   }
 }
 
-void CheckReader::readLease(InstalledProgram& program) {
+void CheckReader::readLease(check::InstalledProgram& program) {
   const auto answer =
       api_.get(resourcePath({"coordination.k8s.io", "v1", "leases"}, program.ns, program.name),
                withQuery(), {});
@@ -148,8 +163,8 @@ void CheckReader::readLease(InstalledProgram& program) {
   if (lease) program.lease = std::move(*lease);
 }
 
-void CheckReader::readPermissions(InstalledProgram& program, const Json& deployment) {
-  ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
+void CheckReader::readPermissions(check::InstalledProgram& program, const Json& deployment) {
+  check::ProgramPermissions found{fmt::format("{}/{}", program.ns, program.name), {}};
   const auto config = mountedConfig(api_, deployment);
   if (config) {
     program.rebalancing = config->rebalancing;
@@ -165,13 +180,13 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
       input_.unread.push_back(history.error().message());
     }
   }
-  const auto review = [&](const Need& need) {
+  const auto review = [&](const check::RequiredPermission& need) {
     return api_.create(resourcePath({"authorization.k8s.io", "v1", "subjectaccessreviews"}, ""),
                        reviewOf(program, need), withQuery(), {});
   };
   if (const auto answer = review({"patch", "", "pods", "", ""}))
     program.may_patch_pods = isAllowedBy(*answer);
-  for (const Need& need : needsOf(config, program.serves_webhook)) {
+  for (const check::RequiredPermission& need : check::needsOf(config, program.serves_webhook)) {
     const auto answer = review(need);
     if (!answer) {
       input_.unread.push_back(fmt::format("the permissions of {} could not be checked: {}",
@@ -179,7 +194,8 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
       return;
     }
     found.permissions.push_back({fmt::format("{} {}", need.verb, need.shown_as), need.purpose,
-                                 need.value, isAllowedBy(*answer), need.configured, need.cost});
+                                 need.value, isAllowedBy(*answer), need.configured,
+                                 need.consequence});
   }
   if (!config)
     input_.unread.push_back(
@@ -188,7 +204,7 @@ void CheckReader::readPermissions(InstalledProgram& program, const Json& deploym
   input_.permissions.push_back(std::move(found));
 }
 
-void CheckReader::readDefinition() {
+void CheckReader::readCrd() {
   const auto answer =
       api_.get(resourcePath({"apiextensions.k8s.io", "v1", "customresourcedefinitions"}, "",
                             "statefulgroups.stowage.dev"),
@@ -202,7 +218,7 @@ void CheckReader::readDefinition() {
     return;
   }
   const Json object = parsedJson(*answer);
-  DefinitionState& state = input_.definition.emplace();
+  check::CrdState& state = input_.definition.emplace();
   state.exists = true;
   if (!object.is_object()) return;
   const Json none = Json::array();
@@ -217,12 +233,12 @@ void CheckReader::readDefinition() {
 }
 
 void CheckReader::readRouting() {
-  RoutingState state;
+  check::RoutingState state;
   for (const char* version : {"v1", "v1beta1"}) {
     const auto path = [&](const char* plural) {
       return resourcePath({"admissionregistration.k8s.io", version, plural}, "");
     };
-    const auto answer = api_.get(path("mutatingadmissionpolicies"), withQuery(ofTheChart()), {});
+    const auto answer = api_.get(path("mutatingadmissionpolicies"), withQuery(chartSelector()), {});
     if (!answer) {
       if (answer.error().code == base::Code::kNotFound) continue;
       input_.unread.push_back("the routing policies could not be read: " + answer.error().message);
@@ -232,13 +248,13 @@ void CheckReader::readRouting() {
     const Json policies = listAt(parsedJson(*answer), "/items");
     if (policies.empty()) break;
     const Json list = parsedJson(get(path("mutatingadmissionpolicybindings"),
-                                     "the bindings of the routing policies", ofTheChart()));
+                                     "the bindings of the routing policies", chartSelector()));
     const Json bindings = listAt(list, "/items");
     for (const Json& item : policies) {
       const std::string name = textAt(item, "/metadata/name");
       const std::string scheduler =
           textAt(item, "/metadata/annotations/stowage.dev~1scheduler-name");
-      if (scheduler.empty()) continue;  // one of extraObjects
+      if (scheduler.empty()) continue;  // The user added this policy with the chart's extraObjects.
       const bool bound = std::any_of(bindings.begin(), bindings.end(), [&](const Json& binding) {
         return textAt(binding, "/spec/policyName") == name;
       });
@@ -251,26 +267,26 @@ void CheckReader::readRouting() {
   input_.routing = std::move(state);
 }
 
-PolicyEffect CheckReader::effectOfPolicy(const char* name) {
+check::PolicyEffect CheckReader::effectOfPolicy(const char* name) {
   const auto path = [](const char* plural, const char* object) {
     return resourcePath({"admissionregistration.k8s.io", "v1", plural}, "", object);
   };
   const auto policy = api_.get(path("validatingadmissionpolicies", name), withQuery(), {});
-  if (!policy && policy.error().code == base::Code::kNotFound) return PolicyEffect::kAbsent;
+  if (!policy && policy.error().code == base::Code::kNotFound) return check::PolicyEffect::kAbsent;
   const auto list = api_.get(path("validatingadmissionpolicybindings", ""), withQuery(), {});
-  if (!list) return policy ? PolicyEffect::kMayDeny : PolicyEffect::kUnread;
+  if (!list) return policy ? check::PolicyEffect::kMayDeny : check::PolicyEffect::kUnread;
   for (const Json& binding : listAt(parsedJson(*list), "/items")) {
     if (textAt(binding, "/spec/policyName") != name) continue;
     for (const Json& action : listAt(binding, "/spec/validationActions")) {
-      if (action == "Deny") return PolicyEffect::kDenies;
+      if (action == "Deny") return check::PolicyEffect::kDenies;
     }
   }
   // Without a binding that denies, a policy that could not be read has no effect either.
-  return policy ? PolicyEffect::kNotEnforced : PolicyEffect::kAbsent;
+  return policy ? check::PolicyEffect::kNotEnforced : check::PolicyEffect::kAbsent;
 }
 
 void CheckReader::readEvents() {
-  // A sample: schedulers that work side by side alternate all the time.
+  // A sample is enough, because the events of competing schedulers alternate all the time.
   const std::string list = get(resourcePath({"events.k8s.io", "v1", "events"}, ""), "the events",
                                {{"fieldSelector", "reason=Scheduled"}, {"limit", "1000"}});
   if (list.empty()) return;

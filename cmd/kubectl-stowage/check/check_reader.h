@@ -1,13 +1,12 @@
-// CheckReader: asks the API server what `check` needs beside the objects that scheduling reads: the
-// programs of Stowage, their Leases and permissions, versions, routing, and events. What the user
-// may not read is left out and named. Blocks its caller; belongs to one thread. Ownership: the
-// client outlives it.
+// Reads what `check` needs in addition to a snapshot: Stowage's programs, their Leases and
+// permissions, versions, routing and events. Reads that fail are listed in CheckInput::unread. The
+// calls block, and are not thread safe. The client must outlive this object.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/check.h"
 #include "k8sclient/rest/api_client.h"
 
 namespace stowage::kubectl {
@@ -16,29 +15,37 @@ class CheckReader {
  public:
   explicit CheckReader(k8sclient::ApiClient& api) : api_(api) {}
 
-  CheckInput read(base::WallTime now, const snapshot::ClusterObjects& objects = {});
+  // `local_time` is used only if the API server does not tell its own time.
+  check::CheckInput read(base::WallTime local_time, const snapshot::ClusterObjects& objects = {});
 
  private:
-  // Empty: it could not be read, which is then in `input_`.
+  // If the request fails, records that in `input_` and returns an empty string.
   std::string get(const std::string& path, const std::string& what, k8sclient::Query query = {});
+  std::optional<base::WallTime> readServerTime();
   void readVersion();
   void readPrograms();
-  void readLease(InstalledProgram& program);
-  void readPermissions(InstalledProgram& program, const nlohmann::json& deployment);
-  void readDefinition();
+  void readLease(check::InstalledProgram& program);
+  void readPermissions(check::InstalledProgram& program, const nlohmann::json& deployment);
+  void readCrd();
   void readRouting();
-  PolicyEffect effectOfPolicy(const char* name);
+  check::PolicyEffect effectOfPolicy(const char* name);
   void readEvents();
   void readFullNodeSigns();
-  // read_pod_movers.cc
+  // These three are defined in read_pod_movers.cc.
   void readKarpenter(const snapshot::ClusterObjects& objects);
   void readClusterAutoscaler(const snapshot::ClusterObjects& objects);
   void readDescheduler(const snapshot::ClusterObjects& objects);
-  // read_webhook.cc
+  // This is defined in read_webhook.cc.
   void readWebhook(const snapshot::ClusterObjects& objects);
 
   k8sclient::ApiClient& api_;
-  CheckInput input_;
+  check::CheckInput input_;
 };
+
+// Returns whether the name of a container image shows that it contains the program.
+bool isImageOf(std::string_view image, std::string_view program);
+// Returns the namespaces of the webhooks without which no pod can be created or bound. `list` is a
+// JSON list of webhook configurations.
+std::vector<std::string> namespacesOfPodWebhooks(const std::string& list);
 
 }  // namespace stowage::kubectl

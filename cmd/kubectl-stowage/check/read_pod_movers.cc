@@ -23,7 +23,8 @@ kubeapi::PodPtr podRunning(std::string_view program, const snapshot::ClusterObje
   return nullptr;
 }
 
-// Decoded pods have no arguments. If the pod cannot be read, its program's defaults are assumed.
+// Reads the pod again, because kubeapi::Pod omits the containers' arguments. If that fails, the
+// result is empty, so callers assume the program's defaults.
 nlohmann::json fullSpecOf(k8sclient::ApiClient& api, const kubeapi::Pod& pod) {
   const auto answer =
       api.get(k8sclient::resourcePath({"", "v1", "pods"}, pod.meta.ns.view(), pod.meta.name.view()),
@@ -38,7 +39,7 @@ bool forbidsConsolidation(const nlohmann::json& budget) {
          (reasons.empty() || std::count(reasons.begin(), reasons.end(), "Underutilized") > 0);
 }
 
-void noteConsolidation(const nlohmann::json& pool, PodMovers& movers) {
+void noteConsolidation(const nlohmann::json& pool, check::PodMovers& movers) {
   // Karpenter never consolidates a static pool.
   if (!fieldAt(pool, "/spec/replicas").is_null()) return;
   const nlohmann::json budgets = listAt(pool, "/spec/disruption/budgets");
@@ -71,7 +72,8 @@ void CheckReader::readKarpenter(const snapshot::ClusterObjects& objects) {
   const auto list = [&](const std::string& plural) {
     const auto answer =
         api_.get(k8sclient::resourcePath({"karpenter.sh", "v1", plural}, ""), {}, {});
-    // A user without the permission is refused even if Karpenter is not installed.
+    // Report the failure only if Karpenter has nodes, because the API server also refuses an
+    // unauthorised user if Karpenter is not installed.
     if (!answer && answer.error().code != base::Code::kNotFound && has_nodes)
       input_.unread.push_back("Karpenter's " + plural +
                               " could not be read: " + answer.error().message);
@@ -107,7 +109,8 @@ void CheckReader::readClusterAutoscaler(const snapshot::ClusterObjects& objects)
   if (status == nullptr) return;
   input_.movers.cluster_autoscaler = !status->groups.empty() && !status->isStale(input_.now);
   input_.movers.autoscaler_unread = !status->error.empty();
-  if (!status->error.empty() && std::ranges::any_of(input_.programs, &InstalledProgram::movesPods))
+  if (!status->error.empty() &&
+      std::ranges::any_of(input_.programs, &check::InstalledProgram::movesPods))
     input_.unread.push_back("Cluster Autoscaler's status could not be read: " + status->error);
 }
 
@@ -120,7 +123,7 @@ void CheckReader::readDescheduler(const snapshot::ClusterObjects& objects) {
     return;
   }
   const auto list = api_.get(k8sclient::resourcePath({"batch", "v1", "cronjobs"}, ""), {}, {});
-  if (!list && std::ranges::any_of(input_.programs, &InstalledProgram::movesPods))
+  if (!list && std::ranges::any_of(input_.programs, &check::InstalledProgram::movesPods))
     input_.unread.push_back("the CronJobs could not be read: " + list.error().message);
   for (const nlohmann::json& job : listAt(parsedJson(list.value_or("")), "/items")) {
     const nlohmann::json& spec = fieldAt(job, "/spec/jobTemplate/spec/template/spec");

@@ -8,6 +8,7 @@
 
 #include "cmd/kubectl-stowage/check/check_reader.h"
 #include "cmd/kubectl-stowage/json_fields.h"
+#include "cmd/kubectl-stowage/rebalance/webhook_probe.h"
 #include "k8sclient/config/base64.h"
 #include "serving/openssl_pointers.h"
 
@@ -31,8 +32,8 @@ std::optional<base::WallTime> expiryOfBundle(const std::string& base64) {
   return last;
 }
 
-std::vector<WebhookConfiguration> evictionWebhooksIn(const std::string& list) {
-  std::vector<WebhookConfiguration> found;
+std::vector<check::WebhookConfiguration> evictionWebhooksIn(const std::string& list) {
+  std::vector<check::WebhookConfiguration> found;
   for (const nlohmann::json& item : listAt(parsedJson(list), "/items")) {
     for (const nlohmann::json& webhook : listAt(item, "/webhooks")) {
       if (textAt(webhook, "/name") != "evictions.stowage.dev") continue;
@@ -71,7 +72,8 @@ std::vector<std::string> namespacesOfPodWebhooks(const std::string& list) {
 }
 
 void CheckReader::readWebhook(const snapshot::ClusterObjects& objects) {
-  const auto server = std::ranges::find_if(input_.programs, &InstalledProgram::serves_webhook);
+  const auto server =
+      std::ranges::find_if(input_.programs, &check::InstalledProgram::serves_webhook);
   const bool is_served = server != input_.programs.end();
   const auto list =
       api_.get(k8sclient::resourcePath(

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/text.h"
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/rebalance/installed.h"
 #include "testing/api/scripted_api_client.h"
@@ -54,10 +55,10 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   testing::ScriptedApiClient api;
   api.otherwise(
       [](const testing::AskedCall& call, const std::stop_token&) { return answerTo(call); });
-  const CheckInput input = CheckReader(api).read({});
+  const check::CheckInput input = CheckReader(api).read({});
   EXPECT_EQ(input.server_minor, 36);
   ASSERT_THAT(input.programs, SizeIs(1));
-  const InstalledProgram& program = input.programs[0];
+  const check::InstalledProgram& program = input.programs[0];
   EXPECT_EQ(program.account, "stowage");
   EXPECT_EQ(program.pods, 2U);
   EXPECT_EQ(program.ready, 1U);
@@ -65,7 +66,7 @@ TEST(CheckReaderTest, ReadsProgramsLeasesPermissionsAndVersions) {
   EXPECT_EQ(program.lease->holder, "pod-1");
   ASSERT_THAT(input.permissions, SizeIs(1));
   std::vector<std::string> refused;
-  for (const Permission& permission : input.permissions[0].permissions) {
+  for (const check::Permission& permission : input.permissions[0].permissions) {
     if (!permission.allowed) refused.push_back(permission.text);
   }
   EXPECT_THAT(refused, ::testing::ElementsAre("list persistentvolumes", "patch persistentvolumes"));
@@ -88,7 +89,7 @@ TEST(CheckReaderTest, ReviewsThePermissionsThatTheConfigurationNeeds) {
       }
       return answerTo(call);
     });
-    return checkText(checkCluster(CheckReader(api).read({}), {}));
+    return check::checkText(check::checkCluster(CheckReader(api).read({}), {}));
   };
   const std::string wrong = "wrong  stowage-system/stowage-scheduler may not ";
   EXPECT_THAT(report("rebalancing: {mode: DryRun}"), ::testing::Not(HasSubstr(wrong)));
@@ -106,7 +107,7 @@ std::string reportWithout(const std::string& refused, const std::string& fields)
     if (call.body.find(refused) != std::string::npos) return R"({"status": {}})";
     return answerTo(call);
   });
-  return checkText(checkCluster(CheckReader(api).read({}), {}));
+  return check::checkText(check::checkCluster(CheckReader(api).read({}), {}));
 }
 
 TEST(CheckReaderTest, SaysWhatMissingControllersCost) {
@@ -147,7 +148,7 @@ TEST(CheckReaderTest, ReportsPodsThatAreMissingAfterMoves) {
     return R"({"data": {"history.json":
         "{\"open\": [{}, {\"workload\": \"Job a/b\", \"failure\": \"late\"}]}"}})";
   });
-  EXPECT_THAT(checkText(checkCluster(CheckReader(api).read({}), {})),
+  EXPECT_THAT(check::checkText(check::checkCluster(CheckReader(api).read({}), {})),
               HasSubstr("wrong  missing after failed moves: 1 pod, such as one of Job a/b: late; "
                         "the rebalancer has stopped"));
 }
@@ -182,13 +183,13 @@ TEST(CheckReaderTest, FindsOutWhetherThePolicyOfAksDenies) {
   const Answer found = std::string("{}");
   const Answer absent = tl::unexpected(testing::apiError(404, "NotFound", "no"));
   const Answer forbidden = tl::unexpected(testing::apiError(403, "Forbidden", "no"));
-  EXPECT_EQ(effect(found, bound("Deny")), PolicyEffect::kDenies);
-  EXPECT_EQ(effect(found, bound("Audit")), PolicyEffect::kNotEnforced);
-  EXPECT_EQ(effect(found, forbidden), PolicyEffect::kMayDeny);
-  EXPECT_EQ(effect(absent, bound("Deny")), PolicyEffect::kAbsent);
-  EXPECT_EQ(effect(forbidden, bound("Deny")), PolicyEffect::kDenies);
-  EXPECT_EQ(effect(forbidden, bound("Warn")), PolicyEffect::kAbsent);
-  EXPECT_EQ(effect(forbidden, forbidden), PolicyEffect::kUnread);
+  EXPECT_EQ(effect(found, bound("Deny")), check::PolicyEffect::kDenies);
+  EXPECT_EQ(effect(found, bound("Audit")), check::PolicyEffect::kNotEnforced);
+  EXPECT_EQ(effect(found, forbidden), check::PolicyEffect::kMayDeny);
+  EXPECT_EQ(effect(absent, bound("Deny")), check::PolicyEffect::kAbsent);
+  EXPECT_EQ(effect(forbidden, bound("Deny")), check::PolicyEffect::kDenies);
+  EXPECT_EQ(effect(forbidden, bound("Warn")), check::PolicyEffect::kAbsent);
+  EXPECT_EQ(effect(forbidden, forbidden), check::PolicyEffect::kUnread);
 }
 
 TEST(InstalledSchedulerTest, IsReadyOnlyWithAReadyReplica) {
@@ -292,7 +293,7 @@ TEST(CheckReaderTest, PermissionsForPodGroupsAreOptional) {
     if (call.body.find("podgroups") != std::string::npos) return R"({"status": {}})";
     return answerTo(call);
   });
-  EXPECT_THAT(checkText(checkCluster(CheckReader(api).read({}), {})),
+  EXPECT_THAT(check::checkText(check::checkCluster(CheckReader(api).read({}), {})),
               ::testing::ContainsRegex("note +[^ ]+ may not list podgroups.scheduling.volcano.sh"));
 }
 
@@ -304,7 +305,7 @@ TEST(CheckReaderTest, PermissionsForResourceClaimsAreOptional) {
       if (call.body.find(refused) != std::string::npos) return R"({"status": {}})";
       return answerTo(call);
     });
-    return checkText(checkCluster(CheckReader(api).read({}), {}));
+    return check::checkText(check::checkCluster(CheckReader(api).read({}), {}));
   };
   EXPECT_THAT(report("resourceclaims"),
               ::testing::ContainsRegex("note +[^ ]+ may not list resourceclaims"));
@@ -328,7 +329,8 @@ TEST(CheckReaderTest, FindsBetaPoliciesAndMissesABindingOnlyIfItMayListThem) {
         return R"({"items": [{"spec": {"policyName": "another"}}]})";
       return answerTo(call);
     });
-    const RoutingState routing = CheckReader(api).read({}).routing.value_or(RoutingState());
+    const check::RoutingState routing =
+        CheckReader(api).read({}).routing.value_or(check::RoutingState());
     ASSERT_THAT(routing.policies, SizeIs(1));
     EXPECT_EQ(routing.policies[0].scheduler, "s");
     EXPECT_EQ(routing.policies[0].lacks_binding, may_list);
@@ -343,10 +345,49 @@ TEST(CheckReaderTest, RemembersWhatItMayNotRead) {
       if (call.path.find(forbidden) == std::string::npos) return answerTo(call);
       return tl::unexpected(testing::apiError(403, "Forbidden", "not for you"));
     });
-    const CheckInput input = CheckReader(api).read({});
+    const check::CheckInput input = CheckReader(api).read({});
     EXPECT_TRUE(forbidden == "/leases/" ? input.programs.at(0).lease_unread
                                         : input.programs_unread);
   }
+}
+
+TEST(CheckReaderTest, NamesTheWebhooksThatNewPodsNeed) {
+  const auto namespaces = [&](const std::string& policy, const std::string& resource) {
+    return namespacesOfPodWebhooks(
+        R"({"items":[{"webhooks":[{"clientConfig":{"service":{"namespace":"shop"}},"failurePolicy":")" +
+        policy + R"(","rules":[{"operations":["*"],"apiGroups":[""],"resources":[")" + resource +
+        R"("]}]}]}]})");
+  };
+  EXPECT_THAT(namespaces("Fail", "pods"), ::testing::ElementsAre("shop"));
+  EXPECT_THAT(namespaces("Ignore", "pods"), SizeIs(0));
+  EXPECT_THAT(namespaces("Fail", "services"), SizeIs(0));
+}
+
+TEST(CheckReaderTest, RecognisesTheImagesOfVendorsAndArchitectures) {
+  EXPECT_TRUE(isImageOf("example.test/cluster-autoscaler-arm64:v1", "cluster-autoscaler"));
+  EXPECT_TRUE(isImageOf("example.test/oci-cluster-autoscaler@sha256:0", "cluster-autoscaler"));
+  EXPECT_FALSE(isImageOf("example.test/cluster-autoscaler-operator", "cluster-autoscaler"));
+}
+
+TEST(CheckReaderTest, JudgesLeasesByTheClockOfTheApiServer) {
+  const auto report = [](const std::string& server_time, const char* local_time) {
+    testing::ScriptedApiClient api;
+    api.otherwise([&](const testing::AskedCall& call,
+                      const std::stop_token&) -> testing::ScriptedApiClient::Answer {
+      if (call.path.ends_with("/selfsubjectreviews"))
+        return R"({"metadata": {"creationTimestamp": ")" + server_time + R"("}})";
+      if (call.path.find("/leases/") == std::string::npos) return answerTo(call);
+      return R"({"metadata": {"name": "x"}, "spec": {"holderIdentity": "pod-1",
+        "leaseDurationSeconds": 15, "renewTime": "2026-01-01T12:00:00.000000Z"}})";
+    });
+    return check::checkText(
+        check::checkCluster(CheckReader(api).read(*base::parseTime(local_time)), {}));
+  };
+  const char* soon = "2026-01-01T12:00:02Z";
+  const char* late = "2026-01-01T12:05:00Z";
+  EXPECT_THAT(report(soon, late), HasSubstr("pod-1 leads"));
+  EXPECT_THAT(report(late, soon), HasSubstr("has no leader"));
+  EXPECT_THAT(report("", late), HasSubstr("has no leader"));
 }
 
 }  // namespace

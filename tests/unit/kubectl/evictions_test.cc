@@ -104,9 +104,9 @@ class Evictions : public ::testing::Test {
     api.answers["p"] = R"({"spec": {"containers": [{"command": [)" + args + "]}]}}";
   }
   std::string report(const std::string& check = "eviction-webhook") {
-    auto findings = checkCluster(CheckReader(api).read(now, cluster.objects), cluster);
-    std::erase_if(findings, [&](const CheckFinding& each) { return each.check != check; });
-    return checkText(findings);
+    auto findings = check::checkCluster(CheckReader(api).read(now, cluster.objects), cluster);
+    std::erase_if(findings, [&](const check::CheckFinding& each) { return each.check != check; });
+    return check::checkText(findings);
   }
   void addSingleReplica(const std::string& strategy) {
     add(R"(

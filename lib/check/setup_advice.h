@@ -4,14 +4,15 @@
 
 #include <vector>
 
-#include "cmd/kubectl-stowage/check/check.h"
-#include "cmd/kubectl-stowage/connection.h"
+#include "check/check.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 
 // Returns notes about what to know first, and then the note with the command. Returns nothing if
 // the installation already has the values, or if it is unclear which release should get them.
+// `overrides_context` says that the user's flags replace parts of the kubeconfig's context. Helm
+// could then reach another cluster, so the note lists the values instead of a command.
 std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::Snapshot& snapshot,
-                                      const Connection& connection = {});
+                                      bool overrides_context = false);
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

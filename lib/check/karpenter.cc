@@ -4,11 +4,12 @@
 #include <algorithm>
 #include <set>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "input/missing_input.h"
+#include "shell/command.h"
 #include "simulation/eviction_api.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 
 void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snapshot,
                          std::vector<CheckFinding>& out) {
@@ -22,8 +23,11 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
         "the remaining pods, even those with a budget or do-not-disrupt"};
     for (const std::string& pool : input.pools_without_grace)
       finding.commands.push_back(
-          "kubectl patch nodepool " + pool +
-          R"( --type=merge -p '{"spec":{"template":{"spec":{"terminationGracePeriod":"48h"}}}}')");
+          shell::kubectl("patch nodepool")
+              .arg(pool)
+              .flag("--type=merge")
+              .flag("-p", R"({"spec":{"template":{"spec":{"terminationGracePeriod":"48h"}}}})")
+              .text());
     out.push_back(std::move(finding));
   }
   if (input.drifted_without_grace.empty()) return;
@@ -43,7 +47,7 @@ void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snap
        "NodeClaims have no terminationGracePeriod: " +
            input::firstFewNames(stuck),
        "delete them one at a time. Karpenter then drains each node, and respects the budgets",
-       {"kubectl delete node " + stuck.front()}});
+       {shell::kubectl("delete node").arg(stuck.front()).text()}});
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,11 +1,12 @@
 // The helm command that `kubectl stowage check` recommends.
-#include "cmd/kubectl-stowage/check/setup_advice.h"
+#include "check/setup_advice.h"
 
 #include <gmock/gmock.h>
 
 #include "input/read_cluster.h"
+#include "shell/terminal.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using ::testing::AllOf;
@@ -45,32 +46,13 @@ class SetupAdvice : public ::testing::Test {
     return program;
   }
   [[nodiscard]] std::string advice() const {
-    return checkText(adviseSetup(given, cluster, connection));
+    return checkText(adviseSetup(given, cluster, overrides_context));
   }
 
   CheckInput given;
   snapshot::Snapshot cluster;
-  Connection connection;
+  bool overrides_context = false;
 };
-
-TEST_F(SetupAdvice, NamesTheWebhooksThatNewPodsNeed) {
-  const auto advice_with = [&](const std::string& policy, const std::string& resource) {
-    given.pod_webhook_namespaces = namespacesOfPodWebhooks(
-        R"({"items":[{"webhooks":[{"clientConfig":{"service":{"namespace":"shop"}},"failurePolicy":")" +
-        policy + R"(","rules":[{"operations":["*"],"apiGroups":[""],"resources":[")" + resource +
-        R"("]}]}]}]})");
-    return advice();
-  };
-  EXPECT_THAT(advice_with("Fail", "pods"), HasSubstr("shop"));
-  EXPECT_THAT(advice_with("Ignore", "pods"), Not(HasSubstr("shop")));
-  EXPECT_THAT(advice_with("Fail", "services"), Not(HasSubstr("shop")));
-}
-
-TEST_F(SetupAdvice, RecognisesTheImagesOfVendorsAndArchitectures) {
-  EXPECT_TRUE(isImageOf("example.test/cluster-autoscaler-arm64:v1", "cluster-autoscaler"));
-  EXPECT_TRUE(isImageOf("example.test/oci-cluster-autoscaler@sha256:0", "cluster-autoscaler"));
-  EXPECT_FALSE(isImageOf("example.test/cluster-autoscaler-operator", "cluster-autoscaler"));
-}
 
 TEST_F(SetupAdvice, TurnsTheRebalancerOnOnlyIfNothingElseMovesPods) {
   EXPECT_THAT(advice(), AllOf(HasSubstr("--install"), HasSubstr("mode=Enabled")));
@@ -144,11 +126,11 @@ TEST_F(SetupAdvice, UpgradesTheInstalledReleaseUntilNothingIsMissing) {
 
 TEST_F(SetupAdvice, PrintsNoCommandThatCouldChangeSomethingElse) {
   const auto only_values = AllOf(Not(HasSubstr("helm upgrade")), HasSubstr("allNamespaces=true"));
-  connection.context = "my test";
+  shell::Terminal terminal({{"--context", "--kube-context", "my test"}});
   EXPECT_THAT(advice(), HasSubstr("--kube-context='my test'"));
-  connection.cluster = "other";
+  overrides_context = true;
   EXPECT_THAT(advice(), only_values);
-  connection.cluster.clear();
+  overrides_context = false;
   install().has_own_config = true;
   EXPECT_THAT(advice(), only_values);
   given.programs.clear();
@@ -156,5 +138,11 @@ TEST_F(SetupAdvice, PrintsNoCommandThatCouldChangeSomethingElse) {
   EXPECT_THAT(advice(), only_values);
 }
 
+TEST_F(SetupAdvice, NamesTheWebhooksThatNewPodsNeed) {
+  EXPECT_THAT(advice(), Not(HasSubstr("shop")));
+  given.pod_webhook_namespaces = {"shop"};
+  EXPECT_THAT(advice(), HasSubstr("shop"));
+}
+
 }  // namespace
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -4,9 +4,10 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 constexpr const char* kWebhookCheck = "eviction-webhook";
@@ -25,7 +26,8 @@ bool isServedBy(const WebhookConfiguration& webhook, const InstalledProgram& pro
 }
 
 bool isLeftOver(const WebhookConfiguration& webhook, const CheckInput& input) {
-  // A scheduler that was not installed with the chart shows only by its answer.
+  // A scheduler that was installed without the chart is not among the programs. Only a successful
+  // probe shows that it exists.
   if (input.programs_unread || (webhookAnswers(input) && input.webhooks->size() == 1)) return false;
   return std::ranges::none_of(input.programs,
                               [&](const auto& program) { return isServedBy(webhook, program); });
@@ -55,12 +57,13 @@ void checkWebhookConfiguration(const CheckInput& input, const WebhookConfigurati
                                std::vector<CheckFinding>& out) {
   const std::string name = "the ValidatingWebhookConfiguration " + webhook.name;
   if (isLeftOver(webhook, input)) {
-    out.push_back({Severity::kWrong,
-                   kWebhookCheck,
-                   "no installed scheduler serves " + name +
-                       ", so it protects no pod and can delay evictions",
-                   "set scheduler.evictionWebhook.enabled=true, or delete the configuration",
-                   {"kubectl delete validatingwebhookconfiguration " + webhook.name}});
+    out.push_back(
+        {Severity::kWrong,
+         kWebhookCheck,
+         "no installed scheduler serves " + name +
+             ", so it protects no pod and can delay evictions",
+         "set scheduler.evictionWebhook.enabled=true, or delete the configuration",
+         {shell::kubectl("delete validatingwebhookconfiguration").arg(webhook.name).text()}});
   } else if (!webhook.ca_expiry && !webhookAnswers(input)) {
     out.push_back({Severity::kWrong, kWebhookCheck,
                    name + " has no certificate in its caBundle, so the API server skips the "
@@ -88,7 +91,7 @@ CheckFinding findingOfProbe(const WebhookProbe& probe) {
             "the eviction webhook protects no pod, because no namespace has opted in",
             "set scheduler.allNamespaces=true, or label the namespaces that it should protect. It "
             "never covers kube-system",
-            {"kubectl label namespace NAME stowage.dev/rebalance=true"}};
+            {shell::kubectl("label namespace NAME stowage.dev/rebalance=true").text()}};
   }
   if (probe.result == kUnknown) {
     return {Severity::kNote, "not-checked",
@@ -119,4 +122,4 @@ void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& ou
   if (input.webhook_probe && !anyWrong(setup)) out.push_back(findingOfProbe(*input.webhook_probe));
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,14 +1,16 @@
-// Released pods, and whether a scheduler will end their release.
+// Finds pods that were released from their ReplicaSet, and checks that a scheduler will delete them
+// or give them back.
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
 #include "rebalancing/release_review.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 // Returns "" if a scheduler will end the releases, as far as the input shows.
@@ -48,9 +50,9 @@ bool isOverdue(const snapshot::Release& release, const CheckInput* input, base::
 
 void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
                    std::vector<CheckFinding>& out) {
-  const std::string nobody = input == nullptr ? "" : whyNoSchedulerManages(*input);
+  const std::string why_unmanaged = input == nullptr ? "" : whyNoSchedulerManages(*input);
   std::vector<std::string> managed;
-  std::vector<std::string> left;
+  std::vector<std::string> abandoned;
   std::vector<std::string> restored;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (pod->meta.deletion_time || kubeapi::isTerminal(*pod)) continue;
@@ -58,31 +60,33 @@ void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
     const auto release = snapshot::releaseOf(*pod);
     if (!release) continue;
     const bool is_overdue = isOverdue(*release, input, snapshot.taken);
-    (is_overdue || !nobody.empty() ? left : managed).push_back(kubeapi::objectKey(pod->meta));
+    (is_overdue || !why_unmanaged.empty() ? abandoned : managed)
+        .push_back(kubeapi::objectKey(pod->meta));
   }
   if (!restored.empty()) {
     out.push_back({Severity::kWrong, "released",
                    "these pods were restored from a backup of released pods, so no rollout or "
                    "scale-down deletes them: " +
                        input::firstFewNames(restored),
-                   "kubectl stowage give-back -A"});
+                   shell::kubectl("stowage give-back -A").text()});
   }
-  if (!left.empty()) {
+  if (!abandoned.empty()) {
     out.push_back(
         {Severity::kWrong, "released",
          fmt::format(
              "{} that no scheduler gives back: {}; {}. No rollout or scale-down deletes such a pod",
-             explain::counted(left.size(), "released pod"), input::firstFewNames(left),
-             nobody.empty() ? "the release has expired" : nobody),
-         "kubectl stowage give-back -A"});
+             explain::counted(abandoned.size(), "released pod"), input::firstFewNames(abandoned),
+             why_unmanaged.empty() ? "the release has expired" : why_unmanaged),
+         shell::kubectl("stowage give-back -A").text()});
   }
   if (!managed.empty()) {
-    out.push_back({Severity::kNote, "released",
-                   fmt::format("{}, so that new pods start first: {}",
-                               explain::counted(managed.size(), "released pod"),
-                               input::firstFewNames(managed)),
-                   "kubectl stowage rebalance says what they wait for"});
+    out.push_back(
+        {Severity::kNote, "released",
+         fmt::format("{}, so that new pods start first: {}",
+                     explain::counted(managed.size(), "released pod"),
+                     input::firstFewNames(managed)),
+         "to see what they wait for, run: " + shell::kubectl("stowage rebalance").text()});
   }
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

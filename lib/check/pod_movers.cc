@@ -5,12 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "conventions/node_labels.h"
 #include "input/missing_input.h"
 #include "kubeapi/selector_text.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 bool hasEvictionWebhook(const CheckInput& input) { return input.webhook_probe.has_value(); }
@@ -68,8 +69,12 @@ void checkWhenEmpty(const CheckInput& input, std::vector<CheckFinding>& out) {
   finding.next += " (docs/guides/savings.md)";
   for (const std::string& pool : pools)
     finding.commands.push_back(
-        "kubectl patch nodepool " + pool + " --type=merge -p " +
-        R"('{"spec":{"disruption":{"consolidationPolicy":"WhenEmptyOrUnderutilized"}}}')");
+        shell::kubectl("patch nodepool")
+            .arg(pool)
+            .flag("--type=merge")
+            .flag("-p",
+                  R"({"spec":{"disruption":{"consolidationPolicy":"WhenEmptyOrUnderutilized"}}})")
+            .text());
   out.push_back(std::move(finding));
 }
 
@@ -96,4 +101,4 @@ void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
   recommendWebhook(input, out);
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

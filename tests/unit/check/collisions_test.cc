@@ -1,12 +1,13 @@
 // Which workloads `kubectl stowage check` wants Stowage to schedule, and how.
 #include <gmock/gmock.h>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/check.h"
+#include "check/rules.h"
 #include "scheduling/algorithm/condition_notes.h"
 #include "testing/builders/node_builder.h"
 #include "testing/builders/pod_builder.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using ::testing::ElementsAre;
@@ -125,5 +126,16 @@ TEST_F(CheckCollisions, APodThatLosesToALowerPriorityIsNamed) {
   }
 }
 
+TEST_F(CheckCollisions, TheCommandForARejectedPodNamesItsNamespace) {
+  testing::PodBuilder pod = makePod("late").cpu("8").node("n");
+  pod.edit().meta.ns = "shop";
+  pod.edit().status.phase = "Failed";
+  pod.edit().status.reason = "OutOfcpu";
+  add(pod);
+  std::vector<CheckFinding> found;
+  checkRejectedPods(snapshot_, found);
+  EXPECT_THAT(checkText(found), HasSubstr("kubectl describe pod late -n shop\n"));
+}
+
 }  // namespace
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

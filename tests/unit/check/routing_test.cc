@@ -1,10 +1,11 @@
 // What `kubectl stowage check` says about routing.
 #include <gmock/gmock.h>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/check.h"
+#include "check/rules.h"
 #include "testing/builders/pod_builder.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using ::testing::HasSubstr;
@@ -108,4 +109,4 @@ TEST_F(CheckRoutingTest, ConcludesNothingFromWhatWasNotRead) {
 }
 
 }  // namespace
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -6,19 +6,19 @@
 #include <map>
 #include <set>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "conventions/pod_marks.h"
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
 #include "scheduling/algorithm/gangs/gang_amounts.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using DaemonSetName = snapshot::FullNodeSigns::DaemonSetName;
 
-// A small step by which a new version may raise its requests.
+// The check assumes that the next version of a DaemonSet may request this much more.
 constexpr std::int64_t kMoreMillicores = 50;
 constexpr std::int64_t kMoreBytes = std::int64_t{50} << 20;
 
@@ -52,7 +52,7 @@ scheduling::Amounts footprintOf(const kubeapi::Pod& pod) {
   return amounts;
 }
 
-// What the successor of the pod needs in addition to what the node's pods have now.
+// Returns the additional capacity that the node needs to replace the pod with its next version.
 scheduling::Amounts neededForUpdate(const kubeapi::Pod& pod, Obstacle obstacle) {
   scheduling::Amounts requests = footprintOf(pod);
   if (obstacle == Obstacle::kSurge) return requests;
@@ -153,4 +153,4 @@ void checkFullNodes(const CheckInput& input, const snapshot::Snapshot& snapshot,
        "a topology spread constraint by hostname"});
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

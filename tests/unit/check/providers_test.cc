@@ -1,11 +1,13 @@
 // What `kubectl stowage check` says on GKE, AKS Automatic and EKS Auto Mode.
 #include <gmock/gmock.h>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/check.h"
+#include "check/rules.h"
+#include "check/setup_advice.h"
 #include "testing/builders/node_builder.h"
 #include "testing/builders/pod_builder.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using ::testing::HasSubstr;
@@ -97,5 +99,17 @@ TEST_F(CheckProvidersTest, OnlyGkeAnswersToItsName) {
   EXPECT_THAT(textOfFiles(), StartsWith("good "));
 }
 
+TEST_F(CheckProvidersTest, AutopilotGetsANoteAndNoCommandThatInstallsStowage) {
+  const auto add = [&](const char* name) {
+    snapshot_.objects.put(makeNode(name).label("cloud.google.com/gke-nodepool", "pool-1").build());
+  };
+  add("gk3-shop-pool-1-5d8f9c7b-x2k4");
+  EXPECT_THAT(textOfFiles(), StartsWith("note   GKE Autopilot manages 1 node."));
+  EXPECT_TRUE(adviseSetup(input_, snapshot_).empty());
+  add("gke-shop-pool-1-5d8f9c7b-b7q1");
+  EXPECT_THAT(text(), StartsWith("note   GKE Autopilot manages 1 node."));
+  EXPECT_FALSE(adviseSetup(input_, snapshot_).empty());
+}
+
 }  // namespace
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
+#include "conventions/autopilot.h"
 #include "explain/object_text.h"
 #include "kubeapi/selector_text.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 
 namespace {
 
@@ -58,11 +60,12 @@ void checkAksAutomatic(const CheckInput& input, const snapshot::Snapshot& snapsh
                    "AKS Automatic: with managed system node pools, " + effect, next});
   } else if (input.aks_policy == PolicyEffect::kUnread &&
              anyNodeHasLabel(snapshot, "kubernetes.azure.com/cluster")) {
-    // Most users may read no policy. Elsewhere than on AKS that leaves nothing open.
-    out.push_back({Severity::kNote, "not-checked",
-                   "the admission policies could not be read; on AKS Automatic, " + effect,
-                   fmt::format("ask an administrator: kubectl get validatingadmissionpolicy {}",
-                               kAksSchedulerPolicy)});
+    // Most users may not read admission policies. The missing permission matters only on AKS.
+    out.push_back(
+        {Severity::kNote, "not-checked",
+         "the admission policies could not be read; on AKS Automatic, " + effect,
+         "ask an administrator: " +
+             shell::kubectl("get validatingadmissionpolicy").arg(kAksSchedulerPolicy).text()});
   }
 }
 
@@ -106,7 +109,29 @@ void checkEksAutoMode(const CheckInput& input, const snapshot::Snapshot& snapsho
                  next});
 }
 
+std::size_t countAutopilotNodes(const snapshot::Snapshot& snapshot) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(snapshot.objects.all<kubeapi::Node>(),
+                            [](const auto& node) { return conventions::isOfAutopilot(*node); }));
+}
+
+void checkGkeAutopilot(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out) {
+  const std::size_t nodes = countAutopilotNodes(snapshot);
+  if (nodes == 0) return;
+  out.push_back({Severity::kNote, kProviderCheck,
+                 fmt::format("GKE Autopilot manages {}. It bills general-purpose pods by their "
+                             "requests, so packing them onto fewer nodes saves nothing",
+                             explain::counted(nodes, "node")),
+                 "only lower requests reduce that bill. Stowage's scheduler is untested on "
+                 "Autopilot (docs/start/managed-clusters.md#gke-autopilot)"});
+}
+
 }  // namespace
+
+bool isAutopilotCluster(const snapshot::Snapshot& snapshot) {
+  const std::size_t nodes = countAutopilotNodes(snapshot);
+  return nodes > 0 && nodes == snapshot.objects.all<kubeapi::Node>().size();
+}
 
 bool isOnGke(const snapshot::Snapshot& snapshot) {
   return anyNodeHasLabel(snapshot, "cloud.google.com/gke-nodepool");
@@ -121,6 +146,7 @@ void checkProviders(const CheckInput& input, const snapshot::Snapshot& snapshot,
                     std::vector<CheckFinding>& out) {
   checkAksAutomatic(input, snapshot, out);
   checkEksAutoMode(input, snapshot, out);
+  checkGkeAutopilot(snapshot, out);
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,4 +1,4 @@
-#include "cmd/kubectl-stowage/check/scheduler_needs.h"
+#include "check/scheduler_needs.h"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 #include "rebalancing/webhook_self_test.h"
 #include "snapshot/controllers.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 constexpr const char* kPreemption = "scheduler.rbac.preemption=true";
@@ -17,7 +17,7 @@ constexpr const char* kForGangs = "gangs with such a PodGroup";
 constexpr const char* kRebalancing = "scheduler.rbac.rebalancing=on";
 constexpr const char* kForMoves = "rebalancing in mode Enabled";
 
-std::vector<Need> needsOfEveryScheduler() {
+std::vector<RequiredPermission> needsOfEveryScheduler() {
   return {{"list", "", "pods", "", ""},
           {"watch", "", "pods", "", ""},
           {"get", "", "pods", "", ""},
@@ -53,7 +53,7 @@ std::vector<Need> needsOfEveryScheduler() {
           {"list", "batch", "jobs", "counting failed indexes for gangs", kPodGroups}};
 }
 
-void addDeviceNeeds(std::vector<Need>& needs) {
+void addDeviceNeeds(std::vector<RequiredPermission>& needs) {
   for (const char* resource :
        {"resourceclaims", "resourceslices", "deviceclasses", "devicetaintrules"})
     needs.push_back({"list", "resource.k8s.io", resource, "nodes with DRA devices",
@@ -71,24 +71,26 @@ void addDeviceNeeds(std::vector<Need>& needs) {
   }
 }
 
-// A dry run without them harms nothing, so only mode Enabled counts as configured.
-void addControllerNeeds(bool enabled, std::vector<Need>& needs) {
+// A dry run does no harm without these permissions, so lacking them is an error only in mode
+// Enabled.
+void addControllerNeeds(bool enabled, std::vector<RequiredPermission>& needs) {
   using snapshot::ControllerKind;
   for (const snapshot::ControllerResource& kind : snapshot::kControllerResources) {
     const bool pods_stay =
         kind.id == ControllerKind::kStatefulSet || kind.id == ControllerKind::kJob;
-    const std::string cost =
+    const std::string consequence =
         fmt::format("{}{}", enabled ? "one pod moves at a time, and " : "",
                     pods_stay ? "the pods of such workloads stay"
                               : "the rebalancer sees neither replica counts nor held rollouts");
     for (const char* verb : {"list", "watch"})
       needs.push_back({verb, kind.group, kind.plural,
                        enabled ? kForMoves : "rebalancing in mode DryRun", kRebalancing, enabled,
-                       kind.plural, cost});
+                       kind.plural, consequence});
   }
 }
 
-void addHistoryNeeds(const config::LeaderElectionConfig& lease, std::vector<Need>& needs) {
+void addHistoryNeeds(const config::LeaderElectionConfig& lease,
+                     std::vector<RequiredPermission>& needs) {
   const std::string& ns = lease.resource_namespace;
   const std::string name = rebalancing::historyName(lease.resource_name);
   for (const char* verb : {"create", "patch"})
@@ -99,11 +101,11 @@ void addHistoryNeeds(const config::LeaderElectionConfig& lease, std::vector<Need
                      ns, name});
 }
 
-void addStartFirstNeeds(std::vector<Need>& needs) {
+void addStartFirstNeeds(std::vector<RequiredPermission>& needs) {
   const auto add = [&](const char* verb, const char* group, const char* resource,
-                       const char* cost = "no new pod starts first") {
+                       const char* consequence = "no new pod starts first") {
     needs.push_back({verb, group, resource, "startFirst", "scheduler.rbac.startFirst=on", true,
-                     resource, cost});
+                     resource, consequence});
   };
   add("patch", "", "pods");
   for (const char* verb : {"list", "watch"}) {
@@ -118,7 +120,7 @@ void addStartFirstNeeds(std::vector<Need>& needs) {
   }
 }
 
-void addWebhookNeeds(std::vector<Need>& needs) {
+void addWebhookNeeds(std::vector<RequiredPermission>& needs) {
   const std::string pod(rebalancing::kSelfTestPod);
   needs.push_back({"create", "", "pods/eviction", "the eviction webhook's self-test", "", true,
                    "pods/eviction for the pod " + pod, "the scheduler treats the webhook as broken",
@@ -129,10 +131,10 @@ void addWebhookNeeds(std::vector<Need>& needs) {
 
 }  // namespace
 
-std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config,
-                          bool serves_webhook) {
+std::vector<RequiredPermission> needsOf(const base::Result<config::SchedulerConfig>& config,
+                                        bool serves_webhook) {
   using config::RebalancingMode;
-  std::vector<Need> needs = needsOfEveryScheduler();
+  std::vector<RequiredPermission> needs = needsOfEveryScheduler();
   addDeviceNeeds(needs);
   const RebalancingMode mode = config ? config->rebalancing.mode : RebalancingMode::kDisabled;
   if (mode == RebalancingMode::kEnabled) {
@@ -155,4 +157,4 @@ std::vector<Need> needsOf(const base::Result<config::SchedulerConfig>& config,
   return needs;
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,19 +1,20 @@
-// The programs of Stowage: versions, leaders, permissions, and the definition of StatefulGroups.
+// Checks the versions, leaders and permissions of Stowage's programs, and the CRD of
+// StatefulGroups.
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "base/one_line.h"
-#include "cmd/kubectl-stowage/check/check.h"
-#include "cmd/kubectl-stowage/table.h"
+#include "check/rules.h"
 #include "explain/object_text.h"
 #include "kubeapi/scheduler_features.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 
 namespace {
 
-std::string placeOf(const InstalledProgram& program) {
+std::string namespacedNameOf(const InstalledProgram& program) {
   return fmt::format("{}/{}", program.ns, program.name);
 }
 
@@ -38,43 +39,44 @@ void checkVersion(const CheckInput& input, const InstalledProgram& program,
                   std::vector<CheckFinding>& out) {
   if (program.version.empty() || program.version == input.own_version) return;
   out.push_back({Severity::kNote, "version",
-                 fmt::format("{} has version {}, this plugin has {}", placeOf(program),
+                 fmt::format("{} has version {}, this plugin has {}", namespacedNameOf(program),
                              program.version, input.own_version),
                  "use the same version of both"});
 }
 
 void checkLeader(const CheckInput& input, const InstalledProgram& program,
                  std::vector<CheckFinding>& out) {
-  const std::string name = placeOf(program);
-  const std::string look =
-      fmt::format("kubectl get pods -n {} and kubectl logs -n {} deployment/{}", program.ns,
-                  program.ns, program.name);
+  const std::string name = namespacedNameOf(program);
+  const auto on_deployment = [&](const char* verb) {
+    return shell::kubectl(verb).arg("deployment/" + program.name).inNamespace(program.ns);
+  };
+  const std::string inspect_commands =
+      shell::kubectl("get pods").inNamespace(program.ns).thenAlways(on_deployment("logs")).text();
   if (program.pods == 0) {
-    out.push_back(
-        {Severity::kWrong, "leader", name + " is scaled to 0 replicas",
-         fmt::format("kubectl scale -n {} deployment/{} --replicas=2", program.ns, program.name)});
+    out.push_back({Severity::kWrong, "leader", name + " is scaled to 0 replicas",
+                   on_deployment("scale").flag("--replicas=2").text()});
     return;
   }
   if (program.ready == 0) {
     out.push_back(
         {Severity::kWrong, "leader",
          fmt::format("none of the {} of {} is ready", explain::counted(program.pods, "pod"), name),
-         look});
+         inspect_commands});
     return;
   }
   if (program.lease_unread) return;
   const kubeapi::Lease* lease = program.lease.get();
   if (lease == nullptr || lease->holder.empty() || !lease->renew_time) {
-    out.push_back(
-        {Severity::kWrong, "leader", name + " has no leader: nobody holds its Lease", look});
+    out.push_back({Severity::kWrong, "leader", name + " has no leader: nobody holds its Lease",
+                   inspect_commands});
     return;
   }
   const base::Duration age = input.now - *lease->renew_time;
   if (age > std::chrono::seconds(lease->duration_seconds)) {
     out.push_back({Severity::kWrong, "leader",
                    fmt::format("{} has no leader: {} renewed the Lease last {} ago", name,
-                               lease->holder, roughly(age)),
-                   look});
+                               lease->holder, explain::roughDuration(age)),
+                   inspect_commands});
     return;
   }
   out.push_back({Severity::kGood, "leader",
@@ -83,10 +85,11 @@ void checkLeader(const CheckInput& input, const InstalledProgram& program,
                  ""});
 }
 
-void checkPace(const InstalledProgram& program, std::vector<CheckFinding>& out) {
-  constexpr std::chrono::seconds kReadyFor(30);  // as the rebalancer asks of a replacement
+void checkMinPodAge(const InstalledProgram& program, std::vector<CheckFinding>& out) {
+  // The rebalancer normally requires a replacement pod to stay ready for this long.
+  constexpr std::chrono::seconds kUsualReadyTime(30);
   if (!program.rebalancing || program.rebalancing->mode != config::RebalancingMode::kEnabled ||
-      program.rebalancing->min_pod_age >= kReadyFor)
+      program.rebalancing->min_pod_age >= kUsualReadyTime)
     return;
   const auto seconds =
       std::chrono::duration_cast<std::chrono::seconds>(program.rebalancing->min_pod_age).count();
@@ -94,7 +97,7 @@ void checkPace(const InstalledProgram& program, std::vector<CheckFinding>& out) 
       {Severity::kNote, "rebalancing",
        fmt::format("{} moves pods with a minPodAge of {}s: a replacement must stay ready for only "
                    "{}s instead of {}s, so one that crashes after its start counts as a success",
-                   placeOf(program), seconds, seconds, kReadyFor.count()),
+                   namespacedNameOf(program), seconds, seconds, kUsualReadyTime.count()),
        "remove rebalancing.minPodAge from the configuration; its default is 1h"});
 }
 
@@ -106,37 +109,47 @@ void checkMissingPods(const InstalledProgram& program, std::vector<CheckFinding>
        fmt::format("missing after failed moves: {}, such as one of {}: {}{}",
                    explain::counted(program.missing.size(), "pod"), program.missing[0].workload,
                    program.missing[0].message, stops ? "; the rebalancer has stopped" : ""),
-       "kubectl stowage rebalance lists them; repair what keeps their replacements from running"});
+       "repair what keeps their replacements from running. To list them, run: " +
+           shell::kubectl("stowage rebalance").inNamespace(program.ns).text()});
 }
 
-// Refused permissions with the same cost become one entry.
-std::vector<Permission> refusedPermissions(const ProgramPermissions& program) {
-  std::vector<Permission> refused;
+// One or more missing permissions with the same consequence. `text` lists all of them.
+struct RefusedPermissions : Permission {
+  bool is_list = false;
+};
+
+std::vector<RefusedPermissions> refusedPermissions(const ProgramPermissions& program) {
+  std::vector<RefusedPermissions> refused;
   for (const Permission& permission : program.permissions) {
     if (permission.allowed) continue;
-    const auto same = std::ranges::find(refused, permission.cost, &Permission::cost);
-    if (permission.cost.empty() || same == refused.end()) {
-      refused.push_back(permission);
+    const auto same = std::ranges::find(refused, permission.consequence, &Permission::consequence);
+    if (permission.consequence.empty() || same == refused.end()) {
+      refused.push_back({permission});
     } else {
       same->text += ", " + permission.text;
+      same->is_list = true;
     }
   }
   return refused;
 }
 
-std::string refusalText(const std::string& program, const Permission& permission, bool optional) {
-  const std::string cost = permission.cost.empty() ? "" : ": " + permission.cost;
-  // A default installation lacks these, and a leading list would look like a fault.
-  if (optional && permission.text.find(", ") != std::string::npos)
+std::string refusalText(const std::string& program, const RefusedPermissions& permission,
+                        bool optional) {
+  const std::string consequence =
+      permission.consequence.empty() ? "" : ": " + permission.consequence;
+  // A default installation lacks these permissions. Name the feature first, because a sentence that
+  // starts with a long list of refusals would look like a fault.
+  if (optional && permission.is_list)
     return fmt::format("{} lacks the optional permissions for {}{} (it may not {})", program,
-                       permission.purpose, cost, permission.text);
+                       permission.purpose, consequence, permission.text);
   return fmt::format("{} may not {}{}{}", program, permission.text,
-                     permission.purpose.empty() ? "" : ", needed for " + permission.purpose, cost);
+                     permission.purpose.empty() ? "" : ", needed for " + permission.purpose,
+                     consequence);
 }
 
 void checkPermissions(const ProgramPermissions& program, std::vector<CheckFinding>& out) {
-  const std::vector<Permission> refused = refusedPermissions(program);
-  for (const Permission& permission : refused) {
+  const std::vector<RefusedPermissions> refused = refusedPermissions(program);
+  for (const RefusedPermissions& permission : refused) {
     const bool optional = !permission.purpose.empty() && !permission.configured;
     const std::string set = (optional ? "if you need it, set " : "set ") + permission.value;
     out.push_back({optional ? Severity::kNote : Severity::kWrong, "permissions",
@@ -150,12 +163,12 @@ void checkPermissions(const ProgramPermissions& program, std::vector<CheckFindin
          ""});
 }
 
-void checkDefinition(const CheckInput& input, std::vector<CheckFinding>& out) {
+void checkCrd(const CheckInput& input, std::vector<CheckFinding>& out) {
   const bool has_operator =
       std::any_of(input.programs.begin(), input.programs.end(),
                   [](const InstalledProgram& program) { return program.component == "operator"; });
   if (!input.definition || (!has_operator && !input.definition->exists)) return;
-  const DefinitionState& definition = *input.definition;
+  const CrdState& definition = *input.definition;
   const std::string apply = "apply statefulgroups.stowage.dev.yaml of the operator's version";
   if (!definition.exists) {
     out.push_back({Severity::kWrong, "definition",
@@ -180,11 +193,11 @@ void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out) {
   for (const InstalledProgram& program : input.programs) {
     checkLeader(input, program, out);
     checkVersion(input, program, out);
-    checkPace(program, out);
+    checkMinPodAge(program, out);
     checkMissingPods(program, out);
   }
   for (const ProgramPermissions& program : input.permissions) checkPermissions(program, out);
-  checkDefinition(input, out);
+  checkCrd(input, out);
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,13 +1,14 @@
 // Collisions between Stowage and other schedulers: those that have happened, and those that a
 // preemption would cause (docs/guides/two-schedulers.md).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "conventions/followed_pods.h"
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
@@ -17,8 +18,9 @@
 #include "input/missing_input.h"
 #include "scheduling/algorithm/condition_notes.h"
 #include "scheduling/algorithm/gangs/gang_room.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 // Failed pods can stay for months, so only recent ones make the check fail.
@@ -47,7 +49,8 @@ bool hasPausedPreemption(const kubeapi::Pod& pod) {
          last->message.find(scheduling::kPreemptionPausedFor) != std::string::npos;
 }
 
-// One pod of each workload, the highest priority first.
+// Returns one pod of each workload of Stowage that may preempt others, with the highest priority
+// first.
 std::vector<kubeapi::PodPtr> possiblePreemptors(const snapshot::ClusterObjects& objects,
                                                 const std::set<std::string_view>& ours) {
   std::vector<kubeapi::PodPtr> pods;
@@ -66,7 +69,8 @@ std::vector<kubeapi::PodPtr> possiblePreemptors(const snapshot::ClusterObjects& 
 
 bool mayBePreempted(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects,
                     const std::vector<kubeapi::PodPtr>& preemptors) {
-  // A placeholder exists to be preempted, also by pods that Stowage does not have yet.
+  // A pod with a negative priority is a placeholder that is meant to be preempted. It counts even
+  // if Stowage has no pods yet.
   if (pod.spec.priority < 0) return true;
   const auto node = objects.find<kubeapi::Node>({}, pod.spec.node_name);
   for (const kubeapi::PodPtr& preemptor : preemptors) {
@@ -92,7 +96,7 @@ bool canBeRouted(const CheckInput& input, const kubeapi::Pod& pod) {
          });
 }
 
-// Files do not show the policy, so then the label of the namespace is believed.
+// If the routing policy is unknown, as it is for files, the namespace's label alone decides.
 bool isRouted(const CheckInput& input, const snapshot::ClusterObjects& objects,
               const kubeapi::Pod& pod) {
   const auto ns = objects.find<kubeapi::Namespace>({}, pod.meta.ns);
@@ -128,27 +132,33 @@ std::vector<std::string> handOverCommands(const CheckInput& input,
     return {fmt::format("# Give {} its own nodes, or set spareOtherSchedulers: true.",
                         pod.spec.scheduler_name.view())};
   if (canBeRouted(input, pod))
-    return {explain::shellCommand(
-        "kubectl label --overwrite namespace {} stowage.dev/schedule=true", {ns})};
+    return {shell::kubectl("label --overwrite namespace")
+                .arg(ns)
+                .arg("stowage.dev/schedule=true")
+                .text()};
   const explain::Workload workload = *explain::workloadOf(pod);
   nlohmann::json patch;
   patch["spec"]["template"]["spec"]["schedulerName"] = scheduler;
   std::vector<std::string> commands;
-  if (explain::canBeSet(workload)) {
+  if (explain::rollsOutTemplateChanges(workload)) {
     commands.push_back(explain::patchCommand(pod, patch.dump()));
   } else if (workload.kind == "ReplicaSet") {
-    commands.push_back(explain::shellCommand("kubectl patch replicaset/{} -n {} -p {}",
-                                             {workload.name, ns, patch.dump()}));
+    commands.push_back(shell::kubectl("patch")
+                           .arg("replicaset/" + workload.name)
+                           .inNamespace(ns)
+                           .flag("-p", patch.dump())
+                           .text());
     commands.push_back(fmt::format(
         "# A ReplicaSet keeps its pods. This deletes those of {}, one at a time:", workload.name));
     for (const kubeapi::PodPtr& each : pods)
       commands.push_back(
-          explain::shellCommand("kubectl delete pod {} -n {}", {each->meta.name.view(), ns}));
+          shell::kubectl("delete pod").arg(each->meta.name.view()).inNamespace(ns).text());
   } else {
     commands.push_back(fmt::format("# In the manifest of {} {}/{}, set schedulerName: {}",
                                    workload.kind, ns, workload.name, scheduler));
   }
-  // The default maxUnavailable of 25 % is rounded down.
+  // The default maxUnavailable of 25 % is rounded down, so with fewer than four pods a rollout
+  // needs capacity for an additional pod.
   if (workload.kind == "Deployment" && pods.size() < 4 && !hasFreeCapacityFor(facts, pod)) {
     commands.push_back(
         fmt::format("# No node has capacity for a new pod of {}. Unless it uses the strategy "
@@ -176,8 +186,13 @@ void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFind
   std::vector<std::string> never_scheduled;
   bool has_recent_collision = false;
   bool lacks_creator = false;
+  shell::Command describe_pod;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
     if (!conventions::wasRejectedForCapacity(*pod)) continue;
+    if (names.empty())
+      describe_pod = shell::kubectl("describe pod")
+                         .arg(pod->meta.name.view())
+                         .inNamespace(pod->meta.ns.view());
     (conventions::bypassedSchedulers(*pod) ? never_scheduled : names)
         .push_back(fmt::format("{} ({} on {})", explain::podName(*pod), pod->status.reason.view(),
                                pod->spec.node_name.view()));
@@ -203,7 +218,7 @@ void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFind
        fmt::format("kubelets have rejected {} for lack of capacity: {}",
                    explain::counted(names.size(), "pod"), input::firstFewNames(names)),
        schedulers.empty()
-           ? "kubectl describe pod shows the kubelet's message"
+           ? "read the kubelet's message: " + describe_pod.text()
            : fmt::format(
                  "{} probably gave away the same capacity. Give competing workloads the "
                  "same scheduler (docs/guides/two-schedulers.md), and delete the failed pods",
@@ -295,4 +310,4 @@ void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot
   out.push_back(std::move(finding));
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -4,12 +4,13 @@
 #include <string>
 #include <vector>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/check.h"
+#include "check/rules.h"
 #include "input/read/full_node_signs.h"
 #include "testing/builders/node_builder.h"
 #include "testing/builders/pod_builder.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 using ::testing::HasSubstr;
@@ -102,4 +103,4 @@ TEST_F(CheckFullNodesTest, EventsAndPodStatusesShowThrottledPulls) {
 }
 
 }  // namespace
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

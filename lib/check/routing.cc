@@ -1,17 +1,18 @@
-// Routing (docs/guides/routing.md): which namespaces send their new pods to Stowage, and what keeps
-// them from it.
+// Checks which namespaces route their new pods to Stowage, and why others do not
+// (docs/guides/routing.md).
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 
-#include "cmd/kubectl-stowage/check/check.h"
+#include "check/rules.h"
 #include "conventions/opt_in.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
+#include "shell/command.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 
 namespace {
 
@@ -26,7 +27,8 @@ bool selects(const RoutingPolicy& policy, const kubeapi::Namespace& ns) {
          std::ranges::count(policy.excluded, ns.meta.name.view()) == 0;
 }
 
-// Without a policy: whether all schedulers are. False if that is not known.
+// Returns whether the policy's scheduler has no ready replica. If `policy` is null, returns whether
+// no scheduler has one. Returns false if the programs could not be read.
 bool schedulerIsDown(const CheckInput& input, const RoutingPolicy* policy) {
   return !input.programs_unread &&
          std::ranges::none_of(input.programs, [&](const InstalledProgram& program) {
@@ -46,7 +48,7 @@ CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy
             fmt::format("new pods go to default-scheduler until a replica of {} is ready",
                         policy.scheduler),
             ""};
-  // Every cluster has some.
+  // Every cluster has namespaces, so an empty list means that they could not be read.
   if (objects.all<kubeapi::Namespace>().empty())
     return {Severity::kNote, "routing",
             fmt::format("routing to {} is on; the namespaces could not be read", policy.scheduler),
@@ -58,7 +60,9 @@ CheckFinding describePolicy(const CheckInput& input, const RoutingPolicy& policy
   if (selected.empty())
     return {Severity::kNote, "routing",
             fmt::format("routing to {} is on, but no namespace uses it", policy.scheduler),
-            fmt::format("kubectl label namespace NAMESPACE {}=true", kScheduleLabel)};
+            shell::kubectl("label namespace NAMESPACE")
+                .arg(fmt::format("{}=true", kScheduleLabel))
+                .text()};
   const std::set<std::string_view> routed(selected.begin(), selected.end());
   std::size_t all = 0;
   std::size_t ours = 0;
@@ -106,9 +110,10 @@ void checkLabelled(const RoutingState& routing, const snapshot::ClusterObjects& 
   }
 }
 
-// A pod's schedulerName cannot be changed.
-void checkLeftPods(const CheckInput& input, const snapshot::ClusterObjects& objects,
-                   std::vector<CheckFinding>& out) {
+// A pod's schedulerName cannot be changed, so routed pods stay pending while their scheduler is
+// down.
+void checkStrandedPods(const CheckInput& input, const snapshot::ClusterObjects& objects,
+                       std::vector<CheckFinding>& out) {
   std::map<std::string, std::vector<std::string>> waiting;
   for (const auto& pod : objects.all<kubeapi::Pod>()) {
     if (pod->spec.node_name.empty() && !isDefaultScheduler(pod->spec.scheduler_name.view()) &&
@@ -132,7 +137,7 @@ void checkLeftPods(const CheckInput& input, const snapshot::ClusterObjects& obje
 
 void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
                   std::vector<CheckFinding>& out) {
-  checkLeftPods(input, snapshot.objects, out);
+  checkStrandedPods(input, snapshot.objects, out);
   std::vector<std::string> labelled;
   std::vector<std::string> mistyped;
   for (const auto& ns : snapshot.objects.all<kubeapi::Namespace>()) {
@@ -156,4 +161,4 @@ void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
                    fmt::format("if you need it, {}", kTurnRoutingOn)});
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,4 +1,4 @@
-#include "cmd/kubectl-stowage/check/setup_advice.h"
+#include "check/setup_advice.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,13 +8,16 @@
 #include <string>
 #include <utility>
 
-#include "cmd/kubectl-stowage/check/helm_command.h"
+#include "check/helm_command.h"
+#include "check/rules.h"
 #include "conventions/node_labels.h"
 #include "conventions/opt_in.h"
+#include "explain/workload.h"
 #include "kubeapi/resource_slices.h"
+#include "rebalancing/move_rules.h"
 #include "snapshot/pod_moves.h"
 
-namespace stowage::kubectl {
+namespace stowage::check {
 namespace {
 
 constexpr int kFirstMinorWithRouting = 36;
@@ -65,8 +68,8 @@ class SetupAdvisor {
         continue;
       const auto desired = rules.workloads().desiredReplicas(rules.workloads().refOf(*pod));
       if (desired == 1U || rules.workloadOf(*pod).size() == 1) {
-        const std::string name = snapshot::workloadNameOf(*pod);
-        names.insert(name.substr(name.find(' ') + 1));
+        const auto workload = explain::workloadOf(*pod);
+        names.insert(pod->meta.ns.str() + "/" + (workload ? workload->name : pod->meta.name.str()));
       }
     }
     return names;
@@ -87,7 +90,7 @@ class SetupAdvisor {
         "if one of them must never run twice, first give it the strategy Recreate");
   }
 
-  // AKS Automatic also reserves the toleration that the chart gives to its pods.
+  // AKS Automatic also forbids the toleration that the chart gives to its pods, so it is removed.
   void adviseForAksAutomatic() {
     note("setup-routing",
          "the command omits routing and the rebalancer, because AKS Automatic refuses the pods of "
@@ -137,7 +140,8 @@ class SetupAdvisor {
     notePodWebhooks();
   }
 
-  // If such a webhook's pod waits for Stowage while Stowage's pods wait for it, neither recovers.
+  // Warns about admission webhooks that new pods need. If the webhook's pod waits for Stowage while
+  // Stowage's pods wait for the webhook, neither recovers.
   void notePodWebhooks() {
     std::set<std::string> namespaces;
     for (const std::string& name : input_.pod_webhook_namespaces) {
@@ -155,7 +159,8 @@ class SetupAdvisor {
          "wait for Stowage");
   }
 
-  // The policy cannot see that a DeviceClass serves a request such as nvidia.com/gpu.
+  // The routing policy cannot see that a DeviceClass serves a request such as nvidia.com/gpu, so it
+  // also routes pods that need devices.
   void adviseDevices() {
     if (std::ranges::all_of(snapshot_.objects.all<kubeapi::DeviceClass>(),
                             [](const auto& each) { return each->extended_resource_name.empty(); }))
@@ -167,7 +172,8 @@ class SetupAdvisor {
          "read the limits in docs/guides/devices.md");
   }
 
-  // Webhooks run after the policy, and some skip a pod that no longer names default-scheduler.
+  // Mutating webhooks run after the routing policy, and some skip a pod that no longer names
+  // default-scheduler.
   void noteOtherSchedulers() {
     std::set<std::string> namespaces;
     for (const kubeapi::PodPtr& pod : snapshot_.objects.all<kubeapi::Pod>()) {
@@ -229,9 +235,11 @@ class SetupAdvisor {
 }  // namespace
 
 std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::Snapshot& snapshot,
-                                      const Connection& connection) {
+                                      bool overrides_context) {
   if (input.programs_unread || (input.server_minor > 0 && input.server_minor < kOldestServerMinor))
     return {};
+  // Packing saves nothing on Autopilot, and it is unknown whether routed pods are admitted there.
+  if (isAutopilotCluster(snapshot)) return {};
   const InstalledProgram* installed = nullptr;
   for (const InstalledProgram& program : input.programs) {
     if (program.component != "scheduler") continue;
@@ -244,15 +252,16 @@ std::vector<CheckFinding> adviseSetup(const CheckInput& input, const snapshot::S
   const SetupAdvisor advisor(input, snapshot, installed != nullptr ? *installed : nothing);
   if (advisor.values().empty()) return {};
   const HelmCommand command =
-      helmCommandFor(installed, input.own_version, advisor.values(), connection);
+      helmCommandFor(installed, input.own_version, advisor.values(), overrides_context);
   std::vector<CheckFinding> findings = advisor.notes();
   findings.push_back(
       {Severity::kNote, "setup",
        fmt::format("you can turn Stowage on for all namespaces, with these features: {}",
                    fmt::join(advisor.features(), ", ")),
        command.instruction});
-  if (!command.line.empty()) findings.back().commands.push_back(command.line);
+  if (const std::string line = command.line.text(); !line.empty())
+    findings.back().commands.push_back(line);
   return findings;
 }
 
-}  // namespace stowage::kubectl
+}  // namespace stowage::check

@@ -1,0 +1,2 @@
+stowage_library(stowage_check DEPS stowage_explain stowage_rebalancing
+  PRIVATE_DEPS nlohmann_json::nlohmann_json)

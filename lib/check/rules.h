@@ -1,0 +1,47 @@
+// The rules of `check`. Each is a pure function that appends its findings to `out`.
+#pragma once
+
+#include <vector>
+
+#include "check/check_input.h"
+#include "check/finding.h"
+#include "conventions/scheduler_names.h"
+
+namespace stowage::check {
+
+// The chart refuses older versions of Kubernetes.
+inline constexpr int kOldestServerMinor = 34;
+
+void checkPrograms(const CheckInput& input, std::vector<CheckFinding>& out);
+void checkRouting(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                  std::vector<CheckFinding>& out);
+void checkProviders(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out);
+// `input` is null if the snapshot was read from files.
+void checkReleases(const CheckInput* input, const snapshot::Snapshot& snapshot,
+                   std::vector<CheckFinding>& out);
+void checkKarpenterDrift(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                         std::vector<CheckFinding>& out);
+void checkPodMovers(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out);
+void checkEvictionWebhook(const CheckInput& input, std::vector<CheckFinding>& out);
+void checkRejectedPods(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkStarvingPods(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                       std::vector<CheckFinding>& out);
+void checkPreemption(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                     std::vector<CheckFinding>& out);
+void checkFullNodes(const CheckInput& input, const snapshot::Snapshot& snapshot,
+                    std::vector<CheckFinding>& out);
+void checkMissingSchedulers(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkNodes(const snapshot::Snapshot& snapshot, std::vector<CheckFinding>& out);
+void checkDuplicateSchedulers(const std::vector<kubeapi::EventPtr>& scheduled,
+                              std::vector<CheckFinding>& out);
+
+using conventions::isDefaultScheduler;
+bool isOnGke(const snapshot::Snapshot& snapshot);
+// Returns whether the cluster has nodes, and GKE Autopilot manages all of them.
+bool isAutopilotCluster(const snapshot::Snapshot& snapshot);
+// Returns whether the cluster shows a sign of AKS Automatic.
+bool mayRefuseOtherSchedulers(const CheckInput& input, const snapshot::Snapshot& snapshot);
+
+}  // namespace stowage::check

@@ -1,0 +1,1 @@
+stowage_test(stowage_check_test DEPS stowage_check stowage_testing_builders nlohmann_json::nlohmann_json)
