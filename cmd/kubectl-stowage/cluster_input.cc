@@ -29,12 +29,12 @@ namespace stowage::kubectl {
 
 namespace {
 
-constexpr std::size_t kPage = 500;
+constexpr std::size_t kPageSize = 500;
 
-// One resource, page by page. `ns` is empty for all namespaces.
+// Lists one resource, page by page. `ns` is empty for all namespaces.
 base::Status listAll(k8sclient::ApiClient& api, const input::KnownKind& kind, const std::string& ns,
                      input::ClusterReader& reader,
-                     const char* pods = "status.phase!=Succeeded,status.phase!=Failed") {
+                     const char* pod_selector = "status.phase!=Succeeded,status.phase!=Failed") {
   const std::string plural(kind.plural);
   const std::string what = "listing " + plural;
   const std::string path =
@@ -43,9 +43,9 @@ base::Status listAll(k8sclient::ApiClient& api, const input::KnownKind& kind, co
   do {
     k8sclient::CallOptions options;
     options.timeout = std::chrono::seconds(60);
-    options.query = {{"limit", std::to_string(kPage)}};
+    options.query = {{"limit", std::to_string(kPageSize)}};
     if (!next.empty()) options.query.emplace_back("continue", std::exchange(next, {}));
-    if (kind.kind == "Pod") options.query.emplace_back("fieldSelector", pods);
+    if (kind.kind == "Pod") options.query.emplace_back("fieldSelector", pod_selector);
     const auto answer = api.get(path, options, {});
     if (!answer) return failed(what, answer.error());
     kubeapi::JsonScan page(*answer);
@@ -61,7 +61,7 @@ base::Status listAll(k8sclient::ApiClient& api, const input::KnownKind& kind, co
   return {};
 }
 
-// Members that have succeeded count for a gang that waits.
+// Lists the succeeded pods of gangs, because they count towards the minimum of a pending gang.
 base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownKind& kind,
                                   snapshot::ClusterObjects& objects) {
   std::set<std::string> namespaces;
@@ -81,9 +81,10 @@ base::Status listSucceededMembers(k8sclient::ApiClient& api, const input::KnownK
   return {};
 }
 
-base::Status listFailedPods(k8sclient::ApiClient& api, snapshot::ClusterObjects& objects) {
+base::Status listPods(k8sclient::ApiClient& api, const char* field_selector,
+                      snapshot::ClusterObjects& objects) {
   input::ClusterReader reader(objects);
-  return listAll(api, {"", "pods", "Pod", "v1"}, "", reader, "status.phase=Failed");
+  return listAll(api, {"", "pods", "Pod", "v1"}, "", reader, field_selector);
 }
 
 bool isRefused(const base::Status& listed) {
@@ -128,7 +129,7 @@ base::Status listControllers(k8sclient::ApiClient& api, snapshot::Snapshot& snap
   return {};
 }
 
-// Files say when they were saved by their times alone.
+// A dump does not record when it was taken, so the oldest modification time of its files is used.
 base::WallTime savedAt(const std::vector<std::string>& paths, base::WallTime now) {
   for (const std::string& path : paths) {
     struct stat file{};
@@ -138,7 +139,7 @@ base::WallTime savedAt(const std::vector<std::string>& paths, base::WallTime now
   return now;
 }
 
-// `field` of the answer to /version: 36 for 1.36; 0: not known.
+// Reads `field` from the answer to /version. Returns 36 for Kubernetes 1.36, or 0 if it is unknown.
 int minorVersion(std::string_view answer, std::string_view field) {
   int minor = 0;
   kubeapi::JsonScan scan(answer);
@@ -302,8 +303,10 @@ base::Result<snapshot::Snapshot> ClusterInput::readObjects(Session& session) {
   auto snapshot = readCluster(**api, session.clock(), session.ns(), TerminalProgress().report());
   if (!snapshot) return snapshot;
   snapshot->input.source = nameOfCluster(session);
-  if (with_failed_pods_) {
-    if (base::Status listed = listFailedPods(**api, snapshot->objects); !listed.ok())
+  for (const auto& [wanted, phase] : {std::pair(with_failed_pods_, "status.phase=Failed"),
+                                      std::pair(with_succeeded_pods_, "status.phase=Succeeded")}) {
+    if (!wanted) continue;
+    if (base::Status listed = listPods(**api, phase, snapshot->objects); !listed.ok())
       return base::fail(listed);
   }
   if (!with_controllers_) return snapshot;

@@ -1,5 +1,5 @@
-// ClusterInput: where verbs that ask about a whole cluster take it from: the files that --from
-// names, or the cluster of the kubeconfig, which is only read. Belongs to one thread.
+// Loads the objects of a whole cluster, either from the files that --from names or from the API
+// server. It changes nothing in the cluster, and is not thread safe.
 #pragma once
 
 #include <string>
@@ -19,7 +19,7 @@ class ClusterInput {
   // Adds --config, for verbs that place pods.
   void addConfigFlag(CLI::App& app);
   [[nodiscard]] bool hasConfig() const { return !config_.empty(); }
-  // After load(), if hasConfig().
+  // It is valid after load(), and only if hasConfig().
   [[nodiscard]] const config::SchedulerConfig& config() const { return loaded_; }
   [[nodiscard]] bool fromFiles() const { return !paths_.empty(); }
 
@@ -27,6 +27,8 @@ class ClusterInput {
   void wantControllers() { with_controllers_ = true; }
   // load() then also reads the pods in phase Failed.
   void wantFailedPods() { with_failed_pods_ = true; }
+  // load() then also reads the pods in the phases Succeeded and Failed.
+  void wantFinishedPods() { with_succeeded_pods_ = with_failed_pods_ = true; }
 
   // Adds the usage of a live cluster's pods. Returns why the snapshot has none, or an empty string.
   std::string loadUsage(Session& session, snapshot::Snapshot& snapshot) const;
@@ -42,21 +44,23 @@ class ClusterInput {
   config::SchedulerConfig loaded_;
   bool with_controllers_ = false;
   bool with_failed_pods_ = false;
+  bool with_succeeded_pods_ = false;
 };
 
 // Writes what the input lacks to standard error, a line each.
 void noteMissingInput(const snapshot::Snapshot& snapshot);
 
-// Lists everything that scheduling and admission read. Pods, nodes and namespaces are needed. If
-// another resource is refused, it is tried in `own_namespace`, and reported as missing input.
+// Lists everything that scheduling and admission read. It fails without pods, nodes and namespaces.
+// If another resource is refused, it is listed in `own_namespace` only, and reported as missing
+// input.
 base::Result<snapshot::Snapshot> readCluster(k8sclient::ApiClient& api, base::Clock& clock,
                                              const std::string& own_namespace,
                                              const snapshot::Progress& progress = {});
 
-// Those of `ns` that have not ended; of all namespaces if that is empty.
+// Lists the unfinished pods of `ns`, or of all namespaces if `ns` is empty.
 base::Result<snapshot::ClusterObjects> readPods(k8sclient::ApiClient& api, const std::string& ns);
 
-// Returns null if the cluster has none.
+// Reads the status ConfigMap of Cluster Autoscaler. Returns null if the cluster has none.
 std::shared_ptr<const snapshot::AutoscalerStatus> getAutoscalerStatus(k8sclient::ApiClient& api);
 
 }  // namespace stowage::kubectl

@@ -1,5 +1,5 @@
-// Command: one verb of kubectl-stowage: what --help says of it, its flags, and what it does. A new
-// verb is a file that defines a function, and the function's line in commands.def.
+// A Command is one verb of the plugin, with its help, its flags and its work. To add a verb, define
+// a function that creates it, and name that function in commands.def.
 #pragma once
 
 #include <CLI/CLI.hpp>
@@ -11,9 +11,9 @@
 namespace stowage::kubectl {
 
 struct CommandText {
-  const char* name;  // as it is typed
-  const char* what;  // in the list of verbs
-  const char* more;  // behind its flags, when --help asks for this verb alone
+  const char* name;     // The verb as the user types it.
+  const char* summary;  // It is shown in the list of verbs.
+  const char* details;  // It is shown below the flags in the verb's own --help.
 };
 
 class Command {
@@ -23,12 +23,13 @@ class Command {
   [[nodiscard]] virtual CommandText text() const = 0;
   // Adds the verb's arguments and flags, which write into this object.
   virtual void addFlags(CLI::App& app) = 0;
-  // False: kubectl's global flags have no effect on it, and its --help shows none.
+  // If this is false, kubectl's global flags have no effect, and the verb's --help omits them.
   [[nodiscard]] virtual bool usesCluster() const { return true; }
-  // After parsing: what is wrong and what to type instead. Empty: nothing.
-  virtual std::string settle() { return {}; }
-  // Does it, prints the result and returns the exit code: 0 done, 1 failed or refused, 2 wrong
-  // command line or configuration.
+  // Checks and normalises the parsed arguments. Returns what is wrong and what to type instead, or
+  // an empty string.
+  virtual std::string validate(const Connection&) { return {}; }
+  // Runs the verb and prints its result. Returns the exit code: 0 for success, 1 for a failure or a
+  // refusal, and 2 for a wrong command line or configuration.
   virtual int run(Session& session) = 0;
 };
 

@@ -1,5 +1,5 @@
-// The command line of kubectl-stowage: finds the verb in the table (commands.def) and fills it in.
-// Parsing never prints and never exits.
+// Parses the plugin's command line into one of the verbs of commands.def. Parsing never prints and
+// never exits.
 #pragma once
 
 #include <memory>

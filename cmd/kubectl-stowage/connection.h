@@ -1,4 +1,4 @@
-// Connection: what the command line says about the cluster, and as whom to ask it. Value type.
+// The flags that select the cluster and the user's identity. It is a plain value.
 #pragma once
 
 #include <optional>
@@ -10,9 +10,10 @@
 namespace stowage::kubectl {
 
 struct Connection : k8sclient::ConfigOverrides {
-  std::string ns;  // empty: of the context
+  std::string ns;  // If it is empty, the namespace of the context applies.
   std::string kubeconfig;
-  std::optional<base::Duration> request_timeout;  // nullopt: each request has its own
+  // If it is absent, each request uses its own default timeout.
+  std::optional<base::Duration> request_timeout;
   int verbosity = 0;
   bool warnings_as_errors = false;
 };

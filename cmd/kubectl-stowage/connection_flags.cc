@@ -99,14 +99,15 @@ void addRequestFlags(CLI::App& app, Connection& connection) {
       ->check(program::wholeNumber(0, 100));
 }
 
-// Aliases and scripts pass these to every kubectl command.
+// These flags are accepted and ignored, because aliases and scripts pass them to every kubectl
+// command.
 void addFlagsWithoutEffect(CLI::App& app) {
   for (const char* name : {"--cache-dir", "--log-flush-frequency", "--vmodule"})
     app.add_option(name)->group(kHiddenGroup);
   app.add_flag("--disable-compression")->group(kHiddenGroup)->check(program::trueOrFalse());
 }
 
-// Whoever gives these relies on an effect.
+// These flags are refused, because the plugin cannot provide the effect that their user relies on.
 void addRefusedFlags(CLI::App& app) {
   const auto refuse = [](CLI::Option* flag, const std::string& reason) {
     flag->group(kHiddenGroup)->check([reason](const std::string& text) {

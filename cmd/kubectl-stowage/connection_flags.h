@@ -8,10 +8,10 @@
 
 namespace stowage::kubectl {
 
-// --namespace, --kubeconfig and --context, which every --help shows.
+// Adds --namespace, --kubeconfig and --context, which every --help shows.
 void addEverydayFlags(CLI::App& app, Connection& connection);
 
-// All others. `shown`: the --help of `app` lists them.
+// Adds the remaining global flags. The --help of `app` lists them only if `shown` is true.
 void addOtherKubectlFlags(CLI::App& app, Connection& connection, bool shown);
 
 }  // namespace stowage::kubectl

@@ -7,15 +7,18 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "shell/terminal.h"
+
 namespace stowage::kubectl {
 namespace {
 
-constexpr std::size_t kNarrowestTerminal = 40;
-constexpr std::size_t kDeepestHangingIndent = 12;
+constexpr std::size_t kMinTerminalWidth = 40;
+constexpr std::size_t kMaxHangingIndent = 12;
 
 std::size_t g_line_width = kUnlimitedWidth;
 
-// Later lines begin under the text behind a marker: "note: ", "1. ", "-> ", "wrong  ".
+// Returns the indent of continuation lines. If the line starts with a marker such as "note: ", "1.
+// ", "-> " or "wrong  ", they align with the text after it.
 std::size_t hangingIndentOf(std::string_view line) {
   const std::size_t indent = line.find_first_not_of(' ');
   const std::size_t end = line.find(' ', indent);
@@ -25,19 +28,19 @@ std::size_t hangingIndentOf(std::string_view line) {
   if (first.ends_with("\033[0m")) first.remove_suffix(4);
   const bool is_marker = next > end + 1 || first.ends_with(':') || first.ends_with('.') ||
                          first == "->" || first == "-";
-  const std::size_t behind = widthOf(line.substr(0, next));
+  const std::size_t marker_width = widthOf(line.substr(0, next));
   if (!is_marker) return indent;
-  return behind <= kDeepestHangingIndent ? behind : indent + 2;
+  return marker_width <= kMaxHangingIndent ? marker_width : indent + 2;
 }
 
-// `later`: the width of the lines after the first.
+// `first` is the width of the first line, and `later` is the width of the others.
 std::vector<std::string> wrapped(std::string_view text, std::size_t first, std::size_t later) {
   std::vector<std::string> lines(1);
   for (std::size_t used = 0; !text.empty();) {
     const std::size_t blanks = text.find_first_not_of(' ');
     if (blanks == std::string_view::npos) break;
     std::size_t end = text.find(' ', blanks);
-    // "31 %" stays together.
+    // Do not separate a number from its percent sign.
     if (end != std::string_view::npos && text.substr(end).starts_with(" %"))
       end = text.find(' ', end + 1);
     std::string_view word = text.substr(0, end);
@@ -54,20 +57,28 @@ std::vector<std::string> wrapped(std::string_view text, std::size_t first, std::
 }
 
 std::string fittedLine(std::string_view line, std::size_t width) {
-  const std::size_t command = commandIn(line);
-  const std::string_view prose = line.substr(0, command);
-  if (widthOf(line) <= width || prose.find_first_not_of(" ->") == std::string_view::npos)
+  if (widthOf(line) <= width || line.find_first_not_of(' ') == std::string_view::npos)
     return std::string(line);
+  const std::string_view command = shell::Terminal::firstCommandIn(line);
+  const std::size_t start =
+      command.empty() ? line.size() : static_cast<std::size_t>(command.data() - line.data());
+  // Punctuation and colour codes directly after the command stay on its line.
+  const std::size_t end = std::min(line.find(' ', start + command.size()), line.size());
+  const std::string_view prose = line.substr(0, start);
   const std::size_t hang = std::min(hangingIndentOf(line), width / 2);
   std::string text;
   for (const std::string& each : wrapped(prose, width, width - hang)) {
-    // A long name has more room without the indent.
-    const std::size_t room = width - std::min(width, widthOf(each));
-    if (!text.empty()) text += "\n" + std::string(std::min(hang, room), ' ');
+    // Reduce the indent if a long name would not fit otherwise.
+    const std::size_t spare_width = width - std::min(width, widthOf(each));
+    if (!text.empty()) text += "\n" + std::string(std::min(hang, spare_width), ' ');
     text += each;
   }
-  if (command != std::string_view::npos)
-    text.append("\n").append(hang + 2, ' ').append(line.substr(command));
+  if (command.empty()) return text;
+  const bool starts_line = prose.find_first_not_of(" ->") == std::string_view::npos;
+  text = starts_line ? std::string(prose) : text + "\n" + std::string(hang + 2, ' ');
+  text += line.substr(start, end - start);
+  if (const std::size_t rest = line.find_first_not_of(' ', end); rest != std::string_view::npos)
+    text += "\n" + fittedLine(std::string(hang, ' ').append(line.substr(rest)), width);
   return text;
 }
 
@@ -80,7 +91,7 @@ std::size_t terminalWidth() {
   std::from_chars(text.data(), text.data() + text.size(), width);
   winsize size{};
   if (width == 0 && ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0) width = size.ws_col;
-  return width == 0 ? kUnlimitedWidth : std::max(width, kNarrowestTerminal);
+  return width == 0 ? kUnlimitedWidth : std::max(width, kMinTerminalWidth);
 }
 
 std::size_t lineWidth() { return g_line_width; }
@@ -95,19 +106,6 @@ std::size_t widthOf(std::string_view text) {
     in_code &= c != 'm';
   }
   return width;
-}
-
-std::size_t commandIn(std::string_view line) {
-  std::size_t first = std::string_view::npos;
-  for (const std::string_view program : {"kubectl ", "helm ", "kustomize "}) {
-    for (std::size_t at = line.find(program); at < first; at = line.find(program, at + 1)) {
-      const std::string_view before = line.substr(0, at);
-      if (line.substr(at).starts_with("kubectl stowage: ")) continue;  // the name before a message
-      if (before.ends_with(": ") || before.find_first_not_of(" ->") == std::string_view::npos)
-        first = at;
-    }
-  }
-  return first;
 }
 
 std::vector<std::string> wrappedWords(std::string_view text, std::size_t width) {

@@ -1,4 +1,5 @@
-// Fits text to the width of the terminal. A pipe or a file gets whole lines, for grep.
+// Wraps text to the width of the terminal. Output to a pipe or a file is not wrapped, so that grep
+// finds whole sentences.
 #pragma once
 
 #include <cstddef>
@@ -10,21 +11,20 @@ namespace stowage::kubectl {
 
 inline constexpr std::size_t kUnlimitedWidth = std::string::npos;
 
-// $COLUMNS, else that of the terminal on standard output.
+// Returns $COLUMNS, or else the width of the terminal on standard output, or else kUnlimitedWidth.
 std::size_t terminalWidth();
-// For all output of the process. Unlimited until main sets it, before threads start.
+// The width for all output of the process. It is unlimited until main sets it, which must happen
+// before threads start.
 std::size_t lineWidth();
 void setLineWidth(std::size_t width);
 
-// Characters, not bytes, and without the codes of tints.
+// Counts the characters of UTF-8 text, and ignores colour codes.
 std::size_t widthOf(std::string_view text);
-// Where a command begins that reaches to the end of the line; npos: there is none.
-std::size_t commandIn(std::string_view line);
 
-// Breaks only at blanks, so that names stay whole. Never empty.
+// Splits the text into at least one line. It breaks only at spaces, so that names stay whole.
 std::vector<std::string> wrappedWords(std::string_view text, std::size_t width);
-// Wraps each line that is too long, with a hanging indent. A command gets a line of its own, and
-// stays whole so that it can be copied.
+// Wraps each line that is too long, with a hanging indent. In such a line, the text of a
+// shell::Command gets a line of its own and stays whole, so that it can be copied.
 std::string fitted(std::string_view text, std::size_t width = lineWidth());
 
 }  // namespace stowage::kubectl

@@ -1,4 +1,5 @@
-// kubectl-stowage, for `kubectl stowage ...`: command line -> verb -> exit code.
+// The plugin that kubectl starts for `kubectl stowage`. It parses the command line and runs one
+// verb.
 #include <cstdio>
 #include <utility>
 #include <variant>
@@ -11,7 +12,7 @@
 #include "program/process.h"
 
 int main(int argc, char** argv) {
-  using namespace stowage;  // one file, nothing includes it
+  using namespace stowage;  // This is safe, because no other file includes this one.
   auto parsed = kubectl::parseCommand(argc, argv);
   if (const auto* early = std::get_if<program::EarlyExit>(&parsed)) {
     std::fputs(early->text.c_str(), early->code == 0 ? stdout : stderr);
@@ -22,7 +23,7 @@ int main(int argc, char** argv) {
   static kubectl::TerminalLog terminal_log;
   if (connection.verbosity == 0) base::redirectLog(terminal_log);
   kubectl::setLineWidth(kubectl::terminalWidth());
-  kubectl::setClusterFlags(kubectl::clusterFlagsOf(connection));
+  shell::Terminal terminal(kubectl::clusterFlagsOf(connection));
   kubectl::Session session(std::move(connection));
   program::leave(session.finish(command->run(session)));
 }

@@ -6,6 +6,7 @@
 
 #include "base/metric_sink.h"
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
 #include "explain/explanation_json.h"
 #include "k8sclient/config/proxy_environment.h"
@@ -20,7 +21,9 @@
 namespace stowage::kubectl {
 namespace {
 
-// The token that the API server would get, also from a file or a credential plugin.
+constexpr const char* kExplainPath = "/explain";
+
+// Returns the token that the API server would get. It may come from a file or a credential plugin.
 base::Result<std::string> tokenOfUser(const k8sclient::ClientConfig& user, base::Clock& clock) {
   const auto sessions = k8sclient::ConfigSessions::open(user, clock);
   if (!sessions) return base::fail(sessions.error());
@@ -38,15 +41,17 @@ base::Result<std::string> tokenOfUser(const k8sclient::ClientConfig& user, base:
 
 std::string adviceAboutScheduler(const k8sclient::ApiError& error, const std::string& path) {
   if (error.http_status == 401) return "; it does not accept your token";
-  // The refusal of the path has no other words; that of the pod names the user.
-  if (error.http_status == 403 && error.message.find("this pod") == std::string::npos)
-    return "; you need the permission to get the non-resource URL " + path;
-  if (error.http_status == 0 && error.message.find("certificate") != std::string::npos)
+  if (error.http_status == 403)
+    return fmt::format("; you need the permission to get {}the non-resource URL {}",
+                       path == kExplainPath ? "both the pod and " : "", path);
+  // These are the words of OpenSSL. The HTTP library gives no code for this failure.
+  if (error.http_status == 0 &&
+      error.message.find("certificate verify failed") != std::string::npos)
     return "; specify its CA certificate with --scheduler-ca";
   return {};
 }
 
-// The scheduler answers about pods only, so the API server has to name those of a workload.
+// The scheduler explains only pods, so the pods of a workload are looked up on the API server.
 base::Result<explain::SelectedPod> podOfWorkload(Session& session,
                                                  const explain::PodReference& reference,
                                                  const std::string& ns) {
@@ -76,7 +81,7 @@ void SchedulerEndpoint::addFlags(CLI::App& app) {
       ->check(program::trueOrFalse());
 }
 
-std::string SchedulerEndpoint::settle() const {
+std::string SchedulerEndpoint::validate() const {
   if (given() && !url_.starts_with("https://"))
     return "--scheduler-url: give an address that begins with https://, since it gets your token";
   if (insecure_ && !given()) return "--scheduler-insecure needs --scheduler-url";
@@ -115,7 +120,7 @@ base::Result<std::string> SchedulerEndpoint::get(Session& session, const std::st
   if (!client) return base::fail(client.error());
   auto answer =
       (*client)->get(path, {.timeout = std::chrono::seconds(60), .query = std::move(query)}, {});
-  if (answer) return std::move(*answer);
+  if (answer) return jsonFromCluster(*answer);
   return base::fail(answer.error().code,
                     fmt::format("asking the scheduler: {}{}", base::oneLine(answer.error().message),
                                 adviceAboutScheduler(answer.error(), path)));
@@ -139,7 +144,7 @@ base::Result<explain::Explanation> SchedulerEndpoint::explainPod(
   }
   k8sclient::Query query = {{"namespace", ns}, {"pod", pod}};
   if (as_kube) query.emplace_back("scheduler", "kube");
-  const auto answer = get(session, "/explain", std::move(query));
+  const auto answer = get(session, kExplainPath, std::move(query));
   if (!answer) return base::fail(answer.error());
   auto found = explain::explanationFromJson(*answer);
   if (!found) return base::fail(found.error().withPrefix(url_));

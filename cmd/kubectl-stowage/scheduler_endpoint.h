@@ -1,6 +1,6 @@
-// SchedulerEndpoint: the HTTPS port of a running stowage-scheduler, which explains pods to users
-// who may not list nodes, and shows its rebalancer. The request carries the token of the user's
-// kubeconfig. Belongs to one thread.
+// A client for the HTTPS port of a running stowage-scheduler, which explains pods to users who may
+// not list nodes, and shows its rebalancer's plan. Requests carry the token of the user's
+// kubeconfig. It is not thread safe.
 #pragma once
 
 #include <string>
@@ -14,11 +14,11 @@ namespace stowage::kubectl {
 
 class SchedulerEndpoint {
  public:
-  // Adds --scheduler-url and the flags of its certificate.
+  // Adds --scheduler-url, and the flags for verifying the scheduler's certificate.
   void addFlags(CLI::App& app);
   [[nodiscard]] bool given() const { return !url_.empty(); }
-  // After parsing: what is wrong and what to type instead. Empty: nothing.
-  [[nodiscard]] std::string settle() const;
+  // Returns what is wrong with the parsed flags and what to type instead, or an empty string.
+  [[nodiscard]] std::string validate() const;
 
   base::Result<std::string> get(Session& session, const std::string& path,
                                 k8sclient::Query query = {}) const;

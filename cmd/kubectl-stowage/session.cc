@@ -10,7 +10,6 @@
 #include "base/log.h"
 #include "base/metric_sink.h"
 #include "base/one_line.h"
-#include "cmd/kubectl-stowage/cluster_flags.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "k8sclient/transport/cpprest_transport.h"
@@ -28,7 +27,7 @@ base::Result<k8sclient::ClientConfig> Session::clientConfig() const {
 }
 
 k8sclient::RestOptions Session::restOptions() const {
-  constexpr int kShowsRequests = 6;  // as in kubectl
+  constexpr int kShowsRequests = 6;  // kubectl logs requests from the same verbosity.
   k8sclient::RestOptions rest;
   rest.user_agent = k8sclient::userAgent("kubectl-stowage");
   rest.timeout = connection_.request_timeout;
@@ -55,7 +54,7 @@ int Session::finish(int code) const {
   return complain("the API server has sent a warning, and --warnings-as-errors is set", 1);
 }
 
-// https://no-color.org: any value turns colours off.
+// Any non-empty value of NO_COLOR turns colours off (https://no-color.org).
 bool Session::showsColours() {
   const char* none = std::getenv("NO_COLOR");
   const char* kind = std::getenv("TERM");
@@ -66,16 +65,15 @@ bool Session::showsColours() {
 int Session::print(const base::Result<std::string>& text) {
   if (!text) return complain(text.error().message(), 1);
   const bool is_json = text->starts_with('{') || text->starts_with('[');
-  const std::string safe =
-      harmless(is_json ? jsonWithClusterFlags(*text) : withClusterFlags(*text), showsColours());
+  const std::string safe = harmless(*text, showsColours());
   std::fputs((is_json ? safe : fitted(safe)).c_str(), stdout);
   return std::fflush(stdout) == 0 ? 0 : 1;
 }
 
 int Session::complain(const std::string& message, int code) {
-  constexpr std::size_t kLongestComplaint = 4096;
-  const std::string line = std::string(kProgram) + ": " + base::oneLine(message, kLongestComplaint);
-  std::fputs(fitted(withClusterFlags(line) + "\n").c_str(), stderr);
+  constexpr std::size_t kMaxMessageBytes = 4096;
+  const std::string line = std::string(kProgram) + ": " + base::oneLine(message, kMaxMessageBytes);
+  std::fputs(fitted(line + "\n").c_str(), stderr);
   return code;
 }
 

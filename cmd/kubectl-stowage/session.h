@@ -1,5 +1,4 @@
-// Session: what a verb uses of its surroundings: the cluster that the command line names, the
-// terminal and the clock. Belongs to one thread.
+// Gives a verb access to the selected cluster, the terminal and the clock. It is not thread safe.
 #pragma once
 
 #include <memory>
@@ -16,24 +15,28 @@ class Session {
  public:
   explicit Session(Connection connection) : connection_(std::move(connection)) {}
 
-  // The kubeconfig with the flags applied. Its credential plugin may wait for a person.
+  // Returns the kubeconfig with the flags applied. Its credential plugin is allowed to wait for an
+  // interactive login.
   [[nodiscard]] base::Result<k8sclient::ClientConfig> clientConfig() const;
-  // For every client that a verb opens.
+  // Returns the options that every client of the plugin must use.
   [[nodiscard]] k8sclient::RestOptions restOptions() const;
-  // Reads the kubeconfig and opens the client, once. An error is one of the configuration.
+  // The first call reads the kubeconfig and creates the client. An error means that the
+  // configuration is wrong.
   base::Result<k8sclient::ApiClient*> connect();
-  // The namespace that was typed, else that of the context. After connect().
+  // Returns the value of -n. Without that flag, it is empty before connect(), and the context's
+  // namespace afterwards.
   [[nodiscard]] const std::string& ns() const { return connection_.ns; }
   [[nodiscard]] const Connection& connection() const { return connection_; }
   base::Clock& clock() { return clock_; }
-  // The exit code of the program, after a verb has returned `code`.
+  // Returns the program's exit code, which is the verb's `code` unless --warnings-as-errors
+  // applies.
   [[nodiscard]] int finish(int code) const;
 
-  // Standard output is a terminal that shows colours.
+  // Returns whether standard output is a terminal that shows colours.
   [[nodiscard]] static bool showsColours();
-  // Writes the text to standard output, or the error to standard error. Returns the exit code.
-  // Of the control characters only line ends and the codes of tints pass. All but JSON is fitted to
-  // lineWidth(). Commands get the flags that selected the cluster.
+  // Writes the text to standard output, or the error to standard error, and returns the exit code.
+  // Control characters other than newlines and colour codes are replaced. Everything except JSON is
+  // wrapped to lineWidth().
   static int print(const base::Result<std::string>& text);
   // Writes one message without control characters to standard error and returns `code`.
   static int complain(const std::string& message, int code);

@@ -5,12 +5,13 @@
 #include <numeric>
 
 #include "base/one_line.h"
+#include "shell/terminal.h"
 
 namespace stowage::kubectl {
 
 namespace {
 
-// By Tint, of ISO 6429: plain, green, yellow, bold red, bold.
+// The ISO 6429 codes in the order of Tint: plain, green, yellow, bold red and bold.
 constexpr std::array<std::string_view, 5> kTintCodes = {"\033[0m", "\033[32m", "\033[33m",
                                                         "\033[1;31m", "\033[1m"};
 
@@ -18,42 +19,45 @@ using TableRow = std::vector<Cell>;
 
 constexpr std::size_t kColumnGap = 2;
 // Text in a narrower column is hard to read.
-constexpr std::size_t kNarrowestText = 24;
+constexpr std::size_t kMinTextWidth = 24;
 
-// Of the first `columns` columns, so that they fit into `room`. Empty: they cannot.
+// Returns widths with which the first `columns` columns fit into `max_width`, or nothing if they
+// cannot fit.
 std::vector<std::size_t> columnWidths(const std::vector<TableRow>& rows, std::size_t columns,
-                                      bool has_head, std::size_t room) {
+                                      bool has_head, std::size_t max_width) {
   std::vector<std::size_t> widths(columns);
-  std::vector<std::size_t> of_body(columns);
-  std::vector<std::size_t> least(columns);
+  std::vector<std::size_t> body_widths(columns);
+  std::vector<std::size_t> min_widths(columns);
   for (const TableRow& row : rows) {
     const bool is_head = has_head && &row == &rows.front();
     for (std::size_t i = 0; i < std::min(columns, row.size()); ++i) {
       const std::string& text = row[i].text;
       const std::size_t whole = widthOf(text);
       widths[i] = std::max(widths[i], whole);
-      if (!is_head) of_body[i] = std::max(of_body[i], whole);
-      if (room == kUnlimitedWidth) continue;
-      const std::size_t limit = commandIn(text) != std::string::npos ? whole : kNarrowestText;
-      if (!is_head) least[i] = std::max(least[i], std::min(whole, limit));
+      if (!is_head) body_widths[i] = std::max(body_widths[i], whole);
+      if (max_width == kUnlimitedWidth) continue;
+      const std::size_t limit =
+          shell::Terminal::firstCommandIn(text).empty() ? kMinTextWidth : whole;
+      if (!is_head) min_widths[i] = std::max(min_widths[i], std::min(whole, limit));
       for (const std::string& word : wrappedWords(text, 1))
-        least[i] = std::max(least[i], widthOf(word));
+        min_widths[i] = std::max(min_widths[i], widthOf(word));
     }
   }
   std::size_t sum = std::accumulate(widths.begin(), widths.end(), (columns - 1) * kColumnGap);
-  // Heads wrap first, then the widest texts.
+  // Save space by wrapping the headers first, and then the cells that can shrink most.
   for (const bool heads_only : {true, false}) {
     const auto slack = [&](std::size_t i) {
-      return widths[i] - std::min(widths[i], std::max(least[i], heads_only ? of_body[i] : 0));
+      return widths[i] -
+             std::min(widths[i], std::max(min_widths[i], heads_only ? body_widths[i] : 0));
     };
-    for (; sum > room; --sum) {
+    for (; sum > max_width; --sum) {
       std::size_t widest = 0;
       for (std::size_t i = 1; i < columns; ++i) widest = slack(i) > slack(widest) ? i : widest;
       if (slack(widest) == 0) break;
       --widths[widest];
     }
   }
-  return sum <= room ? widths : std::vector<std::size_t>();
+  return sum <= max_width ? widths : std::vector<std::size_t>();
 }
 
 std::string rowText(const TableRow& row, const std::vector<std::size_t>& widths,
@@ -107,21 +111,23 @@ std::string harmless(std::string_view text, bool colours) {
 }
 
 std::string Table::text(std::string_view indent, bool colours, std::size_t width) const {
-  constexpr std::size_t kWidest = 200;
-  constexpr std::size_t kWidestLast = 2000;  // a message may end with a command
+  constexpr std::size_t kMaxCellBytes = 200;
+  // The last column may be longer, because it can hold a message that ends with a command.
+  constexpr std::size_t kMaxLastCellBytes = 2000;
   auto rows = rows_;
   std::size_t columns = 0;
   for (TableRow& row : rows) {
     columns = std::max(columns, row.size());
     for (std::size_t i = 0; i < row.size(); ++i) {
-      row[i].text = base::oneLine(row[i].text, i + 1 < row.size() ? kWidest : kWidestLast);
+      row[i].text =
+          base::oneLine(row[i].text, i + 1 < row.size() ? kMaxCellBytes : kMaxLastCellBytes);
       if (row[i].text.empty() && i + 1 < row.size()) row[i].text = "-";
     }
   }
-  const std::size_t room = width == kUnlimitedWidth ? width : width - indent.size();
+  const std::size_t max_width = width == kUnlimitedWidth ? width : width - indent.size();
   std::vector<std::size_t> widths;
   for (; columns > 0 && widths.empty(); --columns)
-    widths = columnWidths(rows, columns, has_head_, room);
+    widths = columnWidths(rows, columns, has_head_, max_width);
   std::string out;
   for (const TableRow& row : rows) {
     out += rowText(row, widths, indent, colours);
@@ -135,18 +141,6 @@ std::string Table::text(std::string_view indent, bool colours, std::size_t width
     }
   }
   return out;
-}
-
-std::string roughly(base::Duration duration) {
-  const auto seconds =
-      std::max<std::int64_t>(std::chrono::duration_cast<std::chrono::seconds>(duration).count(), 0);
-  constexpr std::int64_t kMinute = 60;
-  constexpr std::int64_t kHour = 60 * kMinute;
-  constexpr std::int64_t kDay = 24 * kHour;
-  if (seconds < 2 * kMinute) return std::to_string(seconds) + "s";
-  if (seconds < 2 * kHour) return std::to_string(seconds / kMinute) + "m";
-  if (seconds < 2 * kDay) return std::to_string(seconds / kHour) + "h";
-  return std::to_string(seconds / kDay) + "d";
 }
 
 }  // namespace stowage::kubectl

@@ -1,5 +1,5 @@
-// Table: text in columns, for people. What comes from the cluster is made harmless for terminals.
-// Belongs to one thread.
+// Prints text in columns. Control characters in the cells are replaced, because their text may come
+// from the cluster. A Table is not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/clock.h"
 #include "cmd/kubectl-stowage/line_width.h"
+#include "explain/object_text.h"
 
 namespace stowage::kubectl {
 
@@ -24,24 +24,25 @@ struct Cell {
   Tint tint = Tint::kPlain;
 };
 
-// As it is, or with the codes of its tint around it.
+// Surrounds the text with the colour codes of the tint if `colours` is true.
 std::string painted(std::string_view text, Tint tint, bool colours);
 
-// `text` with no control characters but line ends and, if `colours`, the codes of tints. The last
-// step before the terminal. Text of others needs base::oneLine all the same, or it can forge a
-// line.
+// Replaces all control characters except newlines and, if `colours` is true, the codes of tints. It
+// is the last step before printing. Untrusted text must still pass through base::oneLine() first,
+// or it could add a forged line.
 std::string harmless(std::string_view text, bool colours);
 
 class Table {
  public:
   explicit Table(const std::vector<std::string>& head);
-  // Without a line for the names of columns.
+  // Returns a table that has no header row.
   static Table withoutHead() { return Table(); }
 
-  // As many cells as there are columns; an empty cell is shown as "-", but for the last one.
+  // Adds a row with one cell for each column. An empty cell is shown as "-", except in the last
+  // column.
   void add(std::vector<Cell> cells) { rows_.push_back(std::move(cells)); }
-  // Each row begins after `indent`; nothing stands after its last cell. To fit `width`, text wraps
-  // in its column. The columns that still find no room stand below their row, with their names.
+  // Each line starts with `indent`, and has no trailing spaces. To fit `width`, text wraps within
+  // its column. Columns that still do not fit are printed below their row, with their names.
   [[nodiscard]] std::string text(std::string_view indent = "", bool colours = false,
                                  std::size_t width = lineWidth()) const;
 
@@ -51,7 +52,6 @@ class Table {
   bool has_head_ = false;
 };
 
-// "42s", "5m", "3h", "12d": about how long, never below zero.
-std::string roughly(base::Duration duration);
+using explain::roughDuration;
 
 }  // namespace stowage::kubectl

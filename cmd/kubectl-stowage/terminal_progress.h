@@ -1,5 +1,5 @@
-// TerminalProgress: a line on standard error that each report replaces, if that is a terminal. The
-// line is erased at the end. Not thread safe.
+// Shows progress on one line of standard error, if that is a terminal. Each report replaces the
+// previous one, and the destructor erases the line. It is not thread safe.
 #pragma once
 
 #include <fmt/format.h>
@@ -20,7 +20,7 @@ class TerminalProgress {
   TerminalProgress(const TerminalProgress&) = delete;
   TerminalProgress& operator=(const TerminalProgress&) = delete;
 
-  // Valid as long as this object.
+  // The returned function must not outlive this object.
   snapshot::Progress report() {
     if (isatty(STDERR_FILENO) == 0) return {};
     return [this](std::string_view what, std::size_t done, std::size_t all) {

@@ -13,6 +13,7 @@
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/group/verbs.h"
 #include "cmd/kubectl-stowage/table.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -26,7 +27,7 @@ bool isType(const std::string& text, bool pod) {
              : std::find(kGroup.begin(), kGroup.end(), text) != kGroup.end();
 }
 
-// On a terminal each takes the place of the one before.
+// Prints one status of --watch. On a terminal, it replaces the previous one.
 void show(const std::string& text) {
   const bool terminal = isatty(STDOUT_FILENO) != 0;
   std::fputs(terminal ? "\033[H\033[2J" : "", stdout);
@@ -67,12 +68,14 @@ void GroupCommand::addFlags(CLI::App& app) {
   }
 }
 
-std::string GroupCommand::settle() {
+std::string GroupCommand::validate(const Connection& connection) {
   const bool pod = options_.verb == Verb::kReplace;
   const char* what = pod ? "POD" : "GROUP";
   if (options_.name.empty())
-    return fmt::format("{} is missing; kubectl get {} lists them", what,
-                       pod ? "pods -l stowage.dev/group" : "statefulgroups");
+    return fmt::format("{} is missing; {} lists them", what,
+                       shell::kubectl(pod ? "get pods -l stowage.dev/group" : "get statefulgroups")
+                           .inNamespace(connection.ns)
+                           .text());
   if (const auto slash = options_.name.find('/'); slash != std::string::npos) {
     const std::string type = options_.name.substr(0, slash);
     if (!isType(type, pod))

@@ -1,4 +1,4 @@
-// GroupCommand: the verbs that show or manage one StatefulGroup. Their work is in verbs.h.
+// The command line of the verbs that show or manage one StatefulGroup. verbs.h implements them.
 #pragma once
 
 #include <string>
@@ -14,8 +14,8 @@ class GroupCommand final : public Command {
 
   [[nodiscard]] CommandText text() const override { return text_; }
   void addFlags(CLI::App& app) override;
-  // The name as kubectl takes it: NAME or TYPE/NAME.
-  std::string settle() override;
+  // Accepts both NAME and TYPE/NAME, as kubectl does.
+  std::string validate(const Connection&) override;
   int run(Session& session) override;
 
   [[nodiscard]] const Options& options() const { return options_; }

@@ -17,7 +17,7 @@ const k8sclient::ResourceType kPods{"", "v1", "pods"};
 const k8sclient::ResourceType kRevisions{"apps", "v1", "controllerrevisions"};
 const k8sclient::ResourceType kBudgets{"policy", "v1", "poddisruptionbudgets"};
 
-k8sclient::CallOptions within(k8sclient::Query query = {}) {
+k8sclient::CallOptions readOptions(k8sclient::Query query = {}) {
   k8sclient::CallOptions options;
   options.timeout = std::chrono::seconds(30);
   options.query = std::move(query);
@@ -28,7 +28,7 @@ template <typename T>
 base::Status list(k8sclient::ApiClient& api, const k8sclient::ResourceType& type,
                   const std::string& ns, k8sclient::Query query,
                   std::vector<std::shared_ptr<const T>>& out) {
-  const auto answer = api.get(k8sclient::resourcePath(type, ns), within(std::move(query)), {});
+  const auto answer = api.get(k8sclient::resourcePath(type, ns), readOptions(std::move(query)), {});
   if (!answer) return failed("listing " + type.plural, answer.error());
   auto decoded = kubeapi::Decoder<T>().list(*answer);
   if (!decoded) return decoded.error().withPrefix("listing " + type.plural);
@@ -47,17 +47,18 @@ base::Status failed(const std::string& what, const k8sclient::ApiError& error) {
 }
 
 base::Result<ReadGroup> GroupReader::group(const std::string& name) {
-  const auto answer = api_.get(groupPath(ns_, name), within(), {});
+  const auto answer = api_.get(groupPath(ns_, name), readOptions(), {});
   if (!answer) {
     const k8sclient::ApiError& error = answer.error();
     if (error.code != base::Code::kNotFound)
       return base::fail(failed("reading group " + name, error));
-    // Both are 404. Of a kind that it serves the server says NotFound, and names the object.
-    const bool no_kind =
+    // A missing group and a missing CRD both give HTTP 404. Only for a missing group does the
+    // server answer with the reason NotFound and the object's name.
+    const bool lacks_crd =
         error.reason != "NotFound" ||
         error.message.find("could not find the requested resource") != std::string::npos;
     return base::fail(error.code,
-                      no_kind
+                      lacks_crd
                           ? std::string("the StatefulGroup CRD is not installed: apply "
                                         "statefulgroups.stowage.dev.yaml first")
                           : fmt::format("there is no StatefulGroup {} in namespace {}", name, ns_));
@@ -73,7 +74,7 @@ base::Result<ReadGroup> GroupReader::group(const std::string& name) {
   return read;
 }
 
-base::Result<ReadGroup> GroupReader::everything(const std::string& name) {
+base::Result<ReadGroup> GroupReader::groupWithObjects(const std::string& name) {
   auto read = group(name);
   if (!read) return read;
   const k8sclient::Query of_group = {
@@ -87,7 +88,7 @@ base::Result<ReadGroup> GroupReader::everything(const std::string& name) {
 }
 
 base::Result<kubeapi::MemberPodPtr> GroupReader::pod(const std::string& name) {
-  const auto answer = api_.get(k8sclient::resourcePath(kPods, ns_, name), within(), {});
+  const auto answer = api_.get(k8sclient::resourcePath(kPods, ns_, name), readOptions(), {});
   if (!answer && answer.error().code == base::Code::kNotFound)
     return base::fail(base::Code::kNotFound,
                       fmt::format("there is no pod {} in namespace {}", name, ns_));

@@ -1,5 +1,5 @@
-// GroupReader: reads groups and what belongs to them from the API server, live. Blocks its caller;
-// belongs to one thread. Ownership: the client outlives it.
+// Reads StatefulGroups and their objects from the API server, without a cache. The calls block, and
+// are not thread safe. The client must outlive this object.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace stowage::kubectl {
 
 struct ReadGroup {
-  std::string json;  // as the API server sent it
+  std::string json;  // The group as the API server sent it.
   statefulgroup::Observed observed;
 };
 
@@ -20,10 +20,10 @@ class GroupReader {
  public:
   GroupReader(k8sclient::ApiClient& api, std::string ns) : api_(api), ns_(std::move(ns)) {}
 
-  // The group alone.
+  // Reads only the StatefulGroup.
   base::Result<ReadGroup> group(const std::string& name);
-  // With its pods, revisions and the budgets of the namespace.
-  base::Result<ReadGroup> everything(const std::string& name);
+  // Also reads the group's pods and revisions, and the PodDisruptionBudgets of the namespace.
+  base::Result<ReadGroup> groupWithObjects(const std::string& name);
   base::Result<kubeapi::MemberPodPtr> pod(const std::string& name);
 
  private:
@@ -31,7 +31,7 @@ class GroupReader {
   const std::string ns_;
 };
 
-// An error of a call as one line: what was asked, and what the server said.
+// Returns the server's error, with `what` as a prefix that says which request failed.
 base::Status failed(const std::string& what, const k8sclient::ApiError& error);
 
 }  // namespace stowage::kubectl

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "cmd/kubectl-stowage/group/revision_diff.h"
 #include "cmd/kubectl-stowage/table.h"
+#include "shell/command.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/revision_history.h"
 
@@ -21,11 +22,11 @@ namespace {
 struct Entry {
   std::string name;
   std::int64_t number = 0;
-  std::string mark;  // "current", "update"
-  int pods = 0;      // that are made from it
+  std::string mark;  // It is "current", "update" or empty.
+  int pods = 0;      // The number of pods at this revision.
   std::optional<base::WallTime> created;
-  std::vector<std::string> changes;  // since the one before; empty for the oldest
-  std::string problem;               // it cannot be read
+  std::vector<std::string> changes;  // The differences from the previous revision, if any.
+  std::string problem;               // If the revision cannot be read, this says why.
 };
 
 std::string markOf(const kubeapi::StatefulGroup& group, std::string_view name) {
@@ -48,7 +49,7 @@ void fillFromObjects(const statefulgroup::Observed& observed, Entry& entry) {
       }));
 }
 
-// Newest first.
+// Returns the revisions, with the newest first.
 std::vector<Entry> entriesOf(const statefulgroup::Observed& observed) {
   const auto history = statefulgroup::readHistory(*observed.group, observed.revisions);
   std::vector<Entry> entries;
@@ -74,9 +75,9 @@ std::vector<Entry> entriesOf(const statefulgroup::Observed& observed) {
 }
 
 std::string changesOf(const Entry& entry, bool oldest) {
-  constexpr std::size_t kMost = 2;
+  constexpr std::size_t kMaxShownChanges = 2;
   if (!entry.problem.empty()) return "cannot be read: " + entry.problem;
-  return oldest ? "oldest stored revision" : inShort(entry.changes, kMost);
+  return oldest ? "oldest stored revision" : summaryOfChanges(entry.changes, kMaxShownChanges);
 }
 
 }  // namespace
@@ -88,15 +89,17 @@ std::string historyText(const statefulgroup::Observed& observed, base::WallTime 
   for (const Entry& entry : entries) {
     const bool oldest = &entry == &entries.back();
     table.add({std::to_string(entry.number), entry.name, entry.mark, std::to_string(entry.pods),
-               entry.created ? roughly(now - *entry.created) : "", changesOf(entry, oldest)});
+               entry.created ? roughDuration(now - *entry.created) : "", changesOf(entry, oldest)});
   }
   std::string text = table.text();
   if (std::any_of(entries.begin(), entries.end(),
                   [](const Entry& entry) { return hidesValues(entry.changes); }))
-    text += fmt::format(
-        "Values of environment variables are hidden. To see them: kubectl get controllerrevision "
-        "NAME -n {} -o yaml\n",
-        base::oneLine(observed.group->meta.ns.view()));
+    text += fmt::format("Values of environment variables are hidden. To see them: {}\n",
+                        shell::kubectl("get controllerrevision")
+                            .arg("NAME")
+                            .inNamespace(observed.group->meta.ns.view())
+                            .flag("-o yaml")
+                            .text());
   return text;
 }
 

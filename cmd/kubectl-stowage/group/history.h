@@ -1,4 +1,4 @@
-// The revisions of a group for people, newest first. Pure functions.
+// Formats the revisions of a group, with the newest first. The functions are pure.
 #pragma once
 
 #include <string>

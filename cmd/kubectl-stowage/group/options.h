@@ -1,4 +1,4 @@
-// Options: what the command line asks of a StatefulGroup. Value type.
+// The arguments of the verbs for StatefulGroups. It is a plain value.
 #pragma once
 
 #include <cstdint>
@@ -20,13 +20,13 @@ enum class Verb : std::uint8_t {
 
 struct Options {
   Verb verb = Verb::kStatus;
-  std::string name;  // of the group, or of the pod
+  std::string name;  // The name of the group. For `replace`, it is the name of the pod.
   bool json = false;
   bool watch = false;
-  bool colours = false;  // not typed: as standard output is
+  bool colours = false;  // It is not a flag, but says whether standard output shows colours.
   std::optional<std::int64_t> to_revision;
   std::optional<int> shard;
-  std::string successor;  // the pod that should lead; empty: any
+  std::string successor;  // The pod that should lead. If it is empty, any member may.
 };
 
 }  // namespace stowage::kubectl

@@ -19,7 +19,7 @@ using statefulgroup::ShardView;
 
 namespace {
 
-// The operator has to be there for the successor.
+// Refuses the replacement in the modes in which the operator would not create the new pod.
 std::string modeRefusal(const kubeapi::StatefulGroup& group) {
   switch (statefulgroup::modeOf(group)) {
     case GroupMode::kPaused:
@@ -45,11 +45,11 @@ std::string memberRefusal(const ShardView& shard, const Member& member,
     return fmt::format("only this member knows term {}; its data may be lost with the pod",
                        member.agent.role.term);
   const int without = statefulgroup::availableWithout(shard, member);
-  const int floor = statefulgroup::minAvailableVoters(shard, spec);
-  if (without >= floor) return {};
+  const int min_available = statefulgroup::minAvailableVoters(shard, spec);
+  if (without >= min_available) return {};
   std::string why =
       fmt::format("shard {} cannot spare it: {} voters must stay available, and only {} would",
-                  shard.index, floor, without);
+                  shard.index, min_available, without);
   if (spec.replicas == 1) why += "; disruption.singleReplica Allow accepts the downtime";
   return why;
 }

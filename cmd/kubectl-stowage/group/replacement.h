@@ -1,5 +1,6 @@
-// Whether a member may be given a new pod now. Pure: the budget has the last word, when the pod is
-// evicted; this says beforehand what it would not, or not as well.
+// Decides whether a member's pod may be replaced now. The PodDisruptionBudget makes the final
+// decision at the eviction. This check comes earlier, covers more cases and gives clearer reasons.
+// The functions are pure.
 #pragma once
 
 #include <string>
@@ -10,16 +11,16 @@
 namespace stowage::kubectl {
 
 struct Replacement {
-  std::string refusal;               // why not; empty: it may
-  std::vector<std::string> remarks;  // what is good to know
+  std::string refusal;               // It is empty if the pod may be replaced.
+  std::vector<std::string> remarks;  // Side effects that the user should know about.
 };
 
 Replacement judgeReplacement(const statefulgroup::Observed& observed, const kubeapi::MemberPod& pod,
                              base::WallTime now);
 
-// What is written on the pod to ask for it. `with_metadata`: together with the labels and
-// annotations of the group's template, which a policy that is younger than the pod may demand with
-// every write.
+// Returns the pod patch that asks the operator for the replacement. With `with_metadata`, it also
+// sets the labels and annotations of the group's template. An admission policy that is newer than
+// the pod may require them in every write.
 std::string replacementRequest(const kubeapi::StatefulGroup& group, const kubeapi::MemberPod& pod,
                                base::WallTime now, bool with_metadata);
 

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "statefulgroup/plan/budgets.h"
 #include "statefulgroup/plan/group_plan.h"
@@ -22,46 +23,47 @@ using statefulgroup::ShardView;
 
 namespace {
 
-// Why the pod does not run or is not ready, as far as its status says.
-std::string troubleOf(const kubeapi::MemberPod& pod) {
-  constexpr std::size_t kMost = 100;
+// Returns why the pod does not run or is not ready, as far as its status shows.
+std::string whyNotReady(const kubeapi::MemberPod& pod) {
+  constexpr std::size_t kMaxMessageBytes = 100;
   const kubeapi::Condition* scheduled = kubeapi::findCondition(pod.conditions, "PodScheduled");
   if (scheduled != nullptr && scheduled->status == "False")
-    return base::oneLine(scheduled->message, kMost);
+    return base::oneLine(scheduled->message, kMaxMessageBytes);
   for (const auto& container : pod.container_statuses) {
     if (!container.waiting_reason.empty())
       return fmt::format("{} waits: {}", container.name.view(), container.waiting_reason);
   }
-  return base::oneLine(pod.reason, kMost);
+  return base::oneLine(pod.reason, kMaxMessageBytes);
 }
 
-std::string doing(std::optional<statefulgroup::OperationKind> kind,
-                  std::optional<base::WallTime> start, base::WallTime now) {
-  // As OperationKind; for people.
+std::string operationText(std::optional<statefulgroup::OperationKind> kind,
+                          std::optional<base::WallTime> start, base::WallTime now) {
+  // The descriptions have the order of OperationKind.
   constexpr std::array<std::string_view, 5> kDoing = {"getting a new pod", "leaving",
                                                       "restarting in place", "resizing in place",
                                                       "getting a new volume"};
   const std::string_view what =
       kind ? kDoing.at(static_cast<std::size_t>(*kind)) : "being worked on";
   if (!start) return std::string(what);
-  // The stored time may be any.
-  constexpr base::Duration kMost = std::chrono::hours(24 * 365);
-  return fmt::format("{} for {}", what, roughly(now - std::clamp(*start, now - kMost, now)));
+  // The stored time can have any value, so it is clamped to prevent an overflow.
+  constexpr base::Duration kMaxAge = std::chrono::hours(24 * 365);
+  return fmt::format("{} for {}", what,
+                     roughDuration(now - std::clamp(*start, now - kMaxAge, now)));
 }
 
-std::string doingTo(const Member& member, base::WallTime now) {
-  return doing(member.operation->kind, member.operation->start, now);
+std::string describeOperation(const Member& member, base::WallTime now) {
+  return operationText(member.operation->kind, member.operation->start, now);
 }
 
-// From the status of the group, while no pod has a record of the operation.
-std::string doingTo(const kubeapi::group::InFlight& flight, base::WallTime now) {
-  return doing(statefulgroup::kindOf(flight), flight.start_time, now);
+// Describes an operation that the group's status records while no pod has a record of it.
+std::string describeOperation(const kubeapi::group::InFlight& flight, base::WallTime now) {
+  return operationText(statefulgroup::kindOf(flight), flight.start_time, now);
 }
 
-// The operator passes on what the role hook of an unready member says.
+// Returns the message of an unready member's role hook, which the operator copies into the status.
 std::string hookMessageOf(const Member& member, const kubeapi::StatefulGroup& group) {
   for (const auto& unhealthy : group.status.unhealthy_replicas) {
-    if (unhealthy.pod == member.pod->meta.name) return unhealthy.message;
+    if (unhealthy.pod == member.pod->meta.name) return fromCluster(unhealthy.message);
   }
   return {};
 }
@@ -72,17 +74,17 @@ std::string noteOf(const Member& member, const kubeapi::StatefulGroup& group, ba
   std::vector<std::string> parts;
   if (!member.wanted) parts.emplace_back("not wanted any more");
   if (member.replacement_asked) parts.emplace_back("a new pod was requested");
-  if (member.operation) parts.push_back(doingTo(member, now));
+  if (member.operation) parts.push_back(describeOperation(member, now));
   if (member.orphan) parts.emplace_back("without an owner");
   if (member.available() && member.agent.behind) parts.emplace_back("has not caught up");
-  if (member.agent.problem) parts.push_back(member.agent.problem->text);
+  if (member.agent.problem) parts.push_back(fromCluster(member.agent.problem->text));
   if (!member.available()) {
     if (std::string message = hookMessageOf(member, group); !message.empty())
       parts.push_back(std::move(message));
-    if (std::string trouble = troubleOf(*member.pod); !trouble.empty())
+    if (std::string trouble = whyNotReady(*member.pod); !trouble.empty())
       parts.push_back(std::move(trouble));
   }
-  std::int64_t restarts = 0;  // the sum of what any number of containers may say
+  std::int64_t restarts = 0;  // The sum over many containers could overflow 32 bits.
   for (const auto& container : member.pod->container_statuses) restarts += container.restarts;
   if (restarts > 0)
     parts.push_back(restarts == 1 ? "restarted once" : fmt::format("{} restarts", restarts));
@@ -116,8 +118,8 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
   ShardReport report;
   report.index = shard.index;
   report.available_voters = shard.votersInSync();
-  const bool sleeps = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
-  report.floor = sleeps ? 0 : statefulgroup::neededVoters(shard, group).healthy;
+  const bool hibernated = group.spec.run_policy == kubeapi::group::RunPolicy::kHibernated;
+  report.min_available = hibernated ? 0 : statefulgroup::neededVoters(shard, group).healthy;
   if (budget.budget) report.disruptions_allowed = budget.budget->disruptions_allowed;
   for (const Member& member : shard.members) {
     report.wanted += member.wanted ? 1 : 0;
@@ -126,17 +128,18 @@ ShardReport shardReport(const ShardView& shard, const statefulgroup::ObservedBud
     report.updated +=
         member.hasPod() && member.revisions.pod == group.status.update_revision ? 1 : 0;
     if (member.hasPod() && member.operation && report.doing.empty())
-      report.doing = fmt::format("{}: {}", names.pod(member.replica), doingTo(member, now));
+      report.doing =
+          fmt::format("{}: {}", names.pod(member.replica), describeOperation(member, now));
     report.members.push_back(memberReport(member, group, now));
   }
   for (const auto& status : group.status.shards) {
     if (status.index != shard.index) continue;
     report.leader = status.leader.str();
-    report.waits_for = status.reason;
+    report.waits_for = fromCluster(status.reason);
     report.rule = status.rule;
     if (status.in_flight && report.doing.empty())
       report.doing = fmt::format("{}: {}", names.pod({shard.index, status.in_flight->ordinal}),
-                                 doingTo(*status.in_flight, now));
+                                 describeOperation(*status.in_flight, now));
   }
   return report;
 }
@@ -157,6 +160,7 @@ GroupReport reportOf(const statefulgroup::Observed& observed, base::WallTime now
   report.current_revision = group.status.current_revision.str();
   report.update_revision = group.status.update_revision.str();
   report.conditions = group.status.conditions;
+  for (kubeapi::Condition& each : report.conditions) each.message = fromCluster(each.message);
   for (const auto& revision : observed.revisions)
     report.revisions.emplace_back(revision->meta.name.str(), revision->revision);
   const statefulgroup::Targets targets{group.status.update_revision, group.status.current_revision};

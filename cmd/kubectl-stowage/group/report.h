@@ -1,5 +1,5 @@
-// Report: a group as people want to know it, made of what the operator wrote down and of the pods
-// as they are now. Plain values; pure functions.
+// What `status` shows about a group. It combines the status that the operator has written with the
+// current state of the pods. The functions are pure.
 #pragma once
 
 #include <cstdint>
@@ -15,58 +15,58 @@ namespace stowage::kubectl {
 struct MemberReport {
   std::string pod;
   int ordinal = 0;
-  std::string state;  // "available", "not ready", ...
+  std::string state;  // For example "available" or "not ready".
   std::string role;
   std::string node;
-  std::string revision;  // of its pod
-  std::string target;    // that it is to have; empty: not known
+  std::string revision;  // The revision of its current pod.
+  std::string target;    // The revision that it should have. It is empty if that is unknown.
   std::optional<base::Duration> age;
-  std::optional<base::Duration> unready;  // for how long, if its pod says so
+  std::optional<base::Duration> unready;  // How long the pod has been unready, if known.
   std::string note;
 };
 
 struct ShardReport {
   int index = 0;
-  int wanted = 0;  // members
+  int wanted = 0;  // The number of members that the spec asks for.
   int available = 0;
-  int voters = 0;  // of those that are wanted
+  int voters = 0;  // How many of the wanted members are voters.
   int available_voters = 0;
   int updated = 0;
-  int floor = 0;                           // voters that must stay available
-  std::optional<int> disruptions_allowed;  // of its budget; absent: there is none
+  int min_available = 0;                   // The number of voters that must stay available.
+  std::optional<int> disruptions_allowed;  // It is absent without a PodDisruptionBudget.
   std::string leader;
-  std::string doing;      // what is being done to which member
-  std::string waits_for;  // as the operator says
-  std::string rule;       // of the operator, that acts or waits (docs/reference/planner-rules.md)
+  std::string doing;      // The running operation, and the name of its member.
+  std::string waits_for;  // The operator's reason for waiting.
+  std::string rule;  // The operator's rule that acts or waits (docs/reference/planner-rules.md).
   std::vector<MemberReport> members;
 };
 
 struct GroupReport {
   std::string ns;
   std::string name;
-  int replicas = 0;  // of each shard
+  int replicas = 0;  // The number of members in each shard.
   bool has_agent = false;
   bool paused = false;
   bool hibernated = false;
   bool deleting = false;
-  bool seen = true;  // the operator has seen the present spec
+  bool seen = true;  // The operator has processed the current spec.
   std::string current_revision;
   std::string update_revision;
-  std::string rolled_back_from;  // the update revision, when its rollout failed and pods go back
+  std::string rolled_back_from;  // The revision whose failed rollout is being undone, if any.
   std::vector<kubeapi::Condition> conditions;
   std::vector<ShardReport> shards;
-  // Numbers of revisions by name.
+  // The name and the number of each revision.
   std::vector<std::pair<std::string, std::int64_t>> revisions;
 };
 
 GroupReport reportOf(const statefulgroup::Observed& observed, base::WallTime now);
 
-// The revision's number, or its name when it has none that is known.
+// Returns the revision's number, or its name if the number is unknown.
 std::string revisionLabel(const GroupReport& report, const std::string& name);
 
-// `colours`: for a terminal that shows them.
+// If `colours` is true, the text contains the terminal's colour codes.
 std::string statusText(const GroupReport& report, bool colours = false);
-// What to do next, in one line; empty when there is nothing to be done.
+// Returns what the user should do next, in one line. It is empty if nothing needs to be done.
 std::string adviceFor(const GroupReport& report);
 std::string statusJson(const GroupReport& report);
 

@@ -15,17 +15,19 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Revisions are bounded, and so is what is said of them.
-constexpr std::size_t kMostChanges = 1000;
-constexpr std::size_t kMostShown = 60;
-constexpr int kDeepest = 64;
+// These limits keep the description short, even for the largest revisions.
+constexpr std::size_t kMaxChanges = 1000;
+constexpr std::size_t kMaxValueBytes = 60;
+constexpr int kMaxDepth = 64;
 
-// Variables and headers often hold passwords, and output of a pipeline is read by many.
+// The values of environment variables and headers are hidden, because they often hold passwords and
+// many people can read the log of a CI pipeline.
 enum class Content { kPlain, kVariables, kValueOfVariable };
 
 Content contentOf(Content parent, std::string_view key) {
   if (parent == Content::kVariables && key == "value") return Content::kValueOfVariable;
-  if (key == "headers") return Content::kValueOfVariable;  // of spec.agent: a map
+  // The headers of spec.agent are a map from names to values, so the whole map is hidden.
+  if (key == "headers") return Content::kValueOfVariable;
   return key == "env" || key == "httpHeaders" ? Content::kVariables : parent;
 }
 
@@ -39,21 +41,22 @@ Json withoutValues(const Json& value, Content content) {
   return copy;
 }
 
-std::string shown(const Json& value, Content content) {
-  const Json open = withoutValues(value, content);
-  const std::string text = open.is_string()
-                               ? open.get<std::string>()
-                               : open.dump(-1, ' ', false, Json::error_handler_t::replace);
-  return base::oneLine(text, kMostShown);
+std::string valueText(const Json& value, Content content) {
+  const Json redacted = withoutValues(value, content);
+  const std::string text = redacted.is_string()
+                               ? redacted.get<std::string>()
+                               : redacted.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return base::oneLine(text, kMaxValueBytes);
 }
 
-// The elements of a list by the field that identifies them; nullopt: there is none.
+// Indexes the elements of a list by the field that identifies them. Returns nullopt if no field
+// does.
 std::optional<std::map<std::string, const Json*>> byName(const Json& list) {
   for (const char* key : {"name", "topologyKey", "shards", "mountPath", "containerPort"}) {
     std::map<std::string, const Json*> named;
     for (const Json& element : list) {
       if (!element.is_object() || !element.contains(key)) break;
-      named.emplace(shown(element[key], Content::kPlain), &element);
+      named.emplace(valueText(element[key], Content::kPlain), &element);
     }
     if (!named.empty() && named.size() == list.size()) return named;
   }
@@ -73,59 +76,62 @@ class Difference {
     Content content = Content::kPlain;
   };
 
-  void say(const std::string& path, std::string what) {
-    if (changes_.size() < kMostChanges)
+  void addChange(const std::string& path, std::string what) {
+    if (changes_.size() < kMaxChanges)
       changes_.push_back(fmt::format("{}: {}", path, std::move(what)));
   }
 
   void compare(const Place& at, const Json& before, const Json& after, int depth) {
     if (before == after) return;
-    if (depth < kDeepest && before.is_object() && after.is_object()) {
-      objects(at, before, after, depth);
-    } else if (depth >= kDeepest || !before.is_array() || !after.is_array() ||
-               !lists(at, before, after, depth)) {
-      say(at.path, fmt::format("{} -> {}", shown(before, at.content), shown(after, at.content)));
+    if (depth < kMaxDepth && before.is_object() && after.is_object()) {
+      compareObjects(at, before, after, depth);
+    } else if (depth >= kMaxDepth || !before.is_array() || !after.is_array() ||
+               !compareLists(at, before, after, depth)) {
+      addChange(at.path, fmt::format("{} -> {}", valueText(before, at.content),
+                                     valueText(after, at.content)));
     }
   }
 
-  void one(const Place& at, const Json* before, const Json* after, int depth) {
+  void compareOptional(const Place& at, const Json* before, const Json* after, int depth) {
     if (before == nullptr) {
-      say(at.path, "new, " + shown(*after, at.content));
+      addChange(at.path, "new, " + valueText(*after, at.content));
     } else if (after == nullptr) {
-      say(at.path, "removed, was " + shown(*before, at.content));
+      addChange(at.path, "removed, was " + valueText(*before, at.content));
     } else {
       compare(at, *before, *after, depth + 1);
     }
   }
 
-  void objects(const Place& at, const Json& before, const Json& after, int depth) {
+  void compareObjects(const Place& at, const Json& before, const Json& after, int depth) {
     const std::string& path = at.path;
     std::map<std::string, std::pair<const Json*, const Json*>> members;
     for (const auto& member : before.items()) members[member.key()].first = &member.value();
     for (const auto& member : after.items()) members[member.key()].second = &member.value();
     for (const auto& [key, sides] : members) {
-      // Keys with dots, as labels have them, would read as a path.
+      // Keys with dots or slashes, such as those of labels, get brackets so that they do not look
+      // like paths.
       const bool plain = key.find_first_of("./") == std::string::npos;
       std::string where = plain ? (path.empty() ? key : path + "." + key) : path + "[" + key + "]";
-      one({std::move(where), contentOf(at.content, key)}, sides.first, sides.second, depth);
+      compareOptional({std::move(where), contentOf(at.content, key)}, sides.first, sides.second,
+                      depth);
     }
   }
 
-  bool lists(const Place& at, const Json& before, const Json& after, int depth) {
+  bool compareLists(const Place& at, const Json& before, const Json& after, int depth) {
     const auto old = byName(before);
     const auto now = byName(after);
     if (!old || !now) return false;
     const std::size_t known = changes_.size();
     for (const auto& [name, value] : *old) {
       const auto same = now->find(name);
-      one({fmt::format("{}[{}]", at.path, name), at.content}, value,
-          same == now->end() ? nullptr : same->second, depth);
+      compareOptional({fmt::format("{}[{}]", at.path, name), at.content}, value,
+                      same == now->end() ? nullptr : same->second, depth);
     }
     for (const auto& [name, value] : *now) {
       if (!old->contains(name))
-        one({fmt::format("{}[{}]", at.path, name), at.content}, nullptr, value, depth);
+        compareOptional({fmt::format("{}[{}]", at.path, name), at.content}, nullptr, value, depth);
     }
-    if (changes_.size() == known) say(at.path, "another order");
+    if (changes_.size() == known) addChange(at.path, "another order");
     return true;
   }
 
@@ -147,7 +153,7 @@ bool hidesValues(const std::vector<std::string>& changes) {
   });
 }
 
-std::string inShort(const std::vector<std::string>& changes, std::size_t limit) {
+std::string summaryOfChanges(const std::vector<std::string>& changes, std::size_t limit) {
   const auto end = changes.begin() + static_cast<std::ptrdiff_t>(std::min(limit, changes.size()));
   std::string text = fmt::format("{}", fmt::join(changes.begin(), end, "; "));
   if (changes.size() > limit) text += fmt::format("; and {} more", changes.size() - limit);

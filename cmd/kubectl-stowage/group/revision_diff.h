@@ -1,4 +1,5 @@
-// What is different between the data of two revisions, in the words of the spec. Pure functions.
+// Describes the differences between two revisions, with the field names of the spec. The functions
+// are pure.
 #pragma once
 
 #include <string>
@@ -7,15 +8,16 @@
 
 namespace stowage::kubectl {
 
-// "template.spec.containers[main].image: db:1 -> db:2", one per changed value, in the order of the
-// spec's fields. Elements of lists are identified by their names, if they have any. Data that
-// cannot be read is one difference. Values of environment variables and HTTP headers are hidden.
+// Returns one line for each changed value, sorted by field, such as
+// "template.spec.containers[main].image: db:1 -> db:2". Elements of lists are identified by their
+// names, if they have any. Unreadable data gives a single line that says so. The values of
+// environment variables and HTTP headers are hidden.
 std::vector<std::string> changesBetween(std::string_view before, std::string_view after);
 
 inline constexpr const char* kHiddenValue = "<hidden>";
 bool hidesValues(const std::vector<std::string>& changes);
 
-// At most `limit` of them on one line; "and 3 more" stands for the others.
-std::string inShort(const std::vector<std::string>& changes, std::size_t limit);
+// Joins at most `limit` changes into one line, and counts the others, as in "and 3 more".
+std::string summaryOfChanges(const std::vector<std::string>& changes, std::size_t limit);
 
 }  // namespace stowage::kubectl

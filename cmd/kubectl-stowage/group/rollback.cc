@@ -19,7 +19,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr const char* kParts[] = {"template", "shardOverrides", "topology", "restartTime", "agent"};
+constexpr const char* kRestoredFields[] = {"template", "shardOverrides", "topology", "restartTime",
+                                           "agent"};
 
 base::Result<const Revision*> chooseTarget(const kubeapi::StatefulGroup& group,
                                            const RevisionHistory& history,
@@ -41,7 +42,8 @@ base::Result<const Revision*> chooseTarget(const kubeapi::StatefulGroup& group,
         fmt::format("there is no revision {}; there is {}", *to,
                     known.empty() ? "none" : fmt::format("{}", fmt::join(known, ", "))));
   }
-  // A spec that is none of them, or an older one, comes after the newest.
+  // If the spec equals the newest revision, go back to the one before it. Any other spec is about
+  // to become a new revision, so go back to the newest stored one.
   const RevisionChoice choice =
       statefulgroup::chooseRevision(group, history, group.status.collision_count);
   const bool at_newest = choice.kind == RevisionChoice::Kind::kCurrent;
@@ -71,8 +73,9 @@ Json operationFor(const std::string& part, const Json& target) {
   return {{"op", "add"}, {"path", path}, {"value", target.at(part)}};
 }
 
-// Whether the group, once patched, is that very revision.
-bool comesTo(const std::string& group_json, const Json& operations, const Revision& revision) {
+// Returns whether the patched group would be exactly this revision.
+bool patchRestores(const std::string& group_json, const Json& operations,
+                   const Revision& revision) {
   try {
     const Json patched = Json::parse(group_json).patch(operations);
     const auto decoded = kubeapi::Decoder<kubeapi::StatefulGroup>().object(patched.dump());
@@ -122,11 +125,12 @@ base::Result<Rollback> planRollback(const std::string& group_json,
         fmt::format("revision {} has no agent.removeShard, so shards would be removed without "
                     "moving their data; wait for their removal, or set spec.shards back to {}",
                     revision.number(), group.spec.shards));
-  // Numbers, not names: `claims` and the version of rendering are not the spec's to change.
+  // Only the fields of kRestoredFields are patched. A revision also stores `claims` and the version
+  // of its rendering, but a rollback cannot change those.
   Json operations = Json::array();
   Json changed_before = Json::object();
   Json changed_after = Json::object();
-  for (const char* part : kParts) {
+  for (const char* part : kRestoredFields) {
     const Json old = before.value(part, Json());
     const Json now = after.value(part, Json());
     if (old == now) continue;
@@ -134,7 +138,7 @@ base::Result<Rollback> planRollback(const std::string& group_json,
     if (!old.is_null()) changed_before[part] = old;
     if (!now.is_null()) changed_after[part] = now;
   }
-  // Without switchover.preStop, pods have the hook if the agent has hooks.
+  // If switchover.preStop is not set, pods get the preStop hook exactly if the agent has hooks.
   const auto written = group.spec.switchover.pre_stop;
   const bool by_default = revision.hasAgentHooks();
   const bool waits = after.contains("preStop");
@@ -155,10 +159,10 @@ base::Result<Rollback> planRollback(const std::string& group_json,
     return rollback;
   }
   rollback.changes = changesBetween(changed_before.dump(), changed_after.dump());
-  rollback.remarks = remarksOn(group, comesTo(group_json, operations, revision), revision);
+  rollback.remarks = remarksOn(group, patchRestores(group_json, operations, revision), revision);
   Json patch = Json::array();
   patch.push_back({{"op", "test"}, {"path", "/metadata/uid"}, {"value", group.meta.uid.view()}});
-  // The generation counts changes of the spec; the version would also change with the status.
+  // Test the generation, because the resourceVersion also changes with every update of the status.
   patch.push_back(
       {{"op", "test"}, {"path", "/metadata/generation"}, {"value", group.meta.generation}});
   patch.insert(patch.end(), operations.begin(), operations.end());

@@ -1,4 +1,4 @@
-// A report as a table for people, and as JSON for programs.
+// Formats a GroupReport as tables and as JSON.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,10 +17,10 @@ namespace {
 
 using OrderedJson = nlohmann::ordered_json;
 
-// Always of interest, in that order.
-constexpr std::array<std::string_view, 3> kMain = {"Ready", "Available", "Progressing"};
-// Of interest when they are not this.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kUsual = {
+// These conditions are always shown, in this order.
+constexpr std::array<std::string_view, 3> kMainConditions = {"Ready", "Available", "Progressing"};
+// These conditions are shown only if their status differs from the normal one that is given here.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kNormalStatuses = {
     {{"Degraded", "False"},
      {"TemplateValid", "True"},
      {"BudgetsSynced", "True"},
@@ -28,7 +28,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kUsual = 
      {"Paused", "False"},
      {"Hibernated", "False"}}};
 
-bool isOnItsWay(const kubeapi::Condition& condition) {
+bool hasExpectedReason(const kubeapi::Condition& condition) {
   return condition.reason == "Progressing" || condition.reason == "Forming" ||
          condition.reason == "Paused" || condition.reason == "Hibernated" ||
          condition.reason == "NotObserved" || condition.reason == "Terminating" ||
@@ -39,13 +39,13 @@ Tint tintOf(const kubeapi::Condition& condition) {
   const std::string_view type = condition.type.view();
   if (type == "Ready" || type == "Available") {
     if (condition.status == "True") return Tint::kGood;
-    return isOnItsWay(condition) ? Tint::kCare : Tint::kBad;
+    return hasExpectedReason(condition) ? Tint::kCare : Tint::kBad;
   }
   if (type == "Progressing")
-    return condition.status == "True" || condition.reason == "Idle" || isOnItsWay(condition)
+    return condition.status == "True" || condition.reason == "Idle" || hasExpectedReason(condition)
                ? Tint::kPlain
                : Tint::kBad;
-  return isOnItsWay(condition) || condition.status == "True" ? Tint::kCare : Tint::kBad;
+  return hasExpectedReason(condition) || condition.status == "True" ? Tint::kCare : Tint::kBad;
 }
 
 void add(const kubeapi::Condition& condition, Table& table) {
@@ -58,16 +58,17 @@ void add(const kubeapi::Condition& condition, Table& table) {
 
 std::string conditions(const GroupReport& report, bool colours) {
   Table table = Table::withoutHead();
-  for (const auto type : kMain) {
+  for (const auto type : kMainConditions) {
     if (const auto* found = kubeapi::findCondition(report.conditions, type)) add(*found, table);
   }
-  for (const auto& [type, usual] : kUsual) {
+  for (const auto& [type, usual] : kNormalStatuses) {
     const auto* found = kubeapi::findCondition(report.conditions, type);
-    const bool news =
+    const bool is_unusual =
         found != nullptr && (found->status.view() != usual || found->reason == "Infeasible");
-    if (news) add(*found, table);
+    if (is_unusual) add(*found, table);
   }
-  // That nodes have no domains is how small clusters are.
+  // The status Unknown is not shown, because nodes without failure domains are normal in small
+  // clusters.
   const auto* spread = kubeapi::findCondition(report.conditions, "Spread");
   if (spread != nullptr && spread->status == "False") add(*spread, table);
   return table.text("  ", colours);
@@ -107,11 +108,11 @@ std::string revisions(const GroupReport& report) {
 }
 
 Tint tintOf(const ShardReport& shard) {
-  if (shard.available_voters < shard.floor) return Tint::kBad;
+  if (shard.available_voters < shard.min_available) return Tint::kBad;
   return shard.available < shard.wanted ? Tint::kCare : Tint::kGood;
 }
 
-// Learners have no vote, and the floor does not count them.
+// The voters are also shown if there are learners, because MIN AVAILABLE counts only voters.
 std::string available(const ShardReport& shard) {
   std::string text = fmt::format("{}/{}", shard.available, shard.wanted);
   if (shard.voters != shard.wanted)
@@ -120,7 +121,7 @@ std::string available(const ShardReport& shard) {
 }
 
 std::string shards(const GroupReport& report, bool colours) {
-  // In a group that is as wanted no rule acts.
+  // No rule applies to a group in its desired state, so the column is then omitted.
   const bool rules = std::any_of(report.shards.begin(), report.shards.end(),
                                  [](const ShardReport& shard) { return !shard.rule.empty(); });
   std::vector<std::string> head = {"SHARD",         "AVAILABLE",           "UPDATED",
@@ -137,7 +138,7 @@ std::string shards(const GroupReport& report, bool colours) {
         {available(shard), tintOf(shard)},
         {fmt::format("{}/{}", shard.updated, shard.wanted),
          shard.updated < shard.wanted ? Tint::kCare : Tint::kPlain},
-        std::to_string(shard.floor),
+        std::to_string(shard.min_available),
         shard.disruptions_allowed ? std::to_string(*shard.disruptions_allowed) : "",
         shard.leader};
     if (rules) row.emplace_back(shard.rule);
@@ -157,14 +158,14 @@ std::string members(const GroupReport& report, bool colours) {
   for (const ShardReport& shard : report.shards) {
     for (const MemberReport& member : shard.members) {
       std::string revision = revisionLabel(report, member.revision);
-      const bool goes_over =
+      const bool is_outdated =
           !member.revision.empty() && !member.target.empty() && member.revision != member.target;
-      if (goes_over) revision += " -> " + revisionLabel(report, member.target);
+      if (is_outdated) revision += " -> " + revisionLabel(report, member.target);
       table.add({member.pod,
                  {member.state, report.hibernated ? Tint::kPlain : tintOf(member)},
                  member.role,
-                 {revision, goes_over ? Tint::kCare : Tint::kPlain},
-                 member.age ? roughly(*member.age) : "",
+                 {revision, is_outdated ? Tint::kCare : Tint::kPlain},
+                 member.age ? roughDuration(*member.age) : "",
                  member.node,
                  member.note});
     }
@@ -189,7 +190,7 @@ OrderedJson memberJson(const MemberReport& member) {
 OrderedJson shardJson(const ShardReport& shard) {
   OrderedJson json = {{"index", shard.index},         {"wanted", shard.wanted},
                       {"available", shard.available}, {"availableVoters", shard.available_voters},
-                      {"updated", shard.updated},     {"mustStay", shard.floor},
+                      {"updated", shard.updated},     {"mustStay", shard.min_available},
                       {"leader", shard.leader},       {"doing", shard.doing},
                       {"waitsFor", shard.waits_for},  {"rule", shard.rule}};
   if (shard.disruptions_allowed) json["disruptionsAllowed"] = *shard.disruptions_allowed;
@@ -198,15 +199,16 @@ OrderedJson shardJson(const ShardReport& shard) {
   return json;
 }
 
-// A member may have failed a moment ago, again and again: the operator is about to write that.
+// Returns whether a member became unready so recently that even a running operator may not have
+// reported it yet. That happens repeatedly with a crashing member.
 bool hasJustFailed(const ShardReport& shard) {
   return std::any_of(shard.members.begin(), shard.members.end(), [](const MemberReport& member) {
     return member.unready && *member.unready < std::chrono::seconds(10);
   });
 }
 
-// The conditions are the operator's word, the members are as they are now.
-bool isOverrun(const GroupReport& report) {
+// Returns whether the operator's status says Ready although the pods show unavailable members.
+bool isStatusStale(const GroupReport& report) {
   const auto* ready = kubeapi::findCondition(report.conditions, "Ready");
   if (ready == nullptr || ready->status != "True") return false;
   return std::any_of(report.shards.begin(), report.shards.end(), [](const ShardReport& shard) {
@@ -222,7 +224,7 @@ std::string statusText(const GroupReport& report, bool colours) {
     out +=
         "  The operator has not processed the latest change of the spec yet; does stowage-operator "
         "run?\n";
-  else if (isOverrun(report))
+  else if (isStatusStale(report))
     out +=
         "  Members have become unavailable since the operator updated the status; does "
         "stowage-operator run?\n";

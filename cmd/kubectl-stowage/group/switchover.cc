@@ -9,7 +9,9 @@
 #include <utility>
 
 #include "base/one_line.h"
+#include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
+#include "shell/command.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/group_plan.h"
 #include "statefulgroup/plan/roles.h"
@@ -59,7 +61,7 @@ class Switchover {
   }
 
   base::Status readShard() {
-    const auto read = GroupReader(api_, ns_).everything(options_.name);
+    const auto read = GroupReader(api_, ns_).groupWithObjects(options_.name);
     if (!read) return read.error();
     group_ = read->observed.group;
     const statefulgroup::Names names(*group_);
@@ -79,7 +81,8 @@ class Switchover {
       return refusal(fmt::format("the group has no shard {}", index.value_or(0))).value();
     shard_ = *found;
     for (const auto& status : group_->status.shards) {
-      if (status.index == shard_.index && !status.reason.empty()) last_reason_ = status.reason;
+      if (status.index == shard_.index && !status.reason.empty())
+        last_reason_ = fromCluster(status.reason);
     }
     return {};
   }
@@ -137,9 +140,11 @@ class Switchover {
 
   [[nodiscard]] tl::unexpected<base::Status> failure(std::string what) const {
     if (!last_reason_.empty()) what += fmt::format(" ({})", base::oneLine(last_reason_));
-    return base::fail(base::Code::kConflict,
-                      fmt::format("{}. For the cause, run: kubectl events --for sfg/{} -n {}", what,
-                                  options_.name, ns_));
+    return base::fail(
+        base::Code::kConflict,
+        fmt::format(
+            "{}. For the cause, run: {}", what,
+            shell::kubectl("events --for").arg("sfg/" + options_.name).inNamespace(ns_).text()));
   }
 
   k8sclient::ApiClient& api_;

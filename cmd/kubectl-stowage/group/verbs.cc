@@ -12,6 +12,7 @@
 #include "cmd/kubectl-stowage/group/revision_diff.h"
 #include "cmd/kubectl-stowage/group/rollback.h"
 #include "cmd/kubectl-stowage/group/switchover.h"
+#include "shell/command.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/desired.h"
 #include "statefulgroup/plan/ownership.h"
@@ -28,10 +29,10 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr base::Duration kAskAgain = std::chrono::seconds(1);
-constexpr std::size_t kWidestLine = 1000;  // bytes of one line with text of others
+constexpr base::Duration kWatchInterval = std::chrono::seconds(1);
+constexpr std::size_t kMaxLineBytes = 1000;  // Longer lines of text from the cluster are cut off.
 
-k8sclient::CallOptions writing() {
+k8sclient::CallOptions writeOptions() {
   k8sclient::CallOptions options;
   options.timeout = std::chrono::seconds(30);
   options.query.emplace_back("fieldManager", "kubectl-stowage");
@@ -55,7 +56,7 @@ base::Result<std::string> Verbs::run(const Options& options) {
       return restart(options.name);
     case Verb::kPause:
     case Verb::kResume:
-      return manage(options.name, options.verb == Verb::kPause);
+      return setPaused(options.name, options.verb == Verb::kPause);
     case Verb::kReplace:
       return replace(options.name);
     case Verb::kSwitchover:
@@ -73,25 +74,25 @@ base::Status Verbs::watch(const Options& options,
     if (!text) return text.error();
     if (*text != shown) show(*text);
     shown = std::move(*text);
-    clock_.sleepFor(kAskAgain, stop);
+    clock_.sleepFor(kWatchInterval, stop);
   }
   return {};
 }
 
 base::Result<std::string> Verbs::status(const Options& options) {
-  const auto read = reader_.everything(options.name);
+  const auto read = reader_.groupWithObjects(options.name);
   if (!read) return base::fail(read.error());
   const GroupReport report = reportOf(read->observed, clock_.wallNow());
   return options.json ? statusJson(report) : statusText(report, options.colours);
 }
 
 base::Result<std::string> Verbs::history(const Options& options) {
-  const auto read = reader_.everything(options.name);
+  const auto read = reader_.groupWithObjects(options.name);
   if (!read) return base::fail(read.error());
   return options.json ? historyJson(read->observed) : historyText(read->observed, clock_.wallNow());
 }
 
-std::optional<std::string> Verbs::overtaken(const kubeapi::StatefulGroup& group) {
+std::optional<std::string> Verbs::concurrentChangeOf(const kubeapi::StatefulGroup& group) {
   const auto again = reader_.group(group.meta.name.str());
   if (!again) return std::nullopt;
   const kubeapi::ObjectMeta& now = again->observed.group->meta;
@@ -102,46 +103,51 @@ std::optional<std::string> Verbs::overtaken(const kubeapi::StatefulGroup& group)
 }
 
 base::Result<std::string> Verbs::rollback(const Options& options) {
-  const auto read = reader_.everything(options.name);
+  const auto read = reader_.groupWithObjects(options.name);
   if (!read) return base::fail(read.error());
   const auto plan = planRollback(read->json, read->observed, options.to_revision);
   if (!plan) return base::fail(plan.error().withPrefix("group " + options.name));
   if (plan->patch.empty() && !plan->remarks.empty())
     return base::fail(base::Code::kConflict, fmt::format("group {}: nothing was done: {}",
                                                          options.name, plan->remarks.front()));
-  const std::string revision = base::oneLine(plan->name, kWidestLine);
+  const std::string revision = base::oneLine(plan->name, kMaxLineBytes);
   if (plan->patch.empty())
     return fmt::format("{} is at revision {} ({}) already; nothing was done\n", options.name,
                        plan->number, revision);
   const auto answer = api_.patch(groupPath(ns_, options.name), k8sclient::PatchType::kJson,
-                                 plan->patch, writing(), {});
+                                 plan->patch, writeOptions(), {});
   if (!answer) {
-    if (const auto why = overtaken(*read->observed.group))
+    if (const auto why = concurrentChangeOf(*read->observed.group))
       return base::fail(base::Code::kConflict, *why);
     return base::fail(failed("rolling " + options.name + " back", answer.error()));
   }
   std::string text = fmt::format("{}: the spec is at revision {} ({}) again. Changed:\n",
                                  options.name, plan->number, revision);
-  // Any user with the permission to write revisions chooses the names of these fields.
+  // The field names are untrusted, because anybody who may write revisions can choose them.
   for (const std::string& change : plan->changes)
-    text += "  " + base::oneLine(change, kWidestLine) + "\n";
+    text += "  " + base::oneLine(change, kMaxLineBytes) + "\n";
   if (hidesValues(plan->changes))
-    text += fmt::format(
-        "Note: values of environment variables are hidden. To see them: kubectl get "
-        "controllerrevision {} -n {} -o yaml\n",
-        revision, ns_);
+    text += fmt::format("Note: values of environment variables are hidden. To see them: {}\n",
+                        shell::kubectl("get controllerrevision")
+                            .arg(plan->name)
+                            .inNamespace(ns_)
+                            .flag("-o yaml")
+                            .text());
   for (const std::string& remark : plan->remarks)
-    text += "Note: " + base::oneLine(remark, kWidestLine) + "\n";
+    text += "Note: " + base::oneLine(remark, kMaxLineBytes) + "\n";
   return text +
-         fmt::format("The operator now updates the pods: kubectl stowage status {} -n {} --watch\n",
-                     options.name, ns_);
+         fmt::format("The operator now updates the pods: {}\n", shell::kubectl("stowage status")
+                                                                    .arg(options.name)
+                                                                    .inNamespace(ns_)
+                                                                    .flag("--watch")
+                                                                    .text());
 }
 
 base::Status Verbs::setField(const kubeapi::StatefulGroup& group, const std::string& field,
                              const std::string& value) {
   const Json patch = {{"metadata", {{"uid", group.meta.uid.view()}}}, {"spec", {{field, value}}}};
   const auto answer = api_.patch(groupPath(ns_, group.meta.name.str()),
-                                 k8sclient::PatchType::kMerge, patch.dump(), writing(), {});
+                                 k8sclient::PatchType::kMerge, patch.dump(), writeOptions(), {});
   if (!answer)
     return failed(fmt::format("setting spec.{} of {}", field, group.meta.name.view()),
                   answer.error());
@@ -153,7 +159,8 @@ base::Result<std::string> Verbs::restart(const std::string& name) {
   if (!read) return base::fail(read.error());
   const kubeapi::StatefulGroup& group = *read->observed.group;
   const auto& updates = group.spec.update_strategy;
-  // Nor would any later change arrive: each would need a new pod, too.
+  // The restart would never happen, and would block all later updates, because they would then need
+  // new pods too.
   if (updates.type == UpdateType::kRollingUpdate &&
       statefulgroup::rollingUpdateOf(group.spec).pod_update_policy == PodUpdatePolicy::kInPlaceOnly)
     return base::fail(
@@ -177,7 +184,7 @@ base::Result<std::string> Verbs::restart(const std::string& name) {
   return text;
 }
 
-base::Result<std::string> Verbs::manage(const std::string& name, bool paused) {
+base::Result<std::string> Verbs::setPaused(const std::string& name, bool paused) {
   const auto read = reader_.group(name);
   if (!read) return base::fail(read.error());
   const kubeapi::StatefulGroup& group = *read->observed.group;
@@ -187,10 +194,8 @@ base::Result<std::string> Verbs::manage(const std::string& name, bool paused) {
   if (base::Status set = setField(group, "managementPolicy", paused ? "Paused" : "Managed");
       !set.ok())
     return base::fail(set);
-  return paused ? fmt::format(
-                      "{}: paused; the operator changes nothing until kubectl stowage resume {} -n "
-                      "{}\n",
-                      name, name, ns_)
+  return paused ? fmt::format("{}: paused; the operator changes nothing until {}\n", name,
+                              shell::kubectl("stowage resume").arg(name).inNamespace(ns_).text())
                 : fmt::format("{}: managed again\n", name);
 }
 
@@ -203,7 +208,7 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (label == nullptr || owner == nullptr || owner->kind.view() != "StatefulGroup")
     return base::fail(base::Code::kInvalidArgument,
                       fmt::format("pod {} is not a member of a StatefulGroup", name));
-  const auto read = reader_.everything(owner->name.str());
+  const auto read = reader_.groupWithObjects(owner->name.str());
   if (!read) return base::fail(read.error());
   if (!statefulgroup::isOwnedBy(meta, *read->observed.group))
     return base::fail(
@@ -213,14 +218,15 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (!verdict.refusal.empty())
     return base::fail(base::Code::kConflict,
                       fmt::format("{} is not replaced: {}", name, verdict.refusal));
-  // The operator does it, since it knows what has to come first: a hand-over, a gate, its budget.
+  // The pod is only annotated. The operator replaces it, because it may first have to wait for a
+  // switchover, a gate or the PodDisruptionBudget.
   const auto path = k8sclient::resourcePath({"", "v1", "pods"}, ns_, name);
   const kubeapi::StatefulGroup& group = *read->observed.group;
   const base::WallTime now = clock_.wallNow();
   const std::string request = replacementRequest(group, **pod, now, false);
   const std::string with_metadata = replacementRequest(group, **pod, now, true);
   const auto ask = [&](const std::string& patch) {
-    return api_.patch(path, k8sclient::PatchType::kMerge, patch, writing(), {});
+    return api_.patch(path, k8sclient::PatchType::kMerge, patch, writeOptions(), {});
   };
   auto answer = ask(request);
   const bool refused = !answer && (answer.error().code == base::Code::kForbidden ||
@@ -229,10 +235,15 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (!answer) return base::fail(failed(name + " is not replaced", answer.error()));
   std::string text = fmt::format(
       "{}: the operator replaces the pod as soon as the shard can spare the member; name and "
-      "claims stay: kubectl stowage status {} -n {} --watch\n",
-      name, base::oneLine(owner->name.view()), ns_);
+      "claims stay: {}\n",
+      name,
+      shell::kubectl("stowage status")
+          .arg(owner->name.view())
+          .inNamespace(ns_)
+          .flag("--watch")
+          .text());
   for (const std::string& remark : verdict.remarks)
-    text += "Note: " + base::oneLine(remark, kWidestLine) + "\n";
+    text += "Note: " + base::oneLine(remark, kMaxLineBytes) + "\n";
   return text;
 }
 

@@ -1,5 +1,5 @@
-// Verbs: what the command line asks for, carried out. Each returns what is to be printed, or why it
-// was not done. Blocks its caller; belongs to one thread. Ownership: client and clock outlive it.
+// Implements the verbs for StatefulGroups. Each returns the text to print, or an error. The calls
+// block, and are not thread safe. The client and the clock must outlive this object.
 #pragma once
 
 #include <functional>
@@ -19,7 +19,8 @@ class Verbs {
   Verbs(k8sclient::ApiClient& api, base::Clock& clock, const std::string& ns);
 
   base::Result<std::string> run(const Options& options);
-  // status --watch: shows the status whenever it is another one, until stopped or an error.
+  // Implements `status --watch`. It shows the status after every change, until it is stopped or a
+  // read fails.
   base::Status watch(const Options& options, const std::function<void(const std::string&)>& show,
                      const std::stop_token& stop);
 
@@ -28,13 +29,13 @@ class Verbs {
   base::Result<std::string> history(const Options& options);
   base::Result<std::string> rollback(const Options& options);
   base::Result<std::string> restart(const std::string& name);
-  // Sets one field of the spec of that very group.
+  // Sets one field of the spec. It fails if the group has been recreated with another UID.
   base::Status setField(const kubeapi::StatefulGroup& group, const std::string& field,
                         const std::string& value);
-  base::Result<std::string> manage(const std::string& name, bool paused);
+  base::Result<std::string> setPaused(const std::string& name, bool paused);
   base::Result<std::string> replace(const std::string& pod);
-  // Why the API server refused a patch, if another client changed the group first.
-  std::optional<std::string> overtaken(const kubeapi::StatefulGroup& group);
+  // Explains a refused patch if another client has changed the group. Otherwise returns nullopt.
+  std::optional<std::string> concurrentChangeOf(const kubeapi::StatefulGroup& group);
 
   k8sclient::ApiClient& api_;
   base::Clock& clock_;

@@ -19,10 +19,10 @@ namespace stowage::kubectl {
 
 namespace {
 
-constexpr base::Duration kLookAgain = std::chrono::seconds(1);
-constexpr base::Duration kOneAnswer = std::chrono::seconds(5);
-constexpr std::size_t kMaxAnswer = 65536;
-constexpr std::size_t kWidestAnswer = 500;  // bytes of what one server says
+constexpr base::Duration kProbeInterval = std::chrono::seconds(1);
+constexpr base::Duration kProbeTimeout = std::chrono::seconds(5);
+constexpr std::size_t kMaxBodyBytes = 65536;
+constexpr std::size_t kMaxErrorBytes = 500;  // Longer error messages of a server are cut off.
 
 class HttpsServers final : public Servers {
  public:
@@ -33,7 +33,7 @@ class HttpsServers final : public Servers {
       resolver = std::make_unique<k8sclient::Resolver>(server.host, server.port);
     const auto found = resolver->resolve(deadline, stop);
     if (!found) return base::fail(found.error());
-    std::set<std::string> hosts;  // in an order that stays
+    std::set<std::string> hosts;  // The set keeps the order of the output stable.
     for (const k8sclient::SocketAddress& address : *found) {
       sockaddr_storage storage{};
       std::memcpy(&storage, address.bytes, std::min<std::size_t>(address.size, sizeof storage));
@@ -54,18 +54,18 @@ class HttpsServers final : public Servers {
     k8sclient::Endpoint endpoint;
     endpoint.host = address.host;
     endpoint.port = address.port;
-    // As a kubelet's probe does: without a Secret the certificate is one that the program made for
-    // itself. Nothing is sent that anybody could use.
+    // Like a kubelet's probe, this skips verification, because a program without a TLS Secret has a
+    // self-signed certificate. That is safe, because no credentials are sent.
     endpoint.insecure_skip_verify = true;
     k8sclient::TransportOptions options;
-    options.max_body = kMaxAnswer;
+    options.max_body = kMaxBodyBytes;
     const auto transport = k8sclient::makeBeastTransport(endpoint, options);
     if (!transport) return transport.error();
     k8sclient::HttpRequest request;
     request.target = "/readyz?verbose";
     const auto answer = (*transport)->send(request, timeout, stop);
     if (!answer)
-      return {base::Code::kUnavailable, base::oneLine(answer.error().message, kWidestAnswer)};
+      return {base::Code::kUnavailable, base::oneLine(answer.error().message, kMaxErrorBytes)};
     if (answer->status == 200) return {};
     return {base::Code::kUnavailable, failedChecks(answer->status, answer->body)};
   }
@@ -80,10 +80,10 @@ bool isPort(std::string_view text) {
   return error == std::errc() && at == text.data() + text.size() && port >= 1 && port <= 65535;
 }
 
-// What one round came to.
+// The result of probing every address once.
 struct Round {
-  std::string ready;                // a line for each
-  std::vector<std::string> faults;  // "10.0.0.1:443: why"
+  std::string ready;                // One line for each address that is ready.
+  std::vector<std::string> faults;  // Each has the form "ADDRESS: reason".
 };
 
 Round askAll(Servers& network, const std::vector<Server>& servers, base::SteadyTime deadline,
@@ -99,13 +99,13 @@ Round askAll(Servers& network, const std::vector<Server>& servers, base::SteadyT
     for (const Server& address : *addresses) {
       const auto left =
           std::max<base::Duration>(deadline - clock.now(), std::chrono::milliseconds(1));
-      const base::Status said = network.ask(address, std::min(left, kOneAnswer), stop);
+      const base::Status readiness = network.ask(address, std::min(left, kProbeTimeout), stop);
       const bool named = address.host != server.host;
       const std::string who = serverText(address) + (named ? " (" + server.host + ")" : "");
-      if (said.ok()) {
+      if (readiness.ok()) {
         round.ready += who + " is ready\n";
       } else {
-        round.faults.push_back(who + ": " + said.message());
+        round.faults.push_back(who + ": " + readiness.message());
       }
     }
   }
@@ -123,8 +123,9 @@ std::optional<Server> parseServer(std::string_view text) {
   constexpr std::string_view kName =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._";
   constexpr std::string_view kAddress = "abcdefABCDEF0123456789:.";
-  const std::string_view taken = bracketed ? kAddress : kName;
-  if (host.empty() || host.find_first_not_of(taken) != std::string_view::npos) return std::nullopt;
+  const std::string_view allowed = bracketed ? kAddress : kName;
+  if (host.empty() || host.find_first_not_of(allowed) != std::string_view::npos)
+    return std::nullopt;
   return Server{std::string(host), std::string(text.substr(colon + 1))};
 }
 
@@ -142,11 +143,12 @@ std::string failedChecks(int status, std::string_view body) {
     const std::string_view line = body.substr(0, body.find('\n'));
     body.remove_prefix(std::min(body.size(), line.size() + 1));
     if (!line.starts_with("[-]")) continue;
-    // "[-]leader-election failed: reason withheld": it is in the log of the server.
+    // A line reads "[-]leader-election failed: reason withheld". The part after the colon is
+    // dropped, because only the server's log has the reason.
     failed += (failed.empty() ? "" : ", ") + std::string(line.substr(3, line.find(':') - 3));
   }
   if (failed.empty()) return fmt::format("answers with HTTP {}", status);
-  return base::oneLine(failed, kWidestAnswer);
+  return base::oneLine(failed, kMaxErrorBytes);
 }
 
 base::Result<std::string> awaitReady(Servers& network, const std::vector<Server>& servers,
@@ -156,7 +158,7 @@ base::Result<std::string> awaitReady(Servers& network, const std::vector<Server>
   while (true) {
     Round round = askAll(network, servers, deadline, clock, stop);
     if (round.faults.empty()) return std::move(round.ready);
-    if (clock.now() + kLookAgain >= deadline || !clock.sleepFor(kLookAgain, stop)) {
+    if (clock.now() + kProbeInterval >= deadline || !clock.sleepFor(kProbeInterval, stop)) {
       return base::fail(base::Code::kTimeout,
                         fmt::format("not ready within {} s: {}",
                                     std::chrono::duration_cast<std::chrono::seconds>(limit).count(),

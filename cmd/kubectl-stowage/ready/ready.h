@@ -1,7 +1,6 @@
-// Ready: asks servers of Stowage whether they are ready, as a probe does: GET /readyz at every
-// address that a name has, which is what `helm test` runs. It sends no credentials, and
-// needs no API server. Answers are hostile input. Blocks its caller; belongs to one thread.
-// Ownership: the clock outlives it.
+// Checks whether Stowage's servers are ready, by requesting /readyz at every address of their
+// names. `helm test` runs it. It sends no credentials, needs no API server, and does not trust the
+// answers. The calls block, and are not thread safe.
 #pragma once
 
 #include <functional>
@@ -18,33 +17,33 @@
 namespace stowage::kubectl {
 
 struct Server {
-  std::string host;  // a name, or an address without brackets
+  std::string host;  // A DNS name, or an IP address without brackets.
   std::string port;
   friend bool operator==(const Server&, const Server&) = default;
 };
-// "name:443", "10.0.0.1:443", "[::1]:443"; nullopt: it is neither.
+// Parses "name:443", "10.0.0.1:443" or "[::1]:443". Returns nullopt for any other form.
 std::optional<Server> parseServer(std::string_view text);
 std::string serverText(const Server& server);
 
-// What it needs of the network.
+// The network operations of awaitReady(). Tests replace them.
 class Servers {
  public:
   virtual ~Servers() = default;
-  // The addresses that a name has now; never none without an error.
+  // Resolves the name. Returns at least one address, or an error.
   virtual base::Result<std::vector<Server>> addresses(const Server& server,
                                                       base::SteadyTime deadline,
                                                       const std::stop_token& stop) = 0;
-  // ok: it is ready; else what it says, in one line.
+  // Succeeds if the server is ready. Otherwise the error has the reason, in one line.
   virtual base::Status ask(const Server& address, base::Duration timeout,
                            const std::stop_token& stop) = 0;
 };
 std::unique_ptr<Servers> httpsServers();
 
-// One line for people out of what /readyz?verbose answers with.
+// Summarises the failed checks in an answer to /readyz?verbose, in one line.
 std::string failedChecks(int status, std::string_view body);
 
-// Asks again each second until all are ready; then a line for each address. The error names those
-// that were not within `limit`.
+// Probes all addresses every second until they are ready, and then returns a line for each. After
+// `limit`, returns an error that names those that are not ready.
 base::Result<std::string> awaitReady(Servers& network, const std::vector<Server>& servers,
                                      base::Duration limit, base::Clock& clock,
                                      const std::stop_token& stop = {});

@@ -31,7 +31,7 @@ void ReadyCommand::addFlags(CLI::App& app) {
       ->capture_default_str();
 }
 
-std::string ReadyCommand::settle() {
+std::string ReadyCommand::validate(const Connection&) {
   return servers_.empty() ? "SERVER is missing; give HOST:PORT, such as "
                             "stowage-scheduler.stowage-system.svc:10259"
                           : "";

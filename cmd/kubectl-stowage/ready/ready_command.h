@@ -1,4 +1,4 @@
-// ReadyCommand: `ready SERVER...`, with awaitReady() (ready.h).
+// The verb `ready`, which waits until the given servers are ready.
 #pragma once
 
 #include <string>
@@ -14,7 +14,7 @@ class ReadyCommand final : public Command {
   [[nodiscard]] CommandText text() const override;
   void addFlags(CLI::App& app) override;
   [[nodiscard]] bool usesCluster() const override { return false; }
-  std::string settle() override;
+  std::string validate(const Connection&) override;
   int run(Session& session) override;
 
   [[nodiscard]] const std::vector<Server>& servers() const { return servers_; }

@@ -1,4 +1,5 @@
-// `give-back`: returns released pods to their ReplicaSets, without a scheduler.
+// The verb `give-back`. It returns released pods to their ReplicaSets, and needs no running
+// scheduler.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 #include "cmd/kubectl-stowage/group/group_reader.h"
 #include "program/command_line.h"
 #include "rebalancing/deletion_order.h"
+#include "shell/command.h"
 #include "snapshot/pod_moves.h"
 #include "snapshot/released_pods.h"
 
@@ -37,21 +39,21 @@ class GiveBackCommand final : public Command {
 
   void addFlags(CLI::App& app) override {
     app.add_option("POD", names_, "only these pods (default: all released pods of the namespace)");
-    app.add_flag("-A,--all-namespaces", everywhere_, "in all namespaces")
+    app.add_flag("-A,--all-namespaces", all_namespaces_, "in all namespaces")
         ->check(program::trueOrFalse());
     app.add_flag("--dry-run", dry_run_, "only ask the API server whether it would accept it")
         ->check(program::trueOrFalse());
   }
 
-  std::string settle() override {
-    for (std::string& name : names_) name.erase(0, name.find('/') + 1);  // "pod/"
-    return everywhere_ && !names_.empty() ? "pod names need a namespace: give -n, not -A" : "";
+  std::string validate(const Connection&) override {
+    for (std::string& name : names_) name.erase(0, name.find('/') + 1);  // Removes "pod/".
+    return all_namespaces_ && !names_.empty() ? "pod names need a namespace: give -n, not -A" : "";
   }
 
   int run(Session& session) override {
     const auto api = session.connect();
     if (!api) return Session::complain(api.error().message(), 2);
-    const std::string ns = everywhere_ ? "" : session.ns();
+    const std::string ns = all_namespaces_ ? "" : session.ns();
     const auto objects = readPods(**api, ns);
     if (!objects) return Session::complain(objects.error().message(), 2);
     std::vector<kubeapi::PodPtr> pods = objects->all<kubeapi::Pod>();
@@ -64,9 +66,9 @@ class GiveBackCommand final : public Command {
         return Session::complain(fmt::format("namespace {} has no released pod {}", ns, name), 2);
     }
     if (pods.empty()) {
-      return Session::print(everywhere_ ? "No pod is released.\n"
-                                        : "No pod is released in namespace " + ns +
-                                              "; -A searches all namespaces.\n");
+      return Session::print(all_namespaces_ ? "No pod is released.\n"
+                                            : "No pod is released in namespace " + ns +
+                                                  "; -A searches all namespaces.\n");
     }
     int code = 0;
     for (const kubeapi::PodPtr& pod : pods) {
@@ -124,8 +126,12 @@ class GiveBackCommand final : public Command {
       if (!found && found.error().code == base::Code::kNotFound)
         return Session::complain(
             fmt::format("{} was restored without its ReplicaSet {}; once its Deployment is "
-                        "available, run: kubectl delete pod {} -n {}",
-                        pod, set, meta.name.view(), meta.ns.view()),
+                        "available, run: {}",
+                        pod, set,
+                        shell::kubectl("delete pod")
+                            .arg(meta.name.view())
+                            .inNamespace(meta.ns.view())
+                            .text()),
             1);
     }
     if (const base::Status prepared =
@@ -143,7 +149,7 @@ class GiveBackCommand final : public Command {
   }
 
   std::vector<std::string> names_;
-  bool everywhere_ = false;
+  bool all_namespaces_ = false;
   bool dry_run_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
 #include "cmd/kubectl-stowage/json_fields.h"
 #include "rebalancing/reporter.h"
@@ -84,7 +85,7 @@ base::Result<rebalancing::History> storedHistory(k8sclient::ApiClient& api,
   if (!map && map.error().code() == base::Code::kNotFound) return {};
   if (!map) return base::fail(map.error());
   return rebalancing::historyFromJson(
-      textAt(*map, (std::string("/data/") + rebalancing::kHistoryKey).c_str()));
+      jsonFromCluster(textAt(*map, (std::string("/data/") + rebalancing::kHistoryKey).c_str())));
 }
 
 base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api) {
@@ -99,7 +100,7 @@ base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api
     auto time = base::parseTime(textAt(event, "/series/lastObservedTime"));
     if (!time) time = base::parseTime(textAt(event, "/eventTime"));
     events.push_back({time.value_or(base::WallTime()), textAt(event, "/involvedObject/name"),
-                      textAt(event, "/reason"), textAt(event, "/message")});
+                      textAt(event, "/reason"), fromCluster(textAt(event, "/message"))});
   }
   std::ranges::stable_sort(events, std::greater(), &NodeProgress::time);
   std::set<std::string> seen;

@@ -15,7 +15,7 @@ namespace stowage::kubectl {
 // Returns the name of the scheduler's ConfigMap, or "" if the Deployment mounts none.
 std::string mountedConfigName(const nlohmann::json& deployment);
 
-// From the ConfigMap that the Deployment of a scheduler mounts.
+// Reads the configuration from the ConfigMap that the scheduler's Deployment mounts.
 base::Result<config::SchedulerConfig> mountedConfig(k8sclient::ApiClient& api,
                                                     const nlohmann::json& deployment);
 
@@ -23,15 +23,15 @@ bool servesEvictionWebhook(const nlohmann::json& deployment);
 
 struct InstalledScheduler {
   config::SchedulerConfig config;
-  bool ready = false;  // any replica
+  bool ready = false;  // At least one replica is ready.
   bool serves_webhook = false;
 };
-// The chart's scheduler in `ns`, or in any namespace if that is empty.
-// nullopt: no scheduler is installed.
+// Finds the chart's scheduler in `ns`, or in any namespace if `ns` is empty. Returns nullopt if no
+// scheduler is installed.
 base::Result<std::optional<InstalledScheduler>> installedScheduler(k8sclient::ApiClient& api,
                                                                    const std::string& ns);
 
-// What the scheduler with this configuration has stored; empty if it has stored nothing.
+// Reads the rebalancer's history from its ConfigMap. The history is empty if none is stored.
 base::Result<rebalancing::History> storedHistory(k8sclient::ApiClient& api,
                                                  const config::SchedulerConfig& config);
 
@@ -41,7 +41,7 @@ struct NodeProgress {
   std::string reason;
   std::string note;
 };
-// The last event of each node that the rebalancer has worked on, the newest first.
+// Returns the rebalancer's last event for each node, with the newest first.
 base::Result<std::vector<NodeProgress>> recentProgress(k8sclient::ApiClient& api);
 
 }  // namespace stowage::kubectl

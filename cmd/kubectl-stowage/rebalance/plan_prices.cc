@@ -5,6 +5,7 @@
 
 #include "planning/cost/saving.h"
 #include "scheduling/plugins/packing/packing_args.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 
@@ -22,7 +23,8 @@ void reprice(rebalancing::Plan& plan, const planning::NodePrices& prices,
   for (auto& earlier : plan.earlier) earlier.step.cost = costs[earlier.step.node];
   plan.worker_cost = scope.today().workers.cost;
   for (const auto& kept : plan.kept) {
-    // The scope has no selector, and takes a node that is drained for a worker.
+    // The plan's cost of the workers excludes unselected and draining nodes. SavingScope has
+    // counted them, so they are subtracted.
     for (const auto cause : {planning::Cause::kNotSelected, planning::Cause::kDraining}) {
       if (kept.cause == causeText(cause).name) plan.worker_cost -= costs[kept.node];
     }
@@ -38,7 +40,8 @@ void reprice(rebalancing::Plan& plan, const planning::NodePrices& prices,
   if (!std::ranges::equal(scope.today().nodes, as_planned.today().nodes, {}, cost, cost)) {
     plan.notes.emplace_back(
         "the rebalancer chooses nodes by the prices in its configuration. To get yours as chart "
-        "values, run: kubectl stowage simulate --price-values --prices FILE");
+        "values, run: " +
+        shell::kubectl("stowage simulate --price-values --prices FILE").text());
   }
 }
 

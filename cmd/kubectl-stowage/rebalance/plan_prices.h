@@ -8,7 +8,8 @@
 
 namespace stowage::kubectl {
 
-// A node that is gone costs 0. A note names the nodes without a price.
+// Replaces the costs in the plan. A node that no longer exists costs 0, and a note names the nodes
+// without a price.
 void reprice(rebalancing::Plan& plan, const planning::NodePrices& prices,
              const snapshot::Snapshot& snapshot);
 

@@ -18,9 +18,9 @@ using PlanRows = std::vector<std::vector<Cell>>;
 
 std::string planSection(const std::string& title, const std::vector<std::string>& head,
                         PlanRows rows, const PlanStyle& style) {
-  constexpr std::size_t kMostRows = 20;
+  constexpr std::size_t kMaxRows = 20;
   if (rows.empty()) return {};
-  const std::size_t shown = style.wide ? rows.size() : std::min(rows.size(), kMostRows);
+  const std::size_t shown = style.wide ? rows.size() : std::min(rows.size(), kMaxRows);
   Table table(head);
   for (std::size_t i = 0; i < shown; ++i) table.add(std::move(rows[i]));
   std::string text = "\n" + title + ":\n" + table.text("  ", style.colours);
@@ -76,7 +76,7 @@ std::string earlierSections(const Plan& plan, const PlanStyle& style) {
   PlanRows moves;
   for (const auto& [planned, step] : plan.earlier) {
     std::vector<Cell>& row = nodes.emplace_back(stepRow(step, style.unit));
-    row.insert(row.begin(), Cell{roughly(style.now - planned)});
+    row.insert(row.begin(), Cell{roughDuration(style.now - planned)});
     if (style.wide) addMoveRows(step, moves);
   }
   return planSection("Nodes of earlier plans",
@@ -102,7 +102,8 @@ std::string stepSections(std::vector<Plan::Step> steps, const PlanStyle& style) 
 }
 
 std::string keptSection(std::vector<Plan::Kept> kept, const PlanStyle& style) {
-  // Full nodes are the goal. The other causes are those that an administrator can act on.
+  // Nodes whose pods fit nowhere else come last, because full nodes are the goal. An administrator
+  // can act on the other causes.
   std::ranges::stable_partition(kept, [](const auto& each) { return each.cause != "NoRoom"; });
   std::map<std::string, std::size_t> counts;
   PlanRows rows;
@@ -113,20 +114,20 @@ std::string keptSection(std::vector<Plan::Kept> kept, const PlanStyle& style) {
   std::string causes;
   for (const auto& [cause, count] : counts)
     causes += fmt::format("{}{} {}", causes.empty() ? "" : ", ", count, base::oneLine(cause));
-  const bool mark_helps = counts.contains("LocalData") || counts.contains("OnlyReplica") ||
-                          counts.contains("OtherController") || counts.contains("Critical");
+  const bool annotation_helps = counts.contains("LocalData") || counts.contains("OnlyReplica") ||
+                                counts.contains("OtherController") || counts.contains("Critical");
   return planSection("Nodes that stay (" + causes + ")", {"NODE", "CAUSE", "POD", "MESSAGE"},
                      std::move(rows), style) +
-         (mark_helps ? "\nThe annotation stowage.dev/movable=true lets a pod move despite "
-                       "Critical, LocalData, OnlyReplica or OtherController.\n"
-                     : "");
+         (annotation_helps ? "\nThe annotation stowage.dev/movable=true lets a pod move despite "
+                             "Critical, LocalData, OnlyReplica or OtherController.\n"
+                           : "");
 }
 
 std::string releaseSections(const Plan& plan, const PlanStyle& style) {
   PlanRows released;
   for (const Plan::Released& each : plan.released)
     released.push_back(
-        {roughly(style.now - each.since), each.pod, each.node, each.purpose, each.message});
+        {roughDuration(style.now - each.since), each.pod, each.node, each.purpose, each.message});
   PlanRows blocking;
   for (const Plan::Kept& each : plan.blocking)
     blocking.push_back({each.node, each.cause, each.pod, each.message});
@@ -142,10 +143,11 @@ std::string planText(const Plan& plan, std::span<const NodeProgress> progress,
                      const PlanStyle& style) {
   PlanRows events;
   for (const NodeProgress& each : progress)
-    events.push_back({roughly(style.now - each.time), each.node, each.reason, each.note});
+    events.push_back({roughDuration(style.now - each.time), each.node, each.reason, each.note});
   PlanRows missing;
   for (const Plan::Missing& each : plan.missing)
-    missing.push_back({roughly(style.now - each.since), each.workload, each.pod, each.message});
+    missing.push_back(
+        {roughDuration(style.now - each.since), each.workload, each.pod, each.message});
   std::string notes;
   for (const std::string& note : plan.notes)
     notes += "Note: " + base::oneLine(note) + (note.ends_with('.') ? "\n" : ".\n");

@@ -1,4 +1,4 @@
-// The rebalancer's plan and progress as tables for people. Pure.
+// Formats the rebalancer's plan and progress as tables. The function is pure.
 #pragma once
 
 #include <span>
@@ -11,10 +11,10 @@
 namespace stowage::kubectl {
 
 struct PlanStyle {
-  bool wide = false;  // all rows, and each move
+  bool wide = false;  // Show all rows, and every move.
   bool colours = false;
   base::WallTime now{};
-  PriceUnit unit = {};  // if it is hourly, costs are shown for a month
+  PriceUnit unit = {};  // If the prices are hourly, costs are shown for a month.
 };
 
 std::string planText(const rebalancing::Plan& plan, std::span<const NodeProgress> progress,

@@ -1,4 +1,4 @@
-// `rebalance`: the plan of the rebalancer, its progress, and what keeps each other node.
+// The verb `rebalance`. It shows the rebalancer's plan, its progress, and why the other nodes stay.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -13,6 +13,7 @@
 #include "cmd/kubectl-stowage/terminal_progress.h"
 #include "rebalancing/in_flight_moves.h"
 #include "scheduling/framework/registry.h"
+#include "shell/command.h"
 #include "snapshot/pod_moves.h"
 #include "snapshot/spot_nodes.h"
 
@@ -45,9 +46,11 @@ void noteAbsentControllers(const rebalancing::MoveRules& rules) {
   if (unjudged == 0) return;
   Session::complain(
       fmt::format("note: the files lack the controllers of {} pods, so the plan ignores their "
-                  "replica counts, rollouts and retries; add: kubectl get "
-                  "deployments,replicasets,statefulsets,jobs -A -o json > controllers.json",
-                  unjudged),
+                  "replica counts, rollouts and retries; add: {}",
+                  unjudged,
+                  shell::kubectl("get deployments,replicasets,statefulsets,jobs -A -o json")
+                      .savedAs("controllers.json")
+                      .text()),
       0);
 }
 
@@ -81,21 +84,21 @@ class RebalanceCommand final : public Command {
         ->check(CLI::IsMember({"wide", "json"}));
   }
 
-  std::string settle() override {
+  std::string validate(const Connection&) override {
     if (prices_.given() && !prices_.hasFile()) return "--currency needs --prices";
-    return scheduler_.settle();
+    return scheduler_.validate();
   }
 
   int run(Session& session) override {
-    // The address may come from the environment: flags that name files go first.
-    const bool asks = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
+    // --from and --config override the scheduler's address, which may come from the environment.
+    const bool asks_scheduler = scheduler_.given() && !input_.fromFiles() && !input_.hasConfig();
     if (const base::Status read = prices_.read(); !read.ok())
       return Session::complain(read.message(), 2);
-    const auto plan = asks ? planOfScheduler(session) : planHere(session);
+    const auto plan = asks_scheduler ? planOfScheduler(session) : planLocally(session);
     if (!plan) return Session::complain(plan.error().message(), 2);
     if (output_ == "json") return Session::print(rebalancing::planJson(*plan)) == 0 ? 0 : 2;
     std::vector<NodeProgress> progress;
-    if (!asks && !input_.fromFiles()) {
+    if (!asks_scheduler && !input_.fromFiles()) {
       const auto events = recentProgress(**session.connect());
       if (!events) Session::complain("note: " + events.error().message(), 0);
       progress = events.value_or(progress);
@@ -118,10 +121,9 @@ class RebalanceCommand final : public Command {
       }
       if (auto& found = *installed) {
         if (!found->ready)
-          Session::complain(
-              "note: no replica of the scheduler is ready, so no pod moves; see kubectl stowage "
-              "check",
-              0);
+          Session::complain("note: no replica of the scheduler is ready, so no pod moves; see " +
+                                shell::kubectl("stowage check").text(),
+                            0);
         serves_webhook_ = found->serves_webhook;
         return std::move(found->config);
       }
@@ -155,8 +157,9 @@ class RebalanceCommand final : public Command {
     return priced(std::move(*plan), *snapshot);
   }
 
-  base::Result<rebalancing::Plan> planHere(Session& session) {
-    const Connection typed = session.connection();  // load() adds the context's namespace
+  base::Result<rebalancing::Plan> planLocally(Session& session) {
+    // Copy the flags now, because load() fills in the context's namespace if -n was not given.
+    const Connection typed = session.connection();
     auto snapshot = input_.load(session);
     if (!snapshot) return base::fail(snapshot.error());
     noteMissingInput(*snapshot);
@@ -167,7 +170,8 @@ class RebalanceCommand final : public Command {
     if (snapshot->objects.all<kubeapi::Namespace>().empty())
       return base::fail(
           base::invalid("no namespaces were read, and their labels say which pods may move; save "
-                        "them, too: kubectl get namespaces -o json"));
+                        "them, too: " +
+                        shell::kubectl("get namespaces -o json").text()));
     auto config = configFor(session, typed.ns, *snapshot);
     if (!config) return base::fail(config.error());
     snapshot::labelSpotNodes(snapshot->objects, config->rebalancing.spot_nodes);
@@ -175,8 +179,10 @@ class RebalanceCommand final : public Command {
     if (prices_.hasFile()) {
       const auto prices = prices_.of(snapshot->objects);
       if (!prices) return base::fail(prices.error());
-      snapshot->profiles = config->profiles;  // reprice() compares the list with their prices
-      // A preview plans with the list. The plan of an installed scheduler is shown as it is.
+      // reprice() compares the price list with the original prices of these profiles.
+      snapshot->profiles = config->profiles;
+      // A preview with --from or --config plans with the price list. An installed scheduler plans
+      // with its own prices, so its plan must not change.
       if (input_.fromFiles() || input_.hasConfig()) usePrices(*prices, config->profiles);
     }
     rebalancing::History history;

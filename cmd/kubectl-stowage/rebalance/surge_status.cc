@@ -13,6 +13,7 @@
 #include "rebalancing/eviction_holds.h"
 #include "rebalancing/surge_capacity.h"
 #include "rebalancing/webhook_self_test.h"
+#include "shell/command.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::kubectl {
@@ -41,7 +42,7 @@ base::Result<ReportedRefusals> reportedRefusals(k8sclient::ApiClient& api) {
   return refusals;
 }
 
-// Like the scheduler, this trusts a webhook that is on until its test fails.
+// Like the scheduler, this assumes that an enabled webhook works unless its test fails.
 bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api,
                   std::optional<bool> serves_webhook, rebalancing::Plan& plan) {
   using enum WebhookProbe::Result;
@@ -52,8 +53,8 @@ bool webhookWorks(const rebalancing::MoveRules& rules, k8sclient::ApiClient* api
                            lease.resource_namespace, lease.resource_name);
   if (!serves_webhook.has_value()) return probe.result == kWorks;
   if (probe.result == kFails)
-    plan.notes.push_back("the eviction webhook fails: " + probe.why +
-                         "; see kubectl stowage check");
+    plan.notes.push_back("the eviction webhook fails: " + probe.why + "; see " +
+                         shell::kubectl("stowage check").text());
   return probe.result != kFails;
 }
 

@@ -1,4 +1,5 @@
-// The released and blocking pods of a plan that the plugin makes without asking the scheduler.
+// Adds the released pods, and the pods that block a drain, to a plan that the plugin has computed
+// itself.
 #pragma once
 
 #include <optional>

@@ -2,24 +2,15 @@
 // change nothing in the cluster.
 #pragma once
 
-#include <cstdint>
 #include <string>
 
+#include "check/check_input.h"
 #include "k8sclient/rest/api_client.h"
 #include "snapshot/cluster_objects.h"
 
 namespace stowage::kubectl {
 
-struct WebhookProbe {
-  enum class Result : std::uint8_t {
-    kNoNamespace,  // None has opted in, so there is nothing to test.
-    kWorks,
-    kFails,
-    kUnknown,  // The test could not run, and the scheduler has no recent event about a failure.
-  };
-  Result result = Result::kNoNamespace;
-  std::string why = {};  // It explains kFails and kUnknown.
-};
+using check::WebhookProbe;
 
 // Runs the test of rebalancing/webhook_self_test.h. If the user may not, it reads the events of the
 // scheduler's Lease instead, unless `lease_namespace` is empty.

@@ -1,26 +1,34 @@
 // Printed commands act on the cluster that was asked about.
 #include "cmd/kubectl-stowage/cluster_flags.h"
 
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
+
+#include "cmd/kubectl-stowage/cluster_messages.h"
+#include "cmd/kubectl-stowage/commands.h"
 
 namespace stowage::kubectl {
 namespace {
 
 TEST(ClusterFlags, AreQuotedAndContainNoCredential) {
   Connection connection;
-  EXPECT_EQ(clusterFlagsOf(connection), "");
+  EXPECT_TRUE(clusterFlagsOf(connection).empty());
   connection.context = "my trial";
+  EXPECT_FALSE(overridesContext(connection));
   connection.server = "https://me:secret@example.test:6443/k8s?token=secret";
   connection.proxy_url = "http://me:secret@proxy.test";
   connection.token = connection.password = connection.client_key_file = "secret";
+  EXPECT_TRUE(overridesContext(connection));
+  shell::Terminal terminal(clusterFlagsOf(connection));
+  EXPECT_EQ(shell::helm("list").text(), "helm list --kube-context='my trial'");
   EXPECT_EQ(
-      clusterFlagsOf(connection),
+      shell::Terminal::clusterFlags(shell::ClusterClient::kKubectl),
       " --context='my trial' --server=https://example.test:6443/k8s --proxy-url=http://proxy.test");
 }
 
 // "%" marks where the flags belong.
-TEST(ClusterFlags, AreAddedOnceToEachCommandAndToNothingElse) {
-  for (const char* expected :
+TEST(ClusterFlags, AreAddedOnceToEachCommandInAMessageFromTheCluster) {
+  shell::Terminal terminal({{"--context", "", "c"}});
+  for (std::string expected :
        {"  kubectl cordon a% && kubectl delete pod b -n and%; kubectl uncordon a%\n",
         "save it with: kubectl get pods -A -o json% > pods.json",
         "To find the cause, run: kubectl stowage check%.",
@@ -31,14 +39,31 @@ TEST(ClusterFlags, AreAddedOnceToEachCommandAndToNothingElse) {
         "args: \"sleep 1; kubectl get pods\""}) {
     std::string plain = expected;
     std::erase(plain, '%');
-    EXPECT_EQ(withClusterFlags(plain, "%"), expected);
-    EXPECT_EQ(withClusterFlags(expected, "%"), expected);
+    for (std::size_t at = 0; (at = expected.find('%')) != std::string::npos;)
+      expected.replace(at, 1, " --context=c");
+    EXPECT_EQ(fromCluster(plain), expected);
+    EXPECT_EQ(fromCluster(expected), expected);
   }
 }
 
 TEST(ClusterFlags, AreEscapedInJson) {
-  EXPECT_EQ(jsonWithClusterFlags(R"({"a\"": ["kubectl cordon a"]})", " --context='\"'"),
+  shell::Terminal terminal({{"--context", "", "\""}});
+  EXPECT_EQ(jsonFromCluster(R"({"a\"": ["kubectl cordon a"]})"),
             R"({"a\"": ["kubectl cordon a --context='\"'"]})");
+}
+
+TEST(ClusterFlags, AreNotAddedToASentenceThatMentionsKubectl) {
+  shell::Terminal terminal({{"--context", "", "c"}});
+  const std::string sentence = "Unlike the rebalancer, kubectl drain ignores spare capacity.\n";
+  ::testing::internal::CaptureStdout();
+  Session::print(sentence);
+  EXPECT_EQ(::testing::internal::GetCapturedStdout(), sentence);
+}
+
+TEST(ClusterFlags, AndTheNamespaceAreInTheHintForAMissingName) {
+  const char* argv[] = {"kubectl-stowage", "status", "-n", "shop", "--context=c"};
+  EXPECT_THAT(std::get<program::EarlyExit>(parseCommand(5, argv)).text,
+              ::testing::HasSubstr("kubectl get statefulgroups -n shop --context=c lists them"));
 }
 
 }  // namespace

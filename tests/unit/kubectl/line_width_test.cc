@@ -3,22 +3,37 @@
 
 #include <gmock/gmock.h>
 
+#include "cmd/kubectl-stowage/cluster_messages.h"
 #include "cmd/kubectl-stowage/table.h"
 #include "cmd/kubectl-stowage/terminal_log.h"
+#include "shell/terminal.h"
 
 namespace stowage::kubectl {
 namespace {
 
 TEST(LineWidth, TextWrapsUnderItsMarkerAndCommandsStayWhole) {
+  shell::Terminal terminal;
   EXPECT_EQ(fitted("note: one two three four 31 % five\nshort\n", 27),
             "note: one two three four\n      31 % five\nshort\n");
-  EXPECT_EQ(fitted("save it with: kubectl get nodes,pods -A -o json", 20),
+  EXPECT_EQ(fitted("save it with: " + shell::kubectl("get nodes,pods -A -o json").text(), 20),
             "save it with:\n  kubectl get nodes,pods -A -o json");
-  const std::string command = "  -> kubectl drain a-long-name --ignore-daemonsets";
+  const std::string command =
+      "  -> " + shell::kubectl("drain a-long-name --ignore-daemonsets").text();
   EXPECT_EQ(fitted(command, 20), command);
   EXPECT_EQ(fitted("kubectl stowage: one two", 20), "kubectl stowage: one\ntwo");
   const std::string tinted = painted("one two", Tint::kBad, true);
   EXPECT_EQ(fitted(tinted, 7), tinted);
+}
+
+TEST(LineWidth, TheWordsAroundACommandDoNotMatter) {
+  shell::Terminal terminal;
+  const std::string resume = shell::kubectl("stowage resume").arg("db").inNamespace("shop").text();
+  EXPECT_EQ(fitted("paused until " + resume + " is run by one of the owners", 20),
+            "paused until\n  " + resume + "\nis run by one of the\nowners");
+  EXPECT_EQ(fitted("a hint: kubectl top does not show it", 20),
+            "a hint: kubectl top\ndoes not show it");
+  EXPECT_EQ(fitted(fromCluster("run kubectl exec db-0 -- agent seed"), 20),
+            "run\n  kubectl exec db-0 -- agent seed");
 }
 
 TEST(LineWidth, TextWrapsInItsColumnOrGoesBelowItsRow) {

@@ -51,12 +51,12 @@ TEST(TableTest, OnlyLineEndsAndTintsReachTheTerminal) {
 }
 
 TEST(TableTest, AgesAreRough) {
-  EXPECT_EQ(roughly(-1s), "0s");
-  EXPECT_EQ(roughly(119s), "119s");
-  EXPECT_EQ(roughly(120s), "2m");
-  EXPECT_EQ(roughly(119min), "119m");
-  EXPECT_EQ(roughly(47h), "47h");
-  EXPECT_EQ(roughly(49h), "2d");
+  EXPECT_EQ(roughDuration(-1s), "0s");
+  EXPECT_EQ(roughDuration(119s), "119s");
+  EXPECT_EQ(roughDuration(120s), "2m");
+  EXPECT_EQ(roughDuration(119min), "119m");
+  EXPECT_EQ(roughDuration(47h), "47h");
+  EXPECT_EQ(roughDuration(49h), "2d");
 }
 
 TEST(RevisionDiffTest, NamesWhatChanged) {
@@ -105,8 +105,8 @@ TEST(RevisionDiffTest, ValuesOfVariablesAndHeadersAreHidden) {
 }
 
 TEST(RevisionDiffTest, ManyChangesAreCut) {
-  EXPECT_EQ(inShort({"a", "b", "c"}, 2), "a; b; and 1 more");
-  EXPECT_EQ(inShort({"a"}, 2), "a");
+  EXPECT_EQ(summaryOfChanges({"a", "b", "c"}, 2), "a; b; and 1 more");
+  EXPECT_EQ(summaryOfChanges({"a"}, 2), "a");
 }
 
 using StatusTest = KubectlTest;
@@ -114,7 +114,7 @@ using StatusTest = KubectlTest;
 TEST_F(StatusTest, AGroupInPeace) {
   harness_.put(2, 3);
   harness_.cluster.setRole("db-0-1", "leader");
-  harness_.settle();
+  harness_.validate();
   harness_.clock.advance(5min);
   auto seen = observed();
   for (auto& budget : seen.budgets) {
@@ -156,7 +156,7 @@ TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
   more["updateStrategy"]["rollingUpdate"]["onFailure"] = "Rollback";
   harness_.put(1, 3, more);
   harness_.clock.advance(601s);
-  harness_.settle();
+  harness_.validate();
   const std::string text = statusText(reportOf(observed(), now()));
   EXPECT_THAT(text, HasSubstr("), since the rollout of 2 ("));
   EXPECT_THAT(text, HasSubstr(") failed"));
@@ -282,7 +282,7 @@ TEST_F(StatusTest, AHibernatedGroupLacksNothing) {
   harness_.put(1, 3);
   harness_.put(1, 3, {{"runPolicy", "Hibernated"}});
   const GroupReport report = reportOf(observed(), now());
-  EXPECT_EQ(report.shards.at(0).floor, 0);
+  EXPECT_EQ(report.shards.at(0).min_available, 0);
   const std::string text = statusText(report);
   EXPECT_THAT(text, ::testing::Not(HasSubstr("QuorumLost")));
   EXPECT_THAT(text, ::testing::Not(HasSubstr("To do")));
