@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "conventions/machine_types.h"
 #include "conventions/node_labels.h"
 
 namespace stowage::conventions {
@@ -13,6 +14,7 @@ constexpr std::string_view kDecimalDigits = "0123456789";
 }  // namespace
 
 std::string seriesOf(std::string_view type) {
+  if (type.starts_with("custom-")) return "n1";
   if (!type.starts_with("standard_")) {
     if (const std::size_t dot = type.rfind('.'); dot != std::string_view::npos)
       return std::string(type.substr(0, dot));
@@ -28,7 +30,8 @@ std::string seriesOf(std::string_view type) {
 }
 
 bool isArmType(std::string_view type) {
-  constexpr std::array kPrefixes = {"a1.", "t2a-", "c4a-", "n4a-", "cax", "vm.standard.a"};
+  if (const auto known = findMachineType(type)) return known->has(MachineType::kArm);
+  constexpr std::array kPrefixes = {"a1.", "c4a-", "n4a-", "cax", "vm.standard.a"};
   if (std::ranges::any_of(kPrefixes, [&](const char* each) { return type.starts_with(each); }))
     return true;
   // The letter after the first number names the processor: m6g.large, standard_d4ps_v5.
@@ -40,16 +43,25 @@ bool isArmType(std::string_view type) {
 }
 
 bool isBurstable(std::string_view type) {
+  if (const auto known = findMachineType(type)) return known->has(MachineType::kSharesCores);
   // AWS, Azure, Google Cloud, Alibaba Cloud, DigitalOcean and Linode.
-  constexpr std::array kPrefixes = {"t1.",       "t2.",        "t3.",        "t3a.",
-                                    "t4g.",      "standard_b", "e2-micro",   "e2-small",
-                                    "e2-medium", "f1-micro",   "g1-small",   "ecs.t5",
-                                    "ecs.t6",    "g6-nanode",  "g6-standard"};
+  constexpr std::array kPrefixes = {"t1.",       "t2.",        "t3.",         "t3a.",
+                                    "t4g.",      "standard_b", "e2-custom-m", "e2-custom-small",
+                                    "f1-micro",  "g1-small",   "ecs.t5",      "ecs.t6",
+                                    "g6-nanode", "g6-standard"};
   constexpr std::array kHetznerSeries = {"cx*", "cpx*", "cax*"};
   return std::ranges::any_of(kPrefixes, [&](const char* each) { return type.starts_with(each); }) ||
          std::count(kHetznerSeries.begin(), kHetznerSeries.end(), seriesOf(type)) > 0 ||
          (type.starts_with("s-") && type.find("vcpu") != std::string_view::npos) ||
          type.find("-flex.") != std::string_view::npos;
+}
+
+bool isAcceleratorType(std::string_view type) {
+  const std::string_view letters = type.substr(0, type.find_first_of(kDecimalDigits));
+  if (type.ends_with("xlarge"))
+    return letters == "g" || letters == "p" || letters == "inf" || letters == "trn";
+  return type.starts_with("standard_n") || type.starts_with("g2-standard-") ||
+         type.find("gpu-") != std::string_view::npos;
 }
 
 bool hasPodLimitByType(const kubeapi::Node& node) {
@@ -74,7 +86,7 @@ std::int64_t usualEksPodLimit(double cpu) {
 bool dependsOnInstanceType(const base::Symbol& label) {
   const std::string_view key = label.view();
   return isInstanceTypeLabel(label) || key == "cloud.google.com/machine-family" ||
-         key.starts_with("karpenter.k8s.aws/instance-") ||
+         key.starts_with("disk-type.gke.io/") || key.starts_with("karpenter.k8s.aws/instance-") ||
          key.starts_with("eks.amazonaws.com/instance-") ||
          key.starts_with("kubernetes.azure.com/sku-");
 }
@@ -83,6 +95,15 @@ bool isNodeNameLabel(const kubeapi::Node& node, const base::Symbol& label) {
   const base::Symbol* value = node.meta.labels.find(label);
   return label.view() == "kubernetes.io/hostname" ||
          (value != nullptr && *value == node.meta.name && *value != zoneOf(node));
+}
+
+bool usesFeatureOfSeries(const kubeapi::Node& node) {
+  constexpr std::array kLabels = {"cloud.google.com/gke-local-ssd",
+                                  "cloud.google.com/gke-local-nvme-ssd",
+                                  "cloud.google.com/gke-ephemeral-storage-local-ssd",
+                                  "cloud.google.com/gke-confidential-nodes"};
+  return std::ranges::any_of(
+      kLabels, [&](const char* key) { return node.meta.labels.find(key) != nullptr; });
 }
 
 bool hasAcceleratorLabel(const kubeapi::Node& node) {

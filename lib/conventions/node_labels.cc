@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/text.h"
+#include "conventions/autopilot.h"
 #include "conventions/capacity_labels.h"
 #include "kubeapi/pod.h"
 
@@ -44,7 +45,7 @@ bool isVirtual(const kubeapi::Node& node) {
   const base::Symbol* compute = firstLabel(node, {"eks.amazonaws.com/compute-type"});
   const base::Symbol* type = firstLabel(node, {"type"});
   return (compute != nullptr && compute->view() == "fargate") ||
-         (type != nullptr && type->view() == "virtual-kubelet");
+         (type != nullptr && type->view() == "virtual-kubelet") || isOfAutopilot(node);
 }
 
 bool isReady(const kubeapi::Node& node) {
@@ -57,9 +58,10 @@ bool isReady(const kubeapi::Node& node) {
 bool isSpot(const kubeapi::Node& node) {
   static constexpr auto kByValue = std::to_array<std::string_view>(
       {"karpenter.sh/capacity-type", "eks.amazonaws.com/capacityType",
-       "kubernetes.azure.com/scalesetpriority", "cloud.google.com/gke-spot",
-       "cloud.google.com/gke-preemptible", "node.kubernetes.io/lifecycle",
-       "spotinst.io/node-lifecycle", "oci.oraclecloud.com/oke-is-preemptible"});
+       "kubernetes.azure.com/scalesetpriority", "kubernetes.azure.com/priority",
+       "cloud.google.com/gke-spot", "cloud.google.com/gke-preemptible",
+       "node.kubernetes.io/lifecycle", "spotinst.io/node-lifecycle",
+       "oci.oraclecloud.com/oke-is-preemptible"});
   static constexpr auto kByPresence = std::to_array<std::string_view>(
       {"cluster.x-k8s.io/interruptible", "machine.openshift.io/interruptible-instance",
        "node-role.kubernetes.io/spot-worker"});
@@ -98,8 +100,8 @@ std::string regionOf(const kubeapi::Node& node) {
 }
 
 std::string platformOf(const kubeapi::Node& node) {
-  const base::Symbol* os = firstLabel(node, {"kubernetes.io/os"});
-  const base::Symbol* arch = firstLabel(node, {"kubernetes.io/arch"});
+  const base::Symbol* os = firstLabel(node, {"kubernetes.io/os", "beta.kubernetes.io/os"});
+  const base::Symbol* arch = firstLabel(node, {"kubernetes.io/arch", "beta.kubernetes.io/arch"});
   const std::string system = os == nullptr ? "linux" : os->str();
   if (arch != nullptr) return system + "/" + arch->str();
   return system == "linux" ? "" : system;

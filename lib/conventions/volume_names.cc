@@ -1,0 +1,57 @@
+#include "conventions/volume_names.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string>
+#include <string_view>
+
+#include "conventions/pod_marks.h"
+
+namespace stowage::conventions {
+namespace {
+
+// The words of a name are separated by hyphens, and may have a plural or "dir" appended.
+bool nameHasWord(const base::Symbol& name, std::initializer_list<std::string_view> words) {
+  const std::string text = "-" + name.str() + "-";
+  for (const std::string_view word : words) {
+    for (const char* ending : {"-", "s-", "dir-"}) {
+      if (text.find("-" + std::string(word) + ending) != std::string::npos) return true;
+    }
+  }
+  return false;
+}
+
+bool isPartOfPlatform(const kubeapi::Pod& pod) {
+  const std::string_view ns = pod.meta.ns.view();
+  return ns == "kube-system" || ns == "gmp-system" || ns.starts_with("gke-") ||
+         ns.starts_with("openshift-");
+}
+
+bool isNodeAgent(const kubeapi::Pod& pod) {
+  return isPartOfPlatform(pod) ||
+         nameHasWord(
+             pod.meta.name,
+             {"csi",        "cni",     "exporter", "plugin",     "calico",   "cilium", "flannel",
+              "ztunnel",    "fluent",  "fluentd",  "fluentbit",  "promtail", "alloy",  "filebeat",
+              "metricbeat", "datadog", "newrelic", "cloudwatch", "otel",     "falco"});
+}
+
+}  // namespace
+
+bool mayHoldLastingData(const kubeapi::Pod& pod, const kubeapi::LocalVolume& volume) {
+  if (volume.in_memory || (belongsToNode(pod) && (!volume.host_path || isNodeAgent(pod))))
+    return false;
+  if (nameHasWord(volume.name, {"data", "db", "database", "storage"})) return true;
+  if (nameHasWord(volume.name, {"tmp", "temp", "scratch", "run", "sock", "socket"})) return false;
+  if (volume.host_path) {
+    return !nameHasWord(volume.name,
+                        {"proc", "procfs", "sys", "sysfs", "rootfs", "cgroup", "kubelet", "varlog",
+                         "varlibdockercontainer", "dockersock", "localtime", "timezone"});
+  }
+  // Init containers and sidecars fill such volumes again in each new pod.
+  return !isPartOfPlatform(pod) &&
+         !nameHasWord(volume.name, {"cache", "config", "conf", "cert", "tls", "token", "secret",
+                                    "plugin", "bin", "script", "empty", "shm", "dshm"});
+}
+
+}  // namespace stowage::conventions
