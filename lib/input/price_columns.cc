@@ -109,6 +109,8 @@ PriceColumns priceColumnsOf(const std::vector<std::string>& header) {
       columns.is_spot = i;
     } else if (isOneOf(name, {"region", "regioncode", "armregionname"})) {
       columns.region = i;
+    } else if (base::lowerCase(header[i]) == "month") {
+      columns.month = i;
     } else if (name == "location") {
       columns.location = i;
     } else if (isOneOf(name, {"currency", "currencycode"})) {

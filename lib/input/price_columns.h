@@ -20,6 +20,7 @@ struct PriceColumns {
   std::size_t location = kNoColumn;  // a region's code, or a name for people
   std::size_t currency = kNoColumn;
   std::size_t unit = kNoColumn;
+  std::size_t month = kNoColumn;  // Google's price for a month, after its automatic discount
   std::size_t cpu = kNoColumn;
   std::size_t memory = kNoColumn;
   std::size_t gpus = kNoColumn;

@@ -97,6 +97,10 @@ std::optional<PriceList::Row> priceDetailsOf(const CsvRecord& record, const CsvR
   row.size = {leadingNumber(record.field(columns.cpu)),
               memoryInGib(record.field(columns.memory), header.field(columns.memory)),
               leadingNumber(record.field(columns.gpus))};
+  // Some lists of Azure have GiB under the header memoryInMB. No machine has this little memory.
+  constexpr double kMinGibPerCpu = 0.125;
+  if (row.size.memory_gib < kMinGibPerCpu * row.size.cpu)
+    row.size.memory_gib = leadingNumber(record.field(columns.memory));
   row.max_pods = static_cast<std::int64_t>(leadingNumber(record.field(columns.max_pods)));
   // Each interface keeps one address for itself, and two system pods use the host's network.
   if (const double interfaces = leadingNumber(record.field(columns.max_interfaces));

@@ -11,6 +11,7 @@
 
 #include "base/one_line.h"
 #include "base/text.h"
+#include "input/aws_price_list.h"
 #include "input/price_columns.h"
 #include "input/price_details.h"
 #include "input/read/csv.h"
@@ -295,9 +296,23 @@ class PriceListParser {
     std::erase(row->region, ' ');  // Azure's calculator writes "West Europe" for westeurope
     if (row->capacity_type == CapacityType::kAny) row->capacity_type = *capacity_type;
     row->price = *value;
+    if (row->capacity_type != CapacityType::kSpot) takeDiscount(record, *row);
     list_.rows.push_back(std::move(*row));
     const base::Status status = takeCurrency(record.line, record.field(columns_.currency));
     return status.ok() ? takeCurrency(record.line, written->currency) : status;
+  }
+
+  // Google's comparison list applies the sustained use discount only to the price for a month.
+  void takeDiscount(const CsvRecord& record, PriceList::Row& row) const {
+    constexpr double kHoursOfMonth = 730;
+    const auto written = splitPrice(record.field(columns_.month));
+    if (!written) return;
+    const auto month =
+        valueOfPrice(written->number, written->decimal_mark != 0 ? written->decimal_mark : '.');
+    const double share = month.value_or(0) / kHoursOfMonth / row.price;
+    // The discount is at most 30 %, and both prices are rounded.
+    row.includes_discount = share > 0.65 && share < 1.05;
+    if (row.includes_discount && share < 0.95) row.price *= share;
   }
 
   // The mark of "1.234" is decimal if the other prices say so. Commas as separators go with points.
@@ -339,13 +354,20 @@ base::Result<PriceList> readPriceList(const std::string& path) {
   if (!file) return base::fail(file.error());
   if (base::Status status = file->decode(); !status.ok())
     return base::fail(status.withPrefix(path));
-  const std::string_view text = file->head(kLargestPriceList + 1);
+  std::string_view text = file->head(kLargestPriceList + 1);
+  ShortenedPriceList shortened;
+  if (text.size() > kLargestPriceList && isAwsPriceList(text)) {
+    shortened = shortenAwsPriceList(*file, kLargestPriceList);
+    text = shortened.text;
+  }
   if (!file->status().ok()) return base::fail(file->status().withPrefix(path));
   if (text.size() > kLargestPriceList) {
     return base::fail(
         base::invalid(path + " has more than 20 MiB; keep only the lines of your regions"));
   }
-  return parsePriceList(text, path);
+  auto list = parsePriceList(text, path);
+  if (list) list->skipped_lines += shortened.skipped_lines;
+  return list;
 }
 
 }  // namespace stowage::input

@@ -25,6 +25,7 @@ struct PriceList {
     std::int64_t max_pods_on_eks = 0;  // follows from its network interfaces
     bool shares_cores = false;         // a column says that the type is burstable
     bool is_previous_generation = false;
+    bool includes_discount = false;  // the price is known to be after automatic discounts
   };
   std::string name;          // of the file
   std::vector<Row> rows;     // those that have a price

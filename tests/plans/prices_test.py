@@ -72,6 +72,14 @@ class Prices(unittest.TestCase):
                 self.assertAlmostEqual(self.plan(prices=prices)["workers"]["cost"], 0.62)
                 self.assertAlmostEqual(self.plan(self.configure(prices))["workers"]["cost"], 0.62)
 
+    def test_the_size_limit_applies_to_the_useful_lines_of_aws(self):
+        self.save(objects.node("a", 4, 16, labels={TYPE: "box"}))
+        header, lines = EXPORTS["AWS"].split("\n", 1)
+        reserved = f'"{"H" * 1000}","Reserved","Hrs","0.1","1yr","box","Shared","Linux","Used","NA"\n' * 25000
+        self.assertAlmostEqual(self.plan(prices=f"{header}\n{reserved}{lines}")["workers"]["cost"], 0.2)
+        with self.assertRaisesRegex(AssertionError, "more than 20 MiB"):
+            self.plan(prices=f"{header}\n{reserved.replace('Reserved', 'OnDemand')}")
+
     def test_columns_for_licences_are_not_read(self):
         self.save(objects.node("a", 4, 16, labels={TYPE: "box"}))
         prices = "API Name,Linux On Demand cost,Linux SQL Web On Demand cost,Dedicated Host On Demand\nbox,$0.2 hourly,$0.3 hourly,$9"
