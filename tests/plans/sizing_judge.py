@@ -5,10 +5,12 @@ The new nodes are built here from the old ones. Only their sizes, zones and pods
 
 import copy
 
+import clouds
 import judge
 import model
 import objects
 from objects import HOST, ZONE
+from sizing_inputs import TYPE
 
 
 class Replacement:
@@ -16,6 +18,7 @@ class Replacement:
 
     def __init__(self, items, answer):
         self.nodes, self.before = model.read(items)
+        self.finished = [model.Pod(item) for item in items if item.get("status", {}).get("phase") == "Succeeded"]
         named, pods = {node.name: node for node in self.nodes}, {pod.key: pod for pod in self.before}
         self.unknown, self.gone, self.moves, self.replaced, self.peers = [], [], [], [], {}
         daemons = {}
@@ -56,8 +59,9 @@ def pools(change):
             yield f"{name} loses a zone"
         if old[0].room[objects.GPU] or objects.NODE_POOL in old[0].labels:
             yield f"{name} has GPUs or belongs to Karpenter"
-        if new[0].room["pods"] > old[0].room["pods"]:
-            yield f"{name} allows more pods than today"
+        is_eks = clouds.NODE_GROUP in old[0].labels and "instanceType" in then
+        if new[0].room["pods"] > (clouds.machine(then["instanceType"]).eks_pods if is_eks else old[0].room["pods"]):
+            yield f"{name} allows too many pods"
         for resource, field, unit in (("cpu", "cpu", 1000), ("memory", "memoryGiB", model.GI)):
             if then[field] * unit - new[0].room[resource] < today[field] * unit - old[0].room[resource]:
                 yield f"{name} reserves less {resource} than today"
@@ -85,9 +89,53 @@ def headroom(change):
 
 def data(change):
     named = " ".join(entry for pool, _, _ in change.replaced for entry in pool["recommended"]["lostData"])
+    drained = {
+        name for pool, _, _ in change.replaced for name in pool["recommended"].get("removedNodes") or pool["nodeNames"]
+    }
     for pod, _ in change.moves:
-        if judge.has_local_data(pod) and f"{pod.space}/{pod.owner}" not in named:
+        if change.before[pod].name in drained and judge.has_local_data(pod) and f"{pod.space}/{pod.owner}" not in named:
             yield f"{pod.key} loses data that the answer does not name"
+
+
+def shrinking(change):
+    """If only some nodes are removed, each of the others keeps its pods."""
+    for pool, old, new in change.replaced:
+        if not (removed := pool["recommended"].get("removedNodes")):
+            continue
+        successors = dict(zip([node for node in old if node.name not in removed], new, strict=True))
+        for pod, target in change.moves:
+            if successors.get(change.before[pod], target) is not target:
+                yield f"{pod.key} leaves a node that stays"
+
+
+def jobs(change):
+    for _, old, new in change.replaced:
+        daemons = [pod.requests for pod, node in change.after.items() if node is new[0] and pod.kind == "DaemonSet"]
+        for pod in change.finished:
+            if (
+                pod.spec["nodeName"] in {node.name for node in old}
+                and model.total([*daemons, pod.requests]) - new[0].room
+            ):
+                yield f"{pod.key} cannot run again"
+
+
+def machines(change):
+    """A pool of real types must get a real type that can do its work, and save what the answer says."""
+    for pool, old, new in change.replaced:
+        if not (today := clouds.machine(old[0].labels[TYPE])):
+            continue
+        name, then = pool["name"], pool["recommended"]
+        chosen = clouds.machine(then.get("instanceType", ""))
+        if not chosen or (chosen.cores, chosen.gib) != (then["cpu"], then["memoryGiB"]):
+            yield f"{name} gets the unknown machine {then.get('instanceType')}"
+            continue
+        share = len(new) * chosen.price / (len(old) * today.price)
+        if share >= 1 or abs(share - then["cost"] / pool["current"]["cost"]) > 0.01:
+            yield f"{name} really costs {share:.0%} of today"
+        if ("arm" in today.traits) != ("arm" in chosen.traits) or "burstable" in chosen.traits - today.traits:
+            yield f"{name} gets another kind of cores"
+        if lost := today.traits - chosen.traits - {"burstable"}:
+            yield f"{name} loses the disks {sorted(lost)}"
 
 
 ROWS = {
@@ -95,7 +143,7 @@ ROWS = {
     for row, check in judge.ROWS.items()
     if row in ("valid", "nodes", "zones", "preferences", "platform", "nodeName", "crowding")
 }
-ROWS.update(pools=pools, headroom=headroom, data=data)
+ROWS.update(pools=pools, headroom=headroom, data=data, shrinking=shrinking, jobs=jobs, machines=machines)
 
 
 def broken_guarantees(items, answer, relax=()):

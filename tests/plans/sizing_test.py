@@ -15,6 +15,7 @@ import sys
 import tempfile
 import unittest
 
+import clouds
 import clusters
 import objects
 import sizing_judge
@@ -88,10 +89,16 @@ def small_pool(seed):
 
 class Sizing(unittest.TestCase):
     def test_recommendations_keep_the_guarantees(self):
+        self.check_clusters(clusters.cluster)
+
+    def test_real_types_keep_the_guarantees_and_are_cheaper(self):
+        self.check_clusters(clouds.cluster)
+
+    def check_clusters(self, generate):
         pools, savings = 0, []
         for seed in SEEDS:
             with self.subTest(seed=seed):
-                items, relax = clusters.cluster(seed), relaxed(seed)
+                items, relax = generate(seed), relaxed(seed)
                 answer = right_size(items, relax=relax)
                 self.assertEqual(sizing_judge.broken_guarantees(items, answer, relax), [])
                 if seed % 5 == 0:
@@ -117,6 +124,14 @@ class Sizing(unittest.TestCase):
         print(f"{len(SEEDS)} pools cost {statistics.mean(excess):.1%} more than the optimum, at most {max(excess):.1%}")
         self.assertGreater(min(excess), -1e-9)
         self.assertLessEqual(statistics.mean(excess), 0.05)
+
+    def test_the_judge_notices_wrong_machines(self):
+        items = clouds.pool("n4-standard-8", 4, [(0.1, 0.5)])
+        answer = right_size(items)
+        answer["pools"][0]["recommended"].update(instanceType="e2-standard-32", cpu=32, memoryGiB=128)
+        broken = str(sizing_judge.broken_guarantees(items + clouds.finished_job("nightly", "w0", 7, 1), answer))
+        for message in ("really costs", "loses the disks", "cannot run again"):
+            self.assertIn(message, broken)
 
     def test_the_judge_notices_wrong_answers(self):
         items, _ = small_pool(1)

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "conventions/node_labels.h"
+#include "planning/cost/list_prices.h"
 #include "scheduling/cache/device_columns.h"
 
 namespace stowage::planning {
@@ -51,6 +52,8 @@ Capacity& Capacity::operator+=(const Capacity& other) {
   memory_gib += other.memory_gib;
   gpus += other.gpus;
   cost += other.cost;
+  list_price += other.list_price;
+  listed_nodes += other.listed_nodes;
   return *this;
 }
 
@@ -71,6 +74,8 @@ std::vector<PricedNode> pricedNodes(const snapshot::ClusterObjects& objects,
   for (const kubeapi::NodePtr& node : nodes) {
     Capacity capacity = allocatableOf(*node, devices_of(*node));
     capacity.cost = priced.of(*node);
+    if (!hasUserPrices(prices) && capacity.gpus == 0) capacity.list_price = listPriceOf(*node);
+    capacity.listed_nodes = capacity.list_price > 0 ? 1 : 0;
     std::string type = conventions::instanceTypeOf(*node);
     all.push_back({node->meta.name, conventions::poolOf(*node),
                    type.empty() ? sizeText(capacity) : std::move(type), capacity,

@@ -21,6 +21,10 @@ struct Capacity {
   double memory_gib = 0;
   double gpus = 0;
   double cost = 0;  // by scheduling::Prices
+  // The sum of listPriceOf() the nodes, and the number of nodes that have such a price. Both are 0
+  // if the user has given any prices.
+  double list_price = 0;
+  std::size_t listed_nodes = 0;
 
   Capacity& operator+=(const Capacity& other);
 };
@@ -56,7 +60,7 @@ struct Pool {
   Capacity freed;
   std::vector<std::size_t> nodes;  // their positions
 };
-// The dearest first.
+// The most expensive comes first.
 std::vector<Pool> poolsOf(std::span<const PricedNode> nodes, std::span<const NodeLoad> loads);
 
 }  // namespace stowage::planning

@@ -17,6 +17,7 @@
 #include "planning/rules/pool_minimums.h"
 #include "planning/rules/replaced_pods.h"
 #include "scheduling/plugins/packing/packing_args.h"
+#include "shell/command.h"
 #include "snapshot/claim_sources.h"
 #include "snapshot/missing_devices.h"
 #include "snapshot/pod_moves.h"
@@ -268,8 +269,9 @@ void SavingScope::noteOnDeployments() {
       std::ranges::none_of(today_.blockers, is_unjudged))
     return;
   today_.notes.emplace_back(
-      "no Deployment was read, so it is unknown what --start-first would add; save them with: "
-      "kubectl get deployments,networkpolicies,horizontalpodautoscalers -A -o json");
+      "no Deployment was read, so it is unknown what --allow start-first would add; save them "
+      "with: " +
+      shell::kubectl("get deployments,networkpolicies,horizontalpodautoscalers -A -o json").text());
 }
 
 bool SavingScope::stays(const kubeapi::Pod& pod) const {

@@ -8,9 +8,11 @@
 #include <unordered_map>
 #include <unordered_set>
 
+#include "base/text.h"
 #include "conventions/instance_types.h"
 #include "conventions/node_keys.h"
 #include "scheduling/cache/pod_marks.h"
+#include "scheduling/volumes/volume_needs.h"
 
 namespace stowage::planning {
 namespace {
@@ -52,8 +54,8 @@ std::set<std::string> traitsOf(const kubeapi::Node& node, const std::unordered_s
   }
   for (const kubeapi::Taint& taint : node.taints) {
     if (!conventions::isTemporary(taint))
-      traits.insert(fmt::format("{}={}:{}", taint.key.view(), taint.value.view(),
-                                static_cast<int>(taint.effect)));
+      traits.insert(fmt::format("taint {}{}{}:{}", taint.key.view(), taint.value.empty() ? "" : "=",
+                                taint.value.view(), static_cast<int>(taint.effect)));
   }
   return traits;
 }
@@ -96,7 +98,8 @@ std::string whyPodKeepsPool(const kubeapi::Pod& pod, const kubeapi::Node& node,
 std::string whyNodeKeepsPool(const SavingScope& scope, const kubeapi::Node& node,
                              const PricedNode& priced) {
   if (conventions::isOfKarpenter(node)) return "Karpenter chooses its instance types itself";
-  if (priced.capacity.gpus > 0 || conventions::hasAcceleratorLabel(node))
+  if (priced.capacity.gpus > 0 || conventions::hasAcceleratorLabel(node) ||
+      conventions::isAcceleratorType(base::lowerCase(priced.type)))
     return "its nodes have GPUs";
   if (conventions::isPrepaid(node)) return "its nodes are prepaid (reserved capacity)";
   if (priced.capacity.cores <= 0 || priced.capacity.memory_gib <= 0)
@@ -123,6 +126,28 @@ Symbol intendedNodeOf(const kubeapi::Pod& pod) {
   return {};
 }
 
+void noteVolumesOf(const kubeapi::Pod& pod, const snapshot::ClusterObjects& objects,
+                   NodePool& pool) {
+  for (const kubeapi::PodVolume& used : pod.spec.volumes) {
+    pool.has_volumes |= used.kind != kubeapi::PodVolume::Kind::kImage;
+    const auto claim = objects.find<kubeapi::PersistentVolumeClaim>(
+        pod.meta.ns, scheduling::claimNameOf(pod, used));
+    if (claim == nullptr) continue;
+    const auto volume = objects.find<kubeapi::PersistentVolume>({}, claim->volume_name);
+    if (volume == nullptr || !volume->node_affinity) continue;
+    for (const auto& term : volume->node_affinity->terms) {
+      for (const auto& rule : term.match_expressions)
+        pool.volumes_select_series |= conventions::dependsOnInstanceType(rule.key);
+    }
+  }
+}
+
+// A failed pod of a ReplicaSet or DaemonSet has been replaced, and its successor is counted.
+bool mayRunAgain(const kubeapi::Pod& pod) {
+  return kubeapi::isTerminal(pod) && !snapshot::isControlledBy(pod, "ReplicaSet") &&
+         !conventions::belongsToNode(pod) && !conventions::wasRejectedForCapacity(pod);
+}
+
 void addPodsToPools(const snapshot::Snapshot& snapshot, std::vector<NodePool>& pools) {
   std::unordered_map<Symbol, std::pair<NodePool*, const kubeapi::Node*>> by_node;
   for (NodePool& pool : pools) {
@@ -130,8 +155,11 @@ void addPodsToPools(const snapshot::Snapshot& snapshot, std::vector<NodePool>& p
   }
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
     const auto found = by_node.find(intendedNodeOf(*pod));
-    if (found == by_node.end() || !snapshot::isActive(*pod)) continue;
+    if (found == by_node.end()) continue;
     const auto& [pool, node] = found->second;
+    if (mayRunAgain(*pod)) pool->finished.push_back(pod);
+    noteVolumesOf(*pod, snapshot.objects, *pool);
+    if (!snapshot::isActive(*pod)) continue;
     (snapshot::mobilityOf(*pod) == snapshot::Mobility::kStays ? pool->daemons : pool->pods)
         .push_back(pod);
     if (!pool->why_left_alone.empty()) continue;
@@ -140,44 +168,82 @@ void addPodsToPools(const snapshot::Snapshot& snapshot, std::vector<NodePool>& p
   }
 }
 
+// The nodes of a group that have the same traits and a similar size.
+struct PoolPart {
+  std::set<std::string> traits;
+  scheduling::MachineSize size;
+  std::string type;  // of its first node
+  NodePool pool = {};
+};
+
+// Returns the trait or type that the fewest other parts have. Empty if all of them have each.
+std::string distinctionOf(const PoolPart& part, const std::map<std::string, std::size_t>& uses,
+                          std::size_t parts) {
+  const auto rank = [&](const std::string& trait) {
+    return std::pair(trait.empty() ? parts : uses.at(trait), trait.size());
+  };
+  const std::string& trait = *std::ranges::min_element(part.traits, {}, rank);
+  if (rank(part.type).first < rank(trait).first) return part.type;
+  // The effect of a taint follows a colon.
+  return rank(trait).first < parts ? trait.substr(0, trait.find(':')) : "";
+}
+
+void nameParts(const std::string& group, std::vector<PoolPart>& parts) {
+  std::map<std::string, std::size_t> uses;
+  for (const PoolPart& part : parts) {
+    ++uses[part.type];
+    for (const std::string& trait : part.traits) ++uses[trait];
+  }
+  for (PoolPart& part : parts) {
+    const std::string distinction = distinctionOf(part, uses, parts.size());
+    if (distinction.empty()) {
+      part.pool.name = group;
+    } else if (group == part.type && distinction.find('=') != std::string::npos) {
+      part.pool.name = distinction;
+    } else {
+      part.pool.name = fmt::format("{} ({})", group, distinction);
+    }
+  }
+}
+
 void makePoolNamesUnique(std::vector<NodePool>& pools) {
   std::map<std::string, int> uses;
-  for (const NodePool& pool : pools) ++uses[pool.name];
   for (NodePool& pool : pools) {
-    if (uses[pool.name] > 1)
-      pool.name += fmt::format(" (like {})", pool.nodes.front()->meta.name.view());
+    if (const int number = ++uses[pool.name]; number > 1) pool.name += fmt::format(" #{}", number);
   }
 }
 
 }  // namespace
 
 std::vector<NodePool> nodePoolsOf(const SavingScope& scope) {
-  const Saving& today = scope.today();
   const std::unordered_set<Symbol> keys = labelsInUse(scope.snapshot().objects);
-  std::vector<NodePool> pools;
-  for (const Pool& whole : poolsOf(today.nodes, today.before)) {
-    std::vector<std::pair<std::set<std::string>, scheduling::MachineSize>> parts;
-    const std::size_t first_part = pools.size();
-    for (const std::size_t position : whole.nodes) {
-      const kubeapi::NodePtr& node = scope.snapshot().objects.all<kubeapi::Node>()[position];
-      const std::pair own(traitsOf(*node, keys), scheduling::machineSizeOf(*node));
-      std::size_t part = 0;
-      while (part < parts.size() &&
-             (parts[part].first != own.first || !parts[part].second.isSimilarTo(own.second)))
-        ++part;
-      if (part == parts.size()) {
-        parts.push_back(own);
-        pools.emplace_back().name = whole.name.empty() ? whole.type : whole.name;
-      }
-      NodePool& pool = pools[first_part + part];
-      pool.positions.push_back(position);
-      pool.nodes.push_back(node);
-      pool.capacity += today.nodes[position].capacity;
-      pool.has_price = today.nodes[position].has_price;
-      if (pool.why_left_alone.empty())
-        pool.why_left_alone = whyNodeKeepsPool(scope, *node, today.nodes[position]);
-    }
+  std::map<std::string, std::vector<PoolPart>> groups;
+  for (std::size_t position = 0; position < scope.today().nodes.size(); ++position) {
+    const PricedNode& priced = scope.today().nodes[position];
+    if (!priced.isWorker()) continue;
+    const kubeapi::NodePtr& node = scope.snapshot().objects.all<kubeapi::Node>()[position];
+    const PoolPart own{traitsOf(*node, keys), scheduling::machineSizeOf(*node), priced.type};
+    std::vector<PoolPart>& parts = groups[priced.pool.empty() ? priced.type : priced.pool];
+    auto part = std::ranges::find_if(parts, [&](const PoolPart& each) {
+      return each.traits == own.traits && each.size.isSimilarTo(own.size);
+    });
+    if (part == parts.end()) part = parts.insert(part, own);
+    NodePool& pool = part->pool;
+    pool.positions.push_back(position);
+    pool.nodes.push_back(node);
+    pool.capacity += priced.capacity;
+    pool.has_price &= priced.has_price;
+    pool.has_several_types |= base::lowerCase(conventions::instanceTypeOf(*node)) !=
+                              base::lowerCase(conventions::instanceTypeOf(*pool.nodes.front()));
+    if (pool.why_left_alone.empty()) pool.why_left_alone = whyNodeKeepsPool(scope, *node, priced);
   }
+  std::vector<NodePool> pools;
+  for (auto& [name, parts] : groups) {
+    nameParts(name, parts);
+    for (PoolPart& part : parts) pools.push_back(std::move(part.pool));
+  }
+  std::ranges::stable_sort(pools, std::greater(),
+                           [](const auto& pool) { return pool.capacity.cost; });
   makePoolNamesUnique(pools);
   addPodsToPools(scope.snapshot(), pools);
   return pools;

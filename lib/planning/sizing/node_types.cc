@@ -4,31 +4,25 @@
 #include <fnmatch.h>
 
 #include <algorithm>
-#include <cmath>
 #include <map>
-#include <tuple>
+#include <set>
 
 #include "base/plural.h"
 #include "base/text.h"
-#include "conventions/capacity_labels.h"
 #include "conventions/instance_types.h"
 #include "conventions/node_keys.h"
+#include "planning/cost/list_prices.h"
+#include "planning/sizing/pool_machine.h"
 #include "simulation/new_node.h"
 
 namespace stowage::planning {
 namespace {
 
+using conventions::MachineType;
 using ListedType = input::PriceList::Row;
 
-constexpr double kBytesPerGib = 1 << 30;
-// EKS reserves this much memory for each pod that a node allows.
-constexpr double kEksMemoryPerPod = 11 << 20;
-
-// Keeps today's reservation on a smaller node, and today's share on a larger one.
-double allocatableAt(double capacity, double capacity_today, double allocatable_today) {
-  const double reserved = std::max(0.0, capacity_today - allocatable_today);
-  return std::floor(capacity - reserved * std::max(1.0, capacity / capacity_today));
-}
+// On a smaller node, the system leaves too little memory to pods.
+constexpr double kMinNodeMemoryGib = 4;
 
 bool matchesTypePattern(const std::string& name, const std::string& pattern) {
   return fnmatch(pattern.c_str(), name.c_str(), FNM_CASEFOLD) == 0;
@@ -40,58 +34,34 @@ bool sharesCores(const ListedType& row) {
 
 class TypeFinder {
  public:
-  TypeFinder(const NodePool& pool, const SizingOptions& options)
+  TypeFinder(const NodePool& pool, const SizingOptions& options,
+             const scheduling::PriceArgs& prices)
       : pool_(pool),
         options_(options),
-        example_(*pool.nodes.front()),
+        prices_(prices),
+        example_(exampleNodeOf(pool)),
         offering_(scheduling::offeringOf(example_)),
-        has_pod_limit_by_type_(conventions::hasPodLimitByType(example_) ||
-                               std::ranges::any_of(pool.daemons, [](const auto& pod) {
-                                 return snapshot::controllerKeyOf(*pod) ==
-                                        "DaemonSet kube-system/aws-node";
-                               })) {
-    NodeType& current = types_.current;
-    current = {.name = conventions::instanceTypeOf(example_),
-               .size = offering_.size,
-               .price = pool.capacity.cost / static_cast<double>(pool.nodes.size()),
-               .allocatable = allocatableDemandOf(example_)};
-    for (const auto& node : pool.nodes)
-      current.allocatable = current.allocatable.min(allocatableDemandOf(*node));
+        listed_(listedTypes()),
+        own_row_(findOwnRow()),
+        machine_(pool, own_row_) {
+    types_.current = machine_.current();
+    types_.with_more_pods = machine_.withMorePods();
+    types_.pod_limit_setting = machine_.podLimitSetting();
   }
 
   NodeTypes find() && {
-    const std::vector<const ListedType*> listed = listedTypes();
-    findOwnRow(listed);
-    types_.current.is_burstable = own_row_ != nullptr
-                                      ? sharesCores(*own_row_)
-                                      : conventions::isBurstable(offering_.instance_type);
-    for (const std::string& pattern : options_.instance_types) {
-      if (std::ranges::none_of(
-              listed, [&](const auto* row) { return matchesTypePattern(row->name, pattern); }))
-        types_.notes.push_back("--instance-types: no line with vCPUs and memory matches " +
-                               pattern);
-    }
-    if (isAllowed(types_.current.name)) types_.candidates.push_back(types_.current);
-    if (listed.empty()) {
+    if (isAllowed(offering_.instance_type)) types_.candidates.push_back(types_.current);
+    if (!listed_.empty()) {
+      addListedTypes();
+    } else if (machine_.known()) {
+      addBuiltInTypes(*machine_.known());
+    } else if (options_.instance_types.empty()) {
       addGenericShapes();
-    } else if (pool_.has_price) {
-      for (const ListedType* row : listed) {
-        if (row != own_row_ && isAllowed(row->name) && isComparable(*row))
-          add({.name = row->name,
-               .size = row->size,
-               .price = row->price,
-               .is_burstable = sharesCores(*row)},
-              listedPodLimit(*row));
-      }
-    } else {
-      types_.notes.push_back("the price list lacks the type of pool " + pool_.name +
-                             ", so no other type was compared with it");
     }
-    if (skipped_other_series_) {
-      types_.notes.emplace_back(
-          "the price list does not give the architecture of other series, so they were not "
-          "compared. They may save more: name them with --instance-types, or add the column "
-          "architecture");
+    for (const std::string& pattern : options_.instance_types) {
+      if (!matched_patterns_.contains(pattern))
+        types_.notes.push_back("--instance-types: no type with a known size and price matches " +
+                               pattern);
     }
     removeDominated();
     return std::move(types_);
@@ -123,26 +93,56 @@ class TypeFinder {
     return listed;
   }
 
-  void findOwnRow(const std::vector<const ListedType*>& listed) {
-    for (const ListedType* row : listed) {
+  [[nodiscard]] const ListedType* findOwnRow() const {
+    const ListedType* own = nullptr;
+    for (const ListedType* row : listed_) {
       if (row->instance_type == offering_.instance_type &&
-          (own_row_ == nullptr || row->size.isSimilarTo(offering_.size)))
-        own_row_ = row;
+          (own == nullptr || row->size.isSimilarTo(offering_.size)))
+        own = row;
     }
-    // Whatever the node reports less than the list says counts as reserved.
-    if (own_row_ != nullptr && own_row_->size.cpu >= offering_.size.cpu)
-      types_.current.size = own_row_->size;
+    return own;
   }
 
-  [[nodiscard]] bool isAllowed(const std::string& name) const {
-    return options_.instance_types.empty() ||
-           std::ranges::any_of(options_.instance_types, [&](const auto& pattern) {
-             return matchesTypePattern(name, pattern);
-           });
+  bool isAllowed(const std::string& name) {
+    bool is_allowed = options_.instance_types.empty();
+    for (const std::string& pattern : options_.instance_types) {
+      if (!matchesTypePattern(name, pattern)) continue;
+      matched_patterns_.insert(pattern);
+      is_allowed = true;
+    }
+    return is_allowed;
+  }
+
+  void note(const std::string& text) {
+    if (std::ranges::count(types_.notes, text) == 0) types_.notes.push_back(text);
+  }
+
+  [[nodiscard]] bool isInSeries(const std::string& name) const {
+    return conventions::seriesOf(base::lowerCase(name)) ==
+           conventions::seriesOf(offering_.instance_type);
+  }
+
+  void addListedTypes() {
+    if (!pool_.has_price)
+      note("the price list lacks the type of pool " + pool_.name +
+           ", so no other type was compared with it");
+    for (const ListedType* row : listed_) {
+      if (!isAllowed(row->name) || !pool_.has_price || row == own_row_ || !isComparable(*row))
+        continue;
+      add({.name = row->name,
+           .size = row->size,
+           .price = row->price,
+           .origin = NodeType::Origin::kUser,
+           .is_burstable = sharesCores(*row),
+           .price_includes_discount = row->includes_discount},
+          row);
+    }
   }
 
   bool isComparable(const ListedType& row) {
-    if (row.size.gpus > 0 || (sharesCores(row) && !types_.current.is_burstable)) return false;
+    if (row.size.gpus > 0 || conventions::isAcceleratorType(row.instance_type) ||
+        (sharesCores(row) && !types_.current.is_burstable))
+      return false;
     // A price on other terms would look like a saving that the size does not bring.
     const auto terms = [](const ListedType& each) {
       return std::pair(each.capacity_type == input::CapacityType::kSpot, each.os == "windows");
@@ -154,20 +154,95 @@ class TypeFinder {
     std::string architecture = own_row_ != nullptr ? own_row_->architecture : "";
     if (const Symbol* label = example_.meta.labels.find("kubernetes.io/arch"))
       architecture = label->str();
-    const bool in_series =
-        conventions::seriesOf(row.instance_type) == conventions::seriesOf(offering_.instance_type);
-    if (row.is_previous_generation && !in_series) return false;
+    const bool is_named = !options_.instance_types.empty();
+    const bool in_series = isInSeries(row.name);
+    const auto known = conventions::findMachineType(row.name);
+    const bool is_outdated =
+        row.is_previous_generation || (!is_named && known && known->has(MachineType::kOutdated));
+    if (!in_series && (is_outdated || (!is_named && conventions::usesFeatureOfSeries(example_))))
+      return false;
+    if (const auto& today = machine_.known(); today && known && !is_named) {
+      if (known->memory_gib < std::min(kMinNodeMemoryGib, today->memory_gib) ||
+          (today->has(MachineType::kSpecialized) && known->family != today->family))
+        return false;
+    }
     if (!row.architecture.empty() && !architecture.empty()) return row.architecture == architecture;
+    if (in_series) return true;
     // The user vouches for named types, unless the name itself shows another architecture.
-    if (!options_.instance_types.empty() && !in_series)
-      return conventions::isArmType(row.instance_type) ==
-             (architecture == "arm64" || conventions::isArmType(offering_.instance_type));
-    skipped_other_series_ |= !in_series;
-    return in_series;
+    const bool is_arm = architecture == "arm64" || conventions::isArmType(offering_.instance_type);
+    if (is_named || (known && known->cloud == conventions::cloudOfType(offering_.instance_type)))
+      return conventions::isArmType(row.instance_type) == is_arm;
+    note(
+        "the price list does not give the architecture of some uncommon series, so they were not "
+        "compared. They may save more: name them with --instance-types, or add the column "
+        "architecture");
+    return false;
+  }
+
+  // Nobody has chosen the built-in types for this cluster, so they must be no step back.
+  [[nodiscard]] bool isSuitable(const MachineType& type, const MachineType& today) const {
+    if (type.name == today.name || type.has(MachineType::kArm) != today.has(MachineType::kArm) ||
+        (type.has(MachineType::kSharesCores) && !types_.current.is_burstable))
+      return false;
+    // Windows is licensed by the core, so list prices tell only the ratios within a series.
+    if (offering_.os == "windows" &&
+        (type.family != today.family || type.memory_gib / type.cpu != today.memory_gib / today.cpu))
+      return false;
+    // Each family has its own spot discount.
+    if (type.family != today.family &&
+        offering_.capacity_type != scheduling::CapacityType::kOnDemand)
+      return false;
+    if (!options_.instance_types.empty()) return true;
+    if (type.memory_gib < std::min(kMinNodeMemoryGib, today.memory_gib)) return false;
+    if (type.family == today.family) return true;
+    return type.has(MachineType::kCommon) && type.generation >= today.generation &&
+           !today.has(MachineType::kSpecialized) && !conventions::usesFeatureOfSeries(example_) &&
+           type.takesDisksOf(today) &&
+           (type.has(MachineType::kLocalDisk) || !today.has(MachineType::kLocalDisk));
+  }
+
+  // Returns the prices that the user has given without sizes, by type in lower case.
+  [[nodiscard]] std::map<std::string, double> userPrices() const {
+    std::map<std::string, double> prices;
+    if (!pool_.has_price || listPriceOf(example_) == 0) return prices;
+    if (options_.prices != nullptr) {
+      std::map<std::string, std::vector<const ListedType*>> by_type;
+      for (const ListedType& row : options_.prices->rows)
+        by_type[row.instance_type].push_back(&row);
+      for (const auto& [type, rows] : by_type) {
+        if (const auto row = priceRowFor(offering_, rows); row && *row != nullptr)
+          prices[type] = (*row)->price;
+      }
+    }
+    for (const auto& [type, price] : prices_.instance_types) prices[base::lowerCase(type)] = price;
+    return prices;
+  }
+
+  // A type's price is today's cost of a node, scaled by the ratio of their list prices. Beside the
+  // user's own prices that is only an estimate, so it is offered as a shape of today's family.
+  void addBuiltInTypes(const MachineType& today) {
+    const double list_price_today =
+        pool_.hasListPrice() ? pool_.listPriceOf(types_.current.price) : today.price;
+    const std::map<std::string, double> user_prices = userPrices();
+    for (const MachineType& known : conventions::machineTypesOf(today.cloud)) {
+      NodeType type{.name = known.name,
+                    .size = {known.cpu, known.memory_gib},
+                    .price = types_.current.price * known.price / list_price_today,
+                    .origin = NodeType::Origin::kBuiltIn,
+                    .is_burstable = known.has(MachineType::kSharesCores)};
+      if (const auto given = user_prices.find(base::lowerCase(known.name));
+          given != user_prices.end()) {
+        type.price = given->second;
+        type.origin = NodeType::Origin::kUser;
+      } else if (hasUserPrices(prices_)) {
+        if (known.family != today.family || !options_.instance_types.empty()) continue;
+        type.origin = NodeType::Origin::kGeneric;
+      }
+      if (isAllowed(known.name) && isSuitable(known, today)) add(std::move(type), nullptr);
+    }
   }
 
   void addGenericShapes() {
-    if (!options_.instance_types.empty()) return;
     const scheduling::Prices weights;
     const auto weight = [&](const scheduling::MachineSize& size) {
       return size.cpu * 1000 * weights.weightOf("cpu") +
@@ -178,85 +253,64 @@ class TypeFinder {
       for (const double gib_per_core : {2, 4, 8}) {
         const scheduling::MachineSize size{cpu, cpu * gib_per_core};
         if (size.isSimilarTo(current.size)) continue;
+        double ratio = weight(size) / weight(current.size);
+        // The price of burstable and shared-core types follows their memory.
+        if (current.is_burstable)
+          ratio = std::max(ratio, size.memory_gib / current.size.memory_gib);
         add({.name = {},
              .size = size,
-             .price = current.price * weight(size) / weight(current.size),
-             .is_generic = true,
+             .price = current.price * ratio,
              .is_burstable = current.is_burstable},
-            0);
+            nullptr);
       }
     }
   }
 
-  // Managed node groups of EKS allow no more than 110 pods on most types.
-  [[nodiscard]] double listedPodLimit(const ListedType& row) const {
-    if (row.max_pods > 0 || !has_pod_limit_by_type_) return static_cast<double>(row.max_pods);
-    return std::min(110.0, static_cast<double>(row.max_pods_on_eks));
-  }
-
-  [[nodiscard]] double podLimitOf(const NodeType& type, double listed) const {
-    const double today = types_.current.allocatable.pods;
-    const bool kubelet_has_lower_limit = own_row_ != nullptr && today < listedPodLimit(*own_row_);
-    if (listed > 0) return kubelet_has_lower_limit ? std::min(today, listed) : listed;
-    if (!has_pod_limit_by_type_ || type.limit_factor == 1) return today;
-    return std::min(std::floor(today * type.limit_factor),
-                    static_cast<double>(conventions::usualEksPodLimit(type.size.cpu)));
-  }
-
-  void add(NodeType type, double listed_pod_limit) {
-    const NodeType& current = types_.current;
-    if (type.size.cpu < std::min(2.0, current.size.cpu)) return;
-    // The system pools of AKS need nodes with 4 vCPUs and 4 GiB.
-    if (conventions::minimumPoolSizeOf(example_) > 0 &&
-        (type.size.cpu < std::min(4.0, current.size.cpu) || type.size.memory_gib < 4))
+  void add(NodeType type, const ListedType* row) {
+    if (!type.name.empty() && !machine_.attachesVolumes(base::lowerCase(type.name))) {
+      note("some series were not compared for pool " + pool_.name +
+           ", because they may not attach the disks of its volumes");
       return;
-    type.limit_factor = std::min(1.0, type.size.cpu / current.size.cpu);
-    // The sizes of burstable types differ mainly in memory.
-    if (type.is_burstable)
-      type.limit_factor =
-          std::min(type.limit_factor, type.size.memory_gib / current.size.memory_gib);
-    Demand& offered = type.allocatable;
-    offered = {
-        allocatableAt(1000 * type.size.cpu, 1000 * current.size.cpu, current.allocatable.cpu),
-        allocatableAt(kBytesPerGib * type.size.memory_gib, kBytesPerGib * current.size.memory_gib,
-                      current.allocatable.memory),
-        podLimitOf(type, listed_pod_limit)};
-    if (has_pod_limit_by_type_ && offered.pods > current.allocatable.pods) {
-      offered.memory = std::min(
-          offered.memory, current.allocatable.memory +
-                              kBytesPerGib * (type.size.memory_gib - current.size.memory_gib) -
-                              kEksMemoryPerPod * (offered.pods - current.allocatable.pods));
     }
-    types_.candidates.push_back(std::move(type));
+    std::optional<NodeType> completed = machine_.completed(std::move(type), row);
+    if (!completed) return;
+    if (completed->origin == NodeType::Origin::kGeneric) completed->name.clear();
+    types_.candidates.push_back(std::move(*completed));
   }
 
   void removeDominated() {
-    std::ranges::stable_sort(types_.candidates, {}, &NodeType::price);
+    std::ranges::stable_sort(types_.candidates, {}, [](const NodeType& type) {
+      return std::pair(type.comparedPrice(), type.changes_series);
+    });
     std::vector<NodeType> kept;
     for (NodeType& type : types_.candidates) {
       const auto offers_as_much = [&](const NodeType& other) {
         return type.allocatable.fitsIn(other.allocatable) &&
                (type.is_burstable || !other.is_burstable);
       };
-      if (std::ranges::none_of(kept, offers_as_much)) kept.push_back(std::move(type));
+      if (type.origin == NodeType::Origin::kToday || std::ranges::none_of(kept, offers_as_much))
+        kept.push_back(std::move(type));
     }
     types_.candidates = std::move(kept);
   }
 
   const NodePool& pool_;
   const SizingOptions& options_;
+  const scheduling::PriceArgs& prices_;
   const kubeapi::Node& example_;
   const scheduling::Offering offering_;
-  const bool has_pod_limit_by_type_;
-  const ListedType* own_row_ = nullptr;
-  bool skipped_other_series_ = false;
-  NodeTypes types_;
+  NodeTypes types_;  // precedes listed_, whose initialization adds notes
+  const std::vector<const ListedType*> listed_;
+  const ListedType* const own_row_;
+  const PoolMachine machine_;
+  std::set<std::string> matched_patterns_;
 };
 
 }  // namespace
 
-NodeTypes nodeTypesFor(const NodePool& pool, const SizingOptions& options) {
-  return TypeFinder(pool, options).find();
+NodeTypes nodeTypesFor(const NodePool& pool, const SizingOptions& options,
+                       const scheduling::PriceArgs& prices) {
+  return TypeFinder(pool, options, prices).find();
 }
 
 kubeapi::NodePtr nodeOfType(const NodeType& type, const kubeapi::Node& example,
@@ -292,7 +346,8 @@ kubeapi::CsiNodePtr csiNodeOfType(const NodeType& type, const kubeapi::CsiNode& 
   copy->meta.uid = name;
   for (kubeapi::CsiNodeDriver& driver : copy->drivers) {
     if (driver.volume_limit)
-      driver.volume_limit = static_cast<std::int32_t>(type.limit_factor * *driver.volume_limit);
+      driver.volume_limit = std::min(
+          type.max_volumes, static_cast<std::int32_t>(type.limit_factor * *driver.volume_limit));
   }
   return copy;
 }

@@ -9,6 +9,8 @@
 
 namespace stowage::planning {
 
+inline constexpr double kBytesPerGib = 1 << 30;
+
 struct Demand {
   double cpu = 0;     // in millicores
   double memory = 0;  // in bytes

@@ -1,7 +1,5 @@
 #include "planning/sizing/pool_trial.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <set>
@@ -52,7 +50,7 @@ PoolTrial::PoolTrial(SizingCluster& cluster, SpareCapacity& spare, const PodRela
   findZones(current);
   addPendingPods(current);
   std::ranges::sort(pods_);
-  unplaceAll();
+  for (const Id pod : pods_) cluster.unplace(pod);
   for (const Id node : pool.positions) cluster.setExists(node, false);
 }
 
@@ -72,25 +70,8 @@ void PoolTrial::findDaemons() {
   }
 }
 
-void PoolTrial::findZones(const NodeType& current) {
-  std::map<Symbol, Zone> by_name;
-  for (const Id id : pool_.positions) {
-    const SizingCluster::Node& node = cluster_.nodes()[id];
-    Zone& zone = by_name.try_emplace(node.place.zone, Zone{node.object}).first->second;
-    zone.nodes += 1;
-    zone.load += (current.allocatable - node.unused).shareOf(current.allocatable);
-  }
-  for (const auto& [name, zone] : by_name) zones_.push_back(zone);
-  // A pool that is as even as its count allows is probably balanced by its cloud.
-  const auto [fewest, most] = std::ranges::minmax_element(zones_, {}, &Zone::nodes);
-  if (most->nodes - fewest->nodes <= 1) {
-    for (Zone& zone : zones_) zone.nodes = 1;
-  }
-  std::ranges::stable_sort(zones_, std::greater(), &Zone::load);
-}
-
 void PoolTrial::addPendingPods(const NodeType& current) {
-  addNodes(current, zones_.size());
+  addNodes(current, zones_.size(), Method::kReplace);
   for (Id id = 0; id < cluster_.pods().size(); ++id) {
     const SizingCluster::Pod& pod = cluster_.pods()[id];
     if (pod.node == kNoId && !conventions::isOfOtherPlatform(*pod.object, *pool_.nodes.front()) &&
@@ -108,36 +89,15 @@ Demand PoolTrial::usableOn(const NodeType& type) const {
          overhead_.expected;
 }
 
-// Each zone gets one node, and the others follow today's proportions.
-void PoolTrial::addNodes(const NodeType& type, std::size_t count) {
-  std::vector<double> added(zones_.size());
-  for (std::size_t i = 0; i < count; ++i) {
-    std::size_t zone = 0;
-    for (std::size_t other = 1; other < zones_.size(); ++other) {
-      if (added[other] * zones_[zone].nodes < added[zone] * zones_[other].nodes) zone = other;
-    }
-    added[zone] += 1;
-    std::string name = fmt::format("new-{}-{}", pool_.positions.front(), i);
-    while (cluster_.scope().objects().find<kubeapi::Node>({}, name) != nullptr) name += "x";
-    new_nodes_.push_back(cluster_.addNode(
-        nodeOfType(type, *zones_[zone].example, name),
-        csi_ == nullptr ? nullptr : csiNodeOfType(type, *csi_, name), pool_, daemons_, overhead_));
-  }
-}
-
-void PoolTrial::removeNodes() {
-  for (; !new_nodes_.empty(); new_nodes_.pop_back()) cluster_.removeLastNode();
-}
-
-void PoolTrial::unplaceAll() {
-  for (const Id pod : pods_) cluster_.unplace(pod);
+void PoolTrial::unplaceMoving() {
+  for (const Id pod : moving_) cluster_.unplace(pod);
 }
 
 std::vector<PoolTrial::Id> PoolTrial::hardestFirst(const Demand& usable) const {
   // A pod with few possible nodes counts as if it took this much more of a node.
   constexpr double kConstraintWeight = 0.25;
   std::vector<std::pair<double, Id>> ranked;
-  for (const Id id : pods_) {
+  for (const Id id : moving_) {
     const SizingCluster::Pod& pod = cluster_.pods()[id];
     const kubeapi::PodSpec& spec = pod.object->spec;
     const bool is_constrained = relations_.keepsZone(id) || relations_.hasRules(id) ||
@@ -159,7 +119,8 @@ std::optional<PoolTrial::Failure> PoolTrial::placeAll(const std::vector<Id>& ord
   const Demand empty = type.allocatable - overhead_.expected;
   const bool is_balanced = strategy == Strategy::kBalanced;
   std::set<std::pair<double, Id>> queue;  // nodes by their fullness, or in a fixed order
-  for (const Id node : new_nodes_) queue.emplace(0, node);
+  for (const Id node : new_nodes_)
+    queue.emplace(is_balanced ? (empty - nodes[node].unused).shareOf(usable) : 0, node);
   std::set<Id> kept_apart;
   const Id unplaced = placeInPasses(cluster_, order, [&](Id id) {
     const SizingCluster::Pod& pod = cluster_.pods()[id];
@@ -194,7 +155,7 @@ std::optional<PoolTrial::Failure> PoolTrial::placeAll(const std::vector<Id>& ord
     return true;
   });
   // Only accept() changes the spread of workloads for good.
-  for (const Id id : pods_) {
+  for (const Id id : moving_) {
     const SizingCluster::Pod& pod = cluster_.pods()[id];
     if (pod.spread != nullptr && pod.node != kNoId)
       pod.spread->move(nodes[pod.node].place, nodes[pod.home].place);
@@ -219,7 +180,7 @@ std::optional<PoolTrial::Failure> PoolTrial::findPlacement(const NodeType& type)
     for (const Strategy strategy : {Strategy::kBalanced, Strategy::kPacked}) {
       const auto failure = placeAll(order, type, strategy);
       if (!failure) return std::nullopt;
-      unplaceAll();
+      unplaceMoving();
       if (!furthest || failure->kind > furthest->kind) furthest = failure;
       // The pod that failed goes first in the next attempt.
       if (const auto pod = std::ranges::find(order, failure->pod); pod != order.end())
@@ -232,45 +193,54 @@ std::optional<PoolTrial::Failure> PoolTrial::findPlacement(const NodeType& type)
 PoolTrial::Scheduled PoolTrial::schedule(SizingCluster::Scheduler scheduler) {
   for (Id node = 0; node < new_nodes_.front(); ++node) cluster_.setCordoned(node, true);
   Scheduled result;
-  for (const std::vector<Id>& order : {pods_, std::vector(pods_.rbegin(), pods_.rend())}) {
+  for (const std::vector<Id>& order : {moving_, std::vector(moving_.rbegin(), moving_.rend())}) {
     result.pending = cluster_.schedule(order, scheduler);
-    result.overfills |= std::ranges::any_of(
-        new_nodes_, [&](Id node) { return cluster_.nodes()[node].unused.memory < 0; });
-    unplaceAll();
+    result.overfills |= !moving_.empty() && std::ranges::any_of(new_nodes_, [&](Id node) {
+      return cluster_.nodes()[node].unused.memory < 0;
+    });
+    unplaceMoving();
     if (result.pending != kNoId || cluster_.pods().size() > kMaxPodsToScheduleAgain) break;
   }
   for (Id node = 0; node < new_nodes_.front(); ++node) cluster_.setCordoned(node, false);
   return result;
 }
 
-std::optional<PoolTrial::Failure> PoolTrial::run(const NodeType& type, std::size_t count) {
-  addNodes(type, count);
-  std::optional<Failure> failure = findPlacement(type);
-  if (!failure) {
-    std::vector<Id> targets;
-    for (const Id pod : pods_) targets.push_back(cluster_.pods()[pod].node);
-    unplaceAll();
-    const Scheduled scheduled = schedule(SizingCluster::Scheduler::kStowage);
-    if (scheduled.pending == kNoId) {
-      passed_targets_ = std::move(targets);
-      scheduler_overfills_ = scheduled.overfills;
-    } else {
-      failure = Failure{Failure::Kind::kScheduler, scheduled.pending};
-    }
-  }
+PoolTrial::Scheduled PoolTrial::scheduleOn(const NodeType& type, std::size_t count, Method method,
+                                           SizingCluster::Scheduler scheduler) {
+  const Id unplaced = addNodes(type, count, method);
+  const Scheduled scheduled = unplaced == kNoId ? schedule(scheduler) : Scheduled{unplaced};
   removeNodes();
-  return failure;
+  // Rollouts and upgrades will also recreate the pods that stay for now.
+  if (method != Method::kShrink || scheduled.pending != kNoId) return scheduled;
+  return {scheduleOn(type, count, Method::kReplace, scheduler).pending, scheduled.overfills};
+}
+
+std::optional<PoolTrial::Failure> PoolTrial::run(const NodeType& type, std::size_t count,
+                                                 Method method) {
+  const Id unplaced = addNodes(type, count, method);
+  std::optional<Failure> failure =
+      unplaced == kNoId ? findPlacement(type) : Failure{Failure::Kind::kNoNode, unplaced};
+  std::vector<Id> targets;
+  for (const Id pod : moving_) targets.push_back(cluster_.pods()[pod].node);
+  unplaceMoving();
+  removeNodes();
+  if (failure) return failure;
+  const Scheduled scheduled = scheduleOn(type, count, method, SizingCluster::Scheduler::kStowage);
+  if (scheduled.pending != kNoId) return Failure{Failure::Kind::kScheduler, scheduled.pending};
+  passed_targets_ = std::move(targets);
+  scheduler_overfills_ = scheduled.overfills;
+  return std::nullopt;
 }
 
 // kube-scheduler spreads pods, which can leave no gap that is large enough for the last ones.
-std::optional<std::size_t> PoolTrial::countForKubeScheduler(const NodeType& type,
-                                                            std::size_t count) {
+std::optional<std::size_t> PoolTrial::countForKubeScheduler(const NodeType& type, std::size_t count,
+                                                            Method method) {
   for (int attempt = 0; attempt <= kLargerCountsForKubeScheduler &&
-                        static_cast<double>(count) * type.price < pool_.capacity.cost;
+                        static_cast<double>(count) * type.comparedPrice() < pool_.capacity.cost;
        ++attempt) {
-    addNodes(type, count);
-    const Scheduled scheduled = schedule(SizingCluster::Scheduler::kKubeScheduler);
-    removeNodes();
+    if (method != Method::kReplace && count > pool_.nodes.size()) break;
+    const Scheduled scheduled =
+        scheduleOn(type, count, method, SizingCluster::Scheduler::kKubeScheduler);
     scheduler_overfills_ |= scheduled.overfills;
     if (scheduled.pending == kNoId) return count;
     if (cluster_.pods().size() > kMaxPodsToScheduleAgain) break;
@@ -279,13 +249,14 @@ std::optional<std::size_t> PoolTrial::countForKubeScheduler(const NodeType& type
   return std::nullopt;
 }
 
-Recommendation PoolTrial::accept(const NodeType& type, std::size_t count) {
+Recommendation PoolTrial::accept(const NodeType& type, std::size_t count, Method method) {
   Recommendation result;
-  result.nodes_with_kube_scheduler = countForKubeScheduler(type, count);
+  result.nodes_with_kube_scheduler = countForKubeScheduler(type, count, method);
   result.fits_with_kube_scheduler = result.nodes_with_kube_scheduler == count;
-  addNodes(type, count);
-  result.shape = {count, type.name, type.size, static_cast<double>(count) * type.price};
-  result.is_generic = type.is_generic;
+  addNodes(type, count, method);
+  const double cost = costOf(type, count, method);
+  result.shape = {count, type.name, type.size, cost, pool_.listPriceOf(cost)};
+  result.is_generic = type.origin == NodeType::Origin::kGeneric;
   result.max_pods = static_cast<std::int64_t>(type.allocatable.pods);
   if (const auto csi = csi_ == nullptr ? nullptr : csiNodeOfType(type, *csi_, {})) {
     for (const kubeapi::CsiNodeDriver& driver : csi->drivers)
@@ -296,12 +267,24 @@ Recommendation PoolTrial::accept(const NodeType& type, std::size_t count) {
     result.nodes.push_back({nodes[id].object});
     if (!nodes[id].place.zone.empty()) ++result.zones[nodes[id].place.zone.str()];
   }
-  for (std::size_t i = 0; i < pods_.size(); ++i) {
-    const SizingCluster::Pod& pod = cluster_.pods()[pods_[i]];
-    cluster_.place(pods_[i], passed_targets_[i]);
+  for (std::size_t i = 0; i < moving_.size(); ++i) {
+    const SizingCluster::Pod& pod = cluster_.pods()[moving_[i]];
+    cluster_.place(moving_[i], passed_targets_[i]);
     if (pod.spread != nullptr) pod.spread->move(nodes[pod.home].place, nodes[pod.node].place);
+  }
+  for (const Id id : pods_) {
+    const SizingCluster::Pod& pod = cluster_.pods()[id];
     result.nodes[pod.node - new_nodes_.front()].pods.push_back(pod.object);
-    ++(pod.home == kNoId ? result.pending_pods : result.restarted_pods);
+    if (pod.home == kNoId) {
+      ++result.pending_pods;
+    } else if (method != Method::kShrink || !successors_.contains(pod.home)) {
+      restarted_.push_back(id);
+    }
+  }
+  result.restarted_pods = restarted_.size();
+  for (const Id id : pool_.positions) {
+    if (method == Method::kShrink && !successors_.contains(id))
+      result.removed_nodes.push_back(nodes[id].place.node);
   }
   return result;
 }

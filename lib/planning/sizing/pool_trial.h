@@ -2,7 +2,7 @@
 // if both of these hold:
 //
 //  - There is a placement of all pods that passes the scheduler's filters and keeps the guarantees.
-//  - The scheduler itself places all pods on the new nodes, in two opposite orders of arrival.
+//  - The scheduler itself places all pods that move, in two opposite orders of arrival.
 //
 // The constructor removes today's nodes. End with accept() or restore(). Belongs to one thread. Its
 // arguments outlive it.
@@ -10,6 +10,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -22,6 +23,13 @@ namespace stowage::planning {
 class PoolTrial {
  public:
   using Id = SizingCluster::Id;
+
+  // The last two need a count that is at most today's.
+  enum class Method : std::uint8_t {
+    kReplace,      // all pods are placed again
+    kNodeForNode,  // each new node takes the pods of one old node
+    kShrink,       // some nodes stay with their pods, and take those of the others
+  };
 
   struct Failure {
     // In the order in which a trial meets them.
@@ -40,28 +48,35 @@ class PoolTrial {
   [[nodiscard]] Demand usableOn(const NodeType& type) const;
 
   // Returns nullopt if the trial passes.
-  std::optional<Failure> run(const NodeType& type, std::size_t count);
+  std::optional<Failure> run(const NodeType& type, std::size_t count, Method method);
+  [[nodiscard]] double costOf(const NodeType& type, std::size_t count, Method method) const;
 
   // Leaves the nodes of the last trial that passed in the cluster.
-  Recommendation accept(const NodeType& type, std::size_t count);
+  Recommendation accept(const NodeType& type, std::size_t count, Method method);
   void restore();
+  // After accept(): the new nodes, and the running pods that are evicted.
+  [[nodiscard]] const std::vector<Id>& newNodes() const { return new_nodes_; }
+  [[nodiscard]] const std::vector<Id>& restarted() const { return restarted_; }
   // After accept(): whether a scheduler, which counts only requests, overfills a node's memory.
   [[nodiscard]] bool schedulerOverfills() const { return scheduler_overfills_; }
 
  private:
   enum class Strategy : std::uint8_t { kBalanced, kPacked };
   struct Zone {
-    kubeapi::NodePtr example;
-    double nodes = 0;
+    std::vector<Id> members;  // those that should stay come first
+    double weight = 0;
     double load = 0;
   };
 
   void findDaemons();
   void findZones(const NodeType& current);
   void addPendingPods(const NodeType& current);
-  void addNodes(const NodeType& type, std::size_t count);
+  // Returns the old node that each new one is modelled on.
+  [[nodiscard]] std::vector<Id> modelsFor(std::size_t count, Method method) const;
+  // Also places the pods that stay together. Returns one of them that does not fit, or kNone.
+  Id addNodes(const NodeType& type, std::size_t count, Method method);
   void removeNodes();
-  void unplaceAll();
+  void unplaceMoving();
   [[nodiscard]] std::vector<Id> hardestFirst(const Demand& usable) const;
   std::optional<Failure> findPlacement(const NodeType& type);
   std::optional<Failure> placeAll(const std::vector<Id>& order, const NodeType& type,
@@ -71,7 +86,11 @@ class PoolTrial {
     bool overfills = false;
   };
   Scheduled schedule(SizingCluster::Scheduler scheduler);
-  std::optional<std::size_t> countForKubeScheduler(const NodeType& type, std::size_t count);
+  // Schedules on nodes that exist only during the call.
+  Scheduled scheduleOn(const NodeType& type, std::size_t count, Method method,
+                       SizingCluster::Scheduler scheduler);
+  std::optional<std::size_t> countForKubeScheduler(const NodeType& type, std::size_t count,
+                                                   Method method);
 
   SizingCluster& cluster_;
   SpareCapacity& spare_;
@@ -84,7 +103,10 @@ class PoolTrial {
   PodDemand overhead_;
   kubeapi::CsiNodePtr csi_;
   std::vector<Id> new_nodes_;
-  std::vector<Id> passed_targets_;  // in the order of pods_
+  std::map<Id, Id> successors_;  // the new node for each old one whose pods stay together
+  std::vector<Id> moving_;       // the other pods
+  std::vector<Id> restarted_;
+  std::vector<Id> passed_targets_;  // in the order of moving_
   bool scheduler_overfills_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "input/missing_input.h"
+#include "planning/cost/list_prices.h"
 #include "planning/sizing/size_search.h"
 #include "planning/sizing/sizing_warnings.h"
 
@@ -15,6 +16,8 @@ namespace {
 // If this share of a pool's pods has neither a memory request nor a measurement, it keeps its
 // memory.
 constexpr double kManyUnknownPods = 0.2;
+// If this share of its pod slots is taken, a pool is also sized with a higher limit.
+constexpr double kManyPodSlots = 0.6;
 // In units of SizingCluster::effort(). A trial that passes takes about 13 for each pod.
 constexpr std::size_t kSizingEffortPerPod = 60;
 constexpr std::size_t kSizingEffortPerCluster = 100000;
@@ -30,12 +33,12 @@ class PoolSizer {
         warnings_(cluster_, relations_) {}
 
   PoolSizing size(const NodePool& pool) {
-    const NodeTypes types = nodeTypesFor(pool, options_);
+    const NodeTypes types = nodeTypesFor(pool, options_, cluster_.scope().prices());
     PoolSizing result;
     result.name = pool.name;
     for (const auto& node : pool.nodes) result.nodes.push_back(node->meta.name);
-    result.current = {pool.nodes.size(), types.current.name, types.current.size,
-                      pool.capacity.cost};
+    result.current = {pool.nodes.size(), types.current.name, types.current.size, pool.capacity.cost,
+                      pool.listPriceOf(pool.capacity.cost)};
     result.reason = pool.why_left_alone;
     if (!result.reason.empty()) return result;
     notes_.insert(types.notes.begin(), types.notes.end());
@@ -44,15 +47,22 @@ class PoolSizer {
     const SizeLimits limits{
         hasManyUnknownPods(trial),
         base_effort_ + kSizingEffortPerPod * (trial.pods().size() + pool.nodes.size())};
+    result.higher_pod_limit = findHigherPodLimit(trial, pool, types, limits);
     SizeChoice choice = searchSize(trial, cluster_, spare_, pool, types, limits);
     if (choice.type == nullptr) {
       trial.restore();
       result.reason = std::move(choice.reason);
+      result.is_well_sized = choice.is_well_sized && !result.higher_pod_limit;
+      if (choice.is_well_sized && result.higher_pod_limit)
+        result.reason = "its nodes are at their pod limit, and no other type saves enough";
       return result;
     }
-    result.recommended = trial.accept(*choice.type, choice.count);
-    result.recommended->lost_data = warnings_.lostDataIn(pool);
-    result.warnings = warnings_.about(pool, trial, types.current, *choice.type, choice.count);
+    result.recommended = trial.accept(*choice.type, choice.count, choice.method);
+    warnings_.addLosses(trial, *result.recommended);
+    result.warnings = warnings_.about(pool, trial, types.current, choice);
+    if (result.higher_pod_limit &&
+        result.higher_pod_limit->shape.cost >= result.recommended->shape.cost)
+      result.higher_pod_limit.reset();
     return result;
   }
 
@@ -73,6 +83,27 @@ class PoolSizer {
   }
 
  private:
+  std::optional<HigherPodLimit> findHigherPodLimit(PoolTrial& trial, const NodePool& pool,
+                                                   const NodeTypes& types,
+                                                   const SizeLimits& limits) {
+    const auto pods = static_cast<double>(trial.pods().size());
+    const double slots = trial.usableOn(types.current).pods;
+    if (!types.with_more_pods ||
+        pods < kManyPodSlots * slots * static_cast<double>(pool.nodes.size()))
+      return std::nullopt;
+    const NodeTypes raised{types.current, {*types.with_more_pods}};
+    const SizeChoice choice = searchSize(trial, cluster_, spare_, pool, raised, limits);
+    // The limit is not the obstacle if that many nodes have enough slots, even after one fails.
+    if (choice.type == nullptr || pods <= slots * static_cast<double>(choice.count - 1))
+      return std::nullopt;
+    const double cost = trial.costOf(*choice.type, choice.count, choice.method);
+    return HigherPodLimit{
+        static_cast<std::int64_t>(types.current.allocatable.pods),
+        static_cast<std::int64_t>(choice.type->allocatable.pods),
+        types.pod_limit_setting,
+        {choice.count, types.current.name, types.current.size, cost, pool.listPriceOf(cost)}};
+  }
+
   [[nodiscard]] bool hasManyUnknownPods(const PoolTrial& trial) const {
     const auto unknown = std::ranges::count_if(trial.pods(), [&](SizingCluster::Id id) {
       const PodDemand& demand = cluster_.pods()[id].demand;
@@ -98,7 +129,9 @@ Capacity capacityAfter(const Recommendation& recommendation) {
   return {.nodes = recommendation.shape.nodes,
           .cores = count * each.cpu / 1000,
           .memory_gib = count * each.memory / (1 << 30),
-          .cost = recommendation.shape.cost};
+          .cost = recommendation.shape.cost,
+          .list_price = recommendation.shape.list_price,
+          .listed_nodes = recommendation.shape.list_price > 0 ? recommendation.shape.nodes : 0};
 }
 
 }  // namespace
@@ -108,6 +141,7 @@ RightSizing rightSize(const SavingScope& scope, const SizingOptions& options,
   RightSizing sizing;
   sizing.workers = scope.today().workers;
   sizing.priced = scope.today().priced;
+  sizing.list_price_regions = listPriceRegionsOf(scope.today().nodes);
   sizing.notes = scope.priceNotes();
   const std::vector<NodePool> pools = nodePoolsOf(scope);
   PoolSizer sizer(scope, options, pools);
@@ -115,6 +149,7 @@ RightSizing rightSize(const SavingScope& scope, const SizingOptions& options,
     if (progress) progress("pools sized", sizing.pools.size(), pools.size());
     const PoolSizing& sized = sizing.pools.emplace_back(sizer.size(pool));
     sizing.saved_cost += sized.savedCost();
+    sizing.saved_list_price += sized.savedListPrice();
     sizing.workers_after += sized.recommended ? capacityAfter(*sized.recommended) : pool.capacity;
   }
   sizer.finish(sizing);

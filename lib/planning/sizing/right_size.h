@@ -8,6 +8,7 @@
 //     best result even at that count.
 //  4. Search for the smallest count that passes a trial (pool_trial.h), most promising type first.
 //     The work is limited in proportion to the number of pods.
+//  5. Prefer to remove some of today's nodes if that saves about as much.
 #pragma once
 
 #include <cstddef>
@@ -30,9 +31,10 @@ struct SizingOptions {
 // A number of equal nodes.
 struct PoolShape {
   std::size_t nodes = 0;
-  std::string instance_type;     // empty if it is unknown, or for a generic shape
+  std::string instance_type;     // empty for an unknown type, several types or a generic shape
   scheduling::MachineSize size;  // of one node
   double cost = 0;               // of all nodes
+  double list_price = 0;         // of all nodes, as in Capacity; 0 unless each node has one
 };
 
 struct PlannedNode {
@@ -42,7 +44,7 @@ struct PlannedNode {
 
 struct Recommendation {
   PoolShape shape;
-  bool is_generic = false;                   // the shape comes from no price list
+  bool is_generic = false;                   // the shape has no name, and its cost is estimated
   std::int64_t max_pods = 0;                 // what each node must allow
   std::optional<std::int32_t> max_volumes;   // likewise, if a CSI driver has a limit
   std::map<std::string, std::size_t> zones;  // the nodes in each; empty without zone labels
@@ -53,6 +55,24 @@ struct Recommendation {
   // A count with which it does, if one was found that costs less than today.
   std::optional<std::size_t> nodes_with_kube_scheduler;
   std::vector<std::string> lost_data;  // an entry for each workload
+  // The entries of `lost_data` that are more than temporary files, caches or sockets.
+  std::vector<std::string> lasting_data;
+  std::vector<std::string> host_path_workloads;  // those whose lasting data is in a hostPath
+  std::vector<std::string> empty_dir_workloads;  // likewise for an emptyDir
+  std::vector<std::string> outage_workloads;     // single replicas, and pods without a controller
+  // If this is not empty, the pool is not replaced. Only these nodes are drained and removed, and
+  // the fields above count only their pods.
+  std::vector<Symbol> removed_nodes;
+  std::size_t interrupted_pods = 0;  // restarted pods of Jobs, or without a controller
+  bool overloads_memory = false;     // A scheduler would put too much memory usage on a node.
+};
+
+// What a pool could save with today's type if its nodes allowed more pods.
+struct HigherPodLimit {
+  std::int64_t today = 0;
+  std::int64_t raised = 0;
+  std::string setting;  // what raises it, such as "prefix delegation and maxPods"
+  PoolShape shape;
 };
 
 struct PoolSizing {
@@ -60,9 +80,14 @@ struct PoolSizing {
   std::vector<Symbol> nodes;
   PoolShape current;
   std::optional<Recommendation> recommended;
-  std::string reason;  // why there is no recommendation
+  std::string reason;          // why there is no recommendation
+  bool is_well_sized = false;  // other types were compared, and none saves enough
   std::vector<std::string> warnings;
+  std::optional<HigherPodLimit> higher_pod_limit;  // only if it saves more than `recommended`
 
+  [[nodiscard]] double savedListPrice() const {
+    return recommended ? current.list_price - recommended->shape.list_price : 0;
+  }
   [[nodiscard]] double savedCost() const {
     return recommended ? current.cost - recommended->shape.cost : 0;
   }
@@ -73,7 +98,9 @@ struct RightSizing {
   Capacity workers;        // today
   Capacity workers_after;  // with all recommendations
   double saved_cost = 0;
-  bool priced = false;  // costs are in the unit of the user's prices
+  double saved_list_price = 0;     // in the pools that have one
+  std::string list_price_regions;  // see listPriceRegionsOf()
+  bool priced = false;             // costs are in the unit of the user's prices
   bool counts_usage = false;
   std::vector<std::string> notes;
 };

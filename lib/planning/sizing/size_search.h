@@ -19,7 +19,9 @@ struct SizeLimits {
 struct SizeChoice {
   const NodeType* type = nullptr;  // one of the candidates; null if none saves enough
   std::size_t count = 0;
+  PoolTrial::Method method = PoolTrial::Method::kReplace;
   std::string reason;  // why there is no type
+  bool is_well_sized = false;
 };
 
 SizeChoice searchSize(PoolTrial& trial, const SizingCluster& cluster, const SpareCapacity& spare,

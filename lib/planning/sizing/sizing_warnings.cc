@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <set>
 
 #include "base/plural.h"
+#include "conventions/machine_types.h"
 #include "conventions/node_keys.h"
 #include "conventions/pod_marks.h"
+#include "conventions/volume_names.h"
 #include "input/missing_input.h"
 #include "planning/rules/losses.h"
 #include "scheduling/cache/pod_marks.h"
@@ -47,34 +50,143 @@ double memoryLimitOf(const kubeapi::Pod& pod) {
   return sum;
 }
 
+bool isBatchPod(const kubeapi::Pod& pod) {
+  return snapshot::isControlledBy(pod, "Job") || scheduling::isGangMember(pod);
+}
+
+std::vector<LossOfPod> lastingLossesOf(const kubeapi::Pod& pod,
+                                       const snapshot::ClusterObjects& objects) {
+  kubeapi::Pod with_data = pod;
+  std::erase_if(with_data.spec.local_volumes, [&](const kubeapi::LocalVolume& volume) {
+    return !conventions::mayHoldLastingData(pod, volume);
+  });
+  return dataLossesOf(with_data, objects);
+}
+
+std::vector<std::string> warningsAboutType(const NodePool& pool, const NodeType& today,
+                                           const SizeChoice& choice) {
+  const NodeType& next = *choice.type;
+  std::vector<std::string> warnings;
+  if (next.is_burstable)
+    warnings.emplace_back(
+        "The nodes are burstable or share their cores. Under a sustained load they are throttled "
+        "or cost more.");
+  if (choice.method == PoolTrial::Method::kNodeForNode)
+    warnings.emplace_back(
+        "The nodes are full, so replace them one at a time: add a new node, then drain an old "
+        "one.");
+  const bool is_spot = conventions::isSpot(*pool.nodes.front());
+  if (is_spot && next.changes_series)
+    warnings.emplace_back(
+        "Spot prices change often, and differently for each series. Check their history.");
+  if (is_spot && pool.has_several_types)
+    warnings.emplace_back(
+        "Keep several types of this size in the pool, so that its spot nodes are not all "
+        "interrupted at once.");
+  if (next.changes_series && !next.name.empty() && !is_spot)
+    warnings.push_back(
+        fmt::format("Check that your zones offer {}, and that you have no reservation or "
+                    "commitment for today's series.",
+                    next.name));
+  const auto from = conventions::findMachineType(today.name);
+  const auto to = conventions::findMachineType(next.name);
+  if (from && to && to->generation < from->generation)
+    warnings.emplace_back("The new type is of an older generation, so its cores may be slower.");
+  if (next.allocatable.pods < today.allocatable.pods && next.size.isSimilarTo(today.size)) {
+    warnings.push_back(fmt::format("The pod limit of a node falls from {:.0f} to {:.0f}.",
+                                   today.allocatable.pods, next.allocatable.pods));
+  }
+  if (next.loses_local_disk)
+    warnings.emplace_back("Today's type has a local disk, and the new one has none.");
+  if (next.lost_discount_factor > 1)
+    warnings.emplace_back(
+        "Today's type gets a higher sustained use discount. If your prices do not include it, the "
+        "saving is smaller.");
+  return warnings;
+}
+
 }  // namespace
 
 SizingWarnings::SizingWarnings(const SizingCluster& cluster, const PodRelations& relations)
     : cluster_(cluster), relations_(relations), evictions_(cluster.scope().objects()) {
-  for (const SizingCluster::Pod& pod : cluster.pods()) ++replicas_[pod.spread];
+  for (const auto& autoscaler : cluster.scope().snapshot().autoscalers.all()) {
+    if (autoscaler->scale_up_disabled) continue;
+    growth_[fmt::format("{} {}/{}", autoscaler->target_kind.view(), autoscaler->meta.ns.view(),
+                        autoscaler->target_name.view())] = autoscaler->max_replicas;
+  }
+  for (const SizingCluster::Pod& pod : cluster.pods()) {
+    ++replicas_[pod.spread];
+    const auto growth = growth_.find(snapshot::workloadNameOf(*pod.object));
+    if (growth != growth_.end()) --growth->second;
+  }
 }
 
-std::vector<std::string> SizingWarnings::lostDataIn(const NodePool& pool) const {
+void SizingWarnings::addLosses(const PoolTrial& trial, Recommendation& recommendation) const {
+  const snapshot::ClusterObjects& objects = cluster_.scope().objects();
   // Data in a hostPath is usually meant to last, so it comes first.
-  std::set<std::pair<bool, std::string>> sorted;
-  for (const kubeapi::PodPtr& pod : pool.pods) {
-    for (const LossOfPod& data : dataLossesOf(*pod, cluster_.scope().objects()))
-      sorted.emplace(data.loss == Loss::kEmptyDir,
-                     snapshot::workloadNameOf(*pod) + ": " + data.why);
+  std::set<std::pair<bool, std::string>> lost;
+  std::set<std::pair<bool, std::string>> lasting;
+  std::set<std::string> outages;
+  std::set<std::string> host_paths;
+  std::set<std::string> empty_dirs;
+  for (const SizingCluster::Id id : trial.restarted()) {
+    const SizingCluster::Pod& pod = cluster_.pods()[id];
+    const std::string workload = snapshot::workloadNameOf(*pod.object);
+    const bool is_interrupted = pod.spread == nullptr || isBatchPod(*pod.object);
+    const bool is_single = !is_interrupted && replicas_.at(pod.spread) == 1;
+    recommendation.interrupted_pods += is_interrupted ? 1 : 0;
+    if (is_single || pod.spread == nullptr) outages.insert(workload);
+    const std::vector<LossOfPod> losses = dataLossesOf(*pod.object, objects);
+    if (losses.empty()) continue;
+    for (const LossOfPod& data : losses)
+      lost.emplace(data.loss == Loss::kEmptyDir, workload + ": " + data.why);
+    for (const LossOfPod& data : lastingLossesOf(*pod.object, objects)) {
+      lasting.emplace(data.loss == Loss::kEmptyDir, workload + ": " + data.why);
+      (data.loss == Loss::kEmptyDir ? empty_dirs : host_paths).insert(workload);
+    }
   }
-  std::vector<std::string> entries;
-  for (const auto& [is_scratch, entry] : sorted) entries.push_back(entry);
-  return entries;
+  for (const auto& entry : lost) recommendation.lost_data.push_back(entry.second);
+  for (const auto& entry : lasting) recommendation.lasting_data.push_back(entry.second);
+  recommendation.overloads_memory =
+      trial.schedulerOverfills() && std::ranges::any_of(trial.pods(), [&](SizingCluster::Id id) {
+        const PodDemand& demand = cluster_.pods()[id].demand;
+        return demand.expected.memory > demand.requested.memory;
+      });
+  recommendation.outage_workloads.assign(outages.begin(), outages.end());
+  recommendation.host_path_workloads.assign(host_paths.begin(), host_paths.end());
+  recommendation.empty_dir_workloads.assign(empty_dirs.begin(), empty_dirs.end());
+}
+
+double SizingWarnings::freeSlotsFor(const Demand& requested, const PoolTrial& trial) const {
+  double slots = 0;
+  for (const SizingCluster::Id node : trial.newNodes()) {
+    const Demand& free = cluster_.nodes()[node].unrequested;
+    if (requested.fitsIn(free)) slots += std::floor(1 / requested.shareOf(free.max({1, 1, 1})));
+  }
+  return slots;
+}
+
+std::set<std::string> SizingWarnings::autoscaledBeyond(const PoolTrial& trial) const {
+  std::map<std::string, Demand> requests;
+  for (const SizingCluster::Id id : trial.pods()) {
+    const std::string workload = snapshot::workloadNameOf(*cluster_.pods()[id].object);
+    if (growth_.contains(workload)) requests[workload] = cluster_.pods()[id].demand.requested;
+  }
+  std::set<std::string> workloads;
+  for (const auto& [workload, requested] : requests) {
+    if (freeSlotsFor(requested, trial) < static_cast<double>(growth_.at(workload)))
+      workloads.insert(workload);
+  }
+  return workloads;
 }
 
 std::vector<const char*> SizingWarnings::restartRisksOf(SizingCluster::Id id) const {
   const SizingCluster::Pod& placed = cluster_.pods()[id];
   const kubeapi::Pod& pod = *placed.object;
   std::vector<const char*> risks;
-  if (placed.home == SizingCluster::kNone) return risks;
   if (placed.spread == nullptr) {
     risks.push_back("Pods without a controller are not recreated");
-  } else if (snapshot::isControlledBy(pod, "Job") || scheduling::isGangMember(pod)) {
+  } else if (isBatchPod(pod)) {
     risks.push_back("Running jobs lose their progress, and may fail");
   } else if (replicas_.at(placed.spread) == 1) {
     risks.push_back("Single replicas are down while they restart");
@@ -89,8 +201,10 @@ std::vector<const char*> SizingWarnings::restartRisksOf(SizingCluster::Id id) co
 }
 
 std::vector<std::string> SizingWarnings::about(const NodePool& pool, const PoolTrial& trial,
-                                               const NodeType& today, const NodeType& next,
-                                               std::size_t count) const {
+                                               const NodeType& today,
+                                               const SizeChoice& choice) const {
+  const NodeType& next = *choice.type;
+  const bool is_new_pool = choice.method != PoolTrial::Method::kShrink;
   std::map<std::string, std::set<std::string>> affected;
   const auto add = [&](const kubeapi::Pod& pod, const char* risk) {
     affected[risk].insert(snapshot::workloadNameOf(pod));
@@ -100,33 +214,40 @@ std::vector<std::string> SizingWarnings::about(const NodePool& pool, const PoolT
     const kubeapi::Pod& pod = *cluster_.pods()[id].object;
     const PodDemand& demand = cluster_.pods()[id].demand;
     if (!demand.is_measured) ++unmeasured;
-    for (const char* risk : restartRisksOf(id)) add(pod, risk);
-    if (selectsPoolByName(pod)) add(pod, kSelectsPoolWarning);
+    if (is_new_pool && selectsPoolByName(pod)) add(pod, kSelectsPoolWarning);
     if (next.allocatable.memory < std::min(memoryLimitOf(pod), today.allocatable.memory))
       add(pod, "Some pods have a memory limit above the memory of a new node");
     if (trial.schedulerOverfills() && demand.expected.memory > demand.requested.memory)
       add(pod, "A node can run out of memory unless you raise requests that are too low");
   }
-  for (const kubeapi::PodPtr& pod : pool.daemons) {
-    if (selectsPoolByName(*pod)) add(*pod, kSelectsPoolWarning);
-    // The agents of kube-system mount host folders, but keep nothing in them that has to last.
-    if (pod->meta.ns.view() != "kube-system" &&
-        std::ranges::any_of(pod->spec.local_volumes, &kubeapi::LocalVolume::host_path))
-      add(*pod, "DaemonSets lose any data that they keep in a hostPath");
+  for (const SizingCluster::Id id : trial.restarted()) {
+    for (const char* risk : restartRisksOf(id)) add(*cluster_.pods()[id].object, risk);
   }
-  std::vector<std::string> warnings;
-  const double share_of_nodes = static_cast<double>(count) / static_cast<double>(pool.nodes.size());
+  for (const kubeapi::PodPtr& pod : pool.daemons) {
+    if (is_new_pool && selectsPoolByName(*pod)) add(*pod, kSelectsPoolWarning);
+    for (const kubeapi::LocalVolume& volume : pod->spec.local_volumes) {
+      if (conventions::mayHoldLastingData(*pod, volume))
+        add(*pod, "DaemonSets lose any data that they keep in a hostPath");
+    }
+  }
+  for (const kubeapi::PodPtr& pod : pool.finished) {
+    if (freeSlotsFor(cluster_.demands().of(*pod).requested, trial) == 0)
+      add(*pod, "Finished jobs need an additional node when they run again");
+  }
+  for (const std::string& workload : autoscaledBeyond(trial))
+    affected["A HorizontalPodAutoscaler needs more nodes to reach its maxReplicas"].insert(
+        workload);
+  std::vector<std::string> warnings = warningsAboutType(pool, today, choice);
+  const double share_of_nodes =
+      static_cast<double>(choice.count) / static_cast<double>(pool.nodes.size());
   if (unmeasured > 0 &&
       std::min(1.0, share_of_nodes) * next.size.memory_gib < today.size.memory_gib) {
-    warnings.push_back(
-        fmt::format("The new nodes have less memory, and the usage of {} is unknown. Check that "
-                    "pods use no more than they request.",
-                    base::counted(unmeasured, "pod")));
+    warnings.push_back(fmt::format(
+        "{} less memory, and the usage of {} is unknown. Check that "
+        "pods use no more than they request.",
+        next.size.memory_gib < today.size.memory_gib ? "The new nodes have" : "The pool gets",
+        base::counted(unmeasured, "pod")));
   }
-  if (next.is_burstable)
-    warnings.emplace_back(
-        "The nodes are burstable or share their cores. Under a sustained load they are throttled "
-        "or cost more.");
   for (const auto& [risk, workloads] : affected)
     warnings.push_back(fmt::format(
         "{}: {}.", risk, input::firstFewNames(std::vector(workloads.begin(), workloads.end()))));

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <set>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
-#include "planning/sizing/pool_trial.h"
+#include "planning/sizing/size_search.h"
 
 namespace stowage::planning {
 
@@ -15,20 +17,25 @@ class SizingWarnings {
  public:
   SizingWarnings(const SizingCluster& cluster, const PodRelations& relations);
 
-  // Returns an entry for each workload and kind of volume.
-  [[nodiscard]] std::vector<std::string> lostDataIn(const NodePool& pool) const;
-  // Returns whole sentences about a trial that was accepted with `count` nodes of type `next`.
+  // Both are about a trial that was accepted.
+  void addLosses(const PoolTrial& trial, Recommendation& recommendation) const;
+  // Returns whole sentences.
   [[nodiscard]] std::vector<std::string> about(const NodePool& pool, const PoolTrial& trial,
-                                               const NodeType& today, const NodeType& next,
-                                               std::size_t count) const;
+                                               const NodeType& today,
+                                               const SizeChoice& choice) const;
 
  private:
   [[nodiscard]] std::vector<const char*> restartRisksOf(SizingCluster::Id id) const;
+  // Returns how many more such pods the new nodes could take.
+  [[nodiscard]] double freeSlotsFor(const Demand& requested, const PoolTrial& trial) const;
+  [[nodiscard]] std::set<std::string> autoscaledBeyond(const PoolTrial& trial) const;
 
   const SizingCluster& cluster_;
   const PodRelations& relations_;
   const simulation::EvictionApi evictions_;
   std::unordered_map<const WorkloadSpread*, int> replicas_;
+  // How many more pods the HorizontalPodAutoscaler of each workload may add.
+  std::unordered_map<std::string, std::int64_t> growth_;
 };
 
 }  // namespace stowage::planning

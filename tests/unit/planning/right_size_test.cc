@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "conventions/instance_types.h"
+#include "conventions/machine_types.h"
 #include "planning/sizing/pod_demand.h"
 #include "snapshot/usage.h"
 #include "testing/builders/node_builder.h"
@@ -107,6 +108,8 @@ TEST_F(RightSize, LowersLimitsThatDependOnTheType) {
   EXPECT_EQ(advice().max_pods, 110);
   EXPECT_EQ(advice().max_volumes, 6);
   labelNodes("eks.amazonaws.com/nodegroup", "web");
+  EXPECT_EQ(advice().max_pods, 58);
+  offer("new.xlarge,4,16,0.2,x86_64");
   EXPECT_EQ(advice().max_pods, 27);
   offer("m5.xlarge,4,16,0.2,,1");
   EXPECT_EQ(advice().shape.nodes, 4U);
@@ -155,10 +158,10 @@ TEST_F(RightSize, SaysHowManyNodesKubeSchedulerNeeds) {
 }
 
 TEST_F(RightSize, ComparesNamedTypesOfOtherSeriesButNotOfOtherArchitectures) {
-  offer("c5.xlarge,4,8,0.1\nc6g.xlarge,4,8,0.05\nc7a.medium,1,8,0.01");
+  offer("c99.xlarge,4,8,0.1\nc99g.xlarge,4,8,0.05\nc7a.medium,1,8,0.01");
   EXPECT_THAT(all().notes, Contains(HasSubstr("--instance-types")));
   patterns_ = {"c*"};
-  EXPECT_EQ(advice().shape.instance_type, "c5.xlarge");
+  EXPECT_EQ(advice().shape.instance_type, "c99.xlarge");
 }
 
 TEST_F(RightSize, KeepsTheCpuBaselineThatBurstableNodesUse) {
@@ -194,6 +197,45 @@ TEST_F(RightSize, NamesWhatAReplacementLoses) {
   EXPECT_THAT(pool().warnings, Contains(HasSubstr("not recreated: Pod default/bare")));
 }
 
+TEST_F(RightSize, TellsDataFromTemporaryFilesAndViewsOfTheNode) {
+  const auto add_with = [&](testing::PodBuilder built, const kubeapi::LocalVolume& volume) {
+    built.edit().spec.local_volumes.push_back(volume);
+    add(built);
+  };
+  const auto daemon = [](const char* name) {
+    return testing::makePod(name).owner("DaemonSet", name).node("a");
+  };
+  add_with(pod("dns", "a"), {"tmp"});
+  add_with(pod("queue", "a"), {"spool"});
+  add_with(pod("db", "a"), {"files", true});
+  add_with(daemon("node-exporter"), {"root", true});
+  add_with(daemon("minio"), {"export", true});
+  EXPECT_EQ(advice().lost_data.size(), 3U);
+  EXPECT_THAT(advice().empty_dir_workloads, ElementsAre("ReplicaSet default/queue"));
+  EXPECT_THAT(advice().host_path_workloads, ElementsAre("ReplicaSet default/db"));
+  EXPECT_THAT(pool().warnings, Contains(HasSubstr("in a hostPath: DaemonSet default/minio.")));
+}
+
+TEST_F(RightSize, GivesListPricesOnlyWhereTheTypeTellsThePrice) {
+  EXPECT_NEAR(all().workers.list_price, 3 * 0.768, 1e-9);
+  EXPECT_EQ(all().list_price_regions, "AWS us-east-1");
+  for (const auto& [key, value] : {std::pair("kubernetes.azure.com/priority", "spot"),
+                                   std::pair("stowage.dev/capacity-type", "reserved"),
+                                   std::pair("beta.kubernetes.io/os", "windows"),
+                                   std::pair("cloud.google.com/gke-accelerator", "t4"),
+                                   std::pair(kType, "m5.large"), std::pair(kType, "k3s")}) {
+    add(node("a").label(key, value));
+    EXPECT_EQ(all().workers.listed_nodes, 2U) << key << "=" << value;
+  }
+  options_.instance_prices["k3s"] = 1;
+  EXPECT_EQ(all().workers.list_price, 0);
+}
+
+TEST_F(RightSize, CountsTheDiscountOfCustomTypes) {
+  labelNodes(kType, "custom-16-65536");
+  EXPECT_NEAR(pool().current.list_price, 3 * 0.7 * (16 * 0.033174 + 64 * 0.004446), 0.005);
+}
+
 TEST_F(RightSize, LeavesPoolsAloneAndSaysWhy) {
   const auto expect_reason = [&](const char* reason) {
     EXPECT_FALSE(pool().recommended) << reason;
@@ -208,6 +250,8 @@ TEST_F(RightSize, LeavesPoolsAloneAndSaysWhy) {
   expect_reason("Longhorn");
   add(node("a").allocatable("nvidia.com/gpu", "1"));
   expect_reason("GPUs");
+  labelNodes(kType, "g4dn.4xlarge");
+  expect_reason("GPUs");
   add(pod("a", "a").nodeSelector(kType, "m5.4xlarge"));
   expect_reason("selects the instance type");
   add(testing::makeClaim("data").boundTo("pv"));
@@ -219,6 +263,26 @@ TEST_F(RightSize, LeavesPoolsAloneAndSaysWhy) {
   for (const char* name : {"a", "b", "c"}) add(pod(name, name).cpu("15"));
   offer("m5a.4xlarge,16,64,0.77,x86_64");
   expect_reason("5 %");
+}
+
+TEST(MachineTypes, FindsEachTypeThatItCanRecommend) {
+  using enum conventions::Cloud;
+  for (const auto cloud : {kAws, kGoogle, kAzure}) {
+    for (const conventions::MachineType& type : conventions::machineTypesOf(cloud)) {
+      const auto found = conventions::findMachineType(type.name);
+      ASSERT_TRUE(found.has_value()) << type.name;
+      EXPECT_EQ(found->name, type.name);
+      EXPECT_EQ(found->price, type.price) << type.name;
+    }
+  }
+}
+
+TEST(MachineTypes, DoesNotGuessFromSimilarNames) {
+  for (const char* name :
+       {"", ".", "k3s", "m5.", "m5.*", "m5.metal", "m5.-2xlarge", "m5.99999999999xlarge",
+        "standard_", "Standard_D*s_v5", "Standard_E8-2s_v5", "custom-", "n2-custom-4",
+        "n2-custom-4-65536-ext", "c3-standard-8-lssd", "g6-standard-4"})
+    EXPECT_FALSE(conventions::findMachineType(name).has_value()) << name;
 }
 
 TEST(InstanceTypes, ASeriesNeverMixesArchitectures) {
