@@ -19,7 +19,14 @@ def main() -> None:
         sys.exit(__doc__)
     out, version, start = pathlib.Path(sys.argv[1]), sys.argv[2], sys.argv[3:]
     name = pathlib.Path(start[-1]).name
-    program = help_text.read(name, lambda words: subprocess.check_output([*start, *words, "--help"], encoding="utf-8"))
+
+    def help_of(words: list[str]) -> str:
+        text = subprocess.check_output([*start, *words, "--help"], encoding="utf-8")
+        if "\n  --help-all" not in text:
+            return text
+        return subprocess.check_output([*start, *words, "--help-all"], encoding="utf-8")
+
+    program = help_text.read(name, help_of)
 
     files = {f"man1/{file}": text for file, text in man_page.pages(program, version).items()}
     files |= {

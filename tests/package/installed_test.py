@@ -43,7 +43,7 @@ def setUpModule() -> None:
 
 
 def help_of(*words: str) -> str:
-    return run(PREFIX / "bin" / words[0], *words[1:], "--help")
+    return run(PREFIX / "bin" / words[0], *words[1:], "--help-all" if "simulate" in words else "--help")
 
 
 def verbs_of(program: str) -> list[str]:
