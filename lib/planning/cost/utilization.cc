@@ -19,6 +19,7 @@ struct PoolSums {
   ResourceSums allocatable;
   ResourceSums requested;
   ResourceSums used;
+  ResourceSums requested_by_measured;
   std::map<Cause, std::size_t> kept_nodes;
 
   double shareOf(ResourceSums& part, const std::string& resource) {
@@ -56,6 +57,28 @@ void findLimit(PoolSums& sums, PoolUtilization& row) {
   }
 }
 
+// Returns a share of the pool's cost. Lower requests allow either smaller nodes, which saves the
+// price of the unused resources, or fewer nodes, whose number the fullest resource decides.
+double unusedShareOf(PoolSums& sums, const scheduling::Prices& prices) {
+  ResourceSums needed = sums.requested;
+  double unused_price = 0;
+  for (const char* name : {"cpu", "memory"}) {
+    const double unused = sums.requested_by_measured[name] - sums.used[name];
+    needed[name] -= unused;
+    unused_price += prices.weightOf(name) * std::max(unused, 0.0);
+  }
+  double price = 0;
+  double fullest_today = 0;
+  double fullest_needed = 0;
+  for (const auto& [name, amount] : sums.allocatable) {
+    price += prices.weightOf(name) * amount;
+    fullest_today = std::max(fullest_today, sums.shareOf(sums.requested, name));
+    fullest_needed = std::max(fullest_needed, sums.shareOf(needed, name));
+  }
+  return std::min(std::max(price > 0 ? unused_price / price : 0, fullest_today - fullest_needed),
+                  1.0);
+}
+
 std::vector<WorkloadUsage> mostOverRequested(const std::map<std::string, WorkloadUsage>& workloads,
                                              const scheduling::Prices& prices) {
   // Requests are meant to be somewhat above the usage, so a small margin does not count.
@@ -64,19 +87,15 @@ std::vector<WorkloadUsage> mostOverRequested(const std::map<std::string, Workloa
                ? prices.weightOf(resource) * static_cast<double>(requested - used)
                : 0;
   };
-  const auto unused_cpu = [&](const WorkloadUsage& each) {
-    return unused("cpu", each.requested.milli_cpu, each.used.milli_cpu);
-  };
   const auto unused_cost = [&](const WorkloadUsage& each) {
-    return unused_cpu(each) + unused("memory", each.requested.memory, each.used.memory);
+    return unused("cpu", each.requested.milli_cpu, each.used.milli_cpu) +
+           unused("memory", each.requested.memory, each.used.memory);
   };
   std::vector<WorkloadUsage> most;
   for (const auto& [name, usage] : workloads) {
     // A workload that needs far more memory than it requests is not oversized.
     const double lacking = unused("memory", usage.used.memory, usage.requested.memory);
-    if (unused_cost(usage) > lacking)
-      most.push_back(
-          {name, usage.requested, usage.used, 2 * unused_cpu(usage) > unused_cost(usage)});
+    if (unused_cost(usage) > lacking) most.push_back({name, usage.requested, usage.used});
   }
   std::ranges::stable_sort(most, std::greater(), unused_cost);
   most.resize(std::min(most.size(), kMaxOverRequested));
@@ -101,6 +120,7 @@ Utilization utilizationOf(const SavingScope& scope, const Saving& saving,
   for (const Blocker& blocker : kept) {
     if (PoolSums* pool = by_node[blocker.node]) ++pool->kept_nodes[blocker.cause];
   }
+  const scheduling::Prices prices(scope.prices());
   Utilization utilization;
   std::map<std::string, WorkloadUsage> workloads;
   for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
@@ -117,7 +137,10 @@ Utilization utilizationOf(const SavingScope& scope, const Saving& saving,
     ++utilization.measured_pods;
     addAmounts({{"cpu", used->milli_cpu}, {"memory", used->memory}, {"pods", 1}}, pool->used);
     WorkloadUsage& workload = workloads[snapshot::workloadNameOf(*pod)];
-    addPodUsage(snapshot::requestsOf(*pod), workload.requested);
+    const snapshot::PodUsage requested = snapshot::requestsOf(*pod);
+    addAmounts({{"cpu", requested.milli_cpu}, {"memory", requested.memory}},
+               pool->requested_by_measured);
+    addPodUsage(requested, workload.requested);
     addPodUsage(*used, workload.used);
   }
   for (std::size_t i = 0; i < pools.size(); ++i) {
@@ -128,8 +151,10 @@ Utilization utilizationOf(const SavingScope& scope, const Saving& saving,
       row.used = {pool.shareOf(pool.used, "cpu"), pool.shareOf(pool.used, "memory")};
     row.pods = pool.shareOf(pool.requested, "pods");
     findLimit(pool, row);
+    const double unused = unusedShareOf(pool, prices);
+    utilization.unused_requests += {unused * row.pool.all.cost, unused * row.pool.all.list_price};
   }
-  utilization.over_requested = mostOverRequested(workloads, scheduling::Prices(scope.prices()));
+  utilization.over_requested = mostOverRequested(workloads, prices);
   return utilization;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "planning/cost/amount.h"
 #include "planning/cost/saving.h"
 
 namespace stowage::planning {
@@ -33,13 +34,15 @@ struct WorkloadUsage {
   std::string workload;
   snapshot::PodUsage requested;
   snapshot::PodUsage used;
-  bool is_mostly_cpu = false;  // its unused CPU costs more than its unused memory
 };
 
 struct Utilization {
   std::vector<PoolUtilization> pools;  // in the order of poolsOf()
   // The few workloads whose unused requests cost most.
   std::vector<WorkloadUsage> over_requested;
+  // The price of the capacity that is requested but unused. One sample misses the peaks, so this
+  // is an upper bound.
+  Amount unused_requests;
   std::size_t pods = 0;  // on the workers
   std::size_t measured_pods = 0;
 };

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "conventions/node_labels.h"
+#include "conventions/volume_names.h"
 #include "planning/questions/what_ifs.h"
 
 namespace stowage::planning {
@@ -29,27 +30,21 @@ std::vector<Change> changesOf(ChangeSet set) {
   return changes;
 }
 
-SavingOptions withChanges(SavingOptions options, const NextStep& step) {
-  for (const Change change : step.changes) {
-    options.start_first |= change == Change::kStartFirst;
-    options.relax.preferences |= change == Change::kPreferences;
-    options.relax.headroom |= change == Change::kHeadroom;
-    options.relax.zones |= change == Change::kZones;
-    if (const auto loss = lossOf(change); loss && loss != Loss::kOutage)
-      options.accepted.everywhere.insert(*loss);
-  }
-  options.accepted.outage_namespaces.insert(step.outage_namespaces.begin(),
-                                            step.outage_namespaces.end());
-  return options;
-}
-
 class NextStepSearch {
  public:
   NextStepSearch(const SavingScope& scope, const simulation::Policy* policy, const Saving& saving,
                  const snapshot::Progress& progress)
       : scope_(scope), policy_(policy), saving_(saving), progress_(progress) {}
 
-  NextSteps run() {
+  NextSteps tryStartFirst() {
+    NextSteps found;
+    if (std::ranges::any_of(saving_.blockers, &Blocker::yields_to_start_first) &&
+        helps(bitOf(Change::kStartFirst)))
+      found.smallest = {stepFor(bitOf(Change::kStartFirst))};
+    return found;
+  }
+
+  NextSteps run(bool finds_together) {
     NextSteps found;
     const ChangeSet all = applicableChanges();
     const bool all_help = helps(all);
@@ -62,8 +57,9 @@ class NextStepSearch {
     if (all_help && found.smallest.empty() && saving_.freed.nodes == 0)
       found.smallest.push_back(firstStepOf(smallestCombination(all)));
     if (!found.smallest.empty()) best = found.smallest.front().freed;
+    found.harmless = harmlessCombination(all, found.smallest);
     const Capacity most = stepFor(all).freed;
-    if (savesMore(most, best)) {
+    if (finds_together && savesMore(most, best)) {
       const auto saves_as_much = [&](ChangeSet set) {
         return !savesMore(most, stepFor(set).freed);
       };
@@ -130,6 +126,20 @@ class NextStepSearch {
     return set;
   }
 
+  std::optional<NextStep> harmlessCombination(ChangeSet all, const std::vector<NextStep>& known) {
+    ChangeSet set = all & (bitOf(Change::kStartFirst) | bitOf(Change::kCriticalPods) |
+                           bitOf(Change::kEmptyDirData));
+    if (std::popcount(set) < 2 || !mayPlanAgain()) return std::nullopt;
+    if (stepFor(set).losesEmptyDirData()) set &= ~bitOf(Change::kEmptyDirData);
+    const NextStep& step = stepFor(set);
+    const auto is_as_good = [&](const NextStep& other) {
+      return std::ranges::includes(step.changes, other.changes) && !other.losesEmptyDirData() &&
+             !savesMore(step.freed, other.freed);
+    };
+    if (!helps(set) || std::ranges::any_of(known, is_as_good)) return std::nullopt;
+    return step;
+  }
+
   ChangeSet smallestCombination(ChangeSet all) {
     const ChangeSet known = reduce(all, [&](ChangeSet set) { return helps(set); });
     for (int size = 2; size < std::popcount(known); ++size) {
@@ -162,6 +172,7 @@ class NextStepSearch {
     effort_ += plan.effort;
     step.freed = plan.saving.freed;
     step.overloads_cpu = plan.saving.overloads_cpu;
+    step.after = std::move(plan.saving.after);
     step.losses = std::move(plan.saving.losses);
   }
 
@@ -209,6 +220,21 @@ class NextStepSearch {
 
 }  // namespace
 
+bool isHarmless(Loss loss, const kubeapi::Pod& pod) {
+  if (loss != Loss::kEmptyDir) return loss == Loss::kCriticalPod;
+  // Only its owner knows whether the "cache" of an application is expendable.
+  if (pod.meta.ns.view() != "kube-system") return false;
+  return std::ranges::none_of(pod.spec.local_volumes, [&](const kubeapi::LocalVolume& volume) {
+    return conventions::mayHoldLastingData(pod, volume);
+  });
+}
+
+bool NextStep::losesEmptyDirData() const {
+  return std::ranges::any_of(losses, [](const PlannedLoss& each) {
+    return each.loss == Loss::kEmptyDir && !isHarmless(each.loss, *each.pod);
+  });
+}
+
 std::optional<Loss> lossOf(Change change) {
   switch (change) {
     case Change::kBriefOutage:
@@ -228,10 +254,26 @@ std::optional<Loss> lossOf(Change change) {
   }
 }
 
+SavingOptions withChanges(SavingOptions options, const NextStep& step) {
+  for (const Change change : step.changes) {
+    options.start_first |= change == Change::kStartFirst;
+    options.relax.preferences |= change == Change::kPreferences;
+    options.relax.headroom |= change == Change::kHeadroom;
+    options.relax.zones |= change == Change::kZones;
+    if (const auto loss = lossOf(change); loss && loss != Loss::kOutage)
+      options.accepted.everywhere.insert(*loss);
+  }
+  options.accepted.outage_namespaces.insert(step.outage_namespaces.begin(),
+                                            step.outage_namespaces.end());
+  return options;
+}
+
 NextSteps findNextSteps(const SavingScope& scope, const simulation::Policy* policy,
-                        const Saving& saving, const snapshot::Progress& progress) {
-  if (saving.freed.nodes > 0 && !isSmallEnoughToPlanAgain(scope)) return {};
-  return NextStepSearch(scope, policy, saving, progress).run();
+                        const Saving& saving, bool finds_together,
+                        const snapshot::Progress& progress) {
+  NextStepSearch search(scope, policy, saving, progress);
+  if (saving.freed.nodes > 0 && !isSmallEnoughToPlanAgain(scope)) return search.tryStartFirst();
+  return search.run(finds_together);
 }
 
 }  // namespace stowage::planning

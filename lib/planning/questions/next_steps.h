@@ -34,17 +34,27 @@ enum class Change : std::uint8_t {
 // Returns the loss that a change accepts, if it is about the eviction of pods.
 std::optional<Loss> lossOf(Change change);
 
+// Returns true for the restart of a critical pod and for the deletion of temporary files. Neither
+// is an outage or a loss of data, although plans need a permission for them.
+bool isHarmless(Loss loss, const kubeapi::Pod& pod);
+
 struct NextStep {
   std::vector<Change> changes = {};
   std::set<std::string> outage_namespaces = {};  // for Change::kBriefOutage
   Capacity freed = {};                           // by the whole plan with these changes
   std::vector<PlannedLoss> losses = {};
   bool overloads_cpu = false;
+  std::vector<NodeLoad> after = {};
+
+  // Temporary files do not count.
+  [[nodiscard]] bool losesEmptyDirData() const;
 };
 
 struct NextSteps {
   // The single changes that help, the largest saving first, or else the smallest combination.
   std::vector<NextStep> smallest;
+  // The harmless changes together, if they free more than those of them in `smallest`.
+  std::optional<NextStep> harmless;
   // What all changes free together, if that is more. Those that add nothing are left out.
   std::optional<NextStep> together;
   // The workers that may not be drained even with all changes, and the reasons.
@@ -52,8 +62,12 @@ struct NextSteps {
   std::vector<SavingObstacle> remaining_obstacles;
 };
 
-// `saving` is that of the plan without changes. A large cluster is searched only if it is zero.
+SavingOptions withChanges(SavingOptions options, const NextStep& step);
+
+// `saving` is that of the plan without changes. If that plan frees nodes of a large cluster, only
+// Change::kStartFirst is tried. NextSteps::together takes many plans, so it is optional.
 NextSteps findNextSteps(const SavingScope& scope, const simulation::Policy* policy,
-                        const Saving& saving, const snapshot::Progress& progress = {});
+                        const Saving& saving, bool finds_together,
+                        const snapshot::Progress& progress = {});
 
 }  // namespace stowage::planning
