@@ -167,6 +167,7 @@ def run(folder: Path) -> None:
         f"simulate -f {job}",
         "simulate --consolidate",
         "simulate --compare",
+        "simulate --details",
     ]
     loading = 0.0  # for a finished pod there is nothing else to do
     for command in commands:

@@ -9,7 +9,7 @@
 namespace stowage::kubectl {
 namespace {
 
-// "USD" of "USD/h"; what names no hour stays as it is.
+// Turns "USD/h" into "USD", and leaves other units unchanged.
 std::string withoutHour(const std::string& currency) {
   for (const std::string_view end : {"/h", "/hr", "/hour", " per hour"}) {
     if (base::lowerCase(currency).ends_with(end))

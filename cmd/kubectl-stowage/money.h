@@ -13,12 +13,12 @@ inline constexpr double kHoursOfMonth = 730;
 
 // The unit of the user's prices.
 struct PriceUnit {
-  std::string currency = {};  // as typed, such as USD/h; empty: it is not known
-  bool hourly = false;        // answers are then for a month
+  std::string currency = {};  // This is what the user typed, such as USD/h. It may be empty.
+  bool hourly = false;        // Hourly prices are shown as amounts for a month.
 
-  // "1402", "3.47".
+  // Returns, for example, "1402" or "3.47".
   [[nodiscard]] std::string amount(double cost) const;
-  // "1402 USD a month", "$1402 a month", "3.47 credits".
+  // Returns, for example, "1402 USD a month", "$1402 a month" or "3.47 credits".
   [[nodiscard]] std::string text(double cost) const;
 };
 
@@ -29,12 +29,12 @@ class PriceInput {
   [[nodiscard]] bool hasFile() const { return !path_.empty(); }
   [[nodiscard]] bool given() const { return hasFile() || !currency_.empty(); }
 
-  // Before the cluster is read, which takes longer.
+  // Call this before reading the cluster, so that a wrong file is reported at once.
   base::Status read();
-  // After read(). Without a file there are none.
+  // Call this after read(). Without a file, it returns no prices.
   [[nodiscard]] base::Result<planning::NodePrices> of(
       const snapshot::ClusterObjects& objects) const;
-  // Empty without a file.
+  // The list is empty without a file.
   [[nodiscard]] const input::PriceList& list() const { return list_; }
   [[nodiscard]] PriceUnit unit() const;
 

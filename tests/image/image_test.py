@@ -213,7 +213,7 @@ class Run(unittest.TestCase):
         words = re.search(r"docker run .* (kubectl-stowage .*)", (ROOT / "docs/start/packages.md").read_text())[1].split()
         shown = self.container.run(*words, stdin=(ROOT / "examples/sample-cluster/cluster.json").read_text())
         self.assertEqual((shown.returncode, shown.stderr), (0, ""))
-        self.assertRegex(shown.stdout, r"^You can save \d+ % of the cost")
+        self.assertRegex(shown.stdout, r"^You can save about \$\d+ a month")
 
     def test_a_server_of_another_authority_is_refused(self):
         place = self.identity("scheduler")

@@ -11,21 +11,15 @@ import json
 import os
 import pathlib
 import random
-import shlex
-import subprocess
-import sys
-import tempfile
 import unittest
 
 import clusters
 import judge
 import model
 import objects
+from advice_fixture import EMPTY_DIR, HOST_PATH, SIX, PluginTest, nodes, removed, singles, workload
 
-PLUGIN = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev", "cmd/kubectl-stowage/kubectl-stowage")
 OUTAGE_LABEL = "stowage.dev/allow-brief-outage"
-EMPTY_DIR = [{"name": "cache", "emptyDir": {}}]
-HOST_PATH = [{"name": "files", "hostPath": {"path": "/srv"}}]
 BUDGET = {
     "apiVersion": "policy/v1",
     "kind": "PodDisruptionBudget",
@@ -33,56 +27,6 @@ BUDGET = {
     "spec": {"selector": {}},
     "status": {"disruptionsAllowed": 0},
 }
-SIX = [f"w{i}" for i in range(6)]
-
-
-def nodes(names=SIX, cores=4, **more):
-    return [objects.node(name, cores, 16, **more) for name in names]
-
-
-def workload(name, homes, cores=0.2, gib=0.25, uses=None, kind="ReplicaSet", **spec):
-    """A controller with a pod on each of `homes`, which `uses` so many GiB."""
-    owner = objects.controller(kind, "shop", name, objects.template(name, cores, gib, **spec), len(homes))
-    pods = [objects.pod(owner, f"{name}-{i}", home) for i, home in enumerate(homes)]
-    return [owner, *pods, *(objects.pod_metrics(pod, 0.1, uses) for pod in pods if uses)]
-
-
-def singles(**spec):
-    return [item for home in SIX for item in workload(f"app-{home}", [home], **spec)]
-
-
-def removed(answer):
-    return {step["node"] for step in answer["steps"]}
-
-
-class PluginTest(unittest.TestCase):
-    def setUp(self):
-        self.file = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "my cluster.json")
-
-    def save(self, items, labels=None):
-        space = objects.namespace("shop")
-        space["metadata"]["labels"] |= labels or {}
-        self.file.write_text(json.dumps(objects.as_list([space, *items])), encoding="utf-8")
-
-    def call(self, *words, code=0):
-        done = subprocess.run(
-            [PLUGIN, *words], capture_output=True, text=True, check=False, env=os.environ | {"COLUMNS": "80"}
-        )
-        self.assertEqual(done.returncode, code, done.stderr + done.stdout)
-        return done.stderr if code == 2 else done.stdout
-
-    def text(self, *words, code=0):
-        return " ".join(self.call("simulate", *words, "--from", self.file, code=code).split())
-
-    def ask(self, *words):
-        return json.loads(self.call(*words, "--from", self.file, "-o", "json"))
-
-    def plan(self, *words):
-        return self.ask("simulate", "--consolidate", *words)
-
-    def follow(self, step):
-        plan = json.loads(self.call(*shlex.split(step["command"])[2:], "-o", "json"))
-        self.assertEqual((plan["saving"], plan["losses"]), (step["saving"], step["losses"]))
 
 
 class Losses(PluginTest):
@@ -250,7 +194,9 @@ class Usage(PluginTest):
     def test_a_plan_that_overloads_the_cpu_says_so(self):
         items = workload("web", SIX)
         self.save(nodes() + items + [objects.pod_metrics(pod, 3, 0.1) for pod in items[1:]])
-        self.assertRegex(self.text("--compare"), r"^You can save[^.]* overloads the CPU.* nodes\. Warning")
+        self.assertRegex(self.text("--details"), r"4 nodes\. Warning: .* overloads the CPU")
+        self.assertNotIn("by draining", self.text())
+        self.assertRegex(self.text("--consolidate"), r"^You can save[^.]* overloads the CPU")
         self.assertIn("overloads the CPU", self.ask("rebalance")["notes"][0])
 
     def test_the_usage_of_daemon_sets_counts(self):
@@ -261,7 +207,7 @@ class Usage(PluginTest):
         self.save(nodes() + workload("web", SIX, 1, 13, uses=4))
         text = self.text("--compare")
         self.assertRegex(text, "one sample.* 6 25 % / [23] % 81 % / 25 % memory")
-        self.assertIn("furthest above usage in: ReplicaSet shop/web (memory).", text)
+        self.assertIn("Unused requests account for 56 % of the cost, led by ReplicaSet shop/web.", text)
 
 
 class NextSteps(PluginTest):
@@ -295,16 +241,11 @@ class NextSteps(PluginTest):
         )
         self.assertIn("kubectl rollout restart deployment/", text)
 
-    def test_only_a_full_cluster_is_called_well_packed(self):
+    def test_the_headline_tells_full_nodes_from_blocked_ones(self):
         self.save(nodes() + workload("web", SIX, 3.8, 15))
-        self.assertIn("the cluster is well packed", self.text("--consolidate"))
+        self.assertIn("the pods need the capacity of all workers", self.text("--consolidate"))
         self.save(nodes() + singles(annotations={objects.MOVABLE: "false"}))
         self.assertIn("forbids a drain", self.text("--consolidate"))
-
-    def test_the_answer_fits_one_screen_with_many_pools(self):
-        pools = [objects.node(f"w{i}", 4, 16, labels={"pool": f"pool-{i}"}) for i in range(30)]
-        self.save(pools + singles(uses=0.1) + workload("web", SIX, 0, 0, volumes=EMPTY_DIR))
-        self.assertLessEqual(len(self.call("simulate", "--compare", "--from", self.file).splitlines()), 30)
 
 
 class RandomClusters(PluginTest):

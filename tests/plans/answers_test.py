@@ -67,13 +67,17 @@ class Answers(unittest.TestCase):
             self.assertEqual(rows[row][0], workers["nodes"] - nodes, row)
             self.assertAlmostEqual(rows[row][1], workers["costPerMonth"] - money, delta=1.01, msg=row)
 
+        prose = " ".join(text.split())
+
         def figure(pattern):
-            found = re.search(pattern, headline)
+            found = re.search(pattern, prose)
             return (int(found["nodes"]), float(found["money"])) if found else (0, 0)
 
-        now = figure(r"You can save (?P<money>[\d.]+) a month .*? by removing (?P<nodes>\d+) of")
+        now = figure(r"ave (?P<money>[\d.]+) a month \([\d.]+ %\) by draining and removing (?P<nodes>\d+) node")
         self.assertEqual(now[0], len(plan["steps"]))
         self.assertAlmostEqual(now[1], plan["saving"]["costPerMonth"], delta=0.51)
+        if promised := re.match(r"You can save (.*?%\))", headline):
+            self.assertIn(f"1. Save {promised[1]}", prose)
         agree("after the plan", *now)
         agree("Stowage, Consolidate", *figure(r"placement saves (?P<money>[\d.]+) a month .*?: (?P<nodes>\d+) node"))
         automatic = re.search(r"the rebalancer saves ([\d.]+) a month", headline)
@@ -82,7 +86,7 @@ class Answers(unittest.TestCase):
         )
         if "kube-system" in headline:
             self.assertIn("kube-system", [move["namespace"] for step in plan["steps"] for move in step["moves"]])
-        for gain in re.findall(r"[Ss]ave ([\d.]+) a month \([\d.]+ %\) if you", " ".join(text.split())):
+        for gain in re.findall(r"[Ss]ave ([\d.]+) a month \([\d.]+ %\) if you", prose):
             self.assertGreater(float(gain), now[1])
 
     def test_the_headline_the_table_and_the_plan_agree(self):

@@ -117,10 +117,15 @@ class Report(unittest.TestCase):
         return seen
 
     def test_a_comparison(self):
-        seen = self.check("compare", "--compare")
+        seen = self.check("compare", "--details")
         self.assertRegex(seen["text"], r"^You can save \d+ % of the cost")
         self.assertIn("Stowage, Consolidate", seen["text"])
         self.assertGreaterEqual(seen["curves"], 5)
+
+    def test_the_details_are_folded_away(self):
+        text = self.check("short")["text"]
+        self.assertRegex(text, r"(?s)After action 1.*What you can do.*CPU requested")
+        self.assertNotIn("Stowage, Consolidate", text)
 
     def test_a_plan(self):
         self.assertIn("checkout-service", self.check("consolidate", "--consolidate")["text"])

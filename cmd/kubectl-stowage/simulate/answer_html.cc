@@ -1,12 +1,16 @@
-// Answers of simulations as one page: the outline, with drawings.
+// Writes the answer of a simulation as an HTML page with charts.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <unordered_map>
 #include <unordered_set>
 
 #include "base/text.h"
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
 #include "cmd/kubectl-stowage/simulate/html_page.h"
-#include "cmd/kubectl-stowage/simulate/outline.h"
+#include "cmd/kubectl-stowage/simulate/short_answer.h"
+#include "cmd/kubectl-stowage/simulate/sizing_answer.h"
+#include "cmd/kubectl-stowage/simulate/utilization_section.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -14,7 +18,7 @@ namespace {
 using planning::NodeLoad;
 using Look = NodeTile::Look;
 
-constexpr std::size_t kMostPageRows = 500;
+constexpr std::size_t kMaxPageRows = 500;
 constexpr std::size_t kCurvePoints = 200;
 
 NodeTile tileOf(const NodeLoad& load, Look unused) {
@@ -25,25 +29,73 @@ std::string poolTitle(const planning::Pool& pool) {
   return pool.name.empty() ? pool.type : pool.name + ": " + pool.type;
 }
 
-void drawSaving(HtmlPage& page, const planning::Saving& saving) {
+void drawRemovals(HtmlPage& page, const planning::Saving& saving,
+                  const std::vector<NodeLoad>& after, const std::string& title) {
+  const planning::Capacity left = capacityOf(saving.nodes, after, true);
   std::vector<TileRow> rows;
-  for (const planning::Pool& pool : poolsOf(saving.nodes, saving.after)) {
+  for (const planning::Pool& pool : poolsOf(saving.nodes, after)) {
     TileRow& row = rows.emplace_back(TileRow{poolTitle(pool), {{}, {}}});
     for (const std::size_t i : pool.nodes) {
       row.columns[0].push_back(tileOf(saving.before[i], Look::kEmpty));
-      row.columns[1].push_back(tileOf(saving.after[i], Look::kGoes));
+      row.columns[1].push_back(tileOf(after[i], Look::kRemovable));
     }
   }
-  if (rows.empty()) return;
-  const planning::Capacity& all = saving.workers;
-  page.nodeMap({fmt::format("Today: {}, {:.0f} cores", counted(all.nodes, "node"), all.cores),
-                fmt::format("After the plan: {}, {:.0f} cores",
-                            counted(all.nodes - saving.freed.nodes, "node"),
-                            all.cores - saving.freed.cores)},
-               rows);
+  page.nodeMap(
+      {fmt::format("Today: {}, {:.0f} cores", counted(saving.workers.nodes, "node"),
+                   saving.workers.cores),
+       fmt::format("{}: {}, {:.0f} cores", title, counted(left.nodes, "node"), left.cores)},
+      rows);
 }
 
-// All nodes as they are; those in `marked` get `look`.
+std::vector<NodeTile> recommendedTiles(const planning::PoolSizing& pool,
+                                       const snapshot::Snapshot& snapshot) {
+  std::vector<kubeapi::PodPtr> daemons;
+  for (const kubeapi::PodPtr& pod : snapshot.objects.all<kubeapi::Pod>()) {
+    if (pod->spec.node_name == pool.nodes.front() && snapshot::isActive(*pod) &&
+        snapshot::isControlledBy(*pod, "DaemonSet"))
+      daemons.push_back(pod);
+  }
+  std::vector<NodeTile> tiles;
+  for (const planning::PlannedNode& planned : pool.recommended->nodes) {
+    snapshot::ClusterObjects objects;
+    objects.put(planned.node);
+    planning::NodeLoads loads(objects, snapshot.features);
+    for (const kubeapi::PodPtr& pod : daemons) loads.add(*pod, planned.node->meta.name);
+    for (const kubeapi::PodPtr& pod : planned.pods) loads.add(*pod, planned.node->meta.name);
+    tiles.push_back({fmt::format("node {}", tiles.size() + 1), loads.all().front().fullest});
+  }
+  return tiles;
+}
+
+void drawResizing(HtmlPage& page, const snapshot::Snapshot& snapshot,
+                  const planning::RightSizing& sizing, const std::vector<std::size_t>& pools) {
+  std::unordered_map<base::Symbol, NodeLoad> today;
+  for (const NodeLoad& load : planning::loadsToday(snapshot.objects, snapshot.features).all())
+    today[load.node] = load;
+  std::vector<TileRow> rows;
+  for (const std::size_t i : pools) {
+    const planning::PoolSizing& pool = sizing.pools[i];
+    TileRow& row = rows.emplace_back(
+        TileRow{fmt::format("{}: from {} to {}", pool.name, poolShapeText(pool.current),
+                            poolShapeText(pool.recommended->shape)),
+                {{}, recommendedTiles(pool, snapshot)}});
+    for (const base::Symbol& node : pool.nodes)
+      row.columns[0].push_back(tileOf(today[node], Look::kEmpty));
+  }
+  if (!rows.empty()) page.nodeMap({"Today", "After resizing"}, rows);
+}
+
+void drawUtilization(HtmlPage& page, const planning::Utilization& utilization) {
+  for (const planning::PoolUtilization& row : utilization.pools) {
+    std::vector<Bar> bars = {{"CPU requested", row.requested.cpu, true}};
+    if (row.used) bars.push_back({"CPU used", row.used->cpu});
+    bars.push_back({"Memory requested", row.requested.memory, true});
+    if (row.used) bars.push_back({"Memory used", row.used->memory});
+    page.bars(poolTitle(row.pool), bars);
+  }
+}
+
+// Draws today's nodes, and gives `look` to those in `marked`.
 void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
                const std::unordered_set<base::Symbol>& marked, Look look) {
   const auto loads = planning::loadsToday(snapshot.objects, snapshot.features).all();
@@ -58,7 +110,7 @@ void drawNodes(HtmlPage& page, const snapshot::Snapshot& snapshot,
   page.nodeMap({"The nodes today"}, rows);
 }
 
-// As many points as a curve can show, the first and the last among them.
+// Keeps as many points as a curve can show, including the first and the last.
 std::vector<double> sampled(const std::vector<double>& values) {
   if (values.size() <= kCurvePoints) return values;
   std::vector<double> points(kCurvePoints);
@@ -69,14 +121,20 @@ std::vector<double> sampled(const std::vector<double>& values) {
 
 void drawPolicies(HtmlPage& page, const planning::Comparison& comparison) {
   const planning::Saving& saving = comparison.saving;
-  if (saving.workers.cost <= 0) return;
+  const auto frees_nodes = [&](const auto& each) {
+    return each.in_use.nodes < saving.workers.nodes;
+  };
+  if (std::ranges::none_of(comparison.occupations, frees_nodes)) return;
   std::vector<Bar> bars;
   std::vector<Curve> curves;
   for (const planning::Occupation& each : comparison.occupations) {
-    bars.push_back({each.title, each.in_use.cost / saving.workers.cost,
+    bars.push_back({each.title,
+                    amountForPolicy(each.in_use, saving.workers).shareOf(saving.workers),
                     &each == &comparison.occupations[comparison.of_stowage]});
     if (bars.size() == 1)
-      bars.push_back({"after the plan", 1 - saving.freed.cost / saving.workers.cost, true});
+      bars.push_back({"after the plan",
+                      1 - amountForPolicy(saving.freed, saving.workers).shareOf(saving.workers),
+                      true});
     std::vector<double> shares;
     for (std::size_t i = 0; i < each.loads.size(); ++i) {
       if (saving.nodes[i].isWorker()) shares.push_back(tileOf(each.loads[i], Look::kEmpty).share);
@@ -99,11 +157,13 @@ Section moveSection(const planning::RemovalPlan& plan) {
   return section;
 }
 
-void showSection(HtmlPage& page, const Section& section) {
+void showSection(HtmlPage& page, const Section& section, const Answer& answer) {
+  if (section.empty()) return;
   page.heading(section.heading);
   for (const std::string& line : section.lines) page.paragraph(line);
+  if (!section.items.empty()) page.list(section.items, section.is_numbered);
   if (!section.commands.empty()) page.commands(section.commands);
-  std::vector<std::vector<std::string>> rows(std::min(section.rows.size(), kMostPageRows));
+  std::vector<std::vector<std::string>> rows(std::min(section.rows.size(), kMaxPageRows));
   for (std::size_t i = 0; i < rows.size(); ++i) {
     for (const Cell& cell : section.rows[i]) rows[i].push_back(cell.text);
   }
@@ -111,34 +171,74 @@ void showSection(HtmlPage& page, const Section& section) {
   if (section.rows.size() > rows.size())
     page.paragraph(fmt::format("... and {} more", section.rows.size() - rows.size()));
   for (const std::string& line : section.closing_lines) page.paragraph(line);
+  if (section.chart == Section::Chart::kUtilization)
+    drawUtilization(page, answer.advice.utilization);
+  if (section.chart == Section::Chart::kPolicies)
+    drawPolicies(page, std::get<planning::Comparison>(answer.found));
+}
+
+// Draws what the headline says.
+void drawAnswer(HtmlPage& page, const Answer& answer, const snapshot::Snapshot& snapshot) {
+  const std::vector<planning::Action>& actions = answer.advice.actions;
+  const auto* plan = std::get_if<planning::RemovalPlan>(&answer.found);
+  if (plan != nullptr && !plan->steps.empty()) {
+    drawRemovals(page, plan->saving, plan->saving.after, "After the plan");
+  } else if (const planning::Saving* saving = savingOf(answer)) {
+    if (plan != nullptr || actions.empty() || actions.front().risk != planning::Risk::kNone) {
+      drawNodes(page, snapshot, {}, Look::kInUse);
+    } else if (actions.front().kind == planning::Action::Kind::kResize) {
+      drawResizing(page, snapshot, *answer.advice.sizing, actions.front().pools);
+    } else {
+      drawRemovals(page, *saving, actions.front().plan.after, "After action 1");
+    }
+  } else if (const auto* sizing = std::get_if<planning::RightSizing>(&answer.found)) {
+    std::vector<std::size_t> pools;
+    for (std::size_t i = 0; i < sizing->pools.size(); ++i) {
+      if (sizing->pools[i].recommended) pools.push_back(i);
+    }
+    drawResizing(page, snapshot, *sizing, pools);
+  } else if (const auto* removal = std::get_if<planning::Removal>(&answer.found)) {
+    drawNodes(page, snapshot, {removal->nodes.begin(), removal->nodes.end()}, Look::kDrained);
+  } else if (const auto* fit = std::get_if<planning::Fit>(&answer.found)) {
+    std::unordered_set<base::Symbol> used;
+    for (const simulation::PodResult& result : fit->pods) used.insert(result.node);
+    drawNodes(page, snapshot, used, Look::kGetsPods);
+  }
+}
+
+// The page begins with the short answer. All other figures are folded away.
+void showComparison(HtmlPage& page, const Outline& outline, const Answer& answer) {
+  for (const Section& section : adviceSections(answer)) showSection(page, section, answer);
+  showSection(page, utilizationSection(answer), answer);
+  showSection(page, {"What this is based on", outline.basis}, answer);
+  page.notes(outline.notes);
+  page.foldRest("Details: all actions, obstacles, policies and node sizes",
+                answer.invocation.details);
+  for (const std::string& line : outline.lead) page.paragraph(line);
+  for (const Section& section : outline.sections) {
+    const bool is_shown_above =
+        section.chart == Section::Chart::kUtilization || !section.commands.empty();
+    if (!is_shown_above) showSection(page, section, answer);
+  }
 }
 
 }  // namespace
 
 std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot) {
   Outline outline = outlineOf(answer, snapshot);
+  outline.basis.push_back("The objects were read at " + base::formatTime(snapshot.taken) + ".");
   HtmlPage page(outline.headline);
+  drawAnswer(page, answer, snapshot);
+  if (std::holds_alternative<planning::Comparison>(answer.found)) {
+    showComparison(page, outline, answer);
+    return page.text();
+  }
+  if (const auto* plan = std::get_if<planning::RemovalPlan>(&answer.found))
+    outline.sections.push_back(moveSection(*plan));
   for (const std::string& line : outline.lead) page.paragraph(line);
-  const auto* comparison = std::get_if<planning::Comparison>(&answer.found);
-  if (comparison != nullptr) {
-    drawSaving(page, comparison->saving);
-  } else if (const auto* plan = std::get_if<planning::RemovalPlan>(&answer.found)) {
-    drawSaving(page, plan->saving);
-    if (plan->moves > 0) outline.sections.push_back(moveSection(*plan));
-  } else if (const auto* removal = std::get_if<planning::Removal>(&answer.found)) {
-    drawNodes(page, snapshot, {removal->nodes.begin(), removal->nodes.end()}, Look::kRemoved);
-  } else if (const auto* fit = std::get_if<planning::Fit>(&answer.found)) {
-    std::unordered_set<base::Symbol> used;
-    for (const simulation::PodResult& result : fit->pods) used.insert(result.node);
-    drawNodes(page, snapshot, used, Look::kGetsPods);
-  }
   page.notes(outline.notes);
-  for (const Section& section : outline.sections) {
-    showSection(page, section);
-    if (comparison != nullptr && section.draws_policies) drawPolicies(page, *comparison);
-  }
-  outline.basis.push_back("The objects are those of " + base::formatTime(snapshot.taken) + ".");
-  showSection(page, {"What this is based on", outline.basis});
+  for (const Section& section : outline.sections) showSection(page, section, answer);
+  showSection(page, {"What this is based on", outline.basis}, answer);
   return page.text();
 }
 

@@ -1,5 +1,7 @@
-// Answers of simulations as JSON. docs/reference/simulation.md describes the fields; they stay.
+// Writes the answer of a simulation as JSON. Scripts rely on the fields, which
+// docs/reference/simulation.md describes.
 #include <algorithm>
+#include <array>
 #include <nlohmann/json.hpp>
 
 #include "base/one_line.h"
@@ -7,6 +9,7 @@
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/simulate/sizing_json.h"
+#include "planning/cost/list_prices.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -32,17 +35,35 @@ Fields moveFields(const planning::Move& move) {
   return json;
 }
 
+Fields amountFields(const planning::Amount& amount, const planning::Saving& saving,
+                    const PriceUnit& unit) {
+  Fields json = {{"cost", amount.cost},
+                 {"shareOfCost", saving.workers.cost > 0 ? amount.cost / saving.workers.cost : 0}};
+  if (saving.priced && unit.hourly) json["costPerMonth"] = amount.cost * kHoursOfMonth;
+  if (saving.workers.list_price > 0) json["listPricePerMonth"] = amount.list_price * kHoursOfMonth;
+  return json;
+}
+
 Fields capacityFields(const planning::Capacity& capacity, const planning::Saving& saving,
                       const PriceUnit& unit) {
-  Fields json = {
-      {"nodes", capacity.nodes},
-      {"cores", capacity.cores},
-      {"memoryGiB", capacity.memory_gib},
-      {"gpus", capacity.gpus},
-      {"cost", capacity.cost},
-      {"shareOfCost", saving.workers.cost > 0 ? capacity.cost / saving.workers.cost : 0}};
-  if (saving.priced && unit.hourly) json["costPerMonth"] = capacity.cost * kHoursOfMonth;
+  Fields json = {{"nodes", capacity.nodes},
+                 {"cores", capacity.cores},
+                 {"memoryGiB", capacity.memory_gib},
+                 {"gpus", capacity.gpus}};
+  json.update(amountFields(planning::amountOf(capacity), saving, unit));
   return json;
+}
+
+Fields actionFields(const planning::Action& action, const Answer& answer) {
+  constexpr std::array kKinds = {"drain", "rebalance", "resize"};
+  constexpr std::array kRisks = {"none",         "interruption", "failover",
+                                 "emptyDirData", "overload",     "hostPathData"};
+  return {{"kind", kKinds.at(static_cast<std::size_t>(action.kind))},
+          {"saving", amountFields(action.saved, *savingOf(answer), answer.unit)},
+          {"risk", kRisks.at(static_cast<std::size_t>(action.risk))},
+          {"needsStowage", action.needs_stowage},
+          {"message", actionSentences(action, answer)},
+          {"command", previewCommand(action, answer)}};
 }
 
 Fields riskFields(const planning::OutageRisk& risk) {
@@ -98,12 +119,15 @@ Fields adviceFields(const planning::Saving& saving, const Answer& answer) {
     return Fields{{"changes", listOf(each.changes, nameOfChange)},
                   {"saving", capacityFields(each.freed, saving, answer.unit)},
                   {"losses", listOf(each.losses, lossFields)},
-                  {"command", simulateCommandWith(actionOf(each).flags, answer)}};
+                  {"command", previewCommand({.plan = each}, answer)}};
   };
   const planning::NextSteps& steps = answer.advice.next_steps;
   Fields json = {{"losses", listOf(saving.losses, lossFields)},
                  {"utilization", utilizationFields(answer.advice.utilization)},
                  {"nextSteps", listOf(steps.smallest, step)}};
+  if (answer.advice.utilization.measured_pods > 0)
+    json["utilization"]["unusedRequests"] =
+        amountFields(answer.advice.utilization.unused_requests, saving, answer.unit);
   if (answer.advice.sizing)
     json["rightSize"] = {{"saving", sizingJson(*answer.advice.sizing, answer.unit)["saving"]},
                          {"pools", sizingPoolsJson(*answer.advice.sizing)}};
@@ -116,14 +140,21 @@ Fields savingFields(const planning::Saving& saving, const Answer& answer) {
     return capacityFields(capacity, saving, answer.unit);
   };
   Fields json = {{"saving", amounts(saving.freed)},
-                 {"savingByRebalancer", amounts(answer.advice.rebalancer.freed)},
+                 {"savingByRebalancer", amounts(answer.advice.rebalancer.plan.freed)},
                  {"workers", amounts(saving.workers)},
                  {"priced", saving.priced}};
   if (const auto* comparison = std::get_if<planning::Comparison>(&answer.found)) {
+    json["actions"] =
+        listOf(answer.advice.actions, [&](const auto& each) { return actionFields(each, answer); });
     json["savingAsRecreated"] = amounts(
         capacityOf(saving.nodes, comparison->occupations[comparison->of_stowage].loads, false));
+    // Recreated pods may move to spot nodes, whose price is unknown.
+    if (saving.workers.listed_nodes < saving.workers.nodes)
+      json["savingAsRecreated"].erase("listPricePerMonth");
   }
   if (!answer.unit.currency.empty()) json["currency"] = answer.unit.currency;
+  if (saving.workers.list_price > 0)
+    json["listPriceRegions"] = planning::listPriceRegionsOf(saving.nodes);
   if (saving.freed_if_annotated) json["savingIfMarked"] = amounts(*saving.freed_if_annotated);
   if (saving.freed_if_start_first)
     json["savingIfStartFirst"] = amounts(*saving.freed_if_start_first);

@@ -1,4 +1,4 @@
-// Answers of simulations for a terminal.
+// Writes the answer of a simulation for a terminal.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,35 +11,43 @@
 namespace stowage::kubectl {
 namespace {
 
-// Rows of a table that grows with the cluster; -o json has all of them.
-constexpr std::size_t kMostRows = 40;
-constexpr std::size_t kLongestAnswerLine = 2000;
+// Longer tables and lists are cut off. -o json has all rows.
+constexpr std::size_t kMaxAnswerRows = 40;
+constexpr std::size_t kMaxAnswerLineLength = 2000;
 
 std::string safeLine(const std::string& line) {
-  return base::oneLine(line, kLongestAnswerLine) + "\n";
+  return base::oneLine(line, kMaxAnswerLineLength) + "\n";
 }
 
 std::string rowsNotShown(std::size_t rows) {
-  return rows <= kMostRows ? ""
-                           : fmt::format("... and {} more: -o json shows all\n", rows - kMostRows);
+  return rows <= kMaxAnswerRows
+             ? ""
+             : fmt::format("... and {} more: -o json shows all\n", rows - kMaxAnswerRows);
 }
 
-std::string sectionText(const Section& section, bool colours) {
-  std::string text = "\n";
-  if (section.has_title) text += painted(section.heading + ":", Tint::kHead, colours) + "\n";
-  for (std::size_t i = 0; i < std::min(section.lines.size(), kMostRows); ++i)
-    text += safeLine(section.lines[i]);
-  text += rowsNotShown(section.lines.size());
-  for (const std::string& command : section.commands) text += "  " + base::oneLine(command) + "\n";
-  if (section.rows.empty()) return text;
+std::string sectionTableText(const Section& section, bool colours, std::size_t width) {
   std::vector<std::string> head = section.columns;
   for (std::string& name : head) {
     for (char& c : name) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   }
   Table table(head);
-  for (std::size_t i = 0; i < std::min(section.rows.size(), kMostRows); ++i)
+  for (std::size_t i = 0; i < std::min(section.rows.size(), kMaxAnswerRows); ++i)
     table.add(section.rows[i]);
-  text += table.text("", colours) + rowsNotShown(section.rows.size());
+  return table.text("", colours, width) + rowsNotShown(section.rows.size());
+}
+
+std::string sectionText(const Section& section, bool colours, std::size_t table_width) {
+  std::string text = "\n";
+  if (section.has_title)
+    text += painted(base::oneLine(section.heading) + ":", Tint::kHead, colours) + "\n";
+  for (std::size_t i = 0; i < std::min(section.lines.size(), kMaxAnswerRows); ++i)
+    text += safeLine(section.lines[i]);
+  text += rowsNotShown(section.lines.size());
+  for (std::size_t i = 0; i < std::min(section.items.size(), kMaxAnswerRows); ++i)
+    text += (section.is_numbered ? fmt::format("{}. ", i + 1) : "- ") + safeLine(section.items[i]);
+  text += rowsNotShown(section.items.size());
+  for (const std::string& command : section.commands) text += "  " + base::oneLine(command) + "\n";
+  if (!section.rows.empty()) text += sectionTableText(section, colours, table_width);
   for (const std::string& line : section.closing_lines) text += safeLine(line);
   return text;
 }
@@ -53,11 +61,12 @@ std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot,
                      colours);
 }
 
-std::string outlineText(const Outline& outline, bool colours) {
+std::string outlineText(const Outline& outline, bool colours, std::size_t table_width) {
   std::string text =
-      painted(base::oneLine(outline.headline, kLongestAnswerLine), Tint::kHead, colours) + "\n";
+      painted(base::oneLine(outline.headline, kMaxAnswerLineLength), Tint::kHead, colours) + "\n";
   for (const std::string& line : outline.lead) text += safeLine(line);
-  for (const Section& section : outline.sections) text += sectionText(section, colours);
+  for (const Section& section : outline.sections)
+    text += sectionText(section, colours, table_width);
   text += "\n";
   for (const std::string& line : outline.basis) text += safeLine(line);
   for (const std::string& note : outline.notes)

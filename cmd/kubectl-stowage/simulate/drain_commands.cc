@@ -3,21 +3,14 @@
 #include <algorithm>
 #include <map>
 
-#include "explain/object_text.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 namespace {
 
 using PlanStep = planning::RemovalPlan::Step;
 
-// Each with a blank before it, and quoted as needed.
-std::string nodeArguments(const std::vector<base::Symbol>& nodes) {
-  std::string words;
-  for (const base::Symbol& node : nodes) words += explain::shellCommand(" {}", {node.view()});
-  return words;
-}
-
-// kubectl asks for the flag also if the emptyDir is in memory.
+// kubectl requires --delete-emptydir-data even if the emptyDir is in memory.
 bool hasEmptyDir(const planning::Move& move) {
   return std::ranges::count(move.pod->spec.local_volumes, false, &kubeapi::LocalVolume::host_path) >
          0;
@@ -26,34 +19,38 @@ bool hasEmptyDir(const planning::Move& move) {
 }  // namespace
 
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan) {
-  std::vector<base::Symbol> going;
+  std::vector<base::Symbol> removed;
   // Pods keep their kind of node, so the order matters only within a kind.
   std::map<base::Symbol, std::vector<const PlanStep*>> by_kind;
   for (const PlanStep& step : plan.steps) {
-    going.push_back(step.node);
+    removed.push_back(step.node);
     if (!step.starts_first) by_kind[step.kind].push_back(&step);
   }
   std::vector<std::string> commands;
-  const auto add = [&](const char* verb, const std::string& nodes, const std::string& flags = "") {
-    if (!nodes.empty()) commands.push_back(std::string("kubectl ") + verb + nodes + flags);
+  const auto add = [&](const char* verb, const std::vector<base::Symbol>& nodes) {
+    shell::Command command = shell::kubectl(verb);
+    for (const base::Symbol& node : nodes) command.arg(node.view());
+    if (!nodes.empty()) commands.push_back(command.text());
   };
-  add("cordon", nodeArguments(going));
+  add("cordon", removed);
   for (const auto& [kind, steps] : by_kind) {
     const bool moves =
         std::ranges::any_of(steps, [](const PlanStep* step) { return !step->moves.empty(); });
-    std::vector<base::Symbol> meanwhile;
+    std::vector<base::Symbol> temporary;
     for (const planning::RemovalPlan::Cordon& cordon : plan.cordons) {
-      if (moves && cordon.unless_kind != kind) meanwhile.push_back(cordon.node);
+      if (moves && cordon.unless_kind != kind) temporary.push_back(cordon.node);
     }
-    add("cordon", nodeArguments(meanwhile));
+    add("cordon", temporary);
     for (const PlanStep* step : steps) {
-      add("drain", nodeArguments({step->node}),
-          std::ranges::any_of(step->moves, hasEmptyDir)
-              ? " --ignore-daemonsets --delete-emptydir-data"
-              : " --ignore-daemonsets");
+      shell::Command drain =
+          shell::kubectl("drain").arg(step->node.view()).flag("--ignore-daemonsets");
+      if (std::ranges::any_of(step->moves, hasEmptyDir)) drain.flag("--delete-emptydir-data");
+      commands.push_back(drain.text());
     }
-    add("uncordon", nodeArguments(meanwhile));
+    add("uncordon", temporary);
   }
+  // An invalid node name gives an empty command, and the drains are unsafe without their cordons.
+  if (std::ranges::count(commands, std::string()) > 0) return {};
   return commands;
 }
 

@@ -8,7 +8,7 @@
 
 namespace stowage::kubectl {
 
-// Without the nodes whose pods have to start first: a drain would not wait for that.
+// Nodes whose pods have to start first are not drained, because a drain would not wait for that.
 std::vector<std::string> drainCommandsOf(const planning::RemovalPlan& plan);
 
 }  // namespace stowage::kubectl

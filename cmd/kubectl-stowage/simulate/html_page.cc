@@ -9,19 +9,19 @@
 #include <set>
 
 #include "base/one_line.h"
-#include "cmd/kubectl-stowage/cluster_flags.h"
 
 namespace stowage::kubectl {
 namespace {
 
-constexpr double kWidth = 640;  // of curves; the page scales them
+// These constants describe the chart of curves, which the browser scales.
+constexpr double kWidth = 640;
 constexpr double kHeight = 300;
-constexpr double kMargin = 64;       // for the labels of their axes
-constexpr int kTicks = 4;            // of an axis, beside 0
-constexpr std::size_t kColours = 6;  // of curves
+constexpr double kMargin = 64;  // The margin holds the labels of the axes.
+constexpr int kTicks = 4;       // The tick at 0 is not counted.
+constexpr std::size_t kColours = 6;
 // With more nodes a tile is a small square, which shows its name under the pointer.
-constexpr std::size_t kMostNamedTiles = 120;
-constexpr std::size_t kLongestTileName = 16;
+constexpr std::size_t kMaxNamedTiles = 120;
+constexpr std::size_t kMaxTileNameLength = 16;
 
 // The colours are readable on both backgrounds, also for people who cannot tell red from green.
 constexpr std::string_view kStyle = R"(
@@ -34,10 +34,11 @@ constexpr std::string_view kStyle = R"(
 body{font:16px/1.5 system-ui,sans-serif;color:var(--ink);background:var(--paper);
 max-width:62rem;margin:0 auto;padding:1rem;overflow-wrap:break-word}
 h1{font-size:1.55rem;line-height:1.3}h2{font-size:1.1rem;margin-top:2rem}
+li{margin:.3rem 0}summary{margin-top:2rem;font-weight:600;cursor:pointer}
 .wide{overflow-x:auto}table{border-collapse:collapse}
 th,td{text-align:left;padding:.3rem .8rem .3rem 0;border-bottom:1px solid var(--faint);
 vertical-align:top}td.n,th.n{text-align:right;white-space:nowrap}
-figure{margin:1rem 0}figcaption,.key,.pool,.scale{color:var(--soft);font-size:.9rem}
+figure{margin:1rem 0}figcaption,.key,.pool{color:var(--soft);font-size:.9rem}
 svg{width:100%;max-width:44rem;height:auto;display:block}svg text{fill:var(--soft);font-size:13px}
 @media(max-width:36rem){svg text{font-size:23px}h1{font-size:1.25rem}}
 .key i{display:inline-block;width:.8em;height:.8em;margin:0 .3em 0 .9em;vertical-align:-.05em}
@@ -56,14 +57,14 @@ overflow-wrap:anywhere}
 .bars{display:grid;grid-template-columns:minmax(7rem,max-content) 1fr;gap:.25rem .8rem;
 align-items:center;font-size:.9rem}
 .track{background:linear-gradient(to right,var(--faint) var(--f),transparent var(--f));
-padding:.1rem .4rem;border-right:1px solid var(--faint)}
+padding:0 .4rem;border-right:1px solid var(--faint)}
 .track.s{background:linear-gradient(to right,var(--fill) var(--f),transparent var(--f));
-font-weight:600}.scale{display:flex;justify-content:space-between}
+font-weight:600}
 )";
 
 std::string escaped(std::string_view text) {
   std::string out;
-  for (const char c : base::oneLine(withClusterFlags(text))) {
+  for (const char c : base::oneLine(text)) {
     switch (c) {
       case '&':
         out += "&amp;";
@@ -91,7 +92,7 @@ bool isNumber(std::string_view text) {
 // The domain is the same for all nodes, so it is left out. Long names wrap in their tile.
 std::string tileName(std::string_view name) {
   const bool address = name.find_first_not_of("0123456789.") == std::string_view::npos;
-  if (!address && name.size() > kLongestTileName) name = name.substr(0, name.find('.'));
+  if (!address && name.size() > kMaxTileNameLength) name = name.substr(0, name.find('.'));
   return escaped(name);
 }
 
@@ -135,6 +136,19 @@ HtmlPage& HtmlPage::paragraph(std::string_view text) {
   return *this;
 }
 
+HtmlPage& HtmlPage::list(const std::vector<std::string>& items, bool numbered) {
+  body_ += numbered ? "<ol>\n" : "<ul>\n";
+  for (const std::string& item : items) body_ += "<li>" + escaped(item) + "</li>\n";
+  body_ += numbered ? "</ol>\n" : "</ul>\n";
+  return *this;
+}
+
+HtmlPage& HtmlPage::foldRest(std::string_view title, bool open) {
+  body_ += fmt::format("<details{}><summary>{}</summary>\n", open ? " open" : "", escaped(title));
+  is_folded_ = true;
+  return *this;
+}
+
 HtmlPage& HtmlPage::commands(const std::vector<std::string>& lines) {
   body_ += "<pre class=\"wide\" tabindex=\"0\">";
   for (const std::string& line : lines) body_ += escaped(line) + "\n";
@@ -173,7 +187,7 @@ HtmlPage& HtmlPage::nodeMap(const std::vector<std::string>& head,
                             const std::vector<TileRow>& rows) {
   std::size_t nodes = 0;
   for (const TileRow& row : rows) nodes += row.columns.front().size();
-  const bool named = nodes <= kMostNamedTiles;
+  const bool named = nodes <= kMaxNamedTiles;
   body_ += named ? "<figure class=\"named\">" : "<figure>";
   body_ += "<div class=\"sides\">";
   for (const std::string& name : head) body_ += "<b>" + escaped(name) + "</b>";
@@ -203,16 +217,13 @@ HtmlPage& HtmlPage::nodeMap(const std::vector<std::string>& head,
 }
 
 HtmlPage& HtmlPage::bars(std::string_view caption, const std::vector<Bar>& bars) {
-  body_ += "<figure><div class=\"bars\">\n";
+  body_ += "<figure><figcaption>" + escaped(caption) + "</figcaption><div class=\"bars\">\n";
   for (const Bar& bar : bars) {
     body_ += fmt::format(
         "<div>{0}</div><div class=\"track{1}\" style=\"--f:{2:.1f}%\">{2:.0f} %</div>\n",
-        escaped(bar.name), bar.stressed ? " s" : "", percentOf(bar.share));
+        escaped(bar.name), bar.highlighted ? " s" : "", percentOf(bar.share));
   }
-  body_ +=
-      "<div></div><div class=\"scale\"><span>0</span><span>50 %</span><span>100 "
-      "%</span></div></div><figcaption>" +
-      escaped(caption) + "</figcaption></figure>\n";
+  body_ += "</div></figure>\n";
   return *this;
 }
 
@@ -229,7 +240,7 @@ HtmlPage& HtmlPage::curves(std::string_view caption, const Axis& across, const A
                  kWidth, kHeight, escaped(caption), right, kHeight - 12, escaped(across.name),
                  escaped(up.name));
   for (int tick = 0; tick <= kTicks; ++tick) {
-    // A tick stands at a whole number.
+    // Ticks are rounded to whole numbers.
     const auto share = [&](const Axis& axis) {
       return axis.end > 0 ? std::round(axis.end * tick / kTicks) / axis.end : 0;
     };
@@ -264,7 +275,7 @@ HtmlPage& HtmlPage::curves(std::string_view caption, const Axis& across, const A
 std::string HtmlPage::text() const {
   return "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
          "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n" +
-         body_ + "</body>\n</html>\n";
+         body_ + (is_folded_ ? "</details>\n" : "") + "</body>\n</html>\n";
 }
 
 }  // namespace stowage::kubectl

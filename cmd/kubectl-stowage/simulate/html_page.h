@@ -1,6 +1,6 @@
-// HtmlPage: a report as one file that needs nothing else: no script, no font, no outside address.
-// It fits phones, follows the dark mode of the reader, and its tables can be read aloud. Texts are
-// escaped. Not thread safe.
+// HtmlPage builds a report as a single file without scripts, fonts or links. The page fits phones,
+// follows the reader's dark mode, and has tables that screen readers can read. All text is escaped.
+// Not thread safe.
 #pragma once
 
 #include <cstdint>
@@ -12,8 +12,14 @@ namespace stowage::kubectl {
 
 struct NodeTile {
   std::string name;
-  double share = 0;  // 0 to 1, how full it is
-  enum class Look : std::uint8_t { kInUse, kEmpty, kGoes, kRemoved, kGetsPods } look = Look::kInUse;
+  double share = 0;  // This says how full the node is, from 0 to 1.
+  enum class Look : std::uint8_t {
+    kInUse,
+    kEmpty,
+    kRemovable,
+    kDrained,
+    kGetsPods
+  } look = Look::kInUse;
 };
 
 // The nodes of one pool, in each column of a map.
@@ -25,17 +31,18 @@ struct TileRow {
 struct Bar {
   std::string name;
   double share = 0;  // 0 to 1
-  bool stressed = false;
+  bool highlighted = false;
 };
 
 struct Axis {
   std::string name;
-  double end = 0;  // it begins at 0
+  double end = 0;  // Every axis begins at 0.
 };
 
 struct Curve {
   std::string name;
-  std::vector<double> values;  // evenly spaced from left to right, 0 to 1 of the upright axis
+  // The values are fractions of the vertical axis, and are evenly spaced.
+  std::vector<double> values;
 };
 
 class HtmlPage {
@@ -44,13 +51,16 @@ class HtmlPage {
 
   HtmlPage& heading(std::string_view text);
   HtmlPage& paragraph(std::string_view text);
+  HtmlPage& list(const std::vector<std::string>& items, bool numbered);
+  // The rest of the page can be folded away under this title. Call it at most once.
+  HtmlPage& foldRest(std::string_view title, bool open);
   HtmlPage& commands(const std::vector<std::string>& lines);
-  // `rows` have as many cells as `head`. Cells that are numbers stand on the right.
+  // Each row must have as many cells as `head`. Numbers are aligned to the right.
   HtmlPage& table(const std::vector<std::string>& head,
                   const std::vector<std::vector<std::string>>& rows);
-  // In a frame that catches the eye.
+  // Shows the lines in a highlighted box.
   HtmlPage& notes(const std::vector<std::string>& lines);
-  // A tile for each node, with the columns side by side.
+  // Draws a tile for each node, with the columns side by side.
   HtmlPage& nodeMap(const std::vector<std::string>& head, const std::vector<TileRow>& rows);
   HtmlPage& bars(std::string_view caption, const std::vector<Bar>& bars);
   HtmlPage& curves(std::string_view caption, const Axis& across, const Axis& up,
@@ -60,6 +70,7 @@ class HtmlPage {
 
  private:
   std::string body_;
+  bool is_folded_ = false;
 };
 
 }  // namespace stowage::kubectl

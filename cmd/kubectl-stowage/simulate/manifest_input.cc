@@ -2,6 +2,7 @@
 
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/simulate/group_workload.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -15,12 +16,15 @@ std::optional<base::Result<input::Workload>> otherWorkload(const input::ObjectTe
 
 std::string refuseUrl(const std::string& path) {
   if (!path.starts_with("http://") && !path.starts_with("https://")) return {};
-  return "URLs are not read; run: curl -fsSL URL | kubectl stowage simulate -f -";
+  return "URLs are not read; run: " +
+         shell::Command("curl -fsSL URL").pipedTo(shell::kubectl("stowage simulate -f -")).text();
 }
 
 std::string refuseKustomize(const std::string& folder) {
-  return "Kustomize is not built in; run: kubectl kustomize " + folder +
-         " | kubectl stowage simulate -f -";
+  return "Kustomize is not built in; run: " + shell::Command("kubectl kustomize")
+                                                  .arg(folder)
+                                                  .pipedTo(shell::kubectl("stowage simulate -f -"))
+                                                  .text();
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ class ManifestInput {
  public:
   void addFlags(CLI::App& app);
   [[nodiscard]] bool given() const { return !paths_.empty(); }
-  // `ns`: of objects that name none; empty: default.
+  // Objects without a namespace get `ns`, or "default" if that is empty.
   [[nodiscard]] base::Result<input::Manifest> load(const snapshot::Snapshot& snapshot,
                                                    const std::string& ns) const;
 

@@ -8,6 +8,7 @@
 #include <unordered_set>
 
 #include "cmd/kubectl-stowage/simulate/sizing_answer.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -90,7 +91,7 @@ Section obstacleSection(const std::string& heading, const std::vector<planning::
 }
 
 Outline outlineOf(const planning::Removal& removal, const Answer& answer) {
-  // Pods without a node first: they are why one asks.
+  // Pods without a node come first, because they matter most.
   std::vector<planning::Move> moves = removal.moves;
   std::ranges::stable_partition(moves, [](const planning::Move& move) { return move.to.empty(); });
   Section moving{"Pods that move", {}, {"Pod", "From", "To"}};
@@ -113,18 +114,13 @@ Outline outlineOf(const planning::Removal& removal, const Answer& answer) {
 Outline outlineOf(const Withheld& withheld, const Answer& /*answer*/) {
   Outline outline{"There is no answer: " + withheld.missing.message};
   if (!withheld.missing.command.empty())
-    outline.sections = {
-        {"What to do", {"Save what is needed with:", "  " + withheld.missing.command}}};
+    outline.sections = {{.heading = "Save what is needed with",
+                         .commands = {withheld.missing.command},
+                         .has_title = true}};
   return outline;
 }
 
 }  // namespace
-
-std::string shareText(double part, double whole) {
-  const double percent = whole > 0 ? 100 * part / whole : 0;
-  const bool near_an_end = (percent > 0 && percent < 1) || (percent > 99 && percent < 100);
-  return fmt::format("{:.{}f} %", percent, near_an_end ? 1 : 0);
-}
 
 InputCounts inputCountsOf(const snapshot::Snapshot& snapshot) {
   InputCounts counts{.nodes = snapshot.objects.all<kubeapi::Node>().size(),
@@ -139,6 +135,17 @@ InputCounts inputCountsOf(const snapshot::Snapshot& snapshot) {
   return counts;
 }
 
+std::string inputSentence(const snapshot::Snapshot& snapshot, bool brief) {
+  const InputCounts read = inputCountsOf(snapshot);
+  const std::string source = snapshot.input.source.empty() ? "" : ", from " + snapshot.input.source;
+  if (brief)
+    return fmt::format("Based on {} and {}{}.", counted(read.nodes, "node"),
+                       counted(read.pods, "pod"), source);
+  return fmt::format("Based on {}, {} in {}, and {}{}.", counted(read.nodes, "node"),
+                     counted(read.pods, "pod"), counted(read.namespaces, "namespace"),
+                     counted(read.budgets, "PodDisruptionBudget"), source);
+}
+
 std::vector<std::string> notesOf(const Answer& answer, const snapshot::Snapshot& snapshot) {
   const auto* withheld = std::get_if<Withheld>(&answer.found);
   std::set<std::string> shown = {"", withheld != nullptr ? withheld->missing.command : ""};
@@ -150,31 +157,21 @@ std::vector<std::string> notesOf(const Answer& answer, const snapshot::Snapshot&
     if (shown.insert(missing.command).second)
       commands.push_back("save what is missing with: " + missing.command);
   }
-  notes.insert(notes.end(), commands.begin(), commands.end());
   notes.insert(notes.end(), answer.notes.begin(), answer.notes.end());
+  if (answer.invocation.suggests_usage_file && withheld == nullptr)
+    notes.push_back(
+        "to count usage, add --from usage.json after saving it with: " +
+        shell::kubectl("get pods.metrics.k8s.io").flag("-A -o json").savedAs("usage.json").text());
+  notes.insert(notes.end(), commands.begin(), commands.end());
   return notes;
 }
 
 Outline outlineOf(const Answer& answer, const snapshot::Snapshot& snapshot) {
   Outline outline =
       std::visit([&](const auto& found) { return outlineOf(found, answer); }, answer.found);
-  std::erase_if(outline.sections,
-                [](const Section& each) { return each.lines.empty() && each.rows.empty(); });
-  const InputCounts read = inputCountsOf(snapshot);
-  const std::string& source = snapshot.input.source;
-  outline.basis.insert(
-      outline.basis.begin(),
-      fmt::format("Based on {}, {} in {}, and {}{}{}.", counted(read.nodes, "node"),
-                  counted(read.pods, "pod"), counted(read.namespaces, "namespace"),
-                  counted(read.budgets, "PodDisruptionBudget"), source.empty() ? "" : ", from ",
-                  source));
+  std::erase_if(outline.sections, [](const Section& each) { return each.empty(); });
+  outline.basis.insert(outline.basis.begin(), inputSentence(snapshot, false));
   outline.notes = notesOf(answer, snapshot);
-  const bool is_about_cost =
-      savingOf(answer) != nullptr || std::holds_alternative<planning::RightSizing>(answer.found);
-  if (is_about_cost && answer.invocation.from_files && snapshot.usage == nullptr)
-    outline.notes.insert(outline.notes.end() - std::ssize(answer.notes),
-                         "to count usage, add --from usage.json after saving it with: kubectl get "
-                         "pods.metrics.k8s.io -A -o json > usage.json");
   return outline;
 }
 

@@ -1,8 +1,9 @@
-// Outline: the sentences and tables of an answer, which the terminal and the HTML page both show.
-// They hold text of others as it is. Plain values and pure functions.
+// An Outline has the sentences and tables of an answer, for both the terminal and the HTML report.
+// Text from the cluster is not escaped yet. Plain values and pure functions.
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,45 +14,55 @@
 
 namespace stowage::kubectl {
 
+// A section shows its lines, its list, its commands, its table and its closing lines, in this
+// order.
 struct Section {
-  std::string heading;  // on the page; in the terminal only with has_title
+  std::string heading;
   std::vector<std::string> lines = {};
   std::vector<std::string> columns = {};
   std::vector<std::vector<Cell>> rows = {};
   std::vector<std::string> commands = {};
-  bool has_title = false;
-  std::vector<std::string> closing_lines = {};  // below the table
-  bool draws_policies = false;                  // on the page
+  bool has_title = false;  // If it is false, only the HTML report shows the heading.
+  std::vector<std::string> items = {};
+  bool is_numbered = false;
+  std::vector<std::string> closing_lines = {};
+  enum class Chart : std::uint8_t { kNone, kUtilization, kPolicies };
+  Chart chart = Chart::kNone;  // Only the HTML report draws it.
+
+  [[nodiscard]] bool empty() const {
+    return lines.empty() && items.empty() && commands.empty() && rows.empty() &&
+           closing_lines.empty();
+  }
 };
 
 struct Outline {
   std::string headline;
   std::vector<Section> sections = {};
-  std::vector<std::string> basis = {};  // what was read, and what is assumed
+  std::vector<std::string> basis = {};  // These lines say what was read and what is assumed.
   std::vector<std::string> notes = {};
-  std::vector<std::string> lead = {};  // the rest of the headline's paragraph
+  std::vector<std::string> lead = {};  // These lines follow the headline.
 };
 
 Outline outlineOf(const Answer& answer, const snapshot::Snapshot& snapshot);
-// saving_outline.cc
+// These two are defined in saving_outline.cc.
 Outline outlineOf(const planning::Comparison& comparison, const Answer& answer);
 Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer);
 
-std::string outlineText(const Outline& outline, bool colours = false);
+std::string outlineText(const Outline& outline, bool colours = false,
+                        std::size_t table_width = lineWidth());
 
-// What the input lacks, then the notes of the answer.
+// Lists what the input lacks, the notes of the answer, and the commands that complete the input.
 std::vector<std::string> notesOf(const Answer& answer, const snapshot::Snapshot& snapshot);
 
 struct InputCounts {
   std::size_t nodes = 0;
-  std::size_t pods = 0;        // that have not ended
-  std::size_t namespaces = 0;  // of these pods
+  std::size_t pods = 0;        // Finished pods do not count.
+  std::size_t namespaces = 0;  // Only namespaces with such pods count.
   std::size_t budgets = 0;
 };
 InputCounts inputCountsOf(const snapshot::Snapshot& snapshot);
+std::string inputSentence(const snapshot::Snapshot& snapshot, bool brief);
 
 using base::counted;
-// "31 %".
-std::string shareText(double part, double whole);
 
 }  // namespace stowage::kubectl

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "conventions/autopilot.h"
 #include "planning/questions/what_ifs.h"
 #include "scheduling/state/unsupported.h"
 #include "snapshot/claim_sources.h"
@@ -18,7 +19,7 @@ namespace {
 
 using snapshot::MissingInput;
 
-// What the input lacks of these nodes and their pods.
+// Returns what the input lacks about these nodes and their pods.
 std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
                                       const snapshot::Snapshot& snapshot) {
   const auto is_named = [&](const base::Symbol& node) {
@@ -29,7 +30,8 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
     if (missing.effect == MissingInput::Effect::kKeepsNodes &&
         std::ranges::any_of(missing.nodes, is_named))
       return missing;
-    if (command.empty() && missing.command != snapshot::kSaveDevices) command = missing.command;
+    if (command.empty() && missing.command != snapshot::saveDevicesCommand())
+      command = missing.command;
   }
   const std::string taken = snapshot::whyDevicesMayBeTaken(snapshot);
   for (const auto& pod : snapshot.objects.all<kubeapi::Pod>()) {
@@ -40,7 +42,7 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
     if (unread.empty() && snapshot::asksForDevices(*pod, snapshot.objects)) {
       unread = snapshot::unreadDevicesOf(*pod, snapshot.objects);
       if (unread.empty()) unread = taken;
-      if (!unread.empty()) command = snapshot::kSaveDevices;
+      if (!unread.empty()) command = snapshot::saveDevicesCommand();
     }
     if (unread.empty()) continue;
     return MissingInput{fmt::format("pod {}: {}", kubeapi::objectKey(pod->meta), unread),
@@ -51,7 +53,7 @@ std::optional<MissingInput> missingOn(const std::vector<base::Symbol>& nodes,
   return std::nullopt;
 }
 
-// What Stowage refuses, kube-scheduler may well place.
+// kube-scheduler may be able to place a pod that Stowage refuses, so "does not fit" could be wrong.
 std::optional<MissingInput> whyNotSimulated(const FitQuestion& question,
                                             const snapshot::Snapshot& snapshot) {
   for (const input::Workload& workload : question.workloads) {
@@ -70,32 +72,51 @@ std::optional<MissingInput> whyWithheld(const Question& question,
                                         const snapshot::Snapshot& snapshot) {
   if (const auto* fit = std::get_if<FitQuestion>(&question)) return whyNotSimulated(*fit, snapshot);
   const std::vector<MissingInput>& missing = snapshot.input.missing;
-  const auto grave =
+  const auto fatal =
       std::ranges::find(missing, MissingInput::Effect::kNoAnswer, &MissingInput::effect);
-  if (grave != missing.end()) return *grave;
+  if (fatal != missing.end()) return *fatal;
   const auto* removal = std::get_if<RemoveQuestion>(&question);
   return removal != nullptr ? missingOn(removal->nodes, snapshot) : std::nullopt;
 }
 
-SavingAdvice adviceFor(const planning::SavingScope& scope, const simulation::Policy* policy,
-                       const planning::Saving& saving, std::span<const planning::Blocker> kept,
-                       const AdviceOptions& options, const snapshot::Progress& progress) {
-  return {.utilization = planning::utilizationOf(scope, saving, kept),
-          .next_steps = options.always_finds_next_steps || saving.freed.nodes == 0
-                            ? planning::findNextSteps(scope, policy, saving, progress)
-                            : planning::NextSteps(),
-          .rebalancer = estimateRebalancer(scope, options.rebalancer, saving, progress),
-          .is_large = !planning::isSmallEnoughToPlanAgain(scope)};
+void addAdvice(const planning::SavingScope& scope, const simulation::Policy* policy,
+               const planning::Saving& saving, std::span<const planning::Blocker> kept,
+               const AdviceOptions& options, const snapshot::Progress& progress,
+               SavingAdvice& advice) {
+  advice.utilization = planning::utilizationOf(scope, saving, kept);
+  if (options.always_finds_next_steps || saving.freed.nodes == 0)
+    advice.next_steps = planning::findNextSteps(scope, policy, saving, !options.is_short, progress);
+  // The rebalancer is not recommended beside an autoscaler, and in a large cluster its estimate
+  // never exceeds the manual plan.
+  const bool offers_rebalancer = advice.autoscaler == planning::NodeAutoscaler::kNone &&
+                                 planning::isSmallEnoughToPlanAgain(scope);
+  if (offers_rebalancer || !options.is_short)
+    advice.rebalancer = estimateRebalancer(scope, options.rebalancer, saving, progress);
+  advice.actions = planning::rankActions({scope, saving, advice.next_steps,
+                                          offers_rebalancer ? &advice.rebalancer.plan : nullptr,
+                                          advice.sizing ? &*advice.sizing : nullptr});
 }
 
 void answerCompare(const CompareQuestion& question, const snapshot::Snapshot& snapshot,
                    const snapshot::Progress& progress, Answer& answer) {
-  auto comparison = planning::compare(snapshot, question.options, progress, question.threads);
   const planning::SavingScope scope(snapshot, question.options);
-  answer.advice =
-      adviceFor(scope, nullptr, comparison.saving, comparison.kept, question.advice, progress);
-  if (question.sizing && !answer.advice.is_large)
+  planning::Comparison comparison;
+  if (question.advice.is_short) {
+    planning::RemovalPlan plan = planning::planRemovals(scope, nullptr, progress);
+    comparison.saving = std::move(plan.saving);
+    comparison.kept = std::move(plan.kept);
+  } else {
+    comparison = planning::compare(snapshot, question.options, progress, question.threads);
+  }
+  answer.notes = comparison.saving.notes;
+  if (question.sizing && planning::isSmallEnoughToPlanAgain(scope)) {
     answer.advice.sizing = planning::rightSize(scope, *question.sizing, progress);
+    for (const std::string& note : answer.advice.sizing->notes) {
+      if (std::ranges::count(answer.notes, note) == 0) answer.notes.push_back(note);
+    }
+  }
+  addAdvice(scope, nullptr, comparison.saving, comparison.kept, question.advice, progress,
+            answer.advice);
   answer.found = std::move(comparison);
 }
 
@@ -104,7 +125,9 @@ void answerConsolidate(const ConsolidateQuestion& question, const snapshot::Snap
                        Answer& answer) {
   const planning::SavingScope scope(snapshot, question.options);
   planning::RemovalPlan plan = planning::planRemovals(scope, policy, progress);
-  answer.advice = adviceFor(scope, policy, plan.saving, plan.kept, question.advice, progress);
+  addAdvice(scope, policy, plan.saving, plan.kept, question.advice, progress, answer.advice);
+  answer.notes = plan.saving.notes;
+  answer.notes.insert(answer.notes.end(), plan.drain_notes.begin(), plan.drain_notes.end());
   if (plan.placed_by != nullptr) answer.placed_by = plan.placed_by->title;
   answer.found = std::move(plan);
 }
@@ -114,32 +137,33 @@ void answerConsolidate(const ConsolidateQuestion& question, const snapshot::Snap
 base::Result<Answer> answer(const Question& question, const snapshot::Snapshot& snapshot,
                             const simulation::Policy* policy, const snapshot::Progress& progress) {
   constexpr std::array kNames = {"compare", "fit", "removeNodes", "consolidate", "rightSize"};
-  Answer made{kNames.at(question.index()), {}};
+  Answer result{kNames.at(question.index()), {}};
+  result.advice.autoscaler = planning::nodeAutoscalerOf(snapshot);
+  result.advice.has_autopilot_nodes =
+      std::ranges::any_of(snapshot.objects.all<kubeapi::Node>(),
+                          [](const auto& node) { return conventions::isOfAutopilot(*node); });
   if (auto missing = whyWithheld(question, snapshot)) {
-    made.found = Withheld{std::move(*missing)};
+    result.found = Withheld{std::move(*missing)};
   } else if (const auto* compare = std::get_if<CompareQuestion>(&question)) {
-    answerCompare(*compare, snapshot, progress, made);
+    answerCompare(*compare, snapshot, progress, result);
   } else if (const auto* fit = std::get_if<FitQuestion>(&question)) {
     planning::Fit found = planning::fit(snapshot, fit->workloads, policy, progress);
-    made.notes = fit->notes;
-    made.notes.insert(made.notes.end(), found.notes.begin(), found.notes.end());
-    made.found = std::move(found);
+    result.notes = fit->notes;
+    result.notes.insert(result.notes.end(), found.notes.begin(), found.notes.end());
+    result.found = std::move(found);
   } else if (const auto* drain = std::get_if<RemoveQuestion>(&question)) {
     auto removal = planning::removeNodes(snapshot, drain->nodes, policy, drain->options, progress);
     if (!removal) return base::fail(removal.error());
-    made.notes = removal->notes;
-    made.found = std::move(*removal);
+    result.notes = removal->notes;
+    result.found = std::move(*removal);
   } else if (const auto* resize = std::get_if<RightSizeQuestion>(&question)) {
     auto sizing = planning::rightSize({snapshot, resize->options}, resize->sizing, progress);
-    made.notes = sizing.notes;
-    made.found = std::move(sizing);
+    result.notes = sizing.notes;
+    result.found = std::move(sizing);
   } else {
-    answerConsolidate(std::get<ConsolidateQuestion>(question), snapshot, policy, progress, made);
+    answerConsolidate(std::get<ConsolidateQuestion>(question), snapshot, policy, progress, result);
   }
-  if (const planning::Saving* saving = savingOf(made)) made.notes = saving->notes;
-  if (const auto* plan = std::get_if<planning::RemovalPlan>(&made.found))
-    made.notes.insert(made.notes.end(), plan->drain_notes.begin(), plan->drain_notes.end());
-  return made;
+  return result;
 }
 
 int exitCodeOf(const Answer& answer) {

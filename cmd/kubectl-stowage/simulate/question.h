@@ -1,20 +1,23 @@
-// What `kubectl stowage simulate` is asked, and the answer. Plain values; the functions are pure.
+// The questions of `kubectl stowage simulate`, and their answers. Plain values and pure functions.
 #pragma once
 
 #include <cstddef>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
 #include "cmd/kubectl-stowage/money.h"
 #include "cmd/kubectl-stowage/simulate/rebalancer_estimate.h"
 #include "planning/cost/utilization.h"
+#include "planning/questions/actions.h"
 #include "planning/questions/compare.h"
 #include "planning/questions/consolidation.h"
 #include "planning/questions/fit.h"
 #include "planning/questions/next_steps.h"
 #include "planning/questions/removal.h"
+#include "planning/rules/node_autoscaler.h"
 #include "planning/sizing/right_size.h"
 
 namespace stowage::kubectl {
@@ -23,6 +26,8 @@ struct AdviceOptions {
   RebalancerSettings rebalancer = {};
   // If false, next steps are searched only if the plan frees nothing, which saves many plans.
   bool always_finds_next_steps = true;
+  // If true, only what the short answer shows is computed.
+  bool is_short = false;
 };
 
 // What could Stowage save?
@@ -30,19 +35,19 @@ struct CompareQuestion {
   planning::SavingOptions options = {};
   std::size_t threads = 1;
   AdviceOptions advice = {};
-  std::optional<planning::SizingOptions> sizing = {};  // absent: node sizes are not compared
+  std::optional<planning::SizingOptions> sizing = {};  // Without it, node sizes are not compared.
 };
 // Do these workloads fit?
 struct FitQuestion {
   std::vector<input::Workload> workloads;
-  std::vector<std::string> notes = {};  // of the manifest
+  std::vector<std::string> notes = {};  // These are about the manifest.
 };
 // Where do the pods of these nodes go?
 struct RemoveQuestion {
   std::vector<base::Symbol> nodes;
   planning::DrainOptions options = {};
 };
-// Which nodes can go?
+// Which nodes can be removed?
 struct ConsolidateQuestion {
   planning::SavingOptions options = {};
   AdviceOptions advice = {};
@@ -65,47 +70,51 @@ struct SavingAdvice {
   planning::Utilization utilization = {};
   planning::NextSteps next_steps = {};
   RebalancerEstimate rebalancer = {};
-  bool is_large = false;  // the cluster is too large to try all changes
+  planning::NodeAutoscaler autoscaler = planning::NodeAutoscaler::kNone;
+  bool has_autopilot_nodes = false;
   std::optional<planning::RightSizing> sizing = {};
+  std::vector<planning::Action> actions = {};  // The best comes first.
 };
+
+using FlagValues = std::vector<std::pair<std::string, std::string>>;
 
 // What an answer needs to know about the command line.
 struct Invocation {
-  std::string flags = {};     // for suggested commands to repeat; quoted, with a leading blank
-  std::string no_usage = {};  // why the usage of pods could not be read
-  bool from_files = false;
+  FlagValues flags = {};      // Suggested commands repeat them.
+  std::string no_usage = {};  // This says why the usage of pods could not be read.
+  bool suggests_usage_file = false;
   bool details = false;
-  bool has_own_prices = false;  // which the rebalancer does not know
+  bool has_own_prices = false;  // The rebalancer does not know these prices.
 };
 
 struct Answer {
-  const char* question = "";  // its name in JSON
+  const char* question = "";  // This is its name in JSON.
   std::variant<Withheld, planning::Comparison, planning::Fit, planning::Removal,
                planning::RemovalPlan, planning::RightSizing>
       found;
-  std::vector<std::string> notes = {};  // beside what the input lacks
-  std::string placed_by = {};           // of a plan: the scheduler that it assumes
+  std::vector<std::string> notes = {};  // The notes on missing input are in the snapshot instead.
+  std::string placed_by = {};           // This names the scheduler that a plan assumes.
   PriceUnit unit = {};
   SavingAdvice advice = {};
   Invocation invocation = {};
 };
 
-// `policy`: null for the default of the question; a comparison does not use it.
+// If `policy` is null, the question chooses its default. A comparison ignores the policy.
 base::Result<Answer> answer(const Question& question, const snapshot::Snapshot& snapshot,
                             const simulation::Policy* policy,
                             const snapshot::Progress& progress = {});
 
-// 0: yes. 1: some pod fits nowhere, or a drain would stop. 2: the answer is withheld.
+// Returns 1 if a pod fits nowhere or would block a drain, 2 if the answer is withheld, and
+// otherwise 0.
 int exitCodeOf(const Answer& answer);
-// Null: the answer is about no saving.
+// Returns null unless the question was --compare or --consolidate.
 const planning::Saving* savingOf(const Answer& answer);
 
-// For people; `colours`: for a terminal that shows them.
 std::string answerText(const Answer& answer, const snapshot::Snapshot& snapshot,
                        bool colours = false);
-// Its fields are those of docs/reference/simulation.md.
+// docs/reference/simulation.md describes the fields.
 std::string answerJson(const Answer& answer, const snapshot::Snapshot& snapshot);
-// One page without any outside address.
+// The page loads no other file.
 std::string answerHtml(const Answer& answer, const snapshot::Snapshot& snapshot);
 
 }  // namespace stowage::kubectl

@@ -5,14 +5,12 @@
 #include <set>
 
 #include "conventions/capacity_labels.h"
-#include "conventions/node_labels.h"
 #include "planning/cost/cpu_overload.h"
 #include "planning/questions/what_ifs.h"
 #include "rebalancing/move_rules.h"
 #include "rebalancing/plan.h"
 #include "scheduling/framework/registry.h"
 #include "scheduling/plugins/packing/packing_args.h"
-#include "snapshot/autoscaler_status.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -69,14 +67,23 @@ snapshot::Snapshot withAssumedNamespaces(const planning::SavingScope& scope) {
   return snapshot;
 }
 
-std::string nodeAutoscalerOf(const snapshot::Snapshot& snapshot) {
-  if (std::ranges::any_of(snapshot.objects.all<kubeapi::Node>(),
-                          [](const auto& node) { return conventions::isOfKarpenter(*node); }))
-    return "Karpenter";
-  const auto& status = snapshot.autoscaler_status;
-  const bool runs =
-      status != nullptr && !status->groups.empty() && !status->isStale(snapshot.taken);
-  return runs ? "Cluster Autoscaler" : "";
+void addEffectsOfMoves(const rebalancing::Plan& plan, const planning::SavingScope& scope,
+                       planning::NextStep& effects) {
+  const snapshot::Snapshot& snapshot = scope.snapshot();
+  planning::NodeLoads loads = planning::loadsToday(snapshot.objects, snapshot.features);
+  for (const auto& step : plan.steps) {
+    for (const auto& move : step.moves) {
+      loads.remove(*move.pod, step.node);
+      loads.add(*move.pod, move.to);
+      for (const planning::LossOfPod& each : scope.rules().lossesOf(*move.pod)) {
+        if (each.loss != planning::Loss::kOutage || !scope.needsStartFirst(*move.pod))
+          effects.losses.push_back({each, move.pod});
+      }
+    }
+  }
+  effects.after = loads.all();
+  effects.overloads_cpu =
+      !planning::targetsShortOfCpu(snapshot, planning::targetsByUid(plan.steps)).empty();
 }
 
 }  // namespace
@@ -89,7 +96,7 @@ RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
   const config::SchedulerConfig config = assumedConfig(scope, settings);
   const rebalancing::History history;
   const rebalancing::MoveRules rules(snapshot, config, history);
-  RebalancerEstimate estimate{.autoscaler = nodeAutoscalerOf(snapshot)};
+  RebalancerEstimate estimate;
   std::unordered_set<base::Symbol> freed;
   for (const planning::NodeLoad& load : manual.after) {
     if (!load.in_use) freed.insert(load.node);
@@ -100,12 +107,12 @@ RebalancerEstimate estimateRebalancer(const planning::SavingScope& scope,
   if (planning::isSmallEnoughToPlanAgain(scope)) {
     freed.clear();
     const rebalancing::Plan plan = rebalancing::makePlan(rules, progress);
-    estimate.overloads_cpu =
-        !planning::targetsShortOfCpu(snapshot, planning::targetsByUid(plan.steps)).empty();
+    addEffectsOfMoves(plan, scope, estimate.plan);
     for (const auto& step : plan.steps) freed.insert(step.node);
+    for (planning::NodeLoad& load : estimate.plan.after) load.in_use = !freed.contains(load.node);
   }
   for (const planning::PricedNode& node : manual.nodes) {
-    if (freed.contains(node.name)) estimate.freed += node.capacity;
+    if (freed.contains(node.name)) estimate.plan.freed += node.capacity;
   }
   return estimate;
 }

@@ -6,25 +6,22 @@
 #include <string>
 
 #include "config/scheduler_config.h"
-#include "planning/cost/saving.h"
+#include "planning/questions/next_steps.h"
 #include "snapshot/progress.h"
 
 namespace stowage::kubectl {
 
 struct RebalancerSettings {
-  std::optional<config::SchedulerConfig> config = {};  // absent: the defaults
+  std::optional<config::SchedulerConfig> config = {};  // Without it, the defaults apply.
   // The selectors of the command line. Empty ones leave those of the configuration in place.
   std::string node_selector = {};
   std::string removable_nodes = {};
 };
 
 struct RebalancerEstimate {
-  planning::Capacity freed = {};
+  planning::NextStep plan = {};
   // A rule that keeps the rebalancer from a node of the manual plan.
   std::optional<planning::Blocker> obstacle = {};
-  bool overloads_cpu = false;
-  // The name of the cluster's node autoscaler, which can save as much by itself. It may be empty.
-  std::string autoscaler = {};
 };
 
 // Assumes that all namespaces but kube-system take part, and that the rebalancer has the options

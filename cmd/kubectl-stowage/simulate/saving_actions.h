@@ -1,4 +1,4 @@
-// The actions that save money, in words and as flags of `simulate`. Pure functions.
+// Describes the actions that save money, in words and as commands. Pure functions.
 #pragma once
 
 #include <optional>
@@ -6,32 +6,25 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/kubectl-stowage/simulate/question.h"
+#include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
 
-struct SavingAction {
-  double saves = 0;
-  std::string how;    // completes "Save $100 a month ..."
-  std::string flags;  // of the command that shows it in detail
-  int harm = 0;       // the command of the least harmful action is suggested next
-  bool overloads_cpu = false;
-  bool allows_outage = false;
-};
+// Completes "You can save $100 a month", for example with "by removing 2 of 6 worker nodes".
+std::string actionSummary(const planning::Action& action, const Answer& answer);
+// Says what the action saves, what it gives up, and whether it needs Stowage.
+std::string actionSentences(const planning::Action& action, const Answer& answer);
+Section actionSection(const std::vector<planning::Action>& actions, const Answer& answer);
+// Says what all changes together would save.
+std::string combinedSentence(const planning::NextStep& step, const Answer& answer);
 
-// Returns the actions, the largest saving first.
-std::vector<SavingAction> savingActionsOf(const Answer& answer);
-SavingAction actionOf(const planning::NextStep& step);
+// Returns the command that shows the action in detail, for the same cluster and options.
+std::string previewCommand(const planning::Action& action, const Answer& answer);
 
-// Numbers the actions, and says what all changes save together.
-std::vector<std::string> actionSentences(const std::vector<SavingAction>& actions,
-                                         const Answer& answer);
-// The command line of this answer with other flags, such as "--consolidate".
-std::string simulateCommandWith(const std::string& flags, const Answer& answer);
-
-// The name of a change in JSON, which is also its value for --relax or --allow.
+// The name of a change in JSON is also its value for --allow.
 const char* nameOfChange(planning::Change change);
-// Parses a value of --allow, in any letter case.
-std::optional<planning::Loss> allowedLossNamed(std::string_view name);
+// Accepts any letter case.
+std::optional<planning::Change> changeNamed(std::string_view name);
+std::string allChangeNames();
 
 }  // namespace stowage::kubectl

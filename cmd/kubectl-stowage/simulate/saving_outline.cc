@@ -1,18 +1,22 @@
-// The outlines of the two answers about savings.
+// Builds the full answers of --compare and --consolidate.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <unordered_set>
 
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
 #include "cmd/kubectl-stowage/simulate/drain_commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/simulate/saving_sentences.h"
+#include "cmd/kubectl-stowage/simulate/short_answer.h"
 #include "cmd/kubectl-stowage/simulate/sizing_answer.h"
 #include "cmd/kubectl-stowage/simulate/utilization_section.h"
-#include "explain/object_text.h"
+#include "conventions/capacity_labels.h"
+#include "shell/command.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -21,19 +25,28 @@ using planning::Blocker;
 using planning::Cause;
 using planning::Saving;
 
-// More are grouped by their cause.
-constexpr std::size_t kMostBlockerRows = 15;
+// If there are more blockers, they are grouped by their cause.
+constexpr std::size_t kMaxBlockerRows = 15;
 
-// More are left to -o json.
-constexpr std::size_t kMostCommands = 40;
+// If there are more commands, only -o json shows them.
+constexpr std::size_t kMaxDrainCommands = 40;
 
-std::string costText(double cost, const Saving& saving, const PriceUnit& unit) {
-  return saving.priced ? unit.amount(cost) : roundedAmount(cost);
+bool allHaveListPrices(const Saving& saving) {
+  return saving.workers.listed_nodes == saving.workers.nodes;
+}
+
+std::string costText(const planning::Capacity& nodes, const Saving& saving, const PriceUnit& unit) {
+  if (saving.priced) return unit.amount(nodes.cost);
+  return roundedAmount(allHaveListPrices(saving) ? nodes.list_price * kHoursOfMonth : nodes.cost);
 }
 
 std::string costColumn(const std::string& name, const Saving& saving, const PriceUnit& unit) {
-  if (!saving.priced) return name + " units";
+  if (!saving.priced) return name + (allHaveListPrices(saving) ? "/month" : " units");
   return unit.hourly ? name + "/month" : name;
+}
+
+std::string shareOfWorkers(const planning::Capacity& nodes, const Saving& saving) {
+  return shareText(amountForPolicy(nodes, saving.workers).shareOf(saving.workers));
 }
 
 Section poolSection(const Saving& saving, const PriceUnit& unit) {
@@ -51,22 +64,24 @@ Section poolSection(const Saving& saving, const PriceUnit& unit) {
            roundedAmount(pool.freed.cores),
            roundedAmount(pool.freed.memory_gib)};
     if (gpus) row.emplace_back(roundedAmount(pool.freed.gpus));
-    row.emplace_back(saving.priced ? costText(pool.freed.cost, saving, unit)
-                                   : shareText(pool.freed.cost, saving.workers.cost));
+    row.emplace_back(saving.priced
+                         ? costText(pool.freed, saving, unit)
+                         : shareText(planning::amountOf(pool.freed).shareOf(saving.workers)));
   }
-  std::map<Cause, std::size_t> apart;
+  std::map<Cause, std::size_t> non_workers;
   std::size_t empty = 0;
   for (std::size_t i = 0; i < saving.nodes.size(); ++i) {
     const auto& cause = saving.nodes[i].stays;
-    if (cause && planning::isNotAWorker(*cause)) ++apart[*cause];
+    if (cause && planning::isNotAWorker(*cause)) ++non_workers[*cause];
     if (!saving.before[i].in_use && !saving.after[i].in_use) ++empty;
   }
   if (empty > 0)
     section.lines.push_back(fmt::format("Of the nodes to remove, {} empty already.",
                                         empty == 1 ? "1 is" : fmt::format("{} are", empty)));
   std::vector<std::string> others;
-  for (const auto& [cause, nodes] : apart)
+  for (const auto& [cause, nodes] : non_workers)
     others.push_back(fmt::format("{} ({})", counted(nodes, "node"), causeText(cause).summary));
+  if (section.rows.empty()) section.heading = "Other nodes";
   if (!others.empty())
     section.lines.push_back(fmt::format("Not counted as workers: {}.", fmt::join(others, ", ")));
   return section;
@@ -76,7 +91,7 @@ std::string podOf(const Blocker& blocker) {
   return blocker.pod == nullptr ? "" : kubeapi::objectKey(blocker.pod->meta);
 }
 
-// `grouped`: a row for each cause, with its first blocker.
+// With `grouped`, each cause gets one row, which shows its first blocker.
 void addBlockerRows(const std::vector<Blocker>& blockers, bool grouped, Section& section) {
   if (!grouped) {
     section.columns = {"Node", "Pod", "Why"};
@@ -102,9 +117,10 @@ void addBlockerRows(const std::vector<Blocker>& blockers, bool grouped, Section&
 }
 
 Section largestObstacleSection(const Answer& answer) {
-  Section section{"The largest obstacles", obstacleSentences(relevantObstacles(answer))};
-  section.has_title = !section.lines.empty();
-  return section;
+  constexpr std::size_t kMaxObstacles = 3;
+  return {.heading = "The largest obstacles",
+          .has_title = true,
+          .items = obstacleSentences(relevantObstacles(answer), kMaxObstacles)};
 }
 
 Section blockerSection(const Saving& saving) {
@@ -118,22 +134,19 @@ Section blockerSection(const Saving& saving) {
   if (blockers.empty()) return {};
   Section section{"What blocks node removal",
                   {fmt::format("{} may not be emptied.", counted(nodes.size(), "node"))}};
-  addBlockerRows(blockers, blockers.size() > kMostBlockerRows, section);
+  addBlockerRows(blockers, blockers.size() > kMaxBlockerRows, section);
   return section;
 }
 
 std::vector<std::string> assumptionsOf(const Saving& saving, const Answer& answer) {
-  std::vector<std::string> lines = {fmt::format(
-      "This assumes that {} places the moved pods, and that pods of any age may move.",
-      answer.placed_by.empty() ? "Stowage" : "the policy \"" + answer.placed_by + "\"")};
-  if (saving.priced) {
-    lines.push_back(fmt::format("The workers cost {}{}.", answer.unit.text(saving.workers.cost),
-                                answer.unit.hourly ? " (730 hours)" : ""));
-  } else if (saving.workers.nodes > 0) {
+  std::vector<std::string> lines = {"Plans assume that pods of any age may move."};
+  if (!answer.placed_by.empty())
+    lines.back() += " The policy \"" + answer.placed_by + "\" places the moved pods.";
+  if (saving.workers.nodes > 0) lines.push_back(Bill(answer).totalSentence());
+  if (!saving.priced && saving.workers.listed_nodes < saving.workers.nodes) {
     lines.push_back(
-        fmt::format("In cost units, a node costs its cores + GiB / 8{}. For an answer in money, "
-                    "give --prices the file that "
-                    "--price-template prints.",
+        fmt::format("In cost units, a node costs its cores + GiB / 8{}. --price-template prints a "
+                    "file for your prices.",
                     saving.workers.gpus > 0 ? " + 32 for each GPU" : ""));
   }
   return lines;
@@ -168,7 +181,7 @@ Section policySection(const planning::Comparison& comparison, const PriceUnit& u
           "node. At risk are workloads with several pods that have all of them on one node{}.",
           counted(comparison.rescheduled, "pod"), zones ? ", or in one zone" : "")},
       {"Policy", "Nodes", costColumn("Cost", saving, unit), "Saves", "Node risk"}};
-  section.draws_policies = true;
+  section.chart = Section::Chart::kPolicies;
   if (zones) section.columns.emplace_back("Zone risk");
   if (waiting) section.columns.emplace_back("Pods waiting");
   const planning::OutageRisk& today = comparison.occupations.front().risk;
@@ -179,8 +192,8 @@ Section policySection(const planning::Comparison& comparison, const PriceUnit& u
                        const planning::OutageRisk& risk, const Cell& waits) {
     const planning::Capacity in_use = capacityOf(saving.nodes, loads, true);
     auto& row = section.rows.emplace_back();
-    row = {title, std::to_string(in_use.nodes), costText(in_use.cost, saving, unit),
-           shareText(capacityOf(saving.nodes, loads, false).cost, saving.workers.cost),
+    row = {title, std::to_string(in_use.nodes), costText(in_use, saving, unit),
+           shareOfWorkers(capacityOf(saving.nodes, loads, false), saving),
            count(risk.by_node, today.by_node)};
     if (zones) row.push_back(count(risk.by_zone, today.by_zone));
     if (waiting) row.push_back(waits);
@@ -199,7 +212,7 @@ Section commandSection(const planning::RemovalPlan& plan) {
   if (std::ranges::any_of(plan.steps, &planning::RemovalPlan::Step::starts_first))
     section.lines.back() += " They drain no node with a pod that has to start first.";
   section.commands = drainCommandsOf(plan);
-  if (section.commands.size() > kMostCommands) {
+  if (section.commands.size() > kMaxDrainCommands) {
     section.lines.push_back(
         fmt::format("There are {} commands. Use -o json and read the field commands.",
                     section.commands.size()));
@@ -213,8 +226,10 @@ Section startFirstSection(const planning::RemovalPlan& plan) {
   if (plan.starting_first.empty()) return {};
   std::set<std::string> commands;
   for (const kubeapi::PodPtr& pod : plan.starting_first)
-    commands.insert(explain::shellCommand("kubectl rollout restart deployment/{} -n {}",
-                                          {snapshot::deploymentNameOf(*pod), pod->meta.ns.view()}));
+    commands.insert(shell::kubectl("rollout restart")
+                        .arg(fmt::format("deployment/{}", snapshot::deploymentNameOf(*pod)))
+                        .inNamespace(pod->meta.ns.view())
+                        .text());
   return {.heading = "Pods that start first",
           .lines = {"Then restart these Deployments. That causes no outage if their maxUnavailable "
                     "rounds down to 0, as it does by default for one replica. When the rollouts "
@@ -222,13 +237,21 @@ Section startFirstSection(const planning::RemovalPlan& plan) {
           .commands = {commands.begin(), commands.end()}};
 }
 
-Section actionSection(const Answer& answer) {
-  const std::vector<SavingAction> actions = savingActionsOf(answer);
-  return {.heading = actions.empty()
-                         ? "What you can do"
-                         : "What you can do (each figure is a total, so these savings overlap)",
-          .lines = actionSentences(actions, answer),
-          .has_title = true};
+Section allActionsSection(const Answer& answer) {
+  std::vector<planning::Action> actions = answer.advice.actions;
+  if (std::holds_alternative<planning::RemovalPlan>(answer.found))
+    std::erase_if(actions, [](const planning::Action& each) { return each.isPlainDrain(); });
+  Section section = actionSection(actions, answer);
+  section.has_title = !actions.empty();
+  std::vector<std::string>& lines = section.closing_lines;
+  lines = remarksOnActions(answer);
+  if (const auto& together = answer.advice.next_steps.together)
+    lines.insert(lines.begin(), combinedSentence(*together, answer));
+  if (std::ranges::any_of(actions,
+                          [](const auto& each) { return !each.plan.outage_namespaces.empty(); }))
+    lines.push_back(fmt::format("To allow outages in a namespace, label it {}=true.",
+                                conventions::kAllowBriefOutageLabel));
+  return section;
 }
 
 std::string lossText(const planning::PlannedLoss& each) {
@@ -255,7 +278,7 @@ Section lossSection(std::vector<planning::PlannedLoss> losses) {
   return section;
 }
 
-Outline leadOf(const Saving& saving, const Answer& answer) {
+Outline outlineWithHeadline(const Saving& saving, const Answer& answer) {
   Outline outline{savingHeadline(answer), {}, assumptionsOf(saving, answer)};
   if (std::string line = rebalancerSentence(answer); !line.empty())
     outline.lead.push_back(std::move(line));
@@ -266,31 +289,28 @@ Outline leadOf(const Saving& saving, const Answer& answer) {
 
 Outline outlineOf(const planning::Comparison& comparison, const Answer& answer) {
   const Saving& saving = comparison.saving;
-  Section rest{"What to do next", whyPodsWait(comparison)};
+  Section unplaced{"Pods that the policies cannot place", whyPodsWait(comparison)};
   if (comparison.not_simulated > 0) {
-    rest.lines.push_back(fmt::format(
+    unplaced.lines.push_back(fmt::format(
         "Running pods that cannot be simulated keep their nodes in use: {}, such as {}.",
         comparison.not_simulated, comparison.example));
   }
-  if (const std::vector<SavingAction> actions = savingActionsOf(answer); !actions.empty()) {
-    rest.lines.emplace_back("Next, preview the least disruptive action:");
-    rest.commands = {
-        simulateCommandWith(std::ranges::min(actions, {}, &SavingAction::harm).flags, answer)};
-  }
-  Outline outline = leadOf(saving, answer);
+  Outline outline = outlineWithHeadline(saving, answer);
   outline.sections = {poolSection(saving, answer.unit)};
   if (saving.workers.nodes == 0) return outline;
-  outline.lead.push_back(placementSentence(comparison, answer.unit));
-  outline.sections = {utilizationSection(answer),       actionSection(answer),
+  outline.lead.push_back(placementSentence(comparison, answer));
+  outline.sections = {utilizationSection(answer),       allActionsSection(answer),
                       largestObstacleSection(answer),   policySection(comparison, answer.unit),
                       poolSection(saving, answer.unit), blockerSection(saving)};
   if (answer.advice.sizing) {
-    const Outline sizing = outlineOf(*answer.advice.sizing, answer);
-    outline.sections.insert(outline.sections.end(), sizing.sections.begin(), sizing.sections.end());
+    for (Section& section : sizingSections(*answer.advice.sizing, answer))
+      outline.sections.push_back(std::move(section));
     if (answer.advice.sizing->saved_cost > 0)
-      outline.sections.push_back({"What the node sizes assume", sizing.basis});
+      outline.sections.push_back(
+          {"What the node sizes assume", sizingAssumptions(*answer.advice.sizing)});
   }
-  outline.sections.push_back(rest);
+  outline.sections.push_back(unplaced);
+  outline.sections.push_back(nextCommandSection(answer));
   return outline;
 }
 
@@ -313,14 +333,14 @@ Outline outlineOf(const planning::RemovalPlan& plan, const Answer& answer) {
                     needed.size() == 1 ? "its" : "their"));
     addBlockerRows(needed, needed.size() > 3, others);
   }
-  Outline outline = leadOf(saving, answer);
+  Outline outline = outlineWithHeadline(saving, answer);
   outline.sections = {utilizationSection(answer),
                       poolSection(saving, answer.unit),
                       steps,
                       lossSection(saving.losses),
                       commandSection(plan),
                       startFirstSection(plan),
-                      actionSection(answer),
+                      allActionsSection(answer),
                       largestObstacleSection(answer),
                       blockerSection(saving),
                       others};

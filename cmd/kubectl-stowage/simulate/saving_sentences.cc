@@ -1,12 +1,17 @@
 #include "cmd/kubectl-stowage/simulate/saving_sentences.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cmath>
 #include <set>
 
-#include "cmd/kubectl-stowage/simulate/outline.h"
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
+#include "cmd/kubectl-stowage/simulate/sizing_answer.h"
+#include "cmd/kubectl-stowage/simulate/utilization_section.h"
+#include "input/missing_input.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -16,21 +21,18 @@ using planning::Cause;
 using planning::Saving;
 using planning::SavingObstacle;
 
-constexpr std::size_t kMostObstacles = 3;
-
 struct ObstacleText {
-  std::string what;    // follows "3 workloads"
-  std::string remedy;  // what the user can do, and what it costs
+  std::string what;    // This follows "3 workloads".
+  std::string remedy;  // This says what the user can do, and what that gives up.
 };
 
 // Each remedy lifts one rule alone, or else says what more it gives up.
 ObstacleText obstacleTextOf(const SavingObstacle& obstacle) {
   if (obstacle.yields_to_start_first)
-    return {"whose replacement pod must start first", "Use --start-first"};
+    return {"whose replacement pod must start first", "Use --allow start-first"};
   switch (obstacle.cause) {
     case Cause::kOnlyReplica:
-      return {"with a single ready replica",
-              "Add a replica, or use --allow-brief-outage NAMESPACE"};
+      return {"with a single ready replica", "Add a replica, or use --allow brief-outage"};
     case Cause::kLocalData:
       return {"with emptyDir or hostPath data",
               "If the data may be lost, list the volumes in the annotation "
@@ -43,12 +45,12 @@ ObstacleText obstacleTextOf(const SavingObstacle& obstacle) {
     case Cause::kCritical:
       return {"with a critical priority", "If they may be evicted, add a PodDisruptionBudget"};
     case Cause::kZones:
-      return {"spread over zones", "--relax zones gives up their safety from the loss of a zone"};
+      return {"spread over zones", "--allow zones gives up their safety from the loss of a zone"};
     case Cause::kPreference:
-      return {"with soft affinity or spreading", "--relax preferences gives these up"};
+      return {"with soft affinity or spreading", "--allow preferences gives these up"};
     case Cause::kHeadroom:
       return {"Spare capacity for a node failure",
-              "If an autoscaler replaces nodes quickly, use --relax headroom"};
+              "If an autoscaler replaces nodes quickly, use --allow headroom"};
     case Cause::kBudget:
       return {"whose PodDisruptionBudget allows no eviction", "Let it allow one, or add a replica"};
     case Cause::kOptOut:
@@ -71,8 +73,31 @@ ObstacleText obstacleTextOf(const SavingObstacle& obstacle) {
   }
 }
 
-std::string whyNothingIsSaved(const Saving& saving, const SavingAdvice& advice) {
-  const std::size_t undrainable = advice.next_steps.undrainable_workers;
+bool resourcesLimitAllPools(const Saving& saving, const SavingAdvice& advice) {
+  return advice.next_steps.undrainable_workers < saving.workers.nodes &&
+         std::ranges::none_of(
+             advice.utilization.pools,
+             [](const auto& pool) { return pool.limiting_resource.empty(); });
+}
+
+// "Well packed" tells users to stop looking, so it needs the usage and a comparison of node types.
+const char* whyNodesAreFull(const Answer& answer) {
+  const SavingAdvice& advice = answer.advice;
+  if (std::ranges::any_of(advice.utilization.pools,
+                          [](const auto& pool) { return pool.limiting_resource == "pods"; }))
+    return "nodes are close to their pod limit (maxPods)";
+  if (hasOversizedRequests(answer)) return "pods request more than they use";
+  const bool was_checked =
+      std::ranges::all_of(advice.utilization.pools,
+                          [](const auto& pool) { return pool.used.has_value(); }) &&
+      advice.sizing &&
+      std::ranges::all_of(advice.sizing->pools, &planning::PoolSizing::is_well_sized);
+  return was_checked ? "the cluster is well packed" : "the pods need the capacity of all workers";
+}
+
+std::string whyNothingIsSaved(const Answer& answer) {
+  const Saving& saving = *savingOf(answer);
+  const std::size_t undrainable = answer.advice.next_steps.undrainable_workers;
   if (saving.workers.nodes == 0) {
     std::set<std::string> kinds;
     for (const planning::PricedNode& node : saving.nodes)
@@ -80,68 +105,110 @@ std::string whyNothingIsSaved(const Saving& saving, const SavingAdvice& advice) 
     return fmt::format("there is no worker node (all are {})", fmt::join(kinds, " or "));
   }
   if (saving.workers.nodes == 1) return "the cluster has only one worker node";
-  if (isWellPacked(saving, advice)) return "the cluster is well packed";
-  if (undrainable == 0) return "the cluster is as well packed as its rules allow";
+  if (resourcesLimitAllPools(saving, answer.advice)) return whyNodesAreFull(answer);
+  if (undrainable == 0) return "the pods and their placement rules need all workers";
   if (undrainable == saving.workers.nodes)
     return "each worker has a pod or a setting that forbids a drain";
-  return fmt::format("{} may not be drained, and the rest is well packed",
-                     counted(undrainable, "node"));
+  return fmt::format("{} may not be drained, and the rest is needed", counted(undrainable, "node"));
+}
+
+const char* autoscalerName(planning::NodeAutoscaler autoscaler) {
+  return autoscaler == planning::NodeAutoscaler::kKarpenter ? "Karpenter" : "Cluster Autoscaler";
+}
+
+// Cluster Autoscaler drains only nodes whose requests are below its threshold.
+std::string autoscalerSettingFor(const planning::NextStep& plan, const Answer& answer) {
+  constexpr double kDefaultThreshold = 0.5;
+  constexpr double kRecommendedThreshold = 0.85;  // See docs/guides/savings.md.
+  if (answer.advice.autoscaler == planning::NodeAutoscaler::kKarpenter)
+    return "with consolidationPolicy WhenEmptyOrUnderutilized";
+  double fullest = 0;
+  for (std::size_t i = 0; i < plan.after.size(); ++i) {
+    if (!plan.after[i].in_use) fullest = std::max(fullest, savingOf(answer)->before[i].fullest);
+  }
+  if (fullest < kDefaultThreshold) return "if its minimum sizes and scale-down settings allow it";
+  if (answer.advice.autoscaler == planning::NodeAutoscaler::kGke)
+    return "with the profile optimize-utilization, if its minimum sizes allow it";
+  return fmt::format(
+      "with a scale-down-utilization-threshold of {:g}, if its minimum sizes allow it",
+      std::clamp(std::floor(20 * fullest + 1) / 20, kRecommendedThreshold, 1.0));
+}
+
+std::string autoscalerSentences(const Answer& answer) {
+  std::string text = fmt::format("{} scales this cluster, so the figures are for this hour's load.",
+                                 autoscalerName(answer.advice.autoscaler));
+  const std::vector<planning::Action>& actions = answer.advice.actions;
+  const auto drain =
+      std::ranges::find(actions, planning::Action::Kind::kDrain, &planning::Action::kind);
+  if (drain == actions.end() || drain->risk > planning::Risk::kFailover) return text;
+  return fmt::format("{} It may save as much as the drains by itself {}{}.", text,
+                     autoscalerSettingFor(drain->plan, answer),
+                     drain->needs_stowage ? ". Single replicas would then have outages" : "");
 }
 
 }  // namespace
-
-std::string roundedAmount(double amount) {
-  const std::string text = fmt::format("{:.{}f}", amount, amount < 10 ? 1 : 0);
-  return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
-}
-
-std::string moneyText(double cost, const Saving& saving, const PriceUnit& unit) {
-  const std::string share = shareText(cost, saving.workers.cost);
-  return saving.priced ? fmt::format("{} ({})", unit.text(cost), share) : share + " of the cost";
-}
-
-bool isWellPacked(const Saving& saving, const SavingAdvice& advice) {
-  return advice.next_steps.undrainable_workers < saving.workers.nodes &&
-         std::ranges::none_of(
-             advice.utilization.pools,
-             [](const auto& pool) { return pool.limiting_resource.empty(); });
-}
 
 std::vector<SavingObstacle> relevantObstacles(const Answer& answer) {
   const Saving& saving = *savingOf(answer);
   const planning::NextSteps& steps = answer.advice.next_steps;
   if (saving.freed.nodes > 0 || !steps.smallest.empty()) return saving.obstacles;
-  return isWellPacked(saving, answer.advice) ? std::vector<SavingObstacle>()
-                                             : steps.remaining_obstacles;
+  return resourcesLimitAllPools(saving, answer.advice) ? std::vector<SavingObstacle>()
+                                                       : steps.remaining_obstacles;
 }
 
 std::string savingHeadline(const Answer& answer) {
-  const Saving& saving = *savingOf(answer);
-  if (saving.freed.nodes > 0)
-    return fmt::format("You can save {} by removing {} of {}{}.",
-                       moneyText(saving.freed.cost, saving, answer.unit), saving.freed.nodes,
-                       counted(saving.workers.nodes, "worker node"),
-                       saving.overloads_cpu ? ", but that overloads the CPU of others" : "");
-  const std::vector<SavingAction> actions = savingActionsOf(answer);
-  if (!actions.empty())
-    return fmt::format("You can save {}, but only with the changes below.",
-                       moneyText(actions.front().saves, saving, answer.unit));
-  return fmt::format("No node can be removed: {}.", whyNothingIsSaved(saving, answer.advice));
+  const bool shows_plan = std::holds_alternative<planning::RemovalPlan>(answer.found);
+  for (const planning::Action& action : answer.advice.actions) {
+    if (shows_plan ? action.isPlainDrain() : action.risk == planning::Risk::kNone)
+      return fmt::format("You can save {} {}.", Bill(answer).moneyAndShare(action.saved),
+                         actionSummary(action, answer));
+  }
+  if (!answer.advice.actions.empty())
+    return shows_plan ? "No node can be removed without one of the changes below."
+                      : "No saving was found without an outage or another risk.";
+  if (answer.advice.has_autopilot_nodes && savingOf(answer)->workers.nodes == 0)
+    return kAutopilotHeadline;
+  return fmt::format("No node can be removed: {}.", whyNothingIsSaved(answer));
+}
+
+std::vector<std::string> remarksOnActions(const Answer& answer) {
+  std::vector<std::string> lines;
+  if (answer.advice.autoscaler != planning::NodeAutoscaler::kNone)
+    lines.push_back(autoscalerSentences(answer));
+  const Saving* saving = savingOf(answer);
+  if (saving == nullptr) return lines;
+  std::vector<std::string> unready;
+  for (const planning::PricedNode& node : saving->nodes) {
+    if (node.stays == Cause::kNodeNotReady) unready.push_back(node.name.str());
+  }
+  if (!unready.empty())
+    lines.push_back(
+        fmt::format("Nodes that are not ready are left out, but may still be billed: {}.",
+                    input::firstFewNames(unready)));
+  if (const auto& sizing = answer.advice.sizing) {
+    const auto limited = std::ranges::find_if(
+        sizing->pools, [](const auto& pool) { return pool.higher_pod_limit.has_value(); });
+    if (limited != sizing->pools.end()) lines.push_back(podLimitSentences(*limited, answer));
+  } else if (saving->workers.nodes > 0) {
+    lines.emplace_back("Run --right-size to see whether other node sizes would cost less.");
+  }
+  return lines;
 }
 
 std::string rebalancerSentence(const Answer& answer) {
   const Saving& saving = *savingOf(answer);
-  const auto& [freed, obstacle, overloads_cpu, autoscaler] = answer.advice.rebalancer;
+  const auto& [plan, obstacle] = answer.advice.rebalancer;
+  const Capacity& freed = plan.freed;
   if (freed.nodes == 0 && saving.freed.nodes == 0) return {};
-  std::string text =
-      fmt::format("Without manual drains, the rebalancer saves {}",
-                  freed.nodes == 0 ? "nothing" : moneyText(freed.cost, saving, answer.unit));
+  std::string text = fmt::format(
+      "Without manual drains, the rebalancer saves {}",
+      freed.nodes == 0 ? "nothing" : Bill(answer).moneyAndShare(planning::amountOf(freed)));
   if (freed.nodes > 0 && answer.invocation.has_own_prices)
     text += " if you give it the same prices (--price-values)";
-  if (overloads_cpu) text += ", but overloads the CPU of nodes";
-  if (!autoscaler.empty())
+  if (plan.overloads_cpu) text += ", but overloads the CPU of nodes";
+  if (answer.advice.autoscaler != planning::NodeAutoscaler::kNone)
     return fmt::format("{}. Leave it off, and let {} consolidate (docs/guides/savings.md).", text,
-                       autoscaler);
+                       autoscalerName(answer.advice.autoscaler));
   if (!obstacle || !planning::savesMore(saving.freed, freed)) return text + ".";
   return fmt::format(
       "{}. It does not empty {}{}: {}.", text, obstacle->node.view(),
@@ -149,7 +216,7 @@ std::string rebalancerSentence(const Answer& answer) {
       obstacle->why);
 }
 
-std::string placementSentence(const planning::Comparison& comparison, const PriceUnit& unit) {
+std::string placementSentence(const planning::Comparison& comparison, const Answer& answer) {
   const Saving& saving = comparison.saving;
   const planning::Occupation& row = comparison.occupations[comparison.of_stowage];
   const Capacity empty = capacityOf(saving.nodes, row.loads, false);
@@ -157,7 +224,8 @@ std::string placementSentence(const planning::Comparison& comparison, const Pric
   if (empty.nodes == 0) {
     text += "empties no node";
   } else {
-    text += fmt::format("saves {}: {} empty", moneyText(empty.cost, saving, unit),
+    text += fmt::format("saves {}: {} empty",
+                        Bill(answer).moneyAndShare(amountForPolicy(empty, saving.workers)),
                         empty.nodes == 1 ? "1 node is" : counted(empty.nodes, "node") + " are");
   }
   if (row.waiting > 0)
@@ -166,13 +234,14 @@ std::string placementSentence(const planning::Comparison& comparison, const Pric
   return text + (empty.nodes > 0 && saving.freed.nodes > 0 ? ". It overlaps with the plan." : ".");
 }
 
-std::vector<std::string> obstacleSentences(const std::vector<SavingObstacle>& obstacles) {
+std::vector<std::string> obstacleSentences(const std::vector<SavingObstacle>& obstacles,
+                                           std::size_t count) {
   std::vector<std::string> lines;
   for (const SavingObstacle& obstacle : obstacles) {
-    if (lines.size() == kMostObstacles) break;
+    if (lines.size() == count) break;
     const auto [what, remedy] = obstacleTextOf(obstacle);
     const std::string nodes = counted(obstacle.kept.nodes, "node");
-    std::string line = "- ";
+    std::string line;
     if (obstacle.workloads == 0) {
       line += fmt::format("{} keeps {}.", what, nodes);
     } else {

@@ -8,22 +8,21 @@
 
 namespace stowage::kubectl {
 
-// "12", "3.9".
-std::string roundedAmount(double amount);
-// "1402 USD a month (31 %)", or without prices "31 % of the cost".
-std::string moneyText(double cost, const planning::Saving& saving, const PriceUnit& unit);
-
-// The saving, or the reason why there is none.
+// States the saving, or the reason why there is none.
 std::string savingHeadline(const Answer& answer);
-// What the rebalancer saves, and why that is less. Empty if neither it nor the plan saves anything.
+// Explains why no node counts as a worker on GKE Autopilot.
+inline constexpr const char* kAutopilotHeadline =
+    "GKE Autopilot bills the requests of pods, so only lower requests reduce the bill.";
+// Says what an autoscaler means for the figures, and what the actions do not cover.
+std::vector<std::string> remarksOnActions(const Answer& answer);
+// Says what the rebalancer saves, and why that is less. It is empty if no plan saves anything.
 std::string rebalancerSentence(const Answer& answer);
-// What Stowage's placement saves as pods are recreated.
-std::string placementSentence(const planning::Comparison& comparison, const PriceUnit& unit);
-// Whether resources, rather than rules, limit all pools.
-bool isWellPacked(const planning::Saving& saving, const SavingAdvice& advice);
+// Says what Stowage's placement saves as pods are recreated.
+std::string placementSentence(const planning::Comparison& comparison, const Answer& answer);
 // Leaves out the obstacles whose removal is known not to help.
 std::vector<planning::SavingObstacle> relevantObstacles(const Answer& answer);
-// The largest obstacles, each with what to do.
-std::vector<std::string> obstacleSentences(const std::vector<planning::SavingObstacle>& obstacles);
+// Describes the first `count` obstacles, each with its remedy.
+std::vector<std::string> obstacleSentences(const std::vector<planning::SavingObstacle>& obstacles,
+                                           std::size_t count);
 
 }  // namespace stowage::kubectl

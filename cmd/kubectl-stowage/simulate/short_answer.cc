@@ -3,112 +3,113 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
-#include "cmd/kubectl-stowage/cluster_flags.h"
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/simulate/saving_sentences.h"
-#include "cmd/kubectl-stowage/simulate/sizing_answer.h"
 #include "cmd/kubectl-stowage/simulate/utilization_section.h"
 
 namespace stowage::kubectl {
 namespace {
 
-constexpr std::ptrdiff_t kMaxShortAnswerLines = 30;
+// The length is measured for this screen, so that every terminal gets the same content.
+constexpr std::size_t kScreenLines = 24;
+constexpr std::size_t kScreenColumns = 80;
+constexpr std::size_t kMaxShortPools = 4;
+constexpr std::size_t kMaxShortReasons = 2;
 
-struct ShortAnswerLimits {
-  std::size_t pools;
-  std::size_t actions;
-  std::size_t notes;
-};
-// The first limits with which the wrapped text fits are used.
-constexpr auto kShortAnswerLimits = std::to_array<ShortAnswerLimits>({{10, 5, 8},
-                                                                      {6, 4, 6},
-                                                                      {4, 4, 4},
-                                                                      {4, 4, 2},
-                                                                      {4, 4, 1},
-                                                                      {3, 3, 1},
-                                                                      {2, 2, 1},
-                                                                      {4, 4, 0},
-                                                                      {3, 3, 0},
-                                                                      {2, 2, 0},
-                                                                      {1, 1, 0}});
+std::size_t screenLinesOf(const Outline& outline) {
+  std::size_t lines = 0;
+  std::size_t column = 0;
+  for (const char c : fitted(outlineText(outline, false, kScreenColumns), kScreenColumns)) {
+    if (c != '\n' && ++column <= kScreenColumns) continue;
+    ++lines;
+    column = 0;
+  }
+  return lines;
+}
 
-Section firstObstacles(const std::vector<planning::SavingObstacle>& obstacles, std::size_t count) {
-  Section section{.heading = "What blocks node removal",
-                  .lines = obstacleSentences(obstacles),
-                  .has_title = true};
-  section.lines.resize(std::min(section.lines.size(), count));
+std::vector<std::string> whyPoolsKeepTheirSize(const Answer& answer, std::size_t count) {
+  std::vector<std::string> lines;
+  if (!answer.advice.sizing) return lines;
+  for (const planning::PoolSizing& pool : answer.advice.sizing->pools) {
+    if (!pool.recommended && lines.size() < count)
+      lines.push_back(fmt::format("Pool {} keeps its size: {}.", pool.name, pool.reason));
+  }
+  return lines;
+}
+
+Section reasonSection(const Answer& answer) {
+  Section section{.heading = "What prevents a saving",
+                  .has_title = true,
+                  .items = obstacleSentences(relevantObstacles(answer), 1)};
+  for (std::string& line : whyPoolsKeepTheirSize(answer, kMaxShortReasons))
+    section.items.push_back(std::move(line));
   return section;
 }
 
-std::vector<Section> sectionsWithoutActions(const Answer& answer, std::size_t max_lines) {
-  if (savingOf(answer)->workers.nodes == 0) return {};
-  const Section obstacles = firstObstacles(relevantObstacles(answer), max_lines);
-  const auto next = [&](const std::string& line, const std::string& flags) {
-    return Section{
-        .heading = "Next", .lines = {line}, .commands = {simulateCommandWith(flags, answer)}};
-  };
-  if (!answer.advice.sizing)
-    return {obstacles, next("Next, try other node sizes:", "--right-size")};
-  Section sizes{.heading = "No other node size is recommended", .has_title = true};
-  for (const planning::PoolSizing& pool : answer.advice.sizing->pools) {
-    if (sizes.lines.size() < max_lines) sizes.lines.push_back("- " + sizingSummary(pool) + ".");
-  }
-  return {obstacles, sizes, next("Next, see why each node stays:", "--consolidate")};
-}
-
-std::vector<Section> actionAndCommandSections(const Answer& answer, std::size_t max_actions) {
-  std::vector<SavingAction> actions = savingActionsOf(answer);
-  if (actions.empty()) return sectionsWithoutActions(answer, max_actions);
-  // The least harmful action is always shown, because it is the one to try next.
-  const auto safest = std::ranges::min_element(actions, {}, &SavingAction::harm);
-  const std::size_t next =
-      std::min(static_cast<std::size_t>(safest - actions.begin()), max_actions - 1);
-  actions[next] = *safest;
-  actions.resize(std::min(actions.size(), max_actions));
-  const Section obstacles =
-      firstObstacles(savingOf(answer)->obstacles, answer.advice.is_large ? max_actions : 0);
-  const bool overlap = actions.size() > 1 || answer.advice.next_steps.together;
-  return {{.heading = overlap ? "What you can do (these savings overlap, so do not add them up)"
-                              : "What you can do",
-           .lines = actionSentences(actions, answer),
-           .has_title = true},
-          obstacles,
-          {.heading = "Next",
-           .lines = {fmt::format("Next, preview action {}{}:", next + 1,
-                                 actions.size() > 1 ? ", which is the least disruptive" : "")},
-           .commands = {simulateCommandWith(actions[next].flags, answer)}}};
-}
-
-Outline shortened(const Outline& full, const Answer& answer, const ShortAnswerLimits& limits) {
-  Outline outline{full.headline,
-                  actionAndCommandSections(answer, limits.actions),
-                  {full.basis.front()},
-                  full.notes};
-  outline.sections.insert(outline.sections.begin(), utilizationSection(answer, limits.pools, true));
-  std::erase_if(outline.sections, [](const Section& each) { return each.lines.empty(); });
-  outline.notes.resize(std::min(full.notes.size(), limits.notes));
-  const std::size_t omitted = full.notes.size() - outline.notes.size();
-  outline.basis.back() +=
-      fmt::format(" Add --details for {}{}.", omitted > 0 ? counted(omitted, "more note") : "more",
-                  savingOf(answer)->priced ? "" : ", or --prices for amounts of money");
-  return outline;
+// The first note on the plan, on the node sizes and on the input is shown even on a full screen.
+std::vector<std::string> essentialNotes(const Answer& answer, const snapshot::Snapshot& snapshot) {
+  const std::vector<std::string>& of_plan = savingOf(answer)->notes;
+  std::vector<std::string> notes;
+  if (!of_plan.empty()) notes.push_back(of_plan.front());
+  if (answer.notes.size() > of_plan.size()) notes.push_back(answer.notes[of_plan.size()]);
+  // Objects that a command can add, such as budgets, matter more than files that were skipped.
+  const auto missing = std::ranges::min_element(
+      snapshot.input.missing, {}, [](const auto& each) { return each.command.empty(); });
+  if (missing != snapshot.input.missing.end()) notes.push_back(missing->message);
+  return notes;
 }
 
 }  // namespace
 
-Outline shortOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot) {
-  Outline full = outlineOf(answer, snapshot);
-  // The warnings about the plan come before the notes on the input, so they are the last to be cut.
-  std::ranges::rotate(full.notes, full.notes.end() - std::ssize(answer.notes));
-  Outline outline;
-  for (const ShortAnswerLimits& limits : kShortAnswerLimits) {
-    outline = shortened(full, answer, limits);
-    if (std::ranges::count(fitted(withClusterFlags(outlineText(outline))), '\n') <=
-        kMaxShortAnswerLines)
-      break;
+Section nextCommandSection(const Answer& answer) {
+  const std::vector<planning::Action>& actions = answer.advice.actions;
+  Section section{
+      .heading = "Next, see why each node stays",
+      .commands = {previewCommand(actions.empty() ? planning::Action() : actions.front(), answer)},
+      .has_title = true};
+  if (!actions.empty())
+    section.heading = actions.front().risk < planning::Risk::kEmptyDirData
+                          ? "Next, preview action 1"
+                          : "Next, see what action 1 would put at risk";
+  return section;
+}
+
+std::vector<Section> adviceSections(const Answer& answer) {
+  const planning::Capacity& workers = savingOf(answer)->workers;
+  if (workers.nodes == 0) return {};
+  const auto actions = planning::bestActions(answer.advice.actions, workers);
+  Section advice = actions.empty() ? reasonSection(answer) : actionSection(actions, answer);
+  advice.closing_lines = remarksOnActions(answer);
+  if (!actions.empty() && actions.front().risk != planning::Risk::kNone) {
+    for (std::string& line : whyPoolsKeepTheirSize(answer, 1))
+      advice.closing_lines.push_back(std::move(line));
   }
+  return {advice, nextCommandSection(answer)};
+}
+
+Outline shortOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot) {
+  Outline outline{
+      savingHeadline(answer), adviceSections(answer), {}, essentialNotes(answer, snapshot)};
+  outline.sections.insert(outline.sections.begin(),
+                          utilizationSection(answer, kMaxShortPools, true));
+  std::erase_if(outline.sections, [](const Section& each) { return each.empty(); });
+  const std::vector<std::string> notes = notesOf(answer, snapshot);
+  const auto write_basis = [&] {
+    const std::size_t omitted = notes.size() - outline.notes.size();
+    outline.basis = {fmt::format(
+        "{}{} Add --details for {}.",
+        savingOf(answer)->workers.nodes > 0 ? Bill(answer).totalSentence() + " " : "",
+        inputSentence(snapshot, true), omitted > 0 ? counted(omitted, "more note") : "more")};
+  };
+  write_basis();
+  for (const std::string& note : notes) {
+    if (std::ranges::count(outline.notes, note) > 0) continue;
+    outline.notes.push_back(note);
+    if (screenLinesOf(outline) > kScreenLines) outline.notes.pop_back();
+  }
+  write_basis();
   return outline;
 }
 

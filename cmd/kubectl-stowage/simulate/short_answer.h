@@ -1,10 +1,14 @@
 // The answer of --compare on one screen: the saving, the utilization, the actions and the next
-// command. A pure function.
+// command. Pure functions.
 #pragma once
 
 #include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
+
+Section nextCommandSection(const Answer& answer);
+// Lists the best actions, or the reasons why there are none, and then the next command.
+std::vector<Section> adviceSections(const Answer& answer);
 
 Outline shortOutlineOf(const Answer& answer, const snapshot::Snapshot& snapshot);
 

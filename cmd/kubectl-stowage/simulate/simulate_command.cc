@@ -1,6 +1,7 @@
 #include "cmd/kubectl-stowage/simulate/simulate_command.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sched.h>
 
 #include <algorithm>
@@ -11,13 +12,13 @@
 #include <utility>
 
 #include "base/text.h"
-#include "cmd/kubectl-stowage/cluster_flags.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/simulate/outline.h"
 #include "cmd/kubectl-stowage/simulate/saving_actions.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
-#include "explain/object_text.h"
 #include "kubeapi/selector_text.h"
+#include "program/rare_flags.h"
+#include "shell/command.h"
 #include "snapshot/spot_nodes.h"
 
 namespace stowage::kubectl {
@@ -30,14 +31,13 @@ std::vector<std::string> policyNames() {
   return names;
 }
 
-// Those that this process may use.
 std::size_t usableCores() {
   cpu_set_t cores;
   if (sched_getaffinity(0, sizeof cores, &cores) != 0) return 1;
   return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
-// "m5.large=0.096".
+// Parses, for example, "m5.large=0.096".
 std::optional<std::pair<std::string, double>> parseInstancePrice(const std::string& text) {
   constexpr double kHighest = 1e9;
   const std::size_t sign = text.rfind('=');
@@ -51,6 +51,11 @@ std::optional<std::pair<std::string, double>> parseInstancePrice(const std::stri
   return std::pair(std::string(base::trimmed(std::string_view(text).substr(0, sign))), price);
 }
 
+std::string noNodeHasLabels(const std::string& flag) {
+  return flag + ": no node has these labels; list them with: " +
+         shell::kubectl("get nodes").flag("--show-labels").text();
+}
+
 }  // namespace
 
 CommandText SimulateCommand::text() const {
@@ -58,13 +63,9 @@ CommandText SimulateCommand::text() const {
       "simulate",
       "show what Stowage would save, which nodes can be removed, and whether a manifest fits",
       "Examples:\n"
-      "  kubectl stowage simulate --compare              # what would Stowage save?\n"
-      "  kubectl stowage simulate --price-template > prices.csv   # then fill in hourly prices\n"
-      "  kubectl stowage simulate --compare --prices prices.csv --html report.html\n"
+      "  kubectl stowage simulate                        # what can you save, and how?\n"
+      "  kubectl stowage simulate --prices prices.csv --html report.html\n"
       "  kubectl stowage simulate --consolidate          # which nodes can be removed?\n"
-      "  kubectl stowage simulate --consolidate -l pool=web --max-fullness 80\n"
-      "  kubectl stowage simulate --consolidate --relax headroom   # keep no spare capacity\n"
-      "  kubectl stowage simulate --compare --start-first   # single replicas move, too\n"
       "  kubectl stowage simulate --right-size           # would other node sizes cost less?\n"
       "  kubectl stowage simulate -f job.yaml            # does it fit, and how many more would?\n"
       "  kubectl stowage simulate --remove-node n1       # would kubectl drain succeed?\n\n"
@@ -80,7 +81,7 @@ CommandText SimulateCommand::text() const {
 }
 
 void SimulateCommand::addFlags(CLI::App& app) {
-  app.add_flag("--compare", compare_, "show the saving, the utilization and what to do next")
+  app.add_flag("--compare", compare_, "show what you can save, and how (the default)")
       ->check(program::trueOrFalse());
   app.add_flag("--consolidate", consolidate_, "plan which nodes to remove for the lowest cost")
       ->check(program::trueOrFalse());
@@ -112,7 +113,7 @@ void SimulateCommand::addFlags(CLI::App& app) {
                  "only nodes with these labels may be removed; the others can still receive pods "
                  "(default: Karpenter's nodes if there are any, otherwise all)")
       ->type_name("LABELS");
-  app.add_option("--price", prices_, "what a node of an instance type costs; repeatable")
+  app.add_option("--price", prices_, "what a node of an instance type costs an hour; repeatable")
       ->type_name("TYPE=PRICE")
       ->delimiter(',')
       ->allow_extra_args(false);
@@ -135,22 +136,24 @@ void SimulateCommand::addFlags(CLI::App& app) {
   app.add_option("--html", html_, "also write an HTML report with charts to this file")
       ->type_name("FILE");
   addAdviceFlags(app);
+  program::hideRareFlags(app, {"--consolidate", "--right-size", "--filename", "--remove-node",
+                               "--from", "--prices", "--allow", "--html", "--output"});
 }
 
 void SimulateCommand::addSizingFlags(CLI::App& app) {
   app.add_flag("--right-size", right_size_, "recommend a node type and count for each pool")
       ->check(program::trueOrFalse());
   app.add_option("--instance-types", sizing_.instance_types,
-                 "recommend only these types of --prices, such as 'm6i.*,c6i.*'")
+                 "recommend only these types, such as 'm6i.*,c6i.*'")
       ->type_name("PATTERN,...")
       ->delimiter(',');
 }
 
-std::string SimulateCommand::settleSizingFlags() {
+std::string SimulateCommand::validateSizingFlags() {
   if (right_size_ && !policy_.empty())
     return "--right-size tries both Stowage and kube-scheduler; leave out --policy";
-  if (!sizing_.instance_types.empty() && (!right_size_ || !price_input_.hasFile()))
-    return "--instance-types needs --right-size and --prices";
+  if (!sizing_.instance_types.empty() && !right_size_ && !compare_)
+    return "--instance-types applies only to --compare and --right-size";
   if (price_values_ && (json_ || !html_.empty()))
     return "--price-values prints YAML; leave out -o and --html";
   if (price_values_ && !price_input_.hasFile() && prices_.empty())
@@ -162,48 +165,46 @@ std::string SimulateCommand::settleSizingFlags() {
 
 void SimulateCommand::addAdviceFlags(CLI::App& app) {
   app.add_flag("--details", invocation_.details,
-               "with --compare, also show the policies, the blocking pods and all notes")
+               "also show all actions, the policies, the blocking pods and all notes")
       ->check(program::trueOrFalse());
   app.add_option("--allow-brief-outage", outage_namespaces_,
                  "let single replicas move, as if these namespaces had the label "
                  "stowage.dev/allow-brief-outage=true; '*' means all")
       ->type_name("NAMESPACE,...")
       ->delimiter(',');
-  app.add_option("--allow", allowed_,
-                 "let a plan evict more pods, and accept the loss: emptydir-data, hostpath-data, "
-                 "critical-pods, jobs, operator-pods")
-      ->type_name("LOSS,...")
+  app.add_option("--allow", allowed_, "accept these concessions to save more: " + allChangeNames())
+      ->type_name("CONCESSION,...")
       ->delimiter(',');
   app.add_option(
          "--spot-nodes", spot_nodes_,
          "nodes with these labels are spot nodes, in addition to those with well-known labels")
       ->type_name("LABELS");
   // A suggested command has to ask about the same cluster, under the same conditions.
-  for (const std::string name : {"--from", "--config", "--prices", "--price", "--currency",
-                                 "--selector", "--removable", "--max-fullness", "--relax",
-                                 "--policy", "--allow", "--allow-brief-outage", "--spot-nodes"}) {
-    app.get_option(name)->each([this, name](const std::string& value) {
-      invocation_.flags += " " + name + " " + explain::shellWord(value);
-    });
+  for (const std::string name :
+       {"--from", "--config", "--prices", "--price", "--currency", "--selector", "--removable",
+        "--max-fullness", "--relax", "--policy", "--allow", "--allow-brief-outage", "--spot-nodes",
+        "--instance-types"}) {
+    app.get_option(name)->each(
+        [this, name](const std::string& value) { invocation_.flags.emplace_back(name, value); });
   }
 }
 
-std::string SimulateCommand::settleAdviceFlags() {
+std::string SimulateCommand::validateAdviceFlags() {
   if ((invocation_.details || !allowed_.empty() || !outage_namespaces_.empty()) &&
       (manifests_.given() || !nodes_.empty() || price_template_))
     return "--details, --allow and --allow-brief-outage apply only to --compare and --consolidate";
   for (const std::string& name : allowed_) {
-    const auto loss = allowedLossNamed(name);
-    if (!loss)
-      return "--allow: give emptydir-data, hostpath-data, critical-pods, jobs or operator-pods";
-    saving_.accepted.everywhere.insert(*loss);
+    const auto change = changeNamed(name);
+    if (!change) return "--allow: give one or more of " + allChangeNames();
+    concessions_.changes.push_back(*change);
+    if (change == planning::Change::kBriefOutage)
+      concessions_.outage_namespaces = {planning::kAllNamespaces};
   }
   for (const std::string& name : outage_namespaces_)
     saving_.accepted.outage_namespaces.emplace(base::trimmed(name));
   if (const auto selector = kubeapi::parseLabelSelector(spot_nodes_); !selector)
     return "--spot-nodes: " + selector.error().message() + "; write it as for kubectl get -l";
-  if (saving_.start_first) invocation_.flags += " --start-first";
-  invocation_.from_files = input_.fromFiles();
+  if (saving_.start_first) invocation_.flags.emplace_back("--allow", "start-first");
   invocation_.has_own_prices = price_input_.hasFile() || !prices_.empty();
   using enum planning::SavingOptions::WhatIfs;
   saving_.what_ifs = consolidate_ ? kAlways : kInSmallClusters;
@@ -215,11 +216,12 @@ std::string SimulateCommand::settleAdviceFlags() {
 base::Status SimulateCommand::completeSnapshot(Session& session, snapshot::Snapshot& snapshot) {
   if (!manifests_.given() && !price_template_)
     invocation_.no_usage = input_.loadUsage(session, snapshot);
+  invocation_.suggests_usage_file = input_.fromFiles() && snapshot.usage == nullptr && !json_ &&
+                                    (compare_ || consolidate_ || right_size_);
   if (input_.hasConfig())
     snapshot::labelSpotNodes(snapshot.objects, input_.config().rebalancing.spot_nodes);
   if (!spot_nodes_.empty() && snapshot::labelSpotNodes(snapshot.objects, spot_nodes_) == 0)
-    return base::invalid(
-        "--spot-nodes: no node has these labels; kubectl get nodes --show-labels lists them");
+    return base::invalid(noNodeHasLabels("--spot-nodes"));
   for (const std::string& name : saving_.accepted.outage_namespaces) {
     const auto is_in_it = [&](const kubeapi::PodPtr& pod) { return pod->meta.ns.view() == name; };
     if (name != planning::kAllNamespaces &&
@@ -231,7 +233,7 @@ base::Status SimulateCommand::completeSnapshot(Session& session, snapshot::Snaps
   return {};
 }
 
-std::string SimulateCommand::settleSavingFlags() {
+std::string SimulateCommand::validateSavingFlags() {
   const bool given = !selector_.empty() || !max_fullness_.empty() || !prices_.empty() ||
                      price_input_.given() || !relaxed_.empty() || !removable_.empty();
   const bool is_about_cost = compare_ || consolidate_ || right_size_ || price_values_;
@@ -272,14 +274,12 @@ std::string SimulateCommand::settleSavingFlags() {
   return {};
 }
 
-std::string SimulateCommand::settle() {
+std::string SimulateCommand::validate(const Connection&) {
   const int questions = static_cast<int>(compare_) + static_cast<int>(consolidate_) +
                         static_cast<int>(manifests_.given()) + static_cast<int>(!nodes_.empty()) +
                         static_cast<int>(price_template_) + static_cast<int>(right_size_) +
                         static_cast<int>(price_values_);
-  if (questions == 0)
-    return "a question is missing; give --compare, -f FILE, --remove-node NODE, --consolidate or "
-           "--right-size";
+  if (questions == 0) compare_ = true;
   if (questions > 1)
     return "these are several questions; give one of --compare, -f, --remove-node, --consolidate, "
            "--right-size";
@@ -293,9 +293,9 @@ std::string SimulateCommand::settle() {
       if (node.starts_with(type)) node.erase(0, type.size());
     }
   }
-  if (std::string problem = settleAdviceFlags(); !problem.empty()) return problem;
-  if (std::string problem = settleSizingFlags(); !problem.empty()) return problem;
-  return settleSavingFlags();
+  if (std::string problem = validateAdviceFlags(); !problem.empty()) return problem;
+  if (std::string problem = validateSizingFlags(); !problem.empty()) return problem;
+  return validateSavingFlags();
 }
 
 base::Result<Question> SimulateCommand::question(const snapshot::Snapshot& snapshot,
@@ -307,30 +307,25 @@ base::Result<Question> SimulateCommand::question(const snapshot::Snapshot& snaps
   };
   const bool none_selected = !selector_.empty() && selects_none(saving_.node_selector);
   if (none_selected || (saving_.removable && selects_none(*saving_.removable))) {
-    return base::fail(
-        base::Code::kNotFound,
-        fmt::format("{}: no node has these labels; kubectl get nodes --show-labels lists them",
-                    none_selected ? "-l" : "--removable"));
+    return base::fail(base::Code::kNotFound, noNodeHasLabels(none_selected ? "-l" : "--removable"));
   }
   if (input_.hasConfig()) {
     const config::RebalancingConfig& settings = input_.config().rebalancing;
     saving_.start_first |= input_.config().start_first.enabled;
-    if (relaxed_.empty()) {
-      saving_.relax = settings.relax;
-      // A suggested --relax would otherwise replace these.
-      if (settings.relax.zones) invocation_.flags += " --relax zones";
-      if (settings.relax.headroom) invocation_.flags += " --relax headroom";
-      if (settings.relax.preferences) invocation_.flags += " --relax preferences";
-    }
+    if (relaxed_.empty()) saving_.relax = settings.relax;
     if (!saving_.removable && !settings.removable_nodes.empty())
       saving_.removable = kubeapi::parseLabelSelector(settings.removable_nodes).value();
   }
+  saving_ = planning::withChanges(saving_, concessions_);
   auto prices = price_input_.of(snapshot.objects);
   if (!prices) return base::fail(prices.error());
   saving_.node_prices = std::move(*prices);
   RebalancerSettings rebalancer{.node_selector = selector_, .removable_nodes = removable_};
   if (input_.hasConfig()) rebalancer.config = input_.config();
-  const AdviceOptions advice{rebalancer, !json_ || invocation_.details || !html_.empty()};
+  const bool shows_details = invocation_.details || !html_.empty();
+  const AdviceOptions advice{.rebalancer = rebalancer,
+                             .always_finds_next_steps = compare_ || !json_ || shows_details,
+                             .is_short = compare_ && !json_ && !shows_details};
   if (compare_) return CompareQuestion{saving_, usableCores(), advice, sizing_};
   if (consolidate_) return ConsolidateQuestion{saving_, advice};
   if (right_size_ || price_values_) return RightSizeQuestion{saving_, sizing_};
@@ -348,7 +343,7 @@ int SimulateCommand::show(const Answer& found, const snapshot::Snapshot& snapsho
   }
   const int code = exitCodeOf(found);
   if (code == 2) {
-    std::fputs(fitted(withClusterFlags(answerText(found, snapshot))).c_str(), stderr);
+    std::fputs(fitted(answerText(found, snapshot)).c_str(), stderr);
     if (!json_) return code;
   } else if (json_) {
     for (const std::string& note : notesOf(found, snapshot)) Session::complain("note: " + note, 0);
@@ -368,6 +363,8 @@ int SimulateCommand::printPriceValues(const snapshot::Snapshot& snapshot) const 
 int SimulateCommand::run(Session& session) {
   const bool names_namespace = !session.ns().empty();
   if (!manifests_.given()) input_.wantControllers();
+  // New nodes must also hold the next run of a Job that has finished.
+  if (compare_ || right_size_) input_.wantFinishedPods();
   if (const base::Status read = price_input_.read(); !read.ok())
     return Session::complain(read.message(), 2);
   auto snapshot = input_.load(session);
@@ -386,6 +383,7 @@ int SimulateCommand::run(Session& session) {
   if (!found) return Session::complain(found.error().message(), 2);
   found->invocation = invocation_;
   found->unit = price_input_.unit();
+  found->unit.hourly |= !prices_.empty() && found->unit.currency.empty();
   if (names_namespace && !manifests_.given())
     found->notes.emplace_back("-n has no effect: the pods of all namespaces share the nodes");
   if (saving_.max_fullness < 1) {

@@ -16,16 +16,16 @@ class SimulateCommand final : public Command {
  public:
   [[nodiscard]] CommandText text() const override;
   void addFlags(CLI::App& app) override;
-  std::string settle() override;
+  std::string validate(const Connection&) override;
   int run(Session& session) override;
 
  private:
   void addAdviceFlags(CLI::App& app);
-  std::string settleAdviceFlags();
+  std::string validateAdviceFlags();
   base::Status completeSnapshot(Session& session, snapshot::Snapshot& snapshot);
   void addSizingFlags(CLI::App& app);
-  std::string settleSizingFlags();
-  std::string settleSavingFlags();
+  std::string validateSizingFlags();
+  std::string validateSavingFlags();
   [[nodiscard]] int printPriceValues(const snapshot::Snapshot& snapshot) const;
   // Returns the exit code.
   [[nodiscard]] int show(const Answer& found, const snapshot::Snapshot& snapshot) const;
@@ -46,15 +46,16 @@ class SimulateCommand final : public Command {
   std::string removable_;
   std::vector<std::string> relaxed_;
   std::vector<std::string> prices_;
-  planning::SavingOptions saving_;  // also from the five above
+  planning::SavingOptions saving_;
   PriceInput price_input_;
   std::vector<std::string> allowed_;
+  planning::NextStep concessions_;  // This is the parsed form of `allowed_`.
   std::vector<std::string> outage_namespaces_;
   std::string spot_nodes_;
   Invocation invocation_;
   std::string policy_;
   bool json_ = false;
-  std::string html_;  // path of the report; empty: none
+  std::string html_;  // This is the path of the report, if one is wanted.
 };
 
 }  // namespace stowage::kubectl

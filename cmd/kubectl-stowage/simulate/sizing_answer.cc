@@ -1,38 +1,58 @@
 #include "cmd/kubectl-stowage/simulate/sizing_answer.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
-#include "base/plural.h"
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
+#include "cmd/kubectl-stowage/simulate/saving_sentences.h"
 
 namespace stowage::kubectl {
 namespace {
 
-std::string poolShapeText(const planning::PoolShape& shape) {
-  const std::string size = fmt::format("{:g} CPU, {:g} GiB", shape.size.cpu, shape.size.memory_gib);
-  return shape.instance_type.empty()
-             ? fmt::format("{} x ({})", shape.nodes, size)
-             : fmt::format("{} x {} ({})", shape.nodes, shape.instance_type, size);
+std::string machineSizeText(const planning::PoolShape& shape) {
+  return fmt::format("({:g} CPU, {:g} GiB)", shape.size.cpu, shape.size.memory_gib);
+}
+
+std::vector<std::string> replacementSteps(const planning::Recommendation& next) {
+  std::vector<std::string> zones;
+  for (const auto& [zone, nodes] : next.zones) {
+    // On AKS without availability zones, the label has the number of a fault domain.
+    if (zone.find_first_not_of("0123456789") != std::string::npos)
+      zones.push_back(fmt::format("{} in {}", nodes, zone));
+  }
+  std::vector<std::string> steps = {
+      fmt::format("Use {}{} with the same labels and taints{}{}.", poolShapeText(next.shape),
+                  next.shape.instance_type.empty() ? "" : " " + machineSizeText(next.shape),
+                  zones.empty() ? "" : ": ", fmt::join(zones, ", "))};
+  if (next.is_generic)
+    steps.emplace_back("This is a generic shape. Its cost is estimated from its size.");
+  steps.push_back(
+      fmt::format("Each node must allow {} pods{}.", next.max_pods,
+                  next.max_volumes ? fmt::format(" and {} volumes", *next.max_volumes) : ""));
+  steps.push_back(fmt::format("Add the new nodes before you drain the old ones. That restarts {}.",
+                              counted(next.restarted_pods, "pod")));
+  return steps;
+}
+
+std::vector<std::string> shrinkingSteps(const planning::Recommendation& next) {
+  std::vector<std::string> names;
+  for (const base::Symbol& node : next.removed_nodes) names.push_back(node.str());
+  return {fmt::format("Keep the node type. Drain and remove {}, which restarts {}: {}.",
+                      counted(names.size(), "node"), counted(next.restarted_pods, "pod"),
+                      fmt::join(names, ", "))};
 }
 
 Section recommendationSection(const planning::PoolSizing& pool) {
   const planning::Recommendation& next = *pool.recommended;
-  Section section{.heading = "Pool " + pool.name, .has_title = true};
-  const auto add = [&](const std::string& line) { section.lines.push_back("  " + line); };
-  std::vector<std::string> zones;
-  for (const auto& [zone, nodes] : next.zones)
-    zones.push_back(fmt::format("{} in {}", nodes, zone));
-  add(fmt::format("Use {} with the same labels and taints{}{}.", poolShapeText(next.shape),
-                  zones.empty() ? "" : ": ", fmt::join(zones, ", ")));
-  if (next.is_generic) add("This is a generic shape. Its cost is estimated from its size.");
-  add(fmt::format("Each node must allow {} pods{}.", next.max_pods,
-                  next.max_volumes ? fmt::format(" and {} volumes", *next.max_volumes) : ""));
-  add(fmt::format(
-      "Replacing the pool restarts its {}.{}", base::counted(next.restarted_pods, "pod"),
-      next.pending_pods == 0
-          ? ""
-          : " It also has capacity for " + base::counted(next.pending_pods, "pending pod") + "."));
+  Section section{
+      .heading = "Pool " + pool.name,
+      .has_title = true,
+      .items = next.removed_nodes.empty() ? replacementSteps(next) : shrinkingSteps(next)};
+  const auto add = [&](const std::string& line) { section.items.push_back(line); };
+  if (next.pending_pods > 0)
+    add("The pool also has capacity for " + counted(next.pending_pods, "pending pod") + ".");
   if (next.fits_with_kube_scheduler) {
     add("All pods fit with Stowage, and also with kube-scheduler.");
   } else {
@@ -43,77 +63,109 @@ Section recommendationSection(const planning::PoolSizing& pool) {
             : "Let Stowage schedule them first."));
   }
   for (const std::string& warning : pool.warnings) add("Warning: " + warning);
-  if (!next.lost_data.empty()) add("Warning: Data on the old nodes is lost.");
-  for (const std::string& data : next.lost_data) add("  " + data);
+  for (const std::string& data : next.lasting_data) add("Warning: " + data + ".");
+  if (next.lost_data.size() > next.lasting_data.size())
+    add("Volumes that look like temporary files or caches are emptied. -o json lists them.");
   return section;
+}
+
+std::string sizingHeadline(const planning::RightSizing& sizing, const Answer& answer) {
+  if (sizing.pools.empty())
+    return answer.advice.has_autopilot_nodes ? kAutopilotHeadline
+                                             : "There are no worker nodes to size.";
+  planning::Amount saved;
+  std::size_t changed = 0;
+  bool loses_data = false;
+  bool has_outages = false;
+  for (const planning::PoolSizing& pool : sizing.pools) {
+    if (!pool.recommended) continue;
+    ++changed;
+    saved += planning::savingBetween(pool.current, pool.recommended->shape);
+    has_outages |= !pool.recommended->outage_workloads.empty();
+    loses_data |= !pool.recommended->lasting_data.empty();
+  }
+  if (changed == 0) return "No other node size is recommended.";
+  const char* drawback = has_outages ? ", with a brief outage of single replicas" : "";
+  if (loses_data) drawback = ", but that loses data on the old nodes";
+  return fmt::format("You can save {} by resizing {} of {}{}.", Bill(answer).moneyAndShare(saved),
+                     changed, counted(sizing.pools.size(), "node pool"), drawback);
 }
 
 }  // namespace
 
-std::string sizingSummary(const planning::PoolSizing& pool) {
-  if (!pool.recommended) return fmt::format("pool {}: {}", pool.name, pool.reason);
-  return fmt::format("pool {}: {} instead of {}", pool.name, poolShapeText(pool.recommended->shape),
-                     poolShapeText(pool.current));
+std::string poolShapeText(const planning::PoolShape& shape) {
+  return fmt::format("{} x {}", shape.nodes,
+                     shape.instance_type.empty() ? machineSizeText(shape) : shape.instance_type);
 }
 
-std::vector<Section> sizingSections(const planning::RightSizing& sizing, const PriceUnit& unit) {
-  std::vector<Section> sections = {{"Node sizes", {}, {"Pool", "Today", "Recommended", "Saving"}}};
+std::string resizingText(const planning::PoolSizing& pool) {
+  const planning::Recommendation& next = *pool.recommended;
+  if (!next.removed_nodes.empty())
+    return fmt::format("shrinking pool {} to {}", pool.name, counted(next.shape.nodes, "node"));
+  return fmt::format("moving all pods of pool {} from {} to {}", pool.name,
+                     poolShapeText(pool.current), poolShapeText(next.shape));
+}
+
+std::string podLimitSentences(const planning::PoolSizing& pool, const Answer& answer) {
+  const planning::HigherPodLimit& limit = *pool.higher_pod_limit;
+  return fmt::format(
+      "Pool {} allows only {} pods on a node. New nodes that allow {} (see {}) could save {}.",
+      pool.name, limit.today, limit.raised, limit.setting,
+      Bill(answer).moneyAndShare(planning::savingBetween(pool.current, limit.shape)));
+}
+
+std::vector<Section> sizingSections(const planning::RightSizing& sizing, const Answer& answer) {
+  const Bill bill(answer);
+  Section table{"Node sizes", {}, {"Pool", "Today", "Recommended", "Saving"}};
   Section unchanged{.heading = "Pools that stay as they are", .has_title = true};
+  std::vector<Section> sections;
   for (const planning::PoolSizing& pool : sizing.pools) {
+    if (pool.higher_pod_limit) table.closing_lines.push_back(podLimitSentences(pool, answer));
     if (!pool.recommended) {
-      sections.front().rows.push_back({pool.name, poolShapeText(pool.current), "no change", "-"});
-      unchanged.lines.push_back(fmt::format("  {}: {}.", pool.name, pool.reason));
+      table.rows.push_back({pool.name, poolShapeText(pool.current), "no change", "-"});
+      unchanged.items.push_back(fmt::format("{}: {}.", pool.name, pool.reason));
       continue;
     }
-    sections.front().rows.push_back(
-        {pool.name,
-         poolShapeText(pool.current),
-         poolShapeText(pool.recommended->shape),
-         {sizing.priced ? unit.text(pool.savedCost())
-                        : shareText(pool.savedCost(), pool.current.cost) + " of the pool",
-          Tint::kGood}});
+    std::string saved = bill.money(planning::savingBetween(pool.current, pool.recommended->shape));
+    if (saved.empty()) saved = shareText(pool.savedCost() / pool.current.cost) + " of the pool";
+    table.rows.push_back({pool.name,
+                          poolShapeText(pool.current),
+                          poolShapeText(pool.recommended->shape),
+                          {saved, Tint::kGood}});
     sections.push_back(recommendationSection(pool));
   }
-  if (!unchanged.lines.empty()) sections.push_back(std::move(unchanged));
+  sections.insert(sections.begin(), std::move(table));
+  sections.push_back(std::move(unchanged));
   return sections;
 }
 
+std::vector<std::string> sizingAssumptions(const planning::RightSizing& sizing) {
+  std::vector<std::string> lines = {
+      "The sizes are for today's replica counts. Allow for peaks and for growth.",
+      sizing.counts_usage
+          ? "Each pod counts with the larger of its request and its usage, which is one sample."
+          : "Only requests were counted, because no usage was read from metrics-server."};
+  if (std::ranges::any_of(sizing.pools, [](const auto& pool) {
+        return pool.recommended && pool.recommended->is_generic;
+      }))
+    lines.emplace_back(
+        "To compare real instance types, give --prices a list with the columns vCPUs and memory.");
+  return lines;
+}
+
 Outline outlineOf(const planning::RightSizing& sizing, const Answer& answer) {
-  Outline outline{sizing.pools.empty() ? "There are no worker nodes to size."
-                                       : "No other node size is recommended.",
-                  sizingSections(sizing, answer.unit)};
-  const auto changed = std::ranges::count_if(
-      sizing.pools, [](const auto& pool) { return pool.recommended.has_value(); });
-  if (changed > 0) {
-    const std::string share =
-        shareText(sizing.saved_cost, sizing.workers.cost) + " of the cost of the workers";
-    outline.headline = fmt::format(
-        "You can save {} by resizing {} of {}.",
-        sizing.priced ? answer.unit.text(sizing.saved_cost) + " (" + share + ")" : share, changed,
-        base::counted(sizing.pools.size(), "node pool"));
-    outline.lead = {
-        "Nothing was changed. Replace one pool at a time, and add its new nodes before you drain "
-        "the old ones."};
-  }
+  if (sizing.pools.empty()) return {sizingHeadline(sizing, answer)};
+  Outline outline{sizingHeadline(sizing, answer), sizingSections(sizing, answer),
+                  sizingAssumptions(sizing)};
+  outline.basis.insert(outline.basis.begin(), Bill(answer).totalSentence());
+  outline.lead = remarksOnActions(answer);
+  if (sizing.saved_cost > 0)
+    outline.lead.emplace_back("Nothing was changed. Resize one pool at a time.");
   if (std::ranges::any_of(sizing.pools, [](const auto& pool) {
         return pool.recommended && !pool.recommended->fits_with_kube_scheduler;
       }))
     outline.lead.emplace_back(
         "This saving needs Stowage's scheduler. kube-scheduler needs more nodes.");
-  outline.basis = {
-      "The sizes are for today's replica counts. Allow for peaks and for growth.",
-      sizing.counts_usage
-          ? "Each pod counts with the larger of its request and its usage, which is one sample."
-          : "Only requests were counted, because the usage of pods is unknown."};
-  if (!sizing.counts_usage)
-    outline.basis.emplace_back(
-        "Usage comes from metrics-server. To save it for --from, run: kubectl get "
-        "pods.metrics.k8s.io -A -o json > usage.json");
-  if (std::ranges::any_of(sizing.pools, [](const auto& pool) {
-        return pool.recommended && pool.recommended->is_generic;
-      }))
-    outline.basis.emplace_back(
-        "To compare real instance types, give --prices a list with the columns vCPUs and memory.");
   return outline;
 }
 

@@ -9,11 +9,16 @@
 
 namespace stowage::kubectl {
 
-// "pool web: 3 x m5.large instead of 4 x m5.xlarge", or "pool web: " and the reason.
-std::string sizingSummary(const planning::PoolSizing& pool);
+// Returns, for example, "3 x m5.large", or "3 x (2 CPU, 8 GiB)" if the type is unknown.
+std::string poolShapeText(const planning::PoolShape& shape);
+// Completes "Save $100 a month by" for a pool that has a recommendation.
+std::string resizingText(const planning::PoolSizing& pool);
+// Says what the pool would save with its `higher_pod_limit`.
+std::string podLimitSentences(const planning::PoolSizing& pool, const Answer& answer);
 
-// A table of all pools, then the details of each recommendation.
-std::vector<Section> sizingSections(const planning::RightSizing& sizing, const PriceUnit& unit);
+// Returns a table of all pools, and then the details of each recommendation.
+std::vector<Section> sizingSections(const planning::RightSizing& sizing, const Answer& answer);
+std::vector<std::string> sizingAssumptions(const planning::RightSizing& sizing);
 
 Outline outlineOf(const planning::RightSizing& sizing, const Answer& answer);
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "conventions/node_labels.h"
@@ -21,6 +22,7 @@ ordered_json poolShapeJson(const planning::PoolShape& shape) {
                        {"cpu", number(shape.size.cpu)},
                        {"memoryGiB", number(shape.size.memory_gib)},
                        {"cost", shape.cost}};
+  if (shape.list_price > 0) json["listPricePerMonth"] = shape.list_price * kHoursOfMonth;
   if (!shape.instance_type.empty()) json["instanceType"] = shape.instance_type;
   return json;
 }
@@ -41,6 +43,7 @@ ordered_json recommendationJson(const planning::Recommendation& next) {
   if (next.nodes_with_kube_scheduler)
     json["nodesWithKubeScheduler"] = *next.nodes_with_kube_scheduler;
   json["lostData"] = next.lost_data;
+  for (const base::Symbol& node : next.removed_nodes) json["removedNodes"].push_back(node.view());
   return json;
 }
 
@@ -67,6 +70,10 @@ ordered_json sizingPoolsJson(const planning::RightSizing& sizing) {
     } else {
       json["reason"] = pool.reason;
     }
+    if (const auto& limit = pool.higher_pod_limit) {
+      json["withHigherPodLimit"] = poolShapeJson(limit->shape);
+      json["withHigherPodLimit"]["maxPods"] = limit->raised;
+    }
     pools.push_back(std::move(json));
   }
   return pools;
@@ -78,7 +85,7 @@ ordered_json sizingJson(const planning::RightSizing& sizing, const PriceUnit& un
   const auto difference_to = [&](const planning::Capacity& after, double cost) {
     ordered_json json = {
         {"nodes", static_cast<std::int64_t>(today.nodes) - static_cast<std::int64_t>(after.nodes)},
-        {"cores", today.cores - after.cores},
+        {"cores", std::round(1000 * (today.cores - after.cores)) / 1000},
         {"memoryGiB", today.memory_gib - after.memory_gib},
         {"gpus", today.gpus - after.gpus},
         {"cost", cost},
@@ -93,6 +100,11 @@ ordered_json sizingJson(const planning::RightSizing& sizing, const PriceUnit& un
       {"priced", sizing.priced},
       {"countsUsage", sizing.counts_usage}};
   if (!unit.currency.empty()) json["currency"] = unit.currency;
+  if (today.list_price > 0) {
+    json["saving"]["listPricePerMonth"] = sizing.saved_list_price * kHoursOfMonth;
+    json["workers"]["listPricePerMonth"] = today.list_price * kHoursOfMonth;
+    json["listPriceRegions"] = sizing.list_price_regions;
+  }
   json["pools"] = sizingPoolsJson(sizing);
   for (std::size_t i = 0; i < sizing.pools.size(); ++i) {
     if (const auto& next = sizing.pools[i].recommended)

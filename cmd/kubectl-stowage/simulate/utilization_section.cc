@@ -1,10 +1,11 @@
 #include "cmd/kubectl-stowage/simulate/utilization_section.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
-#include "cmd/kubectl-stowage/simulate/saving_sentences.h"
+#include "cmd/kubectl-stowage/simulate/amount_text.h"
 
 namespace stowage::kubectl {
 namespace {
@@ -51,10 +52,9 @@ std::string usageCaption(const Answer& answer) {
     return fmt::format("Only requests were counted, not usage: {}.",
                        why.empty() ? "no pod was measured" : why);
   }
-  return fmt::format("Requested / used. The usage is one sample{}, so peaks may be higher.",
-                     all.measured_pods < all.pods
-                         ? fmt::format(" of {} of {} pods", all.measured_pods, all.pods)
-                         : "");
+  return fmt::format(
+      "Requested / used. The usage is one sample{}, so peaks may be higher.",
+      all.measured_pods < all.pods ? fmt::format(" of {} pods", all.measured_pods) : "");
 }
 
 std::string coresAndMemoryText(const snapshot::PodUsage& amounts) {
@@ -63,35 +63,43 @@ std::string coresAndMemoryText(const snapshot::PodUsage& amounts) {
                      roundedAmount(static_cast<double>(amounts.memory) / (1 << 30)));
 }
 
-void addOverRequested(const planning::Utilization& utilization, bool brief, Section& section) {
-  if (utilization.over_requested.empty()) return;
-  std::vector<std::string>& lines = section.closing_lines;
-  lines.emplace_back("Requests are furthest above usage in:");
-  for (const planning::WorkloadUsage& each : utilization.over_requested) {
-    if (brief) {
-      lines.back() += " " + each.workload + (each.is_mostly_cpu ? " (CPU)" : " (memory)") +
-                      (&each == &utilization.over_requested.back() ? "." : ",");
-    } else {
-      lines.push_back(fmt::format("- {}, which requests {}, and uses {}.", each.workload,
-                                  coresAndMemoryText(each.requested),
-                                  coresAndMemoryText(each.used)));
-    }
-  }
+void addOversizedRequests(const Answer& answer, bool brief, std::vector<std::string>& lines) {
+  const planning::Utilization& utilization = answer.advice.utilization;
+  std::vector<std::string> names;
+  for (const planning::WorkloadUsage& each : utilization.over_requested)
+    names.push_back(each.workload);
+  if (hasOversizedRequests(answer))
+    lines.push_back(fmt::format(
+        "Unused requests account for {}, led by {}. This is an upper bound from one sample: "
+        "measure over time with the Vertical Pod Autoscaler.",
+        Bill(answer).moneyAndShare(utilization.unused_requests), fmt::join(names, ", ")));
+  if (brief) return;
+  for (const planning::WorkloadUsage& each : utilization.over_requested)
+    lines.push_back(fmt::format("{} requests {}, and uses {}.", each.workload,
+                                coresAndMemoryText(each.requested), coresAndMemoryText(each.used)));
 }
 
 }  // namespace
 
+bool hasOversizedRequests(const Answer& answer) {
+  constexpr double kMinShare = 0.05;
+  const planning::Utilization& utilization = answer.advice.utilization;
+  return !utilization.over_requested.empty() &&
+         utilization.unused_requests.shareOf(savingOf(answer)->workers) >= kMinShare;
+}
+
 Section utilizationSection(const Answer& answer, std::size_t max_pools, bool brief) {
   const std::vector<planning::PoolUtilization>& pools = answer.advice.utilization.pools;
   if (pools.empty()) return {};
-  Section section{
-      "Utilization", {usageCaption(answer)}, {"Pool", "Nodes", "CPU", "Memory", "Limited by"}};
+  Section section{"Requests and usage",
+                  {usageCaption(answer)},
+                  {"Pool", "Nodes", "CPU", "Memory", "Limited by"}};
   // The line about omitted pools would take the place of a single row.
   const std::size_t shown = pools.size() - 1 <= max_pools ? pools.size() : max_pools;
   for (const planning::PoolUtilization& row : std::span(pools).first(shown)) {
     const auto shares = [&](double planning::ResourceShares::* resource) {
-      return shareText(row.requested.*resource, 1) +
-             (row.used ? " / " + shareText((*row.used).*resource, 1) : "");
+      return shareText(row.requested.*resource) +
+             (row.used ? " / " + shareText((*row.used).*resource) : "");
     };
     const planning::Pool& pool = row.pool;
     const bool is_mixed =
@@ -103,7 +111,8 @@ Section utilizationSection(const Answer& answer, std::size_t max_pools, bool bri
   }
   if (shown < pools.size())
     section.closing_lines.push_back(fmt::format("... and {} more pools", pools.size() - shown));
-  addOverRequested(answer.advice.utilization, brief, section);
+  addOversizedRequests(answer, brief, section.closing_lines);
+  section.chart = Section::Chart::kUtilization;
   return section;
 }
 

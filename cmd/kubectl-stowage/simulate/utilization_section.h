@@ -1,4 +1,4 @@
-// Shows how much of each node pool is requested and used. A pure function.
+// Shows how much of each node pool is requested and used. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -7,6 +7,9 @@
 #include "cmd/kubectl-stowage/simulate/outline.h"
 
 namespace stowage::kubectl {
+
+// Returns whether unused requests cost enough to be mentioned.
+bool hasOversizedRequests(const Answer& answer);
 
 // Has rows for the `max_pools` most expensive pools. With `brief`, workloads with oversized
 // requests are named without their figures.

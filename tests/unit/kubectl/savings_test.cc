@@ -53,15 +53,15 @@ class Savings : public ::testing::Test {
   planning::SavingOptions options_;
 };
 
-TEST_F(Savings, BothFiguresStandFirstEvenIfNoPodMayMoveNow) {
+TEST_F(Savings, PlacementHasAFigureEvenIfNoPodMayMoveNow) {
   for (const char* node : {"a", "b", "c"}) {
     addNode(node);
     add(replica(std::string("single-") + node, node));
   }
   EXPECT_THAT(compared(),
               AllOf(::testing::StartsWith(
-                        "You can save 33 % of the cost, but only with the changes below.\n"
-                        "As pods are recreated, placement saves 67 % of the cost"),
+                        "No saving was found without an outage or another risk.\n"
+                        "As pods are recreated, placement saves about $280 a month (67 %)"),
                     HasSubstr("- 3 workloads with a single ready replica keep 3 nodes")));
 }
 
@@ -105,13 +105,25 @@ TEST_F(Savings, ALargeClusterHasItsPlanAndCountsItsObstacles) {
                     Not(HasSubstr("if you allow"))));
 }
 
+TEST_F(Savings, TheShortAnswerNeedsNoComparisonOfPolicies) {
+  for (const char* node : {"a", "b", "c"}) {
+    addNode(node);
+    add(replica("web", node));
+  }
+  const Answer full = answer(CompareQuestion{}, snapshot_, nullptr).value();
+  const Answer brief =
+      answer(CompareQuestion{.advice = {.is_short = true}}, snapshot_, nullptr).value();
+  EXPECT_TRUE(std::get<planning::Comparison>(brief.found).occupations.empty());
+  EXPECT_EQ(answerText(brief, snapshot_), answerText(full, snapshot_));
+}
+
 TEST_F(Savings, TheTableShowsWhatAPolicyPutsAtRisk) {
   for (const char* node : {"a", "b"}) {
     addNode(node);
     add(replica("web", node));
   }
-  EXPECT_THAT(compared(), AllOf(ContainsRegex("MostAllocated +1 +6 +50 % +1\n"),
-                                ContainsRegex("Consolidate +2 +12 +0 % +0\n")));
+  EXPECT_THAT(compared(), AllOf(ContainsRegex("MostAllocated +1 +140 +50 % +1\n"),
+                                ContainsRegex("Consolidate +2 +280 +0 % +0\n")));
 }
 
 TEST_F(Savings, TheMostSpecificLineGivesThePriceAndOtherNodesAreNamed) {
