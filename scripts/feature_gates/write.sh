@@ -11,13 +11,13 @@ source "$here/../lib/common.sh"
 source "$here/../../tests/controlplane/versions.sh"
 
 (($#)) || die "usage: write.sh VERSION..."
-require_go
 work="$(mktemp -d)"
 trap 'rm -rf "$work"' EXIT
 
 for version in "$@"; do
   module="$(k8s_module "$version")"
-  (cd "$module" && go run "$here/main.go") >"$work/$version"
+  (require_go_for "$version" && cd "$module" && exec_go_build -o "$work/gates" "$here/main.go")
+  "$work/gates" >"$work/$version"
 done
 
 {

@@ -7,6 +7,8 @@ set -euo pipefail
 here="$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)"
 # shellcheck source=scripts/lib/common.sh
 source "$here/../../scripts/lib/common.sh"
+# shellcheck source=tests/controlplane/versions.sh
+source "$here/versions.sh"
 
 version="${1:?version}"
 dir="${2:?folder}"
@@ -17,7 +19,7 @@ if [[ -s "$dir/go.sum" ]]; then
   printf '%s\n' "$dir"
   exit 0
 fi
-require_go
+require_go_for "$version"
 say "preparing the Go module of Kubernetes $version"
 rm -rf "$dir" "$dir.tmp"
 mkdir -p "$dir.tmp"
