@@ -123,7 +123,7 @@ SCHEDULER = [
      "File in use: 0 if the file was refused. Restart needed: 1 if a change needs a restart."),
     ("Version of Kubernetes", "short", [(gauge("stowage_emulated_minor_version", how="max"), "emulated kube-scheduler"),
                                         (gauge("stowage_server_minor_version", how="max"), "API server")],
-     "Minor versions: 37 is 1.37. The scheduler follows the API server from 1.35 to 1.37."),
+     "Minor versions: 37 is 1.37. The scheduler follows the API server from 1.35 to 1.38."),
     ("Duration of bindings", "s", quantiles("scheduler_async_api_call_execution_duration_seconds",
                                              'call_type="pod_binding"'), "Until the API server has answered."),
 ]

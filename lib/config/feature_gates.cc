@@ -35,6 +35,8 @@ constexpr Effect kEffects[] = {
     {"DRAFractionalCapacityRange", &SchedulerFeatures::dra_fractional_capacity_range},
     {"InPlacePodLevelResourcesVerticalScaling",
      &SchedulerFeatures::in_place_pod_level_resources_vertical_scaling},
+    {"InPlacePodVerticalScalingSchedulerPreemption",
+     &SchedulerFeatures::in_place_pod_vertical_scaling_scheduler_preemption},
     {"MatchLabelKeysInPodTopologySpread",
      &SchedulerFeatures::match_label_keys_in_pod_topology_spread},
     {"NodeDeclaredFeatures", &SchedulerFeatures::node_declared_features},
@@ -59,12 +61,10 @@ constexpr NotBuilt kNotBuilt[] = {
     {"DRA*", false, "Stowage honours the fields that the API server keeps"},
     {"DRADerivedAttributes", true, "a claim with derived attributes is refused"},
     {"DRADeviceCompatibilityGroups", true, "devices with compatibility groups are refused"},
-    {"DRAListTypeAttributes", true, "attributes that are lists cannot be read"},
     {"DRANodeAllocatableResources", true, "devices that use resources of the node are refused"},
-    {"DRAOptionalNodeOperations", true, "devices that skip node operations are refused"},
+    {"DRAPreemption", true, "no pod is preempted for its devices"},
+    {"DRASharedConsumableCapacity", true, "devices whose counters use valueFrom are refused"},
     {"DRAWorkloadResourceClaims", true, "a PodGroup with resource claims is refused"},
-    {"InPlacePodVerticalScalingSchedulerPreemption", true,
-     "no pod is evicted for a resize that its node has deferred"},
     {"VolumeAttributesClass", false, "a claim gets volumes of its own class of attributes only"},
 };
 

@@ -8,8 +8,15 @@
 namespace stowage::kubeapi {
 namespace {
 
-constexpr std::array<std::pair<std::string_view, FeatureSet>, 3> kFeatureNames = {{
+constexpr std::array<std::pair<std::string_view, FeatureSet>, 10> kFeatureNames = {{
+    {"CgroupNamespacesSupport", kCgroupNamespacesSupport},
+    {"CgroupOptions", kCgroupOptions},
+    {"DRAOptionalNodeOperations", kDraOptionalNodeOperations},
+    {"NetworkIsolatedPods", kNetworkIsolatedPods},
+    {"PerPodPIDLimit", kPerPodPidLimit},
+    {"PodCertificateMLDSA", kPodCertificateMldsa},
     {"RestartAllContainersOnContainerExits", kRestartAllContainersOnContainerExits},
+    {"SecurityProfileOCI", kSecurityProfileOci},
     {"UserNamespacesHostNetworkSupport", kUserNamespacesHostNetworkSupport},
     {"VolumeBindMountOptions", kVolumeBindMountOptions},
 }};
@@ -24,7 +31,7 @@ bool anyContainer(const Pod& pod, const Wanted& wanted) {
 
 FeatureSet requiredFeatures(const Pod& pod, const SchedulerFeatures& features) {
   if (!features.node_declared_features) return 0;
-  FeatureSet required = 0;
+  FeatureSet required = pod.spec.other_required_features;
   if (anyContainer(pod, [](const Container& container) { return container.restarts_all; })) {
     required |= kRestartAllContainersOnContainerExits;
   }
@@ -49,10 +56,17 @@ FeatureSet declaredFeatures(std::span<const Symbol> names) {
   return features;
 }
 
+std::vector<std::string> featureList(FeatureSet features) {
+  std::vector<std::string> names;
+  for (const auto& [name, feature] : kFeatureNames) {
+    if ((features & feature) != 0) names.emplace_back(name);
+  }
+  return names;
+}
+
 std::string featureNames(FeatureSet features) {
   std::string names;
-  for (const auto& [name, feature] : kFeatureNames) {
-    if ((features & feature) == 0) continue;
+  for (const std::string& name : featureList(features)) {
     if (!names.empty()) names += ", ";
     names += name;
   }

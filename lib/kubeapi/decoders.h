@@ -72,6 +72,7 @@ void readNodeSelectorTerm(JsonReading& reading, JsonElement element, NodeSelecto
 void readTaint(JsonReading& reading, JsonElement element, Taint& out);
 void readToleration(JsonReading& reading, JsonElement element, Toleration& out);
 void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out);
+std::uint32_t readOtherRequiredFeatures(JsonElement spec);
 void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out);
 void readAffinity(JsonReading& reading, JsonElement element, Affinity& out);
 void readTopologySpread(JsonReading& reading, JsonElement element, TopologySpreadConstraint& out);

@@ -27,6 +27,8 @@ struct Node {
   std::vector<Condition> conditions;
   std::vector<Symbol> declared_features;
   ResourceList capacity = {};  // includes what is reserved for the system
+  // Whether spec.podPreemptionPolicy forbids preempting pods for a resize on this node.
+  bool disables_resize_preemption = false;
 };
 using NodePtr = std::shared_ptr<const Node>;
 

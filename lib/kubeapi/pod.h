@@ -48,6 +48,7 @@ struct ContainerStatus {
   bool has_resources = false;  // status.resources was present: actuated requests below are valid
   ResourceList resource_requests;
   ResourceList allocated_resources;
+  bool running = false;
 };
 
 struct PodAffinityTerm {
@@ -156,13 +157,16 @@ struct PodSpec {
   std::int64_t termination_grace_seconds = 30;
   // Whether the pod's creator set nodeName. This is known only for bound pods with managedFields.
   std::optional<bool> created_with_node = std::nullopt;
+  // The FeatureSet that fields require which this struct does not keep. See requiredFeatures().
+  std::uint32_t other_required_features = 0;
 };
 
 struct PodStatus {
   Symbol phase;  // Pending, Running, Succeeded, Failed, Unknown
   Symbol nominated_node;
   std::optional<WallTime> start_time;
-  // PodScheduled, Ready, DisruptionTarget and PodResizePending; the others are dropped.
+  // PodScheduled, Ready, DisruptionTarget, PodResizePending and SchedulerEvaluationCompleted. The
+  // others are dropped.
   std::vector<Condition> conditions;
   // Only statuses that report resources.
   std::vector<ContainerStatus> container_statuses;
@@ -173,6 +177,8 @@ struct PodStatus {
   std::vector<PodResourceClaim> resource_claims = {};
   Symbol extended_resource_claim = {};  // its name
   Symbol reason = {};  // why the kubelet has ended the pod, such as OutOfcpu or Evicted
+  // The resources of the node that the pod's devices use (status.extraNodeAllocatableResources).
+  ResourceList extra_requests = {};
 };
 
 struct Pod {

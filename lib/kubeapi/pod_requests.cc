@@ -1,5 +1,5 @@
 // podRequests(): what a pod requests, from its spec and from what the kubelet reports.
-// Source: component-helpers resource/helpers.go, v1.36.8 and v1.37.3.
+// Source: component-helpers resource/helpers.go, v1.36.8, v1.37.3 and v1.38.0-rc.0.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -125,13 +125,24 @@ class RequestCounter {
     const PodStatus& status = pod_.status;
     if (features_.in_place_pod_level_resources_vertical_scaling && status.pod_allocated_resources &&
         status.pod_requests && !status.pod_requests->empty()) {
-      raiseTo(largest, *status.pod_allocated_resources);
-      raiseTo(largest, *status.pod_requests);
+      raiseTo(largest, withoutOverhead(status.pod_allocated_resources));
+      raiseTo(largest, withoutOverhead(status.pod_requests));
     } else {
       raiseTo(largest, sumOf(Reading::kAllocated, defaults));
       raiseTo(largest, sumOf(Reading::kActuated, defaults));
     }
     return largest;
+  }
+
+  // The kubelet includes the overhead in the pod-level status, and total() adds it again.
+  [[nodiscard]] ResourceList withoutOverhead(const std::optional<ResourceList>& reported) const {
+    ResourceList list = reported.value_or(ResourceList());
+    if (!features_.subtracts_overhead_from_status) return list;
+    for (auto& [name, quantity] : list) {
+      if (const Quantity* overhead = findResource(pod_.spec.overhead, name)) quantity -= *overhead;
+      if (quantity.isNegative()) quantity = Quantity();
+    }
+    return list;
   }
 
   [[nodiscard]] bool isReported() const {
@@ -146,6 +157,7 @@ class RequestCounter {
     for (const Container& container : pod_.spec.containers) {
       addTo(sum, requestsOf(container, reading, defaults));
     }
+    addRemovedContainers(reading, sum);
     ResourceList sidecars;
     ResourceList peak;
     for (const Container& container : pod_.spec.init_containers) {
@@ -162,7 +174,23 @@ class RequestCounter {
       }
     }
     raiseTo(sum, peak);
+    // The actuated requests already include what devices use. A pod without a node can only have
+    // these amounts from a failed attempt.
+    if (use_status_ && reading != Reading::kActuated && !pod_.spec.node_name.empty())
+      addTo(sum, pod_.status.extra_requests);
     return sum;
+  }
+
+  // A container that was removed from the spec holds its resources until it has stopped.
+  void addRemovedContainers(Reading reading, ResourceList& sum) const {
+    if (!features_.counts_removed_containers || reading == Reading::kSpec) return;
+    for (const ContainerStatus& status : pod_.status.container_statuses) {
+      if (!status.running ||
+          std::ranges::count(pod_.spec.containers, status.name, &Container::name) > 0)
+        continue;
+      const bool actuated = reading == Reading::kActuated && !status.resource_requests.empty();
+      addTo(sum, actuated ? status.resource_requests : status.allocated_resources);
+    }
   }
 
   [[nodiscard]] ResourceList requestsOf(const Container& container, Reading reading,
@@ -209,13 +237,16 @@ class RequestCounter {
   }
 
   void replaceByPodLevel(ResourceList& sum) const {
-    const bool from_status = use_status_ && pod_.status.pod_requests.has_value() &&
-                             features_.in_place_pod_level_resources_vertical_scaling;
+    const PodStatus& status = pod_.status;
+    const bool reported = status.pod_requests || (features_.counts_allocated_resources_alone &&
+                                                  status.pod_allocated_resources);
+    const bool from_status =
+        use_status_ && reported && features_.in_place_pod_level_resources_vertical_scaling;
     const ResourceList& spec = *pod_.spec.pod_requests;
     ResourceList level = spec;
     if (from_status) {
-      level = largest(spec, *pod_.status.pod_requests,
-                      pod_.status.pod_allocated_resources.value_or(ResourceList()));
+      level = largest(spec, withoutOverhead(status.pod_requests),
+                      withoutOverhead(status.pod_allocated_resources));
     }
     // Until 1.36 the spec says which resources are replaced, also by nothing.
     const bool by_spec = !features_.sums_resized_requests_per_pod;
@@ -257,7 +288,8 @@ bool hasPodLevelRequests(const Pod& pod) {
 PodRequests podRequests(const Pod& pod, RequestSource source, const SchedulerFeatures& features) {
   const RequestCounter counter(pod, source, features);
   const ResourceList requests = counter.total({});
-  const ResourceList defaults = missingDefaults(requests, counter.podLevel());
+  const ResourceList defaults =
+      missingDefaults(requests, counter.podLevel() && !features.scores_pod_level_requests);
   const ResourceList non_zero = defaults.empty() ? requests : counter.total(defaults);
   PodRequests result;
   for (const auto& [name, quantity] : requests) {

@@ -1,5 +1,5 @@
 // ResourceClaim: a request for devices, and their allocation. Decoded once, shared, never changed.
-// Source: resource/v1 types.go, v0.37.3.
+// Source: resource/v1 types.go, v0.38.0-rc.0.
 #pragma once
 
 #include <string_view>
@@ -77,6 +77,7 @@ struct AllocatedDevice {
   std::vector<Symbol> binding_failure_conditions;
   std::optional<Symbol> share_id;  // nullopt: the whole device
   ResourceList consumed_capacity;
+  std::vector<Symbol> skip_node_operations = {};  // copied from the slice
   friend bool operator==(const AllocatedDevice&, const AllocatedDevice&) = default;
 };
 

@@ -1,5 +1,5 @@
 // The devices of dynamic resource allocation (DRA): ResourceSlice, DeviceClass and DeviceTaintRule.
-// Decoded once, shared, never changed. Source: resource/v1 types.go, v0.37.3.
+// Decoded once, shared, never changed. Source: resource/v1 types.go, v0.38.0-rc.0.
 #pragma once
 
 #include <cstdint>
@@ -13,12 +13,20 @@
 namespace stowage::kubeapi {
 
 struct DeviceAttribute {
-  // kUnknown: a list, or a type that this version does not know.
-  enum class Type : std::uint8_t { kUnknown, kBool, kInt, kString, kVersion };
+  // kUnknown: a type that this version does not know.
+  enum class Type : std::uint8_t { kUnknown, kBool, kInt, kString, kVersion, kList };
+  // An item of a list. All items of a list have the same type.
+  struct Item {
+    Type type;
+    std::int64_t number;
+    Symbol text;
+    friend bool operator==(const Item&, const Item&) = default;
+  };
   Symbol name;  // without a domain, it has that of the driver
   Type type = Type::kUnknown;
-  std::int64_t number = 0;  // kBool, kInt
-  Symbol text;              // kString, kVersion
+  std::int64_t number = 0;       // kBool, kInt
+  Symbol text;                   // kString, kVersion
+  std::vector<Item> items = {};  // kList
   friend bool operator==(const DeviceAttribute&, const DeviceAttribute&) = default;
 };
 
@@ -75,7 +83,7 @@ struct Device {
   std::vector<Symbol> binding_failure_conditions;
   bool binds_to_node = false;
   bool allow_multiple_allocations = false;
-  Symbol alpha_field;  // of the device or its slice; Stowage does not honour it
+  Symbol alpha_field;  // A field of the device that Stowage does not support.
 };
 
 struct ResourceSlice {
@@ -88,6 +96,8 @@ struct ResourceSlice {
   bool per_device_node_selection = false;
   std::vector<Device> devices;
   std::vector<CounterSet> shared_counters;
+  // The kubelet skips these calls to the driver. Only nodes that declare the feature can do so.
+  std::vector<Symbol> skip_node_operations = {};
 };
 using ResourceSlicePtr = std::shared_ptr<const ResourceSlice>;
 
@@ -110,6 +120,8 @@ struct DeviceClass {
   std::vector<DeviceSelector> selectors;
   std::vector<DeviceConfig> config;
   Symbol extended_resource_name;
+  // The capacity that one unit of the extended resource requests from its device.
+  ResourceList extended_resource_capacity = {};
 };
 using DeviceClassPtr = std::shared_ptr<const DeviceClass>;
 

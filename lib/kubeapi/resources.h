@@ -32,7 +32,7 @@ enum class RequestSource {
   kSpec,          // an incoming pod counts by its spec
   kSpecOrStatus,  // a placed pod counts the larger of spec and what the kubelet reports (in-place
                   // resize)
-  kContainers,    // by its spec without pod-level requests: what scores of NodeResourcesFit count
+  kContainers,    // by its spec without pod-level requests, as NodeResourcesFit scores until 1.37
 };
 
 // Sidecars, init peaks, pod-level resources, overhead and in-place resize as upstream counts them.

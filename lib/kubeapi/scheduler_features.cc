@@ -35,6 +35,19 @@ void setChangesOf37(SchedulerFeatures& features, bool changed) {
   features.has_pod_group_post_filter = changed;
 }
 
+// `changed`: as since 1.38, not as before.
+void setChangesOf38(SchedulerFeatures& features, bool changed) {
+  features.dra_fractional_capacity_range = changed;
+  features.in_place_pod_vertical_scaling_scheduler_preemption = changed;
+  features.scores_pod_level_requests = changed;
+  features.subtracts_overhead_from_status = changed;
+  features.counts_allocated_resources_alone = changed;
+  features.counts_removed_containers = changed;
+  features.spreads_by_empty_selectors = changed;
+  features.honors_empty_budget_selectors = changed;
+  features.lets_extenders_add_victims = changed;
+}
+
 }  // namespace
 
 SchedulerFeatures schedulerFeatures(int minor) {
@@ -42,6 +55,7 @@ SchedulerFeatures schedulerFeatures(int minor) {
   features.minor = std::clamp(minor, kOldestSchedulerMinor, kNewestSchedulerMinor);
   setChangesOf36(features, features.minor >= 36);
   setChangesOf37(features, features.minor >= 37);
+  setChangesOf38(features, features.minor >= 38);
   features.replaces_namespace_selectors = features.minor != 36;
   return features;
 }

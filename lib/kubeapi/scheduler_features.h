@@ -2,13 +2,13 @@
 // as the kube-scheduler of the API server's version does, and this is the only place that knows
 // versions: everything else asks for a feature, except for the device allocator (lib/dra). Value
 // type. Source: kubernetes pkg/scheduler, pkg/features/kube_features.go and component-helpers of
-// v1.35.12, v1.36.8 and v1.37.3.
+// v1.35.12, v1.36.8, v1.37.3 and v1.38.0-rc.0.
 #pragma once
 
 namespace stowage::kubeapi {
 
 inline constexpr int kOldestSchedulerMinor = 35;
-inline constexpr int kNewestSchedulerMinor = 37;
+inline constexpr int kNewestSchedulerMinor = 38;
 
 struct SchedulerFeatures {
   int minor = 36;  // the version these features belong to: 36 is 1.36
@@ -49,6 +49,18 @@ struct SchedulerFeatures {
   bool dra_extended_resource = true;
   bool dra_device_taint_rules = false;
   bool dra_fractional_capacity_range = false;
+
+  // A feature gate that is on since 1.38. A deferred resize can preempt pods.
+  bool in_place_pod_vertical_scaling_scheduler_preemption = false;
+
+  // Changes that no feature gate guards, since 1.38.
+  bool scores_pod_level_requests = false;  // Before, NodeResourcesFit scores only the containers.
+  bool subtracts_overhead_from_status = false;    // The pod-level status already includes it.
+  bool counts_allocated_resources_alone = false;  // The pod needs no status.resources for that.
+  bool counts_removed_containers = false;         // They have left the spec, but are still running.
+  bool spreads_by_empty_selectors = false;  // Such a constraint counts all pods of the namespace.
+  bool honors_empty_budget_selectors = false;  // Budgets also protect pods without labels.
+  bool lets_extenders_add_victims = false;     // They also get the nodes that only they reject.
 
   friend bool operator==(const SchedulerFeatures&, const SchedulerFeatures&) = default;
 };

@@ -18,7 +18,7 @@ constexpr const char* kDescription =
     "A secondary Kubernetes scheduler that packs pods tightly.\n\n"
     "It schedules the pods whose spec.schedulerName names one of its profiles, and counts the\n"
     "pods of all other schedulers. Filters, messages and conditions are those of kube-scheduler\n"
-    "in the version of the API server, from 1.35 to 1.37.";
+    "in the version of the API server, from 1.35 to 1.38.";
 
 constexpr const char* kFooter =
     "Examples:\n"

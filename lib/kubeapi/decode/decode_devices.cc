@@ -15,7 +15,6 @@ class DeviceReader {
   explicit DeviceReader(JsonReading& reading) : reading_(reading) {}
 
   void read(JsonElement from, ResourceSlice& out) {
-    Present skips_node_operations;
     const Fields pool = {field("name", out.pool), field("generation", out.pool_generation),
                          field("resourceSliceCount", out.slice_count)};
     const Fields spec = {field("driver", out.driver),
@@ -26,14 +25,15 @@ class DeviceReader {
                          field("perDeviceNodeSelection", out.per_device_node_selection),
                          field("devices", out.devices),
                          field("sharedCounters", out.shared_counters),
-                         field("skipNodeOperations", skips_node_operations)};
+                         field("skipNodeOperations", out.skip_node_operations)};
     read(from, {field("metadata", out.meta), field("spec", spec)});
-    if (!skips_node_operations.found) return;
-    for (Device& device : out.devices) device.alpha_field = "skipNodeOperations";
   }
   void read(JsonElement from, DeviceClass& out) {
+    const Fields capacity = {field("requests", out.extended_resource_capacity)};
+    const Fields request = {field("capacity", capacity)};
     const Fields spec = {field("selectors", out.selectors), field("config", out.config),
-                         field("extendedResourceName", out.extended_resource_name)};
+                         field("extendedResourceName", out.extended_resource_name),
+                         field("extendedResourceRequest", request)};
     read(from, {field("metadata", out.meta), field("spec", spec)});
   }
   void read(JsonElement from, DeviceTaintRule& out) {
@@ -118,21 +118,39 @@ class DeviceReader {
   void read(JsonElement from, std::vector<DeviceAttribute>& out) { readMap(from, out); }
   void read(JsonElement from, std::vector<DeviceCapacity>& out) { readMap(from, out); }
 
+  DeviceAttribute::Item readItem(JsonElement from, DeviceAttribute::Type type) {
+    DeviceAttribute::Item item{type, 0, {}};
+    if (type == DeviceAttribute::Type::kBool) {
+      bool flag = false;
+      read(from, flag);
+      item.number = flag ? 1 : 0;
+    } else if (type == DeviceAttribute::Type::kInt) {
+      read(from, item.number);
+    } else {
+      read(from, item.text);
+    }
+    return item;
+  }
+  // The key of a list is the plural of its items' key, such as "ints".
   void read(JsonElement from, DeviceAttribute& out) {
     using enum DeviceAttribute::Type;
     readObject(reading_, from, [&](std::string_view key, JsonElement value) {
-      if (value.is_null()) return;
-      if (key == "bool") {
-        bool flag = false;
-        read(value, flag);
-        out = {out.name, kBool, flag ? 1 : 0, {}};
-      } else if (key == "int") {
-        out = {out.name, kInt, 0, {}};
-        read(value, out.number);
-      } else if (key == "string" || key == "version") {
-        out = {out.name, key == "string" ? kString : kVersion, 0, {}};
-        read(value, out.text);
+      const bool is_list = key.ends_with('s');
+      if (is_list) key.remove_suffix(1);
+      const auto type = key == "bool"      ? kBool
+                        : key == "int"     ? kInt
+                        : key == "string"  ? kString
+                        : key == "version" ? kVersion
+                                           : kUnknown;
+      if (value.is_null() || type == kUnknown) return;
+      if (!is_list) {
+        const DeviceAttribute::Item item = readItem(value, type);
+        out = {out.name, type, item.number, item.text};
+        return;
       }
+      std::vector<DeviceAttribute::Item> items;
+      readArray(reading_, value, [&](JsonElement each) { items.push_back(readItem(each, type)); });
+      if (!items.empty()) out = {out.name, kList, 0, {}, std::move(items)};
     });
   }
   void read(JsonElement from, CapacityRange& out) {
@@ -143,7 +161,8 @@ class DeviceReader {
                 field("validRange", out.valid_range)});
   }
   void read(JsonElement from, DeviceCapacity& out) {
-    read(from, {field("value", out.value), field("requestPolicy", out.policy)});
+    read(from, {field("value", out.value), field("requestPolicy", out.policy),
+                field("valueFrom", value_from_)});
   }
   void read(JsonElement from, CounterSet& out) {
     std::vector<DeviceCapacity> counters;
@@ -158,6 +177,7 @@ class DeviceReader {
   void read(JsonElement from, Device& out) {
     Present node_allocatable;
     compatibility_groups_ = {};
+    value_from_ = {};
     const Fields fields = {field("name", out.name),
                            field("attributes", out.attributes),
                            field("capacity", out.capacity),
@@ -177,6 +197,7 @@ class DeviceReader {
     read(from, {field("basic", fields)});  // v1beta1
     if (node_allocatable.found) out.alpha_field = "nodeAllocatableResources";
     if (compatibility_groups_.found) out.alpha_field = "compatibilityGroups";
+    if (value_from_.found) out.alpha_field = "valueFrom";
   }
   void read(JsonElement from, DeviceTaintSelector& out) {
     read(from, {field("driver", out.driver), field("pool", out.pool), field("device", out.device)});
@@ -242,7 +263,8 @@ class DeviceReader {
           field("device", out.id.device), field("adminAccess", out.admin_access),
           field("tolerations", out.tolerations), field("bindingConditions", out.binding_conditions),
           field("bindingFailureConditions", out.binding_failure_conditions),
-          field("shareID", out.share_id), field("consumedCapacity", out.consumed_capacity)});
+          field("shareID", out.share_id), field("consumedCapacity", out.consumed_capacity),
+          field("skipNodeOperations", out.skip_node_operations)});
   }
   void read(JsonElement from, Allocation& out) {
     const Fields devices = {field("results", out.devices), field("config", out.config)};
@@ -260,7 +282,9 @@ class DeviceReader {
   }
 
   JsonReading& reading_;
-  Present compatibility_groups_;  // in the counters of the present device
+  // These fields are in the counters of the device that is being read.
+  Present compatibility_groups_;
+  Present value_from_;
 };
 
 }  // namespace

@@ -18,6 +18,11 @@ void readNodeSpec(JsonReading& reading, JsonElement element, Node& out) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {
     if (key == "unschedulable") {
       readValue(reading, value, out.unschedulable);
+    } else if (key == "podPreemptionPolicy") {
+      readObject(reading, value, [&](std::string_view name, JsonElement owners) {
+        if (name != "disableResizePreemption") return;
+        readArray(reading, owners, [&](JsonElement) { out.disables_resize_preemption = true; });
+      });
     } else if (key == "taints") {
       readList(reading, value, out.taints,
                [&](JsonElement item, Taint& taint) { readTaint(reading, item, taint); });

@@ -10,7 +10,7 @@ namespace {
 // others would be a large part of the memory.
 bool isKeptCondition(std::string_view type) {
   return type == "PodScheduled" || type == "Ready" || type == "DisruptionTarget" ||
-         type == "PodResizePending";
+         type == "PodResizePending" || type == "SchedulerEvaluationCompleted";
 }
 
 void readPodConditions(JsonReading& reading, JsonElement element, std::vector<Condition>& out) {
@@ -46,6 +46,8 @@ void readContainerStatuses(JsonReading& reading, JsonElement element,
         });
       } else if (key == "allocatedResources") {
         readResources(reading, value, status.allocated_resources);
+      } else if (key == "state") {
+        status.running = value["running"].is_object();
       } else if (key == "restartCount") {
         std::int32_t restarts = 0;
         readValue(reading, value, restarts);
@@ -55,6 +57,19 @@ void readContainerStatuses(JsonReading& reading, JsonElement element,
     if (status.has_resources || !status.allocated_resources.empty()) {
       out.push_back(std::move(status));
     }
+  });
+}
+
+// The entry without a container name has the total of the pod.
+void readExtraRequests(JsonReading& reading, JsonElement element, ResourceList& out) {
+  readArray(reading, element, [&](JsonElement item) {
+    Symbol container;
+    ResourceList requests;
+    readObject(reading, item, [&](std::string_view key, JsonElement value) {
+      if (key == "containerName") readValue(reading, value, container);
+      if (key == "requests") readResources(reading, value, requests);
+    });
+    if (container.empty()) out = std::move(requests);
   });
 }
 
@@ -94,6 +109,8 @@ void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out) {
                      [&](JsonElement list) { readResources(reading, list, requests); });
     } else if (key == "allocatedResources") {
       if (!value.is_null()) readResources(reading, value, out.pod_allocated_resources.emplace());
+    } else if (key == "extraNodeAllocatableResources") {
+      readExtraRequests(reading, value, out.extra_requests);
     } else if (key == "resourceClaimStatuses") {
       readPodClaims(reading, value, out.resource_claims);
     } else if (key == "extendedResourceClaimStatus") {

@@ -207,6 +207,7 @@ void readPodSpec(JsonReading& reading, JsonElement element, PodSpec& out) {
       readNeedsField(reading, key, value, out);
     }
   });
+  out.other_required_features = readOtherRequiredFeatures(element);
 }
 
 }  // namespace stowage::kubeapi

@@ -10,12 +10,34 @@ void encodeQuantity(std::string_view name, const std::optional<Quantity>& value,
   if (value) out.text(name, value->toString());
 }
 
+void encodeListAttribute(const std::vector<DeviceAttribute::Item>& items, JsonOut& out) {
+  using enum DeviceAttribute::Type;
+  std::string list;
+  for (const DeviceAttribute::Item& item : items) {
+    list += list.empty() ? '[' : ',';
+    if (item.type == kBool) {
+      list += item.number != 0 ? "true" : "false";
+    } else if (item.type == kInt) {
+      list += std::to_string(item.number);
+    } else {
+      base::appendJsonString(list, item.text.view());
+    }
+  }
+  const DeviceAttribute::Type type = items.front().type;
+  out.raw(type == kBool     ? "bools"
+          : type == kInt    ? "ints"
+          : type == kString ? "strings"
+                            : "versions",
+          list + ']');
+}
+
 void encodeAttribute(const DeviceAttribute& attribute, JsonOut& out) {
   using enum DeviceAttribute::Type;
   if (attribute.type == kBool) out.flagAlways("bool", attribute.number != 0);
   if (attribute.type == kInt) out.numberAlways("int", attribute.number);
   if (attribute.type == kString) out.textAlways("string", attribute.text.view());
   if (attribute.type == kVersion) out.textAlways("version", attribute.text.view());
+  if (!attribute.items.empty()) encodeListAttribute(attribute.items, out);
 }
 
 void encodeDeviceCapacity(const DeviceCapacity& capacity, JsonOut& out) {
@@ -140,6 +162,7 @@ void encode(const ResourceSlice& object, JsonOut& out) {
     });
     encodeDeviceNodes(object.nodes, out);
     out.flag("perDeviceNodeSelection", object.per_device_node_selection);
+    out.texts("skipNodeOperations", object.skip_node_operations);
     out.objects("devices", object.devices, [&](const Device& each) { encodeDevice(each, out); });
     out.objects("sharedCounters", object.shared_counters,
                 [&](const CounterSet& set) { encodeCounterSet("name", set, out); });
@@ -152,6 +175,10 @@ void encode(const DeviceClass& object, JsonOut& out) {
     encodeDeviceSelectors(object.selectors, out);
     encodeDeviceConfigs(object.config, OpaqueParameters::kLeftOut, out);
     out.text("extendedResourceName", object.extended_resource_name.view());
+    out.object("extendedResourceRequest", [&] {
+      out.object("capacity",
+                 [&] { encodeResources("requests", object.extended_resource_capacity, out); });
+    });
   });
 }
 
@@ -195,6 +222,7 @@ void encodeAllocation(const Allocation& allocation, OpaqueParameters parameters,
       out.texts("bindingConditions", device.binding_conditions);
       out.texts("bindingFailureConditions", device.binding_failure_conditions);
       encodeResources("consumedCapacity", device.consumed_capacity, out);
+      out.texts("skipNodeOperations", device.skip_node_operations);
     });
     encodeDeviceConfigs(allocation.config, parameters, out);
   });

@@ -1,5 +1,7 @@
 #include <ranges>
+#include <span>
 
+#include "kubeapi/declared_features.h"
 #include "kubeapi/encode.h"
 
 namespace stowage::kubeapi {
@@ -179,6 +181,7 @@ void encodeStatuses(std::string_view name, const std::vector<ContainerStatus>& s
     if (status.has_resources)
       out.present("resources", [&] { encodeResources("requests", status.resource_requests, out); });
     encodeResources("allocatedResources", status.allocated_resources, out);
+    if (status.running) out.raw("state", R"({"running":{}})");
   });
 }
 
@@ -210,6 +213,7 @@ void encode(const Pod& object, JsonOut& out) {
     if (spec.preempt_never) out.text("preemptionPolicy", "Never");
     out.flag("hostNetwork", spec.host_network);
     if (spec.own_users) out.flagAlways("hostUsers", false);
+    out.texts("stowage.dev/requiredFeatures", featureList(spec.other_required_features));
     encodeRules(spec, out);
     encodeVolumes(spec, out);
     encodeContainers("containers", spec.containers, out);
@@ -237,6 +241,9 @@ void encode(const Pod& object, JsonOut& out) {
       out.present("resources", [&] { encodeAlways("requests", *status.pod_requests, out); });
     if (status.pod_allocated_resources)
       encodeAlways("allocatedResources", *status.pod_allocated_resources, out);
+    if (!status.extra_requests.empty())
+      out.objects("extraNodeAllocatableResources", std::span(&status.extra_requests, 1),
+                  [&](const ResourceList& total) { encodeResources("requests", total, out); });
   });
 }
 

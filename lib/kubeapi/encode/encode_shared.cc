@@ -136,6 +136,8 @@ void encode(const Node& object, JsonOut& out) {
   encodeMeta(object.meta, out);
   out.object("spec", [&] {
     out.flag("unschedulable", object.unschedulable);
+    if (object.disables_resize_preemption)
+      out.raw("podPreemptionPolicy", R"({"disableResizePreemption":["hidden"]})");
     out.objects("taints", object.taints, [&](const Taint& taint) {
       out.text("key", taint.key.view());
       out.text("value", taint.value.view());

@@ -47,7 +47,7 @@ TEST_F(CheckTest, TellsVersionsThatDoNotMatch) {
   EXPECT_THAT(textsOf(findings),
               ::testing::IsSupersetOf(
                   {"note: Kubernetes 1.40 is newer than this version of Stowage, which emulates "
-                   "kube-scheduler 1.37",
+                   "kube-scheduler 1.38",
                    "note: stowage-system/stowage-scheduler has version 0.1.0, this plugin has "
                    "0.2.0"}));
 }

@@ -92,7 +92,7 @@ TEST(FeatureGates, AllAlphaAndAllBetaYieldToTheGatesThatAreNamed) {
 
 TEST(FeatureGates, AnUnknownOneIsAnErrorThatNamesTheNearest) {
   EXPECT_EQ(error("StorageCapcityScoring=true"),
-            "no kube-scheduler of Kubernetes 1.35 to 1.37 has the feature gate "
+            "no kube-scheduler of Kubernetes 1.35 to 1.38 has the feature gate "
             "\"StorageCapcityScoring\"; did you mean StorageCapacityScoring?");
   EXPECT_THAT(error("tainttolerationcomparisonoperators=true"),
               HasSubstr("did you mean TaintTolerationComparisonOperators?"));

@@ -1,9 +1,11 @@
-// What differs between the kube-schedulers of 1.35, 1.36 and 1.37, as plain values.
+// What differs between the kube-schedulers of 1.35 to 1.38, as plain values.
 #include "kubeapi/scheduler_features.h"
 
 #include <gtest/gtest.h>
 
 #include "kubeapi/declared_features.h"
+#include "kubeapi/decode.h"
+#include "kubeapi/encode.h"
 #include "kubeapi/resources.h"
 #include "testing/builders/container_status.h"
 #include "testing/builders/pod_builder.h"
@@ -18,8 +20,8 @@ using testing::resources;
 
 TEST(SchedulerFeatures, AreThoseOfTheNearestKnownVersion) {
   EXPECT_EQ(schedulerFeatures(34), schedulerFeatures(35));
-  EXPECT_EQ(schedulerFeatures(38), schedulerFeatures(37));
-  EXPECT_EQ(schedulerFeatures(38).minor, 37);
+  EXPECT_EQ(schedulerFeatures(39), schedulerFeatures(38));
+  EXPECT_EQ(schedulerFeatures(39).minor, 38);
   EXPECT_EQ(schedulerFeatures(36), SchedulerFeatures()) << "the default";
   EXPECT_FALSE(schedulerFeatures(35) == schedulerFeatures(36));
   EXPECT_FALSE(schedulerFeatures(36) == schedulerFeatures(37));
@@ -122,6 +124,63 @@ TEST(RequiredFeatures, GrowWithTheVersion) {
   EXPECT_EQ(featureNames(requiredFeatures(*built, schedulerFeatures(37))),
             "RestartAllContainersOnContainerExits, UserNamespacesHostNetworkSupport, "
             "VolumeBindMountOptions");
+}
+
+// Returns the object as `kubectl stowage` reads it from the scheduler's snapshot.
+template <typename T>
+T throughSnapshot(const std::string& members) {
+  const auto object = Decoder<T>().object(R"({"metadata":{"name":"a"},)" + members + "}").value();
+  std::string text;
+  JsonOut out(text);
+  out.element([&] { encode(*object, out); });
+  return *Decoder<T>().object(text).value();
+}
+
+TEST(ResizedRequests, Since138TheOverheadInTheStatusCountsOnce) {
+  const auto pod = throughSnapshot<Pod>(R"("spec":{"overhead":{"cpu":"1"}},
+      "status":{"allocatedResources":{"cpu":"3"},"resources":{"requests":{"cpu":"3"}}})");
+  EXPECT_EQ(cpuOf(pod, 37), 4000);
+  EXPECT_EQ(cpuOf(pod, 38), 3000);
+}
+
+TEST(ResizedRequests, Since138AllocatedPodLevelResourcesCountAlone) {
+  const auto pod = throughSnapshot<Pod>(R"("spec":{"resources":{"requests":{"cpu":"1"}}},
+      "status":{"allocatedResources":{"cpu":"3"}})");
+  EXPECT_EQ(cpuOf(pod, 37), 1000);
+  EXPECT_EQ(cpuOf(pod, 38), 3000);
+}
+
+TEST(ResizedRequests, Since138ARemovedContainerCountsWhileItRuns) {
+  const auto pod = throughSnapshot<Pod>(R"("status":{"containerStatuses":[
+      {"name":"a","allocatedResources":{"cpu":"1"},"state":{"running":{}}},
+      {"name":"b","allocatedResources":{"cpu":"2"},"state":{"terminated":{}}}]})");
+  EXPECT_EQ(cpuOf(pod, 37), 0);
+  EXPECT_EQ(cpuOf(pod, 38), 1000);
+}
+
+// Right after an upgrade of Kubernetes, the scheduler still emulates the former version.
+TEST(ExtraRequests, OfABoundPodCountInEveryVersion) {
+  auto pod = throughSnapshot<Pod>(R"(
+      "spec":{"nodeName":"n","containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]},
+      "status":{"extraNodeAllocatableResources":[{"containerName":"","requests":{"cpu":"4"}},
+                                                 {"containerName":"a","requests":{"cpu":"3"}}]})");
+  for (const int minor : {36, 37, 38}) EXPECT_EQ(cpuOf(pod, minor), 5000);
+  pod.spec.node_name = {};
+  EXPECT_EQ(cpuOf(pod, 38), 1000);
+}
+
+TEST(SchedulerFeatures, SnapshotsKeepRequiredFeaturesAndThePreemptionPolicy) {
+  const auto pod = throughSnapshot<Pod>(R"("spec":{"podNetwork":"Isolated",
+      "resources":{"limits":{"pids":"2048"}},"securityContext":{"seccompProfile":{"type":"OCI"}},
+      "volumes":[{"projected":{"sources":[{"podCertificate":{"keyType":"MLDSA44"}}]}}],
+      "initContainers":[{"hostCgroupNamespace":false}],
+      "containers":[{"securityContext":{"cgroupOptions":{"mountMode":"ReadWrite"}}}]})");
+  EXPECT_EQ(featureNames(requiredFeatures(pod)),
+            "CgroupNamespacesSupport, CgroupOptions, NetworkIsolatedPods, PerPodPIDLimit, "
+            "PodCertificateMLDSA, SecurityProfileOCI");
+  const std::string policy = R"("spec":{"podPreemptionPolicy":{"disableResizePreemption":)";
+  EXPECT_TRUE(throughSnapshot<Node>(policy + R"(["autoscaler"]}})").disables_resize_preemption);
+  EXPECT_FALSE(throughSnapshot<Node>(policy + "[]}}").disables_resize_preemption);
 }
 
 }  // namespace

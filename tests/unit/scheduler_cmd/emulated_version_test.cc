@@ -118,22 +118,22 @@ TEST_F(EmulatedVersionTest, FollowsBothStepsOfAnUpgradeWithEmulation) {
 
 TEST_F(EmulatedVersionTest, OfANewerServerThatEmulatesAKnownVersionIsThatVersion) {
   EmulatedVersion version = make();
-  answerFor(version, 38, 10s, 37);
-  EXPECT_THAT(applied_, ElementsAre(kubeapi::schedulerFeatures(37)));
+  answerFor(version, 39, 10s, 38);
+  EXPECT_THAT(applied_, ElementsAre(kubeapi::schedulerFeatures(38)));
   EXPECT_THAT(events_.written(), IsEmpty());
 }
 
 TEST_F(EmulatedVersionTest, OfANewerServerIsTheNewest) {
   EmulatedVersion version = make();
-  answerFor(version, 38, 10s);
-  EXPECT_THAT(minors(), ElementsAre(37));
-  EXPECT_EQ(metrics_.value("stowage_server_minor_version"), 38);
+  answerFor(version, 39, 10s);
+  EXPECT_THAT(minors(), ElementsAre(38));
+  EXPECT_EQ(metrics_.value("stowage_server_minor_version"), 39);
   const auto events = events_.written();
   ASSERT_THAT(events, SizeIs(1));
   EXPECT_EQ(events[0]["reason"], "KubernetesVersionUnsupported");
   EXPECT_EQ(events[0]["type"], "Warning");
   EXPECT_EQ(events[0]["note"],
-            "the API server is v1.38.3; the scheduler emulates kube-scheduler 1.37, the newest "
+            "the API server is v1.39.3; the scheduler emulates kube-scheduler 1.38, the newest "
             "version that it knows");
 }
 
@@ -170,9 +170,9 @@ TEST_F(EmulatedVersionTest, IsTheNewestIfTheApiServerRefusesToTell) {
   clock_.advance(31s);
   api_.fail(testing::apiError(403, "Forbidden", "no access to /version"));
   version.look({});
-  EXPECT_THAT(minors(), ElementsAre(37));
+  EXPECT_THAT(minors(), ElementsAre(38));
   answerFor(version, 36, 10s);
-  EXPECT_THAT(minors(), ElementsAre(37, 36)) << "the first answer counts at once";
+  EXPECT_THAT(minors(), ElementsAre(38, 36)) << "the first answer counts at once";
   EXPECT_THAT(notes(),
               Contains(Pair("KubernetesVersionUnknown", HasSubstr("no access to /version"))));
 }
@@ -185,9 +185,9 @@ TEST_F(EmulatedVersionTest, WaitsAWhileForTheFirstAnswer) {
     version.look({});
     clock_.advance(10s);
   }
-  EXPECT_THAT(minors(), ElementsAre(37));
+  EXPECT_THAT(minors(), ElementsAre(38));
   answerFor(version, 36, 10s);
-  EXPECT_THAT(minors(), ElementsAre(37, 36));
+  EXPECT_THAT(minors(), ElementsAre(38, 36));
   api_.fail(testing::unreachable());
   version.look({});
   EXPECT_THAT(minors(), SizeIs(2)) << "an outage changes nothing";

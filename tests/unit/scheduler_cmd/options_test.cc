@@ -203,12 +203,12 @@ TEST(Options, WrongCommandLinesEndWithTwoAndSayWhatToDo) {
        "--leader-elect-resource-name: \"A_b\": give lower"},
       {{"--leader-elect-resource-name=kube-scheduler"}, "is the Lease of kube-scheduler"},
       {{"--emulated-version=1.34"},
-       "--emulated-version: \"1.34\": give a version from 1.35 to 1.37"},
+       "--emulated-version: \"1.34\": give a version from 1.35 to 1.38"},
       {{"--emulated-version=1.37.3"}, "without a patch"},
       {{"--emulated-version="}, "--emulated-version: \"\""},
       {{"--emulated-version-delay=5"}, "give a duration from 1s to 24h"},
       {{"--feature-gates=VolumeLimitScalin=true"},
-       "--feature-gates: no kube-scheduler of Kubernetes 1.35 to 1.37 has the feature gate "
+       "--feature-gates: no kube-scheduler of Kubernetes 1.35 to 1.38 has the feature gate "
        "\"VolumeLimitScalin\"; did you mean VolumeLimitScaling?"},
       {{"--feature-gates=AllAlpha"}, "give AllAlpha=true or AllAlpha=false"},
       {{"--leader-elect-resource-namespace", "a.b"}, "--leader-elect-resource-namespace: \"a.b\""},
