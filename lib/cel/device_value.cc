@@ -22,7 +22,9 @@ Value leafValue(const kubeapi::DeviceCapacity& capacity, Budget&) {
   return ofCapacity(capacity.value);
 }
 
-Value leafValue(const kubeapi::DeviceAttribute& attribute, Budget& budget) {
+// `attribute` is a DeviceAttribute or one of its items.
+template <typename Scalar>
+Value scalarValue(const base::Symbol& name, const Scalar& attribute, Budget& budget) {
   using Type = kubeapi::DeviceAttribute::Type;
   if (attribute.type == Type::kBool) return ofBool(attribute.number != 0);
   if (attribute.type == Type::kInt) return ofInt(attribute.number);
@@ -30,9 +32,22 @@ Value leafValue(const kubeapi::DeviceAttribute& attribute, Budget& budget) {
   if (attribute.type == Type::kVersion) value = parseSemver(value, budget);
   if (attribute.type != Type::kUnknown && !value.failed()) return value;
   budget.spend(4);
-  return ofError("attribute " + attribute.name.str() + ": " +
+  return ofError("attribute " + name.str() + ": " +
                  (value.failed() ? "parse semantic version: " + std::string(value.text)
                                  : "unsupported attribute value"));
+}
+
+Value leafValue(const kubeapi::DeviceAttribute& attribute, Budget& budget) {
+  if (attribute.type != kubeapi::DeviceAttribute::Type::kList)
+    return scalarValue(attribute.name, attribute, budget);
+  if (!budget.spend(2 + attribute.items.size())) return outOfSteps();
+  std::vector<Value> items;
+  items.reserve(attribute.items.size());
+  for (const auto& item : attribute.items) {
+    items.push_back(scalarValue(attribute.name, item, budget));
+    if (items.back().failed()) return items.back();
+  }
+  return ofItems(Kind::kList, std::move(items));
 }
 
 }  // namespace
@@ -57,11 +72,15 @@ std::optional<Value> DeviceValue::find(const Value& part, const Value& key, Budg
   }
   const auto search = [&](const auto& leaves) -> std::optional<Value> {
     budget.spend(leaves.size() / 4);
+    std::optional<Value> found;
     for (const auto& leaf : leaves) {
       const auto [domain, id] = domainAndId(leaf.name.view(), driver);
-      if (id == key.text && domain == part.text) return leafValue(leaf, budget);
+      if (id != key.text || domain != part.text) continue;
+      found = leafValue(leaf, budget);
+      // If a driver publishes a name both with and without its domain, the former counts.
+      if (id != leaf.name.view()) break;
     }
-    return std::nullopt;
+    return found;
   };
   return part.number == kAttributesOfDomain ? search(device->attributes) : search(device->capacity);
 }

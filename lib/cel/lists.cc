@@ -1,4 +1,5 @@
-// sets.contains() and lists.range(). Source: cel-go ext/sets.go and ext/lists.go, v0.29.2.
+// The functions of sets, lists.range() and includes(). Source: cel-go ext/sets.go and ext/lists.go,
+// v0.29.2, and k8s.io/apiserver pkg/cel/library/lists.go, v0.38.0-rc.0.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,13 +10,32 @@ namespace stowage::cel {
 
 namespace {
 
-Value containsAll(const Call& c) {
-  const auto is_in_first = [&](const Value& wanted) {
-    return std::ranges::any_of(c[0].items(), [&](const Value& item) {
-      return c.budget.steps < 0 || equals(wanted, item, c.budget).isBool(true);
-    });
-  };
-  return ofBool(std::ranges::all_of(c[1].items(), is_in_first));
+bool listHas(const Value& list, const Value& wanted, Budget& budget) {
+  return std::ranges::any_of(list.items(), [&](const Value& item) {
+    return budget.steps < 0 || equals(wanted, item, budget).isBool(true);
+  });
+}
+
+bool listHasAll(const Value& list, const Value& wanted, Budget& budget) {
+  return std::ranges::all_of(wanted.items(),
+                             [&](const Value& item) { return listHas(list, item, budget); });
+}
+
+Value containsAll(const Call& c) { return ofBool(listHasAll(c[0], c[1], c.budget)); }
+
+Value containsAny(const Call& c) {
+  return ofBool(std::ranges::any_of(
+      c[0].items(), [&](const Value& item) { return listHas(c[1], item, c.budget); }));
+}
+
+Value containsSame(const Call& c) {
+  return ofBool(listHasAll(c[0], c[1], c.budget) && listHasAll(c[1], c[0], c.budget));
+}
+
+// A selector with includes() keeps working when a driver turns an attribute into a list.
+Value isOrContains(const Call& c) {
+  return ofBool(c[0].is(Kind::kList) ? listHas(c[0], c[1], c.budget)
+                                     : equals(c[0], c[1], c.budget).isBool(true));
 }
 
 Value rangeUpTo(const Call& c) {
@@ -32,7 +52,11 @@ Value rangeUpTo(const Call& c) {
 }  // namespace
 
 Functions listFunctions() {
-  return {{"sets.contains", "ll", containsAll}, {"lists.range", "i", rangeUpTo}};
+  return {{"sets.contains", "ll", containsAll},
+          {"sets.intersects", "ll", containsAny},
+          {"sets.equivalent", "ll", containsSame},
+          {"includes", ".**", isOrContains},
+          {"lists.range", "i", rangeUpTo}};
 }
 
 }  // namespace stowage::cel

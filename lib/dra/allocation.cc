@@ -86,8 +86,9 @@ kubeapi::Allocation allocationOf(const Problem& problem, const ClaimToAllocate& 
          .tolerations = alternative.spec->tolerations,
          .binding_conditions = device.spec().binding_conditions,
          .binding_failure_conditions = device.spec().binding_failure_conditions,
-         .share_id = device.shared ? std::optional(Symbol()) : std::nullopt,
-         .consumed_capacity = candidate.share});
+         .share_id = device.shared && candidate.consumes ? std::optional(Symbol()) : std::nullopt,
+         .consumed_capacity = candidate.share,
+         .skip_node_operations = device.listed->slice->object->skip_node_operations});
   }
   allocation.config = configsOf(*claim.spec, chosen, problem.on_node.state.dialect);
   allocation.node_selector = nodesWithAll(devices, problem.on_node.node.meta.name);

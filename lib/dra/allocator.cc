@@ -77,13 +77,18 @@ class Search {
       alternative.with_value.resize(alternative.constraints.size());
       problem_.on_node.steps -= std::ssize(alternative.candidates);
       for (const Candidate& each : alternative.candidates) {
-        for (std::size_t i = 0; i < each.values.size(); ++i)
-          ++alternative.with_value[i][each.values[i]];
+        for (std::size_t i = 0; i < each.values.size(); ++i) {
+          for (const ValueId member : problem_.values.membersOf(each.values[i]))
+            ++alternative.with_value[i][member];
+        }
       }
     }
     for (std::size_t i = 0; i < candidate.values.size(); ++i) {
+      const auto is_rare = [&](ValueId member) {
+        return alternative.with_value[i][member] < at.missing;
+      };
       if (!problem_.constraints[alternative.constraints[i]].distinct &&
-          alternative.with_value[i][candidate.values[i]] < at.missing)
+          std::ranges::all_of(problem_.values.membersOf(candidate.values[i]), is_rare))
         return true;
     }
     return false;

@@ -1,6 +1,6 @@
 // allocate(): the devices that the claims of one pod get on one node. It takes the same devices as
 // kube-scheduler, and changes nothing. Source: k8s.io/dynamic-resource-allocation/structured,
-// v0.37.3.
+// v0.38.0-rc.0.
 #pragma once
 
 #include <cstdint>

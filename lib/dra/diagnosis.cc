@@ -23,17 +23,19 @@ std::string whyNotCompiled(const Inventory& inventory,
 }
 
 void countMatching(const NodeDevice& device, const kubeapi::DeviceSubRequest& request,
-                   const Dialect& dialect, DeviceCounts& counts) {
+                   const NodeDevices& on_node, DeviceCounts& counts) {
+  const Dialect& dialect = on_node.state.dialect;
   // A device that is too small even when it is free does not match.
-  const auto share = shareOf(device.spec(), request.capacity, dialect);
+  const auto share = shareOf(device.driver(), device.spec(), request, dialect);
   if (!share || !*share || !hasRoom(device.spec(), {}, **share)) return;
   ++counts.matching;
+  const bool is_full = !device.hasCounters() || !hasRoom(device.spec(), device.consumed(), **share);
   if (!device.isToleratedBy(request)) {
     ++counts.tainted;
-  } else if ((device.isHeld() && !request.admin_access) || !device.hasCounters() ||
-             !hasRoom(device.spec(), device.consumed(), **share)) {
+  } else if ((device.isHeld() && !request.admin_access) ||
+             (is_full && consumes(request, dialect))) {
     ++counts.in_use;
-  } else if (device.spec().alpha_field.empty()) {
+  } else if (device.alphaField().empty() && on_node.supports(device)) {
     ++counts.free;
   }
 }
@@ -103,7 +105,7 @@ DeviceCounts countDevices(const Inventory& inventory, const kubeapi::Node& node,
     if (!on_node.isReachable(*device.listed->slice->object, device.spec())) continue;
     const Match match = on_node.match(device, *device_class, request);
     if (match == Match::kYes) {
-      countMatching(device, request, on_node.state.dialect, counts);
+      countMatching(device, request, on_node, counts);
     } else if (match != Match::kNo) {
       ++counts.selector_errors;
     }

@@ -1,5 +1,5 @@
 // Dialect: how the allocators of the minor versions differ. Value type. Source:
-// k8s.io/dynamic-resource-allocation/structured of v0.35.12, v0.36.8 and v0.37.3.
+// k8s.io/dynamic-resource-allocation/structured of v0.35.12, v0.36.8, v0.37.3 and v0.38.0-rc.0.
 #pragma once
 
 #include "kubeapi/scheduler_features.h"
@@ -15,6 +15,12 @@ struct Dialect {
     admin_access_blocks_later_claims = true;
     all_includes_full_devices = true;
     rounds_in_format_of_step = true;
+    if (features.minor < 38) return;
+    admin_access_blocks_later_claims = false;
+    admin_access_consumes = false;
+    qualifies_capacity_names = true;
+    refuses_negative_amounts = true;
+    ignores_build_of_versions = true;
   }
 
   bool fractional_ranges;
@@ -23,6 +29,15 @@ struct Dialect {
   bool admin_access_blocks_later_claims = false;  // of the same pod
   bool all_includes_full_devices = false;         // and so fails
   bool rounds_in_format_of_step = false;          // not always with binary suffixes
+
+  // Admin access takes counters and capacity away from the pod's other requests.
+  bool admin_access_consumes = true;
+  // The name of a capacity means the same with and without the driver's domain.
+  bool qualifies_capacity_names = false;
+  // A negative counter makes its pool invalid, and a negative request is not rounded up.
+  bool refuses_negative_amounts = false;
+  // In constraints, the versions 1.0.0+a and 1.0.0+b are equal.
+  bool ignores_build_of_versions = false;
 };
 
 }  // namespace stowage::dra

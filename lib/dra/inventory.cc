@@ -53,7 +53,8 @@ bool sameDevice(const Device& a, const Device& b) {
 bool sameSpec(const ResourceSlice& a, const ResourceSlice& b) {
   const auto fields = [](const ResourceSlice& each) {
     return std::tie(each.driver, each.pool, each.pool_generation, each.slice_count, each.nodes,
-                    each.per_device_node_selection, each.shared_counters);
+                    each.per_device_node_selection, each.shared_counters,
+                    each.skip_node_operations);
   };
   return fields(a) == fields(b) && std::ranges::equal(a.devices, b.devices, sameDevice);
 }
@@ -61,6 +62,7 @@ bool sameSpec(const ResourceSlice& a, const ResourceSlice& b) {
 bool sameSpec(const kubeapi::DeviceClass& a, const kubeapi::DeviceClass& b) {
   return a.selectors == b.selectors && a.config == b.config &&
          a.extended_resource_name == b.extended_resource_name &&
+         a.extended_resource_capacity == b.extended_resource_capacity &&
          a.meta.creation_time == b.meta.creation_time;
 }
 
@@ -86,7 +88,7 @@ std::optional<Ptr> replaceObject(Map& objects, const Symbol& name, const Ptr& ob
 void changeSlice(Inventory::State& state, const Symbol& name,
                  const kubeapi::ResourceSlicePtr& slice, bool add, NodeNames& changed) {
   const Pool::Key key{slice->driver, slice->pool};
-  Pool& pool = state.pools.try_emplace(key, key, state.rules).first->second;
+  Pool& pool = state.pools.try_emplace(key, key, state.rules, state.dialect).first->second;
   pool.setSlice(name, add ? slice : nullptr);
   NodeNames nodes;
   addNodes(*slice, nodes);
@@ -110,7 +112,7 @@ AffectedNodes changeAllocation(Inventory::State& state, const kubeapi::Allocatio
   for (const auto& held : allocation.devices) {
     if (held.admin_access) continue;
     const Pool::Key key{held.id.driver, held.id.pool};
-    Pool& pool = state.pools.try_emplace(key, key, state.rules).first->second;
+    Pool& pool = state.pools.try_emplace(key, key, state.rules, state.dialect).first->second;
     if (pool.changeHolders(held, hold)) {
       bool draws = false;
       for (const auto& [name, slice] : pool.slices()) {
@@ -135,6 +137,7 @@ Inventory::~Inventory() = default;
 
 void Inventory::setFeatures(const kubeapi::SchedulerFeatures& features) {
   state_->dialect = Dialect(features);
+  for (auto& [key, pool] : state_->pools) pool.forgetLayouts();
   state_->serves_extended_resources = features.dra_extended_resource;
 }
 

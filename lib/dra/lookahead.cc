@@ -119,7 +119,7 @@ bool countersSuffice(const Demands& demands, std::int64_t& steps) {
   for (const Demand& demand : demands) {
     for (const Candidate* candidate : demand.candidates) {
       const NodeDevice& device = *candidate->device;
-      if (device.shared) continue;
+      if (device.shared || !candidate->consumes) continue;
       steps -= std::ssize(device.listed->draws);
       for (const Draw& draw : device.listed->draws) {
         const Quantity& free = device.pool->counters[draw.counter];
@@ -153,27 +153,30 @@ bool mayBeMet(const Demands& demands, std::int64_t& steps) {
 // The demands under one constraint, each with the place of its value in the candidates.
 using Constrained = std::vector<std::pair<Demand*, std::size_t>>;
 
-bool hasDistinctValues(const Constrained& constrained) {
+// Sets that do not overlap have different first members.
+bool hasDistinctValues(const Constrained& constrained, AttributeValues& sets) {
   std::set<ValueId> values;
   std::size_t needed = 0;
   for (const auto& [demand, place] : constrained) {
     needed += demand->count;
-    for (const Candidate* candidate : demand->candidates) values.insert(candidate->values[place]);
+    for (const Candidate* candidate : demand->candidates)
+      values.insert(sets.membersOf(candidate->values[place]).front());
   }
   return values.size() >= needed;
 }
 
 // Removes the candidates of each value whose devices cannot meet all demands by themselves.
-void keepMatchingValues(const Constrained& constrained, std::int64_t& steps) {
+void keepMatchingValues(const Constrained& constrained, AttributeValues& sets,
+                        std::int64_t& steps) {
   Demands blank;
   for (const auto& [demand, place] : constrained) blank.push_back({demand->count, demand->only});
   std::map<ValueId, Demands> of_value;
   for (std::size_t i = 0; i < constrained.size(); ++i) {
     const auto& [demand, place] = constrained[i];
-    for (const Candidate* candidate : std::exchange(demand->candidates, {}))
-      of_value.try_emplace(candidate->values[place], blank)
-          .first->second[i]
-          .candidates.push_back(candidate);
+    for (const Candidate* candidate : std::exchange(demand->candidates, {})) {
+      for (const ValueId member : sets.membersOf(candidate->values[place]))
+        of_value.try_emplace(member, blank).first->second[i].candidates.push_back(candidate);
+    }
   }
   for (const auto& [value, demands] : of_value) {
     steps -= std::ssize(demands);
@@ -181,6 +184,13 @@ void keepMatchingValues(const Constrained& constrained, std::int64_t& steps) {
     for (std::size_t i = 0; i < demands.size(); ++i)
       std::ranges::copy(demands[i].candidates,
                         std::back_inserter(constrained[i].first->candidates));
+  }
+  if (!sets.hasLists()) return;
+  // A candidate with a list can have been kept for several of its values.
+  for (const auto& [demand, place] : constrained) {
+    std::vector<const Candidate*>& kept = demand->candidates;
+    std::ranges::sort(kept);
+    kept.erase(std::ranges::unique(kept).begin(), kept.end());
   }
 }
 
@@ -230,8 +240,11 @@ bool isHopeless(Problem& problem, const Position& position) {
   }
   for (const auto& [index, constrained] : by_constraint) {
     const Constraint& constraint = problem.constraints[index];
-    if (steps < 0 || (constraint.distinct && !hasDistinctValues(constrained))) return true;
-    if (!constraint.distinct && constraint.values.empty()) keepMatchingValues(constrained, steps);
+    if (steps < 0 || (constraint.distinct && !hasDistinctValues(constrained, problem.values)))
+      return true;
+    const bool is_open =
+        constraint.values.empty() || problem.values.membersOf(constraint.values.back()).size() > 1;
+    if (!constraint.distinct && is_open) keepMatchingValues(constrained, problem.values, steps);
   }
   return !mayBeMet(demands, steps);
 }

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "dra/shares.h"
+#include "kubeapi/declared_features.h"
 
 namespace stowage::dra {
 namespace {
@@ -30,6 +31,11 @@ Match matchOne(NodeDevices& on_node, const NodeDevice& device, const Symbol& exp
 }
 
 }  // namespace
+
+const Symbol& NodeDevice::alphaField() const {
+  if (!spec().alpha_field.empty() || spec().consumes_counters.empty()) return spec().alpha_field;
+  return pool->view->layout->alpha_field;
+}
 
 bool NodeDevice::hasCounters() const {
   if (!mustDraw()) return true;
@@ -106,6 +112,12 @@ bool NodeDevices::isReachable(const kubeapi::ResourceSlice& slice,
                               const kubeapi::Device& device) const {
   return !slice.per_device_node_selection ||
          reaches(device.nodes, node.meta.name, &node.meta.labels);
+}
+
+bool NodeDevices::supports(const NodeDevice& device) const {
+  return device.listed->slice->object->skip_node_operations.empty() ||
+         (kubeapi::declaredFeatures(node.declared_features) &
+          kubeapi::kDraOptionalNodeOperations) != 0;
 }
 
 Match NodeDevices::match(const NodeDevice& device, const kubeapi::DeviceClass& device_class,

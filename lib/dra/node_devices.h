@@ -26,6 +26,9 @@ struct NodeDevice {
   kubeapi::ResourceList consumed_now = {};      // with that of the holders, while it is taken
 
   [[nodiscard]] const kubeapi::Device& spec() const { return *listed->spec; }
+  [[nodiscard]] const Symbol& driver() const { return pool->pool->key().first; }
+  // Returns the unsupported field that keeps Stowage from allocating the device, if there is one.
+  [[nodiscard]] const Symbol& alphaField() const;
   // Shares of a device that its driver has stopped sharing hold it, too.
   [[nodiscard]] bool isHeld() const { return shared ? holders->whole > 0 : holders->any(); }
   [[nodiscard]] const kubeapi::ResourceList& consumed() const {
@@ -48,6 +51,8 @@ struct NodeDevices {
   // A slice that reaches the node can list devices that do not.
   [[nodiscard]] bool isReachable(const kubeapi::ResourceSlice& slice,
                                  const kubeapi::Device& device) const;
+  // Whether the node declares the features that the device needs.
+  [[nodiscard]] bool supports(const NodeDevice& device) const;
   // By the selectors of the class and of the request.
   Match match(const NodeDevice& device, const kubeapi::DeviceClass& device_class,
               const kubeapi::DeviceSubRequest& request);

@@ -42,6 +42,8 @@ void numberCounters(const std::vector<Slice*>& slices, Layout& layout) {
   }
   layout.free = layout.total;
   for (PoolDevice& device : layout.devices) {
+    if (device.spec->alpha_field.view() == "valueFrom")
+      layout.alpha_field = "counters with valueFrom";
     for (const auto& set : device.spec->consumes_counters) {
       if (!numbers.contains(set.name)) layout.counters_valid = false;
       const auto& of_set = numbers[set.name];
@@ -57,6 +59,17 @@ void numberCounters(const std::vector<Slice*>& slices, Layout& layout) {
       }
     }
   }
+}
+
+// A share still counts after the driver adds its domain to the name of a capacity, or removes it.
+kubeapi::ResourceList consumedUnderBothNames(const kubeapi::AllocatedDevice& device) {
+  kubeapi::ResourceList amounts = device.consumed_capacity;
+  for (const auto& [name, amount] : device.consumed_capacity) {
+    const Symbol other = otherSpellingOf(device.id.driver, name);
+    if (kubeapi::findResource(device.consumed_capacity, other) == nullptr)
+      amounts.emplace_back(other, amount);
+  }
+  return amounts;
 }
 
 }  // namespace
@@ -107,7 +120,7 @@ bool Pool::changeHolders(const kubeapi::AllocatedDevice& device, bool hold) {
   Holders& holders = holders_[name];
   const bool was_held = holders.any();
   holders.*count = hold ? holders.*count + 1 : holders.*count - 1;
-  if (device.share_id) changeAmounts(holders.consumed, device.consumed_capacity, hold);
+  if (device.share_id) changeAmounts(holders.consumed, consumedUnderBothNames(device), hold);
   if (was_held == holders.any()) return device.share_id || holders.whole == (hold ? 1 : 0);
 
   for (auto& [slices, layout] : layouts_) {
@@ -162,6 +175,9 @@ const Layout& Pool::layoutOf(const std::vector<Slice*>& slices) {
   }
   layout.names_repeat = namesRepeat(slices);
   numberCounters(slices, layout);
+  if (dialect_.refuses_negative_amounts &&
+      (layout.has_negative_draws || std::ranges::any_of(layout.total, &Quantity::isNegative)))
+    layout.counters_valid = false;
   return layout;
 }
 

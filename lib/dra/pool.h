@@ -7,6 +7,7 @@
 #include <span>
 #include <unordered_map>
 
+#include "dra/dialect.h"
 #include "dra/selector_cache.h"
 #include "kubeapi/resource_claims.h"
 
@@ -57,6 +58,8 @@ struct Layout {
   bool counters_valid = true;
   bool names_repeat = false;
   bool has_negative_draws = false;
+  // If a device uses valueFrom, Stowage cannot know what is left of the counters.
+  Symbol alpha_field;
 };
 
 // A pool as one node sees it.
@@ -77,7 +80,8 @@ bool repels(const kubeapi::DeviceTaint& taint);
 class Pool {
  public:
   using Key = std::pair<Symbol, Symbol>;  // driver and name
-  Pool(Key key, const TaintRules& rules) : key_(std::move(key)), rules_(rules) {}
+  Pool(Key key, const TaintRules& rules, const Dialect& dialect)
+      : key_(std::move(key)), rules_(rules), dialect_(dialect) {}
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
 
@@ -105,6 +109,7 @@ class Pool {
 
   Key key_;
   const TaintRules& rules_;
+  const Dialect& dialect_;
   std::map<Symbol, Slice> slices_;
   std::unordered_map<Symbol, Holders> holders_;
   // Mostly one. Nodes see different slices while a pool of several nodes changes.

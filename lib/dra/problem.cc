@@ -139,23 +139,25 @@ std::optional<Candidate> Problem::examine(const Alternative& alternative, NodeDe
   if (match != Match::kYes || !on_node.isReachable(*device.listed->slice->object, device.spec()))
     return std::nullopt;
 
-  Candidate candidate{&device};
+  const Dialect& dialect = on_node.state.dialect;
+  Candidate candidate{.device = &device, .consumes = consumes(request, dialect)};
   if (device.shared || !request.capacity.empty()) {
-    const Dialect& dialect = on_node.state.dialect;
     on_node.steps -= 2 * std::ssize(device.spec().capacity);
-    auto share = shareOf(device.spec(), request.capacity, dialect);
+    auto share = shareOf(device.driver(), device.spec(), request, dialect);
     if (!share) return Candidate{.device = &device, .faulty = true};
-    const Holders& holders =
-        alternative.all && dialect.all_includes_full_devices ? kNoHolders : *device.holders;
+    const bool ignores_holders =
+        !candidate.consumes || (alternative.all && dialect.all_includes_full_devices);
+    const Holders& holders = ignores_holders ? kNoHolders : *device.holders;
     if (!*share || !hasRoom(device.spec(), holders.consumed, **share)) return std::nullopt;
-    if (device.shared) candidate.share = std::move(**share);
+    if (device.shared && candidate.consumes) candidate.share = std::move(**share);
   }
   on_node.steps -= std::ssize(device.listed->taints) + 2 * std::ssize(alternative.constraints);
-  const Symbol& alpha_field = device.spec().alpha_field;
+  const Symbol& alpha_field = device.alphaField();
   if (!alpha_field.empty() && alpha_error.empty())
     alpha_error = alternative.where() + ": device " + device.listed->id().text() + " uses " +
                   alpha_field.str() + ", which Stowage does not support";
-  candidate.forbidden = !alpha_field.empty() || !device.isToleratedBy(request);
+  candidate.forbidden =
+      !alpha_field.empty() || !device.isToleratedBy(request) || !on_node.supports(device);
   if (candidate.forbidden && !alternative.all) return std::nullopt;
   for (const std::size_t constraint : alternative.constraints)
     candidate.values.push_back(valueOf(device, constraints[constraint].attribute));
@@ -168,12 +170,17 @@ ValueId Problem::valueOf(const NodeDevice& device, const Symbol& attribute) {
   auto found = std::ranges::find(attributes, attribute, &DeviceAttribute::name);
   const std::string_view name = attribute.view();
   const std::size_t slash = name.find('/');
-  if (found == attributes.end() && name.substr(0, slash) == device.pool->pool->key().first.view())
+  if (found == attributes.end() && name.substr(0, slash) == device.driver().view())
     found = std::ranges::find(attributes, name.substr(slash + 1),
                               [](const DeviceAttribute& each) { return each.name.view(); });
-  if (found == attributes.end() || found->type == DeviceAttribute::Type::kUnknown) return kNoValue;
-  return value_ids_.try_emplace({found->type, found->number, found->text}, value_ids_.size() + 1)
-      .first->second;
+  return found == attributes.end() ? kNoValue : values.idOf(*found);
+}
+
+bool Problem::allows(const Constraint& constraint, ValueId value) {
+  if (value == kNoValue) return false;
+  const auto overlaps = [&](ValueId other) { return values.common(other, value) != kNoValue; };
+  if (constraint.distinct) return std::ranges::none_of(constraint.values, overlaps);
+  return constraint.values.empty() || overlaps(constraint.values.back());
 }
 
 Obstacle Problem::obstacle(const Alternative& alternative, const Candidate& candidate) {
@@ -184,19 +191,16 @@ Obstacle Problem::obstacle(const Alternative& alternative, const Candidate& cand
     return Obstacle::kTaken;
   if (candidate.faulty) return Obstacle::kFault;
   bool allowed = true;
-  for (std::size_t i = 0; allowed && i < candidate.values.size(); ++i) {
-    const Constraint& constraint = constraints[alternative.constraints[i]];
-    const ValueId value = candidate.values[i];
-    allowed = value != kNoValue &&
-              (constraint.distinct ? std::ranges::count(constraint.values, value) == 0
-                                   : constraint.values.empty() || constraint.values[0] == value);
-  }
+  for (std::size_t i = 0; allowed && i < candidate.values.size(); ++i)
+    allowed = allows(constraints[alternative.constraints[i]], candidate.values[i]);
   // Counters cost more than constraints, and only for All does it matter which one fails.
   if (!allowed && !alternative.all) return Obstacle::kConstraint;
   on_node.steps -= std::ssize(device.listed->draws) / 2 + std::ssize(candidate.share);
-  if (candidate.forbidden || !device.hasCounters()) return Obstacle::kUnavailable;
+  if (candidate.forbidden || (candidate.consumes && !device.hasCounters()))
+    return Obstacle::kUnavailable;
   if (!allowed) return Obstacle::kConstraint;
-  if (device.shared && !hasRoom(device.spec(), device.consumed(), candidate.share))
+  if (device.shared && candidate.consumes &&
+      !hasRoom(device.spec(), device.consumed(), candidate.share))
     return Obstacle::kCapacity;
   return Obstacle::kNone;
 }
@@ -206,7 +210,8 @@ std::string Problem::describeFault(const Alternative& alternative, const NodeDev
   if (!error.empty()) return "class " + alternative.spec->device_class.str() + ": " + error;
   error = on_node.selectorError(device, alternative.spec->selectors);
   if (!error.empty()) return "claim " + alternative.claim->name + ": " + error;
-  const auto share = shareOf(device.spec(), alternative.spec->capacity, on_node.state.dialect);
+  const auto share =
+      shareOf(device.driver(), device.spec(), *alternative.spec, on_node.state.dialect);
   return alternative.where() + ": checking capacity for device " +
          (alternative.all ? device.spec().name.str() : device.listed->id().text()) + ": " +
          (share ? "" : share.error().message());
@@ -221,9 +226,13 @@ void Problem::pick(const Alternative& alternative, std::size_t index) {
   NodeDevice& device = *candidate.device;
   on_node.steps -= 1 + std::ssize(device.listed->draws) + std::ssize(candidate.share);
   picks.push_back({&alternative, index, device.last_claim});
-  for (std::size_t i = 0; i < candidate.values.size(); ++i)
-    constraints[alternative.constraints[i]].values.push_back(candidate.values[i]);
-  device.take(candidate.share);
+  for (std::size_t i = 0; i < candidate.values.size(); ++i) {
+    Constraint& constraint = constraints[alternative.constraints[i]];
+    const ValueId value = candidate.values[i];
+    const bool narrows = !constraint.distinct && !constraint.values.empty();
+    constraint.values.push_back(narrows ? values.common(constraint.values.back(), value) : value);
+  }
+  if (candidate.consumes) device.take(candidate.share);
   if (device.shared) return;
   device.last_claim = alternative.claim;
   if (blocks(alternative)) ++device.blocked;
@@ -235,7 +244,7 @@ void Problem::unpick() {
   const Candidate& candidate = alternative->candidates[index];
   NodeDevice& device = *candidate.device;
   for (const std::size_t each : alternative->constraints) constraints[each].values.pop_back();
-  device.giveBack(candidate.share);
+  if (candidate.consumes) device.giveBack(candidate.share);
   device.last_claim = former_claim;
   if (!device.shared && blocks(*alternative)) --device.blocked;
 }

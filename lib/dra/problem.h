@@ -2,29 +2,26 @@
 // could serve it, and the devices that are picked so far. It lives for one call of allocate().
 #pragma once
 
-#include <tuple>
-
+#include "dra/attribute_values.h"
 #include "dra/node_devices.h"
 
 namespace stowage::dra {
 
 inline constexpr std::size_t kDevicesOfClaim = 32;
 
-// The value of an attribute, as a number. Equal values have equal numbers.
-using ValueId = std::size_t;
-inline constexpr ValueId kNoValue = 0;
-
 struct Constraint {
   bool distinct = false;
   Symbol attribute;
-  std::vector<ValueId> values = {};  // of the picked devices
+  // One for each picked device. For matchAttribute, it is what all devices so far have in common.
+  std::vector<ValueId> values = {};
 };
 
 struct Candidate {
   NodeDevice* device = nullptr;
   // Its selectors or capacity fail. That ends the allocation, but only if the search gets here.
   bool faulty = false;
-  bool forbidden = false;            // by a taint or an alpha field
+  bool forbidden = false;            // by a taint, an alpha field or a feature that the node lacks
+  bool consumes = true;              // Picking it takes counters and capacity.
   kubeapi::ResourceList share = {};  // of a shared device
   std::vector<ValueId> values = {};  // for each constraint of the alternative
 };
@@ -73,7 +70,8 @@ std::string whyMalformed(const ClaimToAllocate& claim);
 
 class Problem {
  public:
-  explicit Problem(NodeDevices& devices) : on_node(devices) {}
+  explicit Problem(NodeDevices& devices)
+      : on_node(devices), values(devices.state.dialect, devices.steps) {}
 
   // Returns an error, or an empty text.
   [[nodiscard]] std::string addClaim(const ClaimToAllocate& claim);
@@ -85,6 +83,7 @@ class Problem {
   void unpick();
 
   NodeDevices& on_node;
+  AttributeValues values;
   std::vector<Request> requests;
   std::vector<Constraint> constraints;
   std::vector<Pick> picks;
@@ -97,9 +96,8 @@ class Problem {
   [[nodiscard]] std::optional<Candidate> examine(const Alternative& alternative,
                                                  NodeDevice& device);
   ValueId valueOf(const NodeDevice& device, const Symbol& attribute);
+  [[nodiscard]] bool allows(const Constraint& constraint, ValueId value);
   [[nodiscard]] bool blocks(const Alternative& alternative) const;
-
-  std::map<std::tuple<kubeapi::DeviceAttribute::Type, std::int64_t, Symbol>, ValueId> value_ids_;
 };
 
 }  // namespace stowage::dra

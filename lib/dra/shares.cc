@@ -1,5 +1,7 @@
 #include "dra/shares.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <limits>
 
@@ -53,6 +55,9 @@ base::Result<Quantity> roundIntoRange(const Quantity& asked, const kubeapi::Capa
 
 base::Result<Quantity> amountByPolicy(const kubeapi::DeviceCapacity& capacity,
                                       const Quantity* asked, const Dialect& dialect) {
+  if (asked != nullptr && asked->isNegative() && dialect.refuses_negative_amounts)
+    return base::fail(base::Code::kInvalidArgument,
+                      "capacity value is negative: request " + asked->toString());
   const auto& policy = capacity.policy;
   if (policy == nullptr) return asked == nullptr ? capacity.value : *asked;
   if (asked == nullptr) return policy->default_value.value_or(capacity.value);
@@ -67,24 +72,65 @@ bool exceedsPolicy(const kubeapi::CapacityRequestPolicy& policy, const Quantity&
   return !policy.valid_values.empty() && std::ranges::count(policy.valid_values, amount) == 0;
 }
 
+// Returns the requests under the names that the device uses, or nullopt if it lacks a capacity.
+base::Result<std::optional<ResourceList>> inNamesOfDevice(const base::Symbol& driver,
+                                                          const kubeapi::Device& device,
+                                                          const ResourceList& requests,
+                                                          const Dialect& dialect) {
+  const auto has = [&](const base::Symbol& name) {
+    return std::ranges::count(device.capacity, name, &kubeapi::DeviceCapacity::name) > 0;
+  };
+  ResourceList renamed = requests;
+  for (auto& [name, amount] : renamed) {
+    if (has(name)) continue;
+    if (!dialect.qualifies_capacity_names) return std::nullopt;
+    const base::Symbol other = otherSpellingOf(driver, name);
+    if (!has(other)) return std::nullopt;
+    if (findAmount(requests, other) != nullptr) {
+      const std::string id = name.str().substr(name.view().find('/') + 1);
+      return base::fail(base::Code::kInvalidArgument,
+                        fmt::format(R"(capacity "{}" requested both as "{}" and as "{}")", id,
+                                    name.view(), other.view()));
+    }
+    name = other;
+  }
+  return renamed;
+}
+
 }  // namespace
 
-base::Result<std::optional<ResourceList>> shareOf(const kubeapi::Device& device,
-                                                  const ResourceList& requests,
+base::Symbol otherSpellingOf(const base::Symbol& driver, const base::Symbol& name) {
+  const std::size_t slash = name.view().find('/');
+  if (slash == std::string_view::npos) return driver.str() + "/" + name.str();
+  if (name.view().substr(0, slash) != driver.view()) return name;
+  return base::Symbol(name.view().substr(slash + 1));
+}
+
+base::Result<std::optional<ResourceList>> shareOf(const base::Symbol& driver,
+                                                  const kubeapi::Device& device,
+                                                  const kubeapi::DeviceSubRequest& request,
                                                   const Dialect& dialect) {
-  for (const auto& [name, amount] : requests)
-    if (std::ranges::count(device.capacity, name, &kubeapi::DeviceCapacity::name) == 0)
-      return std::nullopt;
+  auto requests = inNamesOfDevice(driver, device, request.capacity, dialect);
+  if (!requests || !*requests) return requests;
+  // A request that consumes nothing only needs a device that is large enough.
+  const bool follows_policy = consumes(request, dialect);
   ResourceList share;
   share.reserve(device.capacity.size());
   bool allowed = true;
   for (const auto& capacity : device.capacity) {
-    auto amount = amountByPolicy(capacity, findAmount(requests, capacity.name), dialect);
-    if (!amount || amount->isNegative())
+    const Quantity* asked = findAmount(**requests, capacity.name);
+    base::Result<Quantity> amount = asked != nullptr ? *asked : Quantity();
+    if (follows_policy) amount = amountByPolicy(capacity, asked, dialect);
+    if (!amount || amount->isNegative()) {
+      std::string name = capacity.name.str();
+      if (dialect.qualifies_capacity_names && name.find('/') == std::string::npos)
+        name = driver.str() + "/" + name;
       return base::fail(base::Code::kInvalidArgument,
-                        "capacity \"" + capacity.name.str() + "\": " +
+                        "capacity \"" + name + "\": " +
                             (amount ? "capacity value is negative" : amount.error().message()));
-    if (capacity.policy != nullptr && exceedsPolicy(*capacity.policy, *amount)) allowed = false;
+    }
+    if (follows_policy && capacity.policy != nullptr && exceedsPolicy(*capacity.policy, *amount))
+      allowed = false;
     share.emplace_back(capacity.name, *std::move(amount));
   }
   if (!allowed) return std::nullopt;

@@ -4,14 +4,24 @@
 #include <optional>
 
 #include "dra/dialect.h"
-#include "kubeapi/resource_slices.h"
+#include "kubeapi/resource_claims.h"
 
 namespace stowage::dra {
 
+// Whether the request takes counters and capacity from its devices.
+inline bool consumes(const kubeapi::DeviceSubRequest& request, const Dialect& dialect) {
+  return !request.admin_access || dialect.admin_access_consumes;
+}
+
+// Adds the driver's domain to the name of a capacity, or removes it. A name in another domain is
+// returned as it is.
+base::Symbol otherSpellingOf(const base::Symbol& driver, const base::Symbol& name);
+
 // An amount for each capacity of the device, in its order, rounded by its policy. Nullopt: the
 // device lacks a capacity, or a policy forbids the amount.
-base::Result<std::optional<kubeapi::ResourceList>> shareOf(const kubeapi::Device& device,
-                                                           const kubeapi::ResourceList& requests,
+base::Result<std::optional<kubeapi::ResourceList>> shareOf(const base::Symbol& driver,
+                                                           const kubeapi::Device& device,
+                                                           const kubeapi::DeviceSubRequest& request,
                                                            const Dialect& dialect);
 
 bool hasRoom(const kubeapi::Device& device, const kubeapi::ResourceList& consumed,

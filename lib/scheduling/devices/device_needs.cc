@@ -53,10 +53,20 @@ void addEarlierClaim(DeviceNeeds& needs, const kubeapi::ResourceClaim& claim) {
     return;
   }
   needs.allocated.push_back(*allocation->node_selector);
+  needs.allocated_features |= featuresRequiredBy(*allocation);
   for (ExtendedRequests& each : needs.extended) each.requests.clear();
 }
 
 }  // namespace
+
+kubeapi::FeatureSet featuresRequiredBy(const kubeapi::Allocation& allocation) {
+  const auto skips = [](const auto& device) { return !device.skip_node_operations.empty(); };
+  return std::ranges::any_of(allocation.devices, skips) ? kubeapi::kDraOptionalNodeOperations : 0;
+}
+
+bool restrictsNodes(const kubeapi::Allocation& allocation) {
+  return allocation.node_selector || featuresRequiredBy(allocation) != 0;
+}
 
 bool DeviceNeeds::isExtended(const Symbol& resource) const {
   return std::ranges::count(extended, resource, &ExtendedRequests::resource) > 0;
@@ -86,6 +96,7 @@ DeviceNeeds deviceNeedsOf(const DeviceState& devices, const kubeapi::Pod& pod,
     const kubeapi::DeviceClaim& spec = claim.object->spec;
     if (const kubeapi::AllocationPtr& allocation = claim.allocation()) {
       if (const auto& selector = allocation->node_selector) needs.allocated.push_back(*selector);
+      needs.allocated_features |= featuresRequiredBy(*allocation);
       needs.allocated_preference += preferenceOf(spec, *allocation);
     } else {
       needs.unallocated.push_back({spec.requests, spec.constraints, {}});
@@ -131,6 +142,9 @@ PodAllocation allocateForPod(const DeviceState& devices, const kubeapi::Pod& pod
     if (const kubeapi::AllocationPtr& allocation = claim.allocation()) {
       const auto& selector = allocation->node_selector;
       if (selector && !kubeapi::matches(*selector, node.meta.labels, node.meta.name)) return made;
+      if ((featuresRequiredBy(*allocation) & ~kubeapi::declaredFeatures(node.declared_features)) !=
+          0)
+        return made;
       continue;
     }
     claims.push_back({&claim.object->spec, kubeapi::objectKey(claim.object->meta)});

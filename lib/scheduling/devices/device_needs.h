@@ -6,16 +6,23 @@
 #include <optional>
 
 #include "dra/allocator.h"
+#include "kubeapi/declared_features.h"
 #include "kubeapi/resources.h"
 #include "scheduling/devices/device_state.h"
 #include "scheduling/devices/extended_resources.h"
 
 namespace stowage::scheduling {
 
+// Returns the features that a node must declare to use the allocated devices.
+kubeapi::FeatureSet featuresRequiredBy(const kubeapi::Allocation& allocation);
+// Whether there can be nodes on which a pod cannot use the allocated devices.
+bool restrictsNodes(const kubeapi::Allocation& allocation);
+
 struct DeviceNeeds {
   std::vector<kubeapi::DeviceClaim> unallocated;  // without their configuration
   std::vector<kubeapi::NodeSelector> allocated;   // where the other claims are available
   std::int64_t allocated_preference = 0;          // preferenceOf() these
+  kubeapi::FeatureSet allocated_features = 0;     // what they require of the node
   std::vector<ExtendedRequests> extended;
   bool unusable = false;       // whyClaimsUnusable()
   bool leftover = false;       // an earlier attempt has left an unusable extended resource claim

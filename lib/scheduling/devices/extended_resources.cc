@@ -41,6 +41,7 @@ ExtendedRequests extendedRequestsOf(const kubeapi::Pod& pod, const Symbol& resou
     kubeapi::DeviceSubRequest exactly;
     exactly.device_class = device_class.meta.name;
     exactly.count = each.count;
+    exactly.capacity = device_class.extended_resource_capacity;
     result.requests.push_back({each.request, {std::move(exactly)}});
   };
   const std::vector<ContainerDevices> asking = containersAsking(pod, resource);

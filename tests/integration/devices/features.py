@@ -183,6 +183,37 @@ def taint_rules(team):
     team.gets("second", "gpu-0")
 
 
+def gpus_on_numa_nodes(*lists):
+    slices = gpus(len(lists))
+    for each, numbers in zip(slices[0]["devices"], lists, strict=True):
+        each["attributes"]["numa"] = {"ints": numbers}
+    return slices
+
+
+@case(gpus_on_numa_nodes([0, 1], [1, 2], [0, 2], [2], [1, 3], [3], [4]), since=38)
+def list_attributes(team):
+    numa = f"{GPU}/numa"
+    team.gets(team.pod("near", want(count=3), constraints=[{"matchAttribute": numa}]), "gpu-0 gpu-1 gpu-4")
+    team.gets(team.pod("apart", want(count=2), constraints=[{"distinctAttribute": numa}]), "gpu-2 gpu-5")
+    team.gets(team.pod("selected", want(GPU, f"device.attributes['{GPU}'].numa.includes(4)")), "gpu-6")
+
+
+@case([gpus(1)[0] | {"skipNodeOperations": ["*"]}], since=38)
+def optional_node_operations(team):
+    def declare(*features):
+        team.patch(f"/api/v1/nodes/{team.nodes[0]}/status", status={"declaredFeatures": features})
+
+    claims = [team.claim("gpu", want())]
+    team.waits(team.pod("first", claims=claims))
+    declare("DRAOptionalNodeOperations")
+    team.gets("first", "gpu-0")
+    declare()
+    # The pod needs the new label, so the scheduler cannot place it before it has seen the change above.
+    team.patch(f"/api/v1/nodes/{team.nodes[0]}", metadata={"labels": {"downgraded": team.name}})
+    second = team.pod("second", claims=claims, nodeSelector={"downgraded": team.name})
+    team.waits(second, "resourceclaim not available on the node")
+
+
 def report(team, claim, kind):
     """As a driver does."""
     team.wait("the claim is allocated", team.allocated)

@@ -144,8 +144,8 @@ TEST(DeviceSelector, TakesLongSelectorsThatTheApiServerAccepts) {
 TEST(DeviceSelector, NamesWhatItLacks) {
   const std::string lacks = "refused: Stowage does not support ";
   EXPECT_EQ(outcome("true || isURL('a')"), lacks + "the function isURL with 1 argument");
-  EXPECT_EQ(outcome("sets.intersects([], [])"),
-            lacks + "the function sets.intersects with 2 arguments");
+  EXPECT_EQ(outcome("ip.isCanonical('::1')"),
+            lacks + "the function ip.isCanonical with 1 argument");
   EXPECT_EQ(outcome("@.all(k, v, v != k)"), lacks + "the method all with 3 arguments");
   EXPECT_EQ(outcome("b'a' == b'a'"), lacks + "the type bytes");
   EXPECT_EQ(outcome("a.B{c: 1}"), lacks + "message literals");

@@ -55,6 +55,17 @@ TEST(DeviceObjects, SlicesAndRulesKeepEveryField) {
     EXPECT_EQ(inSnapshot<DeviceTaintRule>(seed(name)), seed(name));
 }
 
+TEST(DeviceObjects, SnapshotsKeepTheFieldsOf138) {
+  json slice = seed("slice");
+  slice["spec"]["skipNodeOperations"] = {"*"};
+  slice["spec"]["devices"][0]["attributes"] = json::parse(R"({"a": {"ints": [0, -1]},
+      "b": {"bools": [false, true]}, "c": {"strings": ["", "x"]}, "d": {"versions": ["1.0.0"]}})");
+  EXPECT_EQ(inSnapshot<ResourceSlice>(slice), slice);
+  json device_class = inSnapshot<DeviceClass>(seed("device_class"));
+  device_class["spec"]["extendedResourceRequest"]["capacity"]["requests"]["memory"] = "1Gi";
+  EXPECT_EQ(inSnapshot<DeviceClass>(device_class), device_class);
+}
+
 TEST(DeviceObjects, SnapshotsLoseOnlyOpaqueParameters) {
   const auto hide = [](json& parent) { parent["config"][0]["opaque"].erase("parameters"); };
   json device_class = seed("device_class");
@@ -76,7 +87,8 @@ TEST(DeviceObjects, AWrittenAllocationHasItsParameters) {
 }
 
 TEST(DeviceObjects, SnapshotsRememberAlphaFields) {
-  for (const char* path : {"/spec/skipNodeOperations", "/spec/devices/0/nodeAllocatableResources",
+  for (const char* path : {"/spec/devices/0/consumesCounters/0/counters/cores/valueFrom",
+                           "/spec/devices/0/nodeAllocatableResources",
                            "/spec/devices/0/consumesCounters/0/compatibilityGroups"}) {
     const json::json_pointer field(path);
     json slice = seed("slice");

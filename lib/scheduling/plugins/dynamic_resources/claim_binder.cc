@@ -257,7 +257,7 @@ void ClaimBinder::postFilter(const kubeapi::Pod& pod, bool frees) {
   for (const ClaimKey& key : claimsOf(devices_, pod).keys) {
     const kubeapi::ResourceClaimPtr& object = devices_.claim(key).object;
     if (object == nullptr || object->allocation == nullptr) continue;
-    const bool in_the_way = object->reserved_for.empty() && object->allocation->node_selector;
+    const bool in_the_way = object->reserved_for.empty() && restrictsNodes(*object->allocation);
     if (isReservedFor(*object, pod.meta.uid) || (frees && in_the_way)) give(*object);
   }
   if (const auto leftover = devices_.extendedClaimOf(pod))

@@ -14,7 +14,7 @@ namespace {
 bool hasIdleClaim(const DeviceState& devices, const kubeapi::Pod& pod, bool unreserved_too) {
   return std::ranges::any_of(claimsOf(devices, pod).keys, [&](const ClaimKey& key) {
     const kubeapi::ResourceClaimPtr& claim = devices.claim(key).object;
-    if (claim == nullptr || claim->allocation == nullptr || !claim->allocation->node_selector)
+    if (claim == nullptr || claim->allocation == nullptr || !restrictsNodes(*claim->allocation))
       return false;
     return isReservedFor(*claim, pod.meta.uid) || (unreserved_too && claim->reserved_for.empty());
   });

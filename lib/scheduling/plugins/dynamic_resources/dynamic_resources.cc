@@ -19,6 +19,9 @@ const DeviceNeeds& needsIn(const Shape& shape) {
 }
 
 bool isAllocatedElsewhere(const DeviceNeeds& needs, const kubeapi::Node& node) {
+  if (needs.allocated_features != 0 &&
+      (needs.allocated_features & ~kubeapi::declaredFeatures(node.declared_features)) != 0)
+    return true;
   return !std::ranges::all_of(needs.allocated, [&](const kubeapi::NodeSelector& selector) {
     return kubeapi::matches(selector, node.meta.labels, node.meta.name);
   });
@@ -197,7 +200,8 @@ void DynamicResources::assume(const kubeapi::Pod& pod, const Shape& shape, const
 
 EventSet DynamicResources::events() const {
   using enum ActionType;
-  return {{EventResource::kNode, kAdd | kUpdateNodeAllocatable | kUpdateNodeLabel},
+  return {{EventResource::kNode,
+           kAdd | kUpdateNodeAllocatable | kUpdateNodeLabel | kUpdateNodeDeclaredFeature},
           {EventResource::kResourceClaim, kUpdate},
           {EventResource::kResourceSlice, kUpdate}};
 }
