@@ -81,7 +81,8 @@ void validatePlugins(const Profile& profile, const Profile& first, Place place,
     problems.add(place, path + ".plugins.queueSort", "differs from the first profile's",
                  "all profiles share one queue");
   }
-  if (profile.at(ExtensionPoint::kBind).empty()) {
+  if (std::ranges::count(profile.at(ExtensionPoint::kBind), "DefaultBinder", &PluginUse::name) ==
+      0) {
     problems.add(place, path + ".plugins.bind", "no plugin is enabled", "enable DefaultBinder");
   }
 }

@@ -10,7 +10,7 @@ namespace {
 constexpr auto kFieldNames = std::to_array<std::string_view>(
     {"preEnqueue", "queueSort", "preFilter", "filter", "postFilter", "preScore", "score", "reserve",
      "permit", "preBind", "bind", "postBind", "placementGenerate", "placementScore",
-     "podGroupPostFilter"});
+     "placementFeasible", "podGroupPostFilter"});
 static_assert(kFieldNames.size() == kExtensionPointCount);
 
 }  // namespace

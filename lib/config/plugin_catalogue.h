@@ -14,7 +14,7 @@
 
 namespace stowage::config {
 
-// The extension points of kube-scheduler v1.37 (pkg/scheduler/apis/config/types.go, Plugins), in
+// The extension points of kube-scheduler v1.38 (pkg/scheduler/apis/config/types.go, Plugins), in
 // the order of a scheduling attempt; multiPoint is a shorthand and none of them.
 enum class ExtensionPoint : std::uint8_t {
   kPreEnqueue,
@@ -31,9 +31,10 @@ enum class ExtensionPoint : std::uint8_t {
   kPostBind,
   kPlacementGenerate,
   kPlacementScore,
+  kPlacementFeasible,
   kPodGroupPostFilter,
 };
-inline constexpr std::size_t kExtensionPointCount = 15;
+inline constexpr std::size_t kExtensionPointCount = 16;
 // The field of `plugins` ("preFilter").
 std::string_view fieldName(ExtensionPoint point);
 
@@ -69,12 +70,15 @@ enum class ScoreRole : std::uint8_t {
 struct PluginInfo {
   std::string_view name = {};
   ExtensionPoints points = {};
-  // In the default multiPoint list of kube-scheduler v1.36, with this weight; 0: none is given.
+  // In the default multiPoint list of kube-scheduler v1.38, with this weight; 0: none is given.
   bool upstream_default = false;
   std::int64_t default_weight = 0;
   Support support = Support::kBuilt;
   ArgsType args = {};
   ScoreRole score_role = ScoreRole::kRatesNodes;
+  // Some versions of kube-scheduler also have the plugin at these points. A profile may enable it
+  // there, but that has no effect.
+  ExtensionPoints other_points = {};
 };
 
 class PluginCatalogue {

@@ -151,6 +151,10 @@ ResolvedPlugins listedAsIn(const kubeapi::SchedulerFeatures& features, ResolvedP
   if (!features.node_declared_features) {
     for (std::vector<PluginUse>& uses : plugins) std::erase_if(uses, named("NodeDeclaredFeatures"));
   }
+  if (!features.in_place_pod_vertical_scaling_scheduler_preemption) {
+    for (std::vector<PluginUse>& uses : plugins)
+      std::erase_if(uses, named("DeferredPodScheduling"));
+  }
   // Side by side they stand where the default profile has them.
   const auto unschedulable =
       std::find_if(filters.begin(), filters.end(), named("NodeUnschedulable"));

@@ -61,7 +61,8 @@ class PluginSetsReader {
       } else if (plugin == nullptr && (enabled || entry.name != "*")) {
         item.problem("name", fmt::format("there is no plugin {}", config::quoted(entry.name)),
                      "docs/reference/configuration.md lists the names");
-      } else if (enabled && point != nullptr && !plugin->points.contains(*point)) {
+      } else if (enabled && point != nullptr && !plugin->points.contains(*point) &&
+                 !plugin->other_points.contains(*point)) {
         item.problem("name", fmt::format("{} does not extend {}", entry.name, fieldName(*point)),
                      "remove it here");
       } else {
@@ -269,6 +270,11 @@ Profile readProfile(const YamlNode& node, const std::string& path, const PluginC
       profile.percentage_of_nodes_to_score > 0) {
     notices.push_back({path + ".percentageOfNodesToScore",
                        "has no effect in this version: all nodes are looked at"});
+  }
+  if (int ignored = 0;
+      reader.integer("percentageOfPlacementsToScore", ignored, 0, 100) && ignored > 0) {
+    notices.push_back({path + ".percentageOfPlacementsToScore",
+                       "has no effect: Stowage compares all topology domains"});
   }
   const YamlNode* plugins = reader.object("plugins");
   for (const PluginInfo& plugin : catalogue) {

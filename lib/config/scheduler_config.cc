@@ -118,6 +118,10 @@ void readScalars(ObjectReader& reader, SchedulerConfig& config) {
        config.percentage_of_nodes_to_score == 0
            ? "0 means all nodes (kube-scheduler: a share that shrinks with the cluster)"
            : "has no effect in this version: all nodes are looked at");
+  if (int ignored = 0;
+      reader.integer("percentageOfPlacementsToScore", ignored, 0, 100) && ignored > 0) {
+    note("percentageOfPlacementsToScore", "has no effect: Stowage compares all topology domains");
+  }
   readBackoff(reader, config);
   reader.boolean("enableProfiling", config.enable_profiling);
   reader.boolean("enableContentionProfiling", config.enable_contention_profiling);

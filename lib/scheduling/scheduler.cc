@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <type_traits>
 #include <utility>
 
 #include "base/check.h"
@@ -11,6 +12,7 @@
 #include "scheduling/algorithm/preemption/preemption_state.h"
 #include "scheduling/binding/binding_cycle.h"
 #include "scheduling/cache/self_check.h"
+#include "scheduling/cycle/deferred_resizes.h"
 #include "scheduling/cycle/event_handlers.h"
 #include "scheduling/cycle/evictions.h"
 #include "scheduling/cycle/reconfiguration.h"
@@ -83,6 +85,7 @@ class Scheduler::Impl {
         failures(context, reporter),
         binding(context, reporter, failures, plugins, sink),
         evictions(context, cluster, preemption, reporter, binding),
+        resizes(context, cluster, reporter, evictions),
         extender_queue(context),
         moves(context, cluster),
         gangs(context, cluster, reporter, binding, evictions, moves, sink),
@@ -159,6 +162,7 @@ class Scheduler::Impl {
   FailureHandler failures;
   BindingCycle binding;
   Evictions evictions;
+  DeferredResizes resizes;
   ExtenderQueue extender_queue;
   MoveReservations moves;
   GangCycle gangs;
@@ -182,8 +186,10 @@ void Scheduler::handle(const ResourceChange& change) {
   std::visit(
       [this]<typename T>(const ObjectChange<T>& each) {
         if (each.latest() == nullptr) return;
-        impl_->apply(watchedResource<T>().plural, each.latest()->meta.name.view(),
-                     [&] { impl_->event_handlers.onChange(each); });
+        impl_->apply(watchedResource<T>().plural, each.latest()->meta.name.view(), [&] {
+          impl_->event_handlers.onChange(each);
+          if constexpr (std::is_same_v<T, kubeapi::Pod>) impl_->resizes.onChange(each);
+        });
       },
       change);
 }
@@ -219,6 +225,7 @@ void Scheduler::reconfigure(SchedulerOptions options) {
     Reconfiguration(impl_->context, impl_->event_handlers).run();
     impl_->binding.extendersChanged();
     impl_->extender_queue.startOver();
+    impl_->resizes.onReconfiguration();
   });
 }
 
@@ -235,9 +242,11 @@ bool Scheduler::scheduleOne() {
   if (impl_->options.verify_caches) {
     STOWAGE_CHECK(impl_->cache.consistent(), "the cache differs from its pods");
   }
+  // Resizes and pending pods take turns, so that neither can starve the other.
+  const bool evaluated = impl_->resizes.evaluateOne();
   const bool tried = impl_->cycle.scheduleOne();
   impl_->publish();
-  return tried;
+  return tried || evaluated;
 }
 
 void Scheduler::runTimers() {
@@ -271,7 +280,7 @@ void Scheduler::checkSome() { impl_->self_check.step(impl_->cache); }
 base::SteadyTime Scheduler::nextTimer() const {
   return std::min({impl_->queue.nextTimer(), impl_->binding.nextTimer(),
                    impl_->reservations.nextTimer(), impl_->cycle.nextTimer(),
-                   impl_->moves.nextTimer()});
+                   impl_->moves.nextTimer(), impl_->resizes.nextTimer()});
 }
 
 const ClusterView& Scheduler::view() { return impl_->cluster; }

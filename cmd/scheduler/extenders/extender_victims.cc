@@ -97,14 +97,19 @@ base::Status ExtenderConversation::findVictims(ExtenderClient& client,
 bool ExtenderConversation::takeVictims(ExtenderClient& client,
                                        std::vector<kubeapi::ExtenderMetaVictims> nodes) {
   std::unordered_set<Symbol> asked;
-  for (const VictimsArgs& candidate : candidates_) asked.insert(candidate.node);
+  // A node that was sent without victims may stay so, because a later extender may add some.
+  std::unordered_set<Symbol> without_victims;
+  for (const VictimsArgs& candidate : candidates_) {
+    asked.insert(candidate.node);
+    if (candidate.pods.empty()) without_victims.insert(candidate.node);
+  }
   std::vector<VictimsArgs> left;
   for (kubeapi::ExtenderMetaVictims& node : nodes) {
     if (!asked.erase(Symbol(node.node))) {
       return skips(client, client.config().preempt_verb,
                    fmt::format("nodeinfo not found for node name \"{}\"", node.node));
     }
-    if (node.pods.empty()) {
+    if (node.pods.empty() && !without_victims.contains(Symbol(node.node))) {
       const auto error = fmt::format("expected at least one victim pod on node \"{}\"", node.node);
       if (!skips(client, client.config().preempt_verb, error)) return false;
       continue;

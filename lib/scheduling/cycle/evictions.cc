@@ -18,10 +18,11 @@ std::string namespacedName(const PodRef& pod) { return pod.ns.str() + "/" + pod.
 }  // namespace
 
 Evictions::PendingPreemption Evictions::pendingFor(
-    const QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims) const {
+    const kubeapi::Pod& preemptor, std::uint32_t profile, const Symbol& node,
+    const std::vector<kubeapi::PodPtr>& victims) const {
   PendingPreemption pending;
-  pending.preemptor = refOf(*entry.pod);
-  pending.profile = entry.profile;
+  pending.preemptor = refOf(preemptor);
+  pending.profile = profile;
   pending.node = node;
   for (const kubeapi::PodPtr& victim : victims) {
     if (const CachedPod* known = context_.cache.find(victim->meta.uid))
@@ -34,7 +35,7 @@ bool Evictions::start(QueuedPod& entry, const Symbol& node,
                       const std::vector<kubeapi::PodPtr>& victims, const PodStatusPatch& patch) {
   const kubeapi::PodPtr pod = entry.pod;
   if (!context_.ports.evictor->nominate(patch)) return false;
-  pending_.insert_or_assign(pod->meta.uid, pendingFor(entry, node, victims));
+  pending_.insert_or_assign(pod->meta.uid, pendingFor(*pod, entry.profile, node, victims));
   context_.queue.hold(entry);
   nominate(context_, pod, node);
   clearLowerNominations(*pod, node);
@@ -49,8 +50,9 @@ void Evictions::startGang(std::span<const PodStatusPatch> nominations,
   const auto nodeOf = [](const PodStatusPatch& patch) {
     return Symbol(patch.nominated_node.value_or(""));
   };
+  const QueuedPod& first_entry = *context_.queue.find(first);
   PendingPreemption& pending = pending_[first] =
-      pendingFor(*context_.queue.find(first), nodeOf(nominations.front()), victims);
+      pendingFor(*first_entry.pod, first_entry.profile, nodeOf(nominations.front()), victims);
   pending.still_helps = std::move(still_helps);
   pending.nominating = 0;
   for (const PodStatusPatch& patch : nominations) {
@@ -71,6 +73,21 @@ void Evictions::startGang(std::span<const PodStatusPatch> nominations,
   }
   if (pending.nominating == 0) return finish(first);
   reportLoops(*context_.queue.find(first), pending.node, victims);
+}
+
+void Evictions::startForResize(const kubeapi::Pod& pod, std::uint32_t profile,
+                               const std::vector<kubeapi::PodPtr>& victims) {
+  PendingPreemption& pending = pending_[pod.meta.uid] =
+      pendingFor(pod, profile, pod.spec.node_name, victims);
+  pending.nominating = 0;
+  clearLowerNominations(pod, pending.node);
+  for (const Victim& victim : pending.victims) evict(pending, victim);
+  if (pending.unanswered == 0) return finish(pod.meta.uid);
+  context_.metrics.preempted(pending.victims.size());
+}
+
+bool Evictions::isPreemptingOn(const Symbol& node) const {
+  return std::ranges::any_of(pending_, [&](const auto& each) { return each.second.node == node; });
 }
 
 // Our pods of lower priority that are nominated there look for another node at once. The
@@ -249,6 +266,9 @@ void Evictions::finish(const Symbol& uid) {
   pending_.erase(found);
   if (!pending.members.empty()) return finishGang(pending);
   QueuedPod* entry = context_.queue.find(uid);
+  // A pod that grows in place is on a node instead of in the queue.
+  if (entry == nullptr && context_.cache.find(uid) != nullptr && !pending.failure.empty())
+    reportFailure(pending);
   if (entry == nullptr || !entry->held) return;
   if (!pending.failure.empty()) {
     reportFailure(pending);

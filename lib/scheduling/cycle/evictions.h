@@ -44,6 +44,12 @@ class Evictions {
   // before all patches are written, nor if `still_helps` returns false then.
   void startGang(std::span<const PodStatusPatch> nominations,
                  const std::vector<kubeapi::PodPtr>& victims, std::function<bool()> still_helps);
+  // Evicts the victims for a pod that grows in place. Such a pod needs no nomination.
+  void startForResize(const kubeapi::Pod& pod, std::uint32_t profile,
+                      const std::vector<kubeapi::PodPtr>& victims);
+  // Returns whether a preemption on this node is waiting for answers of the API server.
+  [[nodiscard]] bool isPreemptingOn(const Symbol& node) const;
+
   void nominationFinished(const PodRef& pod, WriteOutcome outcome, const std::string& message);
   void evictionFinished(const Eviction& eviction, WriteOutcome outcome, const std::string& message);
   // The watch shows the pod on a node, or that it was deleted. It may be a preemptor or a victim.
@@ -68,7 +74,8 @@ class Evictions {
     std::function<bool()> still_helps;
     std::string failure;  // of one of the calls; empty: none so far
   };
-  [[nodiscard]] PendingPreemption pendingFor(const QueuedPod& entry, const Symbol& node,
+  [[nodiscard]] PendingPreemption pendingFor(const kubeapi::Pod& preemptor, std::uint32_t profile,
+                                             const Symbol& node,
                                              const std::vector<kubeapi::PodPtr>& victims) const;
   void finishGang(const PendingPreemption& pending);
   void cancelBeforeEviction(const Symbol& preemptor);

@@ -1,4 +1,4 @@
-// Plugins of kube-scheduler v1.37 that are off there by default, and have no code here. Pod groups
+// Plugins of kube-scheduler v1.38 that are off there by default, and have no code here. Pod groups
 // are scheduled in every profile (cycle/gang_cycle.h).
 #include "scheduling/framework/registry.h"
 
@@ -6,7 +6,9 @@ namespace stowage::scheduling {
 
 PluginDefinition defineGangScheduling() {
   using enum ExtensionPoint;
-  return {{.name = "GangScheduling", .points = {kPreEnqueue, kPermit}}};
+  return {{.name = "GangScheduling",
+           .points = {kPreEnqueue, kPermit},
+           .other_points = {kPlacementFeasible}}};
 }
 
 PluginDefinition defineTopologyPlacementGenerator() {
@@ -21,13 +23,6 @@ PluginDefinition definePodGroupPodsCount() {
   return {{.name = "PodGroupPodsCount",
            .points = {kPlacementScore},
            .default_weight = 1,
-           .support = config::Support::kNoEffect}};
-}
-
-PluginDefinition defineDeferredPodScheduling() {
-  using enum ExtensionPoint;
-  return {{.name = "DeferredPodScheduling",
-           .points = {kPreFilter, kFilter, kPermit},
            .support = config::Support::kNoEffect}};
 }
 

@@ -91,7 +91,8 @@ ShapeSpec shapeSpecOf(const kubeapi::Pod& pod, bool with_images,
   std::erase_if(spec.amounts, [](const auto& amount) { return amount.second <= 0; });
   spec.non_zero_cpu = requests.non_zero_cpu;
   spec.non_zero_memory = requests.non_zero_memory;
-  if (features.pod_level_resources && kubeapi::hasPodLevelRequests(pod)) {
+  if (features.pod_level_resources && !features.scores_pod_level_requests &&
+      kubeapi::hasPodLevelRequests(pod)) {
     spec.container_level = kubeapi::podRequests(pod, kContainers, features);
   }
   spec.node_name = pod.spec.node_name;

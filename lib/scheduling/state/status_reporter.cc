@@ -48,6 +48,18 @@ void StatusReporter::warn(const kubeapi::Pod& pod, const std::string& note,
   ports_.events->record(event);
 }
 
+void StatusReporter::resizeFits(const kubeapi::Pod& pod) {
+  if (ports_.status_writer == nullptr) return;
+  PodStatusPatch patch;
+  patch.pod = refOf(pod);
+  patch.condition_type = kEvaluationCompleted;
+  patch.status = "True";
+  patch.reason = kDeferredPodResize;
+  patch.observed_generation = pod.meta.generation;
+  patch.last_transition_time = clock_.wallNow();
+  ports_.status_writer->patchStatus(patch);
+}
+
 void StatusReporter::skippedDeleting(const kubeapi::Pod& pod, const std::string& scheduler_name) {
   warn(pod, "skip schedule deleting pod: " + namespacedName(pod.meta.ns, pod.meta.name),
        scheduler_name);

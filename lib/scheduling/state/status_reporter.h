@@ -15,6 +15,10 @@
 
 namespace stowage::scheduling {
 
+// The type and the reason of the condition that says that a deferred resize needs no more victims.
+inline constexpr std::string_view kEvaluationCompleted = "SchedulerEvaluationCompleted";
+inline constexpr std::string_view kDeferredPodResize = "DeferredPodResize";
+
 // Adds the scheduler that took the pod's capacity, if one has, to the message of its condition.
 std::string withYieldNote(const QueuedPod& entry, std::string message);
 
@@ -65,9 +69,12 @@ class StatusReporter {
   void gangWarning(const kubeapi::Pod& member, const char* reason, const std::string& note);
   // Event only: the pod is being deleted and is not tried.
   void skippedDeleting(const kubeapi::Pod& pod, const std::string& scheduler_name);
+  // Records the event FailedScheduling, and changes no condition.
+  void warn(const kubeapi::Pod& pod, const std::string& note, const std::string& scheduler_name);
+  // Sets the condition kEvaluationCompleted.
+  void resizeFits(const kubeapi::Pod& pod);
 
  private:
-  void warn(const kubeapi::Pod& pod, const std::string& note, const std::string& scheduler_name);
   [[nodiscard]] PodStatusPatch conditionOf(const kubeapi::Pod& pod, std::string_view reason,
                                            const std::string& message, bool& changes) const;
 

@@ -116,7 +116,7 @@ std::vector<Scenario> loadScenarios(const std::string& folder, int minor) {
   for (const std::string& file : files) {
     try {
       for (const YAML::Node& node : YAML::LoadFile(file)) {
-        if (node["since"].as<int>(0) > minor) continue;
+        if (node["since"].as<int>(0) > minor || node["last"].as<int>(minor) < minor) continue;
         scenarios.push_back(scenarioOf(file, node, minor));
       }
     } catch (const YAML::Exception& error) {

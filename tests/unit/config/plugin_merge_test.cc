@@ -76,18 +76,21 @@ const MergeCase kMergeCases[] = {
      "InterPodAffinity*2 DynamicResources*2 NodeResourcesBalancedAllocation*1 ImageLocality*1 "
      "Packing*2"},
     {"one disabled filter", "{filter: {disabled: [{name: NodePorts}]}}", ExtensionPoint::kFilter,
-     "NodeUnschedulable NodeName TaintToleration NodeAffinity NodeResourcesFit VolumeRestrictions "
+     "NodeUnschedulable NodeName TaintToleration NodeAffinity DeferredPodScheduling "
+     "NodeResourcesFit VolumeRestrictions "
      "NodeVolumeLimits VolumeBinding VolumeZone PodTopologySpread InterPodAffinity "
      "DynamicResources "
      "NodeDeclaredFeatures"},
     {"disabled in multiPoint, gone everywhere", "{multiPoint: {disabled: [{name: NodeAffinity}]}}",
      ExtensionPoint::kPreFilter,
-     "NodePorts NodeResourcesFit VolumeRestrictions NodeVolumeLimits VolumeBinding VolumeZone "
+     "NodePorts DeferredPodScheduling NodeResourcesFit VolumeRestrictions NodeVolumeLimits "
+     "VolumeBinding VolumeZone "
      "PodTopologySpread InterPodAffinity DynamicResources NodeDeclaredFeatures"},
     {"disabled and enabled in multiPoint moves it to the end",
      "{multiPoint: {disabled: [{name: NodeUnschedulable}], enabled: [{name: NodeUnschedulable}]}}",
      ExtensionPoint::kFilter,
-     "NodeName TaintToleration NodeAffinity NodePorts NodeResourcesFit VolumeRestrictions "
+     "NodeName TaintToleration NodeAffinity NodePorts DeferredPodScheduling NodeResourcesFit "
+     "VolumeRestrictions "
      "NodeVolumeLimits VolumeBinding VolumeZone PodTopologySpread InterPodAffinity "
      "DynamicResources "
      "NodeDeclaredFeatures NodeUnschedulable"},
@@ -159,6 +162,9 @@ TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
             "NodeUnschedulable");
   EXPECT_THAT(listed(35, "{}", kFilter), ::testing::Not(HasSubstr("NodeDeclaredFeatures")));
   EXPECT_THAT(listed(36, "{}", kFilter), HasSubstr("NodeDeclaredFeatures"));
+  EXPECT_THAT(listed(37, "{}", kFilter), HasSubstr("NodePorts NodeResourcesFit"));
+  EXPECT_THAT(listed(38, "{}", kFilter),
+              HasSubstr("NodePorts DeferredPodScheduling NodeResourcesFit"));
   EXPECT_EQ(listed(36, "{}", kPodGroupPostFilter), "");
   EXPECT_EQ(listed(37, "{}", kPodGroupPostFilter), "DynamicResources DefaultPreemption");
   EXPECT_EQ(listed(37, "{podGroupPostFilter: {disabled: [{name: DynamicResources}]}}",
@@ -166,11 +172,22 @@ TEST(PluginMerge, PluginsAreListedInTheOrderOfTheVersion) {
             "DefaultPreemption");
 }
 
+TEST(PluginMerge, AcceptsPluginsAtTheExtensionPointsOfEveryVersion) {
+  EXPECT_TRUE(loadPlugins("{permit: {enabled: [{name: DeferredPodScheduling}]}, "
+                          "bind: {enabled: [{name: DeferredPodScheduling}]}, "
+                          "reserve: {enabled: [{name: DefaultPreemption}]}, "
+                          "placementFeasible: {enabled: [{name: GangScheduling}]}}")
+                  .has_value());
+  EXPECT_FALSE(
+      loadPlugins("{bind: {disabled: [{name: '*'}], enabled: [{name: DeferredPodScheduling}]}}")
+          .has_value());
+}
+
 TEST(PluginMerge, PluginsThatAreNotBuiltAreNamedAtStart) {
-  const auto config = loadPlugins("{multiPoint: {enabled: [{name: DeferredPodScheduling}]}}");
+  const auto config = loadPlugins("{multiPoint: {enabled: [{name: PodGroupPodsCount}]}}");
   std::string all;
   for (const Notice& notice : config->notices) all += notice.text + "\n";
-  EXPECT_THAT(all, HasSubstr("no effect in this version: DeferredPodScheduling"));
+  EXPECT_THAT(all, HasSubstr("no effect in this version: PodGroupPodsCount"));
   EXPECT_THAT(all, Not(HasSubstr("DynamicResources")));
 }
 
@@ -196,13 +213,14 @@ TEST(PluginCatalogue, NamesAreUniqueAndTheDefaultsAreThoseOfVersion136) {
     EXPECT_FALSE(plugin.points.empty()) << plugin.name;
     if (plugin.upstream_default) defaults.emplace_back(plugin.name);
   }
-  EXPECT_THAT(defaults,
-              ElementsAre("SchedulingGates", "PrioritySort", "NodeUnschedulable", "NodeName",
-                          "TaintToleration", "NodeAffinity", "NodePorts", "NodeResourcesFit",
-                          "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding", "VolumeZone",
-                          "PodTopologySpread", "InterPodAffinity", "DynamicResources",
-                          "DefaultPreemption", "NodeResourcesBalancedAllocation", "ImageLocality",
-                          "DefaultBinder", "NodeDeclaredFeatures"));
+  EXPECT_THAT(
+      defaults,
+      ElementsAre("SchedulingGates", "PrioritySort", "NodeUnschedulable", "NodeName",
+                  "TaintToleration", "NodeAffinity", "NodePorts", "DeferredPodScheduling",
+                  "NodeResourcesFit", "VolumeRestrictions", "NodeVolumeLimits", "VolumeBinding",
+                  "VolumeZone", "PodTopologySpread", "InterPodAffinity", "DynamicResources",
+                  "DefaultPreemption", "NodeResourcesBalancedAllocation", "ImageLocality",
+                  "DefaultBinder", "NodeDeclaredFeatures"));
 }
 
 }  // namespace

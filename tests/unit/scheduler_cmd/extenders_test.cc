@@ -316,6 +316,15 @@ TEST_F(ExtenderCallsTest, PreemptSendsUidsAndTakesWhatIsLeft) {
   EXPECT_TRUE(sent(0)["NodeNameToVictims"].is_null());
 }
 
+TEST_F(ExtenderCallsTest, ANodeThatWasSentWithoutVictimsMayComeBackSo) {
+  add().preempt_verb = "preempt";
+  api_.answer(podJson());
+  server_.enqueue(answerJson(200, R"({"NodeNameToMetaVictims":{"n1":{"Pods":[]}}})"));
+  auto asked = aboutVictims(question({}));
+  asked.candidates.at(0).pods.clear();
+  EXPECT_EQ(ask(asked).error, "");
+}
+
 TEST_F(ExtenderCallsTest, PreemptSendsCompleteVictimsToAnExtenderWithoutACache) {
   add().preempt_verb = "preempt";
   configs_.back().node_cache_capable = false;

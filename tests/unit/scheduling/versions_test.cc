@@ -381,5 +381,34 @@ TEST(Versions, WaitingPodsHaveOtherEventsSince137) {
   }
 }
 
+// An extender may know which pods hold what a pod needs, although all filters accept the node.
+TEST(Versions, Since138ExtendersGetTheNodesThatOnlyTheyReject) {
+  for (const int minor : {37, 38}) {
+    HarnessOptions made = optionsOf(minor);
+    made.extenders = {{"http://extender", true, false, true, false, {}}};
+    SchedulerHarness h(made);
+    const auto give = [&](scheduling::ExtenderAnswer answer) {
+      answer.pod = h.extenders.questions.back().pod;
+      answer.number = h.extenders.questions.back().number;
+      h.scheduler->handle(answer);
+      h.settle();
+    };
+    h.add(node("n"));
+    h.add(running("low", "n", "1"));
+    h.add(wanting("high", "1", 100));
+    h.settle();
+    scheduling::ExtenderAnswer rejection;
+    rejection.rejected.push_back({"n", "no licence is free", false});
+    give(rejection);
+    ASSERT_EQ(h.extenders.questions.size(), minor < 38 ? 1U : 2U);
+    if (minor < 38) continue;
+    EXPECT_THAT(h.extenders.questions.back().candidates.at(0).pods, IsEmpty());
+    scheduling::ExtenderAnswer victims;
+    victims.candidates.push_back({"n", {"uid-default-low"}, 0});
+    give(victims);
+    EXPECT_EQ(h.evictor.nominations.at(0).nominated_node, "n");
+  }
+}
+
 }  // namespace
 }  // namespace stowage::testing

@@ -15,6 +15,7 @@
 
 #include "kubeapi/pod.h"
 #include "kubeapi/policy.h"
+#include "kubeapi/scheduler_features.h"
 
 namespace stowage::scheduling {
 
@@ -37,8 +38,8 @@ class DisruptionBudgets {
   [[nodiscard]] std::size_t size() const { return size_; }
 
   // Calls `visit` with each budget that counts an eviction of this pod. False: there are too many.
-  // kube-scheduler ignores empty selectors and pods without labels. `strict` counts them, as the
-  // eviction API does.
+  // Until 1.37, kube-scheduler ignores empty selectors and pods without labels. `strict` counts
+  // them, as the eviction API does.
   bool visitProtecting(const kubeapi::Pod& pod, bool strict,
                        const std::function<void(const kubeapi::PodDisruptionBudget&)>& visit) const;
 
@@ -64,10 +65,13 @@ class DisruptionBudgets {
 // Counts evictions of one node's pods against the budgets, on a copy of what they allow.
 class BudgetLedger {
  public:
-  // `stops_at_exhausted`: an eviction that overdraws a budget does not count for the pod's other
-  // budgets, which come by name.
-  explicit BudgetLedger(const DisruptionBudgets& budgets, bool stops_at_exhausted = false)
-      : budgets_(budgets), stops_at_exhausted_(stops_at_exhausted) {}
+  // Since 1.37, an eviction that overdraws a budget does not count for the pod's other budgets,
+  // which come by name.
+  explicit BudgetLedger(const DisruptionBudgets& budgets,
+                        const kubeapi::SchedulerFeatures& features = {})
+      : budgets_(budgets),
+        stops_at_exhausted_(features.stops_at_exhausted_disruption_budget),
+        strict_(features.honors_empty_budget_selectors) {}
   // For gangs; see visitProtecting().
   static BudgetLedger strict(const DisruptionBudgets& budgets) {
     BudgetLedger ledger(budgets);
@@ -80,7 +84,7 @@ class BudgetLedger {
  private:
   const DisruptionBudgets& budgets_;
   const bool stops_at_exhausted_;
-  bool strict_ = false;
+  bool strict_;
   std::unordered_map<const kubeapi::PodDisruptionBudget*, std::int64_t> left_;
 };
 

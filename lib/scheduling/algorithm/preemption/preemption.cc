@@ -7,6 +7,7 @@
 #include "scheduling/algorithm/extender_steps.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/algorithm/preemption/victim_search.h"
+#include "scheduling/extenders/extender_interest.h"
 #include "scheduling/framework/unschedulable_plugins.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
 
@@ -16,12 +17,9 @@ namespace {
 using placement::NodeIndex;
 
 constexpr std::string_view kNotHelpful = "Preemption is not helpful for scheduling";
-constexpr std::string_view kNever = "not eligible due to preemptionPolicy=Never.";
 constexpr std::string_view kTerminating =
     "not eligible due to a terminating pod on the nominated node.";
 constexpr std::string_view kNoCandidate = "no candidate node for preemption";
-// Ours: without the list of budgets the one that protects a victim could be missing.
-constexpr std::string_view kNoBudgets = "not possible while poddisruptionbudgets cannot be listed";
 
 std::string worded(std::string_view earlier, std::string_view why) {
   std::string text(earlier);
@@ -45,23 +43,17 @@ bool waitsForVictims(const ClusterView& view, ProfileRunner& profile, const Atte
   if (checkWithNominated(view, profile, attempt, node).fit == placement::Fit::kUnresolvable) {
     return false;
   }
-  const auto& pods = view.cache.nodeAt(node).pods;
-  return std::any_of(pods.begin(), pods.end(), [&](const CachedPod* each) {
-    const kubeapi::Pod& pod = *each->pod;
-    // Not mayEvict(): the victim may have been barred since it was chosen.
-    if (pod.spec.priority >= attempt.pod.spec.priority) return false;
-    if (view.preemption->terminating().contains(pod.meta.uid)) return true;
-    return pod.meta.deletion_time && preemptionCondition(pod) != nullptr;
-  });
+  return hasTerminatingVictims(*view.preemption, view.cache.nodeAt(node),
+                               attempt.pod.spec.priority);
 }
 
 // Why the pod may evict no pod on any node. Empty: it may.
 std::string_view ineligible(const ClusterView& view, ProfileRunner& profile,
                             const Attempt& attempt) {
   if (attempt.awaitsRoom()) return {};
-  if (attempt.pod.spec.preempt_never) return kNever;
+  if (attempt.pod.spec.preempt_never) return kNeverPreempts;
   if (waitsForVictims(view, profile, attempt)) return kTerminating;
-  if (!view.preemption->budgets().known()) return kNoBudgets;
+  if (!view.preemption->budgets().known()) return kBudgetsUnknown;
   return {};
 }
 
@@ -72,6 +64,17 @@ std::string noCandidates(const ClusterView& view, VictimSearch::Result& search) 
 }
 
 }  // namespace
+
+bool hasTerminatingVictims(const PreemptionState& state, const NodeInfo& node,
+                           std::int32_t priority) {
+  return std::ranges::any_of(node.pods, [&](const CachedPod* each) {
+    const kubeapi::Pod& pod = *each->pod;
+    // This does not use mayEvict(), because the victim may have been barred since it was chosen.
+    if (pod.spec.priority >= priority) return false;
+    if (state.terminating().contains(pod.meta.uid)) return true;
+    return pod.meta.deletion_time && preemptionCondition(pod) != nullptr;
+  });
+}
 
 DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                         std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
@@ -92,6 +95,10 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   VictimSearch search(view, profile, attempt);
   VictimSearch::Result found =
       pod.every_node ? search.onEveryNode(blocked) : search.onEnoughNodes(blocked);
+  if (!found.without_victims.empty() && !interestedIn(view.extenders, pod.pod).preempters.empty()) {
+    // callExtenders() drops these nodes again, unless an extender names victims on them.
+    for (const auto node : found.without_victims) found.candidates.push_back({node, {}});
+  }
   if (found.candidates.empty()) {
     rejected.preemption = worded(earlier, noCandidates(view, found));
     rejected.ends_nomination = true;

@@ -13,11 +13,23 @@
 // framework/preemption/preemption.go (Preempt), v1.36.3.
 #pragma once
 
+#include <cstdint>
 #include <span>
+#include <string_view>
 
 #include "scheduling/algorithm/decide.h"
 
 namespace stowage::scheduling {
+
+inline constexpr std::string_view kNeverPreempts = "not eligible due to preemptionPolicy=Never.";
+// This reason is Stowage's own. Without the list, the budget that protects a victim could be
+// missing.
+inline constexpr std::string_view kBudgetsUnknown =
+    "not possible while poddisruptionbudgets cannot be listed";
+
+// Returns whether preempted pods below this priority are still terminating on the node.
+bool hasTerminatingVictims(const PreemptionState& state, const NodeInfo& node,
+                           std::int32_t priority);
 
 // `blocked`: the nodes that nominations and extenders keep from the pod. `rejected`: why no node
 // takes it. If preemption does not help, the result is `rejected` with the reason for that.

@@ -69,9 +69,7 @@ Victims selectVictims(WhatIf& node, std::vector<PodPtr> evictable, const Disrupt
     return result;
   }
   std::vector<VictimUnit> units = unitsOf(node, std::move(evictable));
-  BudgetLedger ledger = node.spent() != nullptr
-                            ? *node.spent()
-                            : BudgetLedger(budgets, features.stops_at_exhausted_disruption_budget);
+  BudgetLedger ledger = node.spent() != nullptr ? *node.spent() : BudgetLedger(budgets, features);
   for (VictimUnit& unit : units) {
     if (ledger.overdraws(*unit.pod)) ++unit.violations;
     for (const PodPtr& sibling : unit.siblings)

@@ -42,16 +42,18 @@ bool isLasting(const kubeapi::Pod& pod, const AwaitedPods& awaited) {
                                      std::ranges::any_of(pod.meta.owners, keepsReplicas));
 }
 
-// One node of the real cache under a trial.
+// One node whose pods are removed and put back: in `balance` if there is one, and otherwise in the
+// cache.
 class NodeUnderTrial final : public WhatIf {
  public:
   NodeUnderTrial(const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
-                 NodeIndex node, const GangVictims& gangs)
+                 NodeIndex node, const GangVictims& gangs, ResourceBalance* balance = nullptr)
       : view_(view),
         profile_(profile),
         attempt_(attempt),
         node_(node),
         gangs_(gangs),
+        balance_(balance),
         trial_(view.cache) {
     if (view.cache.gangs().all().empty()) return;
     for (const CachedPod* pod : view.cache.nodeAt(node).pods) {
@@ -61,10 +63,14 @@ class NodeUnderTrial final : public WhatIf {
   }
 
   void takeOff(const kubeapi::PodPtr& victim) override {
-    visitUnit(*victim, [this](const CachedPod& pod) { trial_.takeOff(pod); });
+    visitUnit(*victim, [this](const CachedPod& pod) {
+      balance_ != nullptr ? balance_->remove(pod) : trial_.takeOff(pod);
+    });
   }
   void putBack(const kubeapi::PodPtr& victim) override {
-    visitUnit(*victim, [this](const CachedPod& pod) { trial_.putBack(pod); });
+    visitUnit(*victim, [this](const CachedPod& pod) {
+      balance_ != nullptr ? balance_->place(pod) : trial_.putBack(pod);
+    });
   }
   std::vector<kubeapi::PodPtr> siblingsOf(const kubeapi::Pod& victim) override {
     std::vector<kubeapi::PodPtr> siblings;
@@ -93,6 +99,7 @@ class NodeUnderTrial final : public WhatIf {
     return attempt_.gang == nullptr ? nullptr : attempt_.gang->budgets;
   }
   bool fits() override {
+    if (balance_ != nullptr) return balance_->fits();
     last_ = checkWithNominated(view_, profile_, attempt_, node_);
     return last_.fit == Fit::kFits;
   }
@@ -111,6 +118,7 @@ class NodeUnderTrial final : public WhatIf {
   const Attempt& attempt_;
   const NodeIndex node_;
   const GangVictims& gangs_;
+  ResourceBalance* balance_;
   FilterResult last_;
   std::map<const Gang*, std::vector<const CachedPod*>> members_;  // on this node
   Trial trial_;
@@ -222,6 +230,13 @@ std::vector<kubeapi::PodPtr> VictimSearch::evictable(const NodeInfo& node) const
   return pods;
 }
 
+Victims VictimSearch::byResources(NodeIndex node, ResourceBalance& balance) {
+  gangs_.look(view_.cache.nodeAt(node));
+  NodeUnderTrial trial(view_, profile_, attempt_, node, gangs_, &balance);
+  return selectVictims(trial, evictable(view_.cache.nodeAt(node)), view_.preemption->budgets(),
+                       view_.cache.features());
+}
+
 Victims VictimSearch::tryNode(NodeIndex node, ReasonCounts& reasons) {
   auto pods = evictable(view_.cache.nodeAt(node));
   if (!pods.empty() && !attempt_.awaitsRoom()) gangs_.look(view_.cache.nodeAt(node));
@@ -297,6 +312,12 @@ VictimSearch::Result VictimSearch::dryRun(std::span<const NodeFilterResult> node
             .first->second.second;
       ++result.tried;
       continue;
+    }
+    if (victims.outcome == Victims::Outcome::kNoneNeeded &&
+        view_.cache.features().lets_extenders_add_victims) {
+      ++result.reasons[std::string(kNoVictims)];
+      ++result.tried;
+      if (result.without_victims.size() < extent.wanted) result.without_victims.push_back(node);
     }
     if (victims.outcome != Victims::Outcome::kFound) {
       // kNoneNeeded: only extenders reject the pod there, so there is no reason to count.

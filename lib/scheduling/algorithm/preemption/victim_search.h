@@ -13,6 +13,7 @@
 #include "scheduling/algorithm/cluster_view.h"
 #include "scheduling/algorithm/preemption/choose_candidate.h"
 #include "scheduling/algorithm/preemption/gang_victims.h"
+#include "scheduling/algorithm/preemption/resource_balance.h"
 #include "scheduling/framework/fit_error.h"
 #include "scheduling/framework/profile_runner.h"
 #include "scheduling/plugins/default_preemption/default_preemption.h"
@@ -37,11 +38,16 @@ class VictimSearch {
     ReasonCounts reasons;               // of the nodes that were tried in vain
     std::size_t tried = 0;              // the number of those nodes
     std::string withheld;               // Unschedulable::withheld
+    // Nodes that only extenders reject. An extender may know which pods to evict there.
+    std::vector<placement::NodeIndex> without_victims = {};
   };
   // `blocked`: the nodes that nominations and extenders keep from the pod.
   // Ends with as many candidates as the profile asks for. Begins at a random node.
   Result onEnoughNodes(std::span<const NodeFilterResult> blocked);
   Result onEveryNode(std::span<const NodeFilterResult> blocked);
+  // Finds the victims on one node without running any filter. If the pod does not fit even without
+  // them, `balance` then shows which resources are insufficient.
+  Victims byResources(placement::NodeIndex node, ResourceBalance& balance);
 
  private:
   // Where the search begins in a list of nodes, and how many candidates end it.

@@ -11,7 +11,8 @@ PluginDefinition defineDefaultPreemption() {
   return {{.name = "DefaultPreemption",
            .points = {kPreEnqueue, kPostFilter, kPodGroupPostFilter},
            .upstream_default = true,
-           .args = config::argsOf<DefaultPreemptionArgs>(config::ArgsVersion::kBoth)}};
+           .args = config::argsOf<DefaultPreemptionArgs>(config::ArgsVersion::kBoth),
+           .other_points = {kReserve}}};
 }
 
 void DefaultPreemptionArgs::read(config::ObjectReader& reader) {

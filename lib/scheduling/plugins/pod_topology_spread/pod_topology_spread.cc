@@ -8,8 +8,7 @@
 namespace stowage::scheduling {
 
 static SpreadRules rulesOf(const Handle& handle) {
-  return {handle.args.get<PodTopologySpreadArgs>(), handle.cache.workloads(),
-          handle.features.match_label_keys_in_pod_topology_spread};
+  return {handle.args.get<PodTopologySpreadArgs>(), handle.cache.workloads(), handle.features};
 }
 
 PluginDefinition definePodTopologySpread() {

@@ -16,7 +16,7 @@ void addLabelKeys(kubeapi::LabelSelector& selector, const std::vector<Symbol>& k
 }
 
 SpreadConstraint constraintOf(const kubeapi::TopologySpreadConstraint& given,
-                              const kubeapi::Pod& pod, bool label_keys) {
+                              const kubeapi::Pod& pod, const kubeapi::SchedulerFeatures& features) {
   SpreadConstraint out;
   out.topology_key = given.topology_key;
   out.max_skew = given.max_skew;
@@ -27,12 +27,14 @@ SpreadConstraint constraintOf(const kubeapi::TopologySpreadConstraint& given,
   if (!given.label_selector) return out;  // selects nothing, whatever label keys say
   PodTerm term;
   term.selector = *given.label_selector;
-  if (label_keys) addLabelKeys(*term.selector, given.match_label_keys, pod.meta.labels);
+  if (features.match_label_keys_in_pod_topology_spread)
+    addLabelKeys(*term.selector, given.match_label_keys, pod.meta.labels);
   term.namespaces = {pod.meta.ns};
   sortLists(term);
   out.self = kubeapi::matches(*term.selector, pod.meta.labels);
-  // Upstream counts no placed pod for a selector without requirements, although it selects all.
-  if (!term.selector->requirements.empty()) out.counted.terms.push_back(std::move(term));
+  // Until 1.37, upstream counts no placed pod for an empty selector, although it selects all.
+  if (features.spreads_by_empty_selectors || !term.selector->requirements.empty())
+    out.counted.terms.push_back(std::move(term));
   return out;
 }
 
@@ -57,9 +59,9 @@ bool toleratesAll(const std::vector<kubeapi::Toleration>& tolerations,
 }  // namespace
 
 SpreadRules::SpreadRules(const PodTopologySpreadArgs& args, WorkloadSelectors& workloads,
-                         bool label_keys)
+                         const kubeapi::SchedulerFeatures& features)
     : system_(args.system_defaults),
-      label_keys_(label_keys),
+      features_(features),
       defaults_(args.default_constraints),
       workloads_(workloads) {
   if (system_) defaults_ = systemDefaults();
@@ -71,7 +73,7 @@ std::vector<SpreadConstraint> SpreadRules::of(const kubeapi::Pod& pod, bool do_n
   for (const auto& given : pod.spec.spread.empty() ? defaults_ : pod.spec.spread) {
     if (given.do_not_schedule != do_not_schedule) continue;
     if (!pod.spec.spread.empty()) {
-      out.push_back(constraintOf(given, pod, label_keys_));
+      out.push_back(constraintOf(given, pod, features_));
       continue;
     }
     if (siblings == nullptr) siblings = &workloads_.siblingsOf(pod);
@@ -79,7 +81,7 @@ std::vector<SpreadConstraint> SpreadRules::of(const kubeapi::Pod& pod, bool do_n
     kubeapi::TopologySpreadConstraint among = given;
     among.label_selector = *siblings;
     among.match_label_keys.clear();
-    out.push_back(constraintOf(among, pod, label_keys_));
+    out.push_back(constraintOf(among, pod, features_));
   }
   return out;
 }

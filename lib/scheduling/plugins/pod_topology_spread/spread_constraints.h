@@ -30,8 +30,8 @@ struct SpreadConstraint {
 // siblings that its Services and its controller tell. Refers to `workloads`, which outlives it.
 class SpreadRules {
  public:
-  // `label_keys`: constraints may have matchLabelKeys.
-  SpreadRules(const PodTopologySpreadArgs& args, WorkloadSelectors& workloads, bool label_keys);
+  SpreadRules(const PodTopologySpreadArgs& args, WorkloadSelectors& workloads,
+              const kubeapi::SchedulerFeatures& features);
   // Those of one kind (whenUnsatisfiable).
   [[nodiscard]] std::vector<SpreadConstraint> of(const kubeapi::Pod& pod,
                                                  bool do_not_schedule) const;
@@ -43,7 +43,7 @@ class SpreadRules {
 
  private:
   const bool system_;
-  const bool label_keys_;
+  const kubeapi::SchedulerFeatures features_;
   std::vector<kubeapi::TopologySpreadConstraint> defaults_;  // their selectors do not matter
   WorkloadSelectors& workloads_;
 };

@@ -320,6 +320,7 @@
 
 - name: preemption-budget-with-an-empty-selector
   shows: To the scheduler a budget with an empty selector protects nobody.
+  last: 37
   steps:
   - nodes: {n1: {}, n2: {}}
   - objects:
@@ -333,6 +334,25 @@
       high: {pending: "0/2 nodes are available: 2 Insufficient cpu. preemption: found a potential placement for pod on node n1, preempting 1 victims", nominated: n1}
       low: {on: n1, leaving: true, disrupted: true, events: [Preempted]}
       mid: {on: n2, events: []}
+
+- name: preemption-budget-of-the-whole-namespace
+  shows: A budget with an empty selector protects every pod, so the node with fewer victims wins.
+  since: 38
+  steps:
+  - nodes: {n1: {}, n2: {}}
+  - objects:
+    - {kind: PodDisruptionBudget, metadata: {name: all}, spec: {minAvailable: 3, selector: {}}}
+  - pods:
+      low: {on: n1, class: low, asks: {cpu: 2}, ready: true, grace: 300}
+      other: {on: n1, class: low, asks: {cpu: 2}, ready: true, grace: 300}
+      mid: {on: n2, class: mid, asks: {cpu: 4}, ready: true, grace: 300}
+  - until: {budget/all: {allowed: 0}}
+  - pods: {high: {class: high, asks: {cpu: 4}}}
+  - expect:
+      high: {pending: "0/2 nodes are available: 2 Insufficient cpu. preemption: found a potential placement for pod on node n2, preempting 1 victims", nominated: n2}
+      mid: {on: n2, leaving: true, disrupted: true, events: [Preempted]}
+      low: {on: n1, events: []}
+      other: {on: n1, events: []}
 
 - name: preemptor-says-that-it-waits
   shows: A preemptor that is tried again while its victim leaves says so, keeps its nomination and evicts nobody else.

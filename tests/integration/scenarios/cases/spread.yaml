@@ -120,3 +120,13 @@
       w1: {on: n1, labels: {app: web}}
       p: {labels: {app: other}, spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: web}}}]}}
   - expect: {p: n1}
+
+- name: spread-by-an-empty-selector
+  shows: An empty selector counts every pod of the namespace, so the larger node is rejected.
+  since: 38
+  steps:
+  - nodes: {n1: {labels: {zone: a}, room: {cpu: 16, memory: 32Gi}}, n2: {labels: {zone: b}}}
+  - pods:
+      other: {on: n1}
+      p: {asks: {cpu: 1, memory: 2Gi}, spec: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}]}}
+  - expect: {p: n2}
