@@ -45,7 +45,9 @@ const std::map<std::string, int> kOutcomes = {{"results", 35},
                                               {"representable milli", 37},
                                               {"exceeds MaxInt64", 37},
                                               {"passes MaxInt64", 37},
-                                              {"passes the milli-value", 37}};
+                                              {"passes the milli-value", 37},
+                                              {"skipNodeOperations", 38},
+                                              {"a.io/memory", 38}};
 
 struct Tally {
   std::uint64_t cases = 0;

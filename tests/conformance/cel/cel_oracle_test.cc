@@ -37,12 +37,13 @@ TEST(CelOracle, GeneratedSelectorsGiveTheSameValuesAndErrors) {
   const std::string oracle = buildOracle("cel");
   const std::uint64_t wanted = celSetting("STOWAGE_CEL_CASES", 3000);
   std::uint64_t seed = celSetting("STOWAGE_CEL_SEED", 1) << 32;
+  const int minor = testing::minorOf(oracleVersion());
   std::map<std::string, std::uint64_t> counts;
   for (std::uint64_t compared = 0; compared < wanted;) {
     std::vector<SelectorCase> cases;
     std::string questions;
     while (cases.size() < std::min<std::uint64_t>(wanted - compared, 2000)) {
-      questions += cases.emplace_back(selectorCase(seed++)).question + "\n";
+      questions += cases.emplace_back(selectorCase(seed++, minor)).question + "\n";
     }
     const auto result = testing::runCommand({oracle}, questions);
     ASSERT_EQ(result.exit_code, 0) << result.output.substr(0, 2000);

@@ -32,6 +32,7 @@ const std::map<char, std::string_view> kGrammar = {
      "device.attributes[\"gpu.io\"];device.attributes.`gpu.io`;device.attributes[$h]"},
     {'h', "'gpu.io';'gpu.io';'pci';'none'"},
     {'n', "model;index;healthy;version;mixed;absent"},
+    {'[', "$@.bools;$@.ints;$@.strings;$@.versions"},
     {'a', "$@.$n;$@['$n'];device.attributes.pci.$n"},
     {'A',
      "$a;$a;$a;dyn($I);dyn($S);dyn($B);dyn($U);dyn($D);$O.orValue($A);$O.value();$a.$n;"
@@ -57,6 +58,9 @@ const std::map<char, std::string_view> kGrammar = {
      ";"
      "(cidr('$(') $~ cidr('$('));sets.contains($L, $L);sets.contains($W, $W);"
      "$L.exists(i, x, i $< x);$W.exists(i, x, 2 / i $< size(x));$m.exists(k, v, k < 'b' $& v > 1);"
+     "$[.includes($A);$[.includes($x);$A.includes($A);($A in $[);($[ $~ $[);($[[$I] $~ $A);"
+     "$[.$f(x, x $~ $A);(size($[) $< $I);sets.intersects($[, $L);sets.intersects($W, $[);"
+     "sets.equivalent($L, $L);sets.contains($[, $[);$@.versions.$f(x, x.$g($V));"
      "( // why\n\t$B)"},
     {'(', "10.0.0.0/8;10.1.2.3/16;10.128.0.0/9;10.1.2.3/32;0.0.0.0/0;fd00::/8;fd00:1::5/33;::/0"},
     {')',
@@ -126,9 +130,13 @@ const std::map<char, std::string_view> kGrammar = {
     {'V', "$v;$v;semver('$y');semver('$y', $B);semver($S);$a"},
 };
 
+// lib/cel follows 1.37, and 1.38 has changed corner cases of these expressions. They are listed in
+// docs/reference/device-selectors.md.
+constexpr std::array kChangedIn138 = {"$c.", "$Q.sub($I)", "$a.$f(", "$@ $~ $@"};
+
 class SelectorMaker {
  public:
-  explicit SelectorMaker(std::uint64_t seed) : random_(seed) {}
+  SelectorMaker(std::uint64_t seed, int minor) : random_(seed), minor_(minor) {}
 
   SelectorCase make() {
     made_.expression = expand("$^", 1 + static_cast<int>(below(3)));
@@ -158,7 +166,12 @@ class SelectorMaker {
     for (std::size_t skip = below(std::ranges::count(rest, ';') + 1); skip > 0; --skip) {
       rest.remove_prefix(rest.find(';') + 1);
     }
-    return expand(rest.substr(0, rest.find(';')), depth);
+    rest = rest.substr(0, rest.find(';'));
+    const auto is_used = [&](const char* text) {
+      return rest.find(text) != std::string_view::npos;
+    };
+    if (minor_ >= 38 && std::ranges::any_of(kChangedIn138, is_used)) return rule(name, depth);
+    return expand(rest, depth);
   }
 
   void addDomain(const std::string& prefix) {
@@ -166,15 +179,26 @@ class SelectorMaker {
     const std::array names = {"healthy", "index", "model", "version", "mixed"};
     const std::array types = {Type::kBool, Type::kInt, Type::kString, Type::kVersion};
     const std::array type_names = {"bool", "int", "string", "version"};
+    const auto add_value = [&](const std::string& name, std::size_t type,
+                               const std::string& plural) {
+      const std::string text =
+          expand(std::array{below(2) == 0 ? "0" : "1", "$1", "$2", "$z"}[type]);
+      words_.insert(words_.end(), {type_names[type] + plural, name, text});
+      const bool number = type < 2;
+      return kubeapi::DeviceAttribute::Item{types[type], number ? std::stoll(text) : 0,
+                                            number ? "" : text};
+    };
     for (std::size_t i = 0; i < names.size(); ++i) {
       if (below(20) == 0) continue;
       const std::size_t type = i == types.size() || below(20) == 0 ? below(types.size()) : i;
-      const std::string text =
-          expand(std::array{below(2) == 0 ? "0" : "1", "$1", "$2", "$z"}[type]);
-      const bool number = type < 2;
-      made_.device.attributes.push_back(
-          {prefix + names[i], types[type], number ? std::stoll(text) : 0, number ? "" : text});
-      words_.insert(words_.end(), {type_names[type], prefix + names[i], text});
+      const auto value = add_value(prefix + names[i], type, "");
+      made_.device.attributes.push_back({prefix + names[i], value.type, value.number, value.text});
+    }
+    for (std::size_t type = 0; type < types.size(); ++type) {
+      kubeapi::DeviceAttribute list{prefix + type_names[type] + "s", Type::kList, 0, {}};
+      for (std::size_t i = 1 + below(3); i > 0; --i)
+        list.items.push_back(add_value(list.name.str(), type, "s"));
+      made_.device.attributes.push_back(list);
     }
     for (const char* name : {"memory", "cores"}) {
       if (below(20) == 0) continue;
@@ -185,12 +209,15 @@ class SelectorMaker {
   }
 
   std::mt19937_64 random_;
+  int minor_;
   SelectorCase made_;
   std::vector<std::string> words_;
 };
 
 }  // namespace
 
-SelectorCase selectorCase(std::uint64_t seed) { return SelectorMaker(seed).make(); }
+SelectorCase selectorCase(std::uint64_t seed, int minor) {
+  return SelectorMaker(seed, minor).make();
+}
 
 }  // namespace stowage::conformance

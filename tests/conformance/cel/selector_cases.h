@@ -15,6 +15,6 @@ struct SelectorCase {
   std::string question;  // the same for tests/controlplane/oracle/cel
 };
 
-SelectorCase selectorCase(std::uint64_t seed);
+SelectorCase selectorCase(std::uint64_t seed, int minor);
 
 }  // namespace stowage::conformance

@@ -33,12 +33,13 @@ json makeGates(Dice& dice, const kubeapi::SchedulerFeatures& features) {
         gates, minor,
         {"MatchLabelKeysInPodTopologySpread", "MatchLabelKeysInPodTopologySpreadSelectorMerge"});
   }
-  if (dice.chance(10)) {
+  if (dice.chance(10) && minor < 38) {  // Since 1.38 these gates are locked.
     turnOff(gates, minor,
             {"PodLevelResources", "InPlacePodLevelResourcesVerticalScaling",
              "PodLevelResourcesFixDefaulting", "PodLevelResourcesFixKubeletQOSClass"});
   }
   if (minor == 35 && dice.chance(30)) gates["NodeDeclaredFeatures"] = true;
+  if (minor >= 38 && dice.chance(40)) gates["DRANodeAllocatableResources"] = true;
   return gates;
 }
 

@@ -1,6 +1,7 @@
 #include "conformance/scheduler/generator.h"
 
 #include "conformance/scheduler/boundary.h"
+#include "conformance/scheduler/fields_of_1_38.h"
 #include "conformance/scheduler/gates.h"
 #include "conformance/scheduler/pod_maker.h"
 #include "conformance/scheduler/preemption_maker.h"
@@ -304,6 +305,7 @@ json makeCase(std::uint64_t seed, std::uint64_t index, GeneratorOptions options)
   }
   if (options.volumes && dice.chance(35)) addVolumes(dice, nodes, result);
   if (options.default_spreading && dice.chance(60)) addWorkloads(dice, result);
+  if (options.features.minor >= 38) addFieldsOf138(dice, result);
   moveToBoundary(dice, options.features, result);
   if (options.preemption) addPreemption(dice, result);
   return result;

@@ -115,7 +115,8 @@ bool hasRequirements(const json& constraint, const json& pod, bool label_keys) {
 }
 
 // "Spreading counts as it always does": upstream takes pods away that it never counted.
-Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod) {
+Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod,
+                                      const kubeapi::SchedulerFeatures& features) {
   const json::json_pointer constraints("/spec/topologySpreadConstraints");
   bool hard = question.value("config", "").find("DoNotSchedule") != std::string::npos;
   const bool label_keys = question.value("featureGates", json::object())
@@ -125,7 +126,8 @@ Mask::Scope spreadsByWhatIsNotCounted(const json& question, const json& pod) {
       if (one["whenUnsatisfiable"] != "DoNotSchedule") continue;
       hard = true;
       // Nominated pods are added by their selector, too.
-      if (!hasRequirements(one, pod, label_keys)) return Mask::Scope::kPod;
+      if (!features.spreads_by_empty_selectors && !hasRequirements(one, pod, label_keys))
+        return Mask::Scope::kPod;
     }
   }
   if (!hard) return Mask::Scope::kNothing;
@@ -246,7 +248,7 @@ Mask maskOfPod(const json& question, const json& pod, const kubeapi::SchedulerFe
   }
   // What leaves the whole pod out goes before what leaves out its preemption only.
   const Mask spreading{"spreading beside pods that never count",
-                       spreadsByWhatIsNotCounted(question, pod)};
+                       spreadsByWhatIsNotCounted(question, pod, features)};
   if (spreading.scope == Mask::Scope::kPod) return spreading;
   if (exclusiveClaimHasOddUsers(question, pod)) {
     return {"users of an exclusive claim", Mask::Scope::kPreemption};

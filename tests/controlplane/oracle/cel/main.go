@@ -3,8 +3,8 @@
 // Evaluates device selectors as kube-scheduler does, for tests/conformance/cel.
 //
 // A question is a line: "shared" or "whole", then in hexadecimal the expression, the driver, and the
-// type, name and value of each attribute and capacity. The answer is a line too: "true", "false",
-// "error: <text>" or "refused: <text>".
+// type, name and value of each attribute, list item and capacity. The answer is a line too: "true",
+// "false", "error: <text>" or "refused: <text>".
 package main
 
 import (
@@ -29,15 +29,23 @@ func must[T any](value T, err error) T {
 }
 
 func readDevice(shared bool, driver string, leaves []string) cel.Device {
-	device := cel.Device{
-		Driver:                   driver,
+	device := resourceapi.Device{
 		AllowMultipleAllocations: &shared,
 		Attributes:               map[resourceapi.QualifiedName]resourceapi.DeviceAttribute{},
 		Capacity:                 map[resourceapi.QualifiedName]resourceapi.DeviceCapacity{},
 	}
 	for ; len(leaves) > 0; leaves = leaves[3:] {
 		name, text := resourceapi.QualifiedName(leaves[1]), leaves[2]
+		list := device.Attributes[name]
 		switch leaves[0] {
+		case "bools":
+			device.Attributes[name] = resourceapi.DeviceAttribute{BoolValues: append(list.BoolValues, text == "1")}
+		case "ints":
+			device.Attributes[name] = resourceapi.DeviceAttribute{IntValues: append(list.IntValues, must(strconv.ParseInt(text, 10, 64)))}
+		case "strings":
+			device.Attributes[name] = resourceapi.DeviceAttribute{StringValues: append(list.StringValues, text)}
+		case "versions":
+			device.Attributes[name] = resourceapi.DeviceAttribute{VersionValues: append(list.VersionValues, text)}
 		case "bool":
 			value := text == "1"
 			device.Attributes[name] = resourceapi.DeviceAttribute{BoolValue: &value}
@@ -54,7 +62,7 @@ func readDevice(shared bool, driver string, leaves []string) cel.Device {
 			device.Capacity[name] = resourceapi.DeviceCapacity{Value: resource.MustParse(stored.String())}
 		}
 	}
-	return device
+	return forSelectors(driver, device)
 }
 
 func answer(expression string, device cel.Device) (text string) {
@@ -64,7 +72,7 @@ func answer(expression string, device cel.Device) (text string) {
 			text = fmt.Sprint("refused: ", reason)
 		}
 	}()
-	compiler := cel.GetCompiler(cel.Features{EnableConsumableCapacity: true})
+	compiler := cel.GetCompiler(cel.Features{EnableConsumableCapacity: true, EnableListTypeAttributes: true})
 	compiled := compiler.CompileCELExpression(expression, cel.Options{DisableCostEstimation: true})
 	if compiled.Error != nil {
 		return "refused: " + compiled.Error.Error()

@@ -66,6 +66,7 @@ func (g generator) alternative(mayAskAll bool) api.DeviceSubRequest {
 		} else if g.chance(40) {
 			amounts["cores"] = *g.amount("1", "300m", "2100m", "3", "5")
 		}
+		respell(g, amounts, "a.io")
 		result.Capacity = &api.CapacityRequirements{Requests: amounts}
 	}
 	return result
@@ -106,6 +107,9 @@ func (g generator) someNames(requests []api.DeviceRequest) (names []string) {
 func (g generator) constraint(requests []api.DeviceRequest) api.DeviceConstraint {
 	result := api.DeviceConstraint{Requests: g.someNames(requests)}
 	attribute := ptr.To(pick[api.FullyQualifiedName](g.Rand, "x.io/numa", "x.io/kind", "a.io/root"))
+	if g.lists && g.chance(85) {
+		*attribute = "x.io/links"
+	}
 	single := true // 1.36 remembers only one device of each request for distinctAttribute
 	for _, request := range requests {
 		single = single && request.Exactly != nil && request.Exactly.Count == 1
@@ -137,7 +141,7 @@ func (g generator) claims() (result []*api.ResourceClaim) {
 			request.Name = fmt.Sprint("r", r)
 			spec.Requests = append(spec.Requests, request)
 		}
-		for g.chance(30) {
+		for g.chance(30) || g.lists && len(spec.Constraints) == 0 {
 			spec.Constraints = append(spec.Constraints, g.constraint(spec.Requests))
 		}
 		for g.chance(20) {

@@ -17,7 +17,7 @@ type generator struct {
 	*rand.Rand
 	minor                                                       int
 	shares, counters, taints, conditions, network, faults, wide bool
-	fractions                                                   bool
+	fractions, lists, skips, domains                            bool
 	// Stowage follows 1.36.8. Version 1.36.3 words the limit of a claim differently, mixes up the counters of
 	// two drivers' pools of one name, and lets admin access block later claims.
 	unpatched bool
@@ -30,6 +30,9 @@ func newGenerator(random *rand.Rand, minor, patch int) generator {
 		g.shares, g.counters, g.taints, g.conditions = g.chance(40), g.chance(40), g.chance(25), g.chance(20)
 	}
 	g.network, g.faults, g.wide = g.chance(30), g.chance(25), g.chance(3) && !g.unpatched
+	if minor >= 38 {
+		g.lists, g.skips, g.domains = g.chance(40), g.chance(20), g.chance(40)
+	}
 	return g
 }
 
@@ -52,6 +55,9 @@ func (g generator) node() *v1.Node {
 		node.Name = g.nodeName()
 	}
 	node.Labels = map[string]string{"rack": pick(g.Rand, "a", "a", "b")}
+	if g.skips && g.chance(60) {
+		node.Status.DeclaredFeatures = []string{"DRAOptionalNodeOperations"}
+	}
 	return node
 }
 
@@ -82,7 +88,38 @@ func (g generator) attributes(driver string) map[api.QualifiedName]api.DeviceAtt
 			{IntValue: ptr.To[int64](1)}, {BoolValue: ptr.To(true)},
 			{StringValue: ptr.To("1.0.0")}, {VersionValue: ptr.To("1.0.0")}}...)
 	}
+	if g.lists && g.chance(95) {
+		result["x.io/links"] = g.links()
+	}
 	return result
+}
+
+// Most values are lists of numbers, which may overlap in pairs and still have no number in common.
+func (g generator) links() (result api.DeviceAttribute) {
+	kind, values := "int", []any{0, 1, 2, 3}
+	switch g.IntN(12) {
+	case 0:
+		kind, values = "bool", []any{false, true}
+	case 1:
+		kind, values = "string", []any{"1.0.0", "1.0.0+a", "1"}
+	case 2, 3:
+		kind, values = "version", []any{"1.0.0", "1.0.0+a", "1.0.0-a"}
+	}
+	list := []any{pick(g.Rand, values...), pick(g.Rand, values...), pick(g.Rand, values...)}
+	if length := g.IntN(4); length > 0 {
+		setField(&result, kind+"s", list[:length])
+	} else {
+		setField(&result, kind, list[0])
+	}
+	return result
+}
+
+// respell sometimes adds the driver's domain to the name of the capacity "memory".
+func respell[T any](g generator, amounts map[api.QualifiedName]T, driver string) {
+	if amount, found := amounts["memory"]; found && g.domains && g.chance(40) {
+		delete(amounts, "memory")
+		amounts[api.QualifiedName(driver+"/memory")] = amount
+	}
 }
 
 func (g generator) capacity(shared bool) map[api.QualifiedName]api.DeviceCapacity {
@@ -120,6 +157,7 @@ func (g generator) device(driver string, number int, shared, counters bool) api.
 	}
 	if g.shares {
 		device.Capacity = g.capacity(shared)
+		respell(g, device.Capacity, driver)
 	}
 	for _, set := range g.Perm(2)[:pick(g.Rand, 0, 1, 1, 1, 1, 2)] {
 		if !counters {
@@ -132,7 +170,12 @@ func (g generator) device(driver string, number int, shared, counters bool) api.
 		if g.fault(2) {
 			used["unknown"] = api.Counter{}
 		}
-		device.ConsumesCounters = append(device.ConsumesCounters, api.DeviceCounterConsumption{CounterSet: fmt.Sprint("set", set), Counters: used})
+		if g.minor >= 38 && g.fault(2) {
+			used["units"] = api.Counter{Value: *g.amount("-1")}
+		}
+		consumption := api.DeviceCounterConsumption{CounterSet: fmt.Sprint("set", set)}
+		setField(&consumption, "counters", used)
+		device.ConsumesCounters = append(device.ConsumesCounters, consumption)
 	}
 	for g.taints && g.chance(30) {
 		device.Taints = append(device.Taints, api.DeviceTaint{Key: pick(g.Rand, "hot", "lost"), Value: pick(g.Rand, "", "yes"),
@@ -174,6 +217,9 @@ func (g generator) sliceSpecs(driver string, shared uint64) (specs []api.Resourc
 			spec.PerDeviceNodeSelection = ptr.To(true)
 		} else {
 			spec.NodeName, spec.NodeSelector, spec.AllNodes = g.reach()
+		}
+		if g.skips && g.chance(50) {
+			setField(&spec, "skipNodeOperations", []string{"NodePrepareResources", "NodeUnprepareResources"})
 		}
 		count := g.IntN(6)
 		if g.wide {

@@ -11,7 +11,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
-	"reflect"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -35,13 +34,22 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+// setField sets a field by its JSON name, because some versions lack it or give it another type.
+func setField(object any, name string, value any) {
+	must(object, json.Unmarshal(must(json.Marshal(map[string]any{name: value})), object))
+}
+
 // The default feature gates of the version, and sometimes DRAFractionalCapacityRange.
 func (g generator) features() structured.Features {
 	beta := g.minor >= 36
 	result := structured.Features{AdminAccess: true, PrioritizedList: true, ConsumableCapacity: beta,
 		DeviceBindingAndStatus: beta, DeviceTaints: beta, PartitionableDevices: beta}
 	if g.fractions {
-		reflect.ValueOf(&result).Elem().FieldByName("FractionalCapacityRange").SetBool(true)
+		setField(&result, "FractionalCapacityRange", true)
+	}
+	if g.minor >= 38 {
+		setField(&result, "ListTypeAttributes", true)
+		setField(&result, "OptionalNodeOperations", true)
 	}
 	return result
 }
@@ -91,7 +99,7 @@ func (h *history) noteAllocation(verb string, allocation api.AllocationResult) {
 func (h *history) state() structured.AllocatedState {
 	state := structured.AllocatedState{
 		AllocatedDevices:         sets.New[structured.DeviceID](),
-		AllocatedSharedDeviceIDs: sets.New[structured.SharedDeviceID](),
+		AllocatedSharedDeviceIDs: sets.New[shareKey](),
 		AggregatedCapacity:       structured.NewConsumedCapacityCollection(),
 	}
 	for _, allocation := range h.held {
@@ -102,7 +110,7 @@ func (h *history) state() structured.AllocatedState {
 			case result.ShareID == nil:
 				state.AllocatedDevices.Insert(id)
 			default:
-				state.AllocatedSharedDeviceIDs.Insert(structured.MakeSharedDeviceID(id, result.ShareID))
+				state.AllocatedSharedDeviceIDs.Insert(keyOfShare(id, result.ShareID))
 				if result.ConsumedCapacity != nil {
 					state.AggregatedCapacity.Insert(structured.NewDeviceConsumedCapacity(id, result.ConsumedCapacity))
 				}
@@ -114,7 +122,7 @@ func (h *history) state() structured.AllocatedState {
 
 func (h *history) allocate(node *v1.Node, claims []*api.ResourceClaim) {
 	ctx := &patience{context.Background(), 3000}
-	allocator := must(structured.NewAllocator(ctx, h.features(), h.state(), h.classes, h.slices, selectors))
+	allocator := must(structured.NewAllocator(ctx, h.features(), h.state(), h.classes, forAllocator(h.slices), selectors))
 	allocations, err := allocator.Allocate(ctx, node, claims)
 	if ctx.steps < 0 || h.unpatched && err != nil && strings.Contains(err.Error(), "claim limit") {
 		h.note("abandoned", nil)
@@ -132,7 +140,7 @@ func (h *history) allocate(node *v1.Node, claims []*api.ResourceClaim) {
 		}
 	}
 	switch {
-	case errors.Is(err, structured.ErrFailedAllocationOnNode):
+	case errors.Is(err, structured.ErrFailedAllocationOnNode) && !strings.Contains(err.Error(), "asks for all devices"):
 		h.note("expect", "invalid pools")
 	case err != nil:
 		h.note("expect", err.Error())
@@ -171,6 +179,7 @@ func (h *history) change() {
 	}
 	if h.chance(10) {
 		device.Attributes = h.attributes(slice.Spec.Driver)
+		respell(h.generator, device.Capacity, slice.Spec.Driver)
 		h.note("slice", slice)
 	}
 }
@@ -180,7 +189,9 @@ func main() {
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		var minor, patch int
 		var seed uint64
-		must(fmt.Sscanf(lines.Text(), "1.%d.%d %d", &minor, &patch, &seed))
+		var version string
+		must(fmt.Sscan(lines.Text(), &version, &seed))
+		must(fmt.Sscanf(version, "1.%d.%d", &minor, &patch))
 		h := history{generator: newGenerator(rand.New(rand.NewPCG(seed, 1)), minor, patch)}
 		if h.fractions {
 			h.note("fractions", true)

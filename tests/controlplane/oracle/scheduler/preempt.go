@@ -43,7 +43,7 @@ func (w *world) preempt(pod *v1.Pod, state fwk.CycleState, diagnosis *framework.
 	return result
 }
 
-func (w *world) candidates(evaluator *fwkpreemption.Evaluator, pod *v1.Pod, state fwk.CycleState, diagnosis *framework.Diagnosis) ([]fwkpreemption.Candidate, error) {
+func (w *world) candidates(evaluator *fwkpreemption.Evaluator, pod *v1.Pod, state fwk.CycleState, diagnosis *framework.Diagnosis) ([]preemptionCandidate, error) {
 	nodes, err := diagnosis.NodeToStatus.NodesForStatusCode(w.snapshot.NodeInfos(), fwk.Unschedulable)
 	if err != nil || len(nodes) == 0 {
 		return nil, err

@@ -1,4 +1,4 @@
-//go:build !kube1.35 && !kube1.36
+//go:build !kube1.35 && !kube1.36 && !kube1.38
 
 // What differs in kube-scheduler's interfaces from version to version: one file for each.
 package main

@@ -49,7 +49,6 @@ type nominations struct {
 func (n *nominations) AddNominatedPod(klog.Logger, fwk.PodInfo, *fwk.NominatingInfo) {}
 func (n *nominations) DeleteNominatedPodIfExists(*v1.Pod)                            {}
 func (n *nominations) UpdateNominatedPod(klog.Logger, *v1.Pod, fwk.PodInfo)          {}
-func (n *nominations) NominatedPodsForNode(node string) []fwk.PodInfo                { return n.byNode[node] }
 
 // noServer takes what preemption writes, like a nomination that a pod loses. Nothing leaves the process.
 type noServer struct{}
@@ -160,8 +159,7 @@ func newWorld(configuration string) (*world, error) {
 		held:      holdAll(factory),
 	}
 	// As kube-scheduler's own New (scheduler.go): the plugin for dynamic resources is always there.
-	slices, err := tracker.StartTracker(ctx, tracker.Options{
-		SliceInformer: factory.Resource().V1().ResourceSlices(), KubeClient: client})
+	slices, err := tracker.StartTracker(ctx, trackerOptions(factory, client))
 	if err != nil {
 		cancel()
 		return nil, err
