@@ -1,6 +1,7 @@
 // How many devices the real scheduler allocates through ResourceClaims with each policy.
 // docs/background/benchmarks-gangs-and-devices.md has the method.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

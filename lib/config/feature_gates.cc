@@ -1,6 +1,7 @@
 #include "config/feature_gates.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

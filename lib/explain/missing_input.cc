@@ -1,6 +1,7 @@
 #include "explain/missing_input.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "explain/pod_selection.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,7 @@
 #include "serving/component_pages.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,7 @@
 #include "statefulgroup/revision_content.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

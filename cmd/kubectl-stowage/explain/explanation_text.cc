@@ -1,6 +1,7 @@
 #include "cmd/kubectl-stowage/explain/explanation_text.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 

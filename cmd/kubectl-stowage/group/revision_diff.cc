@@ -1,6 +1,7 @@
 #include "cmd/kubectl-stowage/group/revision_diff.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,7 @@
 #include "cmd/kubectl-stowage/group/rollback.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,7 @@
 #include "cmd/kubectl-stowage/ready/ready.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <netdb.h>
 #include <sys/socket.h>
 

@@ -1,6 +1,7 @@
 #include "cmd/scheduler/config/emulated_version.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,7 @@
 #include "cmd/scheduler/config/options.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <CLI/CLI.hpp>
 #include <charconv>

@@ -1,6 +1,7 @@
 #include "cmd/scheduler/pages/snapshot_pages.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <mutex>
 #include <utility>

@@ -1,6 +1,7 @@
 #include "input/manifests/manifest.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>

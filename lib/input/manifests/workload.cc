@@ -1,6 +1,7 @@
 #include "input/manifests/workload.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "planning/cost/saving.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>

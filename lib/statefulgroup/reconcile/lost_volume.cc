@@ -1,6 +1,7 @@
 #include "statefulgroup/reconcile/lost_volume.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 

@@ -1,6 +1,7 @@
 #include "statefulgroup/reconcile/older_claims.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <set>
 

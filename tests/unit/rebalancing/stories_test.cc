@@ -1,6 +1,7 @@
 // Random stories, judged by promises.h and invariants.h of testing/rebalancing. STOWAGE_STORIES
 // says how many, and STOWAGE_FIRST_STORY the first seed.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <cstdlib>

@@ -1,5 +1,6 @@
 // What makes two specs the same revision, and what makes them two.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
