@@ -5,53 +5,60 @@ import pathlib
 import re
 import subprocess
 
-DAY = 24 * 3600
-# All changes up to this commit have been checked, so a fresh clone need not look further back.
-CHECKED_UP_TO = "911582ff"
 # Whatever the user has configured.
 PLAIN_DIFF = ("--find-renames", "--unified=0", "--no-prefix", "--no-color", "--no-ext-diff")
+# Literals are matched so that // in a string is not taken for a comment, nor the ' in 1'000 for a quote.
+TOKEN = re.compile(
+    r"""(?P<literal> R"(?P<mark>[^\s()]*)\(.*?\)(?P=mark)" | "(?:\\.|[^"\\])*" | '(?:\\.|[^'\\])*' | \b\d[\w']* )
+      | (?P<argument> /\*\s*\w+\s*=\s*\*/ )
+      | (?P<comment> //(?:\\\n|[^\n])* | /\*.*?\*/ )""",
+    re.VERBOSE | re.DOTALL,
+)
 Lines = list[tuple[int, int]]
 
 
 def git(root: pathlib.Path, *words: str) -> str:
-    return subprocess.run(["git", *words], cwd=root, capture_output=True, text=True, check=False).stdout.strip()
+    return subprocess.run(["git", *words], cwd=root, capture_output=True, errors="replace", check=False).stdout.strip()
 
 
 def base_of(root: pathlib.Path) -> str:
-    """STOWAGE_TIDY_BASE; else the upstream branch, if HEAD is ahead of it; else the state one day before HEAD.
-
-    CI has a fresh clone, which does not know where the change began.
-    """
+    """Returns STOWAGE_TIDY_BASE, or else the commit at which HEAD left its upstream branch or the main branch."""
     if not git(root, "rev-parse", "--verify", "--quiet", "HEAD"):
         raise SystemExit("error: clang-tidy finds the changed files with git. Run it in a clone")
     if wanted := os.environ.get("STOWAGE_TIDY_BASE"):
         if base := git(root, "rev-parse", "--verify", "--quiet", f"{wanted}^{{commit}}"):
             return base
         raise SystemExit(f"error: STOWAGE_TIDY_BASE={wanted} is not a commit")
-    upstream = git(root, "merge-base", "HEAD", "@{upstream}")
-    if upstream and upstream != git(root, "rev-parse", "HEAD"):
-        return upstream
-    before = int(git(root, "log", "-1", "--format=%ct")) - DAY
-    if base := git(root, "rev-list", "-1", f"--before={before} +0000", "HEAD"):
-        return CHECKED_UP_TO if git(root, "merge-base", base, CHECKED_UP_TO) == base else base
-    if git(root, "rev-parse", "--is-shallow-repository") == "true":
-        print(
-            "clang-tidy: this clone is too shallow to show all changes of the last day. Type: git fetch --unshallow",
-            flush=True,
-        )
-    return git(root, "rev-list", "--max-parents=0", "HEAD").split()[0]
+    for branch in ("@{upstream}", "origin/HEAD", "main"):
+        if base := git(root, "merge-base", "HEAD", branch):
+            return base
+    return git(root, "rev-parse", "HEAD")
+
+
+def code_of(text: str) -> list[str]:
+    """Returns the parts of a source that can affect clang-tidy, which excludes most comments and the layout."""
+    literals = [found["literal"] for found in TOKEN.finditer(text) if found["literal"]]
+    code = TOKEN.sub(lambda found: " " if found["comment"] and "NOLINT" not in found[0] else found[0], text)
+    # Line breaks matter in directives, and decide which code a NOLINT applies to.
+    directives = re.findall(r"^ *#(?:.*\\\n)*.*", code, re.MULTILINE)
+    suppressed = re.findall(r"^.*NOLINT(?:NEXTLINE.*\n)?.*", text, re.MULTILINE)
+    return code.split() + literals + [line.strip() for line in directives + suppressed]
 
 
 def changed_lines(root: pathlib.Path, base: str) -> dict[pathlib.Path, Lines]:
-    """The new and changed lines of each C++ file. A file that only moved is left out."""
+    """Returns the new and changed lines of each C++ file, unless it only moved or only its comments changed."""
     lines: dict[pathlib.Path, Lines] = {}
     for name in git(root, "ls-files", "--others", "--exclude-standard", "--", "*.h", "*.cc").splitlines():
         lines[root / name] = [(1, len((root / name).read_bytes().splitlines()))]
-    path = root
+    path, old_name, has_new_code = root, "", False
     for line in git(root, "diff", *PLAIN_DIFF, base, "--", "*.h", "*.cc").splitlines():
-        if line.startswith("+++ "):
+        if line.startswith("--- "):
+            old_name = line[4:]
+        elif line.startswith("+++ "):
             path = root / line[4:]
-        elif (hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line)) and path.is_file():
+            old_code = code_of(git(root, "show", f"{base}:{old_name}"))
+            has_new_code = path.is_file() and code_of(path.read_text(errors="replace")) != old_code
+        elif (hunk := re.match(r"@@ \S+ \+(\d+)(?:,(\d+))? @@", line)) and has_new_code:
             # A deletion counts as a change of the line above it.
             first = max(int(hunk[1]), 1)
             lines.setdefault(path, []).append((first, first + max(int(hunk[2] or 1), 1) - 1))

@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """scripts/lint/changed_sources.py, on a repository of its own."""
 
-import contextlib
-import io
 import os
 import pathlib
 import subprocess
@@ -19,7 +17,7 @@ class ChangedSources(unittest.TestCase):
     def setUp(self) -> None:
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.enterContext(unittest.mock.patch.dict(os.environ, STOWAGE_TIDY_BASE=""))
-        git(self.root, "init")
+        git(self.root, "init", "--initial-branch=main")
         self.first = self.commit(
             "2026-01-01T12:00:00Z", {"a.cc": "1\n2\n3\n", "b.cc": "1\n", "moved.cc": "some\nlines\n"}
         )
@@ -47,9 +45,10 @@ class ChangedSources(unittest.TestCase):
         )
         return git(self.root, "rev-parse", "HEAD")
 
-    def test_the_base_is_the_day_before_head_or_the_upstream_or_given(self) -> None:
+    def test_the_base_is_the_main_branch_or_the_upstream_or_given(self) -> None:
         self.assertEqual(base_of(self.root), self.first)
         second = self.commit("2026-01-05T12:00:00Z", {"a.cc": "x\n"})
+        git(self.root, "switch", "--create", "topic")
         third = self.commit("2026-01-06T11:00:00Z", {"a.cc": "y\n"})
         git(self.root, "branch", "published")
         self.commit("2026-01-06T13:00:00Z", {"a.cc": "z\n"})
@@ -78,14 +77,45 @@ class ChangedSources(unittest.TestCase):
         (self.root / "b.cc").unlink()
         self.assertEqual(changed_lines(self.root, self.first), {self.root / "a.cc": [(2, 2)]})
 
-    def test_a_missing_history_is_named(self) -> None:
-        self.commit("2026-01-05T12:00:00Z", {"a.cc": "x\n"})
-        shallow = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.assertRaisesRegex(SystemExit, "Run it in a clone", base_of, shallow)
-        git(shallow, "clone", "--depth=1", self.root.as_uri(), ".")
-        with contextlib.redirect_stdout(io.StringIO()) as said:
-            base_of(shallow)
-        self.assertIn("git fetch --unshallow", said.getvalue())
+    def test_a_fresh_clone_has_no_changes(self) -> None:
+        self.commit("2026-01-01T12:01:00Z", {"a.cc": "x\n"})
+        for depth in (1, 10):
+            clone = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+            self.assertRaisesRegex(SystemExit, "Run it in a clone", base_of, clone)
+            git(clone, "clone", f"--depth={depth}", self.root.as_uri(), ".")
+            self.assertEqual(changed_lines(clone, base_of(clone)), {})
+
+    def changed_among(self, edits: list[tuple[str, str]]) -> list[tuple[str, str]]:
+        base = self.commit("2026-01-02T12:00:00Z", {f"{i}.h": old + "\n" for i, (old, _) in enumerate(edits)})
+        self.commit("2026-01-03T12:00:00Z", {f"{i}.h": new + "\n" for i, (_, new) in enumerate(edits)})
+        return [edits[int(path.stem)] for path in changed_lines(self.root, base)]
+
+    def test_a_changed_comment_is_no_change(self) -> None:
+        edits = [
+            ("// old\nint a;", "// It's new,\n// and longer.\nint a;"),
+            ("int\n    a;  // old", "/* new */\nint a;"),
+            ("int a = 1'000;  // it's old", "int a = 1'000;  // new, isn't it"),
+            ("#include <map>  // old", "#include <map>"),
+            ("// old\nf(/*a=*/1);  // NOLINT", "// new\nf(/*a=*/1);  // NOLINT"),
+        ]
+        self.assertEqual(self.changed_among(edits), [])
+
+    def test_literals_and_the_comments_that_clang_tidy_reads_are_code(self) -> None:
+        edits = [
+            ("int a;  // old", "int b;  // new"),
+            ("int a;", "// int a;"),
+            ("// old\nint a;", "// new \\\nint a;"),
+            ('f("http://a");', 'f("http://b");'),
+            ('f("a b");', 'f("a  b");'),
+            ('f(\'"\', "//a");', 'f(\'"\', "//b");'),
+            ('R"x(")" // a\n)x"', 'R"x(")" // b\n)x"'),
+            ("#define A\nb", "#define A b"),
+            ("f(/*a=*/1);", "f(/*b=*/1);"),
+            ("f();  // NOLINT", "f();"),
+            ("f();  // NOLINT", "f();\n// NOLINT"),
+            ("// NOLINTNEXTLINE\nf();", "// NOLINTNEXTLINE\n// why\nf();"),
+        ]
+        self.assertCountEqual(self.changed_among(edits), edits)
 
     def test_a_header_is_checked_with_one_source(self) -> None:
         a, b, header, alone = (pathlib.Path(name) for name in ("a.cc", "b.cc", "b.h", "alone.h"))
