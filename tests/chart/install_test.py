@@ -26,6 +26,8 @@ BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 and not sys.argv[1].st
 # What other tests have not: owner references that block need a right of their own, and lists are not streamed.
 SERVER = ("--apiserver-arg", "--enable-admission-plugins=OwnerReferencesPermissionEnforcement",
           "--apiserver-arg", "--feature-gates=WatchList=false")
+# The first version of charts/stowage, packed, so that the upgrade is also tested in a checkout without history.
+FIRST_CHART = chart.ROOT / "tests/chart/first_chart.tgz"
 NAMESPACED = "deploy,svc,cm,sa,pdb,role,rolebinding,netpol,quota"
 GROUP = """
 apiVersion: stowage.dev/v1alpha1
@@ -69,7 +71,7 @@ class Install(EvictionWebhook, Rebalancer, Routing, unittest.TestCase):
         helm = ("--namespace", "stowage-system", "--wait", "--timeout", f"{LIMIT}s")
         # Monitoring definitions are absent, and what needs them is left out. Values of the first release stay over the upgrade, and
         # those that its chart did not know are the new chart's.
-        self.h("install", "stowage", self.first_chart(), *helm, "--set", "operator.workers=7")
+        self.h("install", "stowage", FIRST_CHART, *helm, "--set", "operator.workers=7")
         self.k("apply", "-f", "-", stdin=GROUP)
         self.h("upgrade", "stowage", chart.CHART, *helm, "--reset-then-reuse-values", "-f", chart.CHART / "ci/monitoring-values.yaml")
         self.assertIn("--workers=7", self.k("get", "deployment", "stowage-operator", "-n", "stowage-system", "-o",
@@ -133,23 +135,6 @@ class Install(EvictionWebhook, Rebalancer, Routing, unittest.TestCase):
         """All that there is in it, but for what every namespace has, and events, which go by themselves."""
         kinds = [k for k in self.k("api-resources", "--namespaced", "--verbs=list", "-o", "name").split() if not k.startswith("events")]
         return set(self.k("get", ",".join(kinds), "-n", namespace, "-o", "name").split()) - {"configmap/kube-root-ca.crt", "serviceaccount/default"}
-
-    def first_chart(self):
-        """The oldest chart that the history here has: the first one, but for a shallow clone. Without any history the same
-        chart is installed and upgraded, and a line says so."""
-        def git(*words):
-            return chart.command("git", "-C", chart.ROOT, *words, check=False).stdout.split()
-        commits = git("log", "--format=%H", "--diff-filter=A", "--", "charts/stowage/Chart.yaml")
-        if not commits:
-            print("\n  no history: upgraded from the chart itself", file=sys.stderr)
-            return chart.CHART
-        packed = self.cluster.folder / "first.tar"
-        chart.command("git", "-C", chart.ROOT, "archive", "-o", packed, commits[-1], "charts/stowage")
-        chart.command("tar", "-xf", packed, "-C", self.cluster.folder)
-        first = self.cluster.folder / "charts/stowage"
-        if (first / "values.yaml").read_text() == (chart.CHART / "values.yaml").read_text():
-            print("\n  no earlier chart in the history: upgraded from the chart itself", file=sys.stderr)
-        return first
 
     def check_helm_test(self):
         """Simulated kubelets do not end pods: what the container would do is said here, once Stowage has placed the pod."""
