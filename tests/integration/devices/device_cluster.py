@@ -254,13 +254,14 @@ class Team:
         text = re.sub(r'"(uid|shareID|allocationTimestamp)": "[^"]+"', r'"\1": ...', text)
         self.seen.append(re.sub(r"-(devices|extended-resources)-\w+", r"-\1-...", text))
 
-    def has_event(self, pod, reason, text=""):
+    def has_event(self, pod, reason, text="", other_text=None):
         found = self.wait(
             f"{pod} has the event {reason} {text}",
             lambda: [
                 each
                 for each in self.items("events").values()
-                if (each["involvedObject"]["name"], each["reason"]) == (pod, reason) and text in each["message"]
+                if (each["involvedObject"]["name"], each["reason"]) == (pod, reason)
+                and (text in each["message"] or (other_text and other_text in each["message"]))
             ],
         )
         self._note(*(found[0][field] for field in ("type", "reason", "action", "message")))
@@ -278,10 +279,10 @@ class Team:
                 *(claim["metadata"].get(field) for field in ("finalizers", "annotations", "ownerReferences")),
             )
 
-    def waits(self, pod, text="cannot allocate all claims", reason="Unschedulable", event_text=None):
+    def waits(self, pod, text="cannot allocate all claims", reason="Unschedulable", earlier_text=None):
         def says_so():
             found = condition(self.items("pods")[pod], "PodScheduled")
             return found.get("reason") == reason and text in found["message"] and found["message"]
 
         self._note(self.wait(f"{pod} is {reason}: {text}", says_so))
-        self.has_event(pod, "FailedScheduling", text if event_text is None else event_text)
+        self.has_event(pod, "FailedScheduling", text, earlier_text)

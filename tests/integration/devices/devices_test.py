@@ -131,7 +131,7 @@ class Devices(unittest.TestCase):
         self.await_full(moves, pods=1, devices=1)
         (loser,) = {"pod", "rival"} - stays.wait("one pod is bound", stays.bound).keys()
         # A series of events keeps its first message, which may be about the claim of the killed scheduler.
-        stays.waits(loser, event_text="0/")
+        stays.waits(loser, earlier_text="cannot schedule extended resource claim" if extended else None)
         self.await_full(stays, pods=1, devices=1)
         stays.delete(f"pods/{loser}")
 
@@ -298,8 +298,7 @@ class Devices(unittest.TestCase):
         self.await_routing(team, OURS, DEFAULT, OURS, OURS)
         self.await_full(team, pods=3, devices=3)
 
-    @unittest.skipIf(MINOR < 36, "the API server checks it since 1.36")
-    def test_an_allocation_needs_the_permission_on_binding(self):
+    def test_an_allocation_needs_the_permission_on_binding_since_1_36(self):
         team = Team(self.cluster, "binding", gpus(1))
         role = f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{OURS}.stowage-system"
         rules = self.api.must("GET", role)["rules"]
@@ -313,7 +312,11 @@ class Devices(unittest.TestCase):
         try:
             self.cluster.await_permission(False)
             self.cluster.start_stowage()
-            team.waits(team.pod("pod", want()), "resourceclaims/binding", "SchedulerError")
+            pod = team.pod("pod", want())
+            if MINOR >= 36:
+                team.waits(pod, "resourceclaims/binding", "SchedulerError")
+            else:
+                team.gets(pod, "gpu-0")
         finally:
             team.patch(role, rules=rules)
         team.gets("pod", "gpu-0")
