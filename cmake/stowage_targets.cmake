@@ -48,6 +48,13 @@ if(PROJECT_IS_TOP_LEVEL)
   add_custom_target(main-tests)
 endif()
 
+# stowage_forbid_skips(tests...): in CI and in `make full`, a program that skips a test fails. scripts/lib/steps.sh sets the variable.
+function(stowage_forbid_skips)
+  if(NOT "$ENV{STOWAGE_FAIL_ON_OUTPUT}" STREQUAL "")
+    set_property(TEST ${ARGN} APPEND PROPERTY FAIL_REGULAR_EXPRESSION "$ENV{STOWAGE_FAIL_ON_OUTPUT}")
+  endif()
+endfunction()
+
 # stowage_test(name [THREADED] [MAIN] [OPTIMISED] DEPS ...): one test program from every .cc of the calling folder.
 # LABEL unit (default) or integration; integration tests need the control plane's binaries.
 # MAIN integration tests show a main job, and run in `make test`. They must need no Go, and pass on every supported Kubernetes.
@@ -123,6 +130,7 @@ function(stowage_test name)
     add_test(NAME ${name} COMMAND ${name} ${others})
     list(APPEND runs ${name})
   endif()
+  stowage_forbid_skips(${runs})
   set_tests_properties(${runs} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} COST ${ARG_SECONDS})
 endfunction()
 
@@ -156,5 +164,6 @@ function(stowage_script_test name script)
     add_dependencies(main-tests ${ARG_PROGRAMS})
   endif()
   add_test(NAME ${name} COMMAND ${command} ${ARG_ARGUMENTS})
+  stowage_forbid_skips(${name})
   set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABEL}" TIMEOUT ${ARG_TIMEOUT} COST ${ARG_SECONDS})
 endfunction()

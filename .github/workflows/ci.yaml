@@ -56,4 +56,6 @@ jobs:
         with:
           persist-credentials: false
       - run: make demo
-      - run: make test
+      - name: make test, without skipped tests
+        shell: bash
+        run: source scripts/lib/steps.sh && step test make test

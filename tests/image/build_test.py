@@ -125,7 +125,7 @@ class Build(unittest.TestCase):
                 done = self.build("arm64", programs="arm64", after_save=convert)
                 self.assertIn("skopeo copy --all --preserve-digests oci-archive:", done.stdout, done.stderr)
                 if not shutil.which("skopeo"):
-                    self.skipTest("skopeo is not installed")
+                    self.skipTest("skopeo is not installed. Run: make deps")
                 push = next(shlex.split(line) for line in done.stdout.splitlines() if "skopeo copy" in line)
                 subprocess.run([*push[:-1], f"oci:{self.folder}/pushed:tag"], check=True, capture_output=True)
                 digest = (self.folder / "out/digest").read_text().strip()

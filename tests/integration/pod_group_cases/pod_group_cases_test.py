@@ -43,6 +43,6 @@ def run_both(build="build/dev"):
 if __name__ == "__main__":
     run(CONTROLPLANE, "build")
     if int(re.search(r"v1\.(\d+)", run(CONTROLPLANE, "describe"))[1]) < 37:
-        print("No cases apply: Kubernetes serves these PodGroups since 1.37.")
+        print("[  SKIPPED ] Kubernetes serves these PodGroups since 1.37.")
         sys.exit()
     sys.exit(not (run_side if len(sys.argv) > 2 else run_both)(*sys.argv[1:]))

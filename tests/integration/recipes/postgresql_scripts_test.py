@@ -181,7 +181,7 @@ class Hooks(unittest.TestCase):
         for name in ("pre-disruption", "switchover"):
             self.assertRegex(hook(name, paused), "^1 Patroni is paused")
 
-    @unittest.skipUnless(shutil.which("jq"), "the hook needs jq")
+    @unittest.skipUnless(shutil.which("jq"), "the hook needs jq. Run: make deps")
     def test_a_switchover_waits_until_patroni_has_dropped_a_lost_member(self) -> None:
         status = LEADING | {
             "replication": [{"application_name": name, "sync_state": "quorum"} for name in (B, C)],
@@ -203,4 +203,4 @@ class Hooks(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main(argv=["postgresql_scripts_test"])
+    unittest.main(argv=["postgresql_scripts_test"], verbosity=2)
