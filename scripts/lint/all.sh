@@ -26,7 +26,7 @@ monitoring() {
 format() {
   git ls-files --cached --others --exclude-standard -- '*.h' '*.cc' | while IFS= read -r f; do
     [[ -f $f ]] && printf '%s\0' "$f"
-  done | xargs -0 clang-format-19 --dry-run --Werror
+  done | xargs -0 "$(command -v clang-format-19 || echo clang-format)" --dry-run --Werror
 }
 shell() {
   git ls-files --cached --others --exclude-standard -- '*.sh' '.ci/run' | while IFS= read -r f; do
@@ -50,6 +50,7 @@ fi
 
 step format format
 step include-direction python3 scripts/lint/include_direction.py
+step fmt-ranges scripts/lint/fmt_ranges.sh
 step file-length scripts/lint/file_length.sh
 step docs python3 scripts/lint/docs.py
 step version scripts/version.py --check

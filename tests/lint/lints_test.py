@@ -126,5 +126,14 @@ class Go(Repository):
         self.assertIn("new.go:5:", self.expect(1, "scripts/lint/go.sh"))
 
 
+class FmtRanges(Repository):
+    def test_join_needs_its_own_header(self) -> None:
+        lint, call = ROOT / "scripts/lint/fmt_ranges.sh", 'auto text = fmt::join(names, ",");\n'
+        self.write("lib/names.cc", "#include <fmt/format.h>\n" + call)
+        self.assertIn("lib/names.cc calls fmt::join", self.expect(1, lint))
+        self.write("lib/names.cc", "#include <fmt/ranges.h>\n" + call)
+        self.expect(0, lint)
+
+
 if __name__ == "__main__":
     unittest.main()
