@@ -65,8 +65,8 @@ lint: check-lint-deps ## check format, includes, scripts, pages and alerts; chec
 	@scripts/lint/all.sh
 
 fmt: ## format the C++, Python and Go sources in place
-	@$(MAKE) --no-print-directory check-deps PACKAGES="clang-format-19 python3-venv"
-	git ls-files --cached --others --exclude-standard -- '*.h' '*.cc' | xargs clang-format-19 -i
+	@$(MAKE) --no-print-directory check-deps PACKAGES="clang-format$(CLANG_SUFFIX) python3-venv"
+	git ls-files --cached --others --exclude-standard -- '*.h' '*.cc' | xargs clang-format$(CLANG_SUFFIX) -i
 	scripts/lint/python.sh --format
 	scripts/lint/go.sh --format
 
@@ -89,7 +89,7 @@ it: build controlplane ## run all integration tests on a real kube-apiserver and
 	@$(MAKE) --no-print-directory check-deps PACKAGES="iproute2 nftables"
 	tests/tools/databases.py valkey postgresql clients >/dev/null
 	rm -rf $(BUILD)/audit $(BUILD)/violations
-	$(call integration,-L integration)
+	$(call integration,-L integration $(if $(EXCEPT),-E '$(EXCEPT)'))
 	touch $(BUILD)/audit/complete
 	tests/chart/rights_test.py $(BUILD)/audit
 
@@ -195,13 +195,13 @@ check-deps:
 
 # clang only shortens the build, so a machine that cannot install it goes on with gcc.
 check-dev-deps: check-deps
-	@if [[ -z $${CXX:-} ]] && command -v clang++-19 >/dev/null && grep -qs '^CMAKE_CXX_COMPILER:.*/c++$$' $(BUILD)/CMakeCache.txt; then
+	@if [[ -z $${CXX:-} ]] && command -v clang++$(CLANG_SUFFIX) >/dev/null && grep -qs '^CMAKE_CXX_COMPILER:.*/c++$$' $(BUILD)/CMakeCache.txt; then
 	  echo "$(BUILD) uses the default compiler. To switch to clang, which is faster, run: make clean"
 	fi
-	if [[ -n $${CXX:-} || -e $(BUILD)/CMakeCache.txt ]] || command -v clang++-19 >/dev/null; then exit 0; fi
-	echo "Looking for the package clang-19, which shortens the build."
-	$(MAKE) --no-print-directory check-deps PACKAGES=clang-19 >/dev/null 2>&1 || true
-	command -v clang++-19 >/dev/null || echo "Building with gcc. For a faster build, install clang-19 and run: make clean"
+	if [[ -n $${CXX:-} || -e $(BUILD)/CMakeCache.txt ]] || command -v clang++$(CLANG_SUFFIX) >/dev/null; then exit 0; fi
+	echo "Looking for the package clang$(CLANG_SUFFIX), which shortens the build."
+	$(MAKE) --no-print-directory check-deps PACKAGES=clang$(CLANG_SUFFIX) >/dev/null 2>&1 || true
+	command -v clang++$(CLANG_SUFFIX) >/dev/null || echo "Building with gcc. For a faster build, install clang$(CLANG_SUFFIX) and run: make clean"
 
 check-lint-deps: check-deps
 	@$(MAKE) --no-print-directory check-deps PACKAGES="$(LINT_PACKAGES)"

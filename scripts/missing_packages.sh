@@ -9,7 +9,7 @@ has_program() {
   case $1 in
     g++) command -v "${compiler%% *}" ;;
     ninja-build) command -v ninja ;;
-    cmake | git | python3 | openssl | clang-tidy-19 | clang-format-19 | shellcheck) command -v "$1" ;;
+    cmake | git | python3 | openssl | clang-tidy* | clang-format* | shellcheck) command -v "$1" ;;
   esac >/dev/null 2>&1
 }
 

@@ -16,6 +16,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -24,7 +25,7 @@ import time
 import changed_sources
 from source_batches import Command, batches_of, read_commands, write_batch
 
-TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19")
+TIDY = os.environ.get("CLANG_TIDY", "clang-tidy-19" if shutil.which("clang-tidy-19") else "clang-tidy")
 CACHE = pathlib.Path(os.environ.get("STOWAGE_CACHE", pathlib.Path.home() / ".cache/stowage")) / "tidy"
 ROOT = pathlib.Path.cwd().resolve()
 INCLUDE_FOLDERS = (ROOT / "lib", ROOT, ROOT / "tests", ROOT / "bench", ROOT / "packaging/moved_headers")

@@ -24,11 +24,11 @@ class WithoutDpkg(unittest.TestCase):
         (self.bin / name).write_text(f"#!/bin/sh\n{line}\n")
         (self.bin / name).chmod(0o755)
 
-    def make(self, target: str) -> subprocess.CompletedProcess[str]:
+    def make(self, *words: str) -> subprocess.CompletedProcess[str]:
         env = {name: value for name, value in os.environ.items() if name in ("HOME", "PYTHONPATH")} | {
             "PATH": str(self.bin)
         }
-        return subprocess.run(["make", target], cwd=ROOT, env=env, capture_output=True, text=True, check=False)
+        return subprocess.run(["make", *words], cwd=ROOT, env=env, capture_output=True, text=True, check=False)
 
     def test_goes_on_when_the_programs_are_there(self) -> None:
         done = self.make("check-deps")
@@ -57,6 +57,28 @@ class WithoutDpkg(unittest.TestCase):
         done = self.make("deps")
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("libcpprest-dev", done.stdout)
+
+    def test_asks_for_the_default_clang_where_clang_19_does_not_exist(self) -> None:
+        self.assertIn(" clang clang-tidy clang-format libclang-rt-dev ", self.make("deps", "OS_CODENAME=forky").stdout)
+        self.assertIn(" clang-19 clang-tidy-19 ", self.make("deps", "OS_CODENAME=bookworm").stdout)
+
+    def test_cmake_selects_clang_by_its_version(self) -> None:
+        probe = self.bin / "probe.cmake"
+        probe.write_text(f'include("{ROOT}/cmake/prefer_clang.cmake")\nmessage("[${{CMAKE_CXX_COMPILER}}]")\n')
+
+        def selection(option: str) -> str:
+            words = ["cmake", f"-DSTOWAGE_{option}_CLANG=ON", "-P", probe]
+            return subprocess.run(
+                words, env={"PATH": str(self.bin)}, capture_output=True, text=True, check=False
+            ).stderr
+
+        self.script("clang++", "echo 14.0.6")
+        self.assertIn("[]", selection("PREFER"))
+        self.assertIn("needs clang 19 or newer", selection("REQUIRE"))
+        self.script("clang++", "echo 21.1.8")
+        self.assertIn("/clang++]", selection("PREFER"))
+        self.script("clang++-19", "echo 19.1.7")
+        self.assertIn("/clang++-19]", selection("PREFER"))
 
     def test_cmake_names_all_missing_libraries_at_once(self) -> None:
         hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("simdjson", "yaml-cpp", "CLI11")]
