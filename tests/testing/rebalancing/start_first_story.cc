@@ -7,6 +7,8 @@
 #include <map>
 
 #include "base/text.h"
+#include "rebalancing/history.h"
+#include "rebalancing/workloads.h"
 #include "testing/builders/pod_builder.h"
 #include "testing/rebalancing/troubles.h"
 
@@ -111,6 +113,15 @@ class StartFirstStory final : public ModelObserver {
              servingPods(*pod.workload) - (pod.ready ? 1 : 0) < wantedPodsOf(*pod.workload);
     }));
   }
+  // A troubled surge excuses an eviction only while the backoff that it caused is in the history.
+  [[nodiscard]] bool mayEvictFirst(const ModelPod& pod) const {
+    if (!troubled_surges_.contains(pod.workload)) return false;
+    if (!world_.may_store_history) return true;
+    const auto history = rebalancing::historyFromJson(world_.stored_history.json);
+    if (!history) return false;
+    const auto backoff = history->workloads.find(rebalancing::workloadKeyOf(*pod.object));
+    return backoff != history->workloads.end() && backoff->second.evict_first;
+  }
 
   void releasing(const ModelPod& pod) override {
     tell("  releasing " + pod.object->meta.name.str());
@@ -158,7 +169,8 @@ class StartFirstStory final : public ModelObserver {
   // stays unready, unless that pod is annotated.
   void noteOldPods(const ModelPod& pod) {
     const ModelWorkload& workload = *pod.workload;
-    if (!seesAll() || was_refused_ || !isUnchanged(workload) || pod.revision != workload.revision)
+    if (!seesAll() || denied_patches_.contains(&workload) || !isUnchanged(workload) ||
+        pod.revision != workload.revision)
       return;
     for (const ModelPod* each : workload.members) {
       if (each->terminates()) continue;
@@ -179,10 +191,13 @@ class StartFirstStory final : public ModelObserver {
         return !pod->ready && !pod->terminates() && pod->object->status.phase.view() == "Running";
       };
       const bool seems_refused = workload.over_quota || !world_.controllers_run || !seesAll();
-      const bool is_surging = std::ranges::any_of(workload.members, &ModelPod::released);
+      // Only the rebalancer's own moves cause a backoff.
+      const bool is_surging = std::ranges::any_of(workload.members, [](const ModelPod* pod) {
+        return pod->released && !isReleasedForDrain(*pod);
+      });
       if (is_surging && (!isUnchanged(workload) || seems_refused ||
                          std::ranges::any_of(workload.members, is_running_unready)))
-        may_evict_first_.insert(&workload);
+        troubled_surges_.insert(&workload);
       if (!isUnchanged(workload)) unchanged_since_release_.erase(&workload);
     }
   }
@@ -216,8 +231,9 @@ class StartFirstStory final : public ModelObserver {
     const kubeapi::PodSpec& spec = pod.object->spec;
     const bool may_not_fit = !spec.affinity.pod_anti_affinity.empty() || !spec.spread.empty();
     require(!world_.config.start_first.enabled || !ownerAllows(pod) || may_not_fit ||
-                autoscalerMayReact(workload) || may_evict_first_.contains(&workload) ||
-                was_refused_ || !world_.may_read_services || !world_.mayRead(workload),
+                autoscalerMayReact(workload) || mayEvictFirst(pod) ||
+                denied_patches_.contains(&workload) || !world_.may_read_services ||
+                !world_.mayRead(workload),
             "a pod is evicted first, although its replacement could start first", &pod);
   }
   bool interrupt() override {
@@ -293,7 +309,7 @@ class StartFirstStory final : public ModelObserver {
     if (what == 3) world_.may_read_services = !world_.may_read_services;
     if (what == 4) workload.allows_surge = !workload.allows_surge;
     if (what == 5) setCordoned(random_.anyOf(world_.nodes).first, false);
-    was_refused_ |= what == 2;
+    if (what == 2) denied_patches_.insert(&workload);
   }
 
   // One node, or all, as an upgrade does. Most cordons are followed by a drain.
@@ -415,14 +431,14 @@ class StartFirstStory final : public ModelObserver {
   std::map<Symbol, std::set<Symbol>> pods_at_release_;  // The names, by the released pod's UID.
   std::map<const ModelWorkload*, std::size_t>
       unchanged_since_release_;  // The value is the replica count.
-  std::set<const ModelWorkload*>
-      may_evict_first_;  // A surge has failed in a way that an eviction avoids.
+  // A surge of these workloads may have failed in a way that an eviction avoids.
+  std::set<const ModelWorkload*> troubled_surges_;
   std::vector<const ModelPod*> old_pods_;
   std::size_t before_ = 0;
   Symbol last_released_;
   std::size_t starting_before_ = 0;
   base::WallTime blind_until_;
-  bool was_refused_ = false;
+  std::set<const ModelWorkload*> denied_patches_;  // A webhook has denied patches of their pods.
 };
 
 }  // namespace
