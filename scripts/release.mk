@@ -85,7 +85,8 @@ package-test: package check-go ## build the packages, and install and use them i
 	@$(MAKE) --no-print-directory check-deps PACKAGES="$(PACKAGE_TEST_PACKAGES)"
 	tests/package/package_test.py
 
-e2e: check-go ## test image and chart on a real node: kubelet, containerd and runc on this machine (root)
+e2e: check-dev-deps check-go ## test image and chart on a real node: kubelet, containerd and runc on this machine (root)
 	@tests/e2e/e2e.sh check
+	tests/tools/released.sh checkout >/dev/null
 	$(MAKE) --no-print-directory image
 	tests/e2e/e2e.sh test

@@ -27,11 +27,23 @@ def layer(files):
 
 
 def write(out, reference, files, entrypoint):
+    write_layer(out, reference, layer(files), {"Entrypoint": entrypoint})
+
+
+def write_stowage(out, reference, root):
+    """Packs a folder that scripts/image/closure.sh has filled, with the user that the Dockerfile sets."""
+    packed = io.BytesIO()
+    with tarfile.open(fileobj=packed, mode="w") as tar:
+        for path in sorted(root.iterdir()):
+            tar.add(path, path.name)
+    write_layer(out, reference, packed.getvalue(), {"User": "65532:65532"})
+
+
+def write_layer(out, reference, packed, settings):
     """The format of `docker save`: manifest.json, a configuration, one layer."""
-    packed = layer(files)
     config = json.dumps({
         "architecture": {"x86_64": "amd64", "aarch64": "arm64"}[platform.machine()], "os": "linux",
-        "config": {"Entrypoint": entrypoint, "Env": ["PATH=/usr/bin"]},
+        "config": {**settings, "Env": ["PATH=/usr/bin"]},
         "rootfs": {"type": "layers", "diff_ids": ["sha256:" + hashlib.sha256(packed).hexdigest()]},
     }).encode()
     name = hashlib.sha256(config).hexdigest() + ".json"

@@ -19,14 +19,14 @@ usage: e2e.sh COMMAND
                  E2E_CGROUP its control group, E2E_APP the program in app/. However this ends, also by SIGKILL, nothing of it stays.
 
 The image of Stowage is the one that `make image` wrote, or the OCI archive E2E_IMAGE.
+The upgrade starts from the last release, which tests/tools/released.sh builds from the history of this clone.
 Root is needed. Missing Debian packages (containerd, runc, containernetworking-plugins, iptables, iproute2) are installed.
 HELP
 }
 
 out="$(cd "$here/../.." && pwd)/build/e2e"
 image="${E2E_IMAGE:-$here/../../build/image/stowage-$(<"$here/../../VERSION").oci.tar}"
-# The release from which upgrade_test.py upgrades: version 0.2.0, which has no tag.
-readonly EARLIER=5db5ce8d
+released="$here/../tools/released.sh"
 # what is called: the Debian package that has it
 readonly TOOLS=(containerd:containerd ctr:containerd runc:runc iptables:iptables ip:iproute2 unshare:util-linux setpriv:util-linux)
 
@@ -126,20 +126,6 @@ build() {
   (cd "$here/dns" && CGO_ENABLED=0 go build -trimpath -ldflags '-s -w' -o "$out/coredns" .)
 }
 
-# Prints the folder of a checkout of the earlier release, with the image that its own `make image` has built.
-earlier_release() {
-  local folder
-  folder="$(stowage_cache)/releases/$EARLIER"
-  if [[ ! -e "$folder/build/image/stowage.spdx.json" ]]; then
-    git -C "$here" cat-file -e "$EARLIER" || die "the test of the upgrade needs the commit $EARLIER: git fetch --unshallow"
-    say "building the image of the earlier release (once)"
-    rm -rf "$folder"
-    { git clone --quiet --no-checkout "$here/../.." "$folder" && git -C "$folder" checkout --quiet --detach "$EARLIER" &&
-      make --no-print-directory -C "$folder" image; } >&2 || die "the image of $EARLIER cannot be built"
-  fi
-  printf '%s\n' "$folder"
-}
-
 run() {
   local folder status=0
   check
@@ -168,18 +154,12 @@ run() {
 case "${1:-help}" in
   help | --help | -h) usage ;;
   test)
-    for phase in release upgrade nodes start_first killed; do
-      if [[ $phase == upgrade ]] && ! git -C "$here" cat-file -e "$EARLIER" 2>/dev/null; then
-        say "NOT RUN: the upgrade test needs the commit $EARLIER, which only a full clone of Stowage has"
-      else
-        bash "$here/e2e.sh" phase "$phase"
-      fi
-    done
+    for phase in release upgrade nodes start_first killed; do bash "$here/e2e.sh" phase "$phase"; done
     ;;
   phase)
     case "${2:?a phase}" in
       killed) "$here/killed_test.py" ;; # runs nodes itself
-      upgrade) E2E_EARLIER="$(earlier_release)" && export E2E_EARLIER && run "$here/upgrade_test.py" ;;
+      upgrade) E2E_EARLIER="$("$released" image)" && export E2E_EARLIER && run "$here/upgrade_test.py" ;;
       *) run "$here/$2_test.py" ;;
     esac
     ;;

@@ -11,6 +11,7 @@ import threading
 import time
 import unittest
 
+import archive
 import installed
 import node
 from installed import LIMIT, NAMESPACE
@@ -191,9 +192,9 @@ class Upgrade(installed.Installed):
         self.k("uncordon", *spares)
         self.k("annotate", "nodes", *KEPT, "cluster-autoscaler.kubernetes.io/scale-down-disabled=true")
         # A tag that does not tell its version, so that the chart must find the mismatch in the cluster.
-        earlier, built = "earlier", self.node.load_archive(next((EARLIER / "build/image").glob("*.oci.tar")))
-        for name in self.node.nodes:
-            self.node.ctr(name, "images", "tag", *(f"docker.io/library/stowage:{tag}" for tag in (built, earlier)))
+        packed = self.node.folder / "earlier.tar"
+        archive.write_stowage(packed, "docker.io/library/stowage:earlier", EARLIER / "build/root")
+        earlier = self.node.load_archive(packed)
         self.h(
             "install",
             "stowage",
@@ -228,11 +229,14 @@ class Upgrade(installed.Installed):
 
     def check_the_warning(self, earlier: str) -> None:
         """An upgrade without a new tag would keep the earlier image."""
+        # Until the next release is prepared, this chart has the same version as the earlier one.
+        folder = self.node.folder / "next"
+        node.chart.command(self.helm, "package", node.chart.CHART, "--app-version=99.0.0", "--destination", folder)
         done = node.chart.command(
             self.helm,
             "upgrade",
             "stowage",
-            node.chart.CHART,
+            next(folder.iterdir()),
             "--namespace",
             NAMESPACE,
             "--reset-then-reuse-values",

@@ -4,6 +4,7 @@ import copy
 import glob
 import os
 import pathlib
+from collections.abc import Sequence
 
 import databases
 import yaml
@@ -33,7 +34,12 @@ def agents(build: pathlib.Path) -> list[str]:
     return [f"{build}/cmd/agent/stowage-agent", f"{build}/cmd/etcd-agent/stowage-etcd-agent"]
 
 
-def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dict[str, list[str]]:
+def images(
+    systems: list[str],
+    build: pathlib.Path,
+    folder: pathlib.Path,
+    versions: Sequence[pathlib.Path] = (EXAMPLES, RELEASED, FORMER),
+) -> dict[str, list[str]]:
     """As the stand-in's flag -image takes them."""
     found = {IMAGE: agents(build)}
     for system in systems:
@@ -47,7 +53,7 @@ def images(systems: list[str], build: pathlib.Path, folder: pathlib.Path) -> dic
             files = [f"/usr/local:{programs}", f"{programs}:{programs}", f"/etc/passwd:{passwd}"]
             if system == "zookeeper":
                 files += [f"{settings}:{settings}" for settings in glob.glob("/etc/java-*")]
-        for recipes in (EXAMPLES, RELEASED, FORMER):
+        for recipes in versions:
             if (recipes / system).is_dir():
                 found[example(system, recipes)[-1]["spec"]["template"]["spec"]["containers"][0]["image"]] = files
     return found

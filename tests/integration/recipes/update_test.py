@@ -1,27 +1,27 @@
 #!/usr/bin/env python3
-"""Groups start with the recipes of released/, and take those of examples/ by an ordinary update while clients write.
+"""Groups start with the operator and the agents of the last release. The operator of BUILD must take them over without
+a restart. They then take the recipes of examples/ by an ordinary update while clients write.
 
 tests/integration/recipes/update_test.py BUILD
 
-  STOWAGE_RELEASED_BUILD  a build of the last release. The groups then start with its operator and agents, and the
-                          operator of BUILD must take them over without a restart.
-
-faults_test.py lists the other variables.
+faults_test.py lists the variables.
 """
 
 import contextlib
-import os
+import filecmp
 import pathlib
+import subprocess
 import sys
 import unittest
 
 sys.path[1:1] = [str(pathlib.Path(__file__).resolve().parents[2] / folder) for folder in ("integration", "tools")]
 import manifests
-from cluster import Object
+from cluster import ROOT, Object
 from workloads import SYSTEMS, Group, clients_of, open_cluster, side_by_side, start_nodes
 
 BUILD = pathlib.Path(sys.argv.pop(1) if len(sys.argv) > 1 else "build/dev").resolve()
-RELEASED_BUILD = pathlib.Path(os.environ.get("STOWAGE_RELEASED_BUILD") or BUILD).resolve()
+OPERATOR = "cmd/operator/stowage-operator"
+CRD = "lib/statefulgroup/crd/statefulgroups.stowage.dev.yaml"
 RELEASED_IMAGE = "stowage:released"
 
 
@@ -32,17 +32,36 @@ def use_released_image(objects: list[Object]) -> None:
 
 
 class Update(unittest.TestCase):
-    def test_groups_keep_their_data(self) -> None:
+    @classmethod
+    def setUpClass(cls) -> None:
+        provided = subprocess.check_output([ROOT / "tests/tools/released.sh", "operator"], text=True)
+        cls.release = pathlib.Path(provided.strip())
+
+    def test_from_the_recipes_of_the_last_release(self) -> None:
+        self.start_and_update(self.release / "examples")
+
+    def test_from_older_recipes(self) -> None:
+        self.start_and_update(manifests.RELEASED)
+
+    def start_and_update(self, recipes: pathlib.Path) -> None:
+        released_build = self.release / "build/dev"
+        self.assertFalse(
+            filecmp.cmp(BUILD / OPERATOR, released_build / OPERATOR),
+            f"{BUILD} has the released operator, so there is no upgrade to test",
+        )
         cluster = open_cluster(self.enterContext(contextlib.ExitStack()), BUILD)
         cluster.kill_operator()
-        cluster.start_operator(RELEASED_IMAGE, build=RELEASED_BUILD)
+        cluster.kubectl("apply", "--server-side", "-f", self.release / CRD)
+        cluster.start_operator(RELEASED_IMAGE, build=released_build)
         groups = [Group(cluster, system, change=use_released_image) for system in SYSTEMS]
         for group in groups:
-            group.recipes = manifests.RELEASED
-        start_nodes(groups, {RELEASED_IMAGE: manifests.agents(RELEASED_BUILD)})
+            group.recipes = recipes
+        images = manifests.images(SYSTEMS, BUILD, cluster.folder, [recipes])
+        start_nodes(groups, images | {RELEASED_IMAGE: manifests.agents(released_build)})
         side_by_side(groups, Group.create)
         uids = {group: group.uids() for group in groups}
         cluster.kill_operator()
+        cluster.kubectl("apply", "--server-side", "-f", ROOT / CRD)
         cluster.start_operator()
         side_by_side(groups, lambda group: self.update(group, uids[group]))
 
