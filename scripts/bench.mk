@@ -1,6 +1,6 @@
 # The benchmark targets. The Makefile includes this file.
 .PHONY: bench bench-packing bench-packing-live bench-device-packing bench-device-packing-live bench-cluster bench-waiting \
-  bench-gangs bench-devices bench-operator bench-simulate bench-plans bench-single-replicas bench-rebalancing bench-autoscalers
+  bench-gangs bench-devices bench-operator bench-simulate bench-right-size bench-plans bench-single-replicas bench-rebalancing bench-autoscalers
 
 ##@ Benchmarks
 
@@ -68,6 +68,11 @@ bench-simulate: check-deps ## measure kubectl stowage simulate and explain on a 
 	@cmake --preset release >/dev/null
 	$(NINJA) -C build/release kubectl-stowage
 	bench/simulate/run.py
+
+bench-right-size: check-deps ## measure the CPU time of simulate --right-size with 900 instance types: NODES
+	@cmake --preset release >/dev/null
+	$(NINJA) -C build/release kubectl-stowage
+	tests/plans/sizing_speed.py build/release/cmd/kubectl-stowage/kubectl-stowage $(if $(NODES),--nodes $(NODES))
 
 bench-plans: check-deps ## compare the savings of simulate --consolidate and --compare: DATA=folder SEEDS ONLY
 	@cmake --preset release >/dev/null

@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Everything, also what CI has no time for, each part with its time. It takes many hours on two cores. See --help.
+# shellcheck disable=SC2317  # Most functions are called through step.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit
+# shellcheck source=scripts/lib/common.sh
+source scripts/lib/common.sh
 # shellcheck source=scripts/lib/steps.sh
 source scripts/lib/steps.sh
 # shellcheck source=tests/controlplane/versions.sh
@@ -9,15 +12,17 @@ source tests/controlplane/versions.sh
 readonly BUILD=${BUILD:-build/dev}
 readonly OLDEST=${OLDEST:-$(oldest_k8s)}
 # Those whose kube-scheduler Stowage decides as.
-read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3}"
-readonly SYSTEMS='etcd valkey postgresql zookeeper' RECIPE_PACKAGES='zookeeper iproute2 nftables'
-readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm plans rebalance rebalance-tsan webhook gangs claims kueue snapshot report demo install image e2e twice package arm64 publish site scenarios older)
+read -ra versions <<<"${VERSIONS:-1.35.12 1.36.3 1.37.3 1.38.0-rc.0}"
+readonly SYSTEMS='etcd valkey postgresql zookeeper'
+readonly PARTS=(unit it lint asan tsan tidy gcc release fuzz bench conformance cel allocator chart flood prometheus3 model lives groups etcd recipes faults restores soak shared nodes warm plans rebalance rebalance-tsan webhook gangs claims kueue snapshot report demo install image trivy e2e twice package arm64 publish site scenarios older)
 
 usage() {
   cat <<HELP
 usage: full.sh [PART...]        make full PARTS="PART..."
+       full.sh --list           print the names of the parts
 
 Without a part, all of them: ${PARTS[*]}
+Each part builds what it needs, and fails if one of its tests is skipped.
 A part that fails does not stop the others. The last lines say what ran, how long it took and what failed.
 
   tidy     clang-tidy on all sources     release   the optimised programs, whose warnings are errors
@@ -25,14 +30,14 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   conformance  300,000 generated cases beside kube-scheduler's own code, of each version: ${versions[*]}
   cel          100,000 generated device selectors beside the CEL package of Kubernetes
   allocator    100,000 generated pods with resource claims beside the allocator of each version
-  scenarios    the scenarios beside kube-scheduler of each of these versions
+  scenarios    the scenarios beside kube-scheduler of each of these versions, and preemption for resizes from 1.38 on
   model    every interleaving of passes, writes, deaths and pods' lives, two steps deeper than in make test
   lives    fifty times as many random lives of groups as in make test
   groups   500 groups in one cluster          etcd   etcd itself, 3 shards of 3 members, while clients write
   recipes  etcd, Valkey, PostgreSQL and ZooKeeper: 20 restarts, 5 rounds of drains and scaling, beside StatefulSets
   faults   the same four in 45 unplanned faults, by a random seed, and in ten network partitions;
            a lost node and a lost volume beside StatefulSets
-  restores  the same four: backups, restores and clones; the update from the released recipes; switchovers
+  restores  the same four: backups, restores and clones; the upgrade from the last release; switchovers
   flood    what happens to leases without the chart's FlowSchemas
   prometheus3  every expression of dashboards and alerts, answered by a Prometheus 3
   soak     two schedulers beside each other for two minutes
@@ -49,6 +54,7 @@ A part that fails does not stop the others. The last lines say what ran, how lon
   kueue    the real Kueue admits gangs, with the queues of docs/guides/kueue.md
   snapshot  a simulation of the scheduler's snapshot foretells the nodes of 10,000 pods
   report   the pages of simulate --html in Chromium, as wide as a phone and as a desk
+  trivy    Trivy finds the packages in an image and in its SBOM (needs micromamba)
   twice    the image built again from nothing: the same bytes
   install  what cmake --install puts in place, and the client example by find_package and by FetchContent
   package  all packages, installed and used in clean roots of Debian 12 and 13 and in an empty chroot
@@ -59,28 +65,25 @@ HELP
 }
 
 # Each story by itself, two at a time: none takes anything from another.
-# shellcheck disable=SC2317  # called by step
 deep_model() {
-  local program=$BUILD/tests/unit/statefulgroup/stowage_statefulgroup_test
-  "$program" --gtest_list_tests --gtest_filter='ReconcilerModel*' | sed -n 's/^  //p' |
-    STOWAGE_MODEL_DEPTH=2 xargs -P 2 -I '{}' "$program" --gtest_filter='ReconcilerModel.{}'
+  local program=$BUILD/tests/unit/statefulgroup/stowage_statefulgroup_test stories
+  stories=$("$program" --gtest_list_tests --gtest_filter='ReconcilerModel*' | sed -n 's/^  //p')
+  [[ -n $stories ]] || die "$program has no test in ReconcilerModel"
+  STOWAGE_MODEL_DEPTH=2 xargs -P 2 -I '{}' "$program" --gtest_filter='ReconcilerModel.{}' <<<"$stories"
 }
 
 # One that fails is made smaller and printed, with what brings it back.
-# shellcheck disable=SC2317  # called by step
 many_lives() {
   RC_PARAMS=max_success=5000 "$BUILD/tests/unit/statefulgroup/stowage_statefulgroup_test" --gtest_filter='ReconcilerLives*'
 }
 
 # Debian's Prometheus is 2.42; many people have a newer one, which is stricter about what it scrapes.
-# shellcheck disable=SC2317  # called by step
 newer_prometheus() {
-  tests/tools/tools.sh build prometheus3
+  tests/tools/tools.sh build prometheus3 || return
   PATH=$(dirname "$(tests/tools/tools.sh path prometheus3)"):$PATH tests/monitoring/live.py "$BUILD"
 }
 
 # A seed has only 24 configurations of the scheduler. The last run prints the sums of all.
-# shellcheck disable=SC2317  # called by step
 conformance_with() {
   local seed tests='*'
   for seed in {1..30}; do
@@ -89,7 +92,6 @@ conformance_with() {
   done
 }
 
-# shellcheck disable=SC2317  # called by step
 scenarios_on() {
   K8S=$1 tests/controlplane/controlplane.sh build all && K8S=$1 "$BUILD/tests/integration/scenarios/stowage_scenarios_it"
 }
@@ -133,17 +135,56 @@ restores() {
   step restores-postgresql-dumps tests/integration/recipes/postgresql_dump_test.py
 }
 
-end_to_end() {
-  if tests/e2e/e2e.sh check; then step e2e tests/e2e/e2e.sh test; else echo "=== e2e: not run, for the reason above" | tee -a "$results/times"; fi
+# The image's tests use Trivy only if it is on the PATH.
+with_trivy() {
+  micromamba create --yes --quiet --root-prefix "$(stowage_cache)/trivy" --prefix "$results/trivy" \
+    --override-channels --channel conda-forge trivy=0.70.0 && PATH=$PATH:$results/trivy/bin "$@"
+}
+
+build() {
+  make --no-print-directory check-dev-deps && cmake --preset dev >/dev/null && ninja -j "${JOBS:-$(nproc)}" -C "$BUILD" "$@"
+}
+
+build_with_cluster() {
+  build stowage-scheduler stowage-operator stowage-agent stowage-etcd-agent kubectl-stowage "$@" &&
+    make --no-print-directory controlplane && tests/tools/tools.sh build helm helm4
+}
+
+install_packages() { make --no-print-directory check-deps PACKAGES="$*"; }
+
+# Installs and builds what a part runs, so that it works in a fresh clone and never tests stale programs.
+prepare() {
+  case $1 in
+    # These parts build what they need by themselves.
+    unit | it | lint | asan | tsan | rebalance-tsan | tidy | gcc | release | fuzz | bench | conformance | chart | older) ;;
+    demo | install | image | trivy | e2e | package | arm64 | publish | site) ;;
+    twice) make image ;;
+    cel | allocator) build "stowage_$1_oracle_test" ;;
+    model | lives) build stowage_statefulgroup_test ;;
+    report) install_packages chromium && build kubectl-stowage ;;
+    scenarios) build_with_cluster stowage_scenarios_it ;;
+    groups) build_with_cluster stowage_operator_it ;;
+    etcd) build_with_cluster stowage_etcd_group_it ;;
+    soak) build_with_cluster stowage_two_schedulers_it ;;
+    gangs | claims) build_with_cluster scheduling_test ;;
+    rebalance) install_packages iproute2 && build_with_cluster stowage_rebalancing_test ;;
+    recipes | faults | restores) install_packages zookeeper iproute2 nftables && build_with_cluster ;;
+    *) build_with_cluster ;;
+  esac
 }
 
 part() {
   local it=$BUILD/tests/integration
+  step "$1-prepare" prepare "$1" || return
   case $1 in
     asan) step "$1" env STOWAGE_MODEL_DEPTH=0 make asan ;;
     unit | it | lint | tsan | rebalance-tsan | tidy | release | fuzz | bench | chart) step "$1" make "$1" ;;
     conformance) for version in "${versions[@]}"; do step "$1-$version" conformance_with "$version"; done ;;
-    scenarios) for version in "${versions[@]}"; do step "$1-$version" scenarios_on "$version"; done ;;
+    scenarios)
+      for version in "${versions[@]}"; do
+        step "$1-$version" scenarios_on "$version"
+        (($(cut -d. -f2 <<<"$version") < 38)) || step "$1-resizes-$version" env K8S="$version" tests/integration/two_schedulers/resize_test.py "$BUILD"
+      done ;;
     flood) step "$1" tests/chart/flood_test.py "$BUILD" --without ;;
     cel) step "$1" env STOWAGE_CEL_CASES=100000 "$BUILD/tests/conformance/cel/stowage_cel_oracle_test" ;;
     allocator) for version in "${versions[@]}"; do step "$1-$version" env K8S="$version" STOWAGE_ALLOCATOR_CASES=100000 "$BUILD/tests/conformance/stowage_allocator_oracle_test"; done ;;
@@ -152,7 +193,7 @@ part() {
     lives) step "$1" many_lives ;;
     groups) step "$1" env STOWAGE_GROUPS=500 "$it/operator/stowage_operator_it" --gtest_filter='ManyGroups*' ;;
     etcd) step "$1" env STOWAGE_ETCD_SHARDS=3 "$it/etcd_group/stowage_etcd_group_it" ;;
-    recipes) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"
+    recipes)
       # One after another: together they keep two cores busy, and the pauses would measure that.
       for system in $SYSTEMS; do
         step "$1-$system" env STOWAGE_RECIPES="$system" STOWAGE_RECIPES_RESTARTS=20 STOWAGE_RECIPES_DRAINS=5 \
@@ -162,8 +203,8 @@ part() {
       step "$1-removed-shard" tests/integration/recipes/removed_shard_test.py "$BUILD"
       step "$1-migration" tests/integration/recipes/migration_test.py "$BUILD"
       step "$1-valkey-cluster" tests/integration/recipes/valkey_cluster_test.py "$BUILD" ;;
-    faults) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; faults ;;
-    restores) make --no-print-directory check-deps PACKAGES="$RECIPE_PACKAGES"; restores ;;
+    faults) faults ;;
+    restores) restores ;;
     soak) step "$1" env STOWAGE_SOAK_SECONDS=120 "$it/two_schedulers/stowage_two_schedulers_it" --gtest_filter='TwoSchedulers*' ;;
     shared) step "$1" env STOWAGE_SLOTS=43 STOWAGE_NEW_NODES=30 STOWAGE_YIELD_PERIOD=2s tests/integration/two_schedulers/shared_nodes_test.py "$BUILD" ;;
     nodes) step "$1" env STOWAGE_BAD_NODE_SECONDS="${STOWAGE_BAD_NODE_SECONDS:-600}" STOWAGE_BAD_NODE_SEED="${STOWAGE_BAD_NODE_SEED:-$RANDOM}" \
@@ -172,10 +213,9 @@ part() {
     plans) step "$1" env CLUSTERS=2000 tests/plans/plans_test.py "$BUILD"
       step "$1-sizes" env CLUSTERS=300 tests/plans/sizing_test.py "$BUILD"
       step "$1-sizes-bound" env POOLS=10 tests/integration/simulate/right_size_test.py "$BUILD"
-      step "$1-sizes-speed" tests/plans/sizing_speed.py "$BUILD/cmd/kubectl-stowage/kubectl-stowage"
       step "$1-advice" env CLUSTERS=300 tests/plans/advice_test.py "$BUILD"
       step "$1-answers" env CLUSTERS=500 tests/plans/answers_test.py "$BUILD" ;;
-    rebalance) make --no-print-directory check-deps PACKAGES=iproute2
+    rebalance)
       step "$1-stories" env STOWAGE_STORIES=20000 STOWAGE_CLUSTERS=2000 "$BUILD/tests/unit/rebalancing/stowage_rebalancing_test"
       step "$1-trouble" env STOWAGE_LEADER_KILLS=50 STOWAGE_OUTAGE_SECONDS=90 tests/integration/rebalancing/trouble_test.py "$BUILD" -k leaders_die -k outage
       step "$1-upgrades" tests/integration/rebalancing/pool_upgrade_test.py "$BUILD"
@@ -189,19 +229,25 @@ part() {
       step "$1-freed" env STOWAGE_FREED_GPUS=300 tests/integration/devices/devices_test.py "$BUILD" -k freed_gpu ;;
     kueue) step "$1" tests/integration/pod_groups/kueue_test.py "$BUILD" ;;
     snapshot) step "$1" env STOWAGE_SIMULATE_PODS=10000 tests/integration/simulate/simulate_test.py "$BUILD" Snapshots ;;
-    report) make --no-print-directory check-deps PACKAGES=chromium; step "$1" tests/report/report_test.py "$BUILD" ;;
-    demo) step "$1" make demo ;;
+    report) step "$1" tests/report/report_test.py "$BUILD" ;;
+    demo | e2e) step "$1" make "$1" ;;
     gcc | install | package | publish | site) step "$1" make "$1-test" ;;
     arm64) step "$1" make image-test ARCH=arm64 ;;
     image) step "$1" make image-test ;;
-    e2e) end_to_end ;;
-    older) step "$1" make it K8S="$OLDEST" ;;
+    trivy) step "$1" with_trivy tests/image/sbom_test.py -k trivy_finds ;;
+    # The oldest version does not serve PodGroups.
+    older) step "$1" make it K8S="$OLDEST" EXCEPT=pod_group_cases_it ;;
     twice) step "$1" scripts/image/twice.sh ;;
+    *) step "$1" die "the part $1 has no commands" ;;
   esac
 }
 
 for name in "$@"; do
   case $name in
+    --list)
+      printf '%s\n' "${PARTS[@]}"
+      exit 0
+      ;;
     -h | --help)
       usage
       exit 0
