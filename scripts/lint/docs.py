@@ -10,6 +10,7 @@ or begins with a comment `# needs ...` that says to the reader what is missing. 
 
 Messages stand in tables after <!-- messages -->, in the first column; see quoted_messages.py. Names of values, metrics, fields
 and conditions are looked up, too: named_things.py. So are the pages that sources and releases name: moved_pages.py.
+The index of the decision records must have the title of each: decision_index.py.
 
 scripts/lint/docs.py [ROOT]
 """
@@ -20,6 +21,7 @@ import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent))
 import alerts_table
+import decision_index
 import moved_pages
 import named_things
 import quoted_messages
@@ -185,6 +187,7 @@ def check(root):
     faults, reached = links(root, pages)
     faults += unreachable(root, pages, reached)
     faults += marks(root, pages)
+    faults += decision_index.faults(root)
     faults += moved_pages.faults(root, pages)
     faults += [(page.path, 1, "the table of alerts is not what docs/runbooks say: make docs") for page in pages.values()
                if alerts_table.MARKS[0] in (text := page.path.read_text()) and alerts_table.with_table(root, text) != text]

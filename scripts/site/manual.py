@@ -207,7 +207,9 @@ def navigation() -> list[dict[str, Any]]:
             if not items or group not in items[-1]:
                 items.append({group: []})
             items = items[-1][group]
-        inside = [path for path in entries_of(target) if path.suffix == ".md"] if target.is_dir() else []
+        # The README of a folder in docs/ is the overview of that folder's pages.
+        folder = target.parent if target.name == "README.md" and target.parent.parent == INDEX.parent else target
+        inside = [path for path in entries_of(folder) if path.suffix == ".md"] if folder.is_dir() else []
         items.append(
             {title: [{"Overview": source_of(target)}, *map(source_of, inside)] if inside else source_of(target)}
         )

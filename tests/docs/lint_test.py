@@ -171,6 +171,17 @@ class Lint(unittest.TestCase):
             self.assertIn(old, NAMES)
             self.one(fault, self.lint(NAMES.replace(old, new), name="statefulgroup.md"))
 
+    def test_the_index_has_the_title_of_each_decision(self):
+        def lint(listing):
+            files = {"docs/decisions/0001-a.md": "# 0001: A title\n", "docs/decisions/README.md": listing}
+            return self.lint(PAGE, index="[decisions](decisions)\n", files=files)
+
+        entry = "- [0001: A title](0001-a.md)"
+        self.assertEqual(lint(entry), [])
+        self.one(f"this line is missing: {entry}", lint(""))
+        self.one(f"this line is missing: {entry}", lint(entry.replace("A title", "A former title")))
+        self.one("0002-b.md: no such file", lint(f"{entry}\n- [0002: Deleted](0002-b.md)"))
+
     def test_an_old_table_of_alerts(self):
         begin, end = docs.alerts_table.MARKS
         self.assertEqual(self.lint(f"{begin}\n| alert | severity | meaning |\n|---|---|---|\n{end}\n"), [])
