@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the table of alerts in docs/guides/operations.md from the runbooks; scripts/lint/docs.py fails while the table is outdated."""
+"""Writes the table of alerts in docs/reference/alerts.md from the runbooks; scripts/lint/docs.py fails while the table is outdated."""
 import pathlib
 import re
 
@@ -30,5 +30,5 @@ def with_table(root, text):
 
 if __name__ == "__main__":
     ROOT = pathlib.Path(__file__).resolve().parent.parent
-    PAGE = ROOT / "docs/guides/operations.md"
+    PAGE = ROOT / "docs/reference/alerts.md"
     PAGE.write_text(with_table(ROOT, PAGE.read_text()))

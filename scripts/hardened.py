@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Says what docs/guides/security.md says of release builds, of the programs themselves, by readelf; ends with 1 when it is not so.
+"""Says what docs/reference/threat-model.md says of release builds, of the programs themselves, by readelf; ends with 1 when it is not so.
 
 scripts/hardened.py PROGRAM...
 """

@@ -17,7 +17,8 @@ FAMILY = re.compile(r"(?:stowage|scheduler)_[a-z_]+")
 FIELD = re.compile(r"([a-z][A-Za-z]+(?:\.[a-z][A-Za-z]+)*)(?:: ([A-Z][A-Za-z]+))?")
 PROGRAM = re.compile(r"(?<![\w/.-])(?:stowage-scheduler|stowage-operator|kubectl[- ]stowage) ([^`|&;#]*)")
 FLAG_PAGES = {"configuration.md", "flags.md", "versions.md", "logs-and-traces.md"}
-GROUP_PAGES = {"statefulgroup.md", "statefulgroup-updates.md", "statefulgroup-volumes.md", "statefulgroup-conditions.md", "hooks.md"}
+GROUP_PAGES = {"statefulgroup.md", "statefulgroup-updates.md", "statefulgroup-volumes.md", "statefulgroup-conditions.md", "hooks.md",
+               "statefulgroup-updates-and-volumes.md"}
 
 
 def quoted(page):

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The table of rights in docs/guides/security.md is what the chart gives, right by right, and each value takes away what the table says."""
+"""The table of rights in docs/reference/permissions.md is what the chart gives, right by right, and each value takes away what the table says."""
 import pathlib
 import re
 import sys
@@ -9,7 +9,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests/chart"))
 import chart  # noqa: E402
 
-PAGE = ROOT / "docs/guides/security.md"
+PAGE = ROOT / "docs/reference/permissions.md"
 SWITCHES = [f"scheduler.rbac.{name}" for name in ("defaultSpreading", "rebalancing", "startFirst", "hotNodes")]
 WEBHOOK = "scheduler.evictionWebhook.enabled"
 ALL_ON = [f"{value}=on" for value in SWITCHES] + ["scheduler.resourceClaims.enabled=true", f"{WEBHOOK}=true"]

@@ -27,7 +27,7 @@ ARCHIVE = pathlib.Path(sys.argv.pop(1) if sys.argv[1:2] and sys.argv[1].endswith
                        else ROOT / f"build/image/stowage-{VERSION}.oci.tar").resolve()
 CONTROLPLANE = str(ROOT / "tests/controlplane/controlplane.sh")
 PROGRAMS = {"stowage-scheduler", "stowage-operator", "stowage-etcd-agent", "stowage-agent", "kubectl-stowage"}
-PACKED_LIMIT = 20_000_000  # bytes; docs/guides/image.md has what it is
+PACKED_LIMIT = 20_000_000  # bytes; docs/reference/image.md has what it is
 IMAGE = archive.Image(ARCHIVE)
 
 

@@ -27,7 +27,7 @@ PICTURED = {
     "index.html",
     "docs/index.html",
     "docs/reference/hooks.html",
-    "docs/guides/rebalancing.html",
+    "docs/reference/rebalancer.html",
     "ARCHITECTURE.html",
     "docs/runbooks/index.html",
     "charts/stowage/index.html",
