@@ -83,7 +83,9 @@ def headroom(change):
         if protected.issuperset(old):
             protected.update(new)
     for node in change.stay:
-        if node in protected and not survives(node, change.stay, change.after):
+        # New nodes come last in `stay`, so first fit can miss a placement that it finds if the node's pool comes first.
+        orders = change.stay, list(dict.fromkeys(change.peers[node] + change.stay))
+        if node in protected and not any(survives(node, order, change.after) for order in orders):
             yield f"the loss of {node.name} now leaves a pod without a node"
 
 
