@@ -268,6 +268,7 @@ class Plans(World):
         plan = json.loads(done.stdout)
         going = [step["node"] for step in plan["steps"]]
         self.assertGreaterEqual(len(going), 6, plan)
+        self.assertIn(f"by draining and removing {len(going)} nodes", self.plugin("simulate").stdout)
         stays = " ".join(each["message"] for each in plan["nodesThatStay"])
         self.assertIn("PodDisruptionBudget queue allows no disruption", stays)
         self.assertIn("no controller creates it again", stays)
