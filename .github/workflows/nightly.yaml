@@ -90,3 +90,5 @@ jobs:
         run: |
           scripts/simulate.sh --consolidate --from examples/sample-cluster 2>&1 | tee log
           if grep -q Building log; then exit 1; fi
+      - name: The script starts with the bash of macOS
+        run: docker run --rm -v "$PWD:/src:ro" docker.io/library/bash:3.2 bash /src/scripts/simulate.sh --help
