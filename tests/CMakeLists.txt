@@ -54,6 +54,7 @@ if(STOWAGE_BUILD_TESTS)
 
   set(servers stowage-scheduler stowage-operator)
   stowage_script_test(stowage_monitoring_it monitoring/live.py LABEL integration TIMEOUT 900 SECONDS 23 PROGRAMS ${servers})
+  stowage_script_test(stowage_simulate_script_it image/simulate_test.py LABEL integration TIMEOUT 900 SECONDS 40 PROGRAMS kubectl-stowage)
   stowage_script_test(stowage_docs_rights_it docs/rights_test.py LABEL integration TIMEOUT 900)
   stowage_script_test(stowage_docs_sample_it docs/sample_cluster_test.py MAIN LABEL integration PROGRAMS kubectl-stowage)
   stowage_script_test(stowage_docs_it docs/run.py LABEL integration TIMEOUT 900 SECONDS 200 PROGRAMS ${servers} kubectl-stowage)
