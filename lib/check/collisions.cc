@@ -16,6 +16,7 @@
 #include "explain/other_schedulers.h"
 #include "explain/workload.h"
 #include "input/missing_input.h"
+#include "kubeapi/owners.h"
 #include "scheduling/algorithm/condition_notes.h"
 #include "scheduling/algorithm/gangs/gang_room.h"
 #include "shell/command.h"
@@ -59,7 +60,7 @@ std::vector<kubeapi::PodPtr> possiblePreemptors(const snapshot::ClusterObjects& 
     if (!ours.contains(pod->spec.scheduler_name.view()) || pod->spec.preempt_never ||
         !(isLive(*pod) || conventions::wasRejectedForCapacity(*pod)))
       continue;
-    const kubeapi::OwnerReference* owner = conventions::controllerOf(*pod);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
     if (owner == nullptr || controllers.insert(owner->uid).second) pods.push_back(pod);
   }
   std::ranges::stable_sort(pods, std::greater(),

@@ -11,6 +11,7 @@
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
+#include "kubeapi/owners.h"
 #include "scheduling/algorithm/gangs/gang_amounts.h"
 
 namespace stowage::check {
@@ -25,7 +26,7 @@ constexpr std::int64_t kMoreBytes = std::int64_t{50} << 20;
 enum class Obstacle : std::uint8_t { kPendingPod, kHostPort, kSurge, kGrowth };
 
 std::optional<DaemonSetName> daemonSetOf(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = conventions::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr || owner->kind.view() != "DaemonSet" || kubeapi::isTerminal(pod) ||
       pod.meta.deletion_time)
     return std::nullopt;

@@ -10,6 +10,7 @@
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
 #include "input/missing_input.h"
+#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 #include "shell/command.h"
 
@@ -19,7 +20,7 @@ namespace {
 
 // DaemonSet pods and static pods run on every node, so they are no sign that schedulers share it.
 bool comesWithNode(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = explain::controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr && (owner->kind.view() == "DaemonSet" || owner->kind.view() == "Node");
 }
 

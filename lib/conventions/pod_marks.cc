@@ -80,13 +80,6 @@ bool isDaemon(const kubeapi::Pod& pod) {
          (mark != nullptr && mark->view() == "true");
 }
 
-const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod) {
-  const auto& owners = pod.meta.owners;
-  const auto found = std::find_if(owners.begin(), owners.end(),
-                                  [](const auto& owner) { return owner.controller; });
-  return found == owners.end() ? nullptr : &*found;
-}
-
 // Source of the reasons: Kubernetes pkg/kubelet/lifecycle/predicate.go.
 bool wasRejectedForCapacity(const kubeapi::Pod& pod) {
   const std::string_view reason = pod.status.reason.view();

@@ -27,8 +27,6 @@ bool isMarkedMovable(const kubeapi::Pod& pod);
 bool isDaemon(const kubeapi::Pod& pod);
 // The kubelet has rejected the pod because its resources, devices or host ports were not free.
 bool wasRejectedForCapacity(const kubeapi::Pod& pod);
-// Returns null for a pod without a controller.
-const kubeapi::OwnerReference* controllerOf(const kubeapi::Pod& pod);
 // The same, or static.
 bool belongsToNode(const kubeapi::Pod& pod);
 // The first emptyDir or hostPath whose data matters; null: there is none.

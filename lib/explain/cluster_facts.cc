@@ -75,10 +75,4 @@ const NodeFacts* ClusterFacts::find(const Symbol& node) const {
   return found == node_indexes_.end() ? nullptr : &nodes_[found->second];
 }
 
-const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta) {
-  const auto found = std::find_if(meta.owners.begin(), meta.owners.end(),
-                                  [](const auto& owner) { return owner.controller; });
-  return found == meta.owners.end() ? nullptr : &*found;
-}
-
 }  // namespace stowage::explain

@@ -49,7 +49,4 @@ class ClusterFacts {
   std::unordered_map<Symbol, std::size_t> node_indexes_;
 };
 
-// Returns the owner that controls the object, or null if there is none.
-const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta);
-
 }  // namespace stowage::explain

@@ -9,6 +9,7 @@
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
 #include "explain/object_text.h"
+#include "kubeapi/owners.h"
 #include "scheduling/algorithm/condition_notes.h"
 #include "shell/command.h"
 
@@ -110,7 +111,7 @@ void explainFailedPod(const ClusterFacts& facts, const kubeapi::Pod& pod, Explan
                     partner->spec.scheduler_name.view(), shell::kubectl("stowage check").text()));
     if (!pod.spec.created_with_node) out.notes.emplace_back(kUnknownCreator);
   }
-  if (controllerOf(pod.meta) == nullptr)
+  if (kubeapi::controllerOf(pod.meta) == nullptr)
     out.notes.emplace_back("No controller replaces this pod. Delete it and create it again.");
 }
 

@@ -8,6 +8,7 @@
 #include "explain/object_text.h"
 #include "explain/pod_selection.h"
 #include "explain/scheduler_traces.h"
+#include "kubeapi/owners.h"
 #include "scheduling/cache/gangs/membership.h"
 #include "scheduling/shapes/shape.h"
 
@@ -20,8 +21,8 @@ using kubeapi::PodPtr;
 // Returns whether two replicas must get the same answer. Thousands of them then need only one
 // simulation.
 bool waitsForSameReason(const Pod& a, const Pod& b, const snapshot::Snapshot& snapshot) {
-  const kubeapi::OwnerReference* owner = controllerOf(a.meta);
-  const kubeapi::OwnerReference* other = controllerOf(b.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(a.meta);
+  const kubeapi::OwnerReference* other = kubeapi::controllerOf(b.meta);
   if (owner == nullptr || other == nullptr || !(owner->uid == other->uid)) return false;
   const auto state = [&](const Pod& pod) {
     return std::tuple(pod.meta.ns, pod.spec.node_name, pod.spec.scheduler_name, pod.spec.priority,

@@ -7,6 +7,7 @@
 #include "explain/details.h"
 #include "explain/object_text.h"
 #include "explain/ranking.h"
+#include "kubeapi/owners.h"
 #include "scheduling/cache/gangs/membership.h"
 #include "shell/command.h"
 
@@ -26,7 +27,7 @@ const ScoredNode* rankOf(const Explanation& explanation, const Symbol& node) {
 // Explains static pods and DaemonSet pods, whose node no scheduler chose. Returns "" for other
 // pods.
 std::string whyTiedToNode(const Pod& pod) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return {};
   const std::string_view node = pod.spec.node_name.view();
   if (owner->kind.view() == "Node")

@@ -12,6 +12,7 @@
 #include "explain/object_text.h"
 #include "explain/workload.h"
 #include "kubeapi/label_syntax.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 
 namespace stowage::explain {
@@ -42,7 +43,7 @@ std::string_view kindOfType(std::string_view typed) {
 
 bool isReferredTo(const kubeapi::Pod& pod, const PodReference& reference) {
   if (reference.kind == "Pod") return pod.meta.name.view() == reference.name;
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return false;
   if (owner->kind.view() == reference.kind) return owner->name.view() == reference.name;
   const auto workload = workloadOf(pod);

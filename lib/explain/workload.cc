@@ -6,6 +6,7 @@
 #include "conventions/pod_marks.h"
 #include "explain/cluster_facts.h"
 #include "explain/object_text.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 #include "snapshot/pod_moves.h"
 
@@ -14,7 +15,7 @@ namespace stowage::explain {
 std::optional<Workload> workloadOf(const kubeapi::Pod& pod) {
   if (std::string name = snapshot::deploymentNameOf(pod); !name.empty())
     return Workload{"Deployment", std::move(name)};
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return std::nullopt;
   return Workload{owner->kind.str(), owner->name.str()};
 }
@@ -49,7 +50,7 @@ std::string patchCommand(const kubeapi::Pod& pod, std::string_view patch) {
 }
 
 std::string lossOfDeleting(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return " (no controller replaces it)";
   if (owner->kind.view() == "Job") return " (its Job loses the work so far)";
   return conventions::volumeWithData(pod) == nullptr ? "" : " (it loses its local data)";

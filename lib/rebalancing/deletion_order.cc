@@ -7,6 +7,7 @@
 #include "base/parse_number.h"
 #include "conventions/pod_marks.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/owners.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::rebalancing {
@@ -16,7 +17,7 @@ namespace {
 constexpr base::Duration kMaxClockSkew = std::chrono::seconds(30);
 
 bool isOfReplicaSet(const kubeapi::Pod& pod, const snapshot::Release& release) {
-  const kubeapi::OwnerReference* owner = snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr && owner->name == release.replica_set.name;
 }
 

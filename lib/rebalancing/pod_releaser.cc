@@ -5,6 +5,7 @@
 
 #include "conventions/pod_marks.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/owners.h"
 #include "rebalancing/deletion_order.h"
 #include "rebalancing/eviction_holds.h"
 #include "snapshot/pod_moves.h"
@@ -33,12 +34,12 @@ bool mayBeEvictedNow(const MoveRules& rules, const ReleasedPod& released) {
 
 // After an undo, the ReplicaSet still has to read the deletion cost.
 bool hasTooManyPods(const MoveRules& rules, const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return false;
   const auto& sets = rules.snapshot().controllers.of(snapshot::ControllerKind::kReplicaSet);
   const auto set = sets.objects.find(pod.meta.ns, owner->name);
   const auto is_sibling = [&](const kubeapi::PodPtr& other) {
-    return snapshot::controllerOf(*other)->name == owner->name;
+    return kubeapi::controllerOf(other->meta)->name == owner->name;
   };
   return set == nullptr ||
          std::ranges::count_if(rules.workloadOf(pod), is_sibling) > set->replicas.value_or(0);

@@ -5,6 +5,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "rebalancing/job_rules.h"
 #include "snapshot/pod_moves.h"
 
@@ -42,7 +43,7 @@ void QuotaShortages::observe(const MoveRules& rules, const std::set<Symbol>& nam
   if (namespaces.empty()) return;
   std::unordered_map<Symbol, OwnedPods> owned;
   for (const kubeapi::PodPtr& pod : rules.snapshot().objects.all<kubeapi::Pod>()) {
-    const kubeapi::OwnerReference* owner = snapshot::controllerOf(*pod);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
     if (owner == nullptr || !snapshot::isActive(*pod)) continue;
     ++owned[owner->uid].active;
     owned[owner->uid].ready += snapshot::countsAsReady(*pod) ? 1 : 0;

@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 #include "rebalancing/deletion_order.h"
 #include "rebalancing/eviction_holds.h"
 #include "snapshot/pod_moves.h"
@@ -111,7 +112,7 @@ std::optional<ReleasedPod> releasedPod(const Workloads& workloads, const kubeapi
   ReleasedPod released{pod, *release, snapshot::givenBack(*pod, *release), {}};
   WorkloadRef& workload = released.workload = workloads.refOf(released.owned);
   // The ReplicaSet may be gone.
-  if (const auto* deployment = snapshot::controllerOf(*pod)) workload.parent = *deployment;
+  if (const auto* deployment = kubeapi::controllerOf(pod->meta)) workload.parent = *deployment;
   const auto others = workloads.podsOf(workload.key);
   const auto wanted = static_cast<std::ptrdiff_t>(workloads.desiredReplicas(workload).value_or(1));
   // A Deployment that the watch has skipped seems to want no pod.
@@ -134,7 +135,7 @@ kubeapi::WorkloadControllerPtr replicaSetOfPod(const MoveRules& rules, const kub
   return rules.snapshot()
       .controllers.of(snapshot::ControllerKind::kReplicaSet)
       .objects.find(pod.meta.ns,
-                    release ? release->replica_set.name : snapshot::controllerOf(pod)->name);
+                    release ? release->replica_set.name : kubeapi::controllerOf(pod.meta)->name);
 }
 
 std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& released) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "config/go_duration.h"
+#include "kubeapi/owners.h"
 #include "rebalancing/job_rules.h"
 #include "rebalancing/workloads.h"
 #include "scheduling/cache/pod_marks.h"
@@ -91,7 +92,8 @@ std::optional<Reason> Workloads::whyRollsOut(const WorkloadRef& workload) const 
       std::ranges::any_of(replicaSetsOf(workload),
                           [&](const auto* set) { return is_other(set->meta.name); }) ||
       std::ranges::any_of(
-          pods, [&](const auto& pod) { return is_other(snapshot::controllerOf(*pod)->name); }) ||
+          pods,
+          [&](const auto& pod) { return is_other(kubeapi::controllerOf(pod->meta)->name); }) ||
       (own.is(ControllerKind::kStatefulSet) && hasTwoRevisions(*own.object, pods));
   return has_two ? std::optional(because(kRollsOut)) : std::nullopt;
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "kubeapi/resources.h"
 #include "rebalancing/job_rules.h"
 #include "snapshot/pod_moves.h"
@@ -22,7 +23,7 @@ kubeapi::OwnerReference parentByName(const kubeapi::Pod& pod) {
   static const std::array<std::pair<kubeapi::OwnerReference, Symbol>, 2> hash_labels = {
       {{{"apps/v1", "Deployment", {}, {}}, "pod-template-hash"},
        {{"argoproj.io/v1alpha1", "Rollout", {}, {}}, "rollouts-pod-template-hash"}}};
-  const kubeapi::OwnerReference* owner = snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   for (const auto& [kind, label] : hash_labels) {
     const Symbol* hash = pod.meta.labels.find(label);
     if (owner == nullptr || hash == nullptr || !owner->name.view().ends_with("-" + hash->str()))
@@ -112,7 +113,7 @@ Workloads::Found Workloads::find(const Symbol& ns, const kubeapi::OwnerReference
 }
 
 WorkloadRef Workloads::refOf(const kubeapi::Pod& pod) const {
-  WorkloadRef workload{pod.meta.ns, workloadKeyOf(pod), *snapshot::controllerOf(pod), {}};
+  WorkloadRef workload{pod.meta.ns, workloadKeyOf(pod), *kubeapi::controllerOf(pod.meta), {}};
   const Found own = find(workload.ns, workload.controller);
   if (!own.is(ControllerKind::kReplicaSet)) return workload;
   if (own.object != nullptr && ownerOf(*own.object) != nullptr) {
@@ -205,7 +206,7 @@ std::vector<kubeapi::PodPtr> Workloads::withMissingPods() const {
 
 kubeapi::PodPtr Workloads::replacementOf(const kubeapi::PodPtr& pod) const {
   const kubeapi::WorkloadController* next =
-      snapshot::controllerOf(*pod) == nullptr ? nullptr : templateOf(refOf(*pod));
+      kubeapi::controllerOf(pod->meta) == nullptr ? nullptr : templateOf(refOf(*pod));
   if (next == nullptr) return pod;
   auto larger = std::make_shared<kubeapi::Pod>(*pod);
   kubeapi::PodSpec& spec = larger->spec;

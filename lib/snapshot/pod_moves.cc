@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/state/unsupported.h"
 #include "scheduling/volumes/volume_needs.h"
@@ -14,33 +15,33 @@ std::string deploymentNameOf(const kubeapi::Pod& pod) {
   static const Symbol label("pod-template-hash");
   const Symbol* hash = pod.meta.labels.find(label);
   if (hash == nullptr || !isControlledBy(pod, "ReplicaSet")) return {};
-  const std::string_view name = controllerOf(pod)->name.view();
+  const std::string_view name = kubeapi::controllerOf(pod.meta)->name.view();
   const std::string suffix = "-" + hash->str();
   return name.ends_with(suffix) ? std::string(name.substr(0, name.size() - suffix.size())) : "";
 }
 
 std::string workloadNameOf(const kubeapi::Pod& pod) {
-  if (controllerOf(pod) == nullptr) return "Pod " + kubeapi::objectKey(pod.meta);
+  if (kubeapi::controllerOf(pod.meta) == nullptr) return "Pod " + kubeapi::objectKey(pod.meta);
   const std::string deployment = deploymentNameOf(pod);
   return deployment.empty() ? controllerKeyOf(pod)
                             : "Deployment " + pod.meta.ns.str() + "/" + deployment;
 }
 
 std::string controllerKeyOf(const kubeapi::Pod& pod) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner == nullptr ? ""
                           : owner->kind.str() + " " + pod.meta.ns.str() + "/" + owner->name.str();
 }
 
 bool isControlledBy(const kubeapi::Pod& pod, std::string_view kind) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr && owner->kind.view() == kind;
 }
 
 bool isGroupMember(const kubeapi::Pod& pod) { return isControlledBy(pod, "StatefulGroup"); }
 
 Symbol fixedNodeOf(const kubeapi::Pod& pod, const Controllers& controllers) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   const ControllerResource* resource = owner == nullptr ? nullptr : controllerResourceOf(*owner);
   if (resource == nullptr) return {};
   const auto controller = controllers.of(resource->id).objects.find(pod.meta.ns, owner->name);
@@ -63,13 +64,13 @@ bool countsAsReady(const kubeapi::Pod& pod) {
 
 Mobility mobilityOf(const kubeapi::Pod& pod) {
   if (conventions::belongsToNode(pod)) return Mobility::kStays;
-  return controllerOf(pod) == nullptr ? Mobility::kEnds : Mobility::kMoves;
+  return kubeapi::controllerOf(pod.meta) == nullptr ? Mobility::kEnds : Mobility::kMoves;
 }
 
 bool isActive(const kubeapi::Pod& pod) {
   if (kubeapi::isTerminal(pod)) return false;
   if (!pod.meta.deletion_time) return true;
-  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr && !pod.spec.node_name.empty() &&
          (owner->kind.view() == "StatefulSet" || owner->kind.view() == "StatefulGroup");
 }
@@ -115,7 +116,7 @@ std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objec
   if (objects.find<kubeapi::Node>({}, pod.spec.node_name) == nullptr)
     return "its node " + pod.spec.node_name.str() + " was not read";
   // Longhorn binds one such pod to each node, without a scheduler.
-  const kubeapi::OwnerReference* owner = controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner != nullptr && owner->kind.view() == "InstanceManager")
     return "its InstanceManager creates it for this node alone";
   return unreadStorageOf(pod, objects);

@@ -20,7 +20,6 @@ enum class Mobility : std::uint8_t {
   kEnds,   // it has no controller: nobody creates it again
 };
 Mobility mobilityOf(const kubeapi::Pod& pod);
-using conventions::controllerOf;
 // Derives the name of the pod's Deployment from that of its ReplicaSet. Empty if it has none.
 std::string deploymentNameOf(const kubeapi::Pod& pod);
 // The name by which people know the pod's workload: "Deployment shop/web", or "Pod shop/debug".

@@ -9,6 +9,7 @@
 #include "kubeapi/json_out.h"
 #include "kubeapi/json_scan.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/owners.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::snapshot {
@@ -87,7 +88,8 @@ const char* purposeName(Release::Purpose purpose) {
 std::optional<Release> releaseOf(const kubeapi::Pod& pod) { return parseRelease(pod, true); }
 
 std::optional<Release> restoredReleaseOf(const kubeapi::Pod& pod) {
-  if (controllerOf(pod) != nullptr && !isControlledBy(pod, "Deployment")) return std::nullopt;
+  if (kubeapi::controllerOf(pod.meta) != nullptr && !isControlledBy(pod, "Deployment"))
+    return std::nullopt;
   std::optional<Release> release = parseRelease(pod, false);
   if (release) release->replica_set.uid = {};
   return release;
@@ -139,7 +141,7 @@ std::string giveBackPatch(const kubeapi::Pod& pod, const Release& release,
   std::vector<kubeapi::OwnerReference> owners;
   // A restored pod gets only its label back, and the ReplicaSet then adopts it.
   if (!release.replica_set.uid.empty()) owners.push_back(release.replica_set);
-  if (const kubeapi::OwnerReference* deployment = controllerOf(pod))
+  if (const kubeapi::OwnerReference* deployment = kubeapi::controllerOf(pod.meta))
     owners.push_back({{}, {}, {}, deployment->uid});
   return metadataPatch(pod, [&](kubeapi::JsonOut& out) {
     out.present("labels", [&] { out.text(kTemplateHash, release.hash.view()); });

@@ -12,6 +12,7 @@
 #include "cmd/kubectl-stowage/group/revision_diff.h"
 #include "cmd/kubectl-stowage/group/rollback.h"
 #include "cmd/kubectl-stowage/group/switchover.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/desired.h"
@@ -204,7 +205,7 @@ base::Result<std::string> Verbs::replace(const std::string& name) {
   if (!pod) return base::fail(pod.error());
   const kubeapi::ObjectMeta& meta = (*pod)->meta;
   const base::Symbol* label = meta.labels.find(statefulgroup::kGroupLabel);
-  const kubeapi::OwnerReference* owner = statefulgroup::controllerOf(meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(meta);
   if (label == nullptr || owner == nullptr || owner->kind.view() != "StatefulGroup")
     return base::fail(base::Code::kInvalidArgument,
                       fmt::format("pod {} is not a member of a StatefulGroup", name));

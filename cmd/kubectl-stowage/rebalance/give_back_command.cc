@@ -8,6 +8,7 @@
 #include "cmd/kubectl-stowage/cluster_input.h"
 #include "cmd/kubectl-stowage/commands.h"
 #include "cmd/kubectl-stowage/group/group_reader.h"
+#include "kubeapi/owners.h"
 #include "program/command_line.h"
 #include "rebalancing/deletion_order.h"
 #include "shell/command.h"
@@ -94,7 +95,7 @@ class GiveBackCommand final : public Command {
                            const snapshot::Release& release,
                            std::vector<kubeapi::PodPtr> siblings) const {
     std::erase_if(siblings, [&](const kubeapi::PodPtr& pod) {
-      const kubeapi::OwnerReference* owner = snapshot::controllerOf(*pod);
+      const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
       return !snapshot::isActive(*pod) || pod->meta.ns != released->meta.ns || owner == nullptr ||
              owner->name != release.replica_set.name;
     });

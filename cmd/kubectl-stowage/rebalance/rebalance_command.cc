@@ -11,6 +11,7 @@
 #include "cmd/kubectl-stowage/rebalance/surge_status.h"
 #include "cmd/kubectl-stowage/scheduler_endpoint.h"
 #include "cmd/kubectl-stowage/terminal_progress.h"
+#include "kubeapi/owners.h"
 #include "rebalancing/in_flight_moves.h"
 #include "scheduling/framework/registry.h"
 #include "shell/command.h"
@@ -38,7 +39,7 @@ std::string stateOfOwnPlan(const rebalancing::Plan& plan, const rebalancing::Mov
 void noteAbsentControllers(const rebalancing::MoveRules& rules) {
   const auto& pods = rules.snapshot().objects.all<kubeapi::Pod>();
   const auto unjudged = std::ranges::count_if(pods, [&](const kubeapi::PodPtr& pod) {
-    if (snapshot::controllerOf(*pod) == nullptr || !rules.isEligible(*pod)) return false;
+    if (kubeapi::controllerOf(pod->meta) == nullptr || !rules.isEligible(*pod)) return false;
     const rebalancing::WorkloadRef workload = rules.workloads().refOf(*pod);
     return snapshot::controllerResourceOf(workload.controller) != nullptr &&
            !rules.workloads().desiredReplicas(workload);

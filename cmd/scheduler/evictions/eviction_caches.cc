@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "k8sclient/informer/informer.h"
+#include "kubeapi/owners.h"
 #include "rebalancing/eviction_holds.h"
 #include "rebalancing/webhook_self_test.h"
 #include "snapshot/pod_moves.h"
@@ -129,7 +130,8 @@ void EvictionCaches::addControllers(const kubeapi::Pod& owned, snapshot::Snapsho
   auto& deployments = snapshot.controllers.of(snapshot::ControllerKind::kDeployment);
   sets.coverage = deployments.coverage = snapshot::Controllers::Coverage::kComplete;
   const base::Symbol& ns = owned.meta.ns;
-  const auto set = shared_.replica_sets.get(ns.view(), snapshot::controllerOf(owned)->name.view());
+  const auto set =
+      shared_.replica_sets.get(ns.view(), kubeapi::controllerOf(owned.meta)->name.view());
   if (set == nullptr) return;
   const auto parent = std::ranges::find_if(set->meta.owners, &kubeapi::OwnerReference::controller);
   if (parent == set->meta.owners.end()) return;

@@ -11,6 +11,7 @@
 #include "explain/object_text.h"
 #include "explain/sandbox.h"
 #include "explain/workload.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 
 namespace stowage::explain {
@@ -33,7 +34,7 @@ bool isGuardedByBudget(const ClusterFacts& facts, const Pod& pod, std::size_t de
 
 // Only the pods of ReplicaSets qualify. Others have an identity, or work that would be lost.
 bool canMoveAway(const Pod& pod) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr && owner->kind.view() == "ReplicaSet" && !pod.meta.deletion_time &&
          conventions::volumeWithData(pod) == nullptr &&
          !conventions::optOutOf(pod, std::nullopt).has_value();

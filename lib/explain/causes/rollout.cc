@@ -10,6 +10,7 @@
 #include "explain/pod_selection.h"
 #include "explain/sandbox.h"
 #include "explain/workload.h"
+#include "kubeapi/owners.h"
 
 namespace stowage::explain {
 namespace {
@@ -32,7 +33,7 @@ Symbol revisionOf(const Pod& pod, const Workload& workload) {
 
 std::optional<base::WallTime> creationOfReplicaSet(const ClusterFacts& facts, const Pod& pod) {
   const auto set =
-      facts.objects().find<kubeapi::ReplicaSet>(pod.meta.ns, controllerOf(pod.meta)->name);
+      facts.objects().find<kubeapi::ReplicaSet>(pod.meta.ns, kubeapi::controllerOf(pod.meta)->name);
   return set == nullptr ? std::nullopt : set->meta.creation_time;
 }
 

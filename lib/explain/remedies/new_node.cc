@@ -10,6 +10,7 @@
 #include "explain/claims.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "kubeapi/owners.h"
 #include "simulation/copied_devices.h"
 
 namespace stowage::explain {
@@ -22,7 +23,7 @@ const Symbol kHostname("kubernetes.io/hostname");
 // Returns whether a new node would also run this pod, as it does for DaemonSet pods and static
 // pods.
 bool comesWithNode(const kubeapi::Pod& pod, bool with_static) {
-  const kubeapi::OwnerReference* owner = controllerOf(pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return owner != nullptr &&
          (owner->kind.view() == "DaemonSet" || (with_static && owner->kind.view() == "Node"));
 }

@@ -7,6 +7,7 @@
 #include "conventions/node_keys.h"
 #include "explain/object_text.h"
 #include "explain/remedies/remedies.h"
+#include "kubeapi/owners.h"
 #include "shell/command.h"
 
 namespace stowage::explain {
@@ -256,7 +257,7 @@ std::vector<Remedies> resolveLabels(const Obstacle& obstacle) {
   if (Remedies labels = labelNode(obstacle.pod, node, obstacle.finding.facts); !labels.empty())
     choices.push_back(std::move(labels));
   // A DaemonSet uses the node affinity to tie each pod to its node, so that rule cannot be dropped.
-  const kubeapi::OwnerReference* owner = controllerOf(obstacle.pod.meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(obstacle.pod.meta);
   if (owner != nullptr && owner->kind.view() == "DaemonSet") return choices;
   if (conventions::isOfOtherPlatform(obstacle.pod, node)) return choices;
   if (Remedies dropped = dropRules(obstacle.finding.facts); !dropped.empty())

@@ -13,6 +13,7 @@
 #include "base/plural.h"
 #include "conventions/scheduler_names.h"
 #include "input/missing_input.h"
+#include "kubeapi/owners.h"
 #include "planning/cost/cpu_overload.h"
 #include "planning/questions/drain_check.h"
 #include "planning/questions/what_ifs.h"
@@ -60,7 +61,7 @@ void noteDaemonSets(const SavingScope& scope, const std::unordered_set<Symbol>& 
                     std::vector<std::string>& notes) {
   std::map<std::string, bool> keeps_a_pod;
   for (const kubeapi::PodPtr& pod : scope.objects().all<kubeapi::Pod>()) {
-    const kubeapi::OwnerReference* owner = snapshot::controllerOf(*pod);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
     if (snapshot::isActive(*pod) && !pod->spec.node_name.empty() && owner != nullptr &&
         owner->kind.view().ends_with("DaemonSet"))
       keeps_a_pod[pod->meta.ns.str() + "/" + owner->name.str()] |=

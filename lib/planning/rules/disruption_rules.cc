@@ -11,6 +11,7 @@
 #include "config/go_duration.h"
 #include "conventions/node_labels.h"
 #include "kubeapi/kept_annotations.h"
+#include "kubeapi/owners.h"
 #include "planning/rules/pool_minimums.h"
 #include "scheduling/cache/pod_marks.h"
 #include "snapshot/pod_moves.h"
@@ -26,7 +27,7 @@ std::string hasMark(std::string_view name, std::string_view value) {
 // A static pod has the name of its node at the end.
 bool isPartOfControlPlane(const kubeapi::Pod& pod) {
   const std::string_view name = pod.meta.name.view();
-  const kubeapi::OwnerReference* owner = snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   return (name.starts_with("etcd-") || name.starts_with("kube-apiserver-")) &&
          snapshot::mobilityOf(pod) == snapshot::Mobility::kStays &&
          (owner == nullptr || owner->kind.view() == "Node") &&
@@ -210,7 +211,7 @@ Symbol DisruptionRules::sharedClaimOf(const kubeapi::Pod& pod) const {
 }
 
 std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod, Order order) const {
-  const kubeapi::OwnerReference* owner = snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr) return Reason{Cause::kNoController, "no controller creates it again"};
   if (snapshot::releaseOf(pod))
     return Reason{Cause::kNotReady, "it is released, so that its replacement starts first"};
@@ -244,7 +245,7 @@ std::optional<Reason> DisruptionRules::whyNeverMoves(const kubeapi::Pod& pod, Or
 }
 
 std::vector<LossOfPod> DisruptionRules::lossesOf(const kubeapi::Pod& pod) const {
-  const kubeapi::OwnerReference& owner = *snapshot::controllerOf(pod);
+  const kubeapi::OwnerReference& owner = *kubeapi::controllerOf(pod.meta);
   const auto of_owner = [&](std::string_view what) {
     return fmt::format("{} {} {}", what, owner.kind.view(), owner.name.view());
   };

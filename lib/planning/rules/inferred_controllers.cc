@@ -3,6 +3,7 @@
 #include <map>
 #include <string_view>
 
+#include "kubeapi/owners.h"
 #include "snapshot/pod_moves.h"
 
 namespace stowage::planning {
@@ -12,7 +13,7 @@ template <typename Controller>
 void addMissingOfKind(std::string_view kind, snapshot::ClusterObjects& objects) {
   std::map<std::string, Controller> missing;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
-    const kubeapi::OwnerReference* owner = snapshot::controllerOf(*pod);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod->meta);
     if (!snapshot::isControlledBy(*pod, kind) ||
         objects.find<Controller>(pod->meta.ns, owner->name) != nullptr)
       continue;

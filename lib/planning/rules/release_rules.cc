@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "planning/rules/autoscaler_rules.h"
 #include "planning/rules/local_volumes.h"
 #include "scheduling/cache/pod_marks.h"
@@ -23,7 +24,7 @@ const Symbol& templateHash() {
 // A released pod counts as its ReplicaSet's.
 Symbol replicaSetOf(const kubeapi::Pod& pod) {
   if (const auto release = snapshot::releaseOf(pod)) return release->replica_set.name;
-  return isOfDeployment(pod) ? snapshot::controllerOf(pod)->name : Symbol();
+  return isOfDeployment(pod) ? kubeapi::controllerOf(pod.meta)->name : Symbol();
 }
 
 bool isMarkedForStowage(const kubeapi::Pod& pod) {
@@ -153,7 +154,7 @@ std::optional<ReleaseRefusal> ReleaseRules::whyNoSurge(const kubeapi::Pod& pod) 
                             "deployments or replicasets cannot be read"};
   }
   // A dump may have the Deployments without their ReplicaSets.
-  std::string_view name = snapshot::controllerOf(pod)->name.view();
+  std::string_view name = kubeapi::controllerOf(pod.meta)->name.view();
   if (const auto set = find(ControllerKind::kReplicaSet, name)) {
     const auto parent =
         std::ranges::find_if(set->meta.owners, &kubeapi::OwnerReference::controller);

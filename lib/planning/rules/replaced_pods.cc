@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "kubeapi/owners.h"
 #include "snapshot/pod_moves.h"
 #include "snapshot/released_pods.h"
 
@@ -19,7 +20,7 @@ std::unordered_set<base::Symbol> replacedPods(const snapshot::ClusterObjects& ob
   std::map<std::pair<base::Symbol, base::Symbol>, std::size_t> pods_of_sets;
   for (const kubeapi::PodPtr& pod : objects.all<kubeapi::Pod>()) {
     if (snapshot::isActive(*pod) && snapshot::isControlledBy(*pod, "ReplicaSet"))
-      ++pods_of_sets[{pod->meta.ns, snapshot::controllerOf(*pod)->name}];
+      ++pods_of_sets[{pod->meta.ns, kubeapi::controllerOf(pod->meta)->name}];
   }
   std::unordered_set<base::Symbol> replaced;
   for (const auto& [pod, release] : released) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "conventions/node_labels.h"
+#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread_args.h"
 #include "scheduling/scheduler.h"
@@ -141,7 +142,7 @@ void Layout::addPods(const SavingScope& scope) {
     pod.shape = pod.profile->acquireShape(*snapshot::recreated(*pod.replacement, 0));
     for (const auto& [name, amount] : pod.shapeOf().spec.amounts)
       pod.size += prices.weightOf(name.view()) * static_cast<double>(amount);
-    if (snapshot::controllerOf(*read) != nullptr && read->spec.node_name == known->node->name) {
+    if (kubeapi::controllerOf(read->meta) != nullptr && read->spec.node_name == known->node->name) {
       pod.spread = &spreads_.try_emplace(snapshot::replicasKeyOf(*read), *read).first->second;
       pod.spread->add(nodes_[home].place);
     }

@@ -4,6 +4,7 @@
 #include <unordered_map>
 
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 #include "scheduling/algorithm/gangs/gang_room.h"
 #include "scheduling/cache/trial.h"
 #include "scheduling/state/unsupported.h"
@@ -88,7 +89,7 @@ class ViewOfOthers {
   }
 
   bool fits(const kubeapi::Pod& pod, const ConflictReach& reach) {
-    const kubeapi::OwnerReference* owner = conventions::controllerOf(pod);
+    const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
     const bool has_equal_siblings =
         owner != nullptr && pod.spec.volumes.empty() &&
         (owner->kind.view() == "ReplicaSet" || owner->kind.view() == "Job");

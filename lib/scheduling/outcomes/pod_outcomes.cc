@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -35,7 +36,7 @@ std::string_view withoutRandomSuffix(std::string_view name) {
 }
 
 std::string nameOf(const Pod& pod) {
-  const kubeapi::OwnerReference* controller = conventions::controllerOf(pod);
+  const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
   const std::string kind = controller == nullptr ? "Pod" : controller->kind.str();
   const Symbol& name = controller == nullptr ? pod.meta.name : controller->name;
   return kind + " " + pod.meta.ns.str() + "/" + name.str();
@@ -135,7 +136,7 @@ std::string_view withoutRun(std::string_view name) {
 }
 
 Workload workloadOf(const Pod& pod) {
-  const kubeapi::OwnerReference* controller = conventions::controllerOf(pod);
+  const kubeapi::OwnerReference* controller = kubeapi::controllerOf(pod.meta);
   if (controller == nullptr) {
     return {pod.meta.ns, Symbol(withoutRandomSuffix(pod.meta.name.view()))};
   }

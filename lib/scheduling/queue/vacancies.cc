@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 #include "scheduling/cache/pod_marks.h"
 
 namespace stowage::scheduling {
@@ -12,7 +13,7 @@ namespace {
 // service.
 std::string serviceKeyOf(const kubeapi::Pod& pod) {
   static const base::Symbol hash_label("pod-template-hash");
-  const kubeapi::OwnerReference* owner = conventions::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr || !keepsReplicas(*owner) || isGangMember(pod)) return {};
   std::string_view name =
       owner->kind.view().starts_with("Stateful") ? pod.meta.name.view() : owner->name.view();

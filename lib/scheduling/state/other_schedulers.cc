@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 #include "scheduling/queue/replacements.h"
 
 namespace stowage::scheduling {
@@ -61,7 +62,7 @@ void OtherSchedulers::forgetOldExpected(base::SteadyTime now) {
 }
 
 void OtherSchedulers::expectReplacementOf(const kubeapi::Pod& ended, base::SteadyTime now) {
-  if (conventions::controllerOf(ended) == nullptr) return;
+  if (kubeapi::controllerOf(ended.meta) == nullptr) return;
   kubeapi::PodPtr pod = likelyReplacementOf(ended, 0);
   kubeapi::ResourceAmounts requests =
       kubeapi::podRequests(*pod, kubeapi::RequestSource::kSpec).amounts;
@@ -86,7 +87,7 @@ void OtherSchedulers::onEvent(const ClusterEvent& event, base::SteadyTime now) {
 
 void OtherSchedulers::onDaemonLeft(const kubeapi::Pod& pod, const NodeInfo& node,
                                    base::SteadyTime now) {
-  const kubeapi::OwnerReference* owner = conventions::controllerOf(pod);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);
   if (owner == nullptr || node.node == nullptr) return;
   // With maxSurge, the successor is there before the old pod leaves.
   const auto is_successor = [&](const CachedPod* each) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "conventions/pod_marks.h"
+#include "kubeapi/owners.h"
 
 namespace stowage::scheduling {
 namespace {
@@ -47,7 +48,7 @@ Symbol SurgePods::releasedPodFor(const kubeapi::Pod& pending, base::WallTime now
   std::erase_if(releases_, [&](const Release& each) {
     return each.given_back && now - *each.given_back > kSurgeDeletionTime;
   });
-  const kubeapi::OwnerReference* owner = conventions::controllerOf(pending);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pending.meta);
   if (owner == nullptr) return {};
   for (Release& each : releases_) {
     if (each.replica_set_uid != owner->uid) continue;

@@ -4,18 +4,13 @@
 
 #include <algorithm>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/labels.h"
 
 namespace stowage::statefulgroup {
 
-const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta) {
-  const auto found = std::find_if(meta.owners.begin(), meta.owners.end(),
-                                  [](const auto& owner) { return owner.controller; });
-  return found == meta.owners.end() ? nullptr : &*found;
-}
-
 bool isOwnedBy(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group) {
-  const kubeapi::OwnerReference* owner = controllerOf(meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(meta);
   return owner != nullptr && owner->uid == group.meta.uid;
 }
 
@@ -31,7 +26,7 @@ bool isOrphanOf(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& g
 }
 
 std::string ownerText(const kubeapi::ObjectMeta& meta) {
-  const kubeapi::OwnerReference* owner = controllerOf(meta);
+  const kubeapi::OwnerReference* owner = kubeapi::controllerOf(meta);
   return owner == nullptr ? std::string() : owner->kind.str() + "/" + owner->name.str();
 }
 

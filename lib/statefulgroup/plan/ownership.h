@@ -8,8 +8,6 @@
 
 namespace stowage::statefulgroup {
 
-// Returns the object's controller reference, or nullptr.
-const kubeapi::OwnerReference* controllerOf(const kubeapi::ObjectMeta& meta);
 // Returns whether the object's controller has the group's UID.
 bool isOwnedBy(const kubeapi::ObjectMeta& meta, const kubeapi::StatefulGroup& group);
 // Returns whether `kubectl delete --cascade=orphan` of a group with this name left the object

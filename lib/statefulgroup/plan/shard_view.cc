@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/agent_view.h"
 #include "statefulgroup/plan/ownership.h"
@@ -113,7 +114,7 @@ class ShardObserver {
           ++copies_[*shard];
         continue;
       }
-      if (controllerOf(pod->meta) != nullptr && !isOwnedBy(pod->meta, *observed_.group)) {
+      if (kubeapi::controllerOf(pod->meta) != nullptr && !isOwnedBy(pod->meta, *observed_.group)) {
         shards_[replica->shard][replica->ordinal].other_owner = ownerText(pod->meta);
         continue;
       }
@@ -223,7 +224,7 @@ class ShardObserver {
 
   void fillFromPod(Member& member, const MemberPod& pod) {
     member.phase = phaseOf(pod, spec_, now_);
-    member.orphan = controllerOf(pod.meta) == nullptr;
+    member.orphan = kubeapi::controllerOf(pod.meta) == nullptr;
     member.revisions.pod = labelOf(pod.meta, kRevisionLabel);
     if (const auto node = observed_.nodes.find(pod.node_name); node != observed_.nodes.end())
       member.node = node->second;

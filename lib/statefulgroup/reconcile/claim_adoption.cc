@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/ownership.h"
@@ -100,13 +101,14 @@ Answer releaseClaim(const kubeapi::StatefulGroup& group, GroupWrites& writes, Ev
   Answer answer = removeOwner(group, writes, claim, labels);
   if (answer.ok())
     events.record(
-        group, {true,
-                "NameConflict",
-                "Releasing",
-                fmt::format("released claim {}: pod {} of {} uses it", claim.name.view(),
-                            user.meta.name.view(),
-                            controllerOf(user.meta) == nullptr ? "no owner" : ownerText(user.meta)),
-                {}});
+        group,
+        {true,
+         "NameConflict",
+         "Releasing",
+         fmt::format(
+             "released claim {}: pod {} of {} uses it", claim.name.view(), user.meta.name.view(),
+             kubeapi::controllerOf(user.meta) == nullptr ? "no owner" : ownerText(user.meta)),
+         {}});
   return answer;
 }
 

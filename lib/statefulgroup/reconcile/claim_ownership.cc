@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/claim_adoption.h"
 #include "statefulgroup/reconcile/live_objects.h"
@@ -53,8 +54,8 @@ bool ClaimOwnership::adoptUsedClaims(const UsedClaims& used) {
       continue;
     }
     const auto claim = decode<kubeapi::PersistentVolumeClaim>(live);
-    if (claim == nullptr || claim->meta.deletion_time || controllerOf(claim->meta) != nullptr ||
-        isLabelled(claim->meta, context_.group))
+    if (claim == nullptr || claim->meta.deletion_time ||
+        kubeapi::controllerOf(claim->meta) != nullptr || isLabelled(claim->meta, context_.group))
       continue;
     Answer answer = confirmGroup(context_);
     if (answer.ok()) answer = adoptClaim(context_.group, context_.writes, live, replica);

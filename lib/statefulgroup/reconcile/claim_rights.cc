@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "kubeapi/decode.h"
+#include "kubeapi/owners.h"
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/ownership.h"
@@ -103,7 +104,7 @@ base::Status ClaimRights::listPods() {
     for (const auto& pod : page->items) {
       if (kubeapi::isTerminal(*pod) || isOwnedBy(pod->meta, group_)) continue;
       const std::string owner =
-          controllerOf(pod->meta) == nullptr ? "" : " of " + ownerText(pod->meta);
+          kubeapi::controllerOf(pod->meta) == nullptr ? "" : " of " + ownerText(pod->meta);
       for (const auto& volume : pod->claims)
         users.emplace(volume.claim, "pod " + pod->meta.name.str() + owner);
     }

@@ -103,7 +103,7 @@ MUTATIONS = [
     ("paused: the operator acts all the same", PLAN + "group_plan.cc",
      "if (group.spec.management_policy == ManagementPolicy::kPaused) return GroupMode::kPaused;", ""),
     ("foreign: the owner of a pod is ignored", PLAN + "shard_view.cc",
-     "if (controllerOf(pod->meta) != nullptr && !isOwnedBy(pod->meta, *observed_.group)) {", "if (false) {"),
+     "if (kubeapi::controllerOf(pod->meta) != nullptr && !isOwnedBy(pod->meta, *observed_.group)) {", "if (false) {"),
     ("stale: a reconcile does not wait for the writes of the last one", RECONCILE + "reconciler.cc",
      "if (auto wait = waitForCaches(request, *observed)) return *wait;", ""),
     ("shards: all of them are updated at once", PLAN + "group_plan.cc",

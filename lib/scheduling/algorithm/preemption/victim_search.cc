@@ -9,6 +9,7 @@
 
 #include "conventions/pod_marks.h"
 #include "conventions/scheduler_names.h"
+#include "kubeapi/owners.h"
 #include "scheduling/algorithm/condition_notes.h"
 #include "scheduling/algorithm/nominated_pods.h"
 #include "scheduling/cache/pod_marks.h"
@@ -86,7 +87,7 @@ class NodeUnderTrial final : public WhatIf {
   }
   [[nodiscard]] bool isReplacedByOthers(const kubeapi::Pod& victim) const override {
     if (attempt_.awaitsRoom() || !view_.preemption->isForeign(victim) ||
-        victim.meta.deletion_time || conventions::controllerOf(victim) == nullptr)
+        victim.meta.deletion_time || kubeapi::controllerOf(victim.meta) == nullptr)
       return false;
     const auto& args = profile_.profile().args.get<DefaultPreemptionArgs>();
     return conventions::isDaemon(victim) ||

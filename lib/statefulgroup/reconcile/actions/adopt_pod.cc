@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/json_value.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/actions/execute.h"
@@ -30,7 +31,7 @@ ActionResult adoptExistingPod(const ActionContext& context, const std::string& n
   const auto pod = decode<kubeapi::MemberPod>(context.writes.get(Resource::kPods, name));
   if (pod == nullptr) return {End::kStale, "pod " + name + " cannot be read"};
   const bool ours = isOwnedBy(pod->meta, context.group);
-  if (controllerOf(pod->meta) != nullptr && !ours) {
+  if (kubeapi::controllerOf(pod->meta) != nullptr && !ours) {
     releaseClaimsOf(context, *pod);
     return nameConflict(context, "pod", name, ownerText(pod->meta));
   }

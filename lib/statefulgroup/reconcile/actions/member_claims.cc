@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "kubeapi/owners.h"
 #include "statefulgroup/labels.h"
 #include "statefulgroup/plan/ownership.h"
 #include "statefulgroup/reconcile/actions/adopt_pod.h"
@@ -81,7 +82,7 @@ ActionResult reuseClaim(const ActionContext& context, const std::string& name, R
   const Answer live = context.writes.get(Resource::kClaims, name);
   const auto claim = decode<kubeapi::PersistentVolumeClaim>(live);
   if (claim == nullptr) return {End::kStale, "claim " + name + " cannot be read"};
-  if (controllerOf(claim->meta) != nullptr && !isOwnedBy(claim->meta, context.group))
+  if (kubeapi::controllerOf(claim->meta) != nullptr && !isOwnedBy(claim->meta, context.group))
     return nameConflict(context, "claim", name, ownerText(claim->meta));
   if (claim->meta.deletion_time)
     return {End::kDenied, fmt::format("claim {} is being deleted", name)};
