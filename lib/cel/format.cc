@@ -12,7 +12,7 @@ namespace stowage::cel {
 namespace {
 
 constexpr int kDefaultPrecision = 6;
-constexpr int kMostPrecision = 100;
+constexpr int kMaxPrecision = 100;
 
 Value clauseError(std::string_view rule, const Value& given) {
   return ofError(fmt::format("error during formatting: {}, was given {}", rule, typeName(given)));
@@ -105,7 +105,7 @@ Value formatClause(std::string_view& rest, const Value& value, Budget& budget) {
   if (rest.starts_with('.')) {
     const std::size_t end = rest.find_first_not_of("0123456789", 1);
     const auto given = base::parseNumber<int>(rest.substr(1, end - 1));
-    if (end == std::string_view::npos || !given || *given > kMostPrecision)
+    if (end == std::string_view::npos || !given || *given > kMaxPrecision)
       return ofError("could not parse formatting clause: error while parsing precision");
     precision = *given;
     rest.remove_prefix(end);

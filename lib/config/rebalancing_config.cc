@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::array<const char*, 3> kRebalancingModes = {"Disabled", "DryRun", "Enabled"};
 // Each open move is stored in one ConfigMap, which holds 1 MiB.
-constexpr int kMostUnavailable = 200;
+constexpr int kMaxUnavailable = 200;
 
 void readPeriod(ObjectReader& reader, std::string_view field, base::Duration& period,
                 base::Duration least = std::chrono::seconds(1)) {
@@ -92,7 +92,7 @@ void RebalancingConfig::read(ObjectReader& root, const std::vector<std::string>&
   readNodeSelector(reader, "removableNodes", removable_nodes);
   readNodeSelector(reader, "spotNodes", spot_nodes);
   readRelaxed(reader, relax);
-  reader.integer("maxUnavailable", max_unavailable, 1, kMostUnavailable);
+  reader.integer("maxUnavailable", max_unavailable, 1, kMaxUnavailable);
   reader.integer("maxMovesPerHour", max_moves_per_hour, 1);
   reader.integer("maxMovesPerNode", max_moves_per_node, 1);
   reader.integer("maxConcurrentNodes", max_concurrent_nodes, 1, 100);

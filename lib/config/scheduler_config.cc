@@ -93,9 +93,9 @@ void readBackoff(ObjectReader& reader, SchedulerConfig& config) {
   std::int64_t initial = 1;
   std::int64_t maximum = 10;
   // A day; what is longer would never be meant and could overflow a sum of durations.
-  constexpr std::int64_t kMost = 86'400;
-  reader.integer("podInitialBackoffSeconds", initial, std::int64_t{1}, kMost);
-  reader.integer("podMaxBackoffSeconds", maximum, std::int64_t{1}, kMost);
+  constexpr std::int64_t kMaxSeconds = 86'400;
+  reader.integer("podInitialBackoffSeconds", initial, std::int64_t{1}, kMaxSeconds);
+  reader.integer("podMaxBackoffSeconds", maximum, std::int64_t{1}, kMaxSeconds);
   if (maximum < initial) {
     reader.problem("podMaxBackoffSeconds",
                    fmt::format("is {}, less than podInitialBackoffSeconds ({})", maximum, initial),

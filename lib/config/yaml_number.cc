@@ -41,12 +41,12 @@ std::optional<YamlNumber> parseInteger(std::string_view digits, bool negative) {
   const auto magnitude = base::parseNumber<std::uint64_t>(digits, radix);
   if (!magnitude) return std::nullopt;
   const double value = static_cast<double>(*magnitude);
-  constexpr std::uint64_t kMost = std::numeric_limits<std::int64_t>::max();
+  constexpr std::uint64_t kMax = std::numeric_limits<std::int64_t>::max();
   YamlNumber number{negative ? -value : value, {}};
-  if (*magnitude <= kMost) {
+  if (*magnitude <= kMax) {
     const auto whole = static_cast<std::int64_t>(*magnitude);
     number.whole = negative ? -whole : whole;
-  } else if (negative && *magnitude == kMost + 1) {
+  } else if (negative && *magnitude == kMax + 1) {
     number.whole = std::numeric_limits<std::int64_t>::min();
   }
   return number;

@@ -12,7 +12,7 @@ using base::SteadyTime;
 
 // Many events must not starve keys of low priority: after a start they are the only way to notice
 // earlier changes.
-constexpr int kMostPassedOver = 4;
+constexpr int kMaxPassedOver = 4;
 
 }  // namespace
 
@@ -165,7 +165,7 @@ bool WorkQueue::mayTakeLocked(const std::string& tenant) const {
 
 std::optional<std::string> WorkQueue::popByPriorityLocked() {
   const auto may = [this](const auto& tenant) REQUIRES(mutex_) { return mayTakeLocked(tenant); };
-  if (passed_over_ < kMostPassedOver) {
+  if (passed_over_ < kMaxPassedOver) {
     if (auto key = normal_.pop(may)) {
       passed_over_ = low_.size() == 0 ? 0 : passed_over_ + 1;
       return key;

@@ -11,7 +11,7 @@ namespace stowage::dra {
 namespace {
 
 // Of all claims of a pod. It bounds the depth of the stack.
-constexpr std::size_t kMostPicks = 1024;
+constexpr std::size_t kMaxPicks = 1024;
 
 // Finds the first allocation in the order of requests, alternatives and devices. The first run is
 // greedy. Only if that has to give a device back, another run looks ahead before each pick. Among
@@ -130,7 +130,7 @@ class Search {
   End extend(const Position& at) {
     if (at.missing == 0) return serve(at.request + 1);
     std::int64_t& steps = problem_.on_node.steps;
-    if (problem_.picks.size() == kMostPicks) steps = -1;
+    if (problem_.picks.size() == kMaxPicks) steps = -1;
     const bool is_last = at.missing == 1 && at.request + 1 == problem_.requests.size();
     if (mode_ == Mode::kLookahead && !is_last && isHopeless(problem_, at)) return End::kNothing;
 

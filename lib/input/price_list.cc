@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::size_t kLargestPriceList = 20 << 20;
 constexpr std::size_t kMaxPrices = 500000;
-constexpr std::size_t kMostTitleLines = 100;
+constexpr std::size_t kMaxTitleLines = 100;
 constexpr std::size_t kLongestShownField = 60;
 constexpr double kHighestListPrice = 1e9;
 
@@ -170,7 +170,7 @@ class PriceListParser {
 
   bool findHeader(CsvReader& reader) {
     title_.clear();
-    for (auto record = reader.next(); record && record->line <= kMostTitleLines;
+    for (auto record = reader.next(); record && record->line <= kMaxTitleLines;
          record = reader.next()) {
       columns_ = priceColumnsOf(record->fields);
       header_ = std::move(*record);

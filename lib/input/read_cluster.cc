@@ -27,7 +27,7 @@
 namespace stowage::input {
 namespace {
 
-constexpr std::size_t kMostProblems = 20;
+constexpr std::size_t kMaxProblems = 20;
 constexpr std::size_t kObjectsPerReport = 2000;
 
 template <typename Table>
@@ -241,7 +241,7 @@ void ClusterReader::reportBad(const ObjectText& object, const std::string& name,
       fmt::format("{}: {}: {}{}", placeOfObject(object, name), object.kind, why.message(),
                   own_name.empty() ? "" : " (" + base::oneLine(own_name, 100) + ")");
   ++report_.bad;
-  if (report_.problems.size() < kMostProblems) report_.problems.push_back(problem);
+  if (report_.problems.size() < kMaxProblems) report_.problems.push_back(problem);
   bool grave = object.kind == "PodDisruptionBudget";
   if (object.kind == "Pod") {
     const std::string phase = textMember(jsonMember(object.json, "status"), "phase");

@@ -7,7 +7,7 @@
 namespace stowage::simulation {
 namespace {
 
-constexpr std::size_t kMostDisruptedPods = 2000;
+constexpr std::size_t kMaxDisruptedPods = 2000;
 
 bool isHealthyForBudgets(const kubeapi::Pod& pod) {
   static const Symbol ready("Ready");
@@ -67,7 +67,7 @@ EvictionApi::Answer EvictionApi::dryRun(const kubeapi::Pod& pod) const {
   if (!isHealthyForBudgets(pod) && releasesUnhealthyPods(budget)) return {};
   if (budget.observed_generation < budget.meta.generation)
     return {fmt::format("the status of PodDisruptionBudget {} is out of date", name), nullptr};
-  if (budget.disruptions_allowed <= 0 || budget.disrupted_pods.size() > kMostDisruptedPods)
+  if (budget.disruptions_allowed <= 0 || budget.disrupted_pods.size() > kMaxDisruptedPods)
     return {fmt::format("PodDisruptionBudget {} allows no disruption", name), nullptr};
   return {{}, budgets.front()};
 }

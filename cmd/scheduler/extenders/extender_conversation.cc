@@ -21,8 +21,8 @@ using scheduling::ExtenderAnswer;
 constexpr std::int64_t kScoreScale = 10;
 
 std::int64_t saturated(std::int64_t sum, std::int64_t score, std::int64_t weight) {
-  constexpr std::int64_t kMost = std::numeric_limits<std::int64_t>::max();
-  const std::int64_t limit = score < 0 ? -kMost : kMost;
+  constexpr std::int64_t kMax = std::numeric_limits<std::int64_t>::max();
+  const std::int64_t limit = score < 0 ? -kMax : kMax;
   std::int64_t scaled = 0;
   if (__builtin_mul_overflow(score, weight, &scaled) ||
       __builtin_mul_overflow(scaled, kScoreScale, &scaled) ||

@@ -15,7 +15,7 @@ using scheduling::DumpRequest;
 using scheduling::StateDump;
 
 // An answer of this many entries is a few megabytes.
-constexpr std::size_t kMostEntries = 10'000;
+constexpr std::size_t kMaxEntries = 10'000;
 
 std::string text(const Json& json) {
   // Names are the API server's, but an object that is not UTF-8 must not end the answer.
@@ -30,9 +30,9 @@ Json nameOf(const kubeapi::Pod& pod) {
 
 base::Status readNumber(const std::string& value, std::size_t& out) {
   const auto number = base::parseNumber<std::size_t>(value);
-  if (!number || *number == 0 || *number > kMostEntries)
+  if (!number || *number == 0 || *number > kMaxEntries)
     return {base::Code::kInvalidArgument,
-            "limit must be a number from 1 to " + std::to_string(kMostEntries)};
+            "limit must be a number from 1 to " + std::to_string(kMaxEntries)};
   out = *number;
   return {};
 }

@@ -29,7 +29,7 @@
 namespace stowage::input {
 namespace {
 
-constexpr std::size_t kMostManifestNotes = 30;
+constexpr std::size_t kMaxManifestNotes = 30;
 constexpr std::size_t kLongestManifestNote = 2000;
 
 // Does in memory what the API server and the controllers do with the objects of a manifest.
@@ -407,10 +407,10 @@ class ManifestApplier {
       notes.push_back("pods without requests fit on nodes of any size: " +
                       firstFewNames(without_requests_));
     notes.insert(notes.end(), notes_.begin(), notes_.end());
-    if (const std::size_t all = notes.size(); all > kMostManifestNotes) {
-      notes.resize(kMostManifestNotes);
-      notes.push_back(fmt::format("{} more notes; ask about fewer files to see them",
-                                  all - kMostManifestNotes));
+    if (const std::size_t all = notes.size(); all > kMaxManifestNotes) {
+      notes.resize(kMaxManifestNotes);
+      notes.push_back(
+          fmt::format("{} more notes; ask about fewer files to see them", all - kMaxManifestNotes));
     }
     for (std::string& each : notes) each = base::oneLine(each, kLongestManifestNote);
     return notes;

@@ -13,7 +13,7 @@ namespace stowage::input {
 namespace {
 
 constexpr int kDeepestTemplate = 10;
-constexpr std::size_t kMostTemplates = 100;
+constexpr std::size_t kMaxTemplates = 100;
 constexpr std::int64_t kLargestCount = std::numeric_limits<std::int32_t>::max();
 
 std::size_t countProduct(std::size_t a, std::size_t b) {
@@ -45,8 +45,8 @@ base::Status collectTemplates(const JsonField& value, const std::string& path, s
     const std::string inner = path + "." + name;
     if (base::lowerCase(name).find("template") != std::string::npos &&
         !member["spec"]["containers"].items().empty()) {
-      if (found.size() == kMostTemplates)
-        return base::invalid(fmt::format("it has more than {} pod templates", kMostTemplates));
+      if (found.size() == kMaxTemplates)
+        return base::invalid(fmt::format("it has more than {} pod templates", kMaxTemplates));
       found.push_back({member, value, countProduct(count, podsOfGroup(value, name)), inner});
     } else if (base::Status status = collectTemplates(member, inner, count, depth + 1, found);
                !status.ok()) {

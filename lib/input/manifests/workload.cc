@@ -73,13 +73,13 @@ base::Status checkLimits(std::size_t pods, std::size_t bytes, const ManifestOpti
     return {base::Code::kResourceExhausted,
             fmt::format("{} pods are too many: a manifest can have {} in all; ask with fewer "
                         "replicas, and the answer says how many more fit",
-                        kMostNewPods - options.most_pods + pods, kMostNewPods)};
+                        kMaxNewPods - options.most_pods + pods, kMaxNewPods)};
   }
   if (pods * bytes <= options.most_bytes) return {};
   return {base::Code::kResourceExhausted,
           fmt::format("the pods of the manifest need more than {} GiB of memory; ask with fewer "
                       "replicas",
-                      kMostNewBytes >> 30)};
+                      kMaxNewBytes >> 30)};
 }
 
 base::Result<kubeapi::Pod> admittedPod(const JsonField& pod, const std::string& ns,

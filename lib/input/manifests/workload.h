@@ -21,8 +21,8 @@ namespace stowage::input {
 using base::Symbol;
 
 // Of one manifest. Kubernetes supports that many pods in a cluster.
-inline constexpr std::size_t kMostNewPods = 150'000;
-inline constexpr std::size_t kMostNewBytes = std::size_t{1} << 30;
+inline constexpr std::size_t kMaxNewPods = 150'000;
+inline constexpr std::size_t kMaxNewBytes = std::size_t{1} << 30;
 
 struct Workload {
   std::string name;  // "Deployment default/web"
@@ -52,8 +52,8 @@ struct ManifestOptions {
   std::string storage_class;   // of claims that name none; empty: there is no default class
   Admission admission;
   // What is left of the limits.
-  std::size_t most_pods = kMostNewPods;
-  std::size_t most_bytes = kMostNewBytes;
+  std::size_t most_pods = kMaxNewPods;
+  std::size_t most_bytes = kMaxNewBytes;
   const snapshot::ClusterObjects* cluster = nullptr;  // null: it has no objects
   // Kinds that the caller knows. nullopt: the object is none of them.
   std::function<std::optional<base::Result<Workload>>(const ObjectText&, const ManifestOptions&)>

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kFeedChunk = 4096;
 // The parser needs some hundred bytes for each.
-constexpr std::size_t kMostHeldValues = 500'000;
+constexpr std::size_t kMaxHeldValues = 500'000;
 
 }  // namespace
 
@@ -63,11 +63,11 @@ base::Status YamlFeed::checkLimits() {
   held_bytes_ += chunk_.size();
   held_values_ += static_cast<std::size_t>(
       std::ranges::count_if(chunk_, [](char c) { return c == ',' || c == '[' || c == '{'; }));
-  if (held_bytes_ <= limits::kObjectBytes && held_values_ <= kMostHeldValues) return {};
+  if (held_bytes_ <= limits::kObjectBytes && held_values_ <= kMaxHeldValues) return {};
   return errorAt(name_, text_.line(),
                  fmt::format("a value is larger than {} MiB, or has more than {} parts in "
                              "brackets; save it with -o json",
-                             limits::kObjectBytes >> 20, kMostHeldValues));
+                             limits::kObjectBytes >> 20, kMaxHeldValues));
 }
 
 }  // namespace stowage::input

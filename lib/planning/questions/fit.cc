@@ -197,7 +197,7 @@ class FitTrial {
     if (pods == 0 || bytes == 0) return;
     fit.counted_more = true;
     const std::size_t most =
-        std::max<std::size_t>(std::min(kMaxCopiedPods / pods, input::kMostNewBytes / bytes), 1);
+        std::max<std::size_t>(std::min(kMaxCopiedPods / pods, input::kMaxNewBytes / bytes), 1);
     for (; fit.more < most; ++fit.more) {
       if (progress && fit.more % kCopiesPerProgress == kCopiesPerProgress - 1)
         progress("copies placed", fit.more, most);

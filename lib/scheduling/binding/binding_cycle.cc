@@ -18,11 +18,11 @@ constexpr std::uint32_t kFailuresWithRoom = 5;
 
 // Remembers where a plugin failed for a pod: other nodes are tried first.
 void rememberFailure(QueuedPod& entry, const Symbol& node) {
-  constexpr std::size_t kMost = 64;
+  constexpr std::size_t kMaxNodes = 64;
   auto& nodes = entry.failed_nodes;
   // All other nodes have failed as well, or the pod would not have gone there again.
   if (std::find(nodes.begin(), nodes.end(), node) != nodes.end()) nodes.clear();
-  if (nodes.size() == kMost) nodes.erase(nodes.begin());
+  if (nodes.size() == kMaxNodes) nodes.erase(nodes.begin());
   nodes.push_back(node);
 }
 

@@ -10,7 +10,7 @@ namespace stowage::scheduling {
 namespace {
 
 // Nodes publish their own slices, and each column costs memory for every node.
-constexpr std::size_t kMostDriversOfNode = 16;
+constexpr std::size_t kMaxDriversOfNode = 16;
 
 std::size_t hashOfOffer(std::span<const dra::DriverUsage> usage) {
   HashBuilder hash;
@@ -33,7 +33,7 @@ void DeviceColumns::read(placement::NodeIndex node) {
   std::vector<dra::DriverUsage> now;
   if (state_.present(node)) now = dra::usageOn(devices_.inventory(), state_.nodeName(node));
   if (now.empty() && usageOn(node).empty()) return;
-  now.resize(std::min(now.size(), kMostDriversOfNode));
+  now.resize(std::min(now.size(), kMaxDriversOfNode));
   if (hashOfOffer(now) != hashOfOffer(usageOn(node))) replaceOffer(node, now);
   for (const dra::DriverUsage& each : now) {
     placement::Devices& devices = columns_.at(each.driver)->devices;

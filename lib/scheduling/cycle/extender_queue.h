@@ -28,7 +28,7 @@ class ExtenderQueue {
 
   // So many pods wait to ask that no other pod with extenders is taken from the scheduling queue:
   // each turn iterates over all of them.
-  [[nodiscard]] bool full() const { return waiting_ >= kMostWaiting; }
+  [[nodiscard]] bool full() const { return waiting_ >= kMaxWaiting; }
   // The queue is full, and this pod would have to wait in it as well.
   [[nodiscard]] bool fullFor(const kubeapi::Pod& pod) const;
 
@@ -53,7 +53,7 @@ class ExtenderQueue {
   void end(const Symbol& uid);
 
  private:
-  static constexpr std::size_t kMostWaiting = 256;
+  static constexpr std::size_t kMaxWaiting = 256;
   enum class State : std::uint8_t {
     kWaiting,   // until it may ask
     kAsked,     // its question is under way

@@ -22,7 +22,7 @@ constexpr base::Duration kRemindAfter = std::chrono::minutes(30);
 // The time that the disruption controller gets to count an eviction in the status of a budget.
 constexpr base::Duration kBudgetLag = std::chrono::seconds(5);
 // Without a backoff, each deleted pod can cost a patch for every waiting member.
-constexpr std::size_t kMostWithoutBackoff = 16;
+constexpr std::size_t kMaxWithoutBackoff = 16;
 
 // Jobs are watched from the first gang on, so a Job can arrive after its pods.
 constexpr base::Duration kWaitForJob = std::chrono::seconds(2);
@@ -336,7 +336,7 @@ void GangCycle::reject(const Gang& gang, const Members& members, const Rejection
   State& state = states_[gang.key];
   state.waits = true;
   // During a backoff, other pods would take the room that a partly bound gang needs.
-  const bool urgent = !error && gang.partial() && members.size() <= kMostWithoutBackoff;
+  const bool urgent = !error && gang.partial() && members.size() <= kMaxWithoutBackoff;
   for (QueuedPod* member : members) {
     attemptEnded(context_, refOf(*member->pod), recordOf(*member), rejection.result, message);
     waitForEvent(context_, *member, rejection.plugins);

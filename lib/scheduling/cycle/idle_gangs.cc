@@ -20,7 +20,7 @@ constexpr base::Duration kIdleCheckPeriod = std::chrono::seconds(5);
 constexpr base::Duration kEvictionTime = std::chrono::minutes(1);
 // Pods on a lost node never end.
 constexpr base::Duration kLongestTermination = std::chrono::minutes(5);
-constexpr std::size_t kMostShownGangs = 200;
+constexpr std::size_t kMaxShownGangs = 200;
 
 Amounts requestedBy(const std::vector<kubeapi::PodPtr>& pods) {
   Amounts sum;
@@ -170,7 +170,7 @@ void IdleGangs::reportGauges(bool leading) {
   if (context_.ports.gang_gauges == nullptr) return;
   std::vector<IdleGang> shown;
   for (const auto& [key, state] : states_) {
-    if (!leading || shown.size() == kMostShownGangs) break;
+    if (!leading || shown.size() == kMaxShownGangs) break;
     const auto idle = idleMembers(*context_.cache.gangs().find(key));
     if (idle.empty()) continue;
     Amounts requests = requestedBy(idle);

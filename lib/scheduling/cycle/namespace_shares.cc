@@ -11,7 +11,7 @@ constexpr base::Duration kTimeOfStep = std::chrono::nanoseconds(50);
 constexpr base::Duration kBurst = kStepsOfAttempt / 2 * kTimeOfStep;
 // An attempt of so few steps is no dearer than that of a plain pod.
 constexpr std::int64_t kFreeSteps = 5'000;
-constexpr std::size_t kMostLabels = 256;
+constexpr std::size_t kMaxLabels = 256;
 
 }  // namespace
 
@@ -19,7 +19,7 @@ NamespaceShares::NamespaceShares(base::MetricSink& metrics) : metrics_(metrics) 
 
 base::Counter& NamespaceShares::counterOf(const base::Symbol& ns) {
   const base::Symbol label =
-      counters_.size() <= kMostLabels || counters_.contains(ns) ? ns : base::Symbol();
+      counters_.size() <= kMaxLabels || counters_.contains(ns) ? ns : base::Symbol();
   base::Counter*& counter = counters_[label];
   if (counter == nullptr)
     counter = &metrics_.counter(

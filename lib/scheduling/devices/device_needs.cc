@@ -171,11 +171,11 @@ std::int64_t entriesSkipped(const kubeapi::DeviceRequest& request,
 
 std::int64_t preferenceOf(const kubeapi::DeviceClaim& claim,
                           const kubeapi::Allocation& allocation) {
-  constexpr std::int64_t kMostAlternatives = 8;
+  constexpr std::int64_t kMaxAlternatives = 8;
   std::int64_t sum = 0;
   for (const kubeapi::DeviceRequest& request : claim.requests) {
     if (request.first_available)
-      sum += std::max<std::int64_t>(kMostAlternatives - entriesSkipped(request, allocation), 0);
+      sum += std::max<std::int64_t>(kMaxAlternatives - entriesSkipped(request, allocation), 0);
   }
   return sum;
 }

@@ -10,7 +10,7 @@ using placement::Fit;
 using placement::NodeIndex;
 
 // Leaves space for the sums of the other scores. Scores of 0 to 10 stay far below.
-constexpr std::int64_t kMostScore = std::int64_t{1} << 52;
+constexpr std::int64_t kMaxExtenderScore = std::int64_t{1} << 52;
 
 bool bySlot(const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; }
 
@@ -29,7 +29,7 @@ ExtenderResults resultsFrom(const ExtenderAnswer& answer, std::span<const NodeIn
     const Symbol& name = cluster.nodeName(node);
     if (const auto yes = allowed.find(name); yes != allowed.end()) {
       results.any_allowed = true;
-      results.scores[node] = std::clamp(yes->second->score, -kMostScore, kMostScore);
+      results.scores[node] = std::clamp(yes->second->score, -kMaxExtenderScore, kMaxExtenderScore);
       continue;
     }
     NodeFilterResult rejection{node,

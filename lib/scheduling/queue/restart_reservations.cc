@@ -5,7 +5,7 @@ namespace stowage::scheduling {
 bool RestartReservations::keep(const kubeapi::PodPtr& pod, base::SteadyTime now) {
   std::size_t& of_namespace = of_namespace_[pod->meta.ns];
   const Name name{pod->meta.ns, pod->meta.name};
-  if (of_namespace >= kMostOfNamespace || by_name_.contains(name)) return false;
+  if (of_namespace >= kMaxOfNamespace || by_name_.contains(name)) return false;
   ++of_namespace;
   by_name_[name] = kept_.insert(kept_.end(), {pod, now + kTime});
   return true;

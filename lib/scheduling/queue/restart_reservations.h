@@ -24,7 +24,7 @@ class RestartReservations {
   static constexpr base::Duration kTime = std::chrono::seconds(30);
   // Enough: the operator disrupts one member of a shard at a time. A tenant with forged pods cannot
   // reserve more than that.
-  static constexpr std::size_t kMostOfNamespace = 16;
+  static constexpr std::size_t kMaxOfNamespace = 16;
 
   // False: too many are kept in its namespace.
   bool keep(const kubeapi::PodPtr& pod, base::SteadyTime now);

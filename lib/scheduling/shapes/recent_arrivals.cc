@@ -7,8 +7,8 @@ namespace stowage::scheduling {
 namespace {
 
 // More than any score reads of an arrival.
-constexpr std::size_t kMostArrivalResources = 16;
-constexpr std::size_t kMostArrivalRules = 64;
+constexpr std::size_t kMaxArrivalResources = 16;
+constexpr std::size_t kMaxArrivalRules = 64;
 
 struct ArrivalMemo {
   kubeapi::PodPtr pod;
@@ -35,7 +35,7 @@ kubeapi::ResourceList asResourceList(const kubeapi::ResourceAmounts& amounts) {
   for (const auto& [name, amount] : amounts) {
     if (name == cpu) {
       list.emplace_back(name, Quantity::fromMilli(amount));
-    } else if (name == memory || list.size() < kMostArrivalResources) {
+    } else if (name == memory || list.size() < kMaxArrivalResources) {
       list.emplace_back(name, Quantity::fromInteger(amount));
     }
   }
@@ -45,7 +45,7 @@ kubeapi::ResourceList asResourceList(const kubeapi::ResourceAmounts& amounts) {
 kubeapi::PodPtr arrivalOf(const ShapeSpec& spec, const kubeapi::ResourceAmounts& amounts) {
   auto pod = std::make_shared<kubeapi::Pod>();
   pod->spec.containers.emplace_back().requests = asResourceList(amounts);
-  if (nodeRulesIn(spec) <= kMostArrivalRules) {
+  if (nodeRulesIn(spec) <= kMaxArrivalRules) {
     pod->spec.node_selector = spec.node_selector;
     pod->spec.affinity.node_required = spec.node_required;
   }

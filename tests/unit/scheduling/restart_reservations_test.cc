@@ -149,7 +149,7 @@ TEST_F(KeptRoomTest, TheOperatorsOwnMarksAreUnderstood) {
 TEST_F(KeptRoomTest, AFewOfANamespaceAtATime) {
   RestartReservations kept;
   const base::SteadyTime now = h.clock.now();
-  for (std::size_t i = 0; i < RestartReservations::kMostOfNamespace; ++i)
+  for (std::size_t i = 0; i < RestartReservations::kMaxOfNamespace; ++i)
     EXPECT_TRUE(kept.keep(member("a-" + std::to_string(i), std::to_string(i)), now));
   EXPECT_FALSE(kept.keep(member("another", "u"), now));
   EXPECT_TRUE(kept.keep(PodBuilder(makePod("another")).ns("other"), now + 1s));
@@ -161,7 +161,7 @@ TEST_F(KeptRoomTest, AFewOfANamespaceAtATime) {
   EXPECT_EQ(kept.takeDue(now + RestartReservations::kTime - 1ns), nullptr);
   int due = 0;
   while (kept.takeDue(now + RestartReservations::kTime) != nullptr) ++due;
-  EXPECT_EQ(due, static_cast<int>(RestartReservations::kMostOfNamespace) - 1);
+  EXPECT_EQ(due, static_cast<int>(RestartReservations::kMaxOfNamespace) - 1);
   EXPECT_EQ(kept.size(), 2U);
   while (kept.takeDue(now + RestartReservations::kTime + 2s) != nullptr) {
   }

@@ -14,7 +14,7 @@ namespace stowage::scheduling {
 namespace {
 
 constexpr const char* kBelowMinResources = "minResources cannot be satisfied: ";
-constexpr std::size_t kMostAffinityKeys = 4;
+constexpr std::size_t kMaxAffinityKeys = 4;
 
 }  // namespace
 
@@ -36,7 +36,7 @@ base::Result<std::vector<TopologyDomain>> domainsToTry(const ClusterCache& cache
   std::set<Symbol> keys;
   for (const GangMember& member : members) {
     for (const kubeapi::PodAffinityTerm& term : member.pod->spec.affinity.pod_affinity.required) {
-      if (gang.bound == 0 && members.size() > 1 && keys.size() < kMostAffinityKeys)
+      if (gang.bound == 0 && members.size() > 1 && keys.size() < kMaxAffinityKeys)
         keys.insert(term.topology_key);
     }
   }

@@ -10,7 +10,7 @@ namespace stowage::scheduling {
 namespace {
 
 // Each victim that may be needless costs a decision for every member.
-constexpr std::size_t kMostReprieveDecisions = 20'000;
+constexpr std::size_t kMaxReprieveDecisions = 20'000;
 
 // The victims that are spared together, the most important first.
 std::vector<std::vector<const CachedPod*>> reprieveUnits(const ClusterCache& cache,
@@ -41,7 +41,7 @@ void reprieveVictims(ClusterView view, ProfileRunner& profile, std::size_t neede
     trial.takeOff(*view.cache.find(victim->meta.uid));
   std::size_t decisions = 0;
   for (const auto& unit : units) {
-    if (decisions >= kMostReprieveDecisions) return;
+    if (decisions >= kMaxReprieveDecisions) return;
     if (unit.front()->pod->meta.deletion_time) continue;
     for (const CachedPod* pod : unit) trial.putBack(*pod);
     MemberTrial without;

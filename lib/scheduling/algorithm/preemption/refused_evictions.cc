@@ -12,7 +12,7 @@ void RefusedEvictions::refused(const base::Symbol& victim, base::SteadyTime now)
     refusal.until = now + refusal.pause;
     return;
   }
-  if (refusals_.size() >= kMost) {
+  if (refusals_.size() >= kMaxEntries) {
     refusals_.erase(std::min_element(
         refusals_.begin(), refusals_.end(),
         [](const auto& a, const auto& b) { return a.second.until < b.second.until; }));

@@ -17,7 +17,7 @@ class RefusedEvictions {
  public:
   static constexpr base::Duration kFirstPause = std::chrono::minutes(1);  // doubles every time
   static constexpr base::Duration kLongestPause = std::chrono::hours(1);
-  static constexpr std::size_t kMost = 1024;
+  static constexpr std::size_t kMaxEntries = 1024;
 
   void refused(const base::Symbol& victim, base::SteadyTime now);
   // Its deletion was accepted, or it has been deleted.

@@ -13,7 +13,7 @@ namespace {
 
 // By ConsistentHashArgs::Key.
 constexpr std::array<std::string_view, 3> kKeys = {"Owner", "Label", "Image"};
-constexpr double kMostEpsilon = 100;
+constexpr double kMaxEpsilon = 100;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ void ConsistentHashArgs::read(config::ObjectReader& reader) {
   }
   double value = epsilon;
   if (reader.number("epsilon", value)) {
-    if (value >= 0 && value <= kMostEpsilon) {
+    if (value >= 0 && value <= kMaxEpsilon) {
       epsilon = value;
     } else {
       reader.problem("epsilon", fmt::format("is {}", value), "give 0 to 100");

@@ -14,7 +14,7 @@
 namespace stowage::scheduling {
 namespace {
 
-constexpr std::uint64_t kMostJitterMs = 2000;
+constexpr std::uint64_t kMaxJitterMs = 2000;
 constexpr base::Duration kYieldsInARow = std::chrono::minutes(1);
 // kube-scheduler names the node in a pod's status while it writes the pod's claims.
 constexpr int kPeriodsForNominated = 5;
@@ -26,7 +26,7 @@ constexpr int kPeriodsForNominated = 5;
 base::Duration ClaimBinder::jitterOf(const std::string& scheduler) const {
   if (yields_ < 2 || environment_.clock.now() - last_yield_ > kYieldsInARow) return {};
   const auto random = placement::hashOfText(fmt::format("{}/{}", yields_, scheduler));
-  return std::chrono::milliseconds(random % kMostJitterMs);
+  return std::chrono::milliseconds(random % kMaxJitterMs);
 }
 
 bool ClaimBinder::holdUntil(PendingClaim& claim, base::SteadyTime end) {

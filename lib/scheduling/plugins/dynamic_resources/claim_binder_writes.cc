@@ -14,11 +14,11 @@ using kubeapi::ResourceClaim;
 using ClaimState = PendingClaim::State;
 
 // Binds share the writer's queue, and must not wait behind the claims of a thousand pods.
-constexpr std::size_t kMostUnanswered = 128;
+constexpr std::size_t kMaxUnanswered = 128;
 constexpr base::Duration kFullWriterPause = std::chrono::milliseconds(20);
 constexpr base::Duration kWatchTimeout = std::chrono::seconds(30);
 constexpr base::Duration kPauseAfterError = std::chrono::seconds(5);
-constexpr std::uint32_t kMostUndoFailures = 10;
+constexpr std::uint32_t kMaxUndoFailures = 10;
 
 std::string claimName(const ClaimKey& key) { return key.ns.str() + "/" + key.name.str(); }
 
@@ -104,7 +104,7 @@ void ClaimBinder::begin(const ClaimKey& key) {
 void ClaimBinder::run() {
   if (queue_.empty() || std::exchange(running_, true)) return;
   try {
-    while (!queue_.empty() && !paused_until_ && unanswered_ < kMostUnanswered) {
+    while (!queue_.empty() && !paused_until_ && unanswered_ < kMaxUnanswered) {
       const ClaimKey key = std::move(queue_.front());
       queue_.pop_front();
       PendingClaim& claim = claims_.at(key);
@@ -242,7 +242,7 @@ void ClaimBinder::syncUnused(const ClaimKey& key, PendingClaim& claim,
     environment_.handle.requeue(event);
   }
   const bool undo =
-      !claim.leaving.empty() && claim.failures < kMostUndoFailures && object != nullptr &&
+      !claim.leaving.empty() && claim.failures < kMaxUndoFailures && object != nullptr &&
       object->meta.uid == claim.uid &&
       (object->allocation == nullptr || sameDevices(object->allocation, claim.allocation));
   if (undo) {

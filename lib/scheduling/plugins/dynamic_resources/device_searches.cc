@@ -7,7 +7,7 @@
 namespace stowage::scheduling {
 namespace {
 
-constexpr std::size_t kMostRecentNeeds = 256;
+constexpr std::size_t kMaxRecentNeeds = 256;
 constexpr std::int64_t kQuickSteps = dra::kStepsOnNode / 100;
 constexpr std::int64_t kStepsOfHint = dra::kStepsOnNode / 20;
 // Where no attempt sets a limit, only longer searches count: a new selector with a regular
@@ -45,7 +45,7 @@ DeviceSearches::Verdicts& DeviceSearches::verdictsOf(const Shape& shape) {
   auto found = std::ranges::find_if(
       recent_, [&](const auto& each) { return each->hash == hash && each->needs == needs; });
   if (found == recent_.end()) {
-    if (recent_.size() == kMostRecentNeeds) recent_.pop_front();
+    if (recent_.size() == kMaxRecentNeeds) recent_.pop_front();
     found = recent_.insert(recent_.end(),
                            std::make_shared<Verdicts>(Verdicts{needs, hash, ++last_round_}));
   }

@@ -17,9 +17,9 @@ namespace {
 using placement::NodeIndex;
 
 // A pod with a longer list of rules counts as one that accepts every node.
-constexpr std::size_t kMostRules = 32;
+constexpr std::size_t kMaxRules = 32;
 // Nodes can label themselves, and each label costs a byte for every node.
-constexpr std::size_t kMostLabelKeys = 256;
+constexpr std::size_t kMaxLabelKeys = 256;
 
 class NodesByLabels final : public placement::AcceptedNodes {
  public:
@@ -41,7 +41,7 @@ std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
   HashBuilder hash;
   std::size_t rules = 0;
   const auto add = [&](const Symbol& text) {
-    if (++rules <= kMostRules) hash.add(placement::hashOfText(text.view()));
+    if (++rules <= kMaxRules) hash.add(placement::hashOfText(text.view()));
   };
   for (const auto& [key, value] : node_selector) {
     add(key);
@@ -56,11 +56,11 @@ std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
         add(requirement.key);
         hash.add(static_cast<std::uint64_t>(requirement.op));
         for (const Symbol& value : requirement.values) add(value);
-        if (rules > kMostRules) return 0;
+        if (rules > kMaxRules) return 0;
       }
     }
   }
-  return rules == 0 || rules > kMostRules ? 0 : std::uint64_t{hash.value()} | 1U;
+  return rules == 0 || rules > kMaxRules ? 0 : std::uint64_t{hash.value()} | 1U;
 }
 
 bool wasEvicted(const kubeapi::Pod& pod) {
@@ -133,7 +133,7 @@ void CacheFacts::findPoolLabels() {
   for (NodeIndex node = 0; node < state.slots(); ++node) {
     if (!state.present(node)) continue;
     for (const auto& [key, value] : cache_.nodeAt(node).node->meta.labels) {
-      if (labels.size() == kMostLabelKeys && !labels.contains(key)) continue;
+      if (labels.size() == kMaxLabelKeys && !labels.contains(key)) continue;
       Label& label = labels[key];
       if (label.values.size() == kMaxPools) continue;
       const auto pool = std::ranges::find(label.values, value) - label.values.begin();

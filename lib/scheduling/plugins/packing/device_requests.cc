@@ -9,7 +9,7 @@
 namespace stowage::scheduling {
 namespace {
 
-constexpr std::size_t kMostKnownNeeds = 32;
+constexpr std::size_t kMaxKnownNeeds = 32;
 
 }  // namespace
 
@@ -93,7 +93,7 @@ DeviceRequests::KnownNeeds& DeviceRequests::knownOf(const Shape& shape, const De
     memo = found != known_.end()
                ? *found
                : known_.emplace_back(std::make_shared<KnownNeeds>(KnownNeeds{needs, {}}));
-    if (known_.size() > kMostKnownNeeds) known_.pop_front();
+    if (known_.size() > kMaxKnownNeeds) known_.pop_front();
   }
   return *memo.lock();
 }

@@ -32,10 +32,10 @@ TEST(RefusedEvictions, RememberABoundedNumber) {
   RefusedEvictions refused;
   refused.refused("barred", kStart);
   refused.refused("barred", kStart);
-  for (std::size_t i = 0; i < 2 * RefusedEvictions::kMost; ++i) {
+  for (std::size_t i = 0; i < 2 * RefusedEvictions::kMaxEntries; ++i) {
     refused.refused(base::Symbol(std::to_string(i)), kStart + 1s);
   }
-  EXPECT_EQ(refused.size(), RefusedEvictions::kMost);
+  EXPECT_EQ(refused.size(), RefusedEvictions::kMaxEntries);
   EXPECT_TRUE(refused.barred("barred", kStart + 2s));
 }
 
