@@ -1,5 +1,5 @@
-// Attempt: the pod of one decision, for filters and scores. A view for the time of one call; it
-// owns nothing.
+// Attempt describes one attempt to schedule a pod, for filters and scores. It owns nothing and is
+// valid during one call.
 #pragma once
 
 #include <algorithm>
@@ -16,28 +16,33 @@ namespace stowage::scheduling {
 class BudgetLedger;
 struct Gang;
 
-// A gang plans for the room of pods that will end: those of any priority are victims, and none is
-// evicted. It avoids nodes with pods that have started outside these times.
+// Set when a gang plans to use the capacity that running pods will free when they finish. Pods of
+// any priority then count as victims, but none is evicted. The gang avoids nodes with pods that
+// started outside this time range.
 struct AwaitedPods {
   base::WallTime from;
   base::WallTime to;
 };
 
-// What a gang imposes on the attempt of one member.
+// The limits that a gang (pods that are scheduled together) puts on the attempt of one member.
 struct GangAttempt {
-  std::span<const placement::NodeIndex> domain;  // the allowed nodes, ascending; empty: all
-  std::int32_t priority = 0;                     // the lowest of its members: victims are below it
-  const BudgetLedger* budgets = nullptr;         // with the victims of the earlier members
+  // The allowed nodes, in ascending order. If empty, all nodes are allowed.
+  std::span<const placement::NodeIndex> domain;
+  std::int32_t priority = 0;  // The lowest priority of any member. Victims must have a lower one.
+  // The disruption budgets, already charged with the victims of earlier members.
+  const BudgetLedger* budgets = nullptr;
   const Gang* gang = nullptr;
-  std::size_t missing = 1;  // members that still need a node, with this one
+  std::size_t missing = 1;  // How many members still need a node, including this one.
   std::optional<AwaitedPods> awaits = {};
 };
 
 struct Attempt {
   const kubeapi::Pod& pod;
-  ShapeId shape = kNoShape;                           // of pod, in the profile's own table
-  const ExtenderResults* extender_results = nullptr;  // null: no extender is interested in the pod
-  std::span<const AvoidedNode> avoided = {};          // other feasible nodes go first
+  // Identifies the pod's scheduling requirements in the profile's ShapeTable.
+  ShapeId shape = kNoShape;
+  const ExtenderResults* extender_results = nullptr;  // Null if no extender handles the pod.
+  // These nodes are used only if no other node is feasible.
+  std::span<const AvoidedNode> avoided = {};
   const GangAttempt* gang = nullptr;
 
   [[nodiscard]] std::span<const placement::NodeIndex> domain() const {

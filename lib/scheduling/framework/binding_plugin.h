@@ -29,12 +29,12 @@
 
 namespace stowage::scheduling {
 
-// A pod that was decided and counts on its node already. Valid during the call.
+// A pod that the cache already counts on its chosen node. Valid during the call.
 struct PodOnNode {
   const PodRef& pod;
   const Shape& shape;
   const NodeView& node;
-  const Profile& profile;  // with the plugin's arguments
+  const Profile& profile;  // Holds the plugin's arguments.
 };
 
 enum class Unreserve : std::uint8_t {
@@ -44,23 +44,24 @@ enum class Unreserve : std::uint8_t {
 
 enum class PreBindWork : std::uint8_t {
   kNone,
-  kBrief,  // a few writes: naming the node in the pod's status would only add one
-  kWaits,  // for another controller
+  // Only a few writes are needed, so nominating the node in the pod's status is not worth another.
+  kBrief,
+  kWaits,  // PreBind waits for another controller.
 };
 
 class BindingPlugin {
  public:
   virtual ~BindingPlugin() = default;
-  // As profiles name it. The plugin is called for pods whose profile enables it.
+  // Returns the name used in profiles. The plugin is called for pods whose profile enables it.
   [[nodiscard]] virtual std::string_view name() const = 0;
 
-  // Takes in memory what the pod will use on the node. An error ends the binding.
+  // Reserves in memory what the pod will use on the node. An error ends the binding.
   virtual base::Status reserve(const PodOnNode& /*pod*/) { return {}; }
-  // The pod is not bound there after all. Gives back what reserve() took and what PreBind has not
-  // written yet. Also called for pods of which the plugin does not know.
+  // Called if the pod will not be bound after all. Releases the reservations that PreBind has not
+  // written yet. It is also called for pods that the plugin does not know.
   virtual void unreserve(const Symbol& /*pod*/, Unreserve /*why*/) {}
-  // No node takes the pod: gives back what earlier attempts have written for it. `frees` is that of
-  // the PostFilterResult.
+  // Called if no node fits the pod. Undoes what earlier attempts wrote for it. `frees` is
+  // PostFilterResult::frees: something that the pod holds prevents its scheduling.
   virtual void postFilter(const kubeapi::Pod& /*pod*/, bool /*frees*/) {}
 
   [[nodiscard]] virtual PreBindWork preBindPreFlight(const Symbol& /*pod*/) const {
@@ -70,16 +71,16 @@ class BindingPlugin {
   // possibly within this call.
   virtual void preBind(const Symbol& /*pod*/) {}
 
-  // The pod is bound.
+  // Called after the pod is bound.
   virtual void postBind(const Symbol& /*pod*/) {}
 
-  // The answer to one of the plugin's writes.
+  // Receives the response to one of the plugin's writes.
   virtual void written(const ObjectWriteAnswer& /*answer*/) {}
-  // An answer of the PodReader, also to the requests of others.
+  // Receives every response of the PodReader, even if this plugin did not send the request.
   virtual void podRead(const PodRef& /*ref*/, const std::optional<kubeapi::PodPtr>& /*pod*/) {}
-  // A pod of another scheduler waits for a node, or does so no longer.
+  // Called when a pod of another scheduler starts or stops waiting for a node.
   virtual void onOtherPod(const kubeapi::PodPtr& /*pod*/, bool /*waits*/) {}
-  // The cache has taken in a change of a node, or of an object that pods claim resources by.
+  // Called after the cache has applied a change to a node, or to a storage or device object.
   virtual void onChange(const ResourceChange& /*change*/) {}
   // runTimers() is called when nextTimer() has passed, and sometimes before.
   virtual void runTimers() {}
@@ -94,9 +95,9 @@ class BindingHandle {
   // another node if there is one.
   virtual void finished(const Symbol& pod, const BindingPlugin& plugin,
                         const std::string& error) = 0;
-  // Ends the binding with an error in any phase. False: too late, the bind has been sent.
+  // Ends the binding with an error in any phase. Returns false if the bind was already sent.
   virtual bool reject(const Symbol& pod, const BindingPlugin& plugin, const std::string& error) = 0;
-  // Requeues pods that something may help which no watch shows: a reservation that has ended.
+  // Requeues pods after an event that no watch reports, such as the end of a reservation.
   virtual void requeue(const ClusterEvent& event) = 0;
 };
 
@@ -105,16 +106,16 @@ struct BindingPluginEnvironment {
   BindingHandle& handle;
   ClusterCache& cache;
   const base::Clock& clock;
-  // Writes that the API server refuses if the object has changed since the decision. Null: no
-  // plugin can write.
+  // Sends writes that the API server refuses if the object has changed since the decision. If null,
+  // plugins cannot write.
   ObjectWriter* writer = nullptr;
   base::MetricSink& metrics;
   EventSink* events = nullptr;
-  PodReader* reader = nullptr;  // null: the cache is never behind
-  bool alone = false;           // no other scheduler writes
+  PodReader* reader = nullptr;  // Null if the cache never lags behind the API server.
+  bool alone = false;           // True if no other scheduler writes to the cluster.
 };
 
-// The plugins of the registry have one each (registry.h).
+// Creates a BindingPlugin. registry.h provides the factories of the registered plugins.
 using BindingPluginFactory =
     std::function<std::unique_ptr<BindingPlugin>(const BindingPluginEnvironment&)>;
 

@@ -30,8 +30,8 @@ enum class EventResource : std::uint8_t {
   kCsiDriver,
   kCsiStorageCapacity,
   kVolumeAttachment,
-  kResourceClaim,  // kUpdate: its devices are free
-  kResourceSlice,  // kUpdate: any change of devices, also by a taint rule
+  kResourceClaim,  // kUpdate means that the claim's devices were freed.
+  kResourceSlice,  // kUpdate means any change of devices, including one by a taint rule.
 };
 inline constexpr std::size_t kEventResources = 12;
 
@@ -39,7 +39,7 @@ inline constexpr std::size_t kEventResources = 12;
 // events.
 enum class ActionType : std::uint32_t {
   kNone = 0,
-  kAdd = 1U << 0,  // of a pod: it was assigned to its node
+  kAdd = 1U << 0,  // For a pod, this means that it was assigned to a node.
   kDelete = 1U << 1,
   kUpdate = 1U << 2,  // any update, for resources without actions of their own below
   // The API server lets the scheduler read the resource again.
@@ -53,10 +53,10 @@ enum class ActionType : std::uint32_t {
   kUpdatePodLabel = 1U << 8,
   kUpdatePodScaleDown = 1U << 9,           // the pod requests less than before
   kUpdatePodDeletionTimestamp = 1U << 10,  // the pod has begun to terminate
-  // Persistent volumes: with kUpdate, when zone or region labels changed.
+  // Set together with kUpdate when the zone or region labels of a PersistentVolume change.
   kUpdateVolumeZone = 1U << 11,
   // CSINodes.
-  kUpdateVolumeLimit = 1U << 12,      // a driver takes more volumes than before, or any number
+  kUpdateVolumeLimit = 1U << 12,      // A driver's volume limit was raised or removed.
   kUpdateMigratedPlugins = 1U << 13,  // the list of in-tree plugins that CSI drivers replace
 };
 constexpr ActionType operator|(ActionType a, ActionType b) {
@@ -93,25 +93,27 @@ class EventSet {
 struct ClusterEvent {
   EventResource resource = EventResource::kNode;
   ActionType actions = ActionType::kNone;
-  std::string_view label;  // as kube-scheduler's metric label `event`; a literal
+  // The value of kube-scheduler's metric label `event`. Must be a string literal.
+  std::string_view label;
 
-  // The node after the event; null when it is not in the cluster. Of assigned pods: their node.
+  // The node after the event, or null if it is not in the cluster. For a pod event, the pod's node.
   const NodeView* node = nullptr;
   // The node before it was updated or deleted.
   const kubeapi::Node* old_node = nullptr;
-  std::span<const placement::Amount> old_allocatable;     // kUpdateNodeAllocatable
+  std::span<const placement::Amount> old_allocatable;     // Set for kUpdateNodeAllocatable.
   const std::vector<kubeapi::HostPort>* freed = nullptr;  // host ports that the pod held
-  // The assigned pod before the event (null: kAdd, kUpdatePodScaleDown) and after it (null:
-  // kDelete, kUpdatePodScaleDown).
+  // The assigned pod before and after the event. `pod_before` is null for kAdd, `pod_after` for
+  // kDelete, and both are null for kUpdatePodScaleDown.
   const kubeapi::Pod* pod_before = nullptr;
   const kubeapi::Pod* pod_after = nullptr;
   // Only pods of at most this priority are concerned.
   std::int32_t highest_priority = std::numeric_limits<std::int32_t>::max();
-  // The object of these resources; null when a StorageClass was deleted.
+  // The changed object, if the event is about one of these kinds. Null for a deleted StorageClass.
   const kubeapi::PersistentVolumeClaim* claim = nullptr;
   const kubeapi::StorageClass* storage_class = nullptr;
   const kubeapi::VolumeAttachment* attachment = nullptr;
-  // For the hints of all waiting pods together. Without steps, a hint says that the event may help.
+  // The work budget that the hints of all waiting pods share. Once it is used up, hints assume that
+  // the event may help.
   mutable std::int64_t steps = 50'000;
 
   [[nodiscard]] bool is(EventResource of, ActionType any_of) const {

@@ -16,7 +16,8 @@ namespace stowage::scheduling {
 
 class CycleTimer {
  public:
-  // Upstream's share (scheduler.go, pluginMetricsSamplePercent).
+  // The percentage of decisions in which each plugin is timed, as in kube-scheduler (scheduler.go,
+  // pluginMetricsSamplePercent).
   static constexpr std::uint64_t kSampledPercent = 10;
 
   enum class Phase : std::uint8_t { kNone, kPreFilter, kFilter, kScore };
@@ -24,21 +25,21 @@ class CycleTimer {
   struct PluginTime {
     base::Duration time{};
     bool asked = false;
-    placement::Fit worst = placement::Fit::kFits;  // of its answers
+    placement::Fit worst = placement::Fit::kFits;  // The worst result for any node.
   };
 
   // `clock` may be null: then nothing is measured.
   CycleTimer(const base::Clock* clock, std::size_t filters, std::size_t scores)
       : clock_(clock), filters_(filters), scores_(scores) {}
 
-  // A decision begins with this phase. Drops a decision that was not ended.
+  // Starts timing a decision in this phase. Discards the times of an unfinished decision.
   void begin(Phase phase);
-  // What follows belongs to `phase`. Without effect outside a decision.
+  // Charges the time from now on to `phase`. Does nothing outside a decision.
   void enter(Phase phase);
   void end() { enter(Phase::kNone); }
   [[nodiscard]] bool running() const { return phase_ != Phase::kNone; }
 
-  // Of the last decision.
+  // These accessors describe the last decision.
   [[nodiscard]] base::Duration time(Phase phase) const {
     return times_[static_cast<std::size_t>(phase)];
   }
@@ -46,7 +47,8 @@ class CycleTimer {
   [[nodiscard]] const std::vector<PluginTime>& filters() const { return filters_; }
   [[nodiscard]] const std::vector<PluginTime>& scores() const { return scores_; }
 
-  // Calls the filter of that rule, or the score of that position, and measures when sampling.
+  // Runs `call` for the filter at position `rule`, and times it if this decision is sampled.
+  // score() does the same for a score plugin.
   template <typename Call>
   placement::FilterResult filter(std::size_t rule, const Call& call) {
     if (!sampling()) [[likely]]
@@ -56,7 +58,7 @@ class CycleTimer {
     note(filters_[rule], clock_->now() - began, result.fit);
     return result;
   }
-  // A filter that checks all nodes in one call, which returns the worst result.
+  // Like filter(), but `call` checks all nodes at once and returns the worst result.
   template <typename Call>
   void filterAll(std::size_t rule, const Call& call) {
     if (!sampling()) [[likely]] {

@@ -14,11 +14,13 @@ using placement::NodeIndex;
 
 constexpr std::string_view kNotNamedReason = "node(s) didn't satisfy plugin(s) [NodeAffinity]";
 constexpr std::string_view kConflictReason = "pod affinity terms conflict";
-// Dimensions from this one on share the last reason bit: nodes that set it may differ.
+// All resources from this ID on share the last reason bit. Nodes with that bit may lack different
+// resources, so the filter is asked for the reasons of each node.
 constexpr placement::ResourceId kFirstSharedBit = 63;
 constexpr std::uint64_t kAskAgain = std::uint64_t{1} << kFirstSharedBit;
 
-// An extender's reason for rejecting a node. As upstream, a rejection without one is not counted.
+// Counts an extender's reason for rejecting a node. As in kube-scheduler, a rejection without a
+// reason is not counted.
 void countExtenderReasons(const Attempt& attempt, const FilterResult& result,
                           ReasonCounts& counts) {
   if (attempt.extender_results == nullptr || result.reasons == 0) return;
@@ -86,7 +88,7 @@ FitError Diagnosis::explain(const Attempt& attempt, std::span<const NodeFilterRe
   const Shape& shape = shapeOf(attempt);
   search_.prepareFilters(attempt);
   if (plugins_.namesNodes(shape)) return explainNamed(attempt, blocked);
-  // Nodes that fail alike are worded once.
+  // Group the nodes by filter and reason bits, so that each message is built only once.
   struct Alike {
     NodeIndex example = kNoNode;
     std::size_t count = 0;

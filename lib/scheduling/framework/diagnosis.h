@@ -1,5 +1,7 @@
-// Diagnosis: words the results of a NodeSearch: why no node takes a pod, and all findings about one
-// pod. A view without state of its own, for the time of a call. `blocked` is as in node_search.h.
+// Diagnosis turns the results of a NodeSearch into messages and findings, such as why no node fits
+// a pod. It has no state of its own and lives for one call.
+// `blocked` lists, by ascending index, nodes that the pod must not get even if the filters accept
+// them.
 #pragma once
 
 #include <cstddef>
@@ -18,16 +20,17 @@ class Diagnosis {
   Diagnosis(ProfilePlugins& plugins, NodeSearch& search, const ClusterCache& cache)
       : plugins_(plugins), search_(search), cache_(cache) {}
 
-  // Why bestNode() found no node. The cluster has at least one node.
+  // Explains why bestNode() found no node. The cluster must have at least one node.
   FitError explain(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
-  // Adds the reasons of a result to `counts`. The cluster has not changed since the check.
+  // Adds the reasons of a result to `counts`. The cluster must not have changed since the check.
   void addReasons(const Attempt& attempt, placement::NodeIndex node,
                   const placement::FilterResult& result, ReasonCounts& counts,
                   std::size_t times = 1) const;
 
-  // Everything about the pod, for tests and for people (diagnosis_inspect.cc).
+  // Returns all filter results and scores of the pod, for tests and explanations.
   PodInspection inspect(const Attempt& attempt, std::span<const NodeFilterResult> blocked = {});
-  // Only the result of PreFilter, and that of the filters for one node, which may be kNoNode.
+  // Returns only the result of PreFilter, and that of the filters for one node, which may be
+  // kNoNode.
   PodInspection inspectNode(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
                             placement::NodeIndex node);
 
@@ -36,12 +39,13 @@ class Diagnosis {
     return search_.shapes().at(attempt.shape);
   }
   FitError explainNamed(const Attempt& attempt, std::span<const NodeFilterResult> blocked);
-  // True: the pod is rejected before any node is checked, and `found` says why, also for `nodes`.
+  // Returns true if the pod is rejected before any node is checked. `found` then has the reason,
+  // and a finding for each of `nodes`.
   bool inspectPreFilter(const Attempt& attempt, std::span<const placement::NodeIndex> nodes,
                         PodInspection& found);
   void inspectSelection(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
                         std::span<const placement::NodeIndex> feasible, PodInspection& found);
-  // Sets the facts of the findings that are rejections; `nodes` are their slots.
+  // Adds the filters' facts to each finding that is a rejection. findings[i] is about nodes[i].
   void addFacts(const Attempt& attempt, std::span<const placement::NodeIndex> nodes,
                 std::vector<NodeFinding>& findings);
   [[nodiscard]] NodeFinding findingOf(const Attempt& attempt, placement::NodeIndex node,

@@ -156,7 +156,8 @@ std::vector<ScoreFinding> Diagnosis::localScores(ShapeId id,
   return findings;
 }
 
-// The raw value of a node is its place in the ranking, from 1; 0: it could not be selected.
+// Reports the SelectionPlugin's ranking as a score. A node's raw value is its rank, starting at 1,
+// or 0 if it could not be selected.
 void Diagnosis::inspectSelection(const Attempt& attempt, std::span<const NodeFilterResult> blocked,
                                  std::span<const NodeIndex> feasible, PodInspection& found) {
   if (plugins_.selection == nullptr || feasible.empty()) return;

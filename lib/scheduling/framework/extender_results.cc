@@ -9,7 +9,8 @@ namespace {
 using placement::Fit;
 using placement::NodeIndex;
 
-// Leaves space for the sums of the other scores. Scores of 0 to 10 stay far below.
+// This limit prevents overflow when other scores are added. Normal scores of 0 to 10 stay far
+// below.
 constexpr std::int64_t kMaxExtenderScore = std::int64_t{1} << 52;
 
 bool bySlot(const NodeFilterResult& a, const NodeFilterResult& b) { return a.node < b.node; }

@@ -14,26 +14,27 @@
 
 namespace stowage::scheduling {
 
-// The rule of filter results that came from extenders.
+// The value of FilterResult::rule for rejections by extenders.
 inline constexpr std::uint8_t kExtenderRule = 254;
 
 struct ExtenderResults {
-  std::vector<NodeFilterResult>
-      rejected;                      // by ascending slot; FilterResult::reasons is a position below
-  std::vector<std::string> reasons;  // "": the extender gave none
+  // Sorted by node index. Each FilterResult::reasons is an index into `reasons`.
+  std::vector<NodeFilterResult> rejected;
+  std::vector<std::string> reasons;  // An empty string means that the extender gave no reason.
   std::unordered_map<placement::NodeIndex, std::int64_t> scores;
-  bool any_allowed = false;  // of the feasible nodes
-  bool any_unasked = false;  // a node has become feasible after they were asked
+  bool any_allowed = false;  // The extenders allow at least one feasible node.
+  bool any_unasked = false;  // A node became feasible after the extenders were asked.
   bool any_rejected = false;
 };
 
-// `feasible`: the nodes that the filters allow now. Nodes about which the extenders were not asked
-// are rejected without a reason.
+// `feasible` lists the nodes that the filters allow now. Nodes about which the extenders were not
+// asked are rejected without a reason.
 ExtenderResults resultsFrom(const ExtenderAnswer& answer,
                             std::span<const placement::NodeIndex> feasible,
                             const placement::ClusterState& cluster);
 
-// Both by ascending slot. If a node is in both lists, the result of the first one stays.
+// Merges two lists that are sorted by node index. If a node is in both lists, the result of the
+// first one stays.
 std::vector<NodeFilterResult> merged(std::span<const NodeFilterResult> first,
                                      std::span<const NodeFilterResult> second);
 

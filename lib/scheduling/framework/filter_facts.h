@@ -14,11 +14,11 @@
 namespace stowage::scheduling {
 
 enum class ReasonCode : std::uint8_t {
-  kOther,     // only the message says more
+  kOther,     // The reason has no code. See the message.
   kNotNamed,  // the pod's node affinity names other nodes
   kCordoned,
   kTaints,
-  kNodeAffinity,     // or the nodeSelector
+  kNodeAffinity,     // The node affinity or the nodeSelector does not match.
   kProfileAffinity,  // the addedAffinity of the profile
   kHostPorts,
   kResources,
@@ -27,13 +27,13 @@ enum class ReasonCode : std::uint8_t {
   kVolumeLimit,
   kVolumeAffinity,
   kVolumeZone,
-  kNoVolume,   // none to bind, and none can be provisioned
+  kNoVolume,   // No volume can be bound or provisioned.
   kNoStorage,  // the driver lacks the capacity
   kNoTopologyLabel,
   kSkew,
   kPodAffinity,
   kPodAntiAffinity,
-  kExistingAntiAffinity,  // of pods that have a node
+  kExistingAntiAffinity,  // The anti-affinity of an already assigned pod rejects this pod.
   kDevices,
   kClaimElsewhere,  // a ResourceClaim is allocated for other nodes
 };
@@ -52,20 +52,23 @@ struct ResourceFact {
 struct SpreadDomain {
   base::Symbol value;
   std::int64_t pods = 0;
-  std::int64_t other_revisions = 0;  // of them, pods with another pod-template-hash
+  std::int64_t other_revisions = 0;  // How many of `pods` have another pod-template-hash.
   bool tolerated = false;            // the pod tolerates the taints of one of these nodes
 };
 
 // A spread constraint that the pod would violate on a node.
 struct SpreadViolation {
-  std::optional<std::size_t>
-      constraint;  // position in the pod's spec; nullopt: a profile's default
+  // The position in the pod's spec, or nullopt for a default constraint of the profile.
+  std::optional<std::size_t> constraint;
   base::Symbol topology_key;
   std::int32_t max_skew = 1;
-  std::optional<SpreadDomain> domain;    // of the node; nullopt: the node lacks the label
-  std::int64_t skew = 0;                 // with the pod in `domain`
-  std::optional<SpreadDomain> emptiest;  // nullopt: no node counts
-  bool counts_tainted_nodes = false;     // whose taints the pod does not tolerate
+  // The node's domain, or nullopt if the node lacks the topology label.
+  std::optional<SpreadDomain> domain;
+  std::int64_t skew = 0;  // The skew if the pod were placed in `domain`.
+  // The domain with the fewest pods, or nullopt if the constraint counts no node.
+  std::optional<SpreadDomain> emptiest;
+  // Whether the constraint counts nodes whose taints the pod does not tolerate.
+  bool counts_tainted_nodes = false;
   bool counts_other_revisions = false;
 };
 
@@ -73,21 +76,23 @@ struct SpreadViolation {
 struct DeviceFact {
   std::string request;  // "request", "request/alternative", or an extended resource
   base::Symbol device_class;
-  std::optional<std::int64_t> asked;  // nullopt: all that match
+  // The number of devices, or nullopt if all matching devices are requested.
+  std::optional<std::int64_t> asked;
   dra::DeviceCounts counts;
 };
 
-// What all filters say of one node, also those behind the first one that rejects it.
+// The facts of all filters about one node, including filters after the first that rejects it.
 struct FilterFacts {
   bool cordoned = false;
-  std::vector<kubeapi::Taint> taints;                       // that keep the pod away
+  std::vector<kubeapi::Taint> taints;  // The taints that keep the pod off the node.
   std::vector<kubeapi::SelectorRequirement> node_selector;  // entries that the node does not match
   bool node_affinity = false;                               // the required terms do not match
   bool profile_affinity = false;                            // the addedAffinity does not match
-  std::vector<ResourceFact> resources;           // all that the pod requests, by name; then "pods"
+  // All resources that the pod requests, sorted by name and followed by "pods".
+  std::vector<ResourceFact> resources;
   std::vector<base::Symbol> unreachable_claims;  // bound to volumes that the node cannot use
   std::vector<SpreadViolation> spread;
-  std::vector<DeviceFact> devices;  // of claims that have no allocation yet
+  std::vector<DeviceFact> devices;  // The requests of claims that are not allocated yet.
   bool lacks_devices = false;
   bool lacks_devices_if_unused = false;
   bool claim_elsewhere = false;

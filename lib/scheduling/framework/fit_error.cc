@@ -8,8 +8,9 @@
 namespace stowage::scheduling {
 namespace {
 
-// An etcd request ends at 1.5 MiB: a pod that names thousands of resources must still get its
-// condition. kube-scheduler does not cut (docs/reference/deviations.md).
+// etcd limits a request to 1.5 MiB. Messages are truncated so that the condition of a pod with
+// thousands of resources can still be written. kube-scheduler does not truncate them
+// (docs/reference/deviations.md).
 constexpr std::size_t kLongestMessage = std::size_t{64} << 10;
 
 std::string head(std::size_t nodes) {

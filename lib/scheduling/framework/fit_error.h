@@ -15,13 +15,14 @@ struct FitError {
   std::string message;
   PluginSet unschedulable_plugins = 0;
   bool unresolvable = false;  // rejected before any node was checked: removing pods cannot help
-  std::string reason;         // the message without the count of nodes, when there is only one
+  std::string reason;  // If there is a single reason, this is the message without the node count.
 };
 
 // Reason -> number of nodes that gave it.
 using ReasonCounts = std::map<std::string, std::size_t, std::less<>>;
 
-// "0/3 nodes are available: 1 Too many pods, 2 Insufficient cpu." Sorted as strings.
+// Returns a message such as "0/3 nodes are available: 1 Too many pods, 2 Insufficient cpu." Its
+// parts are sorted as strings.
 std::string fitErrorMessage(std::size_t nodes, const ReasonCounts& reasons);
 // "0/3 nodes are available: <why>." when the pod was rejected before any node was checked.
 std::string fitErrorMessage(std::size_t nodes, std::string_view why);

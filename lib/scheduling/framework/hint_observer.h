@@ -11,7 +11,7 @@ namespace stowage::scheduling {
 class HintObserver {
  public:
   virtual ~HintObserver() = default;
-  // `event` is a literal. `queue`: the hint was to requeue the pod.
+  // `event` must be a string literal. `queue` is true if the hint was to requeue the pod.
   virtual void hinted(PluginId plugin, std::string_view event, bool queue, base::Duration time) = 0;
 };
 

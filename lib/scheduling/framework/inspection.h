@@ -20,11 +20,12 @@ namespace stowage::scheduling {
 struct NodeFinding {
   base::Symbol node;
   placement::Fit fit = placement::Fit::kFits;
-  std::string plugin;  // that rejected it; empty: none did, or the node was not checked
+  // The plugin that rejected the node. Empty if none did, or if the node was not checked.
+  std::string plugin;
   std::vector<std::string> reasons;
-  std::optional<PluginId> plugin_id = {};  // of `plugin`
-  ReasonCode code = ReasonCode::kOther;    // of `reasons`
-  FilterFacts facts = {};                  // empty if the node fits
+  std::optional<PluginId> plugin_id = {};
+  ReasonCode code = ReasonCode::kOther;  // The machine-readable form of `reasons`.
+  FilterFacts facts = {};                // empty if the node fits
 };
 
 // One score's values, in the order of the feasible nodes in PodInspection::nodes.
@@ -33,7 +34,8 @@ struct ScoreFinding {
   std::int64_t weight = 1;
   std::vector<std::int64_t> raw;
   std::vector<std::int64_t> normalised;  // 0..100
-  std::string terms = {};                // of the raw value of the chosen node, if it has any
+  // Describes the terms of the chosen node's raw score, if the plugin reports any.
+  std::string terms = {};
 };
 
 // What preemption would do for a pod that no node takes.
@@ -41,50 +43,52 @@ struct PreemptionFinding {
   struct Candidate {
     base::Symbol node;
     std::vector<std::string> victims;  // "namespace/name", most important first
-    std::size_t violations = 0;        // of them, pods whose budget is overdrawn
+    std::size_t violations = 0;        // How many victims would violate a disruption budget.
   };
-  std::vector<Candidate> candidates;  // every node that it would help
-  base::Symbol chosen;                // among them; empty: there is none
-  std::string message;                // for the end of the user's text
+  std::vector<Candidate> candidates;  // Every node on which preemption would let the pod fit.
+  base::Symbol chosen;                // The best candidate, or empty if there is none.
+  std::string message;  // Appended to the message that explains why the pod is pending.
 };
 
-// The pod is decided with the other waiting members of its gang.
+// The findings about the pod's gang, whose waiting members are scheduled together.
 struct GangFinding {
   base::Symbol name;
   std::size_t members = 0;
   std::size_t min_count = 0;
-  std::size_t placed = 0;            // members that have a node already
-  std::size_t fitting = 0;           // waiting members that fit together
-  bool complete = true;              // false: the gang waits for its PodGroup, or for pods
-  bool fits = false;                 // the gang reaches its minimum, maybe by preemption
-  std::string domain;                // "key=value"; empty: the gang has no topology key
-  base::Symbol inspected;            // the member that the other findings are about
-  std::string message;               // why the gang waits
-  std::size_t fitting_anywhere = 0;  // as `fitting`, if the gang had no topology key
+  std::size_t placed = 0;   // members that have a node already
+  std::size_t fitting = 0;  // waiting members that fit together
+  bool complete = true;     // False while the gang waits for its PodGroup or for more pods.
+  bool fits = false;        // the gang reaches its minimum, maybe by preemption
+  std::string domain;       // "key=value", or empty if the gang has no topology key.
+  base::Symbol inspected;   // the member that the other findings are about
+  std::string message;      // why the gang waits
+  std::size_t fitting_anywhere = 0;  // What `fitting` would be without the topology key.
 };
 
 struct PodInspection {
-  // The pod uses what this version refuses; nothing else is filled in then.
+  // Set if the pod uses an unsupported feature. All other fields are then empty.
   std::string refusal;
-  // Rejected before any node was checked; nodes are then empty.
+  // Describes a rejection before any node was checked. PodInspection::nodes is then empty.
   struct PreFilter {
     std::string plugin;
     bool unresolvable = false;
     std::string message;
-    // The same as a finding for each node, with the facts that the filters have about the node.
+    // Repeats the rejection as a finding for each node, with the facts that the filters have about
+    // the node.
     std::vector<NodeFinding> nodes = {};
   };
   std::optional<PreFilter> pre_filter;
   std::vector<NodeFinding> nodes;
   std::vector<ScoreFinding> scores;
-  // Why a plugin that selects the node itself chose it. Empty: the sum of the scores decides.
+  // Why a plugin that selects the node itself chose it. Empty if the sum of the scores decides.
   std::string selection;
   base::Symbol chosen;                          // empty when no node is feasible
   std::optional<PreemptionFinding> preemption;  // when it is enabled and no node is feasible
   std::string message;                          // what users read when no node is feasible
-  std::string device_error;                     // Failed::cause
-  bool frees_claims = false;                    // Unschedulable::frees
-  // Nodes that go after all others, since pods failed there (outcomes/node_outcomes.h).
+  std::string device_error;  // The error of device allocation, as in Failed::cause.
+  // Whether the scheduler would deallocate claims of the pod, as in Unschedulable::frees.
+  bool frees_claims = false;
+  // Nodes that are chosen last, since pods failed there (outcomes/node_outcomes.h).
   std::vector<base::Symbol> avoided;
   AvoidedByAll avoided_by_all;
   std::optional<GangFinding> gang;
@@ -92,7 +96,7 @@ struct PodInspection {
 
 struct InspectOptions {
   bool avoid_nodes = false;  // earlier failures of nodes count, as in a real attempt
-  // Not empty: `nodes` has only this node, and there are no scores. That is much quicker.
+  // If set, `nodes` has only this node, and there are no scores. That is much quicker.
   base::Symbol only_node = {};
 };
 

@@ -27,8 +27,8 @@ struct DescribedNode {
 class InterPodFilter {
  public:
   virtual ~InterPodFilter() = default;
-  // Prepares check(), until the next prepare() or change of the cluster. False: this filter cannot
-  // reject the pod. check() is then not called (upstream: Skip).
+  // Prepares check(), which stays valid until the next prepare() or change of the cluster. Returns
+  // false if this filter cannot reject the pod. check() is then not called (kube-scheduler's Skip).
   virtual bool prepare(const kubeapi::Pod& pod, const Shape& shape) = 0;
   [[nodiscard]] virtual placement::FilterResult check(placement::NodeIndex node,
                                                       std::uint8_t rule) const = 0;
@@ -52,7 +52,7 @@ class InterPodFilter {
 class InterPodScore {
  public:
   virtual ~InterPodScore() = default;
-  // Prepares score(). False: all nodes are equal for this pod (upstream: Skip).
+  // Prepares score(). Returns false if all nodes are equal for this pod (upstream: Skip).
   virtual bool prepare(const kubeapi::Pod& pod, const Shape& shape) = 0;
   // The raw value of each feasible node.
   virtual void score(std::span<const placement::NodeIndex> feasible,

@@ -20,20 +20,21 @@
 
 namespace stowage::scheduling {
 
-// Rule of nodes that are not looked at because the pod names its nodes: no filter is asked there.
+// The value of FilterResult::rule for a node that is skipped because the pod's node affinity names
+// other nodes. No filter runs for such a node.
 inline constexpr std::uint8_t kNotNamedRule = 255;
 
 class InterPodRules {
  public:
-  // `rule`: position of the filter in the profile, which orders it among all filters.
+  // `rule` is the position of the filter in the profile, which orders it among all filters.
   void addFilter(std::unique_ptr<InterPodFilter> filter, std::uint8_t rule, PluginId id);
-  // `counter`: position of the score among the profile's names of scores.
+  // `counter` is the score's index in ProfilePlugins::score_names and in the evaluation counters.
   void addScore(std::unique_ptr<InterPodScore> score, const config::PluginUse& use,
                 std::size_t counter);
 
-  // Prepares filters and scores for the attempt. False: none of them applies to the pod.
+  // Prepares filters and scores for the attempt. Returns false if none of them applies to the pod.
   bool prepare(const Attempt& attempt, const Shape& shape);
-  // Only the filters.
+  // Like prepare(), but prepares only the filters.
   bool prepareFilters(const Attempt& attempt, const Shape& shape);
 
   // The result of all filters for a node; `local` is the result of the node-local ones. The first
@@ -59,7 +60,7 @@ class InterPodRules {
   // Lets each filter add its facts about these nodes.
   void describe(const Attempt& attempt, const Shape& shape, std::span<const DescribedNode> nodes);
 
-  // The filter behind a rule; nullptr when that rule is node-local.
+  // Returns the filter at this position of the profile, or null if that filter is node-local.
   [[nodiscard]] const InterPodFilter* filterOf(std::uint8_t rule) const;
   [[nodiscard]] PluginSet queueingHints(const kubeapi::Pod& pod, const ClusterEvent& event) const;
   [[nodiscard]] PluginSet filters() const;
@@ -78,7 +79,7 @@ class InterPodRules {
     std::size_t counter = 0;
     bool active = false;
   };
-  std::vector<Filter> filters_;  // ascending rules
+  std::vector<Filter> filters_;  // Sorted by `rule`.
   std::vector<Score> scores_;
   std::vector<std::int64_t> raw_;  // scratch
 };

@@ -14,7 +14,7 @@ struct NodeFilterResult {
   placement::FilterResult result;
 };
 
-// The entry of a node in a list by ascending slot; nullptr when it is not there.
+// Returns the node's entry, or null if it has none. `list` must be sorted by node index.
 inline const NodeFilterResult* findNode(std::span<const NodeFilterResult> list,
                                         placement::NodeIndex node) {
   const auto at = std::lower_bound(

@@ -14,15 +14,16 @@ using placement::Fit;
 using placement::kNoNode;
 using placement::NodeIndex;
 
-// Pods that name at most so many nodes are decided without the cache: a daemon set's pods all
-// differ.
+// Pods that name at most this many nodes are checked without cached results. Each pod of a
+// DaemonSet names a different node, so its results could not be reused.
 constexpr std::size_t kFewNames = 64;
 
-// For one node.
+// The cost of filtering and of scoring one node, in steps of the work budget.
 constexpr std::int64_t kStepsOfFilters = 4;
 constexpr std::int64_t kStepsOfScores = 8;
 
-// Soft rules between pods may still send a followed pod to an empty node, as kube-scheduler would.
+// Clears the inter-pod scores of nodes that run workloads. These scores can then still send a pod
+// that other pods must join to an empty node, as kube-scheduler would.
 void keepScoresOfEmptyNodes(const ClusterCache& cache, std::span<const NodeIndex> nodes,
                             std::span<std::int64_t> scores) {
   for (std::size_t i = 0; i < scores.size(); ++i) {
@@ -81,7 +82,8 @@ void NodeSearch::score(ShapeId id, NodeIndex node, std::span<std::int64_t> raw) 
   }
 }
 
-// Filters that read other objects than nodes have an epoch. A new one voids their results.
+// Drops the shape's cached results if a filter's epoch has changed. The epoch is a version number
+// of the objects other than nodes that the filter reads.
 void NodeSearch::forgetIfStale(ShapeId id) {
   const Shape& shape = shapes_.at(id);
   std::uint64_t epoch = 0;
@@ -94,7 +96,7 @@ void NodeSearch::forgetIfStale(ShapeId id) {
   known = epoch;
 }
 
-// The same for scores. The ShapeCache notices changes of nodes itself.
+// Like forgetIfStale(), for scores. The ShapeCache notices changes of nodes itself.
 void NodeSearch::forgetScoresIfStale(ShapeId id) {
   bool renewed = false;
   HashBuilder epochs;
@@ -264,7 +266,7 @@ std::optional<FilterResult> NodeSearch::stillTooSmall(const Attempt& attempt,
                                                       const NodeFilterResult& now,
                                                       std::span<const placement::Amount> freed) {
   const std::uint8_t rule = now.result.rule;
-  // The filters before this one accept the node now, and will accept it without these pods.
+  // The shortcut is valid only if all earlier filters will still accept the node with fewer pods.
   if (rule != plugins_.monotonic_filters || rule >= plugins_.filters.size()) return std::nullopt;
   const FilterPlugin* filter = plugins_.filters[rule].plugin.get();
   if (filter == nullptr) return std::nullopt;

@@ -4,6 +4,7 @@
 //
 // `blocked` lists nodes that the pod must not get although the filters may accept them, by
 // ascending index.
+// A shape is the set of scheduling requirements that similar pods share.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +28,7 @@ namespace stowage::scheduling {
 
 class NodeSearch final : private placement::NodeRules {
  public:
-  // `clock` measures decisions; null: nothing is measured.
+  // `clock` times the decisions. If it is null, nothing is measured.
   NodeSearch(ProfilePlugins& plugins, ClusterCache& cache, std::size_t max_shapes, bool verify,
              const base::Clock* clock);
   NodeSearch(const NodeSearch&) = delete;
@@ -37,7 +38,8 @@ class NodeSearch final : private placement::NodeRules {
   [[nodiscard]] const ShapeTable& shapes() const { return shapes_; }
   void forgetScores() { cached_results_.forgetScores(); }
 
-  // Begins a decision. nullopt: go on with bestNode().
+  // Begins a decision. Returns the rejection, or nullopt if the caller should go on with
+  // bestNode().
   std::optional<FitError> preFilter(const Attempt& attempt);
   // The best feasible node; node is kNoNode when there is none.
   placement::Choice bestNode(const Attempt& attempt,
@@ -45,7 +47,7 @@ class NodeSearch final : private placement::NodeRules {
   // Ends the measurement that preFilter() began, if bestNode() has not.
   void endDecision() { timer_.end(); }
 
-  // By ascending index.
+  // Returns the nodes that pass all filters, by ascending index.
   std::vector<placement::NodeIndex> feasibleNodes(const Attempt& attempt,
                                                   std::span<const NodeFilterResult> blocked);
   // The nodes with the result kUnschedulable, where removing pods may help.
@@ -58,29 +60,32 @@ class NodeSearch final : private placement::NodeRules {
                                                      placement::NodeIndex node,
                                                      std::span<const std::string_view> filters);
   // `now` is a result of checkNow(). Returns the result after pods that hold `freed` have left the
-  // node, if the node is then still too small; nullopt: only a trial on the cache can tell.
+  // node, if the node is then still too small. Returns nullopt if the caller must remove the pods
+  // from the cache and check again.
   std::optional<placement::FilterResult> stillTooSmall(const Attempt& attempt,
                                                        const NodeFilterResult& now,
                                                        std::span<const placement::Amount> freed);
 
-  // What a pod that has left `other` gains on `node`, which passes its filters. Without cached
-  // results, too (node_search_preferences.cc).
+  // Describes how a move from `other` to `node` affects the pod's preferences. The pod must already
+  // be removed from `other`, and `node` must pass its filters. No cached results are used.
   struct PreferenceChange {
-    std::string less_met;  // the name of a score; "": none is lower
-    // In weights of the preferred affinity between pods, its own and that of others. A loss of
-    // the others' is not `less_met`, since they may follow the pod.
+    std::string less_met;  // The name of a score that the move lowers, or empty if there is none.
+    // The gain in weights of preferred inter-pod affinity, from the terms of this pod and of other
+    // pods. A loss in the affinity of other pods does not set `less_met`, because they may follow
+    // the pod.
     std::int64_t affinity_gain = 0;
   };
   PreferenceChange comparePreferences(const Attempt& attempt, placement::NodeIndex node,
                                       placement::NodeIndex other);
 
-  // Returns whether soft rules between pods count on nodes in use. Packing fills those, so a
-  // followed pod must not go to one just to avoid its peers, as Tekton's assistants would.
+  // Returns whether inter-pod scores count on nodes that already run workloads. Packing fills those
+  // nodes. So a pod that other pods must join, such as Tekton's affinity assistant, must not go
+  // there just to avoid its peers.
   [[nodiscard]] bool scoresPeersOf(const Shape& shape) const {
     return !shape.spec.followed || plugins_.spreading == nullptr;
   }
 
-  // Single steps, for Diagnosis. prepareFilters() comes before the next two.
+  // Diagnosis uses these single steps. Call prepareFilters() before the next two functions.
   void prepareFilters(const Attempt& attempt);
   placement::FilterResult checkPrepared(ShapeId shape, placement::NodeIndex node);
   // Calls visit(node, result) for all allowed nodes. A node in `blocked` has the result that it has
@@ -108,9 +113,9 @@ class NodeSearch final : private placement::NodeRules {
                                                         std::span<const NodeFilterResult> blocked);
   // The node that the last decision passed over because it has too many replicas, or kNoNode.
   [[nodiscard]] placement::NodeIndex crowdedNode() const { return crowded_; }
-  // The same if the pod would be exposed there (ReplicaSpreading).
+  // Like crowdedNode(), for a node whose loss, or whose zone's loss, would take too many replicas.
   [[nodiscard]] placement::NodeIndex exposedNode() const { return exposed_; }
-  // The same if the node has an evicted pod.
+  // Like crowdedNode(), for a node on which an evicted pod is terminating.
   [[nodiscard]] placement::NodeIndex evictingNode() const { return evicting_; }
 
   // How often each plugin was called. The caller may reset it.
@@ -125,7 +130,7 @@ class NodeSearch final : private placement::NodeRules {
  private:
   placement::FilterResult check(ShapeId shape, placement::NodeIndex node) override;
   void checked() override { timer_.enter(CycleTimer::Phase::kScore); }
-  // Rules between pods add up counters over the whole cluster.
+  // Charges the work budget for inter-pod plugins, which sum counters over all nodes.
   void spendOnAllNodes() { cache_.steps().spend(static_cast<std::int64_t>(cache_.nodeCount())); }
   void forgetIfStale(ShapeId id);
   void forgetScoresIfStale(ShapeId id);
@@ -161,11 +166,13 @@ class NodeSearch final : private placement::NodeRules {
   placement::NodeIndex crowded_ = placement::kNoNode;
   placement::NodeIndex exposed_ = placement::kNoNode;
   placement::NodeIndex evicting_ = placement::kNoNode;
-  std::unordered_map<ShapeId, std::uint64_t> epochs_;        // of shapes whose filters have one
-  std::unordered_map<ShapeId, std::uint64_t> score_epochs_;  // of shapes whose scores have one
-  std::vector<placement::NodeIndex> candidates_;             // scratch
-  std::vector<std::int64_t> extra_;                          // scratch
-  std::vector<placement::ScoredNode> totals_;                // scratch
+  // The last seen epochs of each shape's filters and scores. A new epoch invalidates cached
+  // results.
+  std::unordered_map<ShapeId, std::uint64_t> epochs_;
+  std::unordered_map<ShapeId, std::uint64_t> score_epochs_;
+  std::vector<placement::NodeIndex> candidates_;  // scratch
+  std::vector<std::int64_t> extra_;               // scratch
+  std::vector<placement::ScoredNode> totals_;     // scratch
   // Declared before shapes_, which drops the cached results of each shape that it releases.
   placement::ShapeCache cached_results_;
   ShapeTable shapes_;

@@ -9,7 +9,8 @@ namespace stowage::scheduling {
 using placement::Fit;
 using placement::NodeIndex;
 
-// The pod goes to a domain with no more pods, or no domain ends beyond maxSkew.
+// Returns whether a move from `other` to `node` respects the soft constraint. It does if the new
+// domain has no more pods than the old one, or if no domain exceeds maxSkew afterwards.
 bool NodeSearch::spreadsAsWell(const Attempt& attempt,
                                const kubeapi::TopologySpreadConstraint& soft, NodeIndex node,
                                NodeIndex other) {
@@ -24,7 +25,7 @@ bool NodeSearch::spreadsAsWell(const Attempt& attempt,
   plugins_.inter_pod.inspectScores(std::array{node, other}, findings);
   const auto score = std::ranges::find(findings, kPlugin, &ScoreFinding::plugin);
   if (score == findings.end()) return true;
-  // A node without the key has 0 in both.
+  // A node without the topology key has a raw and a normalised score of 0.
   if (score->normalised[0] >= score->normalised[1] &&
       (score->raw[0] <= score->raw[1] || score->normalised[1] == 0))
     return true;
@@ -38,7 +39,8 @@ bool NodeSearch::spreadsAsWell(const Attempt& attempt,
   rule.do_not_schedule = true;
   plugins_.inter_pod.prepareFilters(with_one, shape);
   if (fit_on(node) != Fit::kFits) return false;
-  // The pod has left a domain, so the others may be further ahead now. The filter adds one pod.
+  // The pod has left a domain, which may raise the skew of all others, so check every node. Allow
+  // one more than maxSkew, because the filter counts the pod on the node that it checks.
   rule.max_skew = std::min(rule.max_skew, INT32_MAX - 1) + 1;
   plugins_.inter_pod.prepareFilters(with_one, shape);
   for (NodeIndex each = 0; each < cache_.state().slots(); ++each) {

@@ -12,7 +12,7 @@ using placement::Choice;
 using placement::NodeIndex;
 using placement::ScoredNode;
 
-// Leaves the nodes that suit the pod best in candidates_, if a plugin selects one of them.
+// If the profile has a SelectionPlugin, candidates_ is left with the nodes of the highest score.
 Choice NodeSearch::selectFromTotals(const Attempt& attempt, std::size_t feasible) {
   const ScoredNode first = placement::selectFirst(totals_);
   Choice choice{.node = first.node, .score = first.score, .feasible = feasible, .evaluated = 0};

@@ -16,7 +16,7 @@ using placement::kNoNode;
 using placement::NodeIndex;
 using Share = ReplicaSpreading::Share;
 
-// By each preference that reads one node.
+// Returns whether `node` is at least as good as the node `as` in every node-local preference score.
 bool NodeSearch::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex node,
                                NodeIndex as) const {
   return std::ranges::all_of(plugins_.preferences, [&](std::size_t score) {
@@ -27,8 +27,8 @@ bool NodeSearch::isLikedAsMuch(const placement::ScoreIndex& index, NodeIndex nod
   });
 }
 
-// For a pod without rules between pods. The second best node mostly settles it, without a pass over
-// all nodes.
+// Selects the node for a pod without inter-pod rules. If the best node has too many replicas, the
+// second best usually suffices, which saves a pass over all nodes.
 Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
   Choice choice = cached_results_.choose(attempt.shape);
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || choice.feasible < 2)
@@ -52,7 +52,8 @@ Choice NodeSearch::selectAndSpread(const Attempt& attempt) {
     choice.score = second.score;
     return after_other_rules();
   }
-  // Nodes in use that no other pods need come first: none of them has room.
+  // Nodes that are in use and that no other pods need score highest. The second best is not such a
+  // node, so none of them fits the pod. Only kAll justifies searching the remaining nodes.
   return share == Share::kMost ? after_other_rules() : decideAmongAll(attempt, {});
 }
 
@@ -60,8 +61,8 @@ std::size_t NodeSearch::positionOf(NodeIndex candidate) const {
   return static_cast<std::size_t>(std::ranges::find(candidates_, candidate) - candidates_.begin());
 }
 
-// Selects the best alternative of the lowest rank, if that is below the rank of `choice`. Returns
-// the node that it has passed over, or kNoNode.
+// Replaces `choice` with an alternative node of lower `rank`, if there is one. The lowest rank
+// wins, and then the best score. Returns the replaced node, or kNoNode.
 template <typename Rank>
 NodeIndex NodeSearch::passOver(const Attempt& attempt, Share share, Choice& choice,
                                const Rank& rank) {
@@ -86,9 +87,9 @@ NodeIndex NodeSearch::passOver(const Attempt& attempt, Share share, Choice& choi
   return std::exchange(choice.node, best.selected().node);
 }
 
-// An eviction may also just restart a pod, as those of a vertical autoscaler do. So the pod takes
-// only a fuller node, which keeps no node in use for longer, and none that is worse for its
-// replicas.
+// Avoids a node that may be being drained. But an eviction may also just restart a pod, as a
+// vertical autoscaler does. So the alternative must be fuller, which keeps no node in use for
+// longer, and must spread the replicas at least as well.
 void NodeSearch::avoidEvictingNode(const Attempt& attempt, Choice& choice) {
   ReplicaSpreading& spreading = *plugins_.spreading;
   const NodeIndex first = choice.node;
@@ -117,8 +118,9 @@ void NodeSearch::spreadFromTotals(const Attempt& attempt, Choice& choice) {
   if (plugins_.spreading == nullptr || attempt.gang != nullptr || totals_.size() < 2) return;
   ReplicaSpreading& spreading = *plugins_.spreading;
   if (!extra_.empty() && spreadsWholeGroup(attempt.pod)) {
-    // A group's spreading must be weaker than the rules of its shards, so Packing would outweigh
-    // it. Take the node that best meets the preferences between pods, even if it is empty.
+    // The spread constraint of a whole StatefulGroup must be weaker than the rules of each shard,
+    // so Packing would outweigh it. Take the node that best meets the preferences between pods,
+    // even if it is empty.
     const std::int64_t best = std::ranges::max(extra_);
     std::vector<std::uint64_t> shortfall(std::ranges::max(candidates_) + 1);
     for (std::size_t i = 0; i < candidates_.size(); ++i)

@@ -2,6 +2,7 @@
 // shape may go on the node, a score says how well they fit there. Results are cached, so they must
 // depend on nothing but the shape and the node, or on what epoch() covers. The scheduling thread
 // alone calls plugins. They must not throw, and a filter that accepts a node must not allocate.
+// A shape is the set of scheduling requirements that similar pods share.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +26,7 @@ class Trial;
 
 // A pod that cannot be placed whatever the nodes are like, e.g. because its claim is missing.
 struct PreFilterRejection {
-  bool unresolvable = true;  // false: removing pods may help
+  bool unresolvable = true;  // False if removing pods may help.
   std::string message;
 };
 
@@ -34,16 +35,17 @@ class FilterPlugin {
   virtual ~FilterPlugin() = default;
   // Called once for each new shape, before applies(), to derive from it what check() will need.
   virtual void prepare(Shape& /*shape*/) const {}
-  // False: this filter can never reject the shape. check() is then not called (upstream: Skip).
+  // Returns false if this filter can never reject the shape. check() is then not called (upstream:
+  // Skip).
   [[nodiscard]] virtual bool applies(const Shape& /*shape*/) const { return true; }
-  // Called before any node is checked. After a rejection that is not unresolvable the filters
-  // behind this one are still asked, as upstream's PreFilter does.
+  // Called before any node is checked. As in kube-scheduler, later filters still run after a
+  // rejection, unless it is unresolvable.
   [[nodiscard]] virtual std::optional<PreFilterRejection> preFilter(const kubeapi::Pod& /*pod*/,
                                                                     const Shape& /*shape*/) const {
     return std::nullopt;
   }
-  // If this number changes for a shape, all results for it are void: for filters that read objects
-  // beside nodes. Must be cheap.
+  // Returns a version number of the objects other than nodes that the filter reads. A change
+  // invalidates the shape's cached results. Must be cheap.
   [[nodiscard]] virtual std::uint64_t epoch(const Shape& /*shape*/) const { return 0; }
   [[nodiscard]] virtual placement::FilterResult check(const Shape& shape, const NodeView& node,
                                                       std::uint8_t rule) const = 0;
@@ -57,8 +59,8 @@ class FilterPlugin {
   // Whether a pod that this filter rejected may fit after the event (upstream: queueing hint).
   [[nodiscard]] virtual bool queueingHint(const Shape& shape, const ClusterEvent& event) const = 0;
 
-  // The trial is about to put the pod on a node that check() accepts. Takes what Reserve would, so
-  // that the next member of its gang cannot have it.
+  // Called before a trial (a temporary change of the cache) puts the pod on an accepted node.
+  // Reserves what Reserve would, so that the next member of the pod's gang cannot use it.
   virtual void assume(const kubeapi::Pod& /*pod*/, const Shape& /*shape*/, const NodeView& /*node*/,
                       Trial& /*trial*/) const {}
 
@@ -68,7 +70,7 @@ class FilterPlugin {
     return {};
   }
 
-  // For explanations. A plugin without these two is explained by its reasons() alone.
+  // The next two functions serve explanations. Without them, only reasons() is shown.
 
   [[nodiscard]] virtual ReasonCode reasonCode(const placement::FilterResult& /*result*/) const {
     return ReasonCode::kOther;
@@ -77,15 +79,15 @@ class FilterPlugin {
   virtual void describe(const Shape& /*shape*/, const NodeView& /*node*/,
                         FilterFacts& /*facts*/) const {}
 
-  // The rest makes decisions cheaper. A plugin may leave it out.
+  // The remaining functions are optional optimizations.
 
-  // The filter enforces shape.required_nodes. If these name nodes, no other node is checked
-  // (upstream: PreFilterResult.NodeNames).
+  // Returns whether the filter enforces shape.required_nodes. If these name nodes, no other node is
+  // checked (upstream: PreFilterResult.NodeNames).
   [[nodiscard]] virtual bool requiresNodes() const { return false; }
-  // If the filter accepts a node, it also accepts it with fewer pods.
+  // Returns true if removing pods from an accepted node can never make the filter reject it.
   [[nodiscard]] virtual bool acceptsFewerPods() const { return false; }
-  // What check() would return if pods that hold `freed` left the node. nullopt: only a trial on the
-  // cache can tell.
+  // Returns what check() would if pods that hold `freed` left the node. Returns nullopt if the
+  // caller must remove the pods from the cache and check again.
   [[nodiscard]] virtual std::optional<placement::FilterResult> checkIfFreed(
       const Shape& /*shape*/, const NodeView& /*node*/, std::uint8_t /*rule*/,
       std::span<const placement::Amount> /*freed*/) const {
@@ -98,22 +100,26 @@ class FilterPlugin {
 class ReplicaSpreading {
  public:
   virtual ~ReplicaSpreading() = default;
-  // How many of the pod's replicas the node has. With kMost or kAll it should not get this one.
+  // The first rule looks at the node's share of the replicas of the pod's workload. A node with
+  // kMost or kAll should not get another one.
   enum class Share : std::uint8_t { kFair, kMost, kAll };
   [[nodiscard]] virtual Share shareOf(const kubeapi::Pod& pod, placement::NodeIndex node) const = 0;
-  // Whether a pod goes to `other`, which it likes as much, instead of a node with this share.
-  // With kFair, only a node in use is an alternative.
+  // Returns whether the pod may go to `other` instead of `best`, which has this share. `other`
+  // meets the pod's preferences equally well. With kFair, only a node in use is an alternative.
   [[nodiscard]] virtual bool isAlternative(const Shape& shape, Share share,
                                            placement::NodeIndex best,
                                            placement::NodeIndex other) = 0;
 
   // The second rule. A pod is exposed on a node if the loss of the node or of its zone would then
-  // take all pods of its workload, or the majority of a StatefulSet. Begins a decision.
+  // take all pods of its workload, or the majority of a StatefulSet. This call also sets the pod
+  // for exposureOn().
   [[nodiscard]] virtual bool isExposedOn(const kubeapi::Pod& pod, placement::NodeIndex node) = 0;
-  // Of that pod. Lower is better; 0: it is not exposed.
+  // Returns how exposed the pod of the last isExposedOn() would be. Lower is better, and 0 means
+  // not exposed.
   [[nodiscard]] virtual std::uint64_t exposureOn(placement::NodeIndex node) const = 0;
 
-  // The third rule. An evicted pod is terminating on the node, so somebody may be emptying it.
+  // The third rule. Returns whether an evicted pod is terminating on the node, which suggests a
+  // drain.
   [[nodiscard]] virtual bool hasEvictedPod(placement::NodeIndex node) = 0;
   // Whether `node` is fuller than `other`, and has accelerators only if `other` has them.
   [[nodiscard]] virtual bool isFullerAndAlike(placement::NodeIndex node,
@@ -137,34 +143,37 @@ class ScorePlugin {
   [[nodiscard]] virtual placement::Normalise normalise() const {
     return placement::Normalise::kNone;
   }
-  // The same in a profile whose other scores are all preferences.
+  // Replaces normalise() if all other scores of the profile express preferences of the pod.
   [[nodiscard]] virtual placement::Normalise normaliseBesidePreferences() const {
     return normalise();
   }
-  // False: all nodes are equal for the shape, with a raw value of 0. score() is then not called.
+  // Returns false if all nodes are equal for the shape, with a raw value of 0. score() is then not
+  // called.
   [[nodiscard]] virtual bool applies(const Shape& /*shape*/) const { return true; }
   // The raw value of a feasible node.
   [[nodiscard]] virtual std::int64_t score(const Shape& shape, const NodeView& node) = 0;
-  // Raw values decide between nodes whose weighted sums are equal (placement::ScoreColumn).
+  // Returns whether raw values decide between nodes whose weighted sums are equal
+  // (placement::ScoreColumn).
   [[nodiscard]] virtual bool rawBreaksTies() const { return false; }
-  // The score reads shape.spec.images. Without such a score shapes do not distinguish images.
+  // Returns whether the score reads shape.spec.images. Without such a score shapes do not
+  // distinguish images.
   [[nodiscard]] virtual bool readsImages() const { return false; }
-  // The first attempt to place a pod of this shape begins.
+  // Records an arrival, which is the first attempt to place a pod.
   virtual void arrived(const Shape& /*shape*/) {}
   // How many of the last arrivals the score depends on.
   [[nodiscard]] virtual std::size_t window() const { return 0; }
   // Forgets all arrivals and takes these, oldest first. The caller drops all cached scores.
   virtual void setArrivals(std::span<const Shape* const> /*shapes*/) {}
-  // Called before each decision. True: all scores so far are void.
+  // Called before each decision. Returns true if all cached scores are now invalid.
   virtual bool renewed() { return false; }
-  // If this number changes for a shape, all scores for it are void: for scores that read more than
-  // the node. 0: never. Must be cheap.
+  // Returns a version number of what the score reads besides the node, or 0 if it reads nothing
+  // else. A change invalidates the shape's cached scores. Must be cheap.
   [[nodiscard]] virtual std::uint64_t epoch(const Shape& /*shape*/) const { return 0; }
-  // The terms of score(), for people. Empty: it has none.
+  // Returns a readable breakdown of score(), or an empty string if there is none.
   [[nodiscard]] virtual std::string describe(const Shape& /*shape*/, const NodeView& /*node*/) {
     return {};
   }
-  // Null: the plugin does not care where the replicas of a workload are.
+  // Returns null if the plugin does not care where the replicas of a workload are.
   [[nodiscard]] virtual ReplicaSpreading* replicaSpreading() { return nullptr; }
 };
 

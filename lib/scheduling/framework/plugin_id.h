@@ -12,9 +12,9 @@ using PluginId = std::uint8_t;
 using PluginSet = std::uint64_t;
 
 inline PluginSet bitOf(PluginId id) { return PluginSet{1} << id; }
-// nullopt: there is no plugin of that name.
+// Returns nullopt if there is no plugin of that name.
 std::optional<PluginId> findPlugin(std::string_view name);
-// For names that are written in the code; ends the process on an unknown one.
+// Like findPlugin(), but aborts on an unknown name. Use it only for names written in the code.
 PluginId pluginId(std::string_view name);
 
 }  // namespace stowage::scheduling

@@ -32,30 +32,32 @@ struct RejectedNode {
 using ForEachRejectedNode = std::function<void(const std::function<void(const RejectedNode&)>&)>;
 
 struct PostFilterResult {
-  std::string_view message = {};  // stands before that of preemption; a literal
-  // Something that the pod holds is in its way. BindingPlugin::postFilter() frees it.
+  // A string literal that is shown before the message of preemption.
+  std::string_view message = {};
+  // Something that the pod holds prevents its scheduling. BindingPlugin::postFilter() frees it.
   bool frees = false;
-  bool waits_for_events = false;  // of this plugin, even if its filter has rejected no node
-  bool undecided = false;         // its filter had too few steps for some nodes
-  std::string error = {};         // of its filter; it counts unless the pod preempts
+  // This plugin's events requeue the pod, even if its filter rejected no node.
+  bool waits_for_events = false;
+  bool undecided = false;  // The filter ran out of its work budget on some nodes.
+  std::string error = {};  // An error of the filter. It is ignored if the pod preempts other pods.
 };
 
 class PodPlugin {
  public:
   virtual ~PodPlugin() = default;
 
-  // False: an object that the pod needs is missing, and a controller may be about to create it.
-  // From now on, a change of the pod's objects requeues it.
+  // Returns false if an object that the pod needs is missing, and a controller may be about to
+  // create it. From now on, a change of the pod's objects requeues it.
   virtual bool preEnqueue(const kubeapi::Pod& pod) = 0;
   // The pod has left the queue for good.
   virtual void dequeued(const kubeapi::Pod& pod) = 0;
 
-  // Adds what the pod needs by other objects than itself.
+  // Adds the requirements that come from other objects, such as the pod's claims.
   virtual void completeShape(const kubeapi::Pod& pod, ShapeSpec& spec) const = 0;
   // Whether completeShape() has added something to the shape, or would now.
   [[nodiscard]] virtual bool concerns(const kubeapi::Pod& pod, const Shape& shape) const = 0;
-  // Why the pod cannot be tried: a missing permission, or what Stowage cannot honour. Empty: it
-  // can.
+  // Returns why the pod cannot be tried, such as a missing permission or an unsupported feature.
+  // Returns an empty string if it can be tried.
   [[nodiscard]] virtual std::string whyRefused(const kubeapi::Pod& pod,
                                                const Shape& shape) const = 0;
 

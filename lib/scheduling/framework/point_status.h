@@ -1,5 +1,5 @@
-// PointStatus: what an extension point or a plugin came to. kube-scheduler calls it the framework's
-// code. Plain value.
+// PointStatus is the outcome of an extension point or a plugin, like kube-scheduler's
+// framework.Code.
 #pragma once
 
 #include <cstddef>

@@ -11,8 +11,9 @@ namespace stowage::scheduling {
 using config::ExtensionPoint;
 using config::Profile;
 
-// All filters of kube-scheduler; scores TaintToleration 3, NodeAffinity 2, PodTopologySpread 2,
-// InterPodAffinity 2 and Packing 1; no default constraints of topology spread.
+// Returns a profile with all filters of kube-scheduler and no default topology spread constraints.
+// The score weights are TaintToleration 3, NodeAffinity 2, PodTopologySpread 2, InterPodAffinity 2
+// and Packing 1.
 Profile defaultProfile(std::string scheduler_name);
 
 }  // namespace stowage::scheduling

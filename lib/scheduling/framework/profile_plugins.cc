@@ -25,7 +25,7 @@ void addFilters(const Profile& profile, const Handle& handle, ProfilePlugins& ma
                                static_cast<std::uint8_t>(made.filters.size()), *id);
       made.filters.push_back({nullptr, *id});
     } else {
-      continue;  // not built: pods that need it are refused by name
+      continue;  // The plugin is not implemented. Pods that need it are refused.
     }
     made.filter_names.push_back(use.name);
   }
@@ -41,7 +41,7 @@ void addFilters(const Profile& profile, const Handle& handle, ProfilePlugins& ma
   }
 }
 
-// Returns the name of the SelectionPlugin; empty: the profile has none.
+// Returns the name of the SelectionPlugin, or an empty string if the profile has none.
 std::string addSelection(const Profile& profile, const Handle& handle, ProfilePlugins& made) {
   for (const config::PluginUse& use : profile.at(ExtensionPoint::kScore)) {
     const auto id = findPlugin(use.name);
@@ -65,7 +65,7 @@ void addScores(const Profile& profile, const Handle& handle, ProfilePlugins& mad
     if (definition.inter_pod_score != nullptr) inter_pod.emplace_back(&definition, &use);
     if (definition.score == nullptr) continue;
     auto plugin = definition.score(handle);
-    if (plugin == nullptr) continue;  // switched off
+    if (plugin == nullptr) continue;  // A feature gate has disabled the score.
     placement::ScoreColumn column;
     column.normalise = plugin->normalise();
     column.weight = use.weight;
@@ -81,7 +81,7 @@ void addScores(const Profile& profile, const Handle& handle, ProfilePlugins& mad
     for (std::size_t i = 0; i < made.scores.size(); ++i)
       made.columns[i].normalise = made.scores[i]->normaliseBesidePreferences();
   }
-  // Their names stand behind those of the cached scores.
+  // In score_names, the inter-pod scores follow the node-local ones.
   for (const auto& [definition, use] : inter_pod) {
     made.inter_pod.addScore(definition->inter_pod_score(handle), *use, made.score_names.size());
     made.score_names.push_back(use->name);

@@ -20,7 +20,7 @@ namespace stowage::scheduling {
 
 struct ProfilePlugins {
   struct Filter {
-    std::unique_ptr<FilterPlugin> plugin;  // null: this rule is in `inter_pod`
+    std::unique_ptr<FilterPlugin> plugin;  // Null if the filter is in `inter_pod`.
     PluginId id = 0;
   };
   struct OfPod {
@@ -30,15 +30,15 @@ struct ProfilePlugins {
 
   ProfilePlugins(const Profile& profile, ClusterCache& cache);
 
-  // The pod accepts only nodes of certain names, and a filter enforces that.
+  // Returns whether the pod accepts only nodes of certain names, and a filter enforces that.
   [[nodiscard]] bool namesNodes(const Shape& shape) const {
     return requires_nodes && shape.required_nodes.nodeNames().has_value();
   }
   // Resolves the requests of a new shape, and finds the filters that apply to it.
   void prepare(Shape& shape, ResourceTable& resources) const;
-  // The number of recent arrivals that scores depend on.
+  // Returns how many of the most recently arrived pods the scores depend on.
   [[nodiscard]] std::size_t window() const;
-  // The filters that name an event of this resource.
+  // Returns the node-local filters that subscribe to events of this resource.
   [[nodiscard]] PluginSet reading(EventResource resource) const;
 
   PluginSet enabled = 0;
@@ -51,11 +51,12 @@ struct ProfilePlugins {
 
   std::vector<std::unique_ptr<ScorePlugin>> scores;
   std::vector<placement::ScoreColumn> columns;  // weight and normalization of each of `scores`
-  std::vector<std::size_t> preferences;         // positions in `scores`
-  ReplicaSpreading* spreading = nullptr;        // of one of `scores`
-  std::unique_ptr<SelectionPlugin> selection;   // null: the highest sum of scores decides
-  std::vector<std::string> score_names;         // `scores`, inter-pod scores, then `selection`
-  bool reads_images = false;                    // a score reads the images of pods
+  // The positions in `scores` of the plugins that score a pod's preferences.
+  std::vector<std::size_t> preferences;
+  ReplicaSpreading* spreading = nullptr;       // Belongs to one of `scores`. May be null.
+  std::unique_ptr<SelectionPlugin> selection;  // If null, the highest sum of scores decides.
+  std::vector<std::string> score_names;        // `scores`, inter-pod scores, then `selection`
+  bool reads_images = false;                   // a score reads the images of pods
 
   InterPodRules inter_pod;
 };

@@ -27,7 +27,8 @@ void ProfileRunner::resourceAppeared() {
 }
 
 ShapeId ProfileRunner::acquireShape(const kubeapi::Pod& pod) {
-  // Such a pod is refused: its lists are never asked, and need no second copy while it waits.
+  // A pod with too many rule entries will be refused. An empty shape avoids keeping a second copy
+  // of its rules while it waits.
   if (ruleEntries(pod).total() > kMaxRuleEntries) return shapes().acquire({});
   ShapeSpec spec = shapeSpecOf(pod, plugins_.reads_images, cache_.features());
   for (const auto& each : plugins_.of_pod) each.plugin->completeShape(pod, spec);

@@ -1,8 +1,7 @@
-// ProfileRunner: one profile at work. Single-threaded; the ClusterCache outlives it.
-//
-//   ProfilePlugins   the plugins, made from the configuration
-//   NodeSearch       runs them over the nodes, and caches their results per shape
-//   Diagnosis        words the results: why no node fits, and all findings about one pod
+// ProfileRunner schedules pods with one profile. It combines the plugins (ProfilePlugins), the
+// search that runs them over the nodes (NodeSearch) and the explanation of results (Diagnosis).
+// Results are cached per shape, the set of scheduling requirements that similar pods share.
+// Single-threaded; the ClusterCache outlives it.
 #pragma once
 
 #include <cstddef>
@@ -22,7 +21,7 @@ namespace stowage::scheduling {
 
 class ProfileRunner final {
  public:
-  // `clock` measures decisions; null: nothing is measured.
+  // `clock` times the decisions. If it is null, nothing is measured.
   ProfileRunner(Profile profile, ClusterCache& cache, std::size_t max_shapes, bool verify,
                 const base::Clock* clock = nullptr);
 
@@ -33,22 +32,23 @@ class ProfileRunner final {
   [[nodiscard]] const NodeSearch& search() const { return search_; }
   Diagnosis diagnosis() { return {plugins_, search_, cache_}; }
 
-  // The configuration no longer has this profile. Bindings that have begun go on, new attempts are
-  // not made.
+  // Called when the configuration no longer has this profile. Bindings that have begun go on, new
+  // attempts are not made.
   void retire() { retired_ = true; }
   [[nodiscard]] bool retired() const { return retired_; }
 
   ShapeTable& shapes() { return search_.shapes(); }
   // The shape of a new pod. Counts the pod as a user of the shape.
   ShapeId acquireShape(const kubeapi::Pod& pod);
-  // The shape may change although the pod does not: PodPlugin::concerns().
+  // Returns whether other objects, such as claims, can change the pod's shape.
   [[nodiscard]] bool dependsOnOtherObjects(const kubeapi::Pod& pod, ShapeId id) const;
   struct Refusal {
     PluginId plugin = 0;
     std::string message;
   };
   [[nodiscard]] std::optional<Refusal> refusal(const kubeapi::Pod& pod, ShapeId id) const;
-  // A node has a resource name that no node had before: prepares the shapes that request it again.
+  // Called when a node offers a resource that no node had before. Prepares again the shapes that
+  // request unknown resources.
   void resourceAppeared();
 
   // The shape of a pod until the trial ends. It is `id`, unless the trial has allocated a claim
@@ -57,11 +57,11 @@ class ProfileRunner final {
   // Puts a pod on a node that takes it, with its volumes and devices, until the trial ends.
   void putOn(Trial& trial, const kubeapi::PodPtr& pod, ShapeId id, placement::NodeIndex node);
 
-  // A pod of this shape is tried for the first time.
+  // Records an arrival, which is the first attempt to place a pod.
   void arrived(ShapeId shape);
-  // The last of these pods, as far as scores depend on them; oldest first.
+  // Returns the recent arrivals that scores depend on, oldest first.
   [[nodiscard]] std::vector<kubeapi::PodPtr> arrivals() const { return arrivals_.list(); }
-  // From now on scores depend on the cluster and on these arrivals alone.
+  // Replaces the recorded arrivals, so that scores depend only on the cluster and on these pods.
   void setArrivals(const std::vector<kubeapi::PodPtr>& pods);
 
   // The node-local filters whose queueing hint says that a waiting pod of this shape, which they

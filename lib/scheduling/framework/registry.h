@@ -25,17 +25,17 @@ namespace stowage::scheduling {
 using config::ExtensionPoint;
 
 // What a plugin is made from (upstream: framework.Handle). Arguments, cache and name outlive the
-// plugin. If other features hold, the plugin is replaced.
+// plugin. If the feature gates change, the plugin is replaced.
 struct Handle {
-  const config::PluginArgs& args;  // of the profile
+  const config::PluginArgs& args;  // The plugin arguments of the profile.
   ClusterCache& cache;
-  kubeapi::SchedulerFeatures features;   // those of the cache
-  std::string_view scheduler_name = {};  // of the profile
+  kubeapi::SchedulerFeatures features;  // A copy of cache.features().
+  std::string_view scheduler_name = {};
 };
 
-// A plugin, and how to make the part of it that serves an extension point. Null: it has no such
-// part. A factory of a score may return null, too: the features have switched it off. Filters and
-// scores either read one node (FilterPlugin, ScorePlugin) or also pods of other nodes
+// A plugin, and how to make the part of it that serves an extension point. A factory is null if the
+// plugin has no such part. A score factory returns null if a feature gate disables the score.
+// Filters and scores either read one node (FilterPlugin, ScorePlugin) or also pods of other nodes
 // (InterPodFilter, InterPodScore).
 struct PluginDefinition : config::PluginInfo {
   template <typename Part>
@@ -47,9 +47,10 @@ struct PluginDefinition : config::PluginInfo {
   Factory<InterPodScore> inter_pod_score = nullptr;
   Factory<SelectionPlugin> selection = nullptr;
   std::unique_ptr<PodPlugin> (*pod)(const Handle& handle, PodPluginUse use) = nullptr;
-  // Reserve, PreBind and PostBind: one for the pods of all profiles that enable the plugin.
+  // Creates the part for Reserve, PreBind and PostBind. All profiles share one instance.
   std::unique_ptr<BindingPlugin> (*binding)(const BindingPluginEnvironment& environment) = nullptr;
-  // Its score assumes that a share takes the fullest device that has room.
+  // The plugin's score assumes that a request for part of a device gets the fullest device that
+  // fits.
   bool packs_devices = false;
 };
 
@@ -65,9 +66,9 @@ std::unique_ptr<Part> makePlugin(const Handle& handle) {
   }
 }
 
-// By PluginId.
+// Returns all plugins, indexed by PluginId.
 std::span<const PluginDefinition> knownPlugins();
-// The same for the reader of the configuration.
+// Returns the same plugins in the form that the configuration parser needs.
 const config::PluginCatalogue& pluginCatalogue();
 // The plugins that take part in the binding cycle, in the order in which they are called.
 std::vector<BindingPluginFactory> bindingPlugins();

@@ -31,13 +31,14 @@ struct SelectionReason {
 class SelectionPlugin {
  public:
   virtual ~SelectionPlugin() = default;
-  // `nodes` are not empty.
+  // `nodes` must not be empty.
   virtual Selection select(const kubeapi::Pod& pod, const Shape& shape,
                            const placement::Candidates& nodes) = 0;
   // The first node of the ranking is the one that select() selects.
   virtual SelectionReason explain(const kubeapi::Pod& pod, const Shape& shape,
                                   const placement::Candidates& nodes) = 0;
-  // As in ScorePlugin.
+  // As in ScorePlugin (plugin.h), these let the plugin depend on images and on recently arrived
+  // pods.
   [[nodiscard]] virtual bool readsImages() const { return false; }
   virtual void arrived(const Shape& /*shape*/) {}
   [[nodiscard]] virtual std::size_t window() const { return 0; }
