@@ -14,9 +14,9 @@
 
 namespace stowage::base {
 
-// A thread is woken only when one waits for just that, and after the lock is free: at thousands of
-// values a second, waking in vain would cost more than handing over. No call may be under way when
-// the queue is destroyed.
+// Producers and consumers wait separately, and are woken only after the lock is released. At
+// thousands of values a second, needless wake-ups would cost more than passing the values. No call
+// may be in progress when the queue is destroyed.
 template <typename T>
 class BoundedQueue {
  public:
@@ -99,8 +99,9 @@ class BoundedQueue {
   }
 
  private:
-  // The caller then wakes one thread that waits for just that, if any. That thread uses the value
-  // or the place even when it was stopped meanwhile, so no wake-up is lost.
+  // After putLocked() the caller wakes one waiting consumer, and after takeLocked() one waiting
+  // producer. That thread uses the value or the free slot even if it was stopped meanwhile, so no
+  // wake-up is lost.
   bool putLocked(T&& value) REQUIRES(mutex_) {
     if (closed_ || items_.size() >= capacity_) return false;
     items_.push_back(std::move(value));

@@ -33,7 +33,7 @@ bool ManualClock::sleepUntil(SteadyTime deadline, const std::stop_token& stop) {
     const auto place = deadlines_.insert(deadline);
     changed_.notify_all();
     changed_.wait(lock, stop, [&]() REQUIRES(mutex_) { return now_ >= deadline; });
-    // advance() has taken it out when the time came.
+    // If the deadline has passed, advance() has already erased it.
     if (now_ < deadline) deadlines_.erase(place);
   }
   return !stop.stop_requested();

@@ -15,7 +15,6 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 using WallTime = std::chrono::system_clock::time_point;
 using Duration = std::chrono::nanoseconds;
 
-// As metrics and people want it.
 inline double inSeconds(Duration duration) {
   return std::chrono::duration<double>(duration).count();
 }
@@ -60,7 +59,7 @@ class ManualClock final : public Clock {
   mutable std::condition_variable_any changed_;
   SteadyTime now_ GUARDED_BY(mutex_) = {};
   WallTime wall_ GUARDED_BY(mutex_);
-  // Of the sleepers whose time has not come.
+  // Holds the deadline of each sleeping thread until advance() reaches it.
   std::multiset<SteadyTime> deadlines_ GUARDED_BY(mutex_);
 };
 

@@ -66,7 +66,7 @@ void setUpLogging(LogFormat format, int verbosity);
 void finishLogging(std::chrono::milliseconds limit = std::chrono::milliseconds(200));
 // Lines since the start that were dropped because their reader was too slow.
 std::uint64_t droppedLogLines();
-// While the process runs, from any thread.
+// Changes the verbosity at run time. Any thread may call it.
 void setLogVerbosity(int verbosity);
 int logVerbosity();
 

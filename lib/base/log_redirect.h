@@ -1,4 +1,4 @@
-// For programs whose standard error is read by a person, and is no log.
+// Replaces the process's logger, for programs whose standard error is read by a person.
 #pragma once
 
 #include "base/log.h"

@@ -47,7 +47,7 @@ class STOWAGE_THREAD_ATTRIBUTE(scoped_lockable) MutexLock {
       : mutex_(mutex) {
     mutex_.lock();
   }
-  // Of a mutex that try_lock() has locked.
+  // Takes over a mutex that try_lock() has already locked.
   MutexLock(Mutex& mutex, std::adopt_lock_t /*locked*/)
       STOWAGE_THREAD_ATTRIBUTE(requires_capability(mutex))
       : mutex_(mutex) {}

@@ -13,7 +13,7 @@ namespace stowage::base {
 // rest.
 std::string oneLine(std::string_view text, std::size_t limit = std::string_view::npos);
 
-// The same characters as escapes in a JSON document, whose values stay the same.
+// Escapes the characters that oneLine() would blank. The JSON document keeps its values.
 std::string escapeInJson(std::string_view json);
 
 }  // namespace stowage::base

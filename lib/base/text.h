@@ -15,7 +15,7 @@ namespace stowage::base {
 void appendJsonString(std::string& out, std::string_view text);
 std::string jsonString(std::string_view text);
 
-// Cuts at most `limit` bytes off the front of `text` without splitting a UTF-8 character.
+// Returns the longest prefix of at most `limit` bytes that splits no UTF-8 character.
 std::string_view utf8Prefix(std::string_view text, std::size_t limit);
 
 // Without the blanks at both ends: those of Go's strings.TrimSpace, ASCII part.

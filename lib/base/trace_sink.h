@@ -19,7 +19,7 @@ struct TraceSpan {
 
 struct Trace {
   TraceSpan whole;
-  std::vector<TraceSpan> parts;  // within it, in order
+  std::vector<TraceSpan> parts;  // The steps of the work, in order.
   std::vector<std::pair<std::string, std::string>> attributes;
   bool failed = false;
   std::string error;  // why, when it failed
