@@ -47,7 +47,7 @@ class Parser {
     return element;
   }
 
-  // The same for an object of the API, whose raw fields may be beyond simdjson.
+  // Like parse(), but retries without the free-form fields that simdjson may reject (raw_fields.h).
   base::Result<JsonElement> parseObject(std::string_view text, std::size_t spare) {
     auto element = parse(text, spare);
     if (element || text.size() > kMaxObject) return element;
@@ -125,7 +125,8 @@ base::Result<std::shared_ptr<const T>> decodeElement(JsonElement element) {
   return object;
 }
 
-// Each makes a salvaged object unusable for further pods. False: it holds nothing.
+// A salvaged object is the readable part of a malformed one. These overloads make it unusable for
+// further pods. They return false if it occupies no capacity, volume or device.
 bool keepHoldings(Pod& pod) { return !pod.spec.node_name.empty(); }
 bool keepHoldings(PersistentVolumeClaim& claim) { return !claim.volume_name.empty(); }
 bool keepHoldings(VolumeAttachment& /*attachment*/) { return true; }
@@ -212,8 +213,8 @@ struct Decoder<T>::State {
     event.resource_version = std::move(identity.resource_version);
   }
 
-  // Nearly every line is a sound change, which one pass decodes. False: this line needs a closer
-  // look.
+  // Decodes a well-formed ADDED, MODIFIED or DELETED event in one pass, which covers nearly every
+  // line. Returns false if the line needs the slower, general path.
   bool decodeSoundChange(std::string_view line, Event& event) {
     const auto root = parser.parse(line, 0);
     simdjson::dom::object members;

@@ -30,8 +30,8 @@ class Decoder {
   struct BadItem {
     std::string key;      // "ns/name" when it could be read, else the index "#12"
     std::string message;  // what was wrong
-    // What can be read of it, if it holds something: the room of a bound pod, the devices of a
-    // claim, a volume. Else null.
+    // The readable part of the object, if it occupies a node's capacity, devices or a volume.
+    // Otherwise it is null.
     std::shared_ptr<const T> salvaged = nullptr;
   };
   struct List {

@@ -76,9 +76,10 @@ std::uint32_t readOtherRequiredFeatures(JsonElement spec);
 void readPodStatus(JsonReading& reading, JsonElement element, PodStatus& out);
 void readAffinity(JsonReading& reading, JsonElement element, Affinity& out);
 void readTopologySpread(JsonReading& reading, JsonElement element, TopologySpreadConstraint& out);
-// Of an IntOrString, such as maxSurge: 0 or "0%".
+// Returns whether an IntOrString, such as maxSurge, is 0 or "0%".
 bool readIsZero(JsonReading& reading, JsonElement element);
-// azureDisk.kind: empty and Managed (in any case) are what CSI knows.
+// Returns whether azureDisk.kind is neither empty nor Managed (in any letter case). CSI supports
+// only managed disks.
 bool isUnmanagedAzureKind(std::string_view kind);
 // A value that is passed on unread, without blanks; null leaves `out` as it is.
 void readRaw(JsonReading& reading, JsonElement element, group::RawJson& out);

@@ -30,7 +30,7 @@ class JsonReading {
   static constexpr std::size_t kMaxString = 1 << 20;
 
   JsonReading() = default;
-  // With `salvages`, it passes over what is wrong, and takes an unreadable quantity for a huge one.
+  // If `salvages` is true, malformed values are skipped, and an unreadable quantity counts as huge.
   explicit JsonReading(bool salvages) : salvages_(salvages) {}
 
   [[nodiscard]] bool salvages() const { return salvages_; }

@@ -1,6 +1,6 @@
-// OwnedService: a Service as the operator that owns it reads it: whole, to see whether it still is
-// what was rendered. Decoded once, shared, never changed. Siblings of scheduled pods are found with
-// another part of the same object (workloads.h).
+// OwnedService is a Service with its whole spec, which the operator compares with the spec that it
+// rendered. It is decoded once, shared, and never changed. The scheduler reads only the selector of
+// a Service (workloads.h).
 #pragma once
 
 #include <memory>

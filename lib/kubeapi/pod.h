@@ -157,7 +157,8 @@ struct PodSpec {
   std::int64_t termination_grace_seconds = 30;
   // Whether the pod's creator set nodeName. This is known only for bound pods with managedFields.
   std::optional<bool> created_with_node = std::nullopt;
-  // The FeatureSet that fields require which this struct does not keep. See requiredFeatures().
+  // The node features (a FeatureSet) required by fields that this struct omits. See
+  // requiredFeatures().
   std::uint32_t other_required_features = 0;
 };
 

@@ -31,7 +31,7 @@ struct PodGroup {
   Symbol parent = {};  // spec.parentCompositePodGroupName
   bool preempt_never = false;
   ResourceList min_resources = {};
-  // Volcano's alone.
+  // Only Volcano's PodGroups have the following fields.
   Symbol phase = {};
   std::vector<std::pair<Symbol, std::int32_t>> min_task_members = {};
   bool has_sub_groups = false;

@@ -248,7 +248,8 @@ class RequestCounter {
       level = largest(spec, withoutOverhead(status.pod_requests),
                       withoutOverhead(status.pod_allocated_resources));
     }
-    // Until 1.36 the spec says which resources are replaced, also by nothing.
+    // Until 1.36, only the resources that the pod-level spec names replace the containers' sum.
+    // Those that `level` lacks become zero.
     const bool by_spec = !features_.sums_resized_requests_per_pod;
     ResourceList replacement;
     for (const auto& [name, quantity] : by_spec ? spec : level) {

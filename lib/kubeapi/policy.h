@@ -32,7 +32,7 @@ struct PodDisruptionBudget {
   std::vector<DisruptedPod> disrupted_pods;  // sorted by name
   bool forbids_disruptions = false;          // maxUnavailable is 0, or minAvailable is 100%
 };
-// nullptr: the budget does not take a pod of that name for evicted.
+// Returns the pod's entry in status.disruptedPods, or null if it has none.
 const DisruptedPod* findDisrupted(const PodDisruptionBudget& budget, const Symbol& pod);
 using PodDisruptionBudgetPtr = std::shared_ptr<const PodDisruptionBudget>;
 

@@ -11,7 +11,7 @@
 namespace stowage::kubeapi {
 namespace {
 
-// That of status.allocation.devices.config[].opaque.
+// The depth of status.allocation.devices.config[].opaque, the deepest object with a raw field.
 constexpr int kDeepestParent = 6;
 
 // Parts of the object, in their order, and what stands in for each.

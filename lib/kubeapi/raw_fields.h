@@ -1,5 +1,6 @@
 // A few fields may hold any JSON that Go reads, and simdjson refuses some of it: integers above 64
-// bits, deep nesting, broken UTF-8. These functions keep such a field from costing its object.
+// bits, deep nesting, broken UTF-8. These functions keep such a field from making its whole object
+// unreadable.
 #pragma once
 
 #include <optional>

@@ -11,7 +11,7 @@ namespace stowage::kubeapi {
 inline constexpr std::string_view kClaimFinalizer = "resource.kubernetes.io/delete-protection";
 inline constexpr std::string_view kExtendedResourceClaim =
     "resource.kubernetes.io/extended-resource-claim";
-// With the name of a class, an extended resource that this class serves.
+// This prefix plus the name of a DeviceClass is an extended resource that the class serves.
 inline constexpr std::string_view kDeviceClassPrefix = "deviceclass.resource.kubernetes.io/";
 
 struct DeviceToleration {

@@ -5,7 +5,7 @@
 namespace stowage::kubeapi {
 namespace {
 
-// `changed`: as since 1.36, not as before.
+// Selects the behaviour since 1.36 if `changed` is true, and the earlier behaviour otherwise.
 void setChangesOf36(SchedulerFeatures& features, bool changed) {
   features.in_place_pod_level_resources_vertical_scaling = changed;
   features.node_declared_features = changed;
@@ -18,7 +18,7 @@ void setChangesOf36(SchedulerFeatures& features, bool changed) {
   features.tells_preemption_in_memory = changed;
 }
 
-// `changed`: as since 1.37, not as before.
+// Selects the behaviour since 1.37 if `changed` is true, and the earlier behaviour otherwise.
 void setChangesOf37(SchedulerFeatures& features, bool changed) {
   features.storage_capacity_scoring = changed;
   features.volume_limit_scaling = changed;
@@ -35,7 +35,7 @@ void setChangesOf37(SchedulerFeatures& features, bool changed) {
   features.has_pod_group_post_filter = changed;
 }
 
-// `changed`: as since 1.38, not as before.
+// Selects the behaviour since 1.38 if `changed` is true, and the earlier behaviour otherwise.
 void setChangesOf38(SchedulerFeatures& features, bool changed) {
   features.dra_fractional_capacity_range = changed;
   features.in_place_pod_vertical_scaling_scheduler_preemption = changed;

@@ -15,7 +15,7 @@
 
 namespace stowage::kubeapi {
 
-// What a PersistentVolume stands on.
+// The storage that backs a PersistentVolume.
 struct VolumeSource {
   Symbol
       plugin;  // the member's name in the API: "csi", "local", "nfs", "awsElasticBlockStore", ...

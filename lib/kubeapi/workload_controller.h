@@ -30,7 +30,7 @@ struct JobFacts {
   std::optional<std::int32_t> backoff_limit_per_index;
   bool has_deadline = false;  // activeDeadlineSeconds
   std::vector<PodFailureRule> failure_rules;
-  // Both with the pods that the Job controller has yet to count.
+  // Both counts include the pods that the Job controller has yet to count.
   std::int32_t succeeded = 0;
   std::int32_t failed = 0;
   std::int32_t terminating = 0;
@@ -40,18 +40,20 @@ struct JobFacts {
 
 struct WorkloadController {
   ObjectMeta meta;  // without labels and annotations
-  // Of a StatefulGroup: the members that are to run in all shards. Absent: the object does not say.
+  // It is nullopt if the object does not set it. For a StatefulGroup, it counts the desired members
+  // of all shards.
   std::optional<std::int32_t> replicas;
   std::int32_t min_ready_seconds = 0;
   bool paused = false;
   bool on_delete = false;  // its update strategy
 
-  // Of the template, with limits in place of absent requests. Empty if it wants no pods.
+  // The pod template's containers, with limits in place of absent requests. The list is empty if
+  // the controller wants no pods.
   std::vector<Container> containers;
   std::vector<Container> init_containers;
   std::optional<ResourceList> pod_requests;
 
-  // Of the status. The API server leaves out counts that are zero.
+  // These fields come from the status. The API server leaves out counts that are zero.
   std::optional<std::int64_t> observed_generation;
   std::optional<std::int32_t> ready_replicas;
   std::optional<std::int32_t> available_replicas;
@@ -64,7 +66,8 @@ struct WorkloadController {
   bool allows_surge = true;  // of a Deployment: neither Recreate nor a maxSurge of 0
   std::int32_t progress_deadline_seconds = 0;  // Only a Deployment has one.
 
-  // Ready for minReadySeconds, by the status. A Job has neither these nor availableReplicas.
+  // Returns how many pods have been ready for minReadySeconds, according to the status. A Job has
+  // neither minReadySeconds nor availableReplicas, so its ready pods count.
   [[nodiscard]] std::int32_t availablePods() const {
     return (min_ready_seconds > 0 ? available_replicas : ready_replicas).value_or(0);
   }

@@ -134,7 +134,7 @@ void readPodLevelResources(JsonReading& reading, JsonElement element, PodSpec& o
   });
 }
 
-// The fields that lists and maps make up; true when `key` was one of them.
+// Reads the placement fields that are lists or maps. Returns whether `key` is one of them.
 bool readPlacementField(JsonReading& reading, std::string_view key, JsonElement value,
                         PodSpec& out) {
   if (key == "nodeSelector") {

@@ -4,7 +4,7 @@ namespace stowage::kubeapi {
 
 namespace {
 
-// Members of a PersistentVolume's spec that say what it stands on, and what identifies it there.
+// Names a volume source in a PersistentVolume's spec, and its field that identifies the volume.
 struct SourceKind {
   std::string_view key;
   std::string_view handle_key;

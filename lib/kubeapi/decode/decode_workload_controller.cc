@@ -163,7 +163,7 @@ void readControllerSpec(JsonReading& reading, JsonElement element, WorkloadContr
   if (out.replicas) out.replicas = size.members(*out.replicas);
 }
 
-// "1,3-5" are four.
+// Counts the indexes in a list of ranges. For example, "1,3-5" has four.
 std::int32_t countIndexes(std::string_view text) {
   std::int64_t count = 0;
   while (!text.empty()) {

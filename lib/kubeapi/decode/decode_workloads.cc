@@ -3,7 +3,7 @@
 namespace stowage::kubeapi {
 namespace {
 
-// metadata, and spec.selector by `read`.
+// Reads the metadata, and passes spec.selector to `read`.
 template <typename Read>
 void decodeSelected(JsonReading& reading, JsonElement element, ObjectMeta& meta, const Read& read) {
   readObject(reading, element, [&](std::string_view key, JsonElement value) {

@@ -133,7 +133,7 @@ class FieldReader {
   JsonElement value_;
 };
 
-// Of a spec that cannot be read as a whole what can be, field by field.
+// Returns the readable fields of a spec that cannot be decoded as a whole.
 group::Spec readableOf(JsonElement spec) {
   group::Spec out;
   simdjson::dom::object fields;

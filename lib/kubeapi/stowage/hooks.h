@@ -16,14 +16,14 @@ namespace stowage::kubeapi::hooks {
 // "stowage-hooks.<namespace>".
 std::string audienceOf(std::string_view ns);
 
-// Whose tokens they are.
+// The service account that a caller's token belongs to.
 struct ServiceAccount {
   std::string ns;
   std::string name;
 };
 // "NAMESPACE:NAME", as kubectl writes subjects; nullopt for anything else.
 std::optional<ServiceAccount> parseServiceAccount(std::string_view text);
-// By which user name the API server knows it, and back: "system:serviceaccount:NAMESPACE:NAME".
+// These convert to and from the API server's user name, "system:serviceaccount:NAMESPACE:NAME".
 std::string userOf(const ServiceAccount& account);
 std::optional<ServiceAccount> accountOf(std::string_view user);
 

@@ -25,8 +25,8 @@ struct MemberContainerStatus {
   Symbol name;
   bool ready = false;
   std::int32_t restarts = 0;
-  std::string image;     // that runs
-  std::string image_id;  // what that was resolved to
+  std::string image;     // The image that is running.
+  std::string image_id;  // The ID to which the image was resolved.
   std::string id;        // containerID; another one after each start
   std::optional<WallTime> running_since;
   // The resources that it has, as the kubelet reports; absent: not reported.
@@ -55,7 +55,8 @@ struct MemberPod {
   std::vector<Condition> conditions;
   std::vector<MemberContainerStatus> container_statuses;
   std::vector<MemberContainerStatus> init_container_statuses;
-  std::int64_t observed_generation = 0;  // that the node has seen; 0: it does not tell
+  // The generation that the kubelet has seen, or 0 if it reports none.
+  std::int64_t observed_generation = 0;
 };
 using MemberPodPtr = std::shared_ptr<const MemberPod>;
 

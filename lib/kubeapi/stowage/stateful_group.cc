@@ -43,7 +43,7 @@ class FieldWriter {
   void always(std::string_view name, const std::string& value) {
     member(name, base::jsonString(value));
   }
-  // Below its bound a number was never given: it would not be read back.
+  // A number below its minimum was never set. It is omitted because the decoder would reject it.
   void number(std::string_view name, std::int32_t value, std::int32_t low, std::int32_t) {
     if (value >= low) write(name, value);
   }

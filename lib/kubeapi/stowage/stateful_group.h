@@ -269,8 +269,8 @@ namespace stowage::kubeapi {
 struct StatefulGroup {
   ObjectMeta meta;
   group::Spec spec;
-  // Why the spec cannot be read ("spec.replicas: expected a number"): then it has the defaults
-  // where that is so. The API server may have taken it by another definition than ours.
+  // Says why the spec cannot be read ("spec.replicas: expected a number"). The unreadable fields
+  // then have their defaults. The API server may have accepted them under a different CRD.
   std::string unreadable = {};
   group::Status status;  // empty if it cannot be read: the operator computes it again
 };
@@ -278,8 +278,8 @@ using StatefulGroupPtr = std::shared_ptr<const StatefulGroup>;
 
 // All fields of a spec as JSON, also those that have their default value.
 std::string encodeSpec(const group::Spec& spec);
-// Body for PUT .../status: `status` on the version of `seen`, so that a newer one refuses it.
-// Counters are always there, also as zeros.
+// Returns the body for PUT .../status. It has the resourceVersion of `seen`, so the write fails if
+// the group has changed since. Counters are written even if they are zero.
 std::string encodeStatusUpdate(const StatefulGroup& seen, const group::Status& status);
 
 }  // namespace stowage::kubeapi

@@ -5,7 +5,7 @@
 //   list(name, member, most)         at most that many items
 //   raw(name, member, kind)          JSON that is passed on
 //   claimSpec(name, template)        the spec of a claim template
-//   inner(name, function)            an object of the wire that is none of ours
+//   inner(name, function)            a JSON object that has no struct of its own
 // Private to the codec of StatefulGroup; tests compare it with the CustomResourceDefinition.
 #pragma once
 
@@ -237,7 +237,7 @@ void describe(V& v, Recovery& r) {
   v.number("memberReadyTimeoutSeconds", r.member_ready_timeout_seconds, 0, kDaySeconds);
 }
 
-// What there is and what runs in it.
+// Describes the fields that say which members exist and what they run.
 template <typename V>
 void describeMembers(V& v, Spec& s) {
   v.field("naming", s.naming);

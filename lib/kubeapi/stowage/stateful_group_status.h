@@ -32,7 +32,7 @@ struct ShardStatus {
   Symbol leader;
   std::int64_t leader_term = 0;
   std::string reason;
-  std::string rule;  // of the operator's planner, that acts or waits
+  std::string rule;  // The rule of the operator's planner that is acting or waiting.
   std::optional<InFlight> in_flight;
 };
 
