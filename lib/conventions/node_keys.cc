@@ -13,7 +13,7 @@ namespace {
 
 using Texts = std::initializer_list<std::string_view>;
 
-// Each includes those before it.
+// Says how certain a node's removal is. In leaves(), each value also matches the earlier ones.
 enum class Leaving : std::uint8_t { kByAutoscaler, kNow, kPerhaps, kNot };
 
 Leaving leavingBy(const kubeapi::Taint& taint) {
@@ -21,7 +21,8 @@ Leaving leavingBy(const kubeapi::Taint& taint) {
   using Row = std::pair<std::string_view, Leaving>;
   static constexpr std::array kPrefixes = {
       Row{"ToBeDeletedByClusterAutoscaler", kByAutoscaler},
-      Row{"karpenter.sh/disrupt", kByAutoscaler},  // disrupted; before Karpenter 1.0, disruption
+      // This key ends in "disrupted", or in "disruption" before Karpenter 1.0.
+      Row{"karpenter.sh/disrupt", kByAutoscaler},
       Row{"cloud.google.com/impending-node-termination", kNow},
       Row{"DeletionCandidateOfClusterAutoscaler", kPerhaps},
       Row{"aws-node-termination-handler/", kPerhaps},  // also for a mere recommendation
@@ -42,7 +43,8 @@ bool startsWithAny(std::string_view key, Texts prefixes) {
                              [&](std::string_view each) { return key.starts_with(each); });
 }
 
-// Of the name behind the prefix, whatever its case and its separators.
+// Returns whether the key, without its prefix, contains one of `words`. Letter case and separators
+// are ignored.
 bool nameHasAny(const base::Symbol& key, Texts words) {
   std::string name = base::lowerCase(key.view().substr(key.view().find('/') + 1));
   std::erase_if(name, [](char c) { return c == '-' || c == '_' || c == '.'; });

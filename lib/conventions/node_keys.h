@@ -17,8 +17,8 @@ inline constexpr std::string_view kCordonTaint = "node.kubernetes.io/unschedulab
 // The key of a label or taint that makes a node one of the control plane.
 bool isControlPlaneRole(const base::Symbol& key);
 
-// The images of the pod are built for another operating system or architecture, by what it selects.
-// A pod that selects none is taken for one of Linux.
+// Returns whether the pod selects another operating system or architecture than the node's. A pod
+// that selects no operating system is assumed to need Linux.
 bool isOfOtherPlatform(const kubeapi::Pod& pod, const kubeapi::Node& node);
 
 enum class TaintKind : std::uint8_t {
@@ -31,11 +31,12 @@ TaintKind kindOf(const kubeapi::Taint& taint);
 // A new node of the same kind does not keep the taint.
 bool isTemporary(const kubeapi::Taint& taint);
 
-// Cluster Autoscaler or Karpenter is removing it.
+// Returns whether Cluster Autoscaler or Karpenter is removing the node.
 bool isDrainedByAutoscaler(const kubeapi::Node& node);
-// The same, or the cloud is taking it away: its pods are about to be evicted.
+// Returns whether an autoscaler or the cloud is removing the node, so its pods will be evicted.
 bool isBeingRemoved(const kubeapi::Node& node);
-// The same, or that may come. Such taints come minutes before, and are often taken back.
+// Like isBeingRemoved(), but also true if a taint announces a possible removal. Such taints appear
+// minutes in advance, and are often removed again.
 bool mayBeRemovedSoon(const kubeapi::Node& node);
 
 // A kubelet, a cloud or an autoscaler sets the label: another value would be false, or reset.

@@ -19,8 +19,8 @@ bool isControlledBy(const kubeapi::Pod& pod, std::string_view kind) {
   });
 }
 
-// It holds the sockets, certificates or locks of a sidecar, which makes them again. Source: the
-// injection templates of Istio and Linkerd.
+// Returns whether the volume holds sockets, certificates or locks that a sidecar recreates. Source:
+// the injection templates of Istio and Linkerd.
 bool isOfServiceMesh(const kubeapi::Pod& pod, const kubeapi::LocalVolume& volume) {
   using Row = std::pair<std::string_view, std::string_view>;  // volume and container
   static constexpr std::array kInjected = {Row{"istio-data", "istio-proxy"},
@@ -56,7 +56,7 @@ std::optional<Mark> optOutOf(const kubeapi::Pod& pod, std::optional<base::WallTi
     if (!duration || (now && (!start || *now - *start < *duration)))
       return Mark{kubeapi::kDoNotDisrupt, std::move(*value)};
   }
-  // Of the others, none keeps a node for the pod of a DaemonSet.
+  // On a DaemonSet pod or a static pod, the remaining annotations do not prevent a node's removal.
   if (belongsToNode(pod)) return std::nullopt;
   for (const auto name : {kMovable, kubeapi::kSafeToEvict}) {
     if (auto value = markOf(pod.meta, name); value && *value != "true")
@@ -99,7 +99,7 @@ const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod) {
   std::erase(safe, ' ');
   const bool is_member = isControlledBy(pod, "StatefulGroup");
   for (const kubeapi::LocalVolume& volume : pod.spec.local_volumes) {
-    // As for Cluster Autoscaler. Service meshes and /dev/shm use such volumes.
+    // Cluster Autoscaler also ignores in-memory volumes. Service meshes and /dev/shm use them.
     if (volume.in_memory || isOfServiceMesh(pod, volume)) continue;
     // The operator adds these volumes, and an init container fills them in each pod.
     if (is_member && volume.name.view().starts_with("stowage-")) continue;

@@ -11,7 +11,8 @@
 
 namespace stowage::conventions {
 
-// An annotation, else a label: CAST AI takes both, and people mix them up. In lower case.
+// A mark is an annotation or a label: CAST AI accepts both, and people mix them up. Returns its
+// value in lower case, and prefers the annotation.
 std::optional<std::string> markOf(const kubeapi::ObjectMeta& meta, std::string_view name);
 
 struct Mark {
@@ -23,11 +24,12 @@ std::optional<Mark> optOutOf(const kubeapi::Pod& pod, std::optional<base::WallTi
 // Its owner accepts the loss of its work, of its local data, and of the only replica.
 bool isMarkedMovable(const kubeapi::Pod& pod);
 
-// Of a DaemonSet, marked as such for Cluster Autoscaler, or owned by its node.
+// Returns whether a DaemonSet or a Node controls the pod, or an annotation tells Cluster Autoscaler
+// to treat it as a DaemonSet pod.
 bool isDaemon(const kubeapi::Pod& pod);
 // The kubelet has rejected the pod because its resources, devices or host ports were not free.
 bool wasRejectedForCapacity(const kubeapi::Pod& pod);
-// The same, or static.
+// Returns whether isDaemon() is true or the pod is a static pod.
 bool belongsToNode(const kubeapi::Pod& pod);
 // The first emptyDir or hostPath whose data matters; null: there is none.
 const kubeapi::LocalVolume* volumeWithData(const kubeapi::Pod& pod);

@@ -9,7 +9,7 @@
 
 namespace stowage::conventions {
 
-// GKE's name is a profile of kube-scheduler.
+// GKE's own scheduler name also counts, because it names a profile of kube-scheduler.
 inline bool isDefaultScheduler(std::string_view name) {
   return name == "default-scheduler" || name == "gke.io/optimize-utilization-scheduler";
 }
