@@ -46,8 +46,8 @@ void writePlugins(YamlWriter& out, const Profile& profile) {
   }
 }
 
-// Those with arguments, in the order in which /configz shows them. It is not the catalogue's:
-// people compare what two versions show.
+// Returns the plugins that have arguments, in the order of /configz. That order is independent of
+// the catalogue's, because people compare the output of two versions.
 std::vector<const PluginInfo*> withArgs(const PluginCatalogue& catalogue) {
   constexpr auto kFirst = std::to_array<std::string_view>(
       {"Packing", "NodeResourcesFit", "NodeAffinity", "NodeResourcesBalancedAllocation",

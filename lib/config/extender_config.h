@@ -18,7 +18,8 @@ struct ExtenderTls {
   bool insecure = false;
   std::string server_name;
   std::string cert_file, key_file, ca_file;
-  std::string cert_data, key_data, ca_data;  // base64; go before the files
+  // These are in base64, and take precedence over the files.
+  std::string cert_data, key_data, ca_data;
   friend bool operator==(const ExtenderTls&, const ExtenderTls&) = default;
 };
 
@@ -37,7 +38,8 @@ struct ExtenderConfig {
   ExtenderTls tls;
   base::Duration http_timeout = std::chrono::seconds(5);
   bool node_cache_capable = false;
-  std::vector<ExtenderResource> managed_resources;  // empty: all pods are its business
+  // If the list is empty, the extender is called for all pods.
+  std::vector<ExtenderResource> managed_resources;
   bool ignorable = false;
   friend bool operator==(const ExtenderConfig&, const ExtenderConfig&) = default;
 };

@@ -50,8 +50,8 @@ constexpr Effect kEffects[] = {
     {"VolumeLimitScaling", &SchedulerFeatures::volume_limit_scaling},
 };
 
-// Gates of what is not built: `value` has no effect. A name that ends in * stands for all that
-// begin so.
+// A gate of a feature that Stowage does not implement, so setting it to `value` has no effect. A
+// name that ends in * is a prefix.
 struct NotBuilt {
   std::string_view gate;
   bool value;
@@ -99,7 +99,7 @@ std::optional<bool> boolOf(std::string_view text) {
 
 std::string shown(std::string_view text) { return base::jsonString(base::utf8Prefix(text, 80)); }
 
-// Letters in the wrong case are no typos.
+// Returns the gate with the most similar name, ignoring letter case.
 std::string nearestGate(std::string_view name) {
   std::vector<std::string> known;
   for (const FeatureGate& gate : kGates) known.push_back(base::lowerCase(gate.name));
@@ -123,7 +123,7 @@ base::Status lockedGate(std::string_view name, bool value, std::string_view wher
       fmt::format("{} cannot be {}: {} locks it to {}", name, value, where, !value));
 }
 
-// The value may be right for some version that the API server will have.
+// Accepts the value if any supported version allows it, since the API server may have that version.
 base::Status checkSomewhere(const FeatureGate& gate, bool value) {
   for (int minor = kOldestSchedulerMinor; minor <= kNewestSchedulerMinor; ++minor) {
     const auto spec = gate.at(minor);
@@ -148,7 +148,7 @@ std::string_view nameOf(GateStage stage) {
   return "";
 }
 
-// A spec is "B+!" or "B+! Dependency Other".
+// A spec is a text such as "B+!" or "B+! Dependency Other". feature_gates.def explains the format.
 std::optional<GateSpec> FeatureGate::at(int minor) const {
   if (minor < kOldestSchedulerMinor || minor > kNewestSchedulerMinor) return std::nullopt;
   const std::string_view text = specs[minor - kOldestSchedulerMinor];
@@ -205,7 +205,7 @@ base::Result<FeatureGates> FeatureGates::parse(std::string_view text) {
   return gates;
 }
 
-// The API server may have a version that allows a gate which was turned on by name.
+// Fails only if an explicitly enabled gate has a disabled dependency in every version that has it.
 base::Status FeatureGates::checkAnyVersion() const {
   for (const auto& [name, value] : values_) {
     const FeatureGate& gate = *find(name);

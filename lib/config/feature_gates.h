@@ -28,7 +28,7 @@ std::string_view nameOf(GateStage stage);
 struct GateSpec {
   GateStage stage = GateStage::kAlpha;
   bool on = false;
-  bool locked = false;  // to `on`
+  bool locked = false;  // If true, the value of `on` cannot be overridden.
 };
 
 struct FeatureGate {
@@ -39,7 +39,7 @@ struct FeatureGate {
   [[nodiscard]] std::vector<std::string_view> dependencies(int minor) const;
   std::string_view specs[kubeapi::kNewestSchedulerMinor - kubeapi::kOldestSchedulerMinor + 1];
 };
-// By name.
+// Returns the gates sorted by name.
 std::span<const FeatureGate> knownFeatureGates();
 
 class FeatureGates {
@@ -52,11 +52,11 @@ class FeatureGates {
   [[nodiscard]] bool enabled(const FeatureGate& gate, int minor) const;
   // The features of that version with these gates.
   [[nodiscard]] kubeapi::SchedulerFeatures features(int minor) const;
-  // Of a program of 1.`binary_minor` that emulates 1.`minor`. It has the gates of the emulated
-  // version, and its own behaviour where no gate guards a change.
+  // Returns the features of a kube-scheduler 1.`binary_minor` that emulates 1.`minor`. It has the
+  // gates of the emulated version, and its own behaviour where no gate guards a change.
   [[nodiscard]] kubeapi::SchedulerFeatures features(int minor, int binary_minor) const;
-  // Values that do not count in that version: it lacks the gate, locks another value or misses a
-  // dependency, or what the gate is for is not built. Sentences.
+  // Returns a sentence for each value that is ignored in that version: the gate is unknown there,
+  // is locked, has a disabled dependency, or guards a feature that Stowage does not implement.
   [[nodiscard]] std::vector<std::string> ignored(int minor) const;
   // An error if kube-scheduler of that version does not start with these gates. Without a version:
   // if one of the gates that are on depends on another that is off in every version.

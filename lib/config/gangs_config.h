@@ -8,7 +8,7 @@ namespace stowage::config {
 class ObjectReader;
 class YamlWriter;
 
-// Zero turns each of them off.
+// Setting a field to zero turns its feature off.
 struct GangsConfig {
   base::Duration hold_timeout = std::chrono::minutes(10);
   base::Duration hold_for_first_after{};

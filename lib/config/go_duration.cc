@@ -25,7 +25,7 @@ bool isDigit(char c) { return c >= '0' && c <= '9'; }
 
 struct Number {
   std::uint64_t whole = 0;
-  std::uint64_t fraction = 0;  // of `scale`
+  std::uint64_t fraction = 0;  // The fractional part is fraction / scale.
   double scale = 1;
 };
 
@@ -94,7 +94,7 @@ std::optional<base::Duration> parseGoDuration(std::string_view text) {
     total += part;
   }
   if (negative) {
-    // 2^63 only exists below zero.
+    // A magnitude of 2^63 fits an int64 only as a negative number.
     return base::Duration(static_cast<std::int64_t>(std::uint64_t{0} - total));
   }
   if (total >= kLimit) return std::nullopt;

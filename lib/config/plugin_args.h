@@ -63,7 +63,8 @@ struct ArgsType {
   ArgsVersion version = ArgsVersion::kUpstream;
   void (*read)(ObjectReader& reader, PluginArgs& args) = nullptr;  // null: there are no arguments
   void (*write)(YamlWriter& out, const PluginArgs& args) = nullptr;
-  // A profile that lists no plugins packs pods. Null: the defaults are the same there.
+  // Sets the defaults for a profile that lists no plugins, and therefore packs pods. It is null if
+  // the usual defaults apply there too.
   void (*use_packing_defaults)(PluginArgs& args) = nullptr;
 };
 

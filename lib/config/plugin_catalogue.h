@@ -62,9 +62,9 @@ enum class Support : std::uint8_t {
 
 // What a score counts for if a plugin of the profile selects the node itself.
 enum class ScoreRole : std::uint8_t {
-  kRatesNodes,  // nothing: the plugin replaces such scores
-  kPreference,  // what the pod prefers: the plugin selects among the nodes that suit the pod best
-  kSelection,   // it is that plugin
+  kRatesNodes,  // The score is ignored, because the selecting plugin replaces it.
+  kPreference,  // The selecting plugin chooses among the nodes that these scores prefer.
+  kSelection,   // The score belongs to the selecting plugin itself.
 };
 
 struct PluginInfo {

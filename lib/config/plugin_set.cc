@@ -109,7 +109,7 @@ PluginSets upstreamDefaultPlugins(const PluginCatalogue& catalogue) {
 PluginSets stowageDefaultPlugins() {
   PluginSets sets;
   sets.multi_point.enabled.push_back(named("Packing", 1));
-  // What spreads load works against packing; what users wish for in the pod itself stays.
+  // Scores that spread load work against packing. Scores for the pod's own preferences stay on.
   for (const std::string_view name : {"NodeResourcesFit", "VolumeBinding", "DynamicResources",
                                       "NodeResourcesBalancedAllocation", "ImageLocality"}) {
     sets.at(ExtensionPoint::kScore).disabled.push_back(named(name));
@@ -155,7 +155,8 @@ ResolvedPlugins listedAsIn(const kubeapi::SchedulerFeatures& features, ResolvedP
     for (std::vector<PluginUse>& uses : plugins)
       std::erase_if(uses, named("DeferredPodScheduling"));
   }
-  // Side by side they stand where the default profile has them.
+  // If NodeName directly follows NodeUnschedulable, they have the order of the default profile,
+  // which newer versions reverse.
   const auto unschedulable =
       std::find_if(filters.begin(), filters.end(), named("NodeUnschedulable"));
   if (features.lists_node_name_first && filters.end() - unschedulable > 1 &&

@@ -25,7 +25,7 @@ void readPeriod(ObjectReader& reader, std::string_view field, base::Duration& pe
                  fmt::format("give {} to 8760h", formatGoDuration(least)));
 }
 
-// Exact, since the chart grants a permission by this text.
+// The mode must be spelled exactly, because the chart grants a permission based on this text.
 void readRebalancingMode(ObjectReader& reader, RebalancingMode& mode) {
   std::string name;
   if (!reader.text("mode", name)) return;

@@ -23,7 +23,7 @@ struct Relaxed {
   bool headroom = false;
   bool preferences = false;
 
-  // In any letter case. False: there is no such promise.
+  // Relaxes the named guarantee, ignoring letter case. Returns false if the name is unknown.
   bool add(std::string_view name);
   friend bool operator==(const Relaxed&, const Relaxed&) = default;
 };
@@ -43,7 +43,8 @@ struct RebalancingConfig {
   int max_empty_nodes = 5;
   base::Duration min_pod_age = std::chrono::hours(1);
   base::Duration move_timeout = std::chrono::minutes(10);
-  // What the chart's admission policy does. An empty name: there is no such policy.
+  // The scheduler name to which the chart's admission policy routes pods. It is empty if there is
+  // no such policy.
   std::string routed_to;
   std::vector<std::string> unrouted_namespaces;
 
