@@ -64,7 +64,7 @@ Value toDouble(const Call& c) {
   const auto has = [&](char letter) { return text.find(letter) != std::string::npos; };
   char* end = nullptr;
   const double number = std::strtod(text.c_str(), &end);
-  // Go takes less than C does.
+  // Go's parser accepts fewer spellings of a number than C's.
   if (text.empty() || text[0] <= ' ' || end != text.c_str() + text.size() || has('x') != has('p') ||
       (std::isinf(number) && !has('i')) || (std::isnan(number) && text != "nan")) {
     return notConvertible(c);

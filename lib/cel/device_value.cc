@@ -8,7 +8,7 @@ namespace stowage::cel {
 
 namespace {
 
-// The number of a device part. The last two have their domain as text.
+// A kDevicePart value stores one of these in `number`. The last two store their domain in `text`.
 enum Part : std::uint8_t { kRoot, kAttributes, kCapacity, kAttributesOfDomain, kCapacityOfDomain };
 
 std::pair<std::string_view, std::string_view> domainAndId(std::string_view name,

@@ -12,7 +12,7 @@ inline constexpr std::size_t kMaxArguments = 4;
 struct Call {
   std::string_view name;
   std::span<const Value> arguments;  // the receiver first; no errors
-  Budget& budget;                    // one pass over the strings, and over the result, is paid
+  Budget& budget;  // The caller charges for one pass over the string arguments and over the result.
 
   const Value& operator[](std::size_t index) const { return arguments[index]; }
   [[nodiscard]] bool has(std::size_t index) const { return index < arguments.size(); }

@@ -135,7 +135,8 @@ Amount combined(const Amount& a, const Amount& b, bool add) {
   const Storage left = storageOf(a);
   const Storage right = storageOf(b);
   const bool big = left.big || right.big;
-  // In 64 bits the least number is its own negative, so upstream adds it where the sum fits.
+  // Negating the smallest int64 leaves it unchanged, so upstream adds it instead of subtracting it,
+  // if the sum fits.
   if (!add && !big &&
       b.quantity == Quantity::fromInteger(std::numeric_limits<std::int64_t>::min())) {
     Amount added = combined(a, b, true);

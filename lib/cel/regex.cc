@@ -20,7 +20,8 @@ std::size_t stepsToParse(std::string_view pattern) {
   std::size_t steps = 100;
   std::size_t length = pattern.size();
   std::size_t count = 0;
-  std::size_t repeated = 0;  // "a?a?a?" takes quadratic time in this
+  // Counts repetitions, because patterns such as "a?a?a?" take quadratic time.
+  std::size_t repeated = 0;
   for (; !pattern.empty(); pattern.remove_prefix(1)) {
     const char next = pattern[0];
     if (next == '}' || pattern.starts_with(",}")) {

@@ -5,7 +5,7 @@
 
 namespace stowage::cel {
 
-// An error, or a value that only the other two can read.
+// Returns an error, or a compiled pattern that only the two functions below can use.
 Value compileRegex(std::string_view given, Budget& budget);
 Value matchRegex(const Value& regex, const Value& subject, Budget& budget);
 // The first match, or the empty string.

@@ -147,13 +147,15 @@ class Resolver {
     return status;
   }
 
-  // Upstream's optimiser treats the same calls apart, and its errors show it.
+  // Optimises calls with constant arguments. These are the calls that upstream optimises, because
+  // the optimisation affects which errors are reported.
   base::Status useConstants(Node& node) {
     if (node.children.empty() || !isConstant(node.children.back())) return {};
     const Value last = node.children.back().value;
     if (isOneOf(node.name, {"matches", "find"}) && last.is(Kind::kString)) {
       node.op = node.name == "find" ? Op::kFind : Op::kMatches;
-      budget_.spend(kCompileSteps / 100);  // limits their number: each keeps memory
+      // This limits the number of patterns, because each one holds memory.
+      budget_.spend(kCompileSteps / 100);
       node.value = compileRegex(last.text, budget_);
       if (budget_.steps < 0) {
         return {base::Code::kResourceExhausted,

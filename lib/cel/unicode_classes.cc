@@ -66,7 +66,7 @@ std::string nameInRe2(std::string_view given) {
   return name;
 }
 
-// As it stands between the brackets of a character class.
+// Returns the class in the form that can appear between the brackets of a character class.
 std::string classItems(const std::string& name, bool negated) {
   if (name == "Ascii") return negated ? "[:^ascii:]" : "[:ascii:]";
   if (name == "Lc") return negated ? R"(\PL\p{Lm}\p{Lo})" : R"(\p{Lu}\p{Ll}\p{Lt})";

@@ -192,7 +192,7 @@ Value equals(const Value& a, const Value& b, Budget& budget) {
 
 std::size_t findKey(const std::vector<Value>& items, const Value& key, Budget& budget) {
   for (std::size_t i = 0; i < items.size() && budget.spend(0); i += 2) {
-    // A double finds a whole number, but not the other way round.
+    // Looking up a double finds an equal integer key, but an integer never finds a double key.
     const bool findable = !items[i].is(Kind::kDouble) || key.is(Kind::kDouble);
     if (equals(items[i], key, budget).isBool(true) && findable) return i;
   }

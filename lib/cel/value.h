@@ -91,7 +91,7 @@ std::string inQuotes(std::string_view text, bool controls = true);
 std::partial_ordering compareNumbers(const Value& a, const Value& b);
 // A bool, or an error.
 Value equals(const Value& a, const Value& b, Budget& budget);
-// Where the items of a map have `key`; their size if nowhere.
+// Returns the index of `key` in the items of a map, or items.size() if it is absent.
 std::size_t findKey(const std::vector<Value>& items, const Value& key, Budget& budget);
 
 }  // namespace stowage::cel
