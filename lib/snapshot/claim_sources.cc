@@ -27,7 +27,7 @@ std::vector<ClaimSource> claimSourcesOf(const kubeapi::Pod& pod, const ClusterOb
       sources.push_back({&entry, {}, nullptr, from == nullptr ? nullptr : &from->spec});
     }
   }
-  // The next attempt replaces that of a waiting pod.
+  // A pending pod's extended resource claim is skipped: the next scheduling attempt replaces it.
   if (!pod.spec.node_name.empty()) add(nullptr, pod.status.extended_resource_claim);
   return sources;
 }

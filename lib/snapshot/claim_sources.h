@@ -1,4 +1,4 @@
-// Where the objects of a cluster say which devices a pod asks for. Pure.
+// Finds the ResourceClaims and templates through which a pod requests devices. Pure functions.
 #pragma once
 
 #include <vector>
@@ -8,15 +8,17 @@
 namespace stowage::snapshot {
 
 struct ClaimSource {
-  const kubeapi::PodResourceClaim* entry = nullptr;  // of the pod's spec; null: extended resources
-  Symbol name;  // of the claim; empty: it has yet to be made from the entry's template
+  // The entry in the pod's spec, or null for the claim of its extended resources.
+  const kubeapi::PodResourceClaim* entry = nullptr;
+  Symbol name;  // The claim's name. It is empty until the claim is created from the template.
   kubeapi::ResourceClaimPtr claim = {};
-  const kubeapi::DeviceClaim* spec = nullptr;  // of the claim or the template; null: it is absent
+  // The spec of the claim or template, or null if that object is missing.
+  const kubeapi::DeviceClaim* spec = nullptr;
 };
 // The pod and the objects outlive the result.
 std::vector<ClaimSource> claimSourcesOf(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
-// By claims, or by an extended resource that a DeviceClass serves.
+// Returns whether the pod has claims, or requests an extended resource that a DeviceClass serves.
 bool asksForDevices(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
 void dropResourceClaims(kubeapi::Pod& pod);

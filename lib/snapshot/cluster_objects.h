@@ -29,7 +29,7 @@ inline constexpr scheduling::WatchedResource<kubeapi::ResourceClaimTemplate> kCl
     scheduling::NeededFor::kDevices,
     ""};
 
-// Those of one type.
+// ObjectList holds the objects of one type.
 template <typename T>
 class ObjectList {
  public:
@@ -110,7 +110,7 @@ class ClusterObjects {
   std::size_t removeWhere(const Unwanted& unwanted) {
     return list<T>().removeWhere(unwanted);
   }
-  // Each list, by namespace and name.
+  // Sorts each list by namespace and name.
   void sortByName();
 
  private:

@@ -38,7 +38,8 @@ inline constexpr std::array<ControllerResource, 6> kControllerResources = {{
     {ControllerKind::kStatefulGroup, "stowage.dev", "v1alpha1", "statefulgroups", "StatefulGroup"},
 }};
 
-// Null: another kind. OpenKruise has a kind StatefulSet, and Volcano a kind Job.
+// Returns null for other kinds. The API group matters, because OpenKruise also has a StatefulSet,
+// and Volcano a Job.
 inline const ControllerResource* controllerResourceOf(std::string_view api_version,
                                                       std::string_view kind) {
   const std::string_view group = api_version.substr(0, api_version.find('/'));

@@ -13,7 +13,8 @@
 namespace stowage::snapshot {
 
 struct MissingInput {
-  // For savings and plans. To `-f` and `explain`, all of them are notes.
+  // Says how the missing input affects savings and plans. Simulating manifests with `-f`, and the
+  // `explain` command, treat every effect as kNote.
   enum class Effect : std::uint8_t {
     kNote,
     kKeepsNodes,  // `nodes` may hold more than was read: they stay as they are, and take no pods
@@ -22,9 +23,10 @@ struct MissingInput {
   std::string message;  // one line, which may hold text of the input
   Effect effect = Effect::kNote;
   std::vector<base::Symbol> nodes = {};
-  std::string command = {};       // that saves what is missing; empty: none does
+  std::string command = {};       // The command that saves the missing objects, if there is one.
   bool only_for_placing = false;  // the pods and nodes themselves are complete
-  std::string resource = {};      // of PodGroups, as "plural.group", if these are missing
+  // If PodGroups are missing, this names their resource as "plural.group".
+  std::string resource = {};
 };
 
 // What the input says about the side effects of full nodes, beyond the fields that are decoded.

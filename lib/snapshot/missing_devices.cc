@@ -17,7 +17,7 @@ constexpr const char* kClaimsPlural = scheduling::watchedResource<kubeapi::Resou
 constexpr const char* kClassesPlural = scheduling::watchedResource<kubeapi::DeviceClass>().plural;
 constexpr const char* kSlicesPlural = scheduling::watchedResource<kubeapi::ResourceSlice>().plural;
 
-// As in the snapshots of older schedulers.
+// Snapshots of older schedulers say that a pod has claims, but do not list them.
 bool hidesClaims(const kubeapi::Pod& pod) {
   return pod.spec.has_resource_claims && pod.spec.resource_claims.empty();
 }

@@ -17,13 +17,14 @@ struct AbsentObject {
   std::string resource;  // "resourceclaims"
   std::string text;      // "ResourceClaim gpu"
 };
-// What the claims of the pod need.
+// Returns the objects that the pod's claims need and `objects` lacks.
 std::vector<AbsentObject> absentForClaims(const kubeapi::Pod& pod, const ClusterObjects& objects);
-// The same, also for its extended resources, but only what the cluster may have.
+// Like absentForClaims(), but also covers extended resources. It returns only objects whose
+// resource was not read completely, so they may exist in the cluster.
 std::vector<AbsentObject> unreadForDevices(const kubeapi::Pod& pod, const ClusterObjects& objects,
                                            const InputReport& input);
 
-// Of pods that have a node.
+// Returns whether a ResourceClaim of a bound, unfinished pod is missing.
 bool lacksClaimsInUse(const ClusterObjects& objects);
 // Why devices that look free may be in use; empty: nothing says so.
 std::string whyDevicesMayBeTaken(const Snapshot& snapshot);

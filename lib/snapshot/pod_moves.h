@@ -30,12 +30,12 @@ bool isControlledBy(const kubeapi::Pod& pod, std::string_view kind);
 bool isGroupMember(const kubeapi::Pod& pod);  // of a StatefulGroup
 // The same as controllerKeyOf(), but each shard of a StatefulGroup has a key of its own.
 std::string replicasKeyOf(const kubeapi::Pod& pod);
-// Also without the condition, which a kubelet always writes and files written by hand leave out.
+// A pod without a Ready condition also counts. Kubelets always set it, but handwritten files don't.
 bool countsAsReady(const kubeapi::Pod& pod);
 // It has not ended, and is not being deleted. A pod of a StatefulSet or StatefulGroup that is being
 // deleted stands for its successor, which is created only when the pod has gone.
 bool isActive(const kubeapi::Pod& pod);
-// If it fits nowhere, it may fit once other pods have a node.
+// Returns whether placing other pods could make this pod schedulable.
 bool dependsOnOtherPods(const kubeapi::Pod& pod);
 // Its affinity or spreading selects the labels of `other`, in whatever namespace.
 bool hasRuleAbout(const kubeapi::Pod& pod, const kubeapi::Pod& other);
@@ -53,7 +53,8 @@ std::string unreadDevicesOf(const kubeapi::Pod& pod, const ClusterObjects& objec
 // placed.
 std::string whyNotSimulated(const kubeapi::Pod& pod, const ClusterObjects& objects);
 
-// Gives a running pod the requests that its replacement will have. Empty: they are its own.
+// Gives a running pod the requests that its replacement will have. If the function is empty, the
+// requests stay the same.
 using ReplacementOf = std::function<kubeapi::PodPtr(const kubeapi::PodPtr&)>;
 
 // The pod as its controller creates it again: without node, status and age. `number` tells it from

@@ -1,4 +1,4 @@
-// Progress: how a long question tells that it is being answered.
+// Progress is the callback by which a long computation reports how far it is.
 #pragma once
 
 #include <cstddef>
@@ -7,7 +7,8 @@
 
 namespace stowage::snapshot {
 
-// Called now and then: `done` of `all`, and of what; `all` is 0 if unknown. May be empty.
+// Reports that `done` of `all` items are finished, and `what` names the items. `all` is 0 if the
+// total is unknown. The function may be empty.
 using Progress = std::function<void(std::string_view what, std::size_t done, std::size_t all)>;
 
 }  // namespace stowage::snapshot

@@ -1,5 +1,5 @@
 // Released pods: taken from their ReplicaSet, so that it creates the next pod while they still run.
-// docs/guides/start-first.md has the format. Pure functions.
+// docs/reference/drains.md has the format. Pure functions.
 //
 //   label pod-template-hash            ── releasePatch() ──►   no such label
 //   controller: the ReplicaSet         ◄─ giveBackPatch() ──   controller: the Deployment
@@ -16,7 +16,8 @@ namespace stowage::snapshot {
 
 inline constexpr const char* kTemplateHash = "pod-template-hash";
 inline constexpr const char* kReleased = "stowage.dev/released";
-// Of a pod that was given back while its node is still cordoned: a time.
+// This annotation holds the earliest time of the next release. A pod gets it when it is given back
+// to its ReplicaSet while its node is still cordoned.
 inline constexpr const char* kNoReleaseBefore = "stowage.dev/no-release-before";
 
 // The chart's admission policy allows only this deletion cost. It is unusual, so that the scheduler

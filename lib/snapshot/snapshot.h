@@ -30,7 +30,7 @@ struct Snapshot {
   ObjectList<kubeapi::HorizontalPodAutoscaler> autoscalers;  // likewise
   // Which of Services, budgets and NetworkPolicies could not be read: "services"; empty: none.
   std::string unread_selectors;
-  // Of the API server. Files do not say its version: then those of a middle one.
+  // The features of the API server's version. Files name no version, so they get the default one.
   kubeapi::SchedulerFeatures features;
   base::WallTime taken{};
   InputReport input;
