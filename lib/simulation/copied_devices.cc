@@ -19,7 +19,7 @@ std::vector<scheduling::ResourceChange> copiedDevices(const snapshot::ClusterObj
     for (Symbol* name : {&copy->meta.name, &copy->meta.uid, &copy->pool}) rename(*name);
     copy->nodes.name = node;
     for (kubeapi::Device& device : copy->devices) {
-      // A selector for one very device must not match its copy.
+      // A selector for one specific device must not match its copy.
       for (kubeapi::DeviceAttribute& each : device.attributes) {
         if (each.text == example || base::lowerCase(each.name.view()).ends_with("uuid"))
           rename(each.text);

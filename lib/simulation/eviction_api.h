@@ -19,15 +19,17 @@ class EvictionApi {
   explicit EvictionApi(const snapshot::ClusterObjects& objects);
 
   struct Answer {
-    std::string refusal;                     // empty: the pod is evicted
-    kubeapi::PodDisruptionBudgetPtr budget;  // for which that counts as a disruption, or null
+    std::string refusal;  // empty: the pod is evicted
+    // The budget that the eviction counts against, or null.
+    kubeapi::PodDisruptionBudgetPtr budget;
   };
   [[nodiscard]] Answer dryRun(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::vector<kubeapi::PodDisruptionBudgetPtr> budgetsOf(
       const kubeapi::Pod& pod) const;
 
  private:
-  // By namespace and a label that their pods must have; empty: the selector demands none.
+  // The key is the namespace, and the key and value of one label that the selector requires. The
+  // last two are empty if it requires no single value.
   std::map<std::tuple<Symbol, Symbol, Symbol>, std::vector<kubeapi::PodDisruptionBudgetPtr>>
       budgets_;
 };

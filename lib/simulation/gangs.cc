@@ -48,7 +48,7 @@ void renameGang(kubeapi::Pod& pod, const std::string& suffix) {
   const auto key = scheduling::gangKeyOf(pod);
   if (!key) return;
   const Symbol name = key->name.str() + suffix;
-  // An annotation goes before the label of the same name.
+  // An annotation takes precedence over the label of the same name.
   switch (key->api) {
     case GangApi::kKubernetes:
       pod.spec.scheduling_group = name;

@@ -12,11 +12,11 @@ namespace stowage::simulation {
 
 using base::Symbol;
 
-// Null: it is not among the objects, or the gang has none.
+// Returns null if the gang has no PodGroup, or `objects` lacks it.
 kubeapi::PodGroupPtr podGroupOf(const snapshot::ClusterObjects& objects,
                                 const scheduling::GangKey& key);
 
-// Makes a member one of the gang whose name has `suffix` appended. Its labels stay, for selectors.
+// Appends `suffix` to the name of the pod's gang. The labels stay, so selectors still match.
 void renameGang(kubeapi::Pod& pod, const std::string& suffix);
 // The PodGroups that the pods need after renameGang().
 std::vector<scheduling::ResourceChange> renamedPodGroups(const snapshot::ClusterObjects& objects,
@@ -30,9 +30,9 @@ class RunningGangs {
  public:
   explicit RunningGangs(const snapshot::ClusterObjects& objects);
 
-  // With such PodGroups.
+  // Returns the objects with simplified PodGroups for the running gangs.
   [[nodiscard]] snapshot::ClusterObjects adapted(snapshot::ClusterObjects objects) const;
-  // With that minimum, if the pods of its gang state it.
+  // If the gang is defined without a PodGroup, returns the pod annotated with the lowered minimum.
   [[nodiscard]] kubeapi::PodPtr adapted(kubeapi::PodPtr pod) const;
 
  private:

@@ -9,15 +9,15 @@
 
 namespace stowage::simulation {
 
-// With its volume, unless its storage class waits for the pod.
+// Creates the claim and its volume. If the storage class waits for a pod, it creates no volume.
 void createClaim(VirtualCluster& cluster, VolumeController& volumes,
                  const kubeapi::PersistentVolumeClaimPtr& claim);
 
-// With a new claim for each ephemeral volume: like the one of `templates` that has the volume's
-// name, or else like the claim of the pod's predecessor, which is deleted. Without `volumes`, no
-// claim gets a free volume before its pod is scheduled.
-// With a new ResourceClaim for each template: like the claim that the pod's status names, or else
-// from the ResourceClaimTemplate among `objects`.
+// Creates the pod, and a claim for each ephemeral volume. The claim copies the entry of `templates`
+// with the volume's name, or else the claim of the pod's predecessor, which is deleted. Without
+// `volumes`, no claim gets a free volume before its pod is scheduled.
+// It also creates a ResourceClaim for each claim template. That claim copies the one that the pod's
+// status names, or else the ResourceClaimTemplate in `objects`.
 void createPod(VirtualCluster& cluster, const snapshot::ClusterObjects& objects,
                const kubeapi::PodPtr& pod,
                const std::vector<kubeapi::PersistentVolumeClaimPtr>& templates = {},

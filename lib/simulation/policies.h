@@ -19,7 +19,7 @@ struct Policy {
   const char* yaml;   // what the profile has beside its schedulerName
 };
 
-// kube-scheduler's first.
+// Returns all policies, beginning with kube-scheduler's.
 std::span<const Policy> knownPolicies();
 // Null: there is none of that name.
 const Policy* findPolicy(std::string_view name);
@@ -28,7 +28,7 @@ scheduling::Profile profileOf(const Policy& policy, const std::string& scheduler
 // The snapshot's own profile of that name; null: it has none.
 const scheduling::Profile* configuredProfile(const snapshot::Snapshot& snapshot,
                                              std::string_view name);
-// False: it may have rules that no simulation knows.
+// Returns false if the scheduler may have rules that cannot be simulated.
 bool isKnownScheduler(const snapshot::Snapshot& snapshot, std::string_view name);
 // The profile for pods of this scheduler. If `policy` is null, it is the snapshot's own. Without
 // one, the pods of default-scheduler are decided as by kube-scheduler, and all others as by
@@ -36,8 +36,9 @@ bool isKnownScheduler(const snapshot::Snapshot& snapshot, std::string_view name)
 scheduling::Profile profileFor(const snapshot::Snapshot& snapshot, const Policy* policy,
                                const std::string& scheduler_name);
 
-// For a VirtualCluster of the snapshot, which must outlive the options: its version, time and
-// memory, and profileFor() each scheduler that one of its pods or of `more` names. No preemption.
+// Returns options with the snapshot's version, time and scheduler memory, and with preemption off.
+// Each scheduler that a pod of the snapshot or of `more` names gets its profile from profileFor().
+// The snapshot must outlive the options.
 VirtualClusterOptions optionsFor(const snapshot::Snapshot& snapshot, const Policy* policy,
                                  const std::vector<kubeapi::PodPtr>& more = {});
 

@@ -20,7 +20,7 @@ class VirtualClaims {
   // Drivers meet all binding conditions at once.
   std::vector<Change> write(const scheduling::ObjectWrite& write,
                             scheduling::ObjectWriteAnswer& answer);
-  // The same for claims that came with an allocation.
+  // Meets the binding conditions of the claims that were already allocated when they were added.
   std::vector<Change> meetConditions();
   // The pod of this uid has gone. A claim keeps its devices only while other pods use it.
   std::vector<Change> release(const base::Symbol& pod);

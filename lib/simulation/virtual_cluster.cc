@@ -39,7 +39,8 @@ kubeapi::PodPtr onNode(const kubeapi::Pod& pod, const Symbol& node) {
   return std::make_shared<const kubeapi::Pod>(std::move(copy));
 }
 
-// The scheduler would only refuse it. But it must know all members of a gang.
+// Returns whether the change adds a pending pod that the scheduler would refuse as unsupported.
+// Gang members are exempt, because the scheduler must know all members of a gang.
 bool addsRefusedPod(const scheduling::ResourceChange& change) {
   const auto* pod = std::get_if<PodChange>(&change);
   return pod != nullptr && pod->before == nullptr && pod->after != nullptr &&
@@ -189,7 +190,7 @@ class VirtualCluster::Impl {
     for (const VirtualClaims::Change& change : changes) scheduler_.handle(change);
   }
 
-  // Until the scheduler asks for nothing more.
+  // Answers the scheduler's API requests until it makes no more.
   void answer() {
     for (auto requests = api_.takeRequests(); !requests.empty(); requests = api_.takeRequests()) {
       for (const auto& request : requests) {
@@ -243,9 +244,9 @@ class VirtualCluster::Impl {
     }
   }
 
-  // Waiting pods may need a pod that is bound now, for example by their affinity. While none does,
-  // the scheduler's own assumption is as good, and costs no copy of the pod. A gang counts only
-  // the members that the watch shows as bound.
+  // Sends watch events for newly bound pods, and returns whether any were due. Each event copies
+  // the pod, so it is sent only if a waiting pod may depend on others, for example by affinity.
+  // Gang members are always sent, because a gang counts only those that the watch shows as bound.
   bool showBindings() {
     const auto needs_others = [&](const auto& waiting) {
       return any_pod_needs_others_ || snapshot::dependsOnOtherPods(*waiting.second);
@@ -288,7 +289,7 @@ class VirtualCluster::Impl {
     return !underway.empty();
   }
 
-  // The members of an incomplete gang hear why they wait only after a delay.
+  // The scheduler reports why an incomplete gang waits only after a delay.
   [[nodiscard]] bool mayReportGangAt(base::SteadyTime time) const {
     static const base::Duration delay = scheduling::SchedulerOptions().incomplete_gang_delay;
     return time <= clock_.now() + delay && std::ranges::any_of(waiting_, [](const auto& waiting) {
@@ -296,7 +297,7 @@ class VirtualCluster::Impl {
            });
   }
 
-  // False: no time will help.
+  // Advances the clock to the next timer. Returns false if waiting longer cannot help any pod.
   bool passTime() {
     const scheduling::QueueCounts counts = scheduler_.queueCounts();
     const base::SteadyTime next = scheduler_.nextTimer();
@@ -324,7 +325,8 @@ class VirtualCluster::Impl {
     return results;
   }
 
-  bool any_pod_needs_others_;  // as victims, or by default constraints
+  // True if preemption or default spread constraints make every pod depend on the bound pods.
+  bool any_pod_needs_others_;
   base::ManualClock clock_;
   VirtualApi api_;
   VirtualClaims claims_;
@@ -337,7 +339,7 @@ class VirtualCluster::Impl {
   std::uint64_t last_number_ = 0;
   std::vector<PodResult> placed_;       // since the last takeResults()
   std::vector<Symbol> unseen_;          // bound, and not shown by the watch yet
-  std::vector<Symbol> unseen_members_;  // the same, of gangs
+  std::vector<Symbol> unseen_members_;  // like unseen_, but for gang members
   std::vector<kubeapi::PodPtr> preempted_;
   std::uint64_t last_version_ = 9'000'000'000'000'000'000U;  // newer than all that are read
   base::SteadyTime last_progress_{};

@@ -40,7 +40,8 @@ struct VirtualClusterOptions {
   std::uint64_t seed = 1;
   base::WallTime now{};  // when the objects were read
   bool preemption = true;
-  std::size_t max_shapes = 4096;  // whose results are cached for each node
+  // Results are cached per node for at most this many shapes (classes of equivalent pods).
+  std::size_t max_shapes = 4096;
   // What a running scheduler knew beside the objects; null: nothing. Only the constructor reads it.
   const scheduling::SchedulerMemory* memory = nullptr;
 };

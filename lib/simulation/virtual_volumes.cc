@@ -23,7 +23,8 @@ T changed(const std::shared_ptr<const T>& object, const std::string& version) {
   return copy;
 }
 
-// Where a driver makes a volume for a node usable: wherever the labels of its topology are equal.
+// Selects the nodes that can use a volume provisioned for this node: those with the same values of
+// the driver's topology labels.
 std::optional<kubeapi::NodeSelector> reachOf(const snapshot::ClusterObjects& objects,
                                              const Symbol& driver, const Symbol& node_name) {
   const auto csi = objects.find<kubeapi::CsiNode>({}, node_name);
@@ -91,7 +92,7 @@ bool canServe(const PersistentVolume& volume, const PersistentVolumeClaim& claim
           kubeapi::matches(*claim.selector, volume.meta.labels));
 }
 
-// Empty: a volume is provisioned for the claim.
+// Returns why no volume can be provisioned for the claim, or an empty string if one can.
 std::string whyNoVolume(const PersistentVolumeClaim& claim, const kubeapi::StorageClass* made_by) {
   const Symbol name = scheduling::classOf(claim);
   if (!claim.volume_name.empty())

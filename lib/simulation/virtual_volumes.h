@@ -30,9 +30,10 @@ class VolumeController {
     std::string note;  // why it never binds, or what was assumed
   };
 
-  // Only provisions. `objects` outlive it.
+  // This controller provisions volumes, but binds no existing ones. `objects` must outlive it.
   explicit VolumeController(const snapshot::ClusterObjects& objects) : objects_(objects) {}
-  // Also binds the free volumes of `objects`. `all_classes`: other classes do not exist.
+  // This controller also binds the free volumes of `objects`. `all_classes` says that `objects` has
+  // all StorageClasses of the cluster.
   VolumeController(const snapshot::ClusterObjects& objects, bool all_classes);
 
   // A new claim as it is when its pod is scheduled. If its class may exist, but is not known, it
