@@ -9,6 +9,7 @@
 #include "cmd/kubectl-stowage/rebalance/surge_status.h"
 #include "input/read_cluster.h"
 #include "k8sclient/config/base64.h"
+#include "rebalancing/move_rules.h"
 #include "rebalancing/webhook_self_test.h"
 #include "serving/self_signed.h"
 #include "testing/api/scripted_api_client.h"

@@ -114,7 +114,7 @@ using StatusTest = KubectlTest;
 TEST_F(StatusTest, AGroupInPeace) {
   harness_.put(2, 3);
   harness_.cluster.setRole("db-0-1", "leader");
-  harness_.validate();
+  harness_.settle();
   harness_.clock.advance(5min);
   auto seen = observed();
   for (auto& budget : seen.budgets) {
@@ -156,7 +156,7 @@ TEST_F(StatusTest, AFailedRolloutThatWentBackGoesNowhereElse) {
   more["updateStrategy"]["rollingUpdate"]["onFailure"] = "Rollback";
   harness_.put(1, 3, more);
   harness_.clock.advance(601s);
-  harness_.validate();
+  harness_.settle();
   const std::string text = statusText(reportOf(observed(), now()));
   EXPECT_THAT(text, HasSubstr("), since the rollout of 2 ("));
   EXPECT_THAT(text, HasSubstr(") failed"));
