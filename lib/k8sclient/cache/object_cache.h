@@ -54,7 +54,8 @@ class ObjectCache final : public ReflectorSink<T> {
   // Delivers an onAdd for each object that is there already (and onSynced when synced), then every
   // change from then on. `handler` must outlive the feeding of the cache.
   void addHandler(CacheHandler<T>& handler);
-  // byIndex(name, k) then finds the objects for which `keys` returned k. Builds over what is there.
+  // Adds an index, which also covers the objects already cached. byIndex(name, k) then finds the
+  // objects for which `keys` returned k.
   void addIndex(const std::string& name, Indexer keys);
 
   [[nodiscard]] Object get(std::string_view key) const;  // nullptr when absent
@@ -63,7 +64,7 @@ class ObjectCache final : public ReflectorSink<T> {
   // Empty for an unknown index or key.
   [[nodiscard]] std::vector<Object> byIndex(const std::string& name, const std::string& key) const;
   [[nodiscard]] std::size_t size() const;
-  // A whole list has been taken in and its handlers have run.
+  // Returns true once a complete list has been stored and its handlers have run.
   [[nodiscard]] bool synced() const { return synced_.load(std::memory_order_acquire); }
   [[nodiscard]] CacheCounts counts() const;
 
@@ -71,7 +72,7 @@ class ObjectCache final : public ReflectorSink<T> {
                 const std::string& resource_version) override;
   void applied(Object object) override;
   void deleted(Object object) override;
-  // The reflector counts and logs these; the copy that is here, if any, stays.
+  // Keeps the cached copy of an undecodable object. The reflector counts and logs the error.
   void badObject(std::string_view /*key*/, std::string_view /*message*/) override {}
   void deletedUnread(std::string_view key) override;
 

@@ -136,7 +136,7 @@ template <typename T>
 void ObjectCache<T>::replaced(std::vector<Object> items, const std::vector<std::string>& unread,
                               const std::string& /*resource_version*/) {
   const base::MutexLock delivery(delivery_);
-  // By key: the place in `items`, the last one if a key comes twice.
+  // Maps each key to its last position in `items`.
   std::unordered_map<std::string, std::size_t> listed;
   const std::unordered_set<std::string_view> exists(unread.begin(), unread.end());
   listed.reserve(items.size());
@@ -212,7 +212,8 @@ void ObjectCache<T>::deleted(Object object) {
   const Object before = find(key);
   if (before == nullptr) return;
   if (before->meta.uid != object->meta.uid) {
-    // The deletion of a namesake. An older one says nothing about the object that is there now.
+    // The deleted object has the same name but another UID. Only a deletion that is newer than the
+    // cached object proves that the cached object is gone too.
     if (compareVersions(object->meta.resource_version, before->meta.resource_version) !=
         std::partial_ordering::greater) {
       const base::WriterLock lock(mutex_);

@@ -7,9 +7,10 @@
 
 namespace stowage::k8sclient {
 
-// Only digits, no leading zero, not "0", not empty: anything else is opaque and has no order.
+// Returns true for a positive decimal number without a leading zero. Any other version is opaque
+// and cannot be ordered.
 bool isOrderedVersion(std::string_view version);
-// Longer is newer; of equal length, the text decides. Unordered when one of them is opaque.
+// Compares two versions as numbers. Returns unordered if either is opaque.
 std::partial_ordering compareVersions(std::string_view a, std::string_view b);
 
 }  // namespace stowage::k8sclient

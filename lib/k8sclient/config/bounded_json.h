@@ -1,4 +1,4 @@
-// JSON of others, read without exceptions and without the depth that would exhaust the stack.
+// Parses untrusted JSON without exceptions, and limits its depth to protect the stack.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -6,7 +6,7 @@
 
 namespace stowage::k8sclient {
 
-// The value; is_discarded() when `text` is no JSON or is nested too deeply.
+// Returns a value that is_discarded() if `text` is not JSON or is nested too deeply.
 nlohmann::json parseBoundedJson(std::string_view text);
 
 }  // namespace stowage::k8sclient

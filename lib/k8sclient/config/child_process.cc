@@ -91,7 +91,7 @@ class Running {
   Running& operator=(const Running&) = delete;
   ~Running() { kill(); }
 
-  // 0 or an errno.
+  // Starts the process. Returns 0 on success, or an errno value.
   int spawn(const ChildProcess& child, int output) {
     std::vector<std::string> args{child.command};
     args.insert(args.end(), child.args.begin(), child.args.end());
@@ -113,7 +113,8 @@ class Running {
     sigemptyset(&defaults);
     sigaddset(&defaults, SIGPIPE);
     posix_spawnattr_setsigdefault(&attributes, &defaults);
-    // A background group could not read the terminal.
+    // A child that uses the terminal stays in our process group, because a background group cannot
+    // read from the terminal.
     own_group_ = !child.share_stdin && !child.share_terminal;
     if (own_group_) {
       flags |= POSIX_SPAWN_SETPGROUP;
@@ -128,10 +129,10 @@ class Running {
     return error;
   }
 
-  // Waits for the end until `deadline` or `stop`; nullopt when it still runs.
+  // Returns the wait status, or nullopt if the process still runs at `deadline` or `stop`.
   std::optional<int> waitUntil(base::SteadyTime deadline, const std::stop_token& stop) {
-    // A pid has no waitable handle before pidfd_open; closing its output is nearly always its end,
-    // so this rarely polls more than once.
+    // Poll, because waitpid() has no timeout. The child has closed its output, so it has nearly
+    // always exited, and the loop rarely repeats.
     for (;;) {
       int status = 0;
       const pid_t ended = ::waitpid(pid_, &status, WNOHANG);
@@ -163,7 +164,7 @@ int pollTimeout(base::SteadyTime deadline) {
   return static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, 1'000'000));
 }
 
-// Reads until end of file. ok, or why it ended early.
+// Reads until the end of the file. Returns an error if reading ended earlier.
 base::Status readAll(int fd, int wake, base::SteadyTime deadline, std::size_t limit,
                      const std::stop_token& stop, std::string& out) {
   std::array<char, 16 << 10> piece{};

@@ -19,10 +19,10 @@ struct ChildProcess {
   bool share_terminal = false;  // it may open /dev/tty, even if standard input is empty
 };
 
-// Standard output of the program once it ended with status 0. It runs in a process group of its
-// own, unless it shares the terminal, and is killed with it at the limits or on `stop`.
-// kNotFound: no such program; kTimeout, kResourceExhausted, kCancelled: killed; kUnavailable: it
-// failed.
+// Runs the program and returns its standard output if it exits with status 0. Unless it shares the
+// terminal, it gets its own process group, which is killed together with it.
+// Returns kNotFound if the program is missing, and kUnavailable if it fails. Returns kTimeout,
+// kResourceExhausted or kCancelled if it was killed because of `timeout`, `max_output` or `stop`.
 base::Result<std::string> runChild(const ChildProcess& child, base::Duration timeout,
                                    std::size_t max_output, const std::stop_token& stop);
 

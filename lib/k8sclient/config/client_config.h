@@ -27,9 +27,9 @@ struct ExecPlugin {
   Interactive interactive = Interactive::kIfAvailable;
   bool provide_cluster_info = false;
   std::string cluster_config_json;  // extension client.authentication.k8s.io/exec; "" when absent
-  // Not of the kubeconfig: a person has started the program, and the plugin may ask that person.
-  // It then runs as under kubectl: without a time limit, in our process group so that it can read
-  // /dev/tty, and again only once its credential has expired.
+  // Set by interactive programs, not by the kubeconfig, to let the plugin prompt the user. The
+  // plugin then runs as under kubectl: without a time limit, in our process group so that it can
+  // read /dev/tty, and again only once its credential has expired.
   bool attended = false;
 };
 
@@ -42,7 +42,8 @@ struct Impersonation {
 
 struct ClientConfig {
   Endpoint endpoint;  // with the inline PEM data, if any
-  // Read at start and checked again later; each overrides nothing inline.
+  // These files are read at startup and checked for changes later. The kubeconfig loader sets a
+  // path only if there is no inline data for it.
   std::string ca_file;
   std::string client_cert_file;
   std::string client_key_file;
@@ -54,7 +55,8 @@ struct ClientConfig {
   std::optional<ExecPlugin> exec;
   std::optional<OidcProvider> oidc;  // `token` is its id-token
   Impersonation impersonate;
-  // Where what is inline above is from, to be read again; empty: not from a kubeconfig.
+  // The source of the inline credentials, which is read again after a 401. If the list is empty,
+  // they are never reloaded.
   std::vector<std::string> kubeconfig_files;
   std::string kubeconfig_context;
   std::string ns = "default";  // of the context, or of the pod
@@ -65,12 +67,12 @@ struct ClientConfig {
 using Environment = std::function<std::optional<std::string>(const std::string& name)>;
 Environment processEnvironment();
 
-// What `--kubeconfig` and the environment lead to: the flag's file alone (it must exist), else the
-// files of $KUBECONFIG, else ~/.kube/config; when none of those gives anything, in-cluster.
-// `context` overrides the current context unless empty; then it has to be a kubeconfig's.
+// Loads the file given by `--kubeconfig`, which must exist. Without the flag, loads the files in
+// $KUBECONFIG, or else ~/.kube/config. If they define nothing, uses the in-cluster configuration. A
+// non-empty `context` overrides the current context and must exist in a kubeconfig.
 // A kubeconfig without `proxy-url` gets the environment's proxy (proxy_environment.h).
-// Errors are one line: kInvalidArgument (what is wrong and where), kNotFound (nothing configured),
-// kUnsupported (understood but not offered, named).
+// Errors are one line long. The code is kInvalidArgument for a mistake, kNotFound if nothing is
+// configured, and kUnsupported for a known feature that this client lacks.
 base::Result<ClientConfig> loadClientConfig(const std::string& kubeconfig_flag,
                                             const Environment& environment,
                                             const std::string& context = {});
@@ -84,10 +86,11 @@ base::Result<ClientConfig> loadKubeconfig(const std::vector<std::string>& paths,
 // Service account of the pod we run in. `root` stands in for "/" in tests.
 base::Result<ClientConfig> inClusterConfig(const Environment& environment,
                                            const std::string& root = {});
-// Namespace of the pod: POD_NAMESPACE, the service account's file, "default".
+// Returns POD_NAMESPACE if it is set, else the service account's namespace, else "default".
 std::string podNamespace(const Environment& environment, const std::string& root = {});
 
-// Whole text of a regular file of at most `limit` bytes; kNotFound, kInvalidArgument.
+// Reads a whole file. Returns kNotFound if it is missing, and kInvalidArgument if it is unreadable
+// or larger than `limit` bytes.
 base::Result<std::string> readFile(const std::string& path, std::size_t limit = 4U << 20);
 
 }  // namespace stowage::k8sclient

@@ -34,8 +34,8 @@ base::Result<ExecCredential> parseExecCredential(std::string_view output,
 // The value of KUBERNETES_EXEC_INFO. It includes `endpoint` when the plugin asks for cluster info.
 std::string execInfo(const ExecPlugin& plugin, const Endpoint& endpoint, bool interactive);
 
-// Runs the plugin and waits for it. Its standard error is ours. It is killed, with its process
-// group, at the time limit, at the output limit or when `stop` is requested.
+// Runs the plugin and waits for it. The plugin inherits our standard error. It is killed, with its
+// process group, at the time limit, at the output limit or when `stop` is requested.
 base::Result<ExecCredential> runExecPlugin(const ExecPlugin& plugin, const Endpoint& endpoint,
                                            const ExecLimits& limits, const std::stop_token& stop);
 

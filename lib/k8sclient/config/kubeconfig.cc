@@ -163,7 +163,7 @@ bool changesFields(const ConfigOverrides& flags) {
          std::any_of(texts.begin(), texts.end(), [](const auto* text) { return !text->empty(); });
 }
 
-// `names`: for messages.
+// Fills `config` from the cluster, the user and the flags. `names` is used only in messages.
 base::Status useEntries(KubeconfigCluster cluster, KubeconfigUser user,
                         const KubeconfigContext& names, const ConfigOverrides& flags,
                         ClientConfig& config) {
@@ -225,7 +225,7 @@ base::Result<ClientConfig> selectContext(const KubeconfigFiles& files,
   if (!context) return base::fail(context.error().withPrefix(place));
   ClientConfig config;
   config.origin = name.empty() ? place : fmt::format("{} (context {})", place, name);
-  // A fault may be in the flags as well as in the file.
+  // Error messages also mention the flags, because the mistake may be there.
   if (changesFields(flags))
     config.origin = files.read.empty() ? "flags" : "flags and " + config.origin;
   config.kubeconfig_context = name;
@@ -280,8 +280,8 @@ base::Result<ClientConfig> inClusterConfigWith(const Environment& environment,
   return config;
 }
 
-// client-go uses the environment's proxy in pods, too. There it is more often a mistake: the API
-// server's Service is reached directly, and few proxies outside of the cluster reach it at all.
+// Applies the environment's proxy to a kubeconfig. Unlike client-go, we do not apply it to the
+// in-cluster configuration, because few external proxies can reach the API server's Service.
 base::Result<ClientConfig> withEnvironmentProxy(base::Result<ClientConfig> config,
                                                 const Environment& environment) {
   if (!config || !config->endpoint.proxy_url.empty()) return config;

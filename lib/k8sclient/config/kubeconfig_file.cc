@@ -19,7 +19,7 @@ namespace {
 constexpr int kMaxExtensionDepth = 32;
 constexpr std::size_t kMaxExtensionBytes = 256 << 10;
 
-// A mistake in the file; caught at the border of this file.
+// Reports a mistake in the kubeconfig. mergeKubeconfig() catches it and returns a Status.
 class BadFile : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
@@ -62,7 +62,7 @@ std::string resolve(const std::filesystem::path& folder, const std::string& path
   return (folder / path).lexically_normal().string();
 }
 
-// JSON of a plain YAML value. Aliases may multiply it, hence the limits.
+// Appends a YAML value as JSON. Depth and size are limited because aliases can expand enormously.
 void appendJson(const YAML::Node& node, int depth, std::string& out) {
   if (depth > kMaxExtensionDepth || out.size() > kMaxExtensionBytes) {
     throw BadFile("extension client.authentication.k8s.io/exec is too large");
@@ -178,7 +178,7 @@ KubeconfigUser readUser(const YAML::Node& node, const std::filesystem::path& fol
   return user;
 }
 
-// One of the three lists of named things; `part` is the key below which the thing is.
+// Reads the list "clusters", "users" or "contexts". `part` is the key of an entry's content.
 template <typename T, typename Read>
 void readList(const YAML::Node& root, const char* list, const char* part, Read&& read,
               std::map<std::string, T>& merged) {

@@ -38,8 +38,8 @@ struct KubeconfigFiles {
   std::vector<std::string> read;  // paths of the files that were there
 };
 
-// Adds what `text` defines and `merged` does not have yet. `path` is for messages and its folder is
-// what relative file names stand on. Errors name the path.
+// Adds the entries of `text` that `merged` does not have yet. Relative file names are resolved
+// against the folder of `path`. Errors name the path.
 base::Status mergeKubeconfig(const std::string& path, const std::string& text,
                              KubeconfigFiles& merged);
 

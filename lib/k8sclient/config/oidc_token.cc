@@ -15,7 +15,8 @@ namespace stowage::k8sclient {
 
 namespace {
 
-// Seconds of the claim "exp" of a JSON Web Token (RFC 7519); nullopt: it has none, or is no token.
+// Returns the "exp" claim of a JSON Web Token (RFC 7519) in seconds since 1970, or nullopt if the
+// claim is missing or the token is malformed.
 std::optional<double> expiryClaim(std::string_view token) {
   const std::size_t first = token.find('.');
   const std::size_t second = token.find('.', first + 1);

@@ -10,7 +10,7 @@
 
 namespace stowage::k8sclient {
 
-// What the kubeconfig has beside the token itself.
+// The kubeconfig's OIDC settings, apart from the id-token.
 struct OidcProvider {
   bool has_refresh_token = false;
 };

@@ -13,17 +13,17 @@ namespace stowage::k8sclient {
 struct ConfigOverrides {
   // Names of entries of the kubeconfig.
   std::string context, cluster, user;
-  // Of the cluster. `server` also drops the kubeconfig's tls-server-name. `ca_file` and `insecure`
-  // each replace both the authority and insecure-skip-tls-verify.
+  // These override the cluster entry. `server` also clears its tls-server-name. Setting `ca_file`
+  // or `insecure` replaces both its certificate authority and its insecure-skip-tls-verify.
   std::string server, tls_server_name, ca_file, proxy_url;
   bool insecure = false;
-  // Of the user.
+  // These override the user entry.
   std::string token, client_cert_file, client_key_file, username, password;
   Impersonation impersonate;
 };
 
-// As loadClientConfig. With `server` no kubeconfig is needed, and the service account of the pod
-// is not used: its token is for its own cluster.
+// Works like loadClientConfig(), with overrides. If `server` is set, no kubeconfig is needed. The
+// pod's service account is then not used, because its token is meant for the pod's own cluster.
 base::Result<ClientConfig> loadOverriddenConfig(const std::string& kubeconfig_flag,
                                                 const Environment& environment,
                                                 const ConfigOverrides& overrides);

@@ -72,7 +72,8 @@ std::optional<Network> parseNetwork(const std::string& text) {
   return Network{*ip, *prefix};
 }
 
-// "host:port" and "[v6]:port" taken apart; without a port, or as a bare IPv6 address, all is host.
+// Splits "host:port" or "[v6]:port". Any other text, such as a bare IPv6 address, is returned as
+// the host with an empty port.
 std::pair<std::string, std::string> splitHostPort(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   if (colon == std::string::npos) return {text, ""};

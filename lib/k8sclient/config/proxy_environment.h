@@ -10,10 +10,10 @@
 
 namespace stowage::k8sclient {
 
-// The URL of the proxy for `endpoint`, by its scheme; "": none. The upper-case variable wins over
-// the lower-case one. No proxy is used for localhost, for loopback addresses, and for what NO_PROXY
-// lists: "*", addresses, CIDR ranges, and names, which stand for their subdomains too; with a port
-// for that port only. Errors name the variable, not its value, which may hold a password.
+// Returns the proxy URL for the scheme of `endpoint`, or "" for a direct connection. The upper-case
+// variable takes precedence. No proxy is used for localhost, loopback addresses, and the entries of
+// NO_PROXY: "*", addresses, CIDR ranges, and names including their subdomains. An entry with a port
+// matches only that port. Errors omit the variable's value, which may hold a password.
 base::Result<std::string> proxyFromEnvironment(const Endpoint& endpoint,
                                                const Environment& environment);
 

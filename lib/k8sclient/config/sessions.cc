@@ -13,17 +13,19 @@ namespace stowage::k8sclient {
 
 namespace {
 
-constexpr std::chrono::seconds kFilesEvery{60};  // kube-rs; client-go takes 5 min
+constexpr std::chrono::seconds kFilesEvery{60};  // as in kube-rs; client-go uses 5 minutes
 constexpr std::chrono::seconds kTokenEvery{50};  // client-go: 60 s less 10 s of leeway
 constexpr std::chrono::seconds kRetryAfterFailure{5};
-constexpr std::chrono::seconds kExecLeeway{60};  // refreshed that long before it expires
+// A plugin's credential is refreshed this long before it expires.
+constexpr std::chrono::seconds kExecLeeway{60};
 
 // Replaces `text` with the content of `path`, if there is a path.
 base::Status readInto(const std::string& path, const char* what, std::string& text) {
   if (path.empty()) return {};
   base::Result<std::string> content = readFile(path);
   if (!content) return content.error().withPrefix(what);
-  // Cut by a full disk, say. Without an authority everybody's would be trusted.
+  // A file can be empty after the disk was full, for example. Accepting an empty CA file would make
+  // the client trust all of the system's authorities.
   if (content->empty())
     return base::Status(base::Code::kInvalidArgument, path + " is empty").withPrefix(what);
   text = std::move(*content);
@@ -35,7 +37,8 @@ base::Status checkOidc(const ClientConfig& config, const base::Clock& clock) {
   return is_sent ? checkIdToken(config.token, *config.oidc, clock.wallNow()) : base::Status();
 }
 
-// Then client-go does not run the plugin (plugin/pkg/client/auth/exec/exec.go, v0.37.3).
+// Like client-go, we skip the exec plugin if the user has other credentials
+// (plugin/pkg/client/auth/exec/exec.go, v0.37.3).
 bool hasOwnCredentials(const ClientConfig& config) {
   return !config.token.empty() || !config.token_file.empty() || !config.username.empty() ||
          !config.client_cert_file.empty() || !config.endpoint.client_cert_pem.empty();
@@ -73,7 +76,8 @@ base::Result<std::unique_ptr<ConfigSessions>> ConfigSessions::open(ClientConfig 
   // The plugin runs with the first request: a slow one must not hold up the start.
   base::Status status = sessions->readEndpointFiles(sessions->endpoint_);
   if (status.ok()) status = sessions->refreshToken(clock.now());
-  // Made only to find broken certificates and addresses now; it has no connection yet.
+  // Create the transports now to detect invalid certificates and addresses. They do not connect
+  // yet.
   if (status.ok() && !sessions->config_.exec) status = sessions->publish();
   if (!status.ok()) return base::fail(status.withPrefix(origin));
   sessions->files_due_ = clock.now() + kFilesEvery;
@@ -103,8 +107,7 @@ base::Result<std::shared_ptr<const Session>> ConfigSessions::session(const std::
     const base::MutexLock lock(mutex_);
     // Another thread may have refreshed while this one waited.
     if (const auto known = knownLocked(now)) return *known;
-    // Stays set during the refresh: requests that were refused with the same credential wait for
-    // the new one.
+    // refused_ stays set during the refresh, so that other requests wait for the new credential.
     refused = refused_;
   }
   const base::Status status = refresh(now, refused, stop);
@@ -154,7 +157,7 @@ base::Status ConfigSessions::refresh(base::SteadyTime now, std::optional<base::S
   if (!connected_) return status;
   warnKept("certificates", status);
   files_due_ = std::min(files_due_, now + kRetryAfterFailure);
-  // A new token is worth sending all the same.
+  // The new certificates are unusable. Keep the old ones, but still publish any new token.
   endpoint_ = *connected_;
   return publish();
 }
@@ -190,7 +193,8 @@ base::Status ConfigSessions::refreshToken(base::SteadyTime now) {
     return {};
   }
   token_due_ = now + kRetryAfterFailure;
-  // Some agents delete the file once it was read; an inline token stands in for one not there yet.
+  // Keep the last token, because some agents delete the file once it has been read. If the file has
+  // never been read, fall back to the inline token.
   if (token_.empty()) token_ = config_.token;
   return token_.empty() ? token.error() : base::Status();
 }
@@ -205,7 +209,7 @@ base::Status ConfigSessions::refreshExec(base::SteadyTime now, const std::stop_t
   }
   const base::SteadyTime done = clock_.now();
   if (!fresh) {
-    // A caller that gave up says nothing about the plugin.
+    // A cancellation is not a failure of the plugin, so the next run is not delayed.
     const bool cancelled = fresh.error().code() == base::Code::kCancelled;
     exec_due_ = cancelled ? done : done + kRetryAfterFailure;
     return fresh.error();
@@ -230,7 +234,8 @@ bool ConfigSessions::hasInline() const {
          (token || !config_.endpoint.client_cert_pem.empty());
 }
 
-// Whoever puts a new token there has not asked for another cluster: that of the context as it was.
+// Reloads inline credentials from the original context, even if current-context has changed.
+// Renewing a token must not switch the program to another cluster.
 base::Status ConfigSessions::refreshInline(base::SteadyTime now) {
   inline_read_ = now;
   const auto fresh = loadKubeconfig(config_.kubeconfig_files, false, config_.kubeconfig_context);
@@ -264,8 +269,8 @@ base::Status ConfigSessions::publish() {
   if (!reconnect && session->headers == headers_) return {};
   std::stop_source previous = generation_;
   if (reconnect) {
-    // cpprestsdk joins headers of the same name into one line, which the API server takes for one
-    // group of a strange name.
+    // cpprestsdk joins headers of the same name into one line, so the API server would read several
+    // Impersonate-Group headers as one group. Use the fast transport in that case.
     const bool repeated = hasRepeatedNames(session->headers);
     auto calls = repeated ? factories_.fast(endpoint_) : factories_.calls(endpoint_);
     if (!calls) return calls.error();

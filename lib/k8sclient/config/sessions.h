@@ -1,12 +1,10 @@
-// ConfigSessions: the SessionSource of a ClientConfig. Holds the current Session and replaces it
-// when what it stands on changes:
-// - a token file: checked every 50 s, and again after a 401 (client-go
-// transport/token_source.go);
-// - CA, client certificate and key in files: every 60 s; a change makes new transports and ends
-//   streams of the old;
-// - an exec plugin: 60 s before its credential expires, and after a 401; one run at a time;
-// - a token or certificate that stands in the kubeconfig, an id-token of OIDC included: after a
-// 401,
+// ConfigSessions is the SessionSource for a ClientConfig. It replaces the current Session when
+// credentials change:
+// - A token file is read every 50 s, and after a 401 (client-go transport/token_source.go).
+// - CA, client certificate and key files are read every 60 s. A change creates new transports and
+//   ends the streams of the old ones.
+// - An exec plugin runs 60 s before its credential expires, and after a 401. Runs never overlap.
+// - A token (also an OIDC id-token) or certificate inside the kubeconfig is read again after a 401,
 //   at most every 5 s.
 // A file that cannot be read or parsed any more leaves the last good state in use, with a warning.
 // Checks happen when a session is asked for: there is no thread in here.
@@ -73,17 +71,18 @@ class ConfigSessions final : public SessionSource {
   std::optional<Endpoint> connected_ GUARDED_BY(refresh_mutex_);
   std::vector<Header> headers_ GUARDED_BY(refresh_mutex_);  // of current_
   base::SteadyTime inline_read_ GUARDED_BY(refresh_mutex_) = {};
-  std::string inline_failure_ GUARDED_BY(refresh_mutex_);  // that was logged
+  std::string inline_failure_ GUARDED_BY(refresh_mutex_);  // the last reload error that was logged
   std::stop_source generation_ GUARDED_BY(refresh_mutex_);
 
-  // What can be answered at once, if anything.
+  // Returns the cached session or error, or nullopt if a refresh is needed.
   [[nodiscard]] std::optional<base::Result<std::shared_ptr<const Session>>> knownLocked(
       base::SteadyTime now) const REQUIRES(mutex_);
 
   base::Mutex mutex_;  // never held while anything blocks
   std::shared_ptr<const Session> current_ GUARDED_BY(mutex_);
   base::SteadyTime check_due_ GUARDED_BY(mutex_) = {};
-  base::Status failure_ GUARDED_BY(mutex_);  // of the last refresh, when it left nothing usable
+  // The error of the last refresh, if it left no usable credentials.
+  base::Status failure_ GUARDED_BY(mutex_);
   // Start of the newest request that got a 401.
   std::optional<base::SteadyTime> refused_ GUARDED_BY(mutex_);
 };

@@ -33,12 +33,13 @@ class MergeKeys {
   base::Status mergeInto(YAML::Node& map, int depth) {
     const YAML::Node merged = static_cast<const YAML::Node&>(map)["<<"];
     if (!merged) return {};
-    map.remove("<<");  // first: a map may refer to itself
+    map.remove("<<");  // Remove the key before recursing, because a map may refer to itself.
     std::set<std::string> known;
     for (const auto& item : map) known.insert(item.first.Scalar());
     std::vector<YAML::Node> sources;
     if (merged.IsSequence()) {
-      // Not by assignment, which changes what a node refers to.
+      // Copy-construct the nodes. Assigning to a YAML::Node would modify the node that it refers
+      // to.
       for (const YAML::Node& source : merged) sources.push_back(source);
     } else {
       sources.push_back(merged);

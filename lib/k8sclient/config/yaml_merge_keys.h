@@ -7,9 +7,9 @@
 
 namespace stowage::k8sclient {
 
-// Replaces each merge key below `root` by the entries that it brings. A map's own entries win, then
-// those of the first map of a list. kInvalidArgument for a value that is no map, and for what is
-// nested deeper or expands to more values than any kubeconfig.
+// Replaces each merge key below `root` with the entries that it refers to. A map's own entries take
+// precedence, followed by the merged maps in order. Returns kInvalidArgument if a merged value is
+// not a map, or if the document is far deeper or larger than any real kubeconfig.
 base::Status resolveMergeKeys(const YAML::Node& root);
 
 }  // namespace stowage::k8sclient

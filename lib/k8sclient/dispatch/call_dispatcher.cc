@@ -10,7 +10,8 @@ namespace stowage::k8sclient {
 
 namespace {
 
-// So that conditions and evictions go on while many pods are bound.
+// After this many binds, one other call is sent, so that status patches and evictions do not
+// starve.
 constexpr int kBindsBeforeAnother = 4;
 
 }  // namespace
@@ -19,7 +20,7 @@ constexpr int kBindsBeforeAnother = 4;
 struct CallDispatcher::Metrics {
   struct OfType {
     base::Gauge* pending = nullptr;
-    base::Counter* executed[2] = {};  // error, success
+    base::Counter* executed[2] = {};  // index 0 counts errors, index 1 successes
     base::Histogram* duration[2] = {};
   };
 
@@ -111,7 +112,7 @@ CallDispatcher::Submitted CallDispatcher::submit(std::unique_ptr<ObjectCall> cal
       work = superseded->awaited();
       if (work) superseded_.push_back(std::move(superseded));
     } else {
-      // Under way: the new one waits behind it.
+      // A call for this object is in flight, so the new call waits for it.
       if (call->relevance() < at->second.in_flight_relevance) return Submitted::kSkipped;
       if (pending_ >= options_.max_pending) {
         metrics_->dropped->increment();
@@ -204,7 +205,8 @@ void CallDispatcher::finish(std::unique_ptr<ObjectCall> call, const base::Status
   const base::Symbol object = call->object();
   bool queued = false;
   {
-    // The object is free before finished() runs: a follow-up submitted from there is not skipped.
+    // Release the object's slot before finished() runs, so that a follow-up call submitted from
+    // there is not skipped.
     const base::MutexLock lock(mutex_);
     const auto at = slots_.find(object);
     --in_flight_;

@@ -1,12 +1,12 @@
-// CallDispatcher: makes calls about objects on its own threads, so that the scheduling thread never
-// waits for an HTTP answer: mostly writes, and reads as well. At most one call of an object is
-// under way and one waits; what waits is superseded by something newer and at least as relevant.
-// Waiting binds go before other calls, since each starts a pod; if others wait, every fifth call is
-// one of them. Thread safety: submit() and counts from any thread, never blocks on I/O; start() and
-// stop() from one owner. finished() of a call comes exactly once for each accepted call that is not
-// taken back, on a sender thread or on that of stop(), never on that of submit() and never under a
-// lock: it may wait for the thread that submits. Source: kube-scheduler
-// pkg/scheduler/backend/api_dispatcher, v1.36.3.
+// CallDispatcher makes API calls, mostly writes, on its own threads, so that the scheduling thread
+// never waits for a response. Each object has at most one call in flight and one waiting. A newer
+// call supersedes the waiting one if its relevance (priority) is at least as high. Binds go first,
+// since each starts a pod. While other calls wait, they get every fifth turn.
+// Thread safety: any thread may call submit() and the counters, which never block on I/O. One owner
+// calls start() and stop(). finished() runs once for each accepted call, except as described at
+// cancel() and awaited(). It runs on a sender thread or in stop(), never in submit() or under a
+// lock, so it may wait for the submitting thread.
+// Source: kube-scheduler pkg/scheduler/backend/api_dispatcher, v1.36.3.
 #pragma once
 
 #include <array>
@@ -37,11 +37,11 @@ enum class CallEnd {
   kAbandoned,   // the dispatcher stopped before it was sent
 };
 
-// Relevance and call types of kube-scheduler (framework/api_calls): a bind overrides a waiting
-// status patch; a patch does not go out beside a bind.
+// Relevances and call types follow kube-scheduler (framework/api_calls). A bind replaces a waiting
+// status patch. A patch is skipped while a bind of the same pod is waiting or in flight.
 inline constexpr int kStatusPatchRelevance = 1;
 inline constexpr int kBindRelevance = 2;
-inline constexpr int kEvictionRelevance = 3;  // Stowage's
+inline constexpr int kEvictionRelevance = 3;  // added by Stowage
 inline constexpr const char* kStatusPatchCall = "pod_status_patch";
 inline constexpr const char* kBindCall = "pod_binding";
 inline constexpr const char* kEvictionCall = "pod_eviction";
@@ -56,10 +56,10 @@ class ObjectCall {
   [[nodiscard]] virtual int relevance() const = 0;
   // Makes the call; blocks. On a sender thread.
   virtual base::Status execute(const std::stop_token& stop) = 0;
-  // This call takes the place of `older`, which has the same call type and was never sent: take
-  // over what it said and this one does not. Called under the dispatcher's lock: must be quick.
+  // Called when this call replaces `older`, an unsent call of the same type, to copy any changes
+  // that this call lacks. It runs under the dispatcher's lock and must be quick.
   virtual void absorb(const ObjectCall& /*older*/) {}
-  // False: finished() is not called when another call supersedes this one.
+  // If this returns false, finished() is not called when another call supersedes this one.
   [[nodiscard]] virtual bool awaited() const { return true; }
   // `status` matters with kExecuted only.
   virtual void finished(CallEnd end, const base::Status& status) = 0;
@@ -72,7 +72,7 @@ struct CallDispatcherOptions {
 
 class CallDispatcher {
  public:
-  // `call_types`: all that submit() will see; their metrics exist, as zeros, from the start.
+  // `call_types` lists every type that will be submitted, so that its metrics start at zero.
   CallDispatcher(CallDispatcherOptions options, const std::vector<std::string>& call_types,
                  base::Clock& clock, base::MetricSink& metrics);
   ~CallDispatcher();
@@ -81,17 +81,17 @@ class CallDispatcher {
 
   void start();
 
-  // kQueued: finished() will come. Otherwise the call was not taken and finished() never comes.
+  // Only kQueued means that the call was accepted. Otherwise finished() is never called.
   enum class Submitted {
     kQueued,
-    kSkipped,  // a more relevant one of the object waits or is under way
-    kFull,     // too many wait
+    kSkipped,  // a more relevant call for the object is waiting or in flight
+    kFull,     // max_pending calls are already waiting
     kStopped,
   };
   [[nodiscard]] Submitted submit(std::unique_ptr<ObjectCall> call);
 
-  // Takes a waiting call of that type back: it is never sent, and its finished() never comes.
-  // False when none waits: it is under way, done, or was never there.
+  // Removes the object's waiting call of that type, without sending it or calling finished().
+  // Returns false if no such call is waiting.
   bool cancel(const base::Symbol& object, std::string_view call_type);
 
   // Takes no more calls, goes on sending until all are sent or `limit` (real time) has passed,

@@ -14,7 +14,7 @@ constexpr std::size_t kMaxField = 128;  // action, reason, reportingInstance
 constexpr std::size_t kUsualKey = 160;
 constexpr std::string_view kNoteEnd = " ...";
 
-// `key` needs no escapes.
+// Appends a JSON field unless `value` is empty. `key` must not need escaping.
 void appendField(std::string& out, std::string_view key, std::string_view value) {
   if (value.empty()) return;
   out.append(out.back() == '{' ? "\"" : ",\"").append(key).append("\":");
@@ -43,7 +43,7 @@ std::string joined(std::initializer_list<std::string_view> parts) {
   key.reserve(kUsualKey);
   for (const std::string_view part : parts) {
     key += part;
-    key += '\0';  // in none of the parts
+    key += '\0';  // This separator does not occur in any part.
   }
   return key;
 }

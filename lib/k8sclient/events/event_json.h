@@ -30,11 +30,11 @@ std::string truncateNote(std::string_view note);
 std::string eventNamespace(const ObjectReference& regarding);
 // A name that may stand in metadata.name (RFC 1123 subdomain, at most 253 bytes).
 bool isDnsSubdomain(std::string_view name);
-// Everything that makes records alike; all but the note.
+// Returns the key that groups records into a series. It covers every field except the note.
 std::string seriesKey(const EventRecord& record);
-// The object that a record is about, whatever happened to it.
+// Returns a key that identifies the object regardless of its resource version.
 std::string objectKey(const ObjectReference& regarding);
-// Required fields are there; too long ones are cut.
+// Truncates fields that are too long. Returns false if a required field is missing.
 bool makeValid(EventRecord& record);
 
 }  // namespace stowage::k8sclient

@@ -43,7 +43,7 @@ struct EventRecorder::Metrics {
     return sink.counter("stowage_events_dropped_total", "Dropped events, by reason.",
                         {{"reason", reason}});
   }
-  // Adds what the book counted since the last call. Under the book's lock.
+  // Adds the growth of EventSeriesBook's counts to the metrics. The caller holds book_mutex_.
   void publish(const EventCounts& now) {
     const std::array<std::uint64_t, 5> values = {now.spam_dropped, now.refused, now.gave_up,
                                                  now.invalid, now.forgotten};

@@ -40,8 +40,8 @@ class EventRecorder {
   EventRecorder& operator=(const EventRecorder&) = delete;
 
   void start();
-  // Takes no more records, gives what is queued `drain` (real time) to leave, then ends the
-  // threads. Retries that wait are abandoned.
+  // Stops accepting records, waits up to `drain` (real time) for queued ones to be sent, and then
+  // ends the threads. Pending retries are abandoned.
   void stop(base::Duration drain = std::chrono::milliseconds(500));
 
   // False when the record was dropped at once: the queue is full, or the recorder has stopped.
@@ -56,7 +56,8 @@ class EventRecorder {
   };
 
   void work(base::Wakeup& wakeup, const std::stop_token& stop);
-  // The next write, or when there may be one. Without a write, the worker counts as sleeping.
+  // Returns the next write. If none is ready, sets `due` to the next time to check, and registers
+  // the worker as sleeping.
   std::optional<EventWrite> nextWrite(base::Wakeup& wakeup, std::optional<base::SteadyTime>& due);
   void perform(const EventWrite& write, const std::stop_token& stop);
   bool nothingLeftToSend() REQUIRES(book_mutex_);

@@ -55,9 +55,9 @@ void EventSeriesBook::again(std::uint64_t id, Series& series, base::SteadyTime n
   series.last_wall = wall;
   series.ending = false;
   ages_.splice(ages_.end(), ages_, series.age);
-  if (series.busy || series.wanted) return;  // the write that comes carries the count
+  if (series.busy || series.wanted) return;  // a later write will include the new count
   if (series.written_count == 1) {
-    // The second of its kind makes the event a series; later ones are only counted.
+    // The second occurrence turns the event into a series. Later ones are only counted.
     if (spam_.allow(objectKey(series.record.regarding), now)) return want(id, series, now);
     ++counts_.spam_dropped;
   }
@@ -96,7 +96,7 @@ void EventSeriesBook::finished(std::uint64_t id, EventWriteResult result, base::
       series.exists = false;  // expired at the server: create it again
       return retry(id, series, now);
     case EventWriteResult::kExists:
-      // Ours, from a create whose answer was lost.
+      // An earlier attempt created the event, but its response was lost.
       series.exists = true;
       if (series.sent_count == 1) return onWritten(id, series, now);
       return retry(id, series, now);
@@ -121,7 +121,7 @@ void EventSeriesBook::onWritten(std::uint64_t id, Series& series, base::SteadyTi
   series.last_written = now;
   if (series.ending && series.count == series.written_count) return forget(id);
   series.ending = false;
-  // It came again while it was being created.
+  // The event occurred again during the create call, so write the series now.
   if (first && series.written_count == 1 && series.count > 1) return want(id, series, now);
   schedule(id, series, timerOf(series));
 }
@@ -137,7 +137,7 @@ void EventSeriesBook::retry(std::uint64_t id, Series& series, base::SteadyTime w
 void EventSeriesBook::onTimer(std::uint64_t id, Series& series, base::SteadyTime now) {
   if (now - series.last >= options_.finish_after) {
     if (series.count == series.written_count) return forget(id);
-    series.ending = true;  // with its last count
+    series.ending = true;  // Write the final count before forgetting the series.
     return want(id, series, now);
   }
   if (series.count > 1 && now - series.last_written >= options_.refresh_every) {
@@ -180,7 +180,8 @@ void EventSeriesBook::makeRoom() {
   if (series_.size() < options_.max_series) return;
   const std::uint64_t oldest = ages_.front();
   const Series& series = series_.at(oldest);
-  if (series.count != series.written_count) ++counts_.forgotten;  // something was lost
+  // Count the series as dropped only if some occurrences were never written.
+  if (series.count != series.written_count) ++counts_.forgotten;
   forget(oldest);  // the result of a write under way is then ignored
 }
 
@@ -204,7 +205,7 @@ EventWrite EventSeriesBook::render(std::uint64_t id, const Series& series) const
 std::string EventSeriesBook::uniqueName(const std::string& regarding, base::WallTime wall) {
   const std::int64_t nanos =
       std::chrono::duration_cast<std::chrono::nanoseconds>(wall.time_since_epoch()).count();
-  last_nanos_ = std::max(nanos, last_nanos_ + 1);  // two in the same tick differ
+  last_nanos_ = std::max(nanos, last_nanos_ + 1);  // keeps names unique within one clock tick
   std::string name = fmt::format("{}.{:x}", regarding, last_nanos_);
   if (isDnsSubdomain(name)) return name;
   const std::uint64_t a = rng_.next();

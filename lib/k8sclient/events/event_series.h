@@ -1,7 +1,7 @@
-// EventSeriesBook: which records become API writes. Like records (everything equal but the note)
-// are one series: the first is created, the second patched in as a series, later ones only counted
-// until the series is refreshed or ends. Objects that cause too many writes are throttled.
-// Pure: no thread, no I/O, time comes in. Not thread safe. Memory is bounded by the options.
+// EventSeriesBook decides which event records become API writes. Records that differ only in their
+// note form a series. The first creates an Event, the second patches it, and later ones are only
+// counted until the series is refreshed or ends. Objects that cause too many writes are throttled.
+// It has no thread, I/O or clock, and is not thread safe. The options bound its memory.
 // Source: client-go tools/events/event_broadcaster.go, tools/record/events_cache.go, v0.36.3.
 #pragma once
 
@@ -24,9 +24,9 @@ namespace stowage::k8sclient {
 struct EventSeriesOptions {
   base::Duration finish_after = std::chrono::minutes(6);    // idle series end with a last patch
   base::Duration refresh_every = std::chrono::minutes(30);  // events live for an hour
-  base::Duration retry_after = std::chrono::seconds(10);    // +0..25 %
+  base::Duration retry_after = std::chrono::seconds(10);    // plus up to 25 % of jitter
   int max_tries = 12;
-  std::size_t max_series = 16'384;  // the one longest not seen is forgotten
+  std::size_t max_series = 16'384;  // beyond this, the least recently seen series is dropped
   SpamFilterOptions spam;
 };
 
@@ -41,8 +41,8 @@ struct EventWrite {
 // What became of a write, as far as it matters here.
 enum class EventWriteResult {
   kWritten,
-  kNotFound,  // of a patch: the event was deleted, create it again
-  kExists,    // of a create
+  kNotFound,  // after a patch, the event is created again
+  kExists,    // a create found that the event already exists
   kRefused,   // any other 4xx: the event is malformed or unwanted
   kFailed,    // no answer, 429 or 5xx: worth trying again
 };
@@ -83,10 +83,10 @@ class EventSeriesBook {
     base::SteadyTime last;          // last occurrence
     base::SteadyTime last_written;  // last successful write
     int count = 1;
-    int sent_count = 0;     // of the write under way
-    int written_count = 0;  // what the server knows; 0: nothing yet
+    int sent_count = 0;     // the count in the write that is in flight
+    int written_count = 0;  // the count stored on the server; 0 before the first write
     int tries = 0;
-    bool exists = false;  // at the server: the next write is a patch
+    bool exists = false;  // the Event exists on the server, so the next write is a patch
     bool wanted = false;  // a write is to be made when the time in due_ comes
     bool busy = false;    // a write is under way
     bool ending = false;  // forget after the write that is wanted or under way
@@ -94,12 +94,12 @@ class EventSeriesBook {
     std::list<std::uint64_t>::iterator age;
   };
 
-  // Wakes the series at `when`; a series has one time only.
+  // Sets the series' only timer to `when`. want() also requests a write at that time.
   void schedule(std::uint64_t id, Series& series, base::SteadyTime when);
   void want(std::uint64_t id, Series& series, base::SteadyTime when);
   // When an idle series is due again: its end, or its refresh.
   [[nodiscard]] base::SteadyTime timerOf(const Series& series) const;
-  // The time of a series without a wanted write has come: end, refresh or go on waiting.
+  // Handles the timer of a series with no pending write: ends, refreshes or reschedules it.
   void onTimer(std::uint64_t id, Series& series, base::SteadyTime now);
   void onWritten(std::uint64_t id, Series& series, base::SteadyTime now);
   void retry(std::uint64_t id, Series& series, base::SteadyTime when);
@@ -117,7 +117,7 @@ class EventSeriesBook {
   std::int64_t last_nanos_ = 0;
   std::unordered_map<std::uint64_t, Series> series_;
   std::unordered_map<std::string_view, std::uint64_t> by_key_;  // views of Series::key
-  std::list<std::uint64_t> ages_;                               // longest not seen first
+  std::list<std::uint64_t> ages_;  // series IDs, least recently seen first
   std::multimap<base::SteadyTime, std::uint64_t> due_;
 };
 

@@ -1,4 +1,5 @@
-// SpamFilter: a token bucket per object, for the objects seen last. Pure; not thread safe.
+// SpamFilter limits event writes with a token bucket for each recently seen object. It does no I/O
+// and is not thread safe.
 // Source: client-go tools/record/events_cache.go EventSourceObjectSpamFilter.
 #pragma once
 
@@ -15,7 +16,7 @@ namespace stowage::k8sclient {
 
 struct SpamFilterOptions {
   int burst = 25;
-  base::Duration refill = std::chrono::minutes(5);  // one more write per object
+  base::Duration refill = std::chrono::minutes(5);  // the time in which an object earns one token
   std::size_t objects = 4096;
 };
 
@@ -36,7 +37,7 @@ class SpamFilter {
   };
   const SpamFilterOptions options_;
   std::unordered_map<std::string_view, Bucket> buckets_;  // views of the strings in ages_
-  std::list<std::string> ages_;                           // longest not used first
+  std::list<std::string> ages_;                           // object keys, least recently used first
 };
 
 }  // namespace stowage::k8sclient

@@ -32,7 +32,7 @@
 
 namespace stowage::k8sclient {
 
-// What informers of all types have in common, for owners of several.
+// The type-independent interface of Informer, for managing informers of several types together.
 class AnyInformer {
  public:
   virtual ~AnyInformer() = default;
@@ -44,7 +44,7 @@ class AnyInformer {
   virtual void stop() = 0;
   // The plural name, such as "pods".
   [[nodiscard]] virtual const std::string& resource() const = 0;
-  // Ok once the cache holds the first list; else why it does not.
+  // Returns OK once the cache holds the first list, or an error that explains the delay.
   [[nodiscard]] virtual base::Status synced() const = 0;
 };
 
@@ -62,7 +62,7 @@ struct InformerOptions {
 template <typename T>
 class Informer final : public AnyInformer, private CacheHandler<T> {
  public:
-  // `seed`: for the random watch timeouts and waits; different per process.
+  // `seed` randomises watch timeouts and backoff, and should differ between processes.
   Informer(InformerOptions<T> options, ApiClient& api, base::Clock& clock, std::uint64_t seed,
            base::MetricSink& metrics)
       : resource_(options.reflector.type.plural),
@@ -87,7 +87,7 @@ class Informer final : public AnyInformer, private CacheHandler<T> {
                                                     : "waiting for the first list: " + error};
   }
 
-  // To read, and to add indexes before start().
+  // Returns the cache for reading. Add any indexes before start().
   [[nodiscard]] ObjectCache<T>& cache() { return cache_; }
   [[nodiscard]] const ObjectCache<T>& cache() const { return cache_; }
 

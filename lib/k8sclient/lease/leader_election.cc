@@ -87,15 +87,16 @@ bool LeaderElector::acquire(const std::stop_token& stop) {
   return false;
 }
 
-// After the usual wait, or as soon as a silent holder's time is over: a dead leader is then
-// replaced within the lease's time and one retry, where client-go needs up to two retries.
+// Returns when to try to acquire the lease again: after the retry period, or when the lease expires
+// if that is sooner. A dead leader is thus replaced within the lease duration plus one retry,
+// whereas client-go needs up to two retries.
 base::SteadyTime LeaderElector::nextCandidacy(base::SteadyTime now) {
   const auto wait =
       static_cast<double>(options_.retry_period.count()) * (1 + rng_.uniform() * kLeaseJitter);
   const base::SteadyTime usual = now + base::Duration(static_cast<base::Duration::rep>(wait));
   const std::optional<base::SteadyTime> expiry = machine_.expiresAt();
   if (!expiry || *expiry <= now) return usual;
-  // A little apart, so that several candidates do not all come at the same moment.
+  // Add jitter, so that candidates do not all try at the same moment.
   const auto apart = static_cast<double>(options_.retry_period.count()) * 0.1 * rng_.uniform();
   return std::min(usual, *expiry + base::Duration(static_cast<base::Duration::rep>(apart)));
 }
@@ -124,8 +125,8 @@ LeaderElector::Outcome LeaderElector::lead(const std::stop_token& stop) {
   return Outcome::kLost;
 }
 
-// Others take over when the lease's time ends, whatever our thread is doing. By the real time,
-// since nothing else may be waited for here.
+// This watchdog calls onLost if the renewing thread hangs, because another candidate takes over
+// when the lease expires. It sleeps in real time, so that it depends on nothing else to wake up.
 void LeaderElector::watchOver(const std::stop_token& ended) {
   const base::Duration slack = std::min<base::Duration>(
       (options_.lease_duration - options_.renew_deadline) / 2, std::chrono::seconds(1));

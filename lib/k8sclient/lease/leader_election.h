@@ -30,12 +30,11 @@ struct LeaderCallbacks {
   // The leader's work, on a thread of its own. Must return soon after the token is stopped: at the
   // end of leadership, or when the process stops. Returning earlier does not end leadership.
   std::function<void(const std::stop_token&)> onStarted;
-  // Leadership was lost, on the thread of run(); onStarted may still be winding down. The process
-  // should exit. Not called on an orderly stop. Where that thread hangs (in a call, or in the log
-  // of a node that is out of order) it comes from another one, and must not write to the log
-  // either.
+  // Called when leadership is lost, but not on an orderly stop. onStarted may still be running. The
+  // process should exit. It normally runs on the thread of run(). If that thread hangs, in an API
+  // call or while logging on a broken node, a watchdog thread calls it. It must therefore not log.
   std::function<void()> onLost;
-  // Another holder ("" when none) was seen. May be empty.
+  // Called when the holder changes, with "" if the lease has none. May be empty.
   std::function<void(const std::string& holder)> onNewLeader;
 };
 
@@ -45,7 +44,7 @@ class LeaderElector {
   LeaderElector(LeaseOptions options, LeaderCallbacks callbacks, ApiClient& api, base::Clock& clock,
                 std::uint64_t seed, base::MetricSink& metrics);
   ~LeaderElector();
-  // What an elector counts; also where none has been made.
+  // Registers the metric families, so that they are exposed even if no elector is created.
   static void announceMetrics(base::MetricSink& metrics);
 
   // kStopped: `stop` was requested, the leader's work has ended and the lease was given away (when
@@ -55,8 +54,8 @@ class LeaderElector {
 
   [[nodiscard]] bool isLeader() const;
   [[nodiscard]] std::string holder() const;
-  // Fails when we believe to lead and have not renewed for the lease's time plus `tolerance`: the
-  // elector hangs, and the process should be restarted.
+  // Fails if this process considers itself the leader but has not renewed for the lease duration
+  // plus `tolerance`. The elector is then stuck, and the process should be restarted.
   [[nodiscard]] base::Status check(base::Duration tolerance = std::chrono::seconds(20)) const;
 
  private:
@@ -66,7 +65,7 @@ class LeaderElector {
   Outcome lead(const std::stop_token& stop);
   // Renews until the work has ended after a stop (true) or leadership is lost (false).
   bool renewUntilDone(std::jthread& work, const std::stop_token& stop);
-  // One try; its calls end at `deadline`.
+  // Tries once to acquire or renew the lease by `deadline`. Returns true on success.
   bool tryOnce(base::SteadyTime deadline, const std::stop_token& stop);
   void watchOver(const std::stop_token& ended);
   void complain(const LeaseMachine::Call& call, const ApiError& error);
@@ -86,7 +85,7 @@ class LeaderElector {
   base::Gauge& status_metric_;
   base::Counter& slow_path_metric_;
   LeaseMachine machine_;
-  base::LogThrottle complaints_;  // of the elector's thread
+  base::LogThrottle complaints_;  // used only by the thread of run()
   kubeapi::Decoder<kubeapi::Lease> decoder_;
   base::Wakeup wakeup_;
   std::atomic<bool> work_ended_{false};

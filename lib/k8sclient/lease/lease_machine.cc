@@ -127,7 +127,8 @@ std::optional<LeaseMachine::Call> LeaseMachine::onAnswer(const Answer& answer, b
       if (!answer) return done(false);
       break;
   }
-  // Written by us. Others see it later than we sent it: counting from the start of the try is safe.
+  // Our write succeeded. Count the lease duration from the start of the attempt. Other candidates
+  // see the write later, so the lease cannot expire for them before it does for us.
   observe(*answer, began_);
   return done(true);
 }
@@ -138,14 +139,14 @@ std::optional<LeaseMachine::Call> LeaseMachine::afterGet(const kubeapi::LeasePtr
   if (observed_ == nullptr || !sameRecord(*observed_, *lease)) {
     observe(lease, now);
   } else {
-    observed_ = lease;  // its resourceVersion may be newer; the time of the last change stands
+    observed_ = lease;  // Take the newer resourceVersion, but keep the time of the last change.
   }
   if (!observed_->holder.empty() && valid(now) && !ours()) return done(false);
   kubeapi::Lease next = heldByUs(*observed_, wall);
   if (ours()) {
     next.acquire_time = observed_->acquire_time;
   } else {
-    // A hostile record may stand at the limit.
+    // Avoid an overflow if another client stored the maximum value.
     if (next.transitions < std::numeric_limits<std::int32_t>::max()) ++next.transitions;
   }
   expect_ = Expect::kUpdate;

@@ -37,10 +37,11 @@ struct LeaseOptions {
   base::Duration retry_period = std::chrono::seconds(2);
 };
 
-// Spread of the waits between tries: retry_period * (1 + U * 1.2).
+// The wait between tries is retry_period * (1 + U * kLeaseJitter), with U random in [0, 1).
 inline constexpr double kLeaseJitter = 1.2;
 
-// lease > renew > 1.2 * retry, whole seconds of lease, names and identity present.
+// Checks that lease_duration > renew_deadline > 1.2 * retry_period > 0, that the lease lasts at
+// least a second, and that the names and the identity are set.
 base::Status validate(const LeaseOptions& options);
 // "hostname_uuid": different for every process whose `rng` has a seed of its own.
 std::string leaseIdentity(std::string_view hostname, base::Rng& rng);
@@ -51,18 +52,19 @@ class LeaseMachine {
 
   struct Call {
     enum class Kind { kGet, kCreate, kUpdate } kind = Kind::kGet;
-    kubeapi::Lease lease;  // kCreate, kUpdate
+    kubeapi::Lease lease;  // the object to send with kCreate or kUpdate
   };
   // What the server said to the call: the lease as it now is, or the error.
   using Answer = tl::expected<kubeapi::LeasePtr, ApiError>;
 
   Call begin(base::SteadyTime now, base::WallTime wall);
-  // The next call of the try, or nullopt when it is done; held() says how.
+  // Returns the next call, or nullopt when the try is over. held() then gives the result.
   std::optional<Call> onAnswer(const Answer& answer, base::SteadyTime now, base::WallTime wall);
 
-  // The call that gives the lease away: holder "", one second. nullopt when it is not ours.
+  // Returns the update that releases the lease by clearing its holder and setting a duration of one
+  // second. Returns nullopt if we are not the holder.
   [[nodiscard]] std::optional<Call> release(base::WallTime wall) const;
-  // A fresh copy, when release() met a conflict.
+  // Stores a newly read lease after the update from release() failed with a conflict.
   void refresh(kubeapi::LeasePtr lease, base::SteadyTime now);
   void onReleased();
 
@@ -73,9 +75,9 @@ class LeaseMachine {
   // When the record that was seen last runs out unless it changes again; nullopt when no one holds
   // it.
   [[nodiscard]] std::optional<base::SteadyTime> expiresAt() const;
-  // The record that was seen last names us.
+  // Returns true if we are the holder of the lease as last seen.
   [[nodiscard]] bool ours() const;
-  // The last try went the slow way although we led.
+  // Returns true if the last renewal had to read the lease because the direct update failed.
   [[nodiscard]] bool slowPath() const { return slow_path_; }
 
  private:
@@ -83,8 +85,8 @@ class LeaseMachine {
 
   [[nodiscard]] bool valid(base::SteadyTime now) const;
   void observe(kubeapi::LeasePtr lease, base::SteadyTime now);
-  // A record of ours; the rest (acquire time, transitions, version) is the caller's.
-  // `lease` as held by us from now on; what is not about its holder stays as it is.
+  // Returns `lease` with us as its holder, acquired and renewed at `wall`. The number of
+  // transitions and the resource version are unchanged.
   [[nodiscard]] kubeapi::Lease heldByUs(kubeapi::Lease lease, base::WallTime wall) const;
   std::optional<Call> afterGet(const kubeapi::LeasePtr& lease, base::SteadyTime now,
                                base::WallTime wall);
@@ -96,7 +98,7 @@ class LeaseMachine {
   bool slow_path_ = false;
   kubeapi::LeasePtr observed_;
   base::SteadyTime observed_at_{};
-  base::SteadyTime began_{};  // the try under way
+  base::SteadyTime began_{};  // when the current try began
 };
 
 }  // namespace stowage::k8sclient

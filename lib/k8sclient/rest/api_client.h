@@ -36,7 +36,7 @@ enum class PatchType { kJson, kMerge, kStrategicMerge, kApply };
 
 struct CallOptions {
   base::Duration timeout = std::chrono::seconds(30);
-  // kFast: the low-cost lane for calls made once or more per pod; kDefault: everything else.
+  // Selects the transport. kFast needs less CPU, and is for calls made at least once per pod.
   enum class Lane { kDefault, kFast } lane = Lane::kDefault;
   Query query = {};
   bool honour_retry_after = true;  // false: the caller decides whether to call again
@@ -47,8 +47,8 @@ struct CallOptions {
   std::vector<std::string>* warnings = nullptr;
 };
 struct StreamOptions {
-  base::Duration idle;  // silence that ends it
-  // kFast: for a stream that says something once or more per pod.
+  base::Duration idle;  // the stream ends if no data arrives for this long
+  // Use kFast for a stream that delivers at least one event per pod.
   CallOptions::Lane lane = CallOptions::Lane::kDefault;
 };
 
@@ -69,8 +69,8 @@ struct ApiError {
   // The uid in a patch is not that of the object, which was deleted and created again. A patch has
   // no preconditions: the server answers 422, as to any change of an immutable field.
   [[nodiscard]] bool isUidMismatch() const;
-  // An eviction that a PodDisruptionBudget denies, or delays while it is behind; priority and
-  // fairness answers 429, too.
+  // Returns true if a PodDisruptionBudget denied an eviction, or delayed it because its status is
+  // out of date. Status 429 alone does not show this, since API Priority and Fairness also uses it.
   [[nodiscard]] bool isDeniedByBudget() const;
 };
 
@@ -80,10 +80,10 @@ using ApiResult = tl::expected<T, ApiError>;
 class ApiClient {
  public:
   virtual ~ApiClient() = default;
-  // The body of a 2xx answer. GETs are retried on connection loss; any call is retried (at most ten
-  // times, within its timeout) on 429 and 5xx that carry Retry-After, unless its options say no,
-  // but for a version that the server has not reached; a write is never sent again after a
-  // transport error.
+  // Returns the body of a 2xx response. A GET is retried if its connection is lost, but a write is
+  // not. Unless the options disable it, any call is retried after a 429 or 5xx with Retry-After, at
+  // most ten times and within its timeout. The exception is a read of a resource version that the
+  // server has not reached.
   virtual ApiResult<std::string> call(Method method, const std::string& path, std::string_view body,
                                       std::string_view content_type, const CallOptions& options,
                                       const std::stop_token& stop) = 0;

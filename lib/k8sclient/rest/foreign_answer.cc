@@ -23,7 +23,8 @@ bool isOfApiServer(std::string_view type, bool success) {
 std::string foreignAnswer(const HttpResponse& response) {
   const std::string* header = response.header("content-type");
   const bool redirect = response.status / 100 == 3;
-  if (!redirect && header != nullptr && *header == "application/json") return {};  // nearly always
+  // Handle the most common response without parsing its header.
+  if (!redirect && header != nullptr && *header == "application/json") return {};
   const std::string type =
       header == nullptr ? "" : base::lowerCase(base::trimmed(header->substr(0, header->find(';'))));
   if (!redirect && isOfApiServer(type, response.status / 100 == 2)) return {};

@@ -8,8 +8,8 @@
 
 namespace stowage::k8sclient {
 
-// "this is no Kubernetes API server: ..." with what answered; "" for JSON, for plain text, which
-// parts of an API server answer with, and for an answer without a type.
+// Returns a message that describes the response if it cannot come from an API server. Unless it is
+// a redirect, returns "" for JSON, protobuf, a plain-text error, or a missing content type.
 std::string foreignAnswer(const HttpResponse& response);
 
 }  // namespace stowage::k8sclient

@@ -14,7 +14,7 @@ namespace stowage::k8sclient {
 class Outage {
  public:
   enum class Kind {
-    kNoConnection,   // refused, unresolved, not trusted, lost
+    kNoConnection,   // the connection was refused or lost, or DNS or TLS failed
     kNoCredentials,  // the client has no credentials
     kRefused,        // 401: the server does not accept the credentials
   };
@@ -24,17 +24,17 @@ class Outage {
     base::Duration lasted{};  // so far
   };
 
-  // To be logged: the first failure, then one a minute. nullopt: not now. An outage that begins
-  // within seconds of the last one is not logged again.
+  // Returns a report to log for the first failure and then once a minute, and otherwise nullopt. A
+  // new outage is not reported within seconds of the previous report.
   std::optional<Report> onFailure(Kind kind, const std::string& error, base::SteadyTime now);
-  // To be logged: the first answer after an outage that was logged.
+  // Returns a report to log if this is the first response after a logged outage.
   std::optional<Report> onAnswer(base::SteadyTime now);
 
  private:
   base::Mutex mutex_;
   std::optional<base::SteadyTime> since_ GUARDED_BY(mutex_);
   std::optional<base::SteadyTime> logged_at_ GUARDED_BY(mutex_);
-  bool logged_ GUARDED_BY(mutex_) = false;  // of the outage under way
+  bool logged_ GUARDED_BY(mutex_) = false;  // whether the current outage has been logged
 };
 
 }  // namespace stowage::k8sclient

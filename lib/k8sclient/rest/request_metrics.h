@@ -21,7 +21,7 @@ class RequestMetrics {
 
   // One exchange: `http_status` 0 when there was no answer (label "<error>").
   void request(Method method, const std::string& host, int http_status, base::Duration took);
-  // Bodies of one exchange that had an answer, as they travelled.
+  // Records the transferred body sizes of a request and its response, in bytes.
   void sizes(Method method, const std::string& host, std::size_t request, std::size_t response);
   void throttled(Method method, const std::string& host, base::Duration waited);
   void retried(Method method, const std::string& host, int http_status);
@@ -29,7 +29,7 @@ class RequestMetrics {
  private:
   base::MetricSink& sink_;
   base::Mutex mutex_;
-  // The handles below are of this host; a new host gets new ones.
+  // The cached metrics below carry this host label. They are cleared when the host changes.
   std::string host_ GUARDED_BY(mutex_);
   std::map<std::pair<Method, int>, base::Counter*> requests_ GUARDED_BY(mutex_);
   std::map<std::pair<Method, int>, base::Counter*> retries_ GUARDED_BY(mutex_);

@@ -28,7 +28,7 @@ constexpr std::array<base::Duration, 3> kRepeatAfter = {
 constexpr std::chrono::seconds kStreamHeaderTimeout{30};
 // What is kept of the body of a refused stream: a Status object is far smaller.
 constexpr std::size_t kMaxStreamErrorBody = 64 << 10;
-// Waits for the client-side limit that are worth a line, as in client-go.
+// Longer waits for the client-side rate limit are logged, as in client-go.
 constexpr std::chrono::seconds kLongThrottle{1};
 
 bool isWrite(Method method) { return method != Method::kGet; }
@@ -88,8 +88,8 @@ HttpTransport& transportOf(const Session& session, CallOptions::Lane lane) {
   return fast ? *session.fast : *session.calls;
 }
 
-// Whatever keeps us from credentials (a plugin that is not there, a file that cannot be read) is no
-// word of the server: nobody may take it for "no such object".
+// Converts a failure to get credentials. A missing plugin or file must not be reported as
+// kNotFound, because callers would conclude that the requested object does not exist.
 ApiError errorOfSession(const base::Status& status) {
   const bool own = status.code() == base::Code::kCancelled || status.code() == base::Code::kTimeout;
   ApiError out;
@@ -129,7 +129,7 @@ ApiError errorOfAnswer(Method method, const HttpResponse& response) {
   return error;
 }
 
-// What an answer means that is no success of an API server; nullopt: it is one.
+// Returns the error in a response, or nullopt for a successful response from an API server.
 std::optional<ApiError> errorOf(Method method, const HttpResponse& response,
                                 const std::string& server) {
   const bool success = response.status >= 200 && response.status < 300;
@@ -149,7 +149,7 @@ std::optional<ApiError> errorOf(Method method, const HttpResponse& response,
   return error;
 }
 
-// One call over its attempts.
+// The state of one call, kept across its attempts.
 struct RestApiClient::Call {
   Method method;
   HttpRequest request;
@@ -194,7 +194,7 @@ void RestApiClient::addHeaders(const Session& session, HttpRequest& request) con
   if (fresh_connections_) request.headers.emplace_back("Connection", "close");
 }
 
-// What every answer may contain: warnings, refused credentials, the flow schema that throttles.
+// Handles warnings and rejected credentials, and logs the flow schema of a throttled request.
 void RestApiClient::observe(const HttpResponse& response, base::SteadyTime started,
                             std::vector<std::string>* warnings) {
   for (const Header& header : response.headers) {
@@ -350,14 +350,14 @@ ApiResult<std::string> RestApiClient::call(Method method, const std::string& pat
     } else if (response) {
       const bool patience = response->status == 429 || response->status >= 500;
       const auto seconds = retryAfter(*response);
-      // After a restore the server may reach that version with other objects: the caller must know.
+      // Do not retry: a server restored from a backup may reach that version with other objects.
       const bool behind = !isWrite(method) && error.isVersionTooLarge();
       if (!patience || !options.honour_retry_after || !seconds || behind) {
         return tl::unexpected(std::move(error));
       }
       delay = std::chrono::seconds(std::min<std::int64_t>(*seconds, 3600));
     } else {
-      // A lost connection, not a refused one: the answer to that is the caller's own backoff.
+      // Retry only reads that lost their connection. After a refused one, the caller backs off.
       if (isWrite(method) || !call.lost_connection) return tl::unexpected(std::move(error));
       if (retries > 0) delay = kReconnectDelay;
     }

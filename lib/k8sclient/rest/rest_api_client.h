@@ -1,5 +1,5 @@
-// RestApiClient: the ApiClient of the running programs: asks a SessionSource for the connection of
-// the moment, adds the headers that every request carries, retries what may be retried, counts.
+// RestApiClient is the production ApiClient. It gets the current session from a SessionSource, adds
+// the common headers, retries where that is safe, and records metrics.
 // Thread safety: all methods from any thread. Ownership: owns its SessionSource; clock and metric
 // sink must outlive it.
 #pragma once
@@ -21,19 +21,20 @@ namespace stowage::k8sclient {
 
 struct RestOptions {
   std::string user_agent;  // empty: userAgent("stowage-scheduler")
-  // Client-side limit, watches exempt; qps <= 0: none, the server's priority and fairness decides.
+  // The client-side rate limit, which does not apply to watches. If qps <= 0, only the server's API
+  // Priority and Fairness limits requests.
   double qps = 0;
-  int burst = 0;             // below 1: max(1, 2 * qps), upstream's ratio
-  bool log_outages = false;  // once for all calls that fail
+  int burst = 0;             // if below 1, max(1, 2 * qps) is used, which is upstream's ratio
+  bool log_outages = false;  // logs an outage as a whole, not each failed call
   // A connection for each call: behind a load balancer, each may reach another server.
   bool fresh_connections = false;
-  std::optional<base::Duration> timeout = std::nullopt;  // of every call, in place of its own
+  std::optional<base::Duration> timeout = std::nullopt;  // if set, overrides every call's timeout
   bool untimed_login = false;  // the wait for credentials does not count against a call's timeout
   bool log_requests = false;   // a line for each exchange of a call, without headers and bodies
 };
 
-// "stowage-scheduler/0.1.0 (linux/amd64) 1234abcd": what audit logs, priority-and-fairness and
-// managedFields know us by.
+// Returns a text such as "stowage-scheduler/0.1.0 (linux/amd64) 1234abcd", which identifies the
+// client in audit logs, API Priority and Fairness, and managedFields.
 std::string userAgent(std::string_view program);
 
 // What an answer with an error status means; `body` is decoded as a Status object if it is one.
@@ -54,9 +55,9 @@ class RestApiClient final : public ApiClient {
   [[nodiscard]] bool wasWarned() const { return warnings_.seen() > 0; }
 
  private:
-  struct Call;  // one call() over its attempts
+  struct Call;  // the state of one call(), kept across its attempts
 
-  // One exchange. An error of its own when nothing could be sent.
+  // Sends the request once. Returns the response whatever its status, or an error if there is none.
   ApiResult<HttpResponse> attempt(Call& call, const std::stop_token& stop);
   ApiResult<std::shared_ptr<const Session>> openSession(const std::stop_token& stop);
   // Waits for the client-side limit; nullopt when the call may go on.
@@ -65,7 +66,7 @@ class RestApiClient final : public ApiClient {
   void addHeaders(const Session& session, HttpRequest& request) const;
   void observe(const HttpResponse& response, base::SteadyTime started,
                std::vector<std::string>* warnings = nullptr);
-  // What an exchange means for the server as a whole: see Outage.
+  // These pass a request's outcome to Outage, and log when an outage begins, lasts or ends.
   void noteFailure(Outage::Kind kind, const std::string& server, const std::string& error);
   void noteTransport(const std::string& server, const TransportError& error);
   void noteAnswer(const std::string& server, const HttpResponse& response);

@@ -11,8 +11,8 @@ class TokenBucket {
   // `qps` > 0, `burst` >= 1.
   TokenBucket(double qps, int burst) : qps_(qps), burst_(burst), tokens_(burst) {}
 
-  // Takes one token, on credit if need be, and returns how long its owner has to wait before use.
-  // A wait above `longest` takes nothing and returns it all the same.
+  // Reserves one token and returns how long the caller must wait before using it. If the wait
+  // exceeds `longest`, it is still returned, but no token is reserved.
   base::Duration take(base::SteadyTime now, base::Duration longest);
 
  private:

@@ -13,7 +13,7 @@
 namespace stowage::k8sclient {
 
 // The texts of code 299 in the value of a Warning header (RFC 7234 5.5), which may hold several.
-// Malformed parts end the reading; what was found so far stands.
+// Parsing stops at a malformed part, and the texts found before it are returned.
 std::vector<std::string> parseWarnings(std::string_view header);
 
 class WarningLog {

@@ -56,14 +56,14 @@ void AnswerReader::renew() {
   parser_.emplace();
   tried_unread_ = false;
   parser_->header_limit(kHeaderLimit);
-  // Limits are ours: send() has one, watches have none. (boost::none is refused by 1.74 when the
-  // body comes after the header.)
+  // Disable the parser's body limit, since send() has its own and watches have none. Boost 1.74
+  // rejects boost::none as a limit when the body arrives after the header.
   parser_->body_limit(std::numeric_limits<std::uint64_t>::max());
   parser_->eager(true);
 }
 
 std::optional<TransportError> AnswerReader::advance(Phase phase) {
-  // What came together with an interim answer may hold the next one already.
+  // The bytes read together with a 1xx response may already contain the next response.
   if (!std::exchange(tried_unread_, true) && !lane_.unread.empty()) return parse(phase);
   const Io io = lane_.connection.read(lane_.unread);
   if (io == Io::kEnd) {

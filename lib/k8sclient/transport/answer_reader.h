@@ -1,5 +1,5 @@
-// AnswerReader: one HTTP answer as it is read from a connection, piece by piece. A part of the
-// Beast transport (beast_transport.h). Not thread safe; refers to the lane.
+// AnswerReader reads one HTTP response incrementally for the Beast transport (beast_transport.h).
+// It is not thread safe, and its Lane must outlive it.
 #pragma once
 
 #include <boost/asio/buffer.hpp>
@@ -15,7 +15,7 @@
 
 namespace stowage::k8sclient {
 
-// A connection with what was read beyond the last answer.
+// A connection, and the bytes received from it that have not been parsed yet.
 struct Lane {
   PolledConnection connection;
   std::string unread;
@@ -23,7 +23,7 @@ struct Lane {
   bool reused = false;
 };
 
-// What an operation that did not succeed means for the request. `detail` is the connection's word.
+// Converts a failed I/O operation to a TransportError. `detail` is the connection's error text.
 TransportError errorOf(Io io, Phase phase, const std::string& detail);
 
 // A body that collects what was parsed since it was last emptied. Unlike string_body it does not
@@ -72,7 +72,7 @@ class AnswerReader {
     return parser_->is_done() && parser_->keep_alive() && lane_.unread.empty();
   }
   std::string& body() { return parser_->get().body(); }
-  // Status and headers; the body is apart.
+  // Returns the status and headers, without the body.
   HttpResponse headers();
 
  private:

@@ -38,7 +38,7 @@ class BeastTransport final : public HttpTransport {
 
  private:
   // Runs `exchange` on a connection: a pooled one first, a fresh one when that was dead.
-  // `exchange(lane)` returns std::nullopt or its error, and sets `again` when nothing was lost.
+  // `exchange` returns nullopt or an error, and sets `again` if the request can safely be repeated.
   template <typename Exchange>
   std::optional<TransportError> withLane(base::SteadyTime deadline, const std::stop_token& stop,
                                          Exchange&& exchange);
@@ -49,7 +49,7 @@ class BeastTransport final : public HttpTransport {
   void giveBack(LanePtr lane);
   std::optional<TransportError> connect(Lane& lane, base::SteadyTime deadline,
                                         const std::stop_token& stop);
-  // The same with the errors of one connection, which do not name the server yet.
+  // Does the work of connect(), which adds the server's address to the error message.
   std::optional<TransportError> connectOnce(Lane& lane, base::SteadyTime deadline,
                                             const std::stop_token& stop);
   [[nodiscard]] std::string textOf(const HttpRequest& request) const;

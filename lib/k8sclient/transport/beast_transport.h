@@ -1,7 +1,7 @@
-// The HttpTransport of the fast lane: calls that are made once or more per pod. Keep-alive
-// connections in a pool, one per caller at a time; requests are written in one piece, answers are
-// parsed by Boost.Beast's HTTP parser; everything runs on the caller's thread. Measured against
-// cpprestsdk in bench/transport_bench.cc.
+// An HttpTransport with low CPU cost, for calls that are made at least once per pod. Each caller
+// takes a keep-alive connection from a pool, writes its request in one piece, and parses the
+// response with Boost.Beast, all on its own thread. bench/transport_bench.cc compares it with
+// cpprestsdk.
 //
 // A write whose bytes may have left is never sent again: when a pooled connection turns out dead
 // before the first byte left, a fresh one is used; after that it is an error of Phase::kSent.

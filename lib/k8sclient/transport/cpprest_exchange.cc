@@ -18,7 +18,8 @@ namespace {
 namespace http = web::http;
 namespace streams = concurrency::streams;
 
-// A stream buffer that refuses everything: the two below allow what the library needs.
+// A stream buffer on which reads and writes fail. RequestBody and AnswerBody override only the
+// operations that cpprestsdk needs.
 class ClosedStreamBuffer : public streams::details::streambuf_state_manager<std::uint8_t> {
  public:
   using Base = streams::details::streambuf_state_manager<std::uint8_t>;
@@ -113,7 +114,8 @@ std::vector<Header> headersOf(const http::http_response& response) {
   return headers;
 }
 
-// Ends the exchange's task in every case: a task error that is not observed ends the process.
+// Passes the task's result to `next`, or its error to the exchange. Every exception must be caught,
+// because cpprestsdk terminates the process if a task's error is never observed.
 template <typename Task, typename Next>
 void observe(const std::shared_ptr<Exchange>& exchange, const Task& task, Next&& next) {
   try {

@@ -14,10 +14,11 @@ namespace stowage::k8sclient {
 
 // The request's body. It cannot be rewound, so the library never sends a write a second time.
 concurrency::streams::istream requestStream(const std::shared_ptr<Exchange>& exchange);
-// Takes the answer's body.
+// Returns the stream to which the library writes the response body.
 concurrency::streams::ostream answerStream(const std::shared_ptr<Exchange>& exchange);
 
-// Returns at once. `exchange` gets the headers and the end, whichever way it comes.
+// Starts the request without blocking. `exchange` receives the headers, and is notified when the
+// request succeeds or fails.
 void startExchange(web::http::client::http_client& client, const web::http::http_request& request,
                    const pplx::cancellation_token& token,
                    const std::shared_ptr<Exchange>& exchange);

@@ -139,7 +139,7 @@ TransportResult<std::shared_ptr<Exchange>> CpprestTransport::open(
   }
 }
 
-// What an exchange that ended without headers, or was given up, means for the caller.
+// Returns the error for an exchange that failed or was abandoned.
 TransportError CpprestTransport::errorOf(const HttpRequest& request, Exchange& exchange,
                                          base::SteadyTime deadline,
                                          const std::stop_token& stop) const {
@@ -167,7 +167,7 @@ TransportError CpprestTransport::errorOf(const HttpRequest& request, Exchange& e
       error.message += " (" + reason + ")";
     }
   }
-  // An unreachable proxy is often noticed by nothing but the time that has passed.
+  // An unreachable proxy often shows up only as a timeout, so name the proxy in that error too.
   const bool late = error.code == base::Code::kTimeout && proxied_;
   if ((connecting && error.code == base::Code::kUnavailable) || late) {
     error.message = route_ + ": " + error.message;
@@ -236,7 +236,7 @@ void initializeCpprest(int threads) { initializeCpprest(threads, DefaultCertific
 void initializeCpprest(int threads, DefaultCertificates certificates) {
   static std::once_flag once;
   std::call_once(once, [threads, certificates] {
-    // OpenSSL first: what starts first is destroyed last, and the pool uses OpenSSL to the end.
+    // Initialise OpenSSL first so that it is destroyed last, after the thread pool that uses it.
     OPENSSL_init_ssl(0, nullptr);
     if (certificates == DefaultCertificates::kHideFromProcess) {
       rememberSystemTrust();

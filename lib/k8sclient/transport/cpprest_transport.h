@@ -1,9 +1,9 @@
-// The HttpTransport over cpprestsdk: the default for everything that is not made once per pod.
+// An HttpTransport based on cpprestsdk. It is the default, except for calls made for every pod.
 // Only cpprest_transport.cc and cpprest_exchange.cc use cpprestsdk.
 //
 // How the library behaves, and what this transport does about it (docs/decisions has more):
 //  - its own threads never run our code beyond handing bytes over; callers wait on a condition;
-//  - its timeout only sees silence, so total deadlines cancel the request;
+// - its timeout measures only inactivity, so we cancel a request at its overall deadline;
 //  - request bodies go through a stream that cannot be rewound, so that a pooled connection which
 //    the server closed never makes the library send a write again;
 //  - redirects are off; only the Endpoint's CA is trusted;

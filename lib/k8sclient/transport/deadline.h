@@ -1,5 +1,5 @@
-// Time as sockets and pipes see it: always the machine's own clock, since poll() knows no other.
-// Pure functions of that clock; any thread.
+// Deadlines for sockets and pipes. They use the system clock rather than an injected one, because
+// poll() waits in real time. Thread safe.
 #pragma once
 
 #include <algorithm>
@@ -13,7 +13,7 @@ inline base::SteadyTime socketNow() {
   return clock.now();
 }
 
-// The moment `wait` from now. Absurd waits are cut to a year, negative ones are now.
+// Returns the current time plus `wait`, which is clamped to between zero and one year.
 inline base::SteadyTime deadlineIn(base::Duration wait) {
   constexpr base::Duration kYear = std::chrono::hours(24 * 365);
   return socketNow() + std::clamp(wait, base::Duration::zero(), kYear);

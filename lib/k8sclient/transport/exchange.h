@@ -30,11 +30,11 @@ class Exchange {
   // --- library's threads ---
   // Copies the next part of the request's body; 0 at its end.
   std::size_t readRequest(char* to, std::size_t size);
-  // A piece of the answer's body. False: it was dealt with. True: it must stay valid until
-  // `release` is called, once, from another thread.
+  // Receives a piece of the response body. Returns false if the piece was copied or dropped. If it
+  // returns true, the piece must stay valid until another thread calls `release`, exactly once.
   bool takeAnswer(std::string_view piece, std::function<void()> release);
   void headersArrived(int status, std::vector<Header> headers);
-  // The end; `error` is empty when it was a good one.
+  // Ends the exchange. `error` is empty on success.
   void finished(std::string error);
 
   // --- caller's thread ---
@@ -50,10 +50,9 @@ class Exchange {
   bool waitFor(base::SteadyTime deadline, const std::stop_token& stop,
                const std::function<bool(const Outcome&)>& ready);
   [[nodiscard]] Outcome outcome() const;
-  // Hands the piece that waits, if any, to `on_data` and lets the library go on when that says
-  // true.
+  // Passes the waiting piece, if any, to `on_data`. If that returns true, the library continues.
   bool consumePiece(const std::function<bool(std::string_view)>& on_data);
-  // Lets the library go on whatever it sends, and waits for its end, but at most `grace`.
+  // Discards all further data, and waits up to `grace` for the library to finish.
   void abandon(base::Duration grace);
   // Status and headers, with the body collected so far.
   HttpResponse takeResponse();

@@ -1,7 +1,7 @@
-// HttpTransport: one HTTP exchange with the API server, and nothing about Kubernetes. Two
-// implementations stand behind it (cpprest_transport, beast_transport) and pass one test list.
-// Both calls block the calling thread, which must be one of ours; there are no callbacks into
-// library threads. Thread safety: send() and stream() may be called from any number of threads.
+// HttpTransport sends HTTP requests and knows nothing about Kubernetes. Its two implementations,
+// cpprest_transport and beast_transport, pass the same tests. send() and stream() block, and must
+// not be called on an HTTP library's threads. Handlers run on the calling thread.
+// Thread safety: any number of threads may call send() and stream().
 #pragma once
 
 #include <chrono>
@@ -33,8 +33,8 @@ struct HttpRequest {
   std::string body;
 };
 
-// kInvalidArgument when target or headers could break out of their line. Both transports refuse
-// such a request before anything is sent.
+// Returns kInvalidArgument if the target or a header has characters that could inject a line. Both
+// transports refuse such a request before anything is sent.
 base::Status checkRequest(const HttpRequest& request);
 
 struct HttpResponse {
@@ -46,7 +46,7 @@ struct HttpResponse {
   [[nodiscard]] const std::string* header(std::string_view lower_name) const;
 };
 
-// Where a failed exchange ended decides what a write may have done.
+// The phase in which a request failed, which shows whether a write may have taken effect.
 enum class Phase {
   kConnect,  // nothing was sent: always safe to try again
   kSent,     // the request may have reached the server: a write has an unknown outcome
@@ -102,7 +102,7 @@ class HttpTransport {
 };
 
 // Where and as whom to connect: everything a transport needs, already loaded into memory.
-// One value is one credential generation; rotation makes a new transport from a new value.
+// When certificates rotate, a new transport is created from a new Endpoint.
 struct Endpoint {
   std::string scheme = "https";  // "https" or "http"
   std::string host;              // name or address, IPv6 without brackets
@@ -111,7 +111,7 @@ struct Endpoint {
   std::string tls_server_name;   // SNI and verified name; empty: host
   bool insecure_skip_verify = false;
   std::string ca_pem;           // only these are trusted; empty: the system's
-  std::string client_cert_pem;  // both or none
+  std::string client_cert_pem;  // must be set together with client_key_pem
   std::string client_key_pem;
   std::string proxy_url;  // "", http:// or socks5://; secret when it has a password (proxy.h)
   friend bool operator==(const Endpoint&, const Endpoint&) = default;

@@ -24,13 +24,13 @@ namespace stowage::k8sclient {
 
 namespace {
 
-// One TLS record; larger reads give nothing.
+// This is the size of one TLS record, so a larger buffer would not help.
 constexpr std::size_t kReadSize = 16 << 10;
 // A peer that vanished is noticed by the kernel within a minute even on a silent connection.
 constexpr int kKeepAliveIdleSeconds = 30;
 constexpr int kKeepAliveIntervalSeconds = 10;
 constexpr int kKeepAliveProbes = 3;
-// Records without data that an idle connection may have got: a server sends a few session tickets.
+// An idle connection may receive this many TLS records without data, such as session tickets.
 constexpr int kMaxIdleRecords = 16;
 
 // ERR_clear_error() walks the whole queue, although that is nearly always empty.
@@ -87,7 +87,7 @@ PolledConnection::PolledConnection() : wake_fd_(::eventfd(0, EFD_CLOEXEC | EFD_N
 
 PolledConnection::~PolledConnection() {
   if (ssl_ != nullptr) {
-    // Says good-bye if that needs no waiting; a session not ended so may not be resumed.
+    // Send close_notify without waiting. Otherwise the TLS session could not be resumed.
     if (SSL_is_init_finished(ssl_) == 1 && !peer_closed_ && !woken()) SSL_shutdown(ssl_);
     clearTlsErrors();
     SSL_free(ssl_);
@@ -205,8 +205,8 @@ Io PolledConnection::startTls(SSL_CTX* context, const std::string& sni, SSL_SESS
   BIO* bio = SocketBio::make(this);
   SSL_set_bio(ssl_, bio, bio);
   SSL_set_mode(ssl_, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  // SSL_read() returns after each record that is no data, so that deadline and wake() count
-  // however many a server sends.
+  // Make SSL_read() return after each record without application data, so that a server that sends
+  // them endlessly cannot defeat the deadline or wake().
   SSL_clear_mode(ssl_, SSL_MODE_AUTO_RETRY);
   if (!sni.empty()) SSL_set_tlsext_host_name(ssl_, sni.c_str());
   if (resume != nullptr) SSL_set_session(ssl_, resume);
@@ -253,7 +253,7 @@ Io PolledConnection::write(std::string_view data) {
 
 Io PolledConnection::read(std::string& to) {
   std::array<char, kReadSize> piece;
-  // An answer is hardly ever there already: asking poll first saves a call that would find nothing.
+  // The response has rarely arrived yet, so polling first saves a read that would find nothing.
   bool poll_first = ssl_ == nullptr || SSL_pending(ssl_) == 0;
   for (;;) {
     if (poll_first) {

@@ -1,7 +1,7 @@
-// PolledConnection: one TCP connection, plain or TLS, whose blocking calls keep a total deadline
-// and end at once when woken. It stands on a non-blocking socket, poll() and OpenSSL alone, which
-// costs a tenth of what an asynchronous library does per call. Thread safety: used by one thread at
-// a time; wake() from any thread.
+// PolledConnection is one TCP connection, plain or TLS, whose blocking calls end at a deadline or
+// when wake() is called. It uses only a non-blocking socket, poll() and OpenSSL, which costs a
+// tenth as much per call as an asynchronous library.
+// Thread safety: one thread may use it at a time. Any thread may call wake().
 #pragma once
 
 #include <atomic>
@@ -41,9 +41,9 @@ class PolledConnection {
   Io connect(const std::vector<SocketAddress>& addresses);
   // TLS handshake as a client. `sni` may be empty; `resume` may be nullptr.
   Io startTls(ssl_ctx_st* context, const std::string& sni, ssl_session_st* resume);
-  // All of `data`.
+  // Writes all of `data`.
   Io write(std::string_view data);
-  // Appends at least one byte to `to`. kEnd: the peer closed in order.
+  // Appends at least one byte to `to`. Returns kEnd if the peer closed the connection cleanly.
   Io read(std::string& to);
   // Whether an idle connection is still open and silent. Never waits.
   [[nodiscard]] bool idleAndOpen();
@@ -59,7 +59,7 @@ class PolledConnection {
  private:
   Io wait(short events);
   Io connectOne(const SocketAddress& address);
-  // What to do after an OpenSSL call that returned `result` <= 0; kDone: call again.
+  // Handles an OpenSSL `result` <= 0. Returns kDone if the OpenSSL call should be repeated.
   Io afterTls(int result, const char* what);
   Io fail(std::string error);
   std::ptrdiff_t rawRead(char* to, std::size_t size) const;

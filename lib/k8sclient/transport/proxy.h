@@ -1,5 +1,5 @@
-// Proxy: what stands between us and the API server, as `proxy-url` of a kubeconfig or HTTPS_PROXY
-// names it. Thread safety: plain values. It may hold a password: log address() alone.
+// Proxy describes the proxy to the API server, from a kubeconfig's `proxy-url` or from HTTPS_PROXY.
+// It is a plain value. It may hold a password, so log only address().
 #pragma once
 
 #include <optional>

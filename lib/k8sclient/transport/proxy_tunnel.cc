@@ -28,7 +28,7 @@ MaybeError openHttpTunnel(Lane& lane, const Proxy& proxy, const Endpoint& endpoi
     return error;
   }
   const int status = reader.headers().status;
-  // Nothing may follow a successful answer before we speak; a refusal may have a body.
+  // After a 2xx response, no data may arrive until we have sent some. A refusal may have a body.
   if (status / 100 == 2 && lane.unread.empty()) return std::nullopt;
   return refused(fmt::format("the proxy refused to connect (HTTP {})", status));
 }
@@ -64,7 +64,8 @@ class Socks5 {
     request.push_back(static_cast<char>(port >> 8U));
     request.push_back(static_cast<char>(port & 0xffU));
     std::string answer;
-    // Up to the first byte of the address that the proxy connected from, which is not needed.
+    // Read the reply through the first byte of the proxy's bound address, which is enough to know
+    // its length. The address itself is discarded.
     if (MaybeError error = exchange(request, 5, answer)) return error;
     if (answer[1] != 0) {
       return refused(fmt::format("the proxy refused to connect ({})", reasonOf(answer[1])));

@@ -9,9 +9,9 @@
 
 namespace stowage::k8sclient {
 
-// Asks the proxy for a connection to the server of `endpoint`: an HTTP proxy by CONNECT, a SOCKS5
-// proxy (RFC 1928) by its own protocol, where the proxy resolves names. After nullopt the lane
-// talks to the server. Errors are of Phase::kConnect.
+// Asks the proxy to connect to `endpoint`, with HTTP CONNECT or SOCKS5 (RFC 1928). The proxy
+// resolves the name. Returns nullopt on success, after which the connection in `lane` leads to the
+// server. All errors have Phase::kConnect.
 std::optional<TransportError> openTunnel(Lane& lane, const Proxy& proxy, const Endpoint& endpoint);
 
 }  // namespace stowage::k8sclient

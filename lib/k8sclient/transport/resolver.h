@@ -1,5 +1,5 @@
-// Resolver: addresses of one host, within a deadline although getaddrinfo() knows none. The look-up
-// runs on a thread that is left alone when it takes too long; there is at most one per Resolver.
+// Resolver looks up the addresses of one host within a deadline. getaddrinfo() has no timeout, so
+// it runs on a detached thread, which may outlast the deadline. Each Resolver has at most one.
 // Thread safe.
 #pragma once
 
@@ -21,7 +21,7 @@ class Resolver {
   using StartThread = std::function<void(std::function<void()> work)>;
 
   Resolver(std::string host, std::string port, StartThread start = startThread);
-  // Addresses in the order to try. kUnavailable, kTimeout, kCancelled.
+  // Returns the addresses in the order to try, or fails with kUnavailable, kTimeout or kCancelled.
   base::Result<std::vector<SocketAddress>> resolve(base::SteadyTime deadline,
                                                    const std::stop_token& stop);
 

@@ -22,7 +22,7 @@ class TlsClient {
 
  private:
   explicit TlsClient(std::shared_ptr<const TlsIdentity> identity);
-  // OpenSSL's call for each new session; takes it over.
+  // OpenSSL calls this for each new session. It takes ownership of `session`.
   static int keepSession(ssl_st* ssl, ssl_session_st* session);
 
   const std::shared_ptr<const TlsIdentity> identity_;

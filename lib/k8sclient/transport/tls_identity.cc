@@ -74,11 +74,11 @@ bool addSystemTrust(X509_STORE* store) {
   return true;
 }
 
-// Whether `issuer` has signed `cert`. OpenSSL decides by names and key identifiers alone, takes the
-// first certificate that fits and gives up when its signature does not
-// (github.com/openssl/openssl/issues/13718). During a rotation two authorities of one name are
-// trusted. As crypto/x509 of Go does, this asks for the signature and not for the identifiers,
-// which may name the certificate of the authority before it was renewed.
+// Returns 1 if `issuer` has signed `cert`. By default, OpenSSL picks the first issuer whose name
+// and key identifier match, and gives up if the signature is wrong
+// (github.com/openssl/openssl/issues/13718). That fails during a rotation, when two trusted CAs
+// share a name. Like Go's crypto/x509, we check the signature and ignore the identifiers, which may
+// refer to the CA's certificate from before its renewal.
 int hasIssued(X509_STORE_CTX* /*context*/, X509* cert, X509* issuer) {
   if (X509_NAME_cmp(X509_get_issuer_name(cert), X509_get_subject_name(issuer)) != 0) return 0;
   EVP_PKEY* key = X509_get0_pubkey(issuer);

@@ -34,7 +34,7 @@ class TlsIdentity {
   // The name sent as SNI and verified; empty for an address, which has no SNI.
   [[nodiscard]] virtual const std::string& sniName() const = 0;
   // Why the last certificate of a server was refused ("unable to get local issuer certificate");
-  // empty when none was. Kept because the libraries above drop the reason.
+  // empty when none was. It is kept here because the HTTP libraries drop the reason.
   [[nodiscard]] virtual std::string lastVerifyError() const = 0;
 
  protected:

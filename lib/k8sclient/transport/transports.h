@@ -13,10 +13,11 @@ using TransportFactory =
     std::function<base::Result<std::unique_ptr<HttpTransport>>(const Endpoint& endpoint)>;
 
 struct TransportFactories {
-  TransportFactory calls;  // everything that is not made once per pod
-  TransportFactory fast;   // the low-cost lane
+  TransportFactory calls;  // for all ordinary calls
+  TransportFactory fast;   // for calls made for every pod, which must need little CPU
 };
-// cpprestsdk for calls (Beast for what cpprestsdk cannot reach), Beast for the fast lane.
+// Uses Beast for `fast`. Uses cpprestsdk for `calls`, or Beast if cpprestsdk cannot reach the
+// server.
 TransportFactories defaultTransports();
 
 }  // namespace stowage::k8sclient

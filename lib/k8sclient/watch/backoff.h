@@ -21,7 +21,7 @@ class Backoff {
  public:
   explicit Backoff(BackoffOptions options) : options_(options), next_(options.initial) {}
 
-  // The wait that starts at `now`.
+  // Returns how long to wait from `now`, and increases the next wait.
   base::Duration next(base::SteadyTime now, base::Rng& rng);
 
  private:

@@ -10,8 +10,8 @@
 
 namespace stowage::k8sclient {
 
-// The largest object that etcd takes is 1.5 MiB by default and a JSON event may be some times that;
-// 16 MiB is the limit of the decoder too.
+// By default, etcd accepts objects of up to 1.5 MiB, and their JSON can be several times larger.
+// The decoder has the same limit of 16 MiB.
 inline constexpr std::size_t kMaxWatchLine = std::size_t{16} << 20;
 
 class LineSplitter {

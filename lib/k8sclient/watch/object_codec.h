@@ -1,5 +1,5 @@
-// ObjectCodec: the typed half of a reflector, seen by the untyped loop. It decodes, keeps what is
-// staged until a list is complete, and hands objects to the sink.
+// ObjectCodec hides the object type from ReflectorLoop. It decodes objects and passes them to the
+// sink. The items of a list are collected in a buffer, the "stage", until the list is complete.
 // Thread safety: one thread (the reflector's).
 #pragma once
 
@@ -40,11 +40,11 @@ class ObjectCodec {
                                                     const BadObject& bad) = 0;
   // Decodes one line of a watch; one of the next four calls may then use its object.
   virtual base::Result<WatchEvent> decode(std::string_view line) = 0;
-  virtual void stageApply() = 0;   // into the stage (streaming list)
-  virtual void stageDelete() = 0;  // out of the stage
-  virtual void apply() = 0;        // to the sink
-  virtual void remove() = 0;       // to the sink
-  // The stage replaces everything at the sink.
+  virtual void stageApply() = 0;   // adds the object to the stage, during a streaming list
+  virtual void stageDelete() = 0;  // removes the object from the stage
+  virtual void apply() = 0;        // reports the object to the sink as added or modified
+  virtual void remove() = 0;       // reports the object to the sink as deleted
+  // Replaces the sink's contents with the staged objects.
   virtual void commitStage(const std::string& resource_version) = 0;
   virtual void clearStage() = 0;
 };
@@ -120,7 +120,7 @@ class TypedCodec final : public ObjectCodec {
  private:
   using Object = std::shared_ptr<const T>;
 
-  // The last one of a key stands: a change may come in the middle of a streaming list.
+  // Replaces any staged object with the same key, since objects can change during a streaming list.
   void stage(Object object) {
     const auto [at, fresh] =
         staged_at_.try_emplace(kubeapi::objectKey(object->meta), staged_.size());

@@ -35,7 +35,7 @@ namespace stowage::k8sclient {
 template <typename T>
 class Reflector {
  public:
-  // `seed`: for the random watch timeouts and waits; different per process.
+  // `seed` randomises watch timeouts and backoff, and should differ between processes.
   Reflector(ReflectorOptions options, ApiClient& api, ReflectorSink<T>& sink, base::Clock& clock,
             std::uint64_t seed, base::MetricSink& metrics)
       : codec_(sink, options.salvages),

@@ -16,7 +16,7 @@ namespace {
 // How long after its own deadline the server may go on before we close the stream (kube-rs'
 // margin).
 constexpr base::Duration kWatchMargin = std::chrono::seconds(5);
-// A streaming list without its end mark for this long is worth a warning (client-go's figure).
+// Warn if a streaming list has not sent its final bookmark after this long, as client-go does.
 constexpr base::Duration kBookmarkPatience = std::chrono::seconds(10);
 // The same error is logged again after this time; in between at level debug only.
 constexpr base::Duration kComplainAgain = std::chrono::minutes(5);
@@ -190,7 +190,7 @@ void ReflectorLoop::watch(const WatchMachine::OpenWatch& step, const std::stop_t
                                {options_.idle_timeout, options_.lane}, stop, on_piece);
   if (stop.stop_requested()) return;
   warnWithoutBookmark();
-  codec_.clearStage();  // of a streaming list that did not come to its mark
+  codec_.clearStage();  // Discard a streaming list that ended before its final bookmark.
   if (!end) {
     machine_.onWatchError(end.error(), clock_.now());
     noteError("watch failed", stream_error_.empty() ? end.error().message : stream_error_);
@@ -267,7 +267,7 @@ void ReflectorLoop::noteRefusal(const ApiError& error) {
   options_.on_refusal(refused_);
 }
 
-// The consumer is in step again: a whole list has been delivered, or the watch goes on.
+// Reports that a refused resource is readable again, after a complete list or a watch event.
 void ReflectorLoop::noteGiven() {
   if (refused_.empty()) return;
   refused_.clear();

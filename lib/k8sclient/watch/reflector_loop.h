@@ -1,5 +1,5 @@
-// ReflectorLoop: the untyped shell around WatchMachine. Does what the machine says: calls the API,
-// cuts the stream into lines, has the codec decode and deliver them, sleeps on the clock, counts.
+// ReflectorLoop performs the I/O that WatchMachine asks for, for any object type. It calls the API,
+// splits streams into lines for the codec, sleeps between attempts, and records metrics.
 // Thread safety: run() on one thread; health() from any.
 #pragma once
 
@@ -36,7 +36,7 @@ struct ReflectorOptions {
   base::Duration min_watch_timeout = std::chrono::minutes(5);
   base::Duration max_watch_timeout = std::chrono::minutes(10);
   base::Duration list_timeout = std::chrono::seconds(60);  // one page; the server's own limit
-  // Of the watch; pages of lists are few and always take the default lane.
+  // Selects the transport for watches. List requests are rare and always use the default.
   CallOptions::Lane lane = CallOptions::Lane::kDefault;
   BackoffOptions backoff;
   // Called for each list or watch that failed, on the reflector's thread. May be empty.
@@ -45,14 +45,14 @@ struct ReflectorOptions {
   // permission to it, 404: not served), with its message; and with "" once the resource can be read
   // again. The same refusal is reported once.
   std::function<void(const std::string& why)> on_refusal;
-  // The sink gets what can be read of an object that cannot be decoded, if that holds something
-  // (kubeapi::Decoder::BadItem). The object is still counted and logged.
+  // If true, the sink receives the readable part of an undecodable object, where the decoder
+  // provides one (kubeapi::Decoder::BadItem). The object is still counted and logged.
   bool salvages = false;
 };
 
 struct ReflectorHealth {
   bool synced = false;  // a whole list has been delivered at least once
-  // Since the server last said something (event, bookmark or list); since start before that.
+  // The time since the last event, bookmark or list, or since startup if none has arrived.
   base::Duration last_event_age{};
   std::string last_resource_version;
   std::uint64_t relists = 0;      // whole lists delivered, the first included
@@ -75,7 +75,7 @@ class ReflectorLoop {
  private:
   void listPage(const WatchMachine::ListPage& step, const std::stop_token& stop);
   void watch(const WatchMachine::OpenWatch& step, const std::stop_token& stop);
-  // False ends the stream.
+  // Handles one line of a watch. Returns false to end the stream.
   bool onLine(std::string_view line);
   void deliver(WatchMachine::Delivery delivery);
   void commit();

@@ -12,12 +12,12 @@ namespace {
 
 // A watch that ends sooner, without any event, failed ("very short watch" of client-go).
 constexpr base::Duration kShortWatch = std::chrono::seconds(1);
-// How long ERROR events with 500 are answered by watching again; the figure of the API server's own
-// reflector (client-go's default is not at all).
+// For this long, an ERROR event with status 500 restarts the watch without a new list. The API
+// server's own reflector uses the same time. By default, client-go lists again at once.
 constexpr base::Duration kInternalErrorBudget = std::chrono::seconds(30);
-// Streaming lists that break off before the plain list is tried instead.
+// After this many interrupted streaming lists, a plain list is tried instead.
 constexpr int kMaxStreamListFailures = 2;
-// No real list has as many: 50 million objects. Ends a server that hands out tokens for ever.
+// Stops a server that returns continue tokens forever. The limit allows 50 million objects.
 constexpr int kMaxPages = 100'000;
 
 constexpr std::array<std::string_view, 16> kTroubleNames = {
@@ -50,7 +50,7 @@ WatchTrouble classify(const ApiError& error) {
   }
 }
 
-// A version that asks for the current state, whose first events are made up and out of order.
+// Returns true if a watch at `version` starts with synthetic, unordered ADDED events.
 bool isOpenVersion(std::string_view version) { return version.empty() || version == "0"; }
 
 }  // namespace
@@ -115,7 +115,8 @@ Query WatchMachine::listQuery(const Listing& list) const {
   return query;
 }
 
-// One object, or a refusal: "Too large resource version".
+// Builds a one-item list query that fails with "Too large resource version" if the server has not
+// reached last_version_.
 Query WatchMachine::versionQuery() const {
   return {
       {"limit", "1"}, {"resourceVersion", last_version_}, {"resourceVersionMatch", "NotOlderThan"}};
@@ -143,7 +144,7 @@ WatchMachine::PageVerdict WatchMachine::onPage(const kubeapi::ListMeta& meta,
                                                base::SteadyTime now) {
   version_doubted_ = false;
   auto* list = std::get_if<Listing>(&state_);
-  if (list == nullptr) {  // Probing
+  if (list == nullptr) {  // The page answers the version probe.
     state_ = InSync();
     return PageVerdict::kInStep;
   }
@@ -178,7 +179,7 @@ void WatchMachine::onListError(const ApiError& error, base::SteadyTime now) {
   if (list == nullptr) return onVersionError(error, trouble, now);
   trouble_ = trouble;
   if (trouble == WatchTrouble::kExpired && !list->continue_token.empty()) {
-    // The continue token has expired: once more, in one piece.
+    // The continue token has expired, so list again without paging.
     list->continue_token.clear();
     list->limit = 0;
     list->pages = 0;
@@ -189,7 +190,7 @@ void WatchMachine::onListError(const ApiError& error, base::SteadyTime now) {
   if (version_failed && !list->tried_consistent) return listAtConsistentVersion(*list);
   if (trouble == WatchTrouble::kTooBig && !list->tried_consistent) {
     server_pages_ = true;
-    return listAtConsistentVersion(*list);  // honours the limit
+    return listAtConsistentVersion(*list);  // The server honours the page size for such a list.
   }
   skip_watch_list_ = false;
   backOff(trouble, OutOfSync(), now, error.retry_after_seconds);
@@ -285,7 +286,7 @@ WatchMachine::EventVerdict WatchMachine::onErrorEvent(bool initial_events,
   error.causes = status.causes;
   error.retry_after_seconds = status.retry_after_seconds;
   WatchTrouble trouble = classify(error);
-  // An ERROR without a code is an answer all the same.
+  // An ERROR event without a code still shows that the server is reachable.
   if (trouble == WatchTrouble::kUnreachable) trouble = WatchTrouble::kRejected;
 
   if (initial_events) {
@@ -324,14 +325,14 @@ void WatchMachine::onStreamListError(const ApiError& error, WatchTrouble trouble
     case WatchTrouble::kExpired:
     case WatchTrouble::kTooLarge:
       if (version_unavailable_) return streamListFailed(trouble, now);
-      version_unavailable_ = true;  // at once again, at ""
+      version_unavailable_ = true;  // Retry at once without a resource version.
       break;
     case WatchTrouble::kThrottled:
     case WatchTrouble::kUnreachable:
       return backOff(trouble, OutOfSync(), now, error.retry_after_seconds);
     case WatchTrouble::kRejected:
-      // This server cannot do it (422 Invalid, 400 on older ones): never ask again. Nothing has
-      // failed yet, so consumers go on waiting for the list by pages.
+      // The server does not support streaming lists (422, or 400 on older versions), so never ask
+      // again. This is not reported as a failure, and consumers keep waiting for the paged list.
       watch_list_allowed_ = false;
       trouble = WatchTrouble::kNone;
       break;
@@ -356,7 +357,7 @@ void WatchMachine::onWatchError(const ApiError& error, base::SteadyTime now) {
       [[fallthrough]];
     case WatchTrouble::kThrottled:
     case WatchTrouble::kUnauthorized:
-      // The objects are still right: only the watch has to begin again.
+      // The cached objects are still valid, so only the watch must restart.
       return backOff(trouble, InSync(), now, error.retry_after_seconds);
     case WatchTrouble::kTooLarge:
       version_unavailable_ = true;
@@ -372,12 +373,12 @@ void WatchMachine::onWatchEnd(StreamEnd::Reason reason, base::SteadyTime now) {
   if (stream->initial_events) return streamListFailed(WatchTrouble::kNoBookmark, now);
   if (stream->events == 0 && now - stream->opened < kShortWatch)
     return backOff(WatchTrouble::kShortWatch, OutOfSync(), now);
-  // Not even a bookmark came.
+  // If not even a bookmark arrived, the server may have been restored to an older version.
   version_doubted_ = reason == StreamEnd::Reason::kIdle && stream->events == 0;
   trouble_ = reason == StreamEnd::Reason::kTruncated ? WatchTrouble::kTruncated
              : reason == StreamEnd::Reason::kIdle    ? WatchTrouble::kIdle
                                                      : WatchTrouble::kNone;
-  state_ = InSync();  // again at once, from the last version
+  state_ = InSync();  // Watch again at once, from the last version.
 }
 
 }  // namespace stowage::k8sclient

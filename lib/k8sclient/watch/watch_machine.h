@@ -11,11 +11,12 @@
 //     |                                                                |
 //     +------ 410, ERROR, unreadable line, 4xx, ended within 1 s ------+
 //
-// Probing: a server that was restored from a backup accepts a watch at a version of its future, and
-// sends nothing until it gets there. Assumptions: list answers are atomic snapshots; a watch sends
-// every change after its version, in order, except for the synthetic ADDED events of a watch that
-// begins at "" or "0". Thread safety: none; belongs to one reflector. Source: client-go
-// tools/cache/reflector.go, tools/pager/pager.go, v0.36.3.
+// Probing detects a server that was restored from a backup. Such a server accepts a watch at a
+// version that it has not reached, and sends nothing until it gets there.
+// We assume that lists are atomic snapshots, and that a watch sends every change after its version
+// in order, except for the synthetic ADDED events of a watch that begins at "" or "0".
+// Thread safety: none. It belongs to one reflector.
+// Source: client-go tools/cache/reflector.go, tools/pager/pager.go, v0.36.3.
 #pragma once
 
 #include <cstdint>
@@ -60,7 +61,7 @@ enum class WatchTrouble {
   kShortWatch,    // closed within a second without an event
   kTruncated,     // cut in the middle
   kIdle,          // silent for too long
-  kNoBookmark,    // a streaming list ended before its end mark
+  kNoBookmark,    // a streaming list ended before its final bookmark
 };
 std::string_view watchTroubleName(WatchTrouble trouble);
 
@@ -71,7 +72,7 @@ class WatchMachine {
   };
   struct OpenWatch {
     Query query;
-    base::Duration timeout;  // what the server was asked for
+    base::Duration timeout;  // the timeoutSeconds sent to the server
   };
   struct Wait {
     base::Duration time;
@@ -84,12 +85,12 @@ class WatchMachine {
   // What to do next. After a Wait, ask again.
   Step next(base::SteadyTime now);
 
-  // A page of a list was read. kMore: keep what is staged and go on; kComplete: deliver the stage
-  // at resourceVersion(); kFailed: discard the stage; kInStep: discard it, the server is up to
-  // date.
+  // Says what to do with the list items collected so far (the "stage"). kMore keeps them for the
+  // next page, and kComplete delivers them at resourceVersion(). kFailed discards them. So does
+  // kInStep, which means that the page answered a probe and the server is up to date.
   enum class PageVerdict { kMore, kComplete, kFailed, kInStep };
   PageVerdict onPage(const kubeapi::ListMeta& meta, base::SteadyTime now);
-  // The stage is to be discarded.
+  // Reports a failed list request. The caller must discard the stage.
   void onListError(const ApiError& error, base::SteadyTime now);
   // The answer to a list cannot be decoded.
   void onUnreadableList(base::SteadyTime now);
@@ -101,7 +102,7 @@ class WatchMachine {
     bool end = false;
   };
   EventVerdict onEvent(const WatchEvent& event, base::SteadyTime now);
-  // A line that is no event, or one that is too long: close the stream.
+  // Reports a line that is too long or is not an event. The caller must close the stream.
   void onUnreadableLine(base::SteadyTime now);
   // The watch was refused, or never answered.
   void onWatchError(const ApiError& error, base::SteadyTime now);
@@ -109,28 +110,28 @@ class WatchMachine {
   void onWatchEnd(StreamEnd::Reason reason, base::SteadyTime now);
 
   [[nodiscard]] const std::string& resourceVersion() const { return last_version_; }
-  // Of the last exchange.
+  // Returns what went wrong with the last request, or kNone.
   [[nodiscard]] WatchTrouble trouble() const { return trouble_; }
-  // A streaming list is under way and its end mark has not come.
+  // Returns true while a streaming list has not sent its final bookmark.
   [[nodiscard]] bool awaitingInitialEvents() const {
     const auto* stream = std::get_if<Stream>(&state_);
     return stream != nullptr && stream->initial_events;
   }
 
  private:
-  // ---- the states, each with the data that means something in it alone ----
+  // Each state holds the data that is valid only in that state.
   struct OutOfSync {};  // a list is next, streaming or by pages
   struct Listing {
     std::string version;  // at which the list begins; a continue token carries its own
     std::string continue_token;
     int limit = 0;
     int pages = 0;
-    bool tried_consistent = false;  // it has begun again at ""
+    bool tried_consistent = false;  // the list was restarted as a consistent read
   };
   struct InSync {};   // a watch from last_version_ is next
   struct Probing {};  // asks whether the server has reached last_version_
   struct Stream {
-    bool initial_events = false;  // a streaming list whose end mark has not come
+    bool initial_events = false;  // a streaming list has not sent its final bookmark yet
     bool synthetic = false;       // ADDED events carry versions out of order
     std::uint64_t events = 0;
     base::SteadyTime opened{};
@@ -156,7 +157,7 @@ class WatchMachine {
   base::Rng& rng_;
   Backoff backoff_;
   State state_;
-  std::optional<base::Duration> wait_;  // before anything else
+  std::optional<base::Duration> wait_;  // if set, next() returns this wait first
   WatchTrouble trouble_ = WatchTrouble::kNone;
 
   std::string last_version_;
