@@ -1,5 +1,6 @@
-// What storage says about the volumes of a shape, remembered with the shape and renewed when
-// something that it is made of has changed. Used by the volume filters; single-threaded.
+// Helpers for the volume filters. They look up the storage objects of a shape (the scheduling
+// requirements that similar pods share), and cache the result in the shape until one of those
+// objects changes. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -9,10 +10,10 @@
 
 namespace stowage::scheduling {
 
-// `shape` has volumes (spec.volumes is set). Valid until storage changes or the shape goes.
+// shape.spec.volumes must be set. The result is valid until storage changes or the shape is freed.
 const VolumeFacts& volumeFactsOf(const StorageState& storage, const Shape& shape);
 
-// Some volume of the shape is of a kind for which `wanted` is true.
+// Returns whether `wanted` is true for any volume of the shape.
 template <typename Wanted>
 bool hasVolume(const Shape& shape, const Wanted& wanted) {
   if (!shape.spec.volumes) return false;
@@ -22,7 +23,7 @@ bool hasVolume(const Shape& shape, const Wanted& wanted) {
   return false;
 }
 
-// A claim of the shape: named by its pods, or made for an ephemeral volume.
+// Returns whether the shape's pods use the claim, by name or through an ephemeral volume.
 bool usesClaim(const Shape& shape, const kubeapi::PersistentVolumeClaim& claim);
 
 }  // namespace stowage::scheduling

@@ -20,10 +20,10 @@ struct UtilizationShapePoint {
 };
 using UtilizationShape = std::vector<UtilizationShapePoint>;
 
-// Reads the field `shape`. Empty: there is none, or it has no point.
+// Reads the field `shape`. The result is empty if the field is missing or has no points.
 UtilizationShape readShape(config::ObjectReader& reader);
 void writeShape(config::YamlWriter& out, int depth, const UtilizationShape& shape);
-// With scores of 0 to 100.
+// Returns the same curve with its scores scaled to the range 0 to 100.
 std::vector<placement::CurvePoint> curveOf(const UtilizationShape& shape);
 
 }  // namespace stowage::scheduling

@@ -12,7 +12,7 @@
 namespace stowage::scheduling {
 
 struct BalancedAllocationArgs {
-  std::vector<ResourceSpec> resources{{"cpu", 1}, {"memory", 1}};  // the only weight is 1
+  std::vector<ResourceSpec> resources{{"cpu", 1}, {"memory", 1}};  // Every weight must be 1.
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;
@@ -26,7 +26,7 @@ class BalancedAllocation final : public ScorePlugin {
   ~BalancedAllocation() override;
   BalancedAllocation(const BalancedAllocation&) = delete;
   BalancedAllocation& operator=(const BalancedAllocation&) = delete;
-  // Not to pods that request none of the resources: all of them would go to one node.
+  // Returns false for pods that request none of the resources, or they would all go to one node.
   [[nodiscard]] bool applies(const Shape& shape) const override;
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override;
 

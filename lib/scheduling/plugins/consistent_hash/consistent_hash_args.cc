@@ -11,7 +11,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// By ConsistentHashArgs::Key.
+// Indexed by ConsistentHashArgs::Key.
 constexpr std::array<std::string_view, 3> kKeys = {"Owner", "Label", "Image"};
 constexpr double kMaxEpsilon = 100;
 

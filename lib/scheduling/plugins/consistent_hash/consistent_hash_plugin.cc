@@ -14,10 +14,11 @@ using placement::Candidates;
 using placement::HashedNode;
 using placement::NodeIndex;
 
-// Nodes without the resource come last. Where no node has it, all are equal.
+// The capacity assumed for a node without the resource. Such nodes rank last, and are all equal if
+// no node has the resource.
 constexpr double kLeastCapacity = 1e-3;
 
-// Nodes that are named in an explanation.
+// The maximum number of nodes that an explanation lists.
 constexpr std::size_t kNamed = 5;
 
 }  // namespace

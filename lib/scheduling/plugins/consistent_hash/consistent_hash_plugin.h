@@ -30,7 +30,7 @@ class ConsistentHashPlugin final : public SelectionPlugin {
                           const placement::Candidates& nodes) override;
 
  private:
-  // What selectByHash() needs, in nodes_ and in the result.
+  // The arguments of selectByHash() apart from the nodes, which prepare() stores in nodes_.
   struct Question {
     placement::HashedPod pod;
     placement::HashLimits limits;
@@ -42,7 +42,7 @@ class ConsistentHashPlugin final : public SelectionPlugin {
   placement::ClusterState& state_;
   const placement::ResourceId resource_;
   PlacedLoads loads_;
-  std::vector<std::pair<Symbol, std::uint64_t>> name_hashes_;  // by slot
+  std::vector<std::pair<Symbol, std::uint64_t>> name_hashes_;  // Indexed by node.
   std::vector<placement::NodeIndex> candidates_;               // scratch
   std::vector<PlacedLoads::Place> places_;                     // scratch
   std::vector<placement::HashedNode> nodes_;                   // scratch

@@ -29,7 +29,7 @@ double PlacedLoads::sizeOf(const placement::Requests& requests) const {
   for (const placement::Amount& each : requests.amounts) {
     if (each.resource == resource_) amount = each.value;
   }
-  // As in scores, pods without requests are not nothing.
+  // As in the score plugins, a pod without requests counts with default amounts.
   if (resource_ == placement::kCpu) amount = std::max(amount, requests.non_zero_cpu);
   if (resource_ == placement::kMemory) amount = std::max(amount, requests.non_zero_memory);
   return static_cast<double>(amount);

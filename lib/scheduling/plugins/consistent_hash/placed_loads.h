@@ -18,11 +18,11 @@
 
 namespace stowage::scheduling {
 
-// What a pod is to ConsistentHash. Hashes, because there are many pods.
+// Identifies the groups that a pod belongs to. It stores hashes, because there are many pods.
 struct HashedIdentity {
   std::uint64_t key = 0;
-  std::uint64_t workload = 0;    // pods of one owner with one key
-  std::uint64_t generation = 0;  // the ReplicaSet, of a Deployment
+  std::uint64_t workload = 0;    // Equal for pods with the same owner and key.
+  std::uint64_t generation = 0;  // The pod's direct controller, such as a Deployment's ReplicaSet.
 };
 HashedIdentity identityOf(const kubeapi::Pod& pod, const ConsistentHashArgs& args);
 
@@ -32,19 +32,20 @@ class PlacedLoads {
               placement::ResourceId resource, std::string_view scheduler_name)
       : cache_(cache), args_(args), resource_(resource), scheduler_name_(scheduler_name) {}
 
-  // Call it before the others.
+  // Catches up with the cache. Call it before the other methods.
   void refresh();
   [[nodiscard]] double load(placement::NodeIndex node) const { return nodes_[node].load; }
-  // A node that runs pods of the workload of another generation than the pod's.
+  // A node that runs another generation of the pod's workload.
   struct Place {
     placement::NodeIndex node = placement::kNoNode;
-    // It has more of them than of the pod's: the load stays as it is if the pod comes.
+    // True if the node has more pods of other generations than of the pod's own. The pod then
+    // replaces one of them and adds no load.
     bool is_free = false;
     friend bool operator==(const Place&, const Place&) = default;
   };
-  // In the order of slots.
+  // Replaces `out` with the pod's places, sorted by node index.
   void placesFor(const HashedIdentity& pod, std::vector<Place>& out) const;
-  // What the pod adds to a node.
+  // Returns the load that a pod with these requests adds to a node.
   [[nodiscard]] double sizeOf(const placement::Requests& requests) const;
 
  private:
@@ -56,7 +57,7 @@ class PlacedLoads {
     double load = 0;
   };
   struct Node {
-    std::vector<Group> groups;  // those of one workload side by side
+    std::vector<Group> groups;  // Sorted by workload.
     double load = 0;
   };
   void read(placement::NodeIndex node);
@@ -68,8 +69,8 @@ class PlacedLoads {
   const placement::ResourceId resource_;
   const std::string scheduler_name_;
   bool complete_ = false;
-  std::uint64_t version_ = 0;  // of the cache's state, at the last refresh
-  std::vector<Node> nodes_;    // by slot
+  std::uint64_t version_ = 0;  // The version of the cache's state at the last refresh.
+  std::vector<Node> nodes_;    // Indexed by node.
   std::unordered_map<std::uint64_t, std::vector<placement::NodeIndex>> by_workload_;
   std::vector<placement::NodeIndex> changed_;  // scratch
 };

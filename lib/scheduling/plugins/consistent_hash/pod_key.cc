@@ -9,7 +9,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// Of Deployments, and "rollouts-pod-template-hash" of Argo Rollouts.
+// This suffix matches the label of Deployments, and "rollouts-pod-template-hash" of Argo Rollouts.
 constexpr std::string_view kTemplateHash = "pod-template-hash";
 
 std::string_view withoutTemplateHash(std::string_view name, const kubeapi::Labels& labels) {

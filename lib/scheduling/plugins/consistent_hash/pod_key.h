@@ -1,4 +1,5 @@
-// PodKey: pods with equal keys are alike for ConsistentHash. Pure.
+// These pure functions compute a pod's key. ConsistentHash sends pods with equal keys to the same
+// nodes.
 #pragma once
 
 #include <string>
@@ -8,15 +9,15 @@
 
 namespace stowage::scheduling {
 
-// Null: the pod has none.
+// Returns the pod's controlling owner, or null if it has none.
 const kubeapi::OwnerReference* podController(const kubeapi::Pod& pod);
-// What created the pod: "StatefulSet default/db". A Deployment creates a ReplicaSet for each
-// version of its template, and a CronJob a Job for each run; their names without that part stay the
-// same. Pods without a controller are alike if their names are, up to what generateName appends.
+// Returns the pod's owner, such as "StatefulSet default/db". The suffix of a Deployment's
+// ReplicaSet or a CronJob's Job is removed, so that the key stays the same across rollouts and
+// runs. A pod without a controller uses its own name, without the suffix that generateName adds.
 std::string ownerKey(const kubeapi::Pod& pod);
-// The images of its containers without tags and digests: versions of an image share layers.
+// Returns the pod's images without tags and digests, because versions of an image share layers.
 std::string imageKey(const kubeapi::Pod& pod);
-// By the arguments. A pod without the label counts by its owner.
+// Returns the kind of key that `args` selects. If the pod lacks the label, returns ownerKey().
 std::string podKey(const kubeapi::Pod& pod, const ConsistentHashArgs& args);
 
 }  // namespace stowage::scheduling

@@ -1,4 +1,4 @@
-// DefaultBinder: the Binder of ports.h binds pods through the API server.
+// Registers the name DefaultBinder. The Binder interface in ports.h does the actual binding.
 #include "scheduling/framework/registry.h"
 
 namespace stowage::scheduling {

@@ -13,14 +13,15 @@
 namespace stowage::scheduling {
 
 struct DefaultPreemptionArgs {
-  // How many candidate nodes a search looks for; never both 0.
+  // How many candidate nodes a search looks for. At least one of the two must be positive.
   std::int64_t min_candidate_nodes_percentage = 10;
   std::int64_t min_candidate_nodes_absolute = 100;
   // Pods of schedulers that are not profiles of this configuration are never evicted. Stowage's own
   // setting: apiVersion config.stowage.dev/v1alpha1.
   bool spare_other_schedulers = false;
-  // These are copied from the top of the configuration. They say which victims of kube-scheduler
-  // are replaced by routed pods.
+  // These two are copied from the top level of the configuration. They say in which namespaces new
+  // pods are routed to Stowage, including the replacements of victims that kube-scheduler had
+  // placed.
   bool routes_all_namespaces = false;
   std::vector<std::string> unrouted_namespaces = {};
 
@@ -30,7 +31,7 @@ struct DefaultPreemptionArgs {
 
 struct PreemptionSettings : DefaultPreemptionArgs {
   bool enabled = false;
-  // Another plugin comes first at postFilter: its message stands before preemption's.
+  // True if another PostFilter plugin runs first. Its message then precedes that of preemption.
   bool after_others = false;
 };
 

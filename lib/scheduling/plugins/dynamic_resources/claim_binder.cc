@@ -11,7 +11,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// By then another scheduler has written what it decided before it saw our allocation.
+// The delay between a bind and the last check for device conflicts. By then another scheduler has
+// written what it decided before it saw our allocation.
 constexpr base::Duration kCheckAfterBind = std::chrono::seconds(10);
 
 base::Counter& conflictCounter(base::MetricSink& metrics, const char* outcome) {
@@ -21,7 +22,7 @@ base::Counter& conflictCounter(base::MetricSink& metrics, const char* outcome) {
                          {{"outcome", outcome}});
 }
 
-// A UUID of version 4 by its form.
+// Derives from `seed` an ID that has the format of a version 4 UUID.
 Symbol shareId(const std::string& seed) {
   const std::string hex =
       fmt::format("{:016x}{:016x}", placement::hashOfText(seed), placement::hashOfText(seed + "/"));
@@ -52,7 +53,8 @@ ExtendedMappings mappingsOn(const DeviceNeeds& needs, const kubeapi::Node& node)
   return mappings;
 }
 
-// False if a device plugin has come or gone since the claim was created.
+// Returns whether the claim has exactly the mapped requests. They differ if a device plugin has
+// come or gone since the claim was created.
 bool servesExactly(const kubeapi::DeviceClaim& claim, const ExtendedMappings& mappings) {
   std::unordered_set<Symbol> names;
   for (const auto& mapping : mappings) names.insert(mapping.request);
@@ -200,7 +202,8 @@ void ClaimBinder::written(const ObjectWriteAnswer& answer) {
   run();
 }
 
-// False: the binds of all were sent. `pods` is a copy, since each rejection calls unreserve().
+// Returns false if no pod could be rejected, because all binds were already sent. `pods` is a copy,
+// since each rejection calls unreserve().
 bool ClaimBinder::rejectAll(std::vector<Symbol> pods, const std::string& error) {
   const bool was_running = std::exchange(running_, true);
   bool any = false;
@@ -237,7 +240,8 @@ void ClaimBinder::leave(const Symbol& uid, bool undo) {
   run();
 }
 
-// With `frees`, it also clears what the pod's claims hold for no pod at all.
+// Undoes what earlier attempts wrote for the pod. With `frees`, it also clears allocations that
+// restrict the pod's nodes and are reserved for no pod.
 void ClaimBinder::postFilter(const kubeapi::Pod& pod, bool frees) {
   if (!frees && !pod.spec.has_resource_claims && devices_.extendedClaimOf(pod) == nullptr) return;
   if (environment_.writer == nullptr || pods_.contains(pod.meta.uid)) return;

@@ -1,16 +1,17 @@
-// ClaimBinder: allocates and reserves the ResourceClaims of a pod, between the choice of its node
-// and its Binding. Single-threaded.
-//
-//   reserve() ─► create the claim, or add the finalizer ─► hold ─► allocation and reservedFor ─►
-//   hold
-//                ─► binding conditions ─► the pod's extendedResourceClaimStatus ─► finished()
-//
-// Each write names the version that it saw, and the next step waits until the watch shows another.
-// The watch is ordered, so by then it has shown all earlier allocations. The pod yields if one of
-// them holds the same device: the API server does not check that. Pods that share a claim share its
-// writes. If no pod is bound after all, the allocation is cleared. A late watch may still show it
-// then, so every attempt needs a successful write of the status, even one that changes nothing.
-// Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
+// ClaimBinder allocates and reserves the ResourceClaims of a pod, between the choice of its node
+// and its Binding. Single-threaded. After reserve(), it takes these steps:
+// 1. Create the claim, or add the finalizer.
+// 2. Wait if another scheduler may be allocating the same devices.
+// 3. Write the allocation and reservedFor, and wait for other schedulers again.
+// 4. Wait for the binding conditions.
+// 5. Write the pod's extendedResourceClaimStatus, and call finished().
+// Each write carries the last seen resourceVersion, and the next step waits until the watch shows a
+// new one. The watch is ordered, so by then it has shown all earlier allocations. If one of them
+// holds the same device, the pod yields (gives up its allocation), because the API server does not
+// check that. Pods that share a claim share its writes.
+// If no pod is bound after all, the allocation is cleared. A lagging watch may still show it, so
+// every attempt needs a successful write of the status, even one that changes nothing.
+// Source of the messages: kube-scheduler plugins/dynamicresources, v1.37.3.
 #pragma once
 
 #include <deque>
@@ -51,18 +52,21 @@ class ClaimBinder final : public BindingPlugin {
     Symbol node;
     std::string scheduler;
     State state = State::kReserved;
-    std::vector<ClaimKey> claims;  // that for extended resources is the last
+    std::vector<ClaimKey> claims;  // The claim for extended resources, if any, comes last.
     std::vector<ClaimKey> unready;
     std::vector<kubeapi::ExtendedResourceMapping> mappings;
-    bool writes_status = false;  // without mappings, to remove those of an earlier attempt
-    std::uint64_t number = 0;    // of that write
+    // Whether the pod's status must be written. Empty `mappings` remove those of an earlier
+    // attempt.
+    bool writes_status = false;
+    std::uint64_t number = 0;  // The sequence number of the status write.
     bool has_binding_conditions = false;
     base::Duration binding_timeout{};
     base::Duration yield_period{};
-    base::SteadyTime due = base::SteadyTime::max();  // that timeout; once bound, the last check
+    // When binding_timeout expires. After the bind, when to check for device conflicts a last time.
+    base::SteadyTime due = base::SteadyTime::max();
   };
 
-  // Pods: claim_binder.cc.
+  // These methods track pods (claim_binder.cc).
   void join(PendingPod& pod, const ClaimKey& key);
   void leave(const Symbol& uid, bool undo);
   void claimReady(const Symbol& uid, const ClaimKey& key);
@@ -72,7 +76,7 @@ class ClaimBinder final : public BindingPlugin {
   void record(const PendingPod& pod, bool warning, const char* reason, std::string note) const;
   base::SteadyTime dueIn(base::Duration delay);
 
-  // Claims: claim_binder_writes.cc.
+  // These methods write claims (claim_binder_writes.cc).
   void enqueue(const ClaimKey& key, bool first);
   void begin(const ClaimKey& key);
   void run();
@@ -85,7 +89,7 @@ class ClaimBinder final : public BindingPlugin {
   bool send(const ClaimKey& key, const PodRef& pod, ClaimWrite change);
   void claimWritten(const ObjectWriteAnswer& answer);
 
-  // Other schedulers: claim_binder_guard.cc.
+  // These methods guard against other schedulers (claim_binder_guard.cc).
   [[nodiscard]] base::Duration jitterOf(const std::string& scheduler) const;
   bool holdsBeforeWrite(PendingClaim& claim);
   bool holdsBeforeBind(PendingClaim& claim);
@@ -100,15 +104,16 @@ class ClaimBinder final : public BindingPlugin {
   base::Counter& bound_in_conflict_;
   std::unordered_map<Symbol, PendingPod> pods_;  // by uid
   std::unordered_map<ClaimKey, PendingClaim, ClaimKeyHash> claims_;
-  std::unordered_map<Symbol, std::vector<ClaimKey>> reading_;  // by uid of the pod that is read
-  std::deque<ClaimKey> queue_;                                 // claims to sync
-  std::deque<PendingPod> bound_;                               // until their last check
-  std::uint32_t yields_ = 0;                                   // in a row
+  // The claims that wait for a pod to be read from the API server, by the pod's UID.
+  std::unordered_map<Symbol, std::vector<ClaimKey>> reading_;
+  std::deque<ClaimKey> queue_;    // claims to sync
+  std::deque<PendingPod> bound_;  // Bound pods that await their last check for conflicts.
+  std::uint32_t yields_ = 0;      // The number of consecutive yields.
   base::SteadyTime last_yield_{};
-  bool running_ = false;  // the binding cycle calls back from within run()
+  bool running_ = false;  // Prevents re-entering run() when the binding cycle calls back.
   std::size_t unanswered_ = 0;
   std::uint64_t last_number_ = 0;
-  std::optional<base::SteadyTime> paused_until_;  // the writer is full
+  std::optional<base::SteadyTime> paused_until_;  // Set while the writer's queue is full.
   base::SteadyTime next_due_ = base::SteadyTime::max();
 };
 

@@ -1,9 +1,9 @@
-// The part of ClaimBinder that keeps a device from getting a second user through another scheduler.
-//
-// A freed device wakes both schedulers, and kube-scheduler never yields. So while a competitor
-// waits, the allocation is held back before it is written. Yielding afterwards is second best:
-// kube-scheduler keeps allocated devices in a set, and takes one for free once either claim has
-// given it up. Source: plugins/dynamicresources/allocateddevices.go, v1.37.3.
+// The part of ClaimBinder that prevents two schedulers from allocating the same device.
+// A freed device wakes both schedulers, and kube-scheduler never yields (gives up an allocation).
+// So Stowage delays its write while a competing pod of another scheduler is pending. Yielding after
+// the write is less safe: kube-scheduler keeps allocated devices in a set, and considers a device
+// free once either claim has released it. Source: plugins/dynamicresources/allocateddevices.go,
+// v1.37.3.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,7 +16,8 @@ namespace {
 
 constexpr std::uint64_t kMaxJitterMs = 2000;
 constexpr base::Duration kYieldsInARow = std::chrono::minutes(1);
-// kube-scheduler names the node in a pod's status while it writes the pod's claims.
+// How many yield periods to wait for a competing pod that is nominated to the node. kube-scheduler
+// nominates a pod while it writes the pod's claims.
 constexpr int kPeriodsForNominated = 5;
 
 }  // namespace
@@ -37,7 +38,8 @@ bool ClaimBinder::holdUntil(PendingClaim& claim, base::SteadyTime end) {
   return true;
 }
 
-// The period counts from the decision, so the members of a gang wait side by side.
+// Returns whether the write must wait. The yield period starts at the decision, so the members of a
+// gang wait concurrently.
 bool ClaimBinder::holdsBeforeWrite(PendingClaim& claim) {
   if (!claim.decided) return false;
   const PendingClaim::Decided& decided = *claim.decided;
@@ -57,7 +59,8 @@ bool ClaimBinder::holdsBeforeWrite(PendingClaim& claim) {
   return false;
 }
 
-// A competitor that has come since the decision has not had its time.
+// Returns whether the bind must wait. If a competing pod appeared after the decision, its scheduler
+// has not yet had a full yield period to write its allocation.
 bool ClaimBinder::holdsBeforeBind(PendingClaim& claim) {
   if (!claim.decided) return false;
   PendingClaim::Decided& decided = *claim.decided;

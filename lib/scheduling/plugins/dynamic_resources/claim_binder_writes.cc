@@ -1,4 +1,5 @@
-// The part of ClaimBinder that takes each claim from what the watch shows to what its pods need.
+// The part of ClaimBinder that reconciles each claim, as the watch shows it, with what its pods
+// need.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -46,7 +47,7 @@ std::vector<kubeapi::ClaimConsumer> consumersWithout(
   return consumers;
 }
 
-// Null: the driver has not set it to True.
+// Returns the device's condition of this type, or null if the driver has not set it to True.
 const kubeapi::Condition* trueCondition(const ResourceClaim& claim,
                                         const kubeapi::AllocatedDevice& device,
                                         const Symbol& type) {
@@ -73,7 +74,7 @@ base::Result<bool> meetsBindingConditions(const ResourceClaim& claim) {
   return met;
 }
 
-// The watch shows no such write.
+// A write that changes nothing causes no watch event, so the caller must not wait for one.
 bool changesNothing(const SetClaimStatus& status, const CachedClaim& claim) {
   return status.allocate == nullptr && !status.deallocate && claim.object != nullptr &&
          status.reserved_for == claim.object->reserved_for;
@@ -89,7 +90,7 @@ std::string_view purposeOf(const ClaimWrite& change) {
 
 }  // namespace
 
-// Claims that have begun go `first`.
+// `first` puts the claim at the front of the queue. It is set for claims already in progress.
 void ClaimBinder::enqueue(const ClaimKey& key, bool first) {
   if (!std::exchange(claims_.at(key).queued, true))
     queue_.insert(first ? queue_.begin() : queue_.end(), key);
@@ -148,7 +149,8 @@ void ClaimBinder::sync(const ClaimKey& key, PendingClaim& claim) {
   }
 }
 
-// The cache may not show yet that another leader has bound the pod.
+// Reads a pod from the API server before its reservation is removed, because the cache may not show
+// yet that another leader has bound it. Returns whether the claim must wait for that read.
 bool ClaimBinder::readsLeavingPod(const ClaimKey& key, PendingClaim& claim,
                                   const ResourceClaim& object) {
   const auto unsure = std::ranges::find_if(claim.leaving, [&](const PendingClaim::Leaving& each) {
@@ -270,7 +272,7 @@ void ClaimBinder::write(const ClaimKey& key, PendingClaim& claim, ClaimWrite cha
   claim.number = last_number_;
 }
 
-// False: the writer is full, and the claim is synced again after a pause.
+// Returns false if the writer's queue is full. The claim is then synced again after a pause.
 bool ClaimBinder::send(const ClaimKey& key, const PodRef& pod, ClaimWrite change) {
   if (environment_.writer->write({name(), pod, ++last_number_, key.ns, key.name,
                                   versionOf(devices_.claim(key)), std::move(change)})) {
@@ -304,7 +306,8 @@ void ClaimBinder::claimWritten(const ObjectWriteAnswer& answer) {
     base::log().warn("could not give back a resource claim",
                      {{"claim", claimName(key)}, {"error", answer.error}});
   } else if (!answer.unknown) {
-    // After a write without an answer, the devices stay assumed for the pause.
+    // The write certainly failed, so skip the pause. If its outcome is unknown, the devices instead
+    // stay reserved in the cache until the pause ends.
     claim.state = ClaimState::kReady;
     claim.due = base::SteadyTime::max();
   }

@@ -10,7 +10,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// A reservation for a waiting pod is left over from an attempt that did not end in a bind.
+// Returns whether an unused allocation restricts the pod's nodes. A reservation for a waiting pod
+// is left over from an attempt that did not end in a bind.
 bool hasIdleClaim(const DeviceState& devices, const kubeapi::Pod& pod, bool unreserved_too) {
   return std::ranges::any_of(claimsOf(devices, pod).keys, [&](const ClaimKey& key) {
     const kubeapi::ResourceClaimPtr& claim = devices.claim(key).object;
@@ -57,7 +58,8 @@ std::string ClaimChecks::whyRefused(const kubeapi::Pod& pod, const Shape& shape)
   for (const ClaimKey& key : claimsOf(devices_, pod).keys) {
     const CachedClaim& claim = devices_.claim(key);
     if (claim.object == nullptr || claim.allocation() != nullptr) continue;
-    if (!devices_.steps().allowsPreparation()) break;  // the search reports the rest
+    // If the work budget is used up, the device search reports problems of the remaining claims.
+    if (!devices_.steps().allowsPreparation()) break;
     std::int64_t steps = 0;
     std::string why =
         dra::whyUnsupported(devices_.inventory(),

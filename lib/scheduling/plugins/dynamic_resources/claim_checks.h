@@ -1,5 +1,5 @@
-// ClaimChecks: what the ResourceClaims of a pod mean before its filters run, and after all nodes
-// were rejected. Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
+// ClaimChecks checks the ResourceClaims of a pod before its filters run, and after all nodes were
+// rejected. Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
 #pragma once
 
 #include "scheduling/framework/registry.h"

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::int64_t kStepsOfQuestion = 50'000;
 constexpr std::int64_t kStepsOfPod = 10;
-// A claim that is missing for longer is not merely late in the watch.
+// If a claim is missing for longer than this, a lagging watch is no longer assumed to be the cause.
 constexpr base::Duration kLateClaim = std::chrono::seconds(30);
 
 bool mayRunOn(const kubeapi::Pod& pod, const kubeapi::Node& node) {
@@ -24,7 +24,8 @@ bool mayRunOn(const kubeapi::Pod& pod, const kubeapi::Node& node) {
              .matches(node.meta.labels, node.meta.name);
 }
 
-// Otherwise pods on other nodes can reach its devices, too.
+// Returns whether the allocation is tied to one node. If not, pods on other nodes can also use its
+// devices.
 bool namesOneNode(const kubeapi::Allocation& allocation) {
   const auto& selector = allocation.node_selector;
   return selector && !selector->terms.empty() && !selector->terms.front().match_fields.empty();

@@ -1,5 +1,5 @@
-// Competitors: the waiting pods of other schedulers that could get the devices of an allocation.
-// In doubt a pod counts, which costs only a short wait. Single-threaded.
+// Competitors: the waiting pods of other schedulers that could get the devices of an allocation. If
+// in doubt, it treats a pod as a competitor, which costs only a short wait. Single-threaded.
 #pragma once
 
 #include <deque>
@@ -24,11 +24,11 @@ class Competitors {
   Competitors(const ClusterCache& cache, const base::Clock& clock) : cache_(cache), clock_(clock) {}
 
   void update(const kubeapi::PodPtr& pod, bool waits);
-  // Among the pods for which `counts` is true.
+  // Returns whether a pending pod for which `counts` is true competes for the allocation's devices.
   [[nodiscard]] bool anyWaits(const kubeapi::Allocation& allocation, const Symbol& node,
                               const std::function<bool(const Waiting&)>& counts) const;
-  // The watch of pods has just shown such a pod on the node, and that of claims does not yet show
-  // its devices.
+  // Returns whether a competitor was recently bound to the node, while the watch of claims does not
+  // show its devices yet.
   [[nodiscard]] bool anyIsBound(const Symbol& node);
 
  private:

@@ -10,8 +10,9 @@ namespace {
 constexpr std::size_t kMaxRecentNeeds = 256;
 constexpr std::int64_t kQuickSteps = dra::kStepsOnNode / 100;
 constexpr std::int64_t kStepsOfHint = dra::kStepsOnNode / 20;
-// Where no attempt sets a limit, only longer searches count: a new selector with a regular
-// expression needs about 24,000 steps for the partitions of eight GPUs.
+// If the work budget is unlimited, only searches longer than this count towards `hard_steps`. For
+// comparison, a new selector with a regular expression needs about 24,000 steps for the partitions
+// of eight GPUs.
 constexpr std::int64_t kOrdinarySteps = dra::kStepsOnNode / 5;
 
 bool needsSearch(const DeviceNeeds& needs) {
@@ -66,7 +67,8 @@ DeviceSearches::Verdicts& DeviceSearches::inThisPeriod(const Shape& shape) {
 DeviceSearches::Verdict& DeviceSearches::verdictOn(Verdicts& all, const NodeView& node) const {
   all.nodes.resize(node.state.slots());
   Verdict& verdict = all.nodes[node.info.index];
-  const std::uint64_t version = node.info.devices_version + devices_.epoch();  // both only rise
+  // Both counters only rise, so their sum changes whenever either one does.
+  const std::uint64_t version = node.info.devices_version + devices_.epoch();
   if (verdict.version != version) verdict = {version, verdict.sweep};
   return verdict;
 }

@@ -1,9 +1,10 @@
-// DeviceSearches: whether the allocator finds devices on a node, within the steps of the attempt.
-// Pods with equal DeviceNeeds share the verdicts, which hold until the node's devices change.
-//
-// In the first half of an attempt's steps a node gets a turn, dra::kStepsOnNode. In the second half
-// it gets a quick search, and then none. Nodes without a verdict are postponed, and get their turns
-// in the next attempts before any other node gets a second one. Single-threaded.
+// DeviceSearches finds out whether the allocator has devices for a pod on a node, within the work
+// budget (counted in steps) of a scheduling attempt. Pods with equal DeviceNeeds share the results,
+// called verdicts, which stay valid until the node's devices change. Single-threaded.
+// While over half of the budget is left, a node gets a turn, which is a search of up to
+// dra::kStepsOnNode steps. After that it gets a quick search, and none once the budget is used up.
+// Nodes without a verdict are postponed to later attempts. In one sweep, each of them gets a turn
+// before any node gets a second one.
 #pragma once
 
 #include <deque>
@@ -23,7 +24,7 @@ enum class DeviceRejection : std::uint8_t {
   kUnusablePool,
   kError,
   kPostponed,
-  kOutOfSteps,  // of a whole turn, and another one would get no further
+  kOutOfSteps,  // A full turn was not enough, and another one would make no progress.
   kClaimElsewhere,
   kLeftover,
   kUnknownResource,
@@ -33,19 +34,20 @@ class DeviceSearches {
  public:
   explicit DeviceSearches(const DeviceState& devices) : devices_(devices) {}
 
-  // All take a shape with DeviceNeeds. The verdict is the same throughout an attempt.
+  // In all methods, the shape must have DeviceNeeds. A verdict stays the same throughout an
+  // attempt.
   DeviceRejection search(const Shape& shape, const NodeView& node);
-  // With the steps of the event.
+  // Searches the event's node for a queueing hint, and charges the event's work budget.
   DeviceRejection searchForHint(const Shape& shape, const ClusterEvent& event);
   bool fitsIfUnused(const Shape& shape, const kubeapi::Node& node);
-  // Rises when postponed nodes may get a verdict.
+  // Returns a counter that rises when postponed nodes may get a verdict.
   std::uint64_t round(const Shape& shape);
 
  private:
   struct Verdict {
     std::uint64_t version = 0;
-    std::uint32_t sweep = 0;   // in which the node had its last turn
-    std::uint32_t period = 0;  // of the StepBudget, in which it was postponed
+    std::uint32_t sweep = 0;   // The sweep in which the node had its last turn.
+    std::uint32_t period = 0;  // The StepBudget::period() in which the node was postponed.
     std::uint8_t turns = 0;
     bool searched = false;
     DeviceRejection why = DeviceRejection::kPostponed;
@@ -55,11 +57,12 @@ class DeviceSearches {
     std::size_t hash = 0;
     std::uint64_t round = 0;
     std::vector<Verdict> nodes = {};
-    std::uint64_t period = 0;  // of the StepBudget, to which the following refer
+    std::uint64_t period = 0;  // The StepBudget::period() to which the fields below refer.
     std::int64_t hard_steps = 0;
     bool postpones = false;
-    bool owes_turns = false;  // to nodes that had none in this sweep
-    bool rations = false;     // it owed some in the period before
+    bool owes_turns = false;  // A postponed node has had no turn in this sweep.
+    // owes_turns was set in the previous period, so no node gets a second turn.
+    bool rations = false;
     std::uint32_t sweep = 0;
   };
 

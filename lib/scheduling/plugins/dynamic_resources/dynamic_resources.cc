@@ -45,7 +45,7 @@ DeviceRejection judge(const Shape& shape, const NodeView& node, const Search& se
   return isAllocatedElsewhere(needs, node.node) ? kClaimElsewhere : kNone;
 }
 
-// Prefers the nodes that have an earlier entry of firstAvailable.
+// Prefers the nodes that can satisfy an earlier entry of firstAvailable.
 class PrioritizedListScore final : public ScorePlugin {
  public:
   explicit PrioritizedListScore(const ClusterCache& cache) : devices_(cache.devices()) {}
@@ -72,7 +72,8 @@ class PrioritizedListScore final : public ScorePlugin {
   }
 
  private:
-  // Scores with the version of the node's devices: a search is dearer than the other scores.
+  // Caches each node's score with the version of its devices, because a device search is more
+  // expensive than other scores.
   struct Known {
     std::unordered_map<placement::NodeIndex, std::pair<std::uint64_t, std::int64_t>> nodes;
   };

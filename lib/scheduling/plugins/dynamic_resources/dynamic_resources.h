@@ -1,7 +1,7 @@
 // DynamicResources (the filter and the score): allocated claims must be available on the node, and
 // the allocator must find devices there for all others. ClaimChecks runs before and after the
-// filter, and ClaimBinder does what follows from the choice of a node.
-// Source of the semantics: kube-scheduler plugins/dynamicresources, v1.37.3.
+// filter, and ClaimBinder writes the claims once a node is chosen. Source of the semantics:
+// kube-scheduler plugins/dynamicresources, v1.37.3.
 #pragma once
 
 #include "scheduling/cache/cluster_cache.h"

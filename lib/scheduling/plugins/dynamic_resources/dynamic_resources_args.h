@@ -11,7 +11,8 @@ namespace stowage::scheduling {
 struct DynamicResourcesArgs {
   static constexpr base::Duration kYieldPeriod = std::chrono::seconds(2);
 
-  // No effect: steps bound the search, since one thread decides all pods.
+  // This has no effect. One thread schedules all pods, so the search is limited by a count of
+  // steps.
   base::Duration filter_timeout = std::chrono::seconds(10);
   base::Duration binding_timeout = std::chrono::seconds(600);
   // An alias of the profile's yieldPeriod.

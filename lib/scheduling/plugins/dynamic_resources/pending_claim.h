@@ -32,34 +32,36 @@ struct PendingClaim {
   };
   struct Leaving {
     PodRef pod;
-    bool unbound = false;  // the API server has said so, not only the cache
+    bool unbound = false;  // A direct read from the API server confirmed that the pod is not bound.
   };
-  // Of an allocation that this scheduler has chosen.
+  // The details of an allocation that this scheduler has chosen.
   struct Decided {
     Symbol node;
     base::SteadyTime at;
     base::Duration yield_period{};
     base::Duration jitter{};
-    std::size_t taints = 0;                         // of its devices
-    std::optional<base::SteadyTime> shown_at = {};  // by the watch
+    std::size_t taints = 0;  // The number of taints on the devices at the decision.
+    std::optional<base::SteadyTime> shown_at = {};  // When the watch first showed the allocation.
   };
 
-  // What the pods need.
-  Symbol uid;                         // empty: the claim has yet to be created
-  kubeapi::AllocationPtr allocation;  // that the pods were decided with
+  // The desired state of the claim.
+  Symbol uid;                         // Empty until the claim has been created.
+  kubeapi::AllocationPtr allocation;  // The allocation with which the pods were scheduled.
   std::optional<Decided> decided;
-  std::optional<kubeapi::DeviceClaim> extended;  // the scheduler creates and deletes the claim
+  // Set for a claim for extended resources, which the scheduler creates and deletes itself.
+  std::optional<kubeapi::DeviceClaim> extended;
   PodRef last_pod;
   std::vector<Symbol> users;     // uids of pending pods
   std::vector<Leaving> leaving;  // to remove from reservedFor
   bool clear_without_finalizer = false;
-  std::optional<std::uint64_t> confirm_after;  // a write of the status after this one must succeed
+  // If set, a status write with a higher sequence number must succeed before the pods are bound.
+  std::optional<std::uint64_t> confirm_after;
 
-  // How far that has come.
+  // The progress towards the desired state.
   State state = State::kReady;
-  base::SteadyTime due = base::SteadyTime::max();  // the end of the state
-  std::string version;                             // that the last write named
-  std::uint64_t number = 0;                        // of that write
+  base::SteadyTime due = base::SteadyTime::max();  // When `state` times out.
+  std::string version;                             // The resourceVersion sent with the last write.
+  std::uint64_t number = 0;                        // The sequence number of the last write.
   std::uint32_t failures = 0;
   bool queued = false;
 };

@@ -40,7 +40,7 @@ std::uint64_t ImageLocality::epoch(const Shape& shape) const {
     hash.add(image == nullptr ? 0 : image->stamp);
     any |= image != nullptr;
   }
-  // Images that are nowhere are worth nothing on any number of nodes.
+  // If no node has any of the images, the score is 0 regardless of the number of nodes.
   if (any) hash.add(cache_.nodeCount());
   return hash.value();
 }

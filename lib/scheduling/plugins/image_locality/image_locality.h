@@ -10,12 +10,13 @@ namespace stowage::scheduling {
 
 class ImageLocality final : public ScorePlugin {
  public:
-  // From now on `cache` counts images.
+  // Makes `cache` start tracking the images of nodes.
   explicit ImageLocality(ClusterCache& cache);
   [[nodiscard]] bool readsImages() const override { return true; }
   [[nodiscard]] bool applies(const Shape& shape) const override;
   [[nodiscard]] std::int64_t score(const Shape& shape, const NodeView& node) override;
-  // Scores follow the sizes of the pod's images, how many nodes hold them, and the number of nodes.
+  // Scores depend on the sizes of the pod's images, how many nodes hold them, and the number of
+  // nodes.
   [[nodiscard]] std::uint64_t epoch(const Shape& shape) const override;
 
  private:

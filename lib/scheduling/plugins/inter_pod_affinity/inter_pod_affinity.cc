@@ -41,12 +41,14 @@ using placement::FilterResult;
 using placement::Fit;
 using placement::NodeIndex;
 
-// What holds in a domain.
-constexpr std::uint8_t kHasFriend = 1;   // a pod that matches all required affinity terms
-constexpr std::uint8_t kHasFoe = 2;      // a pod that a required anti-affinity term selects
-constexpr std::uint8_t kHasHostile = 4;  // a pod whose required anti-affinity selects ours
+// These flags say which kinds of pods a topology domain contains.
+constexpr std::uint8_t kHasAffinityMatch = 1;  // A pod that matches all required affinity terms.
+// A pod that the incoming pod's required anti-affinity selects.
+constexpr std::uint8_t kHasAntiAffinityMatch = 2;
+// A pod whose required anti-affinity selects the incoming pod.
+constexpr std::uint8_t kHasRepellingPod = 4;
 
-// FilterResult::reasons.
+// The values of FilterResult::reasons.
 constexpr std::uint64_t kAffinity = 1;
 constexpr std::uint64_t kAntiAffinity = 2;
 constexpr std::uint64_t kExistingAntiAffinity = 3;
@@ -83,27 +85,29 @@ void InterPodAffinity::prepareAffinity(const kubeapi::Pod& pod) {
   const auto& required = pod.spec.affinity.pod_affinity.required;
   if (required.empty()) return;
   const PodPredicate predicate = allOf(required, pod.meta.ns);
-  const SparseCounts& friends = peers_.counters().count(predicate);
-  bool counted = false;  // some match is on a node that has one of the keys
+  const SparseCounts& matching_pods = peers_.counters().count(predicate);
+  bool counted = false;  // Whether a matching pod runs on a node with one of the topology keys.
   for (const auto& term : required) {
     Key& key = keyOf(term.topology_key);
     key.needed = true;
-    mark(key, friends, kHasFriend);
+    mark(key, matching_pods, kHasAffinityMatch);
     counted |= std::any_of(key.flags.begin() + 1, key.flags.end(),
-                           [](std::uint8_t flags) { return (flags & kHasFriend) != 0; });
+                           [](std::uint8_t flags) { return (flags & kHasAffinityMatch) != 0; });
   }
-  // Else the first pod of a series that wants to be together would wait for ever.
+  // If no pod matches yet, a pod that matches its own terms may start in any domain. Otherwise the
+  // first pod of a group with affinity to itself would wait forever.
   first_of_series_ = !counted && selects(predicate, pod, peers_.namespaces());
 }
 
 void InterPodAffinity::prepareAntiAffinity(const kubeapi::Pod& pod) {
   for (const auto& term : pod.spec.affinity.pod_anti_affinity.required) {
     Key& key = keyOf(term.topology_key);
-    mark(key, peers_.counters().count({{podTermOf(term, pod.meta.ns)}, false}), kHasFoe);
+    mark(key, peers_.counters().count({{podTermOf(term, pod.meta.ns)}, false}),
+         kHasAntiAffinityMatch);
   }
   peers_.terms().matching(pod, [&](const TermIndex::Group& group) {
     if (group.kind != TermKind::kRequiredAnti) return;
-    mark(keyOf(group.topology_key), group.owners, kHasHostile);
+    mark(keyOf(group.topology_key), group.owners, kHasRepellingPod);
   });
 }
 
@@ -115,8 +119,8 @@ bool InterPodAffinity::prepare(const kubeapi::Pod& pod, const Shape& /*shape*/) 
 }
 
 FilterResult InterPodAffinity::check(NodeIndex node, std::uint8_t rule) const {
-  std::uint8_t foes = 0;
-  bool friends = true;
+  std::uint8_t domain_flags = 0;
+  bool affinity_met = true;
   for (std::size_t i = 0; i < used_; ++i) {
     const Key& key = keys_[i];
     const Domain domain = key.domains == nullptr ? kNoDomain : key.domains->of()[node];
@@ -124,12 +128,14 @@ FilterResult InterPodAffinity::check(NodeIndex node, std::uint8_t rule) const {
       if (key.needed) return {kAffinity, rule, Fit::kUnresolvable};
       continue;
     }
-    foes |= key.flags[domain];
-    friends &= !key.needed || (key.flags[domain] & kHasFriend) != 0;
+    domain_flags |= key.flags[domain];
+    affinity_met &= !key.needed || (key.flags[domain] & kHasAffinityMatch) != 0;
   }
-  if (!friends && !first_of_series_) return {kAffinity, rule, Fit::kUnresolvable};
-  if ((foes & kHasFoe) != 0) return {kAntiAffinity, rule, Fit::kUnschedulable};
-  if ((foes & kHasHostile) != 0) return {kExistingAntiAffinity, rule, Fit::kUnschedulable};
+  if (!affinity_met && !first_of_series_) return {kAffinity, rule, Fit::kUnresolvable};
+  if ((domain_flags & kHasAntiAffinityMatch) != 0)
+    return {kAntiAffinity, rule, Fit::kUnschedulable};
+  if ((domain_flags & kHasRepellingPod) != 0)
+    return {kExistingAntiAffinity, rule, Fit::kUnschedulable};
   return {};
 }
 
@@ -217,7 +223,7 @@ void InterPodAffinityScore::normalise(std::span<const NodeIndex> /*feasible*/,
   const std::int64_t low = *lowest;
   const std::int64_t range = *highest - low;
   for (std::int64_t& value : values) {
-    // In floating point as upstream, whose rounding decides between two integers now and then.
+    // Use floating point as kube-scheduler does, because its rounding sometimes changes the result.
     value = range <= 0 ? 0
                        : static_cast<std::int64_t>(100.0 * (static_cast<double>(value - low) /
                                                             static_cast<double>(range)));

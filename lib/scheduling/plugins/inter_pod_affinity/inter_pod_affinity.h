@@ -1,7 +1,7 @@
-// InterPodAffinity: pods that want to be near, or far from, other pods, and pods that placed pods
-// want to keep near or far. Filter and score. Single-threaded; refers to the ClusterCache's
-// PeerIndex, which outlives it. Source of the semantics and texts: kube-scheduler
-// plugins/interpodaffinity/{filtering,scoring,plugin}.go, v1.36.3.
+// InterPodAffinity: the filter and the score for pod affinity and anti-affinity. They apply the
+// terms of the incoming pod, and the terms of placed pods that select it. Single-threaded; refers
+// to the ClusterCache's PeerIndex, which outlives it. Source of the semantics and texts:
+// kube-scheduler plugins/interpodaffinity/{filtering,scoring,plugin}.go, v1.36.3.
 #pragma once
 
 #include <memory>
@@ -15,9 +15,10 @@
 namespace stowage::scheduling {
 
 struct InterPodAffinityArgs {
-  // What a required affinity term of a placed pod counts in the score of the pods that it selects.
+  // The weight that a placed pod's required affinity term adds to the score of pods that it
+  // selects.
   std::int64_t hard_pod_affinity_weight = 1;  // 0 to 100
-  // Pods without preferred terms of their own are not scored.
+  // If true, pods without preferred terms of their own are not scored.
   bool ignore_preferred_terms_of_existing_pods = false;
 
   void read(config::ObjectReader& reader);
@@ -41,7 +42,7 @@ class InterPodAffinity final : public InterPodFilter {
   // What is known of the domains of one topology key.
   struct Key {
     Symbol name;
-    const KeyDomains* domains = nullptr;  // null: no node has the key
+    const KeyDomains* domains = nullptr;  // Null if no node has the key.
     std::vector<std::uint8_t> flags;      // by domain
     bool needed = false;                  // a required affinity term names it
   };
@@ -52,7 +53,8 @@ class InterPodAffinity final : public InterPodFilter {
 
   PeerIndex& peers_;
   std::vector<Key> keys_;
-  std::size_t used_ = 0;          // keys of the present attempt; the rest keeps its memory
+  // How many of keys_ this attempt uses. The others are kept to reuse their memory.
+  std::size_t used_ = 0;
   bool first_of_series_ = false;  // no pod matches yet, and the pod matches its own terms
 };
 

@@ -6,7 +6,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// Whether all terms of `owner` select `other`.
+// Returns whether there are terms and all select `other`. `owner_ns` is the namespace of their pod.
 bool selectedByAll(const std::vector<kubeapi::PodAffinityTerm>& terms, const Symbol& owner_ns,
                    const kubeapi::Pod& other, const NamespaceLabels& namespaces) {
   return !terms.empty() && std::all_of(terms.begin(), terms.end(), [&](const auto& term) {
@@ -14,7 +14,7 @@ bool selectedByAll(const std::vector<kubeapi::PodAffinityTerm>& terms, const Sym
   });
 }
 
-// Whether any term of `owner` selects `other`.
+// Returns whether any of the terms selects `other`.
 bool selectedByAny(const std::vector<kubeapi::PodAffinityTerm>& terms, const Symbol& owner_ns,
                    const kubeapi::Pod& other, const NamespaceLabels& namespaces) {
   return std::any_of(terms.begin(), terms.end(), [&](const auto& term) {
@@ -32,8 +32,8 @@ EventSet InterPodAffinity::events() const {
 }
 
 bool InterPodAffinity::queueingHint(const kubeapi::Pod& pod, const ClusterEvent& event) const {
-  // Any of these may open or close a domain. Upstream looks at the pod's own terms only, and so
-  // misses the pods that others keep away.
+  // Any node or namespace event may change which domains are allowed. kube-scheduler checks only
+  // the pod's own terms, so it misses pods that the anti-affinity of other pods rejects.
   if (event.resource != EventResource::kAssignedPod) return true;
   const kubeapi::Affinity& affinity = pod.spec.affinity;
   const NamespaceLabels& namespaces = peers_.namespaces();
@@ -42,7 +42,8 @@ bool InterPodAffinity::queueingHint(const kubeapi::Pod& pod, const ClusterEvent&
   const kubeapi::Pod* before = event.pod_before;
   const kubeapi::Pod* after = event.pod_after;
   if (before != nullptr && after != nullptr) {
-    // A friend is new, or the last one is none any more: the pod may be the first of its series.
+    // A label change helps if the other pod starts to match the affinity or stops matching the
+    // anti-affinity. It may also help if it stops matching the affinity, as a deletion does below.
     return selectedByAll(near, pod.meta.ns, *before, namespaces) !=
                selectedByAll(near, pod.meta.ns, *after, namespaces) ||
            (selectedByAny(far, pod.meta.ns, *before, namespaces) &&
@@ -50,7 +51,8 @@ bool InterPodAffinity::queueingHint(const kubeapi::Pod& pod, const ClusterEvent&
   }
   if (after != nullptr) return selectedByAll(near, pod.meta.ns, *after, namespaces);
   if (before == nullptr) return false;
-  // The last friend went: the pod may be the first of its series now.
+  // A pod that matched the affinity was deleted. If it was the last one, a pod that matches its own
+  // terms may now start in any domain.
   if (selectedByAll(near, pod.meta.ns, *before, namespaces)) return true;
   return selectedByAny(far, pod.meta.ns, *before, namespaces) ||
          selectedByAny(before->spec.affinity.pod_anti_affinity.required, before->meta.ns, pod,

@@ -29,7 +29,7 @@ constexpr std::uint64_t kEnforced = 1;
 std::int64_t weightOf(const std::vector<kubeapi::PreferredNodeTerm>& terms, const NodeView& node) {
   std::int64_t sum = 0;
   for (const auto& [weight, term] : terms) {
-    // An empty preferred term counts for nothing; matches() says no to it.
+    // An empty preferred term adds no weight, because matches() returns false for it.
     if (weight != 0 && kubeapi::matches(term, node.node.meta.labels, node.info.name)) sum += weight;
   }
   return sum;
@@ -81,8 +81,8 @@ bool NodeAffinity::queueingHint(const Shape& shape, const ClusterEvent& event) c
   if (event.node == nullptr) return false;
   if (check(shape, *event.node, 0).fit != placement::Fit::kFits) return false;
   if (event.old_node == nullptr) return true;
-  // Upstream asks only about the pod's own affinity here, and sleeps through a label that the
-  // profile's affinity waits for (docs/reference/deviations.md).
+  // kube-scheduler checks only the pod's own affinity here, so it misses a label change that
+  // satisfies the profile's affinity (docs/reference/deviations.md).
   const kubeapi::Labels& before = event.old_node->meta.labels;
   const Symbol& name = event.node->info.name;
   return !added_.matches(before, name) || !shape.required_nodes.matches(before, name);

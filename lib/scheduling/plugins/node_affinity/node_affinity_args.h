@@ -13,7 +13,7 @@
 
 namespace stowage::scheduling {
 
-// addedAffinity: nothing is added if both are empty.
+// Holds the field `addedAffinity`. If both members are empty, no affinity is added.
 struct NodeAffinityArgs {
   std::optional<kubeapi::NodeSelector> required;
   std::vector<kubeapi::PreferredNodeTerm> preferred;

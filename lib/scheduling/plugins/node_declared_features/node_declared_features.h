@@ -8,7 +8,7 @@ namespace stowage::scheduling {
 
 class NodeDeclaredFeatures final : public FilterPlugin {
  public:
-  // `names_features`: reasons name the features that a node lacks.
+  // If `names_features` is true, rejection reasons name the features that a node lacks.
   explicit NodeDeclaredFeatures(bool names_features) : names_features_(names_features) {}
   [[nodiscard]] bool applies(const Shape& shape) const override;
   [[nodiscard]] placement::FilterResult check(const Shape& shape, const NodeView& node,

@@ -28,8 +28,8 @@ namespace {
 using placement::Amount;
 using placement::ResourceId;
 
-// Set for all resources that have no reason bit of their own: which ones are lacking, only the node
-// itself tells.
+// All resources without a reason bit of their own share this bit. reasons() checks the node again
+// to find out which of them are insufficient.
 constexpr std::uint64_t kMoreReasons = std::uint64_t{1} << 63;
 
 std::int64_t valueOf(std::span<const Amount> amounts, ResourceId resource) {
@@ -105,7 +105,7 @@ placement::FilterResult NodeResourcesFit::check(const Shape& shape, const NodeVi
           : placement::resourceFit(node.state, node.info.index, shape.fit_requests->amounts(),
                                    rule);
   if (!shape.fit_requests->absent().empty()) {
-    // A resource that no node has: more than the whole allocatable, which is zero.
+    // No node has one of the resources, so preemption cannot help.
     result.reasons |= kMoreReasons;
     result.rule = rule;
     result.fit = placement::Fit::kUnresolvable;
@@ -170,8 +170,8 @@ bool NodeResourcesFit::queueingHint(const Shape& shape, const ClusterEvent& even
       fitsEmpty(shape, *event.node) && requestedGrew(shape, event)) {
     return true;
   }
-  // Upstream wakes every pod here; one that still does not fit this node would only fail again
-  // (docs/reference/deviations.md).
+  // kube-scheduler requeues every pod here, but a pod that still does not fit this node would only
+  // fail again (docs/reference/deviations.md).
   return event.resource == EventResource::kAssignedPod &&
          check(shape, *event.node, 0).fit == placement::Fit::kFits;
 }

@@ -55,7 +55,7 @@ void readIgnored(ObjectReader& reader, NodeResourcesFitArgs& args) {
 void readRatio(ObjectReader& strategy, bool wanted, NodeResourcesFitArgs& args) {
   const YamlNode* node = strategy.object("requestedToCapacityRatio");
   if (node == nullptr) {
-    // Of the wrong type is a problem already.
+    // If the field exists with the wrong type, object() has already reported that.
     if (wanted && strategy.any("requestedToCapacityRatio") == nullptr) {
       strategy.problem("requestedToCapacityRatio", "is missing",
                        "must be specified when type is RequestedToCapacityRatio");

@@ -19,7 +19,7 @@ struct NodeResourcesFitArgs {
   std::vector<std::string> ignored_resource_groups;
   Strategy strategy = Strategy::kLeastAllocated;
   std::vector<ResourceSpec> resources{{"cpu", 1}, {"memory", 1}};
-  UtilizationShape shape;  // kRequestedToCapacityRatio: at least one point
+  UtilizationShape shape;  // Has at least one point if the strategy is kRequestedToCapacityRatio.
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;

@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::uint64_t kTooMany = 1;
 constexpr std::uint64_t kUncountable = 2;
-// Above this bit is the number of the volume whose driver the node lacks.
+// With kNoDriver, the bits from kVolumeShift up hold the index of the volume whose driver is
+// missing.
 constexpr std::uint64_t kNoDriver = 4;
 constexpr unsigned kVolumeShift = 8;
 
@@ -39,7 +40,8 @@ std::optional<std::int32_t> limitOf(const kubeapi::CsiNode& csi, const Symbol& d
   return std::nullopt;
 }
 
-// What a volume of a placed pod takes; claims that cannot be looked up take nothing.
+// Returns the attachment that a placed pod's volume needs. Returns nullopt if it needs none, or if
+// its claim cannot be found.
 std::optional<Attachable> attachableOf(const StorageState& storage, const kubeapi::Pod& pod,
                                        const kubeapi::PodVolume& volume) {
   if (isClaim(volume)) {
@@ -75,7 +77,7 @@ std::uint64_t NodeVolumeLimits::epoch(const Shape& shape) const {
   return hash.value();
 }
 
-// The reason for which the node is rejected; 0: it has every driver that it must have.
+// Returns the reason bits for a missing CSI driver, or 0 if the node has all required drivers.
 std::uint64_t NodeVolumeLimits::missingDriver(const VolumeFacts& facts,
                                               const kubeapi::CsiNode* csi) const {
   for (std::uint64_t i = 0; i < facts.attachables.size(); ++i) {
@@ -202,7 +204,7 @@ bool NodeVolumeLimits::queueingHint(const Shape& shape, const ClusterEvent& even
     return event.node != nullptr && check(shape, *event.node, 0).fit == placement::Fit::kFits;
   }
   if (event.claim != nullptr) {
-    // The claim of a placed pod says what that pod takes of its node's limit.
+    // A change to a placed pod's claim may change how many volumes count towards its node's limit.
     return usesClaim(shape, *event.claim) || cache_.claimUsers().count(keyOf(*event.claim)) > 0;
   }
   if (event.attachment != nullptr) {

@@ -30,8 +30,8 @@ class NodeVolumeLimits final : public FilterPlugin {
   [[nodiscard]] bool queueingHint(const Shape& shape, const ClusterEvent& event) const override;
 
  private:
-  // Volumes that a node holds, by unique name, with their driver; a memo per slot, good while
-  // neither the node nor the classes have changed.
+  // Caches a node's attached volumes until the node or the storage classes change. `in_pods` maps
+  // the unique name of each volume of its pods to the driver.
   struct Attached {
     std::uint64_t node_version = 0;
     std::uint64_t classes_stamp = 0;
@@ -45,7 +45,7 @@ class NodeVolumeLimits final : public FilterPlugin {
 
   const ClusterCache& cache_;
   const kubeapi::SchedulerFeatures features_;
-  mutable std::vector<Attached> attached_;  // by slot
+  mutable std::vector<Attached> attached_;  // Indexed by node.
 };
 
 }  // namespace stowage::scheduling

@@ -18,7 +18,8 @@ using placement::NodeIndex;
 
 // A pod with a longer list of rules counts as one that accepts every node.
 constexpr std::size_t kMaxRules = 32;
-// Nodes can label themselves, and each label costs a byte for every node.
+// This limit bounds memory use. Nodes can label themselves, and each label costs a byte for every
+// node.
 constexpr std::size_t kMaxLabelKeys = 256;
 
 class NodesByLabels final : public placement::AcceptedNodes {
@@ -35,7 +36,8 @@ class NodesByLabels final : public placement::AcceptedNodes {
   const RequiredNodes required_;
 };
 
-// The same in every process. 0: the pod counts as one that accepts every node.
+// Returns a hash of the pod's node selection that is the same in every process. Returns 0 if the
+// pod is treated as accepting every node.
 std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
                              const std::optional<kubeapi::NodeSelector>& required) {
   HashBuilder hash;
@@ -49,7 +51,7 @@ std::uint64_t keyOfSelection(const kubeapi::Labels& node_selector,
   }
   if (required) {
     for (const kubeapi::NodeSelectorTerm& term : required->terms) {
-      // Pods that name their node say nothing about others.
+      // A pod that names its node does not predict which nodes other pods will need.
       if (!term.match_fields.empty()) return 0;
       hash.add(term.match_expressions.size());
       for (const auto& requirement : term.match_expressions) {
@@ -121,8 +123,8 @@ double CacheFacts::priceOf(NodeIndex node) const {
                                         : prices_.of(*cache_.nodeAt(node).node);
 }
 
-// A label with many values, such as a rack or the hostname, makes no pools. Instance types count by
-// their size and price.
+// Finds the labels that divide the nodes into a few pools. It skips labels with many values, such
+// as a rack or the hostname, and instance types, which already count by their size and price.
 void CacheFacts::findPoolLabels() {
   struct Label {
     std::vector<Symbol> values;  // pool 0 is the nodes without the label

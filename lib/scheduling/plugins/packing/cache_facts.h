@@ -19,7 +19,8 @@ class CacheFacts final : public placement::ClusterFacts {
   CacheFacts(const ClusterCache& cache, DeviceRequests& devices, PriceArgs args)
       : cache_(cache), devices_(devices), args_(std::move(args)) {}
 
-  // Valid as long as the arguments.
+  // Describes the nodes that a pod accepts. The result refers to the arguments, which must outlive
+  // it.
   [[nodiscard]] placement::NodeSelection selectionOf(
       const kubeapi::Labels& node_selector,
       const std::optional<kubeapi::NodeSelector>& required) const;
@@ -45,16 +46,17 @@ class CacheFacts final : public placement::ClusterFacts {
 
   const ClusterCache& cache_;
   DeviceRequests& devices_;
-  mutable std::list<placement::Requests> terminating_;  // of the last occupancyOf()
+  // Owns the requests that the result of the last occupancyOf() points to.
+  mutable std::list<placement::Requests> terminating_;
   const PriceArgs args_;
   Prices prices_;
-  // As of so many changes of nodes.
+  // The value of nodeChanges() when the prices and pool labels were last computed.
   std::optional<std::uint64_t> node_changes_;
-  std::vector<double> node_prices_;  // [slot]
+  std::vector<double> node_prices_;  // Indexed by node.
   std::vector<PoolLabel> pool_labels_;
 };
 
-// The prices of the nodes in the cache, which outlives them.
+// Returns the prices of the nodes in `cache`, which must outlive the result.
 Prices pricesIn(const ClusterCache& cache, const PriceArgs& args);
 
 }  // namespace stowage::scheduling

@@ -29,7 +29,8 @@ void DeviceRequests::update() {
   }
 }
 
-// If the node lacks an extended resource of its pod, a claim serves it.
+// Sets result_ to `requests` without the extended resources that the node lacks, because a claim
+// serves those.
 void DeviceRequests::startWith(const placement::Requests& requests, placement::NodeIndex node) {
   result_ = requests;
   std::erase_if(result_.amounts, [&](const placement::Amount& amount) {
@@ -47,7 +48,8 @@ void DeviceRequests::add(const Symbol& driver, std::int64_t amount) {
   at->value += amount;
 }
 
-// An arrival from a snapshot has no claims, and requests the columns by their names.
+// A recent pod that was restored from a snapshot has no claims. It requests devices through
+// resource names that consist of kDeviceColumnPrefix and the driver.
 const placement::Requests& DeviceRequests::ofArrival(const Shape& shape) {
   result_ = shape.requests->amounts();
   const kubeapi::ResourceAmounts& typical = typicalAmountsOf(cache_, shape);

@@ -20,17 +20,17 @@ class DeviceRequests {
   // `cache` outlives it.
   DeviceRequests(ClusterCache& cache, const PriceArgs& args) : cache_(cache), prices_(args) {}
 
-  // Follows the drivers of the cluster. To be called before each arrival and decision. Cheap.
+  // Refreshes the list of DRA drivers. Call it before each arrival and decision. Cheap.
   void update();
   [[nodiscard]] bool anyDriver() const { return !drivers_.empty(); }
-  // Of the driver that shares devices on most nodes. Null: there is none.
+  // Returns the devices of the driver that offers shared devices on the most nodes, or null.
   [[nodiscard]] const std::shared_ptr<const placement::Devices>& shared() const { return shared_; }
 
   // These three return a reference that is valid until the next call.
   const placement::Requests& ofArrival(const Shape& shape);
-  // Pods that share a claim have equal parts of it.
+  // A shared claim is divided equally among its pods.
   const placement::Requests& ofRunning(const CachedPod& pod);
-  // What the allocator would give the pod on a feasible node.
+  // Returns the pod's requests with the devices that it would be allocated on this feasible node.
   const placement::Requests& on(const Shape& shape, placement::NodeIndex node,
                                 placement::DeviceChoice& choice);
 
@@ -44,10 +44,11 @@ class DeviceRequests {
     std::vector<dra::DriverAmount> taken;
     placement::DeviceChoice choice;
   };
-  // Each snapshot of Packing voids all scores, but not what the allocator found.
+  // Caches the allocator's results, which stay valid when a new snapshot of Packing invalidates all
+  // scores.
   struct KnownNeeds {
     DeviceNeeds needs;
-    std::vector<OnNode> nodes;  // [slot]
+    std::vector<OnNode> nodes;  // Indexed by node.
   };
 
   KnownNeeds& knownOf(const Shape& shape, const DeviceNeeds& needs);

@@ -29,7 +29,8 @@ void PackingArgs::read(config::ObjectReader& reader) {
   reader.boolean("spreadReplicas", spread_replicas);
   reader.integer("spareCapacityPercent", spare_capacity_percent, std::int64_t{0}, std::int64_t{50});
   prices.read(reader);
-  // Above a million points every node would look alike; longer windows would never forget.
+  // With a larger quantum all nodes would score the same. `window` is limited below so that old
+  // pods stop influencing the score.
   reader.integer("quantum", quantum, std::int64_t{0}, std::int64_t{1'000'000});
   double weight = imbalance_weight;
   if (reader.number("imbalanceWeight", weight)) {
@@ -46,7 +47,8 @@ void PackingArgs::write(config::YamlWriter& out) const {
   out.text(0, "apiVersion", config::kStowageArgsVersion);
   out.text(0, "mode", mode == placement::PackingMode::kPack ? kPack : kConsolidate);
   out.value(0, "spreadReplicas", spread_replicas);
-  // Earlier versions refuse unknown fields, and their plugin still reads this scheduler's snapshot.
+  // Omit the default, because an older kubectl plugin may read this scheduler's snapshot, and
+  // refuses unknown fields.
   if (spare_capacity_percent > 0) out.value(0, "spareCapacityPercent", spare_capacity_percent);
   prices.write(out);
   out.value(0, "quantum", quantum);

@@ -17,7 +17,7 @@ struct PackingArgs {
   bool spread_replicas = true;
   std::int64_t spare_capacity_percent = 0;
   PriceArgs prices;
-  std::int64_t quantum = 0;  // 0: that of the mode
+  std::int64_t quantum = 0;  // The step to which costs are rounded. 0 selects the mode's default.
   double imbalance_weight = 2.0;
   std::int64_t window = 1024;
 
@@ -26,7 +26,7 @@ struct PackingArgs {
   [[nodiscard]] placement::PackingWeights weights() const;
 };
 
-// The prices of a scheduler: those of its first profile that has any.
+// Returns the prices of the first profile that has any. They apply to the whole scheduler.
 PriceArgs priceArgsOf(std::span<const config::Profile> profiles);
 
 // The share of a node's cpu and memory that all of these profiles are willing to fill.

@@ -59,10 +59,11 @@ std::int64_t PackingPlugin::score(const Shape& shape, const NodeView& node) {
   return score_->score(node.info.index, requests, {shape.spec.pinned, shape.spec.followed}, choice);
 }
 
-// A node is opened only for a workload that has no second node yet.
+// An empty node is an alternative only if all replicas of the workload are on one node.
 bool PackingPlugin::isAlternative(const Shape& shape, Share share, NodeIndex best,
                                   NodeIndex other) {
-  // The cost already spreads followed pods, and any other node has less capacity for followers.
+  // A followed pod is one that other pods must join on its node. The cost already spreads such
+  // pods, and any other node has less capacity for the pods that follow.
   if (shape.spec.followed) return false;
   if (share == Share::kFair && !score_->snapshot().usageOf(other).in_use) return false;
   placement::DeviceChoice here;
@@ -102,7 +103,8 @@ std::string PackingPlugin::describe(const Shape& shape, const NodeView& node) {
   return text;
 }
 
-// A node with more than half of the replicas would have more than half, rounded up, with this pod.
+// A node may have half of the replicas, rounded up, including this pod. The pod exceeds that limit
+// if the node already has more than half of the existing replicas.
 ReplicaSpreading::Share PackingPlugin::shareOf(const kubeapi::Pod& pod, NodeIndex node) const {
   if (!spread_replicas_) return Share::kFair;
   const ReplicaCounts::Replicas* siblings = cache_.peers().replicas().siblingsOf(pod);
@@ -136,7 +138,7 @@ NodeIndex PackingPlugin::breakTie(const kubeapi::Pod& pod, const placement::Scor
     chosen = chooseZone({best, equals, results, has_replicas ? &exposure_ : nullptr},
                         *severalZones(cache_.peers()), score_->snapshot());
   }
-  // The nodes that have the image often run the other replicas, so their rules come first.
+  // The nodes that have the image often run the other replicas, so spreading takes precedence.
   const auto is_as_safe = [&, first = chosen](NodeIndex node) {
     return shareOf(pod, node) <= shareOf(pod, first) && !hasEvictedPod(node) &&
            (!has_replicas || exposure_.on(node) <= exposure_.on(first));
@@ -154,7 +156,8 @@ NodeIndex PackingPlugin::breakTie(const kubeapi::Pod& pod, const placement::Scor
   return chosen;
 }
 
-// No filter keeps such pods together, but on a second node the volume would not attach.
+// Returns whether the pod shares a claim that only one node can mount. Such pods must not be
+// spread: no filter keeps them together, but the volume would not attach to a second node.
 bool PackingPlugin::sharesSingleNodeClaim(const kubeapi::Pod& pod) const {
   return std::ranges::any_of(pod.spec.volumes, [&](const kubeapi::PodVolume& volume) {
     if (volume.kind != kubeapi::PodVolume::Kind::kClaim) return false;

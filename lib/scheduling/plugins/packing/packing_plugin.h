@@ -67,7 +67,7 @@ class PackingPlugin final : public ScorePlugin, private ReplicaSpreading {
   const bool spread_replicas_;
   ReplicaExposure exposure_;
   DeviceRequests devices_;
-  std::shared_ptr<const placement::Devices> shared_;  // those that score_ reads
+  std::shared_ptr<const placement::Devices> shared_;  // Keeps alive the devices that score_ reads.
   CacheFacts facts_;
   std::unique_ptr<placement::PackingScore> score_;
 };

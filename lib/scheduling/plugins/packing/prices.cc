@@ -17,19 +17,21 @@ namespace {
 constexpr double kBytesInGib = 1024.0 * 1024 * 1024;
 constexpr double kHighestPrice = 1e9;
 
-// A core is 1. The ratios are near those of the on-demand prices of the large clouds.
+// The default weights of a GiB and of an accelerator, relative to a core. The ratios are near those
+// of the on-demand prices of the large clouds.
 constexpr double kMemoryWeight = 0.125;
 constexpr double kAcceleratorWeight = 32;
 
-// Drivers also publish NICs, CPUs and channels, for which no node is bought.
+// DRA drivers also publish NICs, CPUs and channels, which should not add to a node's price.
 bool isAcceleratorDriver(std::string_view driver) {
   constexpr std::array<std::string_view, 5> kKinds = {"gpu", "tpu", "npu", "neuron", "gaudi"};
-  // "gpu.nvidia.com", "hami-core-gpu.project-hami.io"
+  // Examples are "gpu.nvidia.com" and "hami-core-gpu.project-hami.io".
   const std::string_view first = driver.substr(0, driver.find('.'));
   return std::ranges::any_of(kKinds, [&](auto kind) { return first.ends_with(kind); });
 }
 
-// "nvidia.com/gpu" and "gpu.nvidia.com"; "gpu.intel.com/i915" and "gpu.intel.com".
+// Returns whether the resource and the accelerator driver have the same vendor, like
+// "nvidia.com/gpu" and "gpu.nvidia.com", or "gpu.intel.com/i915" and "gpu.intel.com".
 bool isOfVendor(std::string_view resource, std::string_view driver) {
   const std::string_view domain = resource.substr(0, resource.find('/'));
   return isAcceleratorDriver(driver) &&
@@ -158,14 +160,15 @@ double Prices::weightOf(std::string_view resource) const {
 }
 
 double Prices::scarceUpTo(std::string_view resource) const {
-  // Limits that come with an instance type or a driver: no node is bought for them.
+  // These resources are only limits of an instance type or a driver, so they never count as scarce.
   constexpr std::array<std::string_view, 4> kLimits = {
       "attachable-volumes-", "devices.kubevirt.io/", "vpc.amazonaws.com/pod-eni",
       "vpc.amazonaws.com/PrivateIPv4Address"};
   const auto names_it = [&](std::string_view prefix) { return resource.starts_with(prefix); };
   if (args_.resources.contains(resource) || std::ranges::any_of(kLimits, names_it)) return 0;
   if (isDeviceColumn(resource)) return 0;
-  // Parts of GPUs, in units that tell no price: nvidia.com/gpu.shared, volcano.sh/vgpu-number.
+  // Fractions of GPUs, such as nvidia.com/gpu.shared or volcano.sh/vgpu-number, have no price
+  // because their units vary. They count as scarce if any node lacks them.
   return resource.find("gpu") != std::string_view::npos ? 1 : 0.5;
 }
 

@@ -1,6 +1,6 @@
-// Prices: what a node costs, for Packing, the metrics and simulate. It is the sum of the node's
-// allocatable resources and DRA devices by their weights, unless its instance type has a price.
-// Only ratios matter. Plain values.
+// Prices: what a node costs, for Packing, the metrics and the simulate command. It is the sum of
+// the node's allocatable resources and DRA devices by their weights, unless its instance type has a
+// price. Only ratios matter. Plain values.
 #pragma once
 
 #include <functional>
@@ -23,7 +23,9 @@ class PriceTable;
 // See docs/reference/configuration.md.
 struct PriceArgs {
   using Table = std::map<std::string, double, std::less<>>;
-  Table resources;  // for a core, a GiB or one of an extended resource; others have their default
+  // The weight of a core, a GiB or one unit of an extended resource. Unlisted resources use
+  // defaults.
+  Table resources;
   Table instance_types;
   // Takes precedence over `instance_types`. Null if there is none.
   std::shared_ptr<const PriceTable> nodes;
@@ -35,28 +37,30 @@ struct PriceArgs {
   void write(config::YamlWriter& out) const;
 };
 
-// The devices of a node by the names of their columns, without those that a device plugin offers
-// there as well.
+// Returns a node's DRA devices as one resource amount per driver, without the devices that a device
+// plugin also offers there.
 kubeapi::ResourceAmounts deviceTotalsOf(const dra::Inventory& inventory, const kubeapi::Node& node,
                                         std::span<const dra::DriverUsage> usage,
                                         const PriceArgs& args);
 
 class Prices {
  public:
-  // deviceTotalsOf() a node.
+  // A function that returns deviceTotalsOf() for a node.
   using DevicesOf = std::function<kubeapi::ResourceAmounts(const kubeapi::Node&)>;
 
-  // `nodes`: those of the cluster. The ones that have a price of their own tell in which unit it
-  // is, and the weights are converted to that unit.
+  // `nodes` are the cluster's nodes. The weights are scaled to match the nodes that have a listed
+  // price, so that estimated and listed prices have the same unit.
   explicit Prices(PriceArgs args = {}, std::span<const kubeapi::NodePtr> nodes = {},
                   DevicesOf devices_of = {});
 
-  // Of the unit in which the scheduler counts: a millicore, a byte, a thousandth of a DRA device.
+  // Returns the price of the scheduler's unit of a resource, such as a millicore, a byte or a
+  // thousandth of a DRA device.
   [[nodiscard]] double weightOf(std::string_view resource) const;
-  // Of a resource without a weight: placement::ClusterFacts::scarceUpTo().
+  // For a resource without a weight, returns the largest share of nodes that may have it for it to
+  // count as scarce (placement::ClusterFacts::scarceUpTo()).
   [[nodiscard]] double scarceUpTo(std::string_view resource) const;
   [[nodiscard]] double of(const kubeapi::Node& node) const;
-  // Null: of() estimates it from the node's size.
+  // Returns null if no price is listed. of() then estimates it from the node's size.
   [[nodiscard]] const double* listedPrice(const kubeapi::Node& node) const;
 
  private:
@@ -64,7 +68,7 @@ class Prices {
 
   PriceArgs args_;
   DevicesOf devices_of_;
-  double unit_ = 1;  // of weights, in that of the instance types
+  double unit_ = 1;  // Converts weights to the unit of the listed prices.
 };
 
 }  // namespace stowage::scheduling

@@ -7,7 +7,7 @@ namespace stowage::scheduling {
 const KeyDomains* severalZones(PeerIndex& peers) {
   static const Symbol zone(conventions::kZoneLabel);
   const KeyDomains* zones = peers.topology().domains(zone);
-  // One of the domains is kNoDomain.
+  // size() includes the entry for nodes without a zone, so two zones give a size of 3.
   return zones != nullptr && zones->size() > 2 ? zones : nullptr;
 }
 
@@ -20,7 +20,8 @@ bool ReplicaExposure::prepare(PeerIndex& peers, const kubeapi::Pod& pod,
   in_zone_.assign(zones_->size(), 0);
   for (const auto& [node, count] : replicas_->by_node.items()) {
     if (best == placement::kNoNode) best = node;
-    // Most workloads show their second zone at once, however large they are.
+    // Except for a StatefulSet, one replica in another zone is enough. This usually ends the loop
+    // early, even for a large workload.
     if (!replicas_->of_stateful_set && zones_->of()[node] != zones_->of()[best]) return false;
     in_zone_[zones_->of()[node]] += count;
   }

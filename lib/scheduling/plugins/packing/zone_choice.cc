@@ -30,7 +30,7 @@ placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zone
   const placement::NodeUsage::Node best = snapshot.usageOf(choice.best.node);
   std::vector<Zone> usage(zones.size());
   for (NodeIndex index = 0; index < choice.results.size(); ++index) {
-    // The capacity of other pools is of no use to such pods.
+    // Ignore nodes that pods like this one can never use, such as those of other node pools.
     if (choice.results[index].fit == placement::Fit::kUnresolvable) continue;
     const placement::NodeUsage::Node& node = snapshot.usageOf(index);
     if (!node.in_use || node.node_class != best.node_class) continue;

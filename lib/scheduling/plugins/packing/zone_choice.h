@@ -1,5 +1,5 @@
-// Chooses the zone of a node that is opened anyway, so that later replicas find capacity in several
-// zones, however the names of the nodes sort. Single-threaded.
+// If a pod needs an empty node anyway, this code chooses the zone, so that later replicas find
+// capacity in several zones, however the names of the nodes sort. Single-threaded.
 #pragma once
 
 #include <span>
@@ -14,9 +14,9 @@ namespace stowage::scheduling {
 
 struct ZoneChoice {
   placement::ScoredNode best;                        // the empty node that the scores selected
-  std::span<const placement::ScoredNode> equals;     // the nodes with its sum of scores
-  std::span<const placement::FilterResult> results;  // of the pod's filters, by slot
-  const ReplicaExposure* exposure = nullptr;         // null: the pod has no replicas to avoid
+  std::span<const placement::ScoredNode> equals;     // The nodes with the same total score.
+  std::span<const placement::FilterResult> results;  // The pod's filter results, indexed by node.
+  const ReplicaExposure* exposure = nullptr;         // Null if the pod has no replicas to avoid.
 };
 
 // Returns whether both nodes are in use with equal points, or both are empty with about equal
@@ -24,8 +24,9 @@ struct ZoneChoice {
 bool costsTheSame(const placement::ScoredNode& node, const placement::ScoredNode& best,
                   placement::PackingSnapshot& snapshot);
 
-// Returns an empty node with the price of `best`. Its zone exposes the pod least. If several do, it
-// has the least free capacity on nodes in use, and then the fewest such nodes.
+// Returns an empty node with the price of `best`. It prefers the zone whose loss would harm the
+// pod's workload least, then the zone with the least free capacity on nodes in use, and then the
+// zone with the fewest such nodes.
 placement::NodeIndex chooseZone(const ZoneChoice& choice, const KeyDomains& zones,
                                 placement::PackingSnapshot& snapshot);
 

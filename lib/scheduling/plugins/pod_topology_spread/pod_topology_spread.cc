@@ -34,7 +34,7 @@ using placement::FilterResult;
 using placement::Fit;
 using placement::NodeIndex;
 
-// FilterResult::reasons.
+// The values of FilterResult::reasons.
 constexpr std::uint64_t kMissingLabel = 1;
 constexpr std::uint64_t kSkew = 2;
 

@@ -1,6 +1,6 @@
-// PodTopologySpread: keeps the pods that a selector names even over the domains of a topology key.
-// Filter (DoNotSchedule) and score (ScheduleAnyway). Single-threaded; refers to the ClusterCache's
-// PeerIndex, which outlives it. Source of the semantics and texts: kube-scheduler
+// PodTopologySpread: spreads the pods that match a selector evenly over the domains of a topology
+// key. Filter (DoNotSchedule) and score (ScheduleAnyway). Single-threaded; refers to the
+// ClusterCache's PeerIndex, which outlives it. Source of the semantics and texts: kube-scheduler
 // plugins/podtopologyspread/{filtering,scoring,plugin}.go, v1.36.3.
 #pragma once
 
@@ -23,17 +23,18 @@ class SpreadNodes {
   [[nodiscard]] const KeyDomains* domains(std::size_t constraint) const {
     return domains_[constraint];
   }
-  // Whether the node takes part at all.
+  // Returns whether the node exists and has the topology keys that prepare() required.
   [[nodiscard]] bool takesPart(placement::NodeIndex node) const { return keyed_[node] != 0; }
-  // By slot: 1 when the node's pods count for that constraint.
+  // Returns a flag for each node index, which is 1 when the node's pods count for that constraint.
   const std::vector<std::uint8_t>& counting(const SpreadConstraint& constraint, const Shape& shape);
 
  private:
   PeerIndex& peers_;
   NodePolicies policies_;
-  std::vector<const KeyDomains*> domains_;  // null: no node has the key
+  // One entry per constraint, which is null if no node has its key.
+  std::vector<const KeyDomains*> domains_;
   std::vector<std::uint8_t> keyed_;
-  // What keyed_ holds for: the version of the topology, and the keys that a node must have.
+  // The topology version and the required keys for which keyed_ was computed.
   std::pair<std::uint64_t, std::vector<const KeyDomains*>> keyed_for_;
   std::vector<std::uint8_t> counting_;
 };
@@ -59,9 +60,10 @@ class PodTopologySpread final : public InterPodFilter {
     const KeyDomains* domains = nullptr;
     std::vector<std::uint8_t> closed;  // by domain: one more pod would exceed maxSkew
   };
-  // Fills counts_, too. Returns what the count of a domain needs added to give its skew.
+  // Fills `gate` and counts_. Returns the offset that turns a domain's pod count into its skew.
   std::int64_t prepareGate(const SpreadConstraint& constraint, const Shape& shape, Gate& gate);
-  // After prepareGate(). Sets in `common` what holds for all nodes.
+  // Call this after prepareGate(). It also sets the fields of `common` that are equal for all
+  // nodes.
   std::vector<SpreadDomain> countDomains(const kubeapi::Pod& pod, const Shape& shape,
                                          SpreadConstraint constraint, const KeyDomains& keys,
                                          SpreadViolation& common);

@@ -13,12 +13,12 @@ namespace stowage::scheduling {
 
 struct PodTopologySpreadArgs {
   bool system_defaults = true;  // defaultingType System: kube-scheduler's own constraints, all soft
-  // defaultingType List. Without selectors: the owner and the Services of the pod give them.
+  // Used with defaultingType List. Their selectors are derived from each pod's owner and Services.
   std::vector<kubeapi::TopologySpreadConstraint> default_constraints;
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;
-  // A profile that packs spreads no pod that does not ask for it.
+  // Turns off the system defaults, so that a packing profile spreads only pods that ask for it.
   void usePackingDefaults() { system_defaults = false; }
 };
 

@@ -1,10 +1,11 @@
-// The side of the filter that reports its counts (framework/filter_facts.h).
+// The part of PodTopologySpread that reports pod counts for explanations
+// (framework/filter_facts.h).
 #include "scheduling/plugins/pod_topology_spread/pod_topology_spread.h"
 
 namespace stowage::scheduling {
 namespace {
 
-// Of the pods that the constraint counts, those that an earlier or later template made.
+// Narrows `counted` to pods whose pod-template-hash differs from that of `pod`.
 PodPredicate ofOtherRevisions(PodPredicate counted, const kubeapi::Pod& pod) {
   static const Symbol hash("pod-template-hash");
   const Symbol* own = pod.meta.labels.find(hash);

@@ -12,14 +12,14 @@ bool hasAllKeys(const kubeapi::Node& node, const std::vector<SpreadConstraint>& 
   });
 }
 
-// Any label or taint may decide whether the node counts, which upstream asks of topology keys only.
+// A change of any label or taint may decide whether the node counts. Among labels, kube-scheduler
+// considers only the topology keys.
 bool nodeHelps(const kubeapi::Node* before, const kubeapi::Node* after,
                const std::vector<SpreadConstraint>& constraints) {
   return (before != nullptr && hasAllKeys(*before, constraints)) ||
          (after != nullptr && hasAllKeys(*after, constraints));
 }
 
-// Whether the pod matches by its labels.
 bool matchesSelector(const SpreadConstraint& constraint, const kubeapi::Pod& pod) {
   return !constraint.counted.terms.empty() &&
          kubeapi::matches(constraint.counted.terms.front().selector, pod.meta.labels);

@@ -11,7 +11,7 @@ using placement::NodeIndex;
 
 constexpr std::string_view kHostname = "kubernetes.io/hostname";
 
-// Counts of keys with few domains must not drown in those of keys with many.
+// A key with more domains has fewer pods in each, so its counts get a higher weight.
 double domainWeight(std::size_t domains) { return std::log(static_cast<double>(domains + 2)); }
 
 double contribution(std::int64_t count, std::int32_t max_skew, double weight) {
@@ -41,12 +41,13 @@ void PodTopologySpreadScore::score(std::span<const NodeIndex> feasible,
     }
   }
   for (std::size_t i = 0; i < feasible.size(); ++i) {
-    // Half away from zero, as upstream's math.Round.
+    // Round halves away from zero, as upstream's math.Round.
     raw[i] = nodes_.takesPart(feasible[i]) ? static_cast<std::int64_t>(std::round(sums_[i])) : 0;
   }
 }
 
-// Hosts count their own pods, whatever the node policies say.
+// For the hostname key, each node's own pods count regardless of nodeAffinityPolicy and
+// nodeTaintsPolicy.
 void PodTopologySpreadScore::addHost(std::size_t index, std::span<const NodeIndex> feasible) {
   const SpreadConstraint& constraint = constraints_[index];
   const auto& of = nodes_.domains(index)->of();
@@ -66,7 +67,7 @@ void PodTopologySpreadScore::addHost(std::size_t index, std::span<const NodeInde
 void PodTopologySpreadScore::addDomains(std::size_t index, std::span<const NodeIndex> feasible) {
   const SpreadConstraint& constraint = constraints_[index];
   const auto& of = nodes_.domains(index)->of();
-  // Where nodes without the key take part, they are one more domain for the weight, as upstream.
+  // If nodes without the key are scored, they count as one more domain, as in kube-scheduler.
   candidate_.assign(nodes_.domains(index)->size(), 0);
   std::size_t domains = 0;
   for (const NodeIndex node : feasible) {

@@ -24,7 +24,8 @@ SpreadConstraint constraintOf(const kubeapi::TopologySpreadConstraint& given,
   out.honor_affinity = given.node_affinity_policy.empty() || given.node_affinity_policy == "Honor";
   out.honor_taints = given.node_taints_policy == "Honor";
   out.counted.skip_terminating = true;
-  if (!given.label_selector) return out;  // selects nothing, whatever label keys say
+  // Without a selector, the constraint matches no pods regardless of matchLabelKeys.
+  if (!given.label_selector) return out;
   PodTerm term;
   term.selector = *given.label_selector;
   if (features.match_label_keys_in_pod_topology_spread)

@@ -26,17 +26,17 @@ struct SpreadConstraint {
   bool self = false;           // the pod itself matches
 };
 
-// Which constraints hold for a pod: its own, or when it has none the profile's defaults, over the
-// siblings that its Services and its controller tell. Refers to `workloads`, which outlives it.
+// SpreadRules finds a pod's constraints. A pod without its own gets the profile's defaults, which
+// count the pods that its Services and its controller select. `workloads` must outlive this object.
 class SpreadRules {
  public:
   SpreadRules(const PodTopologySpreadArgs& args, WorkloadSelectors& workloads,
               const kubeapi::SchedulerFeatures& features);
-  // Those of one kind (whenUnsatisfiable).
+  // Returns the pod's DoNotSchedule constraints, or else its ScheduleAnyway constraints.
   [[nodiscard]] std::vector<SpreadConstraint> of(const kubeapi::Pod& pod,
                                                  bool do_not_schedule) const;
-  // Nodes that lack the key of any constraint are not scored. Not so with upstream's own defaults:
-  // a node without a zone is still one host among others.
+  // Returns whether only nodes with the keys of all constraints are scored. kube-scheduler's system
+  // defaults are the exception, so that pods still spread over nodes without a zone label.
   [[nodiscard]] bool scoresNeedAllKeys(const kubeapi::Pod& pod) const {
     return !system_ || !pod.spec.spread.empty();
   }
@@ -48,11 +48,12 @@ class SpreadRules {
   WorkloadSelectors& workloads_;
 };
 
-// Which nodes a pod's node affinity and tolerations let count, as flat arrays by slot, kept for the
-// pods asked about last while no node's labels or taints change. Single-threaded.
+// NodePolicies computes which nodes match a pod's node affinity or tolerations. It caches recent
+// results until the labels or taints of a node change. Single-threaded.
 class NodePolicies {
  public:
-  // By slot: 1 when the node counts. Empty: every node does. Valid until the next call but one.
+  // Returns a flag for each node index, which is 1 if the node counts. An empty result means that
+  // all nodes count. The result stays valid across one more call.
   const std::vector<std::uint8_t>& honoringAffinity(const Shape& shape,
                                                     const NodeTopology& topology);
   const std::vector<std::uint8_t>& honoringTaints(const Shape& shape, const NodeTopology& topology);
@@ -60,7 +61,7 @@ class NodePolicies {
  private:
   static constexpr std::size_t kKept = 64;
   struct Entry {
-    bool taints = false;  // else affinity
+    bool taints = false;  // True for a result about taints, false for one about node affinity.
     kubeapi::Labels node_selector;
     std::optional<kubeapi::NodeSelector> node_required;
     std::vector<kubeapi::Toleration> tolerations;
@@ -69,7 +70,7 @@ class NodePolicies {
   Entry* find(bool taints, const Shape& shape, const NodeTopology& topology);
 
   std::uint64_t version_ = 0;
-  std::list<Entry> entries_;  // the one asked about last in front
+  std::list<Entry> entries_;  // The most recently used entry comes first.
 };
 
 }  // namespace stowage::scheduling

@@ -14,9 +14,10 @@ inline constexpr const char* kFewestPods = "FewestPods";
 
 // See docs/reference/configuration.md.
 struct RandomArgs {
-  std::int64_t d = 2;                         // nodes drawn for each pod
-  std::int64_t seed = 0;                      // another seed, other nodes
-  std::string best = kFewestPodsPerCapacity;  // or kFewestPods, or a score that rates nodes
+  std::int64_t d = 2;     // nodes drawn for each pod
+  std::int64_t seed = 0;  // A different seed draws different nodes.
+  // How the drawn nodes are compared: one of the constants above, or the name of a score plugin.
+  std::string best = kFewestPodsPerCapacity;
 
   void read(config::ObjectReader& reader);
   void write(config::YamlWriter& out) const;

@@ -41,7 +41,8 @@ RandomPlugin::RandomPlugin(const Handle& handle)
     score_ = knownPlugins()[pluginId(args_.best)].score(handle);
 }
 
-// By the uid: a retry and an inspection draw the same nodes, and so does the next scheduler.
+// The pod's UID seeds the draw, so retries, inspections and a restarted scheduler get the same
+// nodes.
 std::vector<NodeIndex> RandomPlugin::draw(const kubeapi::Pod& pod, const Candidates& nodes) const {
   base::Rng rng(placement::hashOfBoth(static_cast<std::uint64_t>(args_.seed),
                                       placement::hashOfText(pod.meta.uid.view())));
@@ -63,7 +64,7 @@ std::int64_t RandomPlugin::capacity(NodeIndex node) const {
 std::int64_t RandomPlugin::worth(const Shape& shape, NodeIndex node) {
   constexpr std::int64_t kPrecision = 1'000'000'000;
   const std::int64_t pods = cache_.state().requested(placement::kPods, node);
-  // With the new pod: of two empty nodes, the larger one is better.
+  // Count the new pod too, so that the larger of two empty nodes wins.
   if (per_capacity_) return -(pods + 1) * kPrecision / capacity(node);
   if (score_ == nullptr) return -pods;
   if (!score_->applies(shape)) return 0;

@@ -37,13 +37,13 @@ class RandomPlugin final : public SelectionPlugin {
   [[nodiscard]] std::vector<placement::NodeIndex> draw(const kubeapi::Pod& pod,
                                                        const placement::Candidates& nodes) const;
   [[nodiscard]] std::int64_t capacity(placement::NodeIndex node) const;
-  // The higher, the better.
+  // Rates a node for the pod. Higher is better.
   std::int64_t worth(const Shape& shape, placement::NodeIndex node);
 
   const RandomArgs args_;
   const bool per_capacity_;
   const ClusterCache& cache_;
-  std::unique_ptr<ScorePlugin> score_;  // null: the fewest pods
+  std::unique_ptr<ScorePlugin> score_;  // Null if nodes are compared by their number of pods.
 };
 
 }  // namespace stowage::scheduling

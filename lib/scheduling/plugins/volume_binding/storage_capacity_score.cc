@@ -28,7 +28,8 @@ std::map<Symbol, Storage> storageByClass(const VolumePlan& plan) {
     if (provision.pool == nullptr) continue;
     Storage& storage = classes[classOf(*provision.claim)];
     storage.requested = kubeapi::saturatingAdd(storage.requested, provision.claim->request.value());
-    // Of the class's last claim, not the sum: claims of one class may share a pool.
+    // Use the pool capacity of the class's last claim instead of a sum, because claims may share a
+    // pool.
     const auto& capacity = provision.pool->capacity;
     storage.capacity = capacity ? capacity->value() : 0;
   }
@@ -48,7 +49,7 @@ std::int64_t storageScore(const VolumePlan& plan, std::span<const placement::Cur
     sum += placement::heightAt(curve, used);
   }
   const auto count = static_cast<std::int64_t>(classes.size());
-  return (2 * sum + count) / (2 * count);  // to the nearest, halves up
+  return (2 * sum + count) / (2 * count);  // Rounds the mean to the nearest integer, halves up.
 }
 
 bool StorageCapacityScore::applies(const Shape& shape) const {

@@ -27,8 +27,9 @@ class StorageCapacityScore final : public ScorePlugin {
   const std::vector<placement::CurvePoint> curve_;
 };
 
-// 0 to 100: the mean over the storage classes. If the plan binds existing volumes, only these
-// count; otherwise the pools in which new volumes are made. 0: there is neither.
+// Returns the mean score of the storage classes, from 0 to 100. If the plan binds existing volumes,
+// only these count. Otherwise the pools that provision new volumes count. Returns 0 if the plan has
+// neither.
 std::int64_t storageScore(const VolumePlan& plan, std::span<const placement::CurvePoint> curve);
 
 }  // namespace stowage::scheduling

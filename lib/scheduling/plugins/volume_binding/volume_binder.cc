@@ -18,7 +18,7 @@ kubeapi::ClaimReference referenceTo(const kubeapi::PersistentVolumeClaim& claim)
   return {claim.meta.ns, claim.meta.name, claim.meta.uid};
 }
 
-// Claimed for that claim by name, if not yet by uid.
+// Returns whether the volume's claimRef names this claim. The reference may still lack the UID.
 bool isFor(const kubeapi::PersistentVolume& volume, const kubeapi::ClaimReference& claim) {
   return volume.claim && volume.claim->ns == claim.ns && volume.claim->name == claim.name &&
          (volume.claim->uid.empty() || volume.claim->uid == claim.uid);
@@ -33,7 +33,7 @@ void VolumeBinder::addBinding(PendingVolumes& pending, const VolumePlan::Binding
   Step step;
   step.write.name = volume.meta.name;
   step.write.resource_version = volume.meta.resource_version;
-  // An admin's own reference is not the controller's.
+  // If an administrator pre-bound the volume, do not annotate it as bound by the controller.
   const bool mark = !isFor(volume, claim) && volume.meta.annotations.find(by_controller) == nullptr;
   step.write.change = ClaimVolume{claim, binding.claim->meta.resource_version, mark};
   step.done = volume.claim == claim;
@@ -68,7 +68,7 @@ VolumeBinder::VolumeBinder(const BindingPluginEnvironment& environment)
                                             "node had been chosen; operation is always bind.",
                                             {{"operation", "bind"}})) {}
 
-// Assumes the volumes, so that no other pod is decided with them.
+// Marks the volumes as taken in the cache, so that no other pod gets them.
 base::Status VolumeBinder::reserve(const PodOnNode& pod) {
   const VolumePlan plan = planVolumes(environment_.cache, pod.shape, pod.node);
   if (!plan.fits) return {base::Code::kUnavailable, "the volumes no longer fit the node"};
@@ -213,7 +213,8 @@ void VolumeBinder::runTimers() {
   }
 }
 
-// What was written stays assumed until the watch shows it: it has happened.
+// Releases the cache's reservations for steps that were not written, and returns whether there were
+// any. Written steps have taken effect, so they stay reserved until the watch shows them.
 bool VolumeBinder::revert(const PendingVolumes& pending) {
   bool any = false;
   StorageState& storage = storage_;

@@ -64,7 +64,7 @@ class VolumeBinder final : public BindingPlugin {
     std::size_t next = 0;             // the step that is being written
     std::uint64_t number = 0;         // distinguishes answers to an earlier attempt of the pod
     base::Duration timeout{};
-    // kWriting: when to try a full writer again. kWaiting: the deadline.
+    // In kWriting, when to retry after the writer's queue was full. In kWaiting, the bind deadline.
     base::SteadyTime due = base::SteadyTime::max();
   };
 
@@ -85,7 +85,7 @@ class VolumeBinder final : public BindingPlugin {
   std::unordered_map<Symbol, PendingVolumes> pending_;                        // by uid of the pod
   std::unordered_map<ClaimKey, std::vector<Symbol>, ClaimKeyHash> by_claim_;  // uids of pods
   std::uint64_t last_number_ = 0;
-  base::SteadyTime next_due_ = base::SteadyTime::max();  // not after any pod's
+  base::SteadyTime next_due_ = base::SteadyTime::max();  // Never later than any pod's `due`.
 };
 
 std::unique_ptr<BindingPlugin> makeVolumeBinder(const BindingPluginEnvironment& environment);

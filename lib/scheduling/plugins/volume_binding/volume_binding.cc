@@ -104,7 +104,8 @@ void VolumeBinding::assume(const kubeapi::Pod& pod, const Shape& shape, const No
   StorageState& storage = trial.cache().storage();
   const Symbol uid = pod.meta.uid;
   const VolumePlan plan = planVolumes(cache_, shape, node);
-  // Pods may share a claim: an assumption for another pod must outlast this trial.
+  // Pods may share a claim. Skip volumes that are already reserved, because rolling back this trial
+  // must not undo another pod's reservation.
   for (const VolumePlan::Binding& binding : plan.bindings) {
     const Symbol volume = binding.volume->meta.name;
     if (storage.volume(volume)->assumed_claim) continue;
@@ -114,7 +115,8 @@ void VolumeBinding::assume(const kubeapi::Pod& pod, const Shape& shape, const No
   }
   for (const VolumePlan::Provision& provision : plan.provisions) {
     const ClaimKey claim = keyOf(*provision.claim);
-    // A selected node would keep the other members from all other nodes.
+    // Select no node for a claim that several nodes can share. That would force the other members
+    // of the pod's gang onto this node.
     if (isSharedByNodes(*provision.claim) || storage.claim(claim)->selectedNode() != nullptr)
       continue;
     storage.assumeSelected(claim, node.info.name, uid);

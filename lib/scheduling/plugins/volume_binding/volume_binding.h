@@ -1,7 +1,7 @@
 // VolumeBinding (the filter; storage_capacity_score.h has the score): claims that are bound must be
 // usable from the node; claims that wait for the scheduler must find a volume, or a class that can
-// make one there. VolumeBinder (volume_binder.h) does what follows from the choice of a node.
-// Refers to the cache, which outlives it. Source: kube-scheduler plugins/volumebinding, v1.36.3.
+// make one there. VolumeBinder (volume_binder.h) binds the claims once a node is chosen. Refers to
+// the cache, which outlives it. Source: kube-scheduler plugins/volumebinding, v1.36.3.
 #pragma once
 
 #include "scheduling/cache/cluster_cache.h"
@@ -33,8 +33,8 @@ class VolumeBinding final : public FilterPlugin {
   const ClusterCache& cache_;
 };
 
-// What has to be written for a pod of the shape on a node that check() took; empty when its volumes
-// are bound, or when it has none.
+// What has to be written for a pod of the shape on a node that check() accepted; empty when its
+// volumes are bound, or when it has none.
 VolumePlan planVolumes(const ClusterCache& cache, const Shape& shape, const NodeView& node);
 
 }  // namespace stowage::scheduling

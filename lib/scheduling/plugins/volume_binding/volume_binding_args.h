@@ -1,5 +1,5 @@
-// VolumeBindingArgs: how long volumes may take to be bound, and how good a node is whose storage is
-// used to some degree. Value type.
+// VolumeBindingArgs holds the timeout for binding volumes, and the curve that maps a node's storage
+// utilization to a score. Value type.
 #pragma once
 
 #include <cstdint>

@@ -19,9 +19,10 @@ PluginDefinition defineVolumeZone() {
 namespace {
 
 constexpr std::uint64_t kConflict = 1;
-constexpr std::uint64_t kOtherZone = 2;
+constexpr std::uint64_t kZoneLookupFailed = 2;
 
-// The node's word for what a volume calls by its own, older or newer, label.
+// Returns the node's value for a volume's zone or region label, or null. A deprecated beta label
+// falls back to its current equivalent.
 const Symbol* labelOfNode(const kubeapi::Labels& labels, const Symbol& key) {
   static const Symbol zone(kZoneLabel);
   static const Symbol region(kRegionLabel);
@@ -61,7 +62,7 @@ placement::FilterResult VolumeZone::check(const Shape& shape, const NodeView& no
   using placement::Fit;
   const VolumeFacts& facts = volumeFactsOf(cache_.storage(), shape);
   if (!facts.zone_reject.empty()) {
-    return {.reasons = kOtherZone, .rule = rule, .fit = Fit::kUnresolvable};
+    return {.reasons = kZoneLookupFailed, .rule = rule, .fit = Fit::kUnresolvable};
   }
   const kubeapi::Labels& labels = node.node.meta.labels;
   // A cluster of one zone may have nodes without any such label.

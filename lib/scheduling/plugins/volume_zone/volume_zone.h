@@ -1,5 +1,5 @@
-// VolumeZone: zone and region labels of bound volumes against those of the node. Refers to the
-// cache, which outlives it. Source: kube-scheduler plugins/volumezone, v1.36.3.
+// VolumeZone checks the zone and region labels of bound volumes against those of the node. Refers
+// to the cache, which outlives it. Source: kube-scheduler plugins/volumezone, v1.36.3.
 #pragma once
 
 #include "scheduling/cache/cluster_cache.h"
