@@ -9,6 +9,7 @@
 #include "conventions/pod_marks.h"
 #include "scheduling/cache/pod_marks.h"
 #include "scheduling/cycle/before_attempt.h"
+#include "scheduling/cycle/node_events.h"
 #include "scheduling/cycle/storage_events.h"
 #include "scheduling/outcomes/pod_outcomes.h"
 #include "scheduling/state/nominations.h"
@@ -19,46 +20,6 @@ namespace stowage::scheduling {
 namespace {
 
 constexpr std::string_view kAssignedDelete = "AssignedPodDelete";
-
-ActionType actionsOf(const ClusterCache::NodeChange& change) {
-  if (change.before == nullptr) return ActionType::kAdd;
-  const kubeapi::Node& old = *change.before;
-  const kubeapi::Node& now = *change.info->node;
-  ActionType actions = ActionType::kNone;
-  if (!(old.meta.labels == now.meta.labels)) actions |= ActionType::kUpdateNodeLabel;
-  if (!(old.taints == now.taints) || old.unschedulable != now.unschedulable)
-    actions |= ActionType::kUpdateNodeTaint;
-  if (!(old.allocatable == now.allocatable)) actions |= ActionType::kUpdateNodeAllocatable;
-  if (old.declared_features != now.declared_features)
-    actions |= ActionType::kUpdateNodeDeclaredFeature;
-  return actions;
-}
-
-// DaemonSets that did not select or tolerate the node may do so now. They all tolerate a cordon.
-bool opensToDaemons(const Context& context, const ClusterCache::NodeChange& change) {
-  const kubeapi::Node& node = *change.info->node;
-  if (change.before == nullptr) {
-    // The first list also adds nodes, but no pod has been tried by then.
-    return context.queue.hasTriedAnyPod() &&
-           node.meta.creation_time > context.clock.wallNow() - std::chrono::minutes(1);
-  }
-  return change.before->meta.labels != node.meta.labels ||
-         std::ranges::any_of(change.before->taints, [&](const kubeapi::Taint& taint) {
-           return taint.effect != kubeapi::TaintEffect::kPreferNoSchedule &&
-                  taint.key.view() != "node.kubernetes.io/unschedulable" &&
-                  std::ranges::count(node.taints, taint) == 0;
-         });
-}
-
-// Upstream counts an update of several properties under each; one of them is enough here.
-std::string_view nodeLabelOf(ActionType actions) {
-  if (anyOf(actions, ActionType::kAdd)) return "NodeAdd";
-  if (anyOf(actions, ActionType::kUpdateNodeAllocatable)) return "NodeUpdateNodeAllocatable";
-  if (anyOf(actions, ActionType::kUpdateNodeTaint)) return "NodeUpdateNodeTaint";
-  if (anyOf(actions, ActionType::kUpdateNodeDeclaredFeature))
-    return "NodeUpdateNodeDeclaredFeature";
-  return "NodeUpdateNodeLabel";
-}
 
 // The API server raises the generation whenever the spec changes (pods: since 1.34).
 bool specUnchanged(const kubeapi::Pod& a, const kubeapi::Pod& b) {
@@ -142,7 +103,7 @@ void EventHandlers::onPodUpdate(const kubeapi::PodPtr& pod) {
     onUnscheduledPod(pod, *profile);
   } else if (!pod->meta.deletion_time) {
     keepForLaterProfiles(pod);
-    nominationSeen(context_, pod);  // by its own scheduler
+    nominationSeen(context_, pod);  // The other scheduler may have nominated a node.
   } else {
     forgetOtherPod(pod);
     endNomination(context_, pod, Symbol());
@@ -157,7 +118,8 @@ void EventHandlers::onAssignedPod(const kubeapi::PodPtr& pod) {
   learnFromUpdate(context_.outcomes, context_.clock, known, *pod);
   const ClusterCache::PlacedChange change = context_.cache.setPlaced(pod);
   binding_.onAssignedPod(uid);
-  // A released pod has two owners. This check keeps the work off the path of ordinary pods.
+  // A pod that was released from its controller, so that its replacement starts first, has two
+  // owners. This check keeps the work off the path of ordinary pods.
   if (pod->meta.owners.size() > 1 || !context_.surges.empty())
     context_.surges.onAssignedPod(*pod, context_.clock.wallNow(), context_.queue);
   if (change.what != ClusterCache::Placed::kUpdated && conventions::isDaemon(*pod)) {
@@ -183,7 +145,7 @@ void EventHandlers::onUnscheduledPod(const kubeapi::PodPtr& pod, std::uint32_t p
   const bool assumed = context_.cache.find(pod->meta.uid) != nullptr;
   if (pod->meta.deletion_time) {
     endNomination(context_, pod, Symbol());
-    // A finalizer may keep it for long, and it needs no volumes and no node any more.
+    // Cancel the binding now, because a finalizer may delay the deletion event for a long time.
     if (assumed) binding_.cancel(pod->meta.uid, "the pod is being deleted");
   } else if (!assumed) {
     nominationSeen(context_, pod);
@@ -237,7 +199,7 @@ void EventHandlers::onPodDelete(const kubeapi::PodPtr& last_known) {
   const ClusterCache::Left left = context_.cache.remove(uid);
   if (!left.found) return;
   learnFromEnd(context_.outcomes, context_.clock, *last_known, left.node);
-  // A kubelet that restarts can reject running pods, which is no collision.
+  // A restarting kubelet can reject running pods. That is not a collision between two schedulers.
   if (left.node != nullptr && left.pod->status.phase.view() != "Running" &&
       conventions::wasRejectedForCapacity(*last_known))
     onPodRejected(*last_known, *left.node);
@@ -330,7 +292,8 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::Namespace>& change) {
   requeuePods(context_, event);
 }
 
-// Upstream waits for the five-minute flush here.
+// Services and controllers determine default spreading. kube-scheduler does not requeue pods when
+// they change, and relies on its five-minute flush.
 void EventHandlers::onChange(const WorkloadChange& change) {
   if (!context_.cache.workloads().apply(change)) return;
   static const PluginSet spreading = bitOf(pluginId("PodTopologySpread"));
@@ -345,7 +308,7 @@ void EventHandlers::onChange(const ObjectChange<kubeapi::PodDisruptionBudget>& c
   } else {
     preemption_.budgets().remove(change.before->meta.ns, change.before->meta.name);
   }
-  // Gangs preempt within the budgets only.
+  // Gangs never violate a budget when they preempt, so a larger budget may help them.
   const bool allows_more = change.before != nullptr &&
                            (change.after == nullptr ||
                             change.after->disruptions_allowed > change.before->disruptions_allowed);
@@ -398,7 +361,7 @@ void EventHandlers::onStorageAccess(const StorageOutage& outage) {
   }
   base::log().info("storage objects can be read again", {{"resource", resource}});
   ClusterEvent event;
-  // Any of them: pods with persistent volumes need all storage resources.
+  // Any storage resource would do here, because pods with persistent volumes need all of them.
   event.resource = EventResource::kPersistentVolumeClaim;
   event.actions = ActionType::kReadable;
   event.label = "StorageReadable";
