@@ -1,4 +1,5 @@
-// What comes before the decision about a popped pod, alone or in a gang. Single-threaded.
+// These functions check and prepare a pod or gang member before its scheduling attempt.
+// Single-threaded.
 #pragma once
 
 #include <optional>
@@ -9,13 +10,15 @@
 
 namespace stowage::scheduling {
 
-// PreEnqueue. If a plugin misses an object, returns until when the pod waits for it without an
-// attempt.
+// Runs the PreEnqueue plugins. If an object that the pod needs is missing, returns until when the
+// pod waits for it without an attempt.
 std::optional<base::SteadyTime> runPreEnqueue(Context& context, QueuedPod& entry);
-// An object that the pod names has changed, or its name in the pod's status.
+// Requeues the pod after a change of an object that it refers to, or of that reference in its
+// status.
 void requeueForOwnObject(Context& context, QueuedPod& entry, std::string_view event);
 
-// Gives the pod the shape that its other objects have now.
+// Recomputes the pod's shape (its requests and constraints) if that depends on other objects, such
+// as ResourceClaims.
 void refreshShape(Context& context, QueuedPod& entry);
 
 std::optional<Failure> cannotBeTried(const Context& context, const QueuedPod& entry);

@@ -76,7 +76,8 @@ bool DeferredResizes::evaluateOne() {
     forget(uid);
     return true;
   }
-  // Only the watch ends a resize, so a failed write is repeated after the backoff.
+  // A resize is tracked until a watch event ends it, so a failed write is retried after the
+  // backoff.
   Resize& resize = resizes_.at(uid);
   by_time_.erase(by_time_.begin());
   resize.due = context_.clock.now() + resize.backoff;

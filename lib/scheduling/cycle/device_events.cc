@@ -41,7 +41,7 @@ void requeueForClaim(Context& context, const ObjectChange<kubeapi::ResourceClaim
       before->reserved_for == after->reserved_for)
     return;
   auto pods = context.cache.devices().takeWaiters(keyOf(*change.latest()));
-  // No pod names the claim for its extended resources.
+  // A claim for extended resources does not appear in its pod's spec, so find the pod as its owner.
   pods.insert(controllerUidOf(*change.latest()));
   for (const Symbol& uid : pods) {
     if (QueuedPod* entry = context.queue.find(uid))

@@ -1,5 +1,5 @@
-// Which waiting pods a change of devices or ResourceClaims may help. The caller applies the change
-// to the cache first. Single-threaded.
+// These functions requeue the pending pods that a change of devices or ResourceClaims may help. The
+// caller applies the change to the cache first. Single-threaded.
 #pragma once
 
 #include <string_view>
@@ -12,9 +12,10 @@ namespace stowage::scheduling {
 // More devices may be available on these nodes.
 void requeueForDevices(Context& context, EventResource resource, const dra::AffectedNodes& nodes,
                        std::string_view event);
-// The pods that use the claim.
+// Requeues the pods that use the claim.
 void requeueForClaim(Context& context, const ObjectChange<kubeapi::ResourceClaim>& change);
-// The classes have changed, or what can be read: pods may need other devices than before.
+// Call this when a DeviceClass or the access to a device API changes. Pods may then need other
+// devices than before.
 void requeueForClasses(Context& context, std::string_view event);
 
 }  // namespace stowage::scheduling

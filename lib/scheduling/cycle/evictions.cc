@@ -135,7 +135,8 @@ void Evictions::nominationFinished(const PodRef& pod, WriteOutcome outcome,
   if (pending.unanswered == 0) finish(preemptor);
 }
 
-// The cluster has changed while the nomination was written.
+// Returns whether the preemptor now fits without evictions. The cluster may have changed while the
+// nomination was written.
 bool Evictions::fitsAlready(const PendingPreemption& pending) const {
   const QueuedPod* entry = context_.queue.find(pending.preemptor.uid);
   const placement::NodeIndex node = context_.cache.state().findNode(pending.node);
@@ -146,7 +147,8 @@ bool Evictions::fitsAlready(const PendingPreemption& pending) const {
   return result.fit == placement::Fit::kFits || fitsElsewhere(*entry);
 }
 
-// Events that would have requeued the preemptor found it held: a new node, for example.
+// The queue does not requeue a pod during its preemption. If an event such as a new node arrived in
+// that time, this checks whether the pod now fits anywhere.
 bool Evictions::fitsElsewhere(const QueuedPod& entry) const {
   // Nodes that extenders rejected look feasible here.
   if (!entry.requeued_in_hold || (entry.unschedulable_plugins & kExtenderRejector) != 0)
@@ -255,7 +257,8 @@ void Evictions::onPodDelete(const Symbol& uid) {
 
 void Evictions::cancelBeforeEviction(const Symbol& preemptor) {
   const auto found = pending_.find(preemptor);
-  // Evictions that were sent will be answered. The answer to a nomination finds nothing here.
+  // Keep the entry once evictions have been sent, because their responses finish it. A late
+  // response to the nomination of an erased entry is ignored.
   if (found != pending_.end() && found->second.nominating > 0 && found->second.members.empty())
     pending_.erase(found);
 }
@@ -276,7 +279,8 @@ void Evictions::finish(const Symbol& uid) {
     return;
   }
   context_.queue.release(*entry);
-  // Events of victims that left early found the preemptor held.
+  // Victims that were deleted while the queue held the preemptor did not requeue it, so do that
+  // now.
   const bool all_left =
       std::none_of(pending.victims.begin(), pending.victims.end(), [&](const PodRef& victim) {
         const CachedPod* known = context_.cache.find(victim.uid);

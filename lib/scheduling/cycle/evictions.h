@@ -36,8 +36,8 @@ class Evictions {
         reporter_(reporter),
         binding_(binding) {}
 
-  // Begins a preemption for a pod that was just put among the unschedulable ones. `patch` carries
-  // the nomination. False: too many writes wait for the API server; nothing has been done.
+  // Begins a preemption for a pod that was just marked as unschedulable. `patch` carries the
+  // nomination. Does nothing and returns false if too many writes wait for the API server.
   bool start(QueuedPod& entry, const Symbol& node, const std::vector<kubeapi::PodPtr>& victims,
              const PodStatusPatch& patch);
   // The same for members of a gang, each with the patch that nominates it. No victim is evicted
@@ -67,12 +67,12 @@ class Evictions {
     std::uint32_t profile = 0;
     Symbol node;
     std::vector<Victim> victims;
-    std::size_t unanswered = 0;  // evictions
+    std::size_t unanswered = 0;  // evictions without an answer
     std::size_t nominating = 1;  // nominations without an answer
-    // Of a gang: the uids of all nominated members, `preemptor` first.
+    // For a gang, this holds the uids of all nominated members, with `preemptor` first.
     std::vector<Symbol> members;
     std::function<bool()> still_helps;
-    std::string failure;  // of one of the calls; empty: none so far
+    std::string failure;  // the error of a failed API call, or empty
   };
   [[nodiscard]] PendingPreemption pendingFor(const kubeapi::Pod& preemptor, std::uint32_t profile,
                                              const Symbol& node,

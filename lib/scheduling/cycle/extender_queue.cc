@@ -84,7 +84,7 @@ bool ExtenderQueue::park(const QueuedPod& entry, AskExtenders ask,
   const auto [at, is_new] = pods_.try_emplace(entry.pod->meta.uid);
   ParkedPod& pod = at->second;
   if (is_new) {
-    ++waiting_;  // its first state
+    ++waiting_;  // A new entry starts in kWaiting.
     pod.attempt_started = attempt_started;
   }
   pod.topic = ask.topic;

@@ -26,26 +26,26 @@ class ExtenderQueue {
  public:
   explicit ExtenderQueue(Context& context) : context_(context) {}
 
-  // So many pods wait to ask that no other pod with extenders is taken from the scheduling queue:
-  // each turn iterates over all of them.
+  // While this is true, no further pod that needs extenders is taken from the scheduling queue. The
+  // limit exists because next() scans all parked pods.
   [[nodiscard]] bool full() const { return waiting_ >= kMaxWaiting; }
   // The queue is full, and this pod would have to wait in it as well.
   [[nodiscard]] bool fullFor(const kubeapi::Pod& pod) const;
 
-  // The next parked pod to decide; null: none. Its answers stay until attempted() or end().
+  // Returns the next parked pod to decide, or null. Its answers stay until attempted() or end().
   QueuedPod* next();
-  // Null: no extender has been asked in this attempt of the pod.
+  // Returns null if no extender has been asked in this attempt of the pod.
   [[nodiscard]] const ExtenderAnswers* answersFor(const Symbol& uid) const;
-  // When this attempt of the pod began; nullopt: it was never parked.
+  // Returns when the pod's attempt began, or nullopt if the pod was never parked.
   [[nodiscard]] std::optional<base::SteadyTime> attemptStarted(const Symbol& uid) const;
-  // An event came since the extenders were asked about this pod.
+  // Returns whether a cluster event has arrived since the extenders were asked about this pod.
   [[nodiscard]] bool overtaken(const Symbol& uid) const;
 
-  // Parks the pod until the answer is there. While another question is under way, the pod only
-  // waits, and asks when it is decided again. False: the extenders take no question.
+  // Parks the pod until the answer arrives. While another question is under way, the pod only
+  // waits, and asks when it is decided again. Returns false if the question could not be sent.
   bool park(const QueuedPod& entry, AskExtenders ask, base::SteadyTime attempt_started);
   void answered(const ExtenderAnswer& answer);
-  // The attempt ended, unless the pod has been parked again.
+  // Forgets the pod after a decision, unless it has been parked again.
   void attempted(const Symbol& uid);
   // The configuration has other extenders now: drops all answers. Parked pods ask again.
   void startOver();

@@ -28,12 +28,12 @@ class GangCycle {
             BindingCycle& binding, Evictions& evictions, MoveReservations& moves,
             base::MetricSink& metrics);
 
-  // Handles a popped member. False: it is decided alone, like a pod without a gang.
+  // Handles a popped member. Returns false if the caller should schedule it as an ordinary pod.
   bool schedule(QueuedPod& popped, const Gang& gang);
-  // True: a gang that goes before the popped pod fits now. Its backoff has ended, and the caller
-  // puts the pod back.
+  // If a gang in backoff ranks before the popped pod and fits now, ends that backoff and returns
+  // true. The caller must then put the pod back.
   bool letsGangGoFirst(const QueuedPod& popped);
-  // Renews holds, and writes conditions and the status of gangs, if any are due. Only the leader
+  // Renews reservations, and writes the conditions and gang statuses that are due. Only the leader
   // calls this.
   void report();
   [[nodiscard]] base::SteadyTime nextTimer() const {
@@ -42,12 +42,13 @@ class GangCycle {
   GangStatus& status() { return status_; }
   void reportGauges(bool leading);
 
-  // Call these when the cache and the queue show the event.
+  // Call these after applying the event to the cache and the queue.
   void onPodUpdate(const kubeapi::PodPtr& pod);
   void onPodDelete(const kubeapi::Pod& last_known);
   void onChange(const kubeapi::ObjectChange<kubeapi::WorkloadController>& change);
   void onChange(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change);
-  // For both states of every changed pod. It ignores those that are null or have not succeeded.
+  // Call this for the old state of every changed pod with `exists` false, and for the new state
+  // with true. It ignores pods that are null or have not succeeded.
   void trackSucceeded(const kubeapi::PodPtr& pod, bool exists);
   void onObject(const GangKey& key, kubeapi::PodGroupPtr object);
   void onAccess(GangApi api, const std::string& refusal);
@@ -58,18 +59,19 @@ class GangCycle {
   using Turn = std::tuple<std::int32_t, bool, GangKey>;  // priority, and whether it is partly bound
   struct State {
     base::SteadyTime backoff_until{};
-    std::shared_ptr<GangBarrier> barrier;  // of the last start
+    std::shared_ptr<GangBarrier> barrier;  // the result of the last BindingCycle::startGang()
     std::int64_t missing = 0;              // the minimum less the bound members, at that start
     bool waits = true;                     // some member may be unschedulable
     bool partial = false;                  // its members have QueuedPod::completes_gang
     GangProgress progress;
-    std::optional<std::uint64_t> paused_at;  // versionOfCluster() when the steps last ran out
-    bool progress_is_stale = false;          // the cluster has changed since the decision began
-    std::optional<Turn> turn;                // in backing_off_
+    // The value of versionOfCluster() when the search last paused at its work limit.
+    std::optional<std::uint64_t> paused_at;
+    bool progress_is_stale = false;  // the cluster has changed since the decision began
+    std::optional<Turn> turn;        // the gang's entry in backing_off_, if any
     bool over_quota = false;
     bool warned_of_priority = false;
     base::SteadyTime warn_of_starvation_after{};
-    std::uint64_t room_events = 0;  // of the Context, when the gang was last found not to fit
+    std::uint64_t room_events = 0;  // Context::room_events when the gang was last found not to fit
   };
   // Why members wait, and for which events.
   struct Rejection {
@@ -116,7 +118,7 @@ class GangCycle {
   GangStatus status_;
   GangHolds holds_;
   IdleGangs idle_;
-  std::set<Turn, std::greater<>> backing_off_;  // gangs that lack room
+  std::set<Turn, std::greater<>> backing_off_;  // gangs that lack capacity
   SearchPace pace_;
   std::array<base::Counter*, 3> attempts_{};  // by AttemptResult
   base::SteadyTime attempt_started_{};

@@ -103,7 +103,8 @@ void GangCycle::changed(const GangKey& key) {
     return;
   }
   State& state = states_[key];
-  // The size of a wave is not known, so its controller gets time to create the other pods.
+  // A last wave is the remaining pods of a job, fewer than the gang's minimum. Their number is
+  // unknown, so the controller gets time to create them all.
   if (isLastWave(*gang))
     state.backoff_until = context_.clock.now() + context_.options.incomplete_gang_delay;
   if (state.barrier != nullptr &&
@@ -118,7 +119,7 @@ void GangCycle::changed(const GangKey& key) {
   if (state.waits) requeueMembers(*gang, state);
 }
 
-// Until the gang has started, one member brings the others.
+// Until the gang has started, one due member is enough, because its attempt includes the others.
 void GangCycle::requeueMembers(const Gang& gang, State& state) {
   for (const auto& [uid, pod] : gang.members) {
     QueuedPod* entry = context_.queue.find(uid);
@@ -130,7 +131,7 @@ void GangCycle::requeueMembers(const Gang& gang, State& state) {
   state.waits = false;
 }
 
-// The wait is no attempt, and does not lengthen the backoff.
+// Waiting for missing members does not count as an attempt, and does not lengthen the backoff.
 void GangCycle::waitUntilComplete(QueuedPod& popped, const Gang& gang) {
   waitForEvent(context_, popped, kIncompleteGangRejector);
   --popped.attempts;

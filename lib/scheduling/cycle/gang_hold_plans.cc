@@ -1,4 +1,4 @@
-// The part of GangHolds that finds the nodes and the amounts to hold.
+// This part of GangHolds chooses the nodes and the amounts that a gang reserves.
 
 #include <algorithm>
 #include <ranges>
@@ -8,13 +8,14 @@
 namespace stowage::scheduling {
 namespace {
 
-// The cluster must change before a gang that would not fit without other pods does.
+// If a gang would not fit even after other pods end, retrying is useless until the cluster changes.
 constexpr base::Duration kPauseAfterNoPlan = std::chrono::seconds(30);
 constexpr base::Duration kPauseInPlan = std::chrono::milliseconds(100);
 
 }  // namespace
 
-// The nodes that the last members have left, as far as their room is still free there.
+// Returns a plan with the nodes of the most recently lost members, where their capacity is still
+// free.
 GangHolds::Plan GangHolds::roomOfLostMembers(const State& state, std::size_t missing) const {
   const ClusterCache& cache = context_.cache;
   Plan plan;
@@ -25,7 +26,8 @@ GangHolds::Plan GangHolds::roomOfLostMembers(const State& state, std::size_t mis
     if (plan.members.size() == missing) break;
     if (node == placement::kNoNode || !suits(*cache.nodeAt(node).node, *pod)) continue;
     if (cache.find(pod->meta.uid) != nullptr) {
-      plan.members.emplace_back(pod, Symbol());  // it terminates, and holds the room itself
+      // The pod is still terminating and occupies its capacity, so nothing needs to be reserved.
+      plan.members.emplace_back(pod, Symbol());
       continue;
     }
     Amounts sum = taken[name];
@@ -51,7 +53,8 @@ std::vector<kubeapi::PodPtr> GangHolds::waitingPods(const Gang& gang) const {
   return pods;
 }
 
-// No node would take it even without other pods. Members that come later are alike, so one tells.
+// Returns whether a pending member is too large even for an empty node. It checks only one member,
+// because those that are created later are similar.
 bool GangHolds::hasOversizedMember(const Gang& gang) const {
   const std::vector<kubeapi::PodPtr> waiting = waitingPods(gang);
   if (waiting.empty()) return false;
@@ -85,7 +88,8 @@ GangHolds::Planned GangHolds::makePlan(const Gang& gang, State& state,
       std::vector<GangMember> members;
       members.reserve(pods.size());
       for (const auto& pod : pods) members.push_back({pod, profile->acquireShape(*pod)});
-      // A pod that has outlasted one hold will probably outlast the next.
+      // Avoid waiting for a pod that has run for longer than holdTimeout, since it will probably
+      // outlast this reservation, too.
       GangDecision found = awaitRoom(cluster_, *profile, gang, members, state.progress,
                                      {since - settings().hold_timeout, since});
       for (const GangMember& member : members) profile->shapes().release(member.shape);
@@ -110,7 +114,8 @@ GangHolds::Planned GangHolds::makePlan(const Gang& gang, State& state,
   return Planned::kYes;
 }
 
-// Other nodes may become free first. Waiting for the last pod of certain nodes takes much longer.
+// Switches to a new plan if that waits for fewer pods. Other nodes may become free long before the
+// last pod on the planned nodes ends.
 void GangHolds::improvePlan(const Gang& gang, State& state) {
   if (!state.plan) return;
   std::erase_if(state.plan->awaited,
@@ -134,8 +139,9 @@ bool GangHolds::isUsable(const Plan& plan) const {
   });
 }
 
-// Of a resource that a node has enough of, the awaited pods will bring their part. So a gang that
-// lacks GPUs leaves the spare cores to others.
+// Returns the amounts to reserve. If a node already has enough of a resource free, the amount that
+// the awaited pods will release is subtracted. A gang that lacks GPUs thus leaves spare CPU to
+// others.
 AmountsByNode GangHolds::amountsOf(const Plan& plan) const {
   const ClusterCache& cache = context_.cache;
   AmountsByNode room;
@@ -158,7 +164,8 @@ AmountsByNode GangHolds::amountsOf(const Plan& plan) const {
   return room;
 }
 
-// False: the nodes would not have that much even without the pods of others.
+// Distributes `rest` over nodes and adds it to `room`. Returns false if the nodes would not have
+// that much even after other workloads end.
 bool GangHolds::addMinResources(const Gang& gang, const Amounts& rest, const Symbol& domain,
                                 AmountsByNode& room) const {
   const ClusterCache& cache = context_.cache;
@@ -173,7 +180,8 @@ bool GangHolds::addMinResources(const Gang& gang, const Amounts& rest, const Sym
   }
   GangRoom sums(cluster_, gang, rest);
   if (!sums.lacking(nodes, GangRoom::Without::kWorkloads).empty()) return false;
-  // Before the start, the pending pod is a driver, which says little about its executors.
+  // Pending pods restrict the choice of nodes only once a member is bound. Before that, the pending
+  // pod is a driver (as in Spark), whose constraints say little about its executors.
   std::vector<kubeapi::PodPtr> users;
   std::set<ShapeId> shapes;
   for (const auto& pod : waitingPods(gang)) {

@@ -14,7 +14,8 @@ namespace {
 
 using HoldReason = GangHold::Reason;
 
-// Nodes of a hold may be cordoned or filled without any change of the gang.
+// Reservations are checked periodically, because their nodes may be cordoned or filled without any
+// change of the gang.
 constexpr base::Duration kHoldCheckPeriod = std::chrono::seconds(10);
 
 // A ReplicaSet replaces a pod at once. If it does not, it is scaled down, as in a rollout.
@@ -22,7 +23,8 @@ constexpr base::Duration kReplicaSetDelay = std::chrono::seconds(15);
 
 constexpr base::Duration kLongWait = std::chrono::minutes(10);
 
-// Under an earlier leader, too.
+// Returns how long all members have been unschedulable. It reads their conditions, so that the time
+// under an earlier leader counts.
 base::Duration unschedulableFor(const Gang& gang, base::WallTime now) {
   static const Symbol scheduled("PodScheduled");
   base::WallTime since{};
@@ -182,7 +184,7 @@ void GangHolds::refresh(const Gang& gang, State& state) {
 
 bool GangHolds::holdMinResources(const Gang& gang, State& state,
                                  const std::vector<kubeapi::PodPtr>& placed) {
-  // Later a job may scale down, and is then owed nothing.
+  // A gang that has reached minResources once may scale down, and then gets no new reservation.
   if (state.has_had_min_resources || gang.completed > 0 || gang.spec.min_resources.empty())
     return false;
   const base::SteadyTime now = context_.clock.now();
@@ -233,12 +235,14 @@ bool GangHolds::holdForMissing(const Gang& gang, State& state,
     state.plan.reset();
   if (!state.plan && former.members.size() < missing && now >= state.plans_after) {
     std::vector<kubeapi::PodPtr> pods = waitingPods(gang);
-    // Members that have not been tried yet are the next to be.
+    // If enough pending members exist and have not failed yet, they are tried next and need no
+    // plan.
     const bool needs_plan = pods.size() < missing || state.lacks_room_since;
     for (const auto& pod : state.lost | std::views::reverse) {
       if (pods.size() < missing) pods.push_back(likelyReplacementOf(*pod, pods.size()));
     }
-    // A new leader has not seen the loss. An annotation alone must not hold a whole cluster.
+    // A new leader does not know the lost members, so it copies the placed ones. Each is copied
+    // only once, so that a huge minimum in an annotation cannot reserve the whole cluster.
     for (const auto& pod : placed) {
       if (pods.size() < missing) pods.push_back(likelyReplacementOf(*pod, pods.size()));
     }
@@ -259,7 +263,7 @@ bool GangHolds::holdForFirst(const Gang& gang, State& state) {
   if (!state.lacks_room_since || settings().hold_for_first_after == base::Duration::zero())
     return false;
   if (now >= first_until_) {
-    // The pods that were held back get their turn.
+    // The reservation has timed out. Pause, so that the pods that it blocked can be scheduled.
     state.plans_after = now + settings().hold_timeout;
     first_pause_until_ =
         now + std::max(settings().hold_for_first_after, context_.options.pod_max_backoff);
@@ -285,8 +289,8 @@ bool GangHolds::holdForFirst(const Gang& gang, State& state) {
   return true;
 }
 
-// Of the gangs that have waited long enough, the oldest of the highest priority. Only a higher
-// priority takes the hold from another gang.
+// Chooses the one pending gang that may reserve nodes. Among those that have waited long enough, it
+// is the oldest of the highest priority. Only a higher priority displaces the current choice.
 void GangHolds::chooseFirst() {
   first_due_ = base::SteadyTime::max();
   if (settings().hold_for_first_after == base::Duration::zero() || context_.options.simulated)

@@ -1,4 +1,5 @@
-// GangHolds: decides for which gangs room is held (held_room.h), and where. Single-threaded.
+// GangHolds decides which gangs reserve capacity, and on which nodes. The reservations of one gang
+// are called a hold, and HeldRoom stores them. Single-threaded.
 //
 //   kPending ─ starts ─► kRunning ─ loses a member ─► kBelowMinimum ─ giveUp() ─► kEvicted
 //
@@ -19,7 +20,7 @@
 
 namespace stowage::scheduling {
 
-// The profile of the gang's members. Null: they belong to another scheduler.
+// Returns the profile of the gang's members, or null if they belong to another scheduler.
 ProfileRunner* profileOfGang(const Context& context, const Gang& gang);
 
 class GangHolds {
@@ -29,12 +30,13 @@ class GangHolds {
 
   // The gang has changed, or is gone.
   void changed(const GangKey& key);
-  // Before the table drops this member, which has a node.
+  // Call this before the GangTable removes a member that has a node.
   void losing(const Gang& gang, const kubeapi::PodPtr& member);
   void onPodLeft(const kubeapi::Pod& pod);
   enum class Tried : std::uint8_t { kPlaced, kLacksRoom, kOtherwise };
   void tried(const Gang& gang, Tried result);
-  // The gang has long lacked room that other pods take, and holdForFirstAfter is off.
+  // Returns whether the gang has long waited for capacity that other pods use, while
+  // holdForFirstAfter is off.
   [[nodiscard]] bool mayStarve(const Gang& gang) const;
   // The gang is being evicted, and holds nothing until it has started again.
   void giveUp(const GangKey& key);
@@ -44,13 +46,13 @@ class GangHolds {
   [[nodiscard]] base::SteadyTime nextTimer() const { return std::min(next_due_, first_due_); }
 
  private:
-  // Nodes for members that exist, or existed.
+  // The nodes to reserve for pending members, or for the replacements of lost members.
   struct Plan {
     std::vector<std::pair<kubeapi::PodPtr, Symbol>> members;  // with their nodes
     std::vector<Symbol> awaited;                              // uids of the pods that must end
     Symbol domain;
-    base::WallTime since{};         // of the first plan of this hold
-    std::uint64_t room_events = 0;  // of the Context
+    base::WallTime since{};         // when the first plan of this hold was made
+    std::uint64_t room_events = 0;  // Context::room_events when the plan was last checked
   };
   enum class Phase : std::uint8_t {
     kPending,  // after holdForFirstAfter, the first gang reserves the nodes that are free soonest
@@ -60,15 +62,15 @@ class GangHolds {
   };
   struct State {
     Phase phase = Phase::kPending;
-    GangProgress progress;  // of a plan that has run out of steps
+    GangProgress progress;  // Lets a search for a plan resume after reaching its work limit.
     std::optional<Plan> plan;
     base::SteadyTime plans_after{};
     std::optional<base::SteadyTime> lacks_room_since;
-    // While no member has a node.
+    // These two fields order the gangs of which no member has a node.
     std::int32_t priority = 0;
     base::WallTime created{};
-    // While some have.
-    bool placed_here = false;  // by this scheduler
+    // The remaining fields apply once a member has a node.
+    bool placed_here = false;  // This scheduler process has placed the gang.
     std::optional<base::SteadyTime> started_at;
     bool has_had_min_resources = false;
     base::SteadyTime below_since{};
@@ -84,7 +86,7 @@ class GangHolds {
   bool holdForFirst(const Gang& gang, State& state);
   void chooseFirst();
 
-  // In gang_hold_plans.cc.
+  // These functions are defined in gang_hold_plans.cc.
   [[nodiscard]] Plan roomOfLostMembers(const State& state, std::size_t missing) const;
   [[nodiscard]] std::vector<kubeapi::PodPtr> waitingPods(const Gang& gang) const;
   [[nodiscard]] bool hasOversizedMember(const Gang& gang) const;
@@ -101,12 +103,13 @@ class GangHolds {
   HeldRoom room_;
   SearchPace pace_;
   std::unordered_map<GangKey, State, GangKeyHash> states_;  // of gangs with members
-  std::map<GangKey, base::SteadyTime> due_;                 // sorted, so that runs repeat
+  std::map<GangKey, base::SteadyTime> due_;  // The map is ordered to make runs reproducible.
   base::SteadyTime next_due_ = base::SteadyTime::max();
   std::set<GangKey> awaiting_;  // their plans wait for pods to end
   std::optional<GangKey> first_;
   base::SteadyTime first_until_{};
-  base::SteadyTime first_pause_until_{};  // after a hold in vain
+  // After the hold of a pending gang times out, no pending gang gets a hold until this time.
+  base::SteadyTime first_pause_until_{};
   base::SteadyTime first_due_ = base::SteadyTime::max();
 };
 

@@ -58,7 +58,7 @@ void GangStatus::changed(const GangKey& key) {
   }
 }
 
-// A quota changes with each pod, so several changes share one look at the gangs.
+// A quota changes with every pod, so the delay batches several changes into one check.
 void GangStatus::quotaChanged(const Symbol& ns) {
   const auto found = kept_pending_.find(ns);
   if (found == kept_pending_.end()) return;
@@ -80,15 +80,16 @@ Amounts GangStatus::promisedIn(const Symbol& ns) {
   return promised;
 }
 
-// Volcano's controllers create no pods while the phase is Pending. Waiting pods hold no nodes, and
-// autoscalers and preemption need them. They do use quota, so only a quota keeps a gang Pending.
+// Returns the phase to write, if any. Volcano's controllers create no pods while the phase is
+// Pending. Unscheduled pods occupy no nodes, and autoscalers and preemption need them to exist.
+// They do use quota, so only a lack of quota keeps a gang Pending.
 std::optional<SetGangPhase> GangStatus::phaseOf(const Gang& gang, Known& known) {
   const std::string_view phase = gang.object->phase.view();
   const GangKey& key = gang.key;
   const bool is_pending = (phase.empty() || phase == "Pending") && !gang.started();
   eraseIn(kept_pending_, key);
   eraseIn(admitted_, key);
-  // No more pods come after a driver that has ended.
+  // Once all pods of a gang have ended, such as a lone Spark driver, no more are expected.
   known.has_had_a_pod |= !gang.members.empty();
   const bool is_over = known.has_had_its_pods || (known.has_had_a_pod && gang.members.empty());
   const Amounts to_come = is_over ? Amounts() : stillToCome(gang);
@@ -97,7 +98,8 @@ std::optional<SetGangPhase> GangStatus::phaseOf(const Gang& gang, Known& known) 
     std::string why = whyOverQuota(context_.cache.gangs(), key.ns, to_come, promisedIn(key.ns));
     if (!why.empty()) {
       kept_pending_[key.ns].insert(key);
-      writeAt(key, context_.clock.now() + kStatusRetry);  // promises expire
+      // Check again later, because the quota that is set aside for other gangs expires.
+      writeAt(key, context_.clock.now() + kStatusRetry);
       if (std::exchange(known.message, why) == why) return std::nullopt;
       return SetGangPhase{"Pending", std::move(why)};
     }
@@ -118,7 +120,7 @@ void GangStatus::failed(const Gang& gang, std::string_view reason, const std::st
   changed(gang.key);
 }
 
-// nullopt: the condition is as it should be. Once it is True, it stays.
+// Returns the condition to write, or nullopt if it is up to date. A True condition never changes.
 std::optional<SetGangCondition> GangStatus::conditionOf(const Gang& gang,
                                                         const Known& known) const {
   static const Symbol type("PodGroupInitiallyScheduled");
@@ -131,7 +133,8 @@ std::optional<SetGangCondition> GangStatus::conditionOf(const Gang& gang,
   if (known.failed_uid != meta.uid || known.reason.empty()) return std::nullopt;
   if (old != nullptr && old->reason == known.reason &&
       old->observed_generation == meta.generation &&
-      // Two schedulers word the refusal of a mixed gang differently, and must not take turns.
+      // If members name different schedulers, each scheduler words its refusal differently. They
+      // must not keep overwriting each other's message.
       (old->message == known.message || (old->message.find("schedulerName") != std::string::npos &&
                                          known.message.find("schedulerName") != std::string::npos)))
     return std::nullopt;
@@ -139,7 +142,7 @@ std::optional<SetGangCondition> GangStatus::conditionOf(const Gang& gang,
   return SetGangCondition{{type, "False", known.reason, known.message, since, meta.generation}};
 }
 
-// False: the writer is full.
+// Writes the status if necessary. Returns false if the writer's queue is full.
 bool GangStatus::write(const Gang& gang) {
   const kubeapi::ObjectMeta& meta = gang.object->meta;
   Known& known = known_[gang.key];

@@ -16,7 +16,8 @@ namespace stowage::scheduling {
 
 class GangStatus {
  public:
-  static constexpr std::string_view kPlugin = "GangScheduling";  // in its ObjectWrites
+  // This name identifies the ObjectWrites that this class sends.
+  static constexpr std::string_view kPlugin = "GangScheduling";
 
   GangStatus(Context& context, base::MetricSink& metrics);
 

@@ -1,5 +1,5 @@
-// The part of GangCycle that keeps a gang's place in the queue during its backoff. A backoff spares
-// the API server the patches of attempts in vain. It must not give freed room to later pods.
+// This part of GangCycle keeps a gang's position in the queue during its backoff. The backoff saves
+// the status patches of futile attempts, but must not let lower-ranked pods take freed capacity.
 
 #include <algorithm>
 

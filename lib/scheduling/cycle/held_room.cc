@@ -60,8 +60,8 @@ void HeldRoom::release(const GangKey& key) {
   requeueHeldBack();
 }
 
-// The end of a nomination reaches neither the pods that wait for devices nor those that wait for a
-// quota.
+// Requeues the pods that a gang's reservation has blocked. endNomination() does not requeue those
+// that wait for devices or for a quota.
 void HeldRoom::requeueHeldBack() {
   if ((context_.queue.waitingFor() & kHoldRejector) == 0) return;
   context_.queue.requeueWhere("AssignedPodDelete", [](const QueuedPod& entry) {

@@ -1,6 +1,6 @@
-// HeldRoom: the placeholders by which the Nominator keeps other pods out of the room of gangs. A
-// placeholder only has requests and a priority. So it holds back pods of at most that priority that
-// would take one of these resources. Single-threaded.
+// HeldRoom reserves capacity for gangs by adding placeholder pods to the Nominator. A placeholder
+// has only requests and a priority, so it blocks pods of at most that priority that need the same
+// resources. Single-threaded.
 #pragma once
 
 #include <map>
@@ -15,7 +15,7 @@ class HeldRoom {
  public:
   explicit HeldRoom(Context& context) : context_(context) {}
 
-  // Replaces what the gang holds. Nodes whose amounts stay the same cause no event.
+  // Replaces the gang's reservations. Nodes whose amounts stay the same cause no queue event.
   void set(const Gang& gang, GangHold::Reason reason, const AmountsByNode& room, bool has_devices);
   void release(const GangKey& key);
 
@@ -30,7 +30,8 @@ class HeldRoom {
 
   Context& context_;
   std::unordered_map<GangKey, ByNode, GangKeyHash> placeholders_;
-  std::uint64_t last_number_ = 0;  // of holds and placeholders
+  // This counter gives holds and placeholders their unique numbers.
+  std::uint64_t last_number_ = 0;
 };
 
 }  // namespace stowage::scheduling

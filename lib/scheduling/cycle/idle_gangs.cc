@@ -10,15 +10,15 @@
 namespace stowage::scheduling {
 namespace {
 
-// A Job waits ten seconds before it replaces a failed pod, and a deleted Job loses its pods one by
-// one.
+// A short time below the minimum is normal. A Job waits ten seconds before it replaces a failed
+// pod, and a deleted Job loses its pods one by one.
 constexpr base::Duration kWarnAfter = std::chrono::seconds(30);
 // Events are kept for an hour.
 constexpr base::Duration kWarnAgainAfter = std::chrono::minutes(30);
 constexpr base::Duration kIdleCheckPeriod = std::chrono::seconds(5);
 // The time for the watch to show the deletions. After it, those that have failed are sent again.
 constexpr base::Duration kEvictionTime = std::chrono::minutes(1);
-// Pods on a lost node never end.
+// The wait for evicted pods is limited, because pods on a lost node never finish terminating.
 constexpr base::Duration kLongestTermination = std::chrono::minutes(5);
 constexpr std::size_t kMaxShownGangs = 200;
 
@@ -61,7 +61,8 @@ bool IdleGangs::isBeingEvicted(const GangKey& key) const {
   return found != states_.end() && context_.clock.now() < found->second.evicting_until;
 }
 
-// Empty: the gang belongs to another scheduler, or binds that are under way complete it.
+// Returns the placed members of a gang that is below its minimum. Returns none if the gang belongs
+// to another scheduler, or if binds in progress will complete it.
 std::vector<kubeapi::PodPtr> IdleGangs::idleMembers(const Gang& gang) const {
   if (!gang.belowMinimum() || profileOfGang(context_, gang) == nullptr) return {};
   auto placed = placedMembers(context_.cache, gang);
@@ -107,14 +108,16 @@ void IdleGangs::act() {
       overdue.emplace_back(priorityOf(gang), gang.bound, key);
   }
   if (!lastEvictionHasEnded()) return;
-  // One at a time, and the smallest loss first: its room may complete the others.
+  // Evict only one gang, because its capacity may let the others reach their minimum. Choose the
+  // lowest priority, and then the fewest bound members.
   std::ranges::sort(overdue);
   for (const auto& [priority, bound, key] : overdue) {
     if (evict(*context_.cache.gangs().find(key), states_.at(key))) return;
   }
 }
 
-// Other gangs have had a backoff's time to take the room.
+// Returns true once the last victims are gone and other gangs have had a full backoff period to
+// take their capacity.
 bool IdleGangs::lastEvictionHasEnded() {
   const base::SteadyTime now = context_.clock.now();
   if (last_victims_.empty()) return now >= pause_until_;
@@ -139,7 +142,7 @@ std::string IdleGangs::whyKept(const std::vector<kubeapi::PodPtr>& members) cons
   return {};
 }
 
-// All members with a node, or none.
+// Evicts all bound members. Evicts none and returns false if one is protected or being bound.
 bool IdleGangs::evict(const Gang& gang, State& state) {
   const auto members = idleMembers(gang);
   if (members.size() != gang.bound) return false;

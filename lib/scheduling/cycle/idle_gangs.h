@@ -1,5 +1,5 @@
-// IdleGangs: gangs whose members hold nodes although fewer than the minimum have one. It reports
-// them, and evicts them if evictBelowMinimumAfter is set. Single-threaded.
+// IdleGangs tracks gangs that occupy nodes with fewer members than their minimum. It reports them,
+// and evicts them if evictBelowMinimumAfter is set. Single-threaded.
 #pragma once
 
 #include <map>
@@ -21,14 +21,14 @@ class IdleGangs {
   void settingsChanged() {
     if (!states_.empty()) next_due_ = context_.clock.now();
   }
-  // The event PodGroupBelowMinimum on this member, if the gang is below its minimum.
+  // Records the event PodGroupBelowMinimum for this member if the gang is below its minimum.
   void warn(const Gang& gang, const kubeapi::Pod& member);
-  // After each attempt. Only a gang with a member that finds no room is evicted.
+  // Call this after each attempt. A gang is evicted only if its last attempt lacked capacity.
   void tried(const GangKey& key, bool lacks_room);
-  // Its waiting members must not take the room of the evicted ones.
+  // While this is true, pending members must not take the capacity that the evicted ones free.
   [[nodiscard]] bool isBeingEvicted(const GangKey& key) const;
 
-  // Only the leader calls this.
+  // Sends the warnings and evictions that are due. Only the leader calls this.
   void act();
   [[nodiscard]] base::SteadyTime nextTimer() const { return next_due_; }
   void reportGauges(bool leading);

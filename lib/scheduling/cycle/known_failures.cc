@@ -14,7 +14,7 @@ namespace {
 
 using base::SteadyTime;
 
-// Reports before due pods are tried again.
+// At most this many skipped pods are reported before scheduling continues.
 constexpr int kReportsInARow = 64;
 // The pause after the API server has fallen behind.
 constexpr base::Duration kPause = std::chrono::milliseconds(20);
@@ -23,13 +23,14 @@ constexpr base::Duration kEventPeriod = std::chrono::minutes(30);
 
 }  // namespace
 
-// Nothing concerns this very pod: no nomination, no interested extender, no rule of another pod
-// that distinguishes replicas.
+// Returns whether the pod can share results with equivalent pods. It cannot if something applies to
+// it alone, such as a nomination, an extender, or another pod's rule that distinguishes replicas.
 bool KnownFailures::isPlain(const QueuedPod& entry) const {
   const kubeapi::Pod& pod = *entry.pod;
   const auto& devices = context_.profiles[entry.profile]->shapes().at(entry.shape).spec.devices;
   if (devices && !devices->anonymous()) return false;
-  // A gang may use the room that is held for it, and a restarted pod that of its predecessor.
+  // Gang members, and replacements of pods that just left a node, may use capacity reserved for
+  // gangs.
   if (!context_.nominator.holds().empty() &&
       (context_.cache.gangs().of(pod.meta.uid) != nullptr ||
        context_.vacancies.has(pod, {}, context_.clock.now())))
@@ -44,7 +45,7 @@ bool KnownFailures::isPlain(const QueuedPod& entry) const {
                       [&](const ExtenderSpec& extender) { return isInterested(extender, pod); });
 }
 
-// Each part only rises, so that equal sums are equal states.
+// Each counter only increases, so an unchanged sum means that nothing has changed.
 std::uint64_t KnownFailures::version() const {
   return context_.cache.changes() + context_.nominator.version() + context_.rule_changes;
 }
@@ -63,7 +64,7 @@ PodSignature::Known KnownFailures::knownOf(QueuedPod& entry) {
   return entry.signature->known(version(), context_.clock.now(), spec.amounts);
 }
 
-// For tests: what is known must be what an attempt would find.
+// Tests use this to verify that a skipped pod really fits on no node.
 bool KnownFailures::fitsNowhere(const QueuedPod& entry) const {
   return !fitsOnAnyNode(cluster_, *context_.profiles[entry.profile], {*entry.pod, entry.shape});
 }
@@ -116,7 +117,7 @@ QueuedPod* KnownFailures::nextOwed() {
     if (entry == nullptr) continue;
     entry->is_owed = false;
     Owed owed = std::exchange(entry->owed, Owed::kNothing);
-    // Otherwise an event has requeued it, and it is tried anyway.
+    // A pod that an event has requeued will be tried anyway, and needs no report.
     if (entry->place != Place::kUnschedulable || entry->held) continue;
     if (owed == Owed::kAttempt && isPlain(*entry)) {
       const PodSignature::Known known = knownOf(*entry);

@@ -21,13 +21,13 @@ class KnownFailures {
   KnownFailures(Context& context, const ClusterView& cluster, StatusReporter& reporter)
       : context_(context), cluster_(cluster), reporter_(reporter) {}
 
-  // True: the popped pod would fail. It waits for an event again, and its attempt is over.
+  // If the popped pod is known to fail, marks it as unschedulable and returns true.
   bool rejectIfKnown(QueuedPod& entry);
   // The pod was tried, and no node takes it. Call this before anything else changes.
   void failed(QueuedPod& entry, const std::string& message, PluginSet unschedulable_plugins);
 
-  // Call this when no pod is due. Reports to skipped pods why they wait. Returns a pod that has to
-  // be tried for that; null: none.
+  // Reports why skipped pods wait. Returns a skipped pod that needs its own attempt to get a
+  // message, or null. Call this when no pod is due.
   QueuedPod* nextOwed();
   // nextOwed() has more to do now.
   [[nodiscard]] bool owesMore() const {

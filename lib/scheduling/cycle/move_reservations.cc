@@ -149,7 +149,8 @@ void MoveReservations::release(const Symbol& uid) {
   // From now on the replacement may preempt, unless it is the surge pod of a released pod.
   if (QueuedPod* entry = context_.queue.find(move->replacement))
     context_.queue.requeue(*entry, "AssignedPodDelete");
-  // Others may wait for the room of a pod that still terminates. No waiting pod has its uid.
+  // Keep the move while its pod terminates, because other pods may wait for that capacity. Storing
+  // the pod's own uid as the replacement ensures that no pending pod matches the move.
   const CachedPod* evicted = move->begun ? context_.cache.find(uid) : nullptr;
   if (evicted != nullptr && evicted->pod->meta.deletion_time) {
     move->replacement = move->planned.uid;
@@ -198,8 +199,9 @@ Symbol MoveReservations::releasedPodFor(const kubeapi::Pod& pod) {
   return context_.surges.releasedPodFor(pod, context_.clock.wallNow(), context_.queue);
 }
 
-// The released pod will leave, so it should not push its surge pod out of its zone. Returns "" if
-// the released pod makes no difference, or if no node fits.
+// Returns the best node for a surge pod as if the released pod that it replaces were gone.
+// Otherwise the old pod could push its replacement out of its zone. Returns "" if the released pod
+// makes no difference, or if no node fits.
 Symbol MoveReservations::bestNodeWithout(const Symbol& released_uid, ProfileRunner& profile,
                                          const PodToPlace& pod) {
   const CachedPod* released = context_.cache.find(released_uid);
@@ -215,7 +217,7 @@ Symbol MoveReservations::bestNodeWithout(const Symbol& released_uid, ProfileRunn
   return node == placement::kNoNode ? Symbol() : context_.cache.nodeAt(node).name;
 }
 
-// True: the node takes the pod once the evicted pods have terminated, and not before.
+// Returns true if the pod fits on the node only after the evicted pods have terminated.
 bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPlace& pod,
                                           const Symbol& node) {
   const placement::NodeIndex index = context_.cache.state().findNode(node);
@@ -227,14 +229,15 @@ bool MoveReservations::fitsAfterEvictions(ProfileRunner& profile, const PodToPla
   Trial trial(context_.cache);
   for (const Move& move : moves_) {
     const CachedPod* evicted = move.begun ? context_.cache.find(move.planned.uid) : nullptr;
-    // A released pod may yet be given back.
+    // In a start-first move, the old pod may still be returned to its controller and stay.
     if (evicted != nullptr && (!move.planned.starts_first || evicted->pod->meta.deletion_time))
       trial.takeOff(*evicted);
   }
   return fits();
 }
 
-// For a pod that no node takes beside the reservations.
+// Decides a pod that fits nowhere again, ignoring the reservations of moves that have not begun.
+// Those on the chosen node are then cancelled.
 Decision MoveReservations::giveWay(ClusterView& view, ProfileRunner& profile,
                                    const PodToPlace& pod) {
   Decision decision;

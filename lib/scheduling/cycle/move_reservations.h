@@ -1,6 +1,7 @@
-// MoveReservations: the scheduler's part in emptying a node (lib/rebalancing). It keeps room on
-// each target by a placeholder in the Nominator, and gives that room to the pod's replacement.
-// It also decides the surge pods of drains (state/surge_pods.h). Single-threaded.
+// MoveReservations is the scheduler's part in emptying a node (lib/rebalancing). It reserves
+// capacity on each target node with a placeholder pod in the Nominator, and hands that capacity to
+// the moved pod's replacement. It also places surge pods (state/surge_pods.h). A surge pod replaces
+// a released pod, which keeps running while its controller no longer counts it. Single-threaded.
 //
 //   reserve() ─► reserved ─ begin() ─► begun ─ the replacement is decided ─► inherited
 //                   └─ a pod fits nowhere else ─► lost
@@ -21,20 +22,20 @@ namespace stowage::scheduling {
 
 class MoveReservations {
  public:
-  // Without renew(), all that is kept for a node ends after this time.
+  // The reservations for a source node expire after this time, unless renew() is called.
   static constexpr base::Duration kLifetime = std::chrono::minutes(5);
 
   MoveReservations(Context& context, const ClusterView& cluster)
       : context_(context), cluster_(cluster) {}
 
-  // The next three return why they refuse; "": done.
+  // The next three functions return "" on success, and otherwise the reason for the refusal.
 
-  // All targets or none. From now on, other pods avoid the source.
+  // Reserves capacity for all moves or for none. On success, other pods avoid the source node.
   std::string reserve(const Symbol& source, std::span<const PlannedMove> moves);
   // Refuses once a reservation of the node is lost.
   std::string renew(const Symbol& source);
-  // Before the pod's eviction, or its release if it `starts_first`. Checks the remaining moves of
-  // its node again, with this one first.
+  // Call this before evicting the pod, or before releasing it if `starts_first` is set. It checks
+  // the remaining moves of the pod's node again, with this one first.
   std::string begin(const Symbol& uid, bool starts_first = false);
   // The eviction was refused.
   void undoBegin(const Symbol& uid);
@@ -50,7 +51,7 @@ class MoveReservations {
   [[nodiscard]] bool isReplacement(const kubeapi::Pod& pod) {
     return moveOf(pod) != nullptr || !releasedPodFor(pod).empty();
   }
-  // decide(), while not idle().
+  // Wraps decide() to take moves and surge pods into account. Use it unless idle() is true.
   Decision decideBesideMoves(ProfileRunner& profile, PodToPlace pod);
   // For a gang: calls `place` without the reservations of moves that have not begun, and ends those
   // on the nodes that it returns.
@@ -82,7 +83,7 @@ class MoveReservations {
   const ClusterView& cluster_;
   std::vector<Move> moves_;
   std::map<Symbol, base::SteadyTime> expiries_;  // by source
-  std::vector<Symbol> waiting_;                  // uids of pods that were told WaitForEvictions
+  std::vector<Symbol> waiting_;  // the uids of pods whose last decision was WaitForEvictions
 };
 
 }  // namespace stowage::scheduling

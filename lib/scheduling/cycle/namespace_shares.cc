@@ -9,7 +9,7 @@ namespace {
 
 constexpr base::Duration kTimeOfStep = std::chrono::nanoseconds(50);
 constexpr base::Duration kBurst = kStepsOfAttempt / 2 * kTimeOfStep;
-// An attempt of so few steps is no dearer than that of a plain pod.
+// Attempts of up to this many steps are not charged, since they cost no more than an ordinary pod.
 constexpr std::int64_t kFreeSteps = 5'000;
 constexpr std::size_t kMaxLabels = 256;
 
@@ -50,7 +50,8 @@ void NamespaceShares::charge(const base::Symbol& ns, std::int64_t steps, base::S
   bucket.full_at = std::max(bucket.full_at, idle_now) + steps * kTimeOfStep;
   const base::Duration debt = bucket.full_at - idle_now;
   if (debt < kBurst) return;
-  // Otherwise the attempts of one such namespace would fill the wait of another.
+  // The wait grows with the number of throttled namespaces. Otherwise they would run during each
+  // other's waits, and leave no time for other pods.
   const auto others = std::ranges::count_if(
       buckets_, [&](const auto& each) { return each.second.waits_until > began; });
   const base::Duration wait = debt + others * (debt + (now - began));

@@ -1,6 +1,7 @@
-// NamespaceShares: keeps the devices and gangs of one namespace from holding the scheduling thread.
-// A token bucket of steps for each namespace, which fills only while no such attempt runs. So they
-// all together leave the thread to other pods for about half of the time. Single-threaded.
+// NamespaceShares keeps one namespace from monopolizing the scheduling thread with expensive
+// attempts, which are those for gangs and for pods with devices. Each namespace has a token bucket
+// of steps (units of search work). Buckets refill only while no expensive attempt runs, so other
+// pods get about half of the thread's time. Single-threaded.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +18,7 @@ class NamespaceShares {
  public:
   explicit NamespaceShares(base::MetricSink& metrics);
 
-  // Nullopt: the namespace need not wait.
+  // Returns until when the namespace is throttled, or nullopt if it is not.
   [[nodiscard]] std::optional<base::SteadyTime> waitsUntil(const base::Symbol& ns,
                                                            base::SteadyTime now) const;
   void charge(const base::Symbol& ns, std::int64_t steps, base::SteadyTime began,
@@ -25,7 +26,7 @@ class NamespaceShares {
 
  private:
   struct Bucket {
-    base::SteadyTime full_at{};  // on the clock that stands still during attempts
+    base::SteadyTime full_at{};  // This is measured on a clock that excludes in_attempts_.
     base::SteadyTime waits_until{};
   };
   base::Counter& counterOf(const base::Symbol& ns);

@@ -18,7 +18,7 @@ void Reconfiguration::run() {
   moveEntries(runners);
   install(std::move(runners));
   event_handlers_.onProfilesChange();
-  // The new rules may let them fit.
+  // Unschedulable pods may fit under the new configuration.
   context_.queue.requeueWhere(kReload, [](const QueuedPod& entry) {
     return (entry.unschedulable_plugins & kQuarantineRejector) == 0;
   });
@@ -29,7 +29,8 @@ std::unique_ptr<ProfileRunner> Reconfiguration::runnerOf(const Profile& profile)
                                          context_.options.verify_caches, &context_.clock);
 }
 
-// One for each number there was, retired where the new profiles lack its name; then the new names.
+// Returns a new runner for each existing profile number, followed by those of added profiles. The
+// runners of removed profiles are marked as retired.
 Reconfiguration::Runners Reconfiguration::successors() {
   Runners out(context_.profiles.size());
   for (const Profile& profile : context_.options.profiles) {
@@ -52,8 +53,8 @@ Reconfiguration::Runners Reconfiguration::successors() {
   return out;
 }
 
-// A shape belongs to one runner, so every entry gets a shape of its profile's new runner. Pods of a
-// removed profile leave the queue, except for those in flight: their binding goes on.
+// A shape (a pod's requests and constraints) belongs to one runner, so each pod gets a new one.
+// Pods of a removed profile leave the queue, except for those in flight, whose binding continues.
 void Reconfiguration::moveEntries(const Runners& successors) {
   context_.queue.forEach([&](QueuedPod& entry) {
     ProfileRunner& next = *successors[entry.profile];

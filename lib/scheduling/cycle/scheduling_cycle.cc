@@ -14,12 +14,12 @@ namespace {
 using base::SteadyTime;
 
 constexpr std::uint32_t kFaultsUntilQuarantine = 3;
-// Pods that were not tried get their conditions although others are always due.
-// Work is counted in skipped pods, which are cheap: reports after every few of them would hold up
-// the pods behind them.
+// Pods that KnownFailures has skipped must get their conditions even if the queue never empties, so
+// they are reported after every kWorkBetweenReports units of work. A skipped pod is cheap and
+// counts as one unit, because more frequent reports would delay the pods behind it.
 constexpr int kWorkOfDecision = 16;
 constexpr int kWorkBetweenReports = 64 * kWorkOfDecision;
-// A shorter wait for the namespace's share is not worth a write.
+// A pod that is throttled for less than this gets no status update.
 constexpr base::Duration kSilentWait = std::chrono::seconds(1);
 constexpr std::string_view kEventWhileAsking = "EventWhileExtendersAnswered";
 constexpr const char* kNotAsked = "the extenders cannot be asked now";
@@ -133,7 +133,8 @@ bool SchedulingCycle::skipPod(QueuedPod& entry) {
   return true;
 }
 
-// A condition Unschedulable stays, since autoscalers look for it.
+// Delays the pod and returns true if its namespace has used up its share of the scheduler's time.
+// An existing Unschedulable condition is not overwritten, because autoscalers look for it.
 bool SchedulingCycle::waitsForShare(QueuedPod& entry) {
   const SteadyTime now = context_.clock.now();
   const kubeapi::Pod& pod = *entry.pod;
@@ -195,7 +196,7 @@ void SchedulingCycle::measure(CurrentAttempt& attempt, const DecisionStats& stat
     framework.decided(entry.profile, profile, *stats.feasible);
     context_.metrics.algorithmEnded(base::inSeconds(stats.ended_at - attempt.record.started));
     context_.metrics.evaluations(entry.profile, profile);
-    // No other node is left to go before those where the binding failed.
+    // No node fits, so there is no alternative to the nodes where the binding failed.
     if (*stats.feasible == 0) entry.failed_nodes.clear();
   }
   if (!stats.post_filter) return;
@@ -244,7 +245,7 @@ void SchedulingCycle::handleFailure(const CurrentAttempt& attempt, const Failure
   }
 }
 
-// Many pods may fail alike. The log names one of them a minute, events name all.
+// Logs each distinct message at most once a minute. Every pod still gets its own event.
 void SchedulingCycle::logError(const kubeapi::Pod& pod, const std::string& message) {
   if (context_.options.simulated) return;
   if (!logged_.allow(message, context_.clock.now())) return;

@@ -51,11 +51,11 @@ class SchedulingCycle {
         known_failures_(context, cluster, reporter),
         shares_(metrics) {}
 
-  // Tries the next pod that is due. False: no pod is due, or too many binds wait to be sent.
+  // Tries the next pod. Returns false if no work is due, or if too many binds wait to be sent.
   bool scheduleOne();
   // When scheduleOne() has something to do although no pod is due.
   [[nodiscard]] base::SteadyTime nextTimer() const {
-    // The answer to a bind ends the wait for the binder.
+    // While the binder is full, no timer is needed, because the next bind response wakes the loop.
     return binding_.binderFull() ? base::SteadyTime::max()
                                  : std::min(known_failures_.nextTimer(), gangs_.nextTimer());
   }
@@ -65,7 +65,7 @@ class SchedulingCycle {
   struct CurrentAttempt {
     QueuedPod& entry;
     AttemptRecord record;
-    bool is_charged = false;  // its steps count against the share of its namespace
+    bool is_charged = false;  // The attempt's work counts against its namespace in NamespaceShares.
   };
 
   QueuedPod* nextPod();

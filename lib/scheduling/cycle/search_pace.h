@@ -1,5 +1,5 @@
-// SearchPace: keeps searches that no popped pod pays for to about a tenth of the scheduling
-// thread's time. Single-threaded value.
+// SearchPace limits searches outside of scheduling attempts to about a tenth of the scheduling
+// thread's time. Each step (a unit of search work) delays the next search. Single-threaded.
 #pragma once
 
 #include "base/clock.h"
@@ -9,7 +9,7 @@ namespace stowage::scheduling {
 
 class SearchPace {
  public:
-  // When the next search may run. Until the burst of one attempt is spent, that time has passed.
+  // Returns when the next search may run. A burst of kStepsOfAttempt steps causes no wait.
   [[nodiscard]] base::SteadyTime next() const { return paid_at_ - kStepsOfAttempt * kWaitOfStep; }
 
   template <typename Search>

@@ -28,8 +28,8 @@ const kubeapi::CsiNodeDriver* findDriver(const CsiNode& node, const Symbol& name
   return nullptr;
 }
 
-// A driver takes more volumes than before, or any number, or is new there. Upstream does not look
-// at new drivers without a limit.
+// Returns whether a driver is new on the node, or its volume limit was raised or removed.
+// kube-scheduler ignores new drivers without a limit.
 bool raisesALimit(const CsiNode& before, const CsiNode& after) {
   const auto raised = [&](const kubeapi::CsiNodeDriver& driver) {
     const auto* old = findDriver(before, driver.name);
@@ -60,7 +60,7 @@ const std::optional<kubeapi::Quantity>& limitOf(const kubeapi::CsiStorageCapacit
   return pool.maximum_volume_size ? pool.maximum_volume_size : pool.capacity;
 }
 
-// What a change is to waiting pods. An event without actions helps none of them.
+// Each overload converts a change into a queue event. An event without actions requeues no pod.
 
 ClusterEvent eventOf(const ObjectChange<kubeapi::PersistentVolumeClaim>& change) {
   ClusterEvent event;
@@ -107,8 +107,8 @@ ClusterEvent eventOf(const ObjectChange<CsiNode>& change) {
   return event;
 }
 
-// Helps when the driver does not track capacity any more, or when nodes without it may take pods,
-// also because it was deleted.
+// Pods are requeued if the driver stops tracking capacity, or is no longer required on their node.
+// Deleting the CSIDriver has both effects.
 ClusterEvent eventOf(const ObjectChange<kubeapi::CsiDriver>& change) {
   ClusterEvent event;
   event.resource = EventResource::kCsiDriver;

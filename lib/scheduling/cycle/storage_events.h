@@ -14,8 +14,7 @@ namespace stowage::scheduling {
 // `change` is what ClusterCache::setStorage() returned.
 void requeueAfterStorageChange(Context& context, const StorageChange& change);
 
-// Why a pod must wait until storage objects can be read: a volume of it needs them. nullopt: none
-// does, or all can be read.
+// Returns a message if the pod's volumes need storage objects that the scheduler cannot read.
 std::optional<std::string> storageOutageOf(const StorageState& storage, const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling
