@@ -20,15 +20,18 @@ struct ClusterView {
   // A decision tries placements on the real cache (cache/trial.h) and takes them back.
   ClusterCache& cache;
   const Nominator& nominator;
-  NodeOutcomes& outcomes;  // forgets what has expired
+  NodeOutcomes& outcomes;  // This is not const, because queries drop expired failures.
   const std::vector<ExtenderSpec>& extenders;
-  const PreemptionState* preemption;  // null: no pod is preempted
+  const PreemptionState* preemption;  // If this is null, no pod is preempted.
   base::Rng& rng;                     // picks the node at which a search for victims begins
   const base::Clock& clock;
   const AvoidedByAll* avoided_by_all = &kNoneAvoided;
   const Vacancies* vacancies = nullptr;
-  bool has_reservation = false;  // the pod has inherited the reservation of a move
-  bool is_surge = false;         // The pod may preempt only pods of negative priority.
+  // The pod replaces one that the rebalancer moves, and has taken over the capacity reserved for
+  // it.
+  bool has_reservation = false;
+  // The pod replaces one that is still running, and may preempt only pods of negative priority.
+  bool is_surge = false;
 };
 
 }  // namespace stowage::scheduling

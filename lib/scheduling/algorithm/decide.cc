@@ -22,7 +22,7 @@ using placement::NodeIndex;
 constexpr std::uint32_t kRankOfEmptying = 1;
 constexpr std::uint32_t kRankOfHot = 2;
 constexpr std::uint32_t kRankOfFailures = 4;
-// Ranks of avoided nodes count nodes: none is as high as this.
+// This exceeds all other ranks, which grow only with the number of avoided nodes.
 constexpr std::uint32_t kAfterAllOthers = std::uint32_t{1} << 31;
 
 // Nodes on which pods of the same workload have failed.
@@ -47,8 +47,8 @@ std::optional<Unschedulable> runPreFilter(ProfileRunner& profile, const Attempt&
   return rejected;
 }
 
-// The node that an earlier preemption freed for the pod goes before all others, unless the pod
-// avoids it. kNoNode: there is none, or it does not take the pod.
+// Returns the pod's nominated or reserved node, which is preferred to all others. Returns kNoNode
+// if there is none, or if the pod avoids it or does not fit there.
 Step<NodeIndex> evaluateNominatedNode(ClusterView& view, ProfileRunner& profile,
                                       const Attempt& attempt, const PodToPlace& pod) {
   const Symbol name =
@@ -91,7 +91,8 @@ placement::Choice selectNode(const ClusterView& view, ProfileRunner& profile, At
   for (AvoidedNode& node : avoided) node.rank *= kRankOfFailures;
   addRank(avoided, view.cache.state(), by_all.emptying, kRankOfEmptying);
   addRank(avoided, view.cache.state(), by_all.hot, kRankOfHot);
-  // The same cluster gives the same decision, so the pod would be sent there again and again.
+  // Nodes where the binding failed come last. Decisions are deterministic, so the pod would
+  // otherwise be sent there again and again.
   addRank(avoided, view.cache.state(), failed_nodes, kAfterAllOthers);
   attempt.avoided = avoided;
   return profile.search().bestNode(attempt, blocked);
@@ -102,7 +103,7 @@ struct PostFiltered {
   PluginId plugin = 0;
 };
 
-// The result of the first plugin that has something to say.
+// Returns the first result that has a message or an error, or that asks to wait for events.
 PostFiltered runPostFilterPlugins(const ClusterView& view, ProfileRunner& profile,
                                   const Attempt& attempt) {
   const auto& filters = profile.plugins().filters;
@@ -139,7 +140,7 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   const base::SteadyTime began = view.clock.now();
   const auto [others, plugin] = runPostFilterPlugins(view, profile, attempt);
   const StepBudget& steps = view.cache.steps();
-  // No pod is evicted while a node may be free.
+  // A filter reached its work limit on some nodes. The pod may fit there, so do not preempt yet.
   if (others.undecided && steps.limited()) return OutOfSteps{};
   const std::uint64_t postponed = steps.postponed();
   rejected.frees = others.frees;
@@ -153,7 +154,8 @@ DecisionOutcome runPostFilter(ClusterView& view, ProfileRunner& profile, const A
   stats.post_filter = std::holds_alternative<Preempt>(outcome) ? PointStatus::kSuccess
                                                                : PointStatus::kUnschedulable;
   stats.post_filter_time = view.clock.now() - began;
-  // A pod that waits for its victims keeps its nomination.
+  // The error is not returned for a nominated pod, which would lose its nomination while it waits
+  // for its victims.
   if (!others.error.empty() && std::holds_alternative<Unschedulable>(outcome) &&
       view.nominator.nodeOf(pod.pod.meta.uid).empty())
     return Failed{

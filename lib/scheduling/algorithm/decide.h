@@ -20,17 +20,20 @@
 
 namespace stowage::scheduling {
 
-// A view for the time of one call; it owns nothing.
+// The arguments of one call of decide(). The struct owns nothing.
 struct PodToPlace {
   const kubeapi::Pod& pod;
-  ShapeId shape = kNoShape;  // of `pod`, in the profile's own table
+  // Identifies the pod's requests and constraints in the profile's table of shapes.
+  ShapeId shape = kNoShape;
   // Nodes on which a binding plugin failed for the pod. All other feasible nodes go first.
   std::span<const Symbol> failed_nodes = {};
-  const ExtenderAnswers* answers = nullptr;  // null: no extender has been asked in this attempt
-  // For inspection: compares all nodes, although the nominated node or some of the candidates of a
-  // preemption would do.
+  // This is null if no extender has been asked in this attempt.
+  const ExtenderAnswers* answers = nullptr;
+  // Inspection sets this to evaluate all nodes, even if the nominated node fits or preemption has
+  // found enough candidates.
   bool every_node = false;
-  const Symbol* reserved_node = nullptr;  // by a move; it counts as the nominated node
+  // If set, this node is tried first instead of the nominated node. Moves and gangs use it.
+  const Symbol* reserved_node = nullptr;
   const GangAttempt* gang = nullptr;
 };
 

@@ -30,7 +30,9 @@ struct Unschedulable {
   std::string preemption;        // why preemption does not help; may be empty
   PluginSet plugins = 0;         // the plugins that rejected the pod
   bool ends_nomination = false;  // its nominated node is of no use to the pod any more
-  bool frees = false;            // PostFilterResult::frees
+  // The pod is blocked by something it holds, such as an allocated claim, which PostFilter should
+  // free.
+  bool frees = false;
   // The sentence of `preemption` that says why pods of a lower priority are spared. Usually empty.
   std::string withheld = {};
 
@@ -51,14 +53,14 @@ struct Preempt {
 // Extenders have to answer this question first. Then the pod is decided again, from the start.
 struct AskExtenders {
   ExtenderTopic topic = ExtenderTopic::kNodes;
-  ExtenderQuestion question;  // without pod and number
+  ExtenderQuestion question;  // ExtenderQueue fills in its pod and number later.
 };
 
 // The attempt failed by an error. The pod is tried again after its backoff.
 struct Failed {
   std::string error;
-  PluginSet plugin = 0;    // whose filter has failed, if any
-  std::string cause = {};  // in that plugin's words
+  PluginSet plugin = 0;    // the plugin whose filter has failed, if any
+  std::string cause = {};  // that plugin's own error message
 };
 
 // The pod fits on this node once the pods that the rebalancer has evicted have terminated.
@@ -66,7 +68,7 @@ struct WaitForEvictions {
   base::Symbol node;
 };
 
-// The steps of the attempt ran out before a node was found. The next attempt gets further.
+// The attempt reached its work limit before it found a node. The next attempt continues the search.
 struct OutOfSteps {};
 
 using DecisionOutcome = std::variant<SelectedNode, Unschedulable, Preempt, AskExtenders, Failed,
@@ -75,8 +77,9 @@ using DecisionOutcome = std::variant<SelectedNode, Unschedulable, Preempt, AskEx
 // Which extension points ran, for metrics and traces.
 struct DecisionStats {
   std::optional<PointStatus> pre_filter;
-  std::optional<std::size_t> feasible;  // nodes, once Filter and Score have ended
-  base::SteadyTime ended_at{};          // the end of PreFilter if it rejected the pod, or of Score
+  // The number of feasible nodes. It is set once Filter and Score have ended.
+  std::optional<std::size_t> feasible;
+  base::SteadyTime ended_at{};  // the end of PreFilter if it rejected the pod, or of Score
   std::optional<PointStatus> post_filter;
   base::Duration post_filter_time{};
 };

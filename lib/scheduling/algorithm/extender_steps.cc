@@ -28,9 +28,9 @@ std::string cannotPreempt(const Symbol& uid, const Symbol& node, std::string_vie
   return text.append(", ").append(why);
 }
 
-// One candidate of an answer, on the cluster as it is now. nullopt: it is of no use any more.
-// Upstream evicts any pod of the node that an extender names; here the pod must have a lower
-// priority than the preemptor.
+// Checks a candidate from an extender's answer against the current cluster. Returns nullopt if it
+// is outdated. kube-scheduler evicts any pod on the node that an extender names, but Stowage
+// requires a lower priority than the preemptor's.
 Step<std::optional<Candidate>> candidateFrom(const ClusterView& view, const kubeapi::Pod& preemptor,
                                              const ExtenderAnswer::Victims& named,
                                              bool is_candidate_now) {

@@ -13,12 +13,13 @@
 
 namespace stowage::scheduling {
 
-// A failed call counts as a no: the decision goes on with all nodes.
+// A failed call counts as a rejection of the nominated node, so the decision then searches all
+// nodes.
 Step<bool> extendersAllowNominatedNode(const ClusterView& view, const PodToPlace& pod,
                                        placement::NodeIndex node);
 
-// Which feasible nodes extenders reject, and how they score the others. nullopt: no extender is
-// interested in the pod, or there is nothing to choose from.
+// Returns which feasible nodes the extenders reject, and how they score the others. Returns nullopt
+// if no extender applies to the pod, or if there is nothing to choose from.
 Step<std::optional<ExtenderResults>> findNodesThatPassExtenders(
     const ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
     std::span<const NodeFilterResult> blocked, const PodToPlace& pod);

@@ -65,7 +65,7 @@ tl::expected<std::int64_t, MoveRefusal> checkMove(const ClusterView& view, Profi
   const Symbol& target = view.cache.nodeAt(to).name;
   if (std::string why = whyAvoided(view, attempt.pod, target); !why.empty())
     return refusal(std::move(why));
-  // The reservation on the target holds no devices.
+  // Pods that need a ResourceClaim are not moved, because a move cannot reserve devices.
   const auto& devices = profile.shapes().at(attempt.shape).spec.devices;
   const auto by_claim = [&](const ExtendedRequests& each) {
     return isServedByClaim(each.resource, *view.cache.nodeAt(to).node);
@@ -115,7 +115,8 @@ std::optional<MoveRefusal> checkMoves(const ClusterView& view,
     left.push_back({position, replacement, profile->get(), to, &trial.putOn(replacement, from),
                     move.keeps_preferences, move.starts_first});
   }
-  // A pod may have to follow another one, for example by its affinity.
+  // Retry the refused moves after each success, because a pod may fit only once another has moved,
+  // for example because of pod affinity.
   std::optional<MoveRefusal> first_refusal;
   for (auto next = left.begin(); next != left.end();) {
     auto refusal = tryMove(view, trial, *next, from);

@@ -27,8 +27,8 @@ std::array<std::int64_t, 3> sizeOfMember(const Shape& shape) {
   return size;
 }
 
-// The highest priority among the victims, then the gangs that break, then whether another
-// scheduler replaces a victim, then the number of victims.
+// Returns the cost of a preemption as a sort key: the victims' highest priority, the gangs that
+// fall below their minimum, whether another scheduler replaces a victim, and the number of victims.
 auto lossOf(const ClusterCache& cache, const MemberTrial& trial) {
   std::int32_t highest = std::numeric_limits<std::int32_t>::min();
   for (const kubeapi::PodPtr& victim : trial.victims)
@@ -78,7 +78,8 @@ class GangSearch {
   using Outcome = GangDecision::Outcome;
   using Sweep = GangProgress::Sweep;
 
-  // Kubernetes' gangs keep kube-scheduler's order. Nominated members claim their nodes first.
+  // Nominated members come first, so that they get their nodes. Gangs of the Kubernetes PodGroup
+  // API are not sorted by size, to match kube-scheduler's order.
   void sortMembers() {
     const bool by_size = gang_.spec.rules.tries_other_orders;
     std::ranges::sort(members_, [&](const GangMember& a, const GangMember& b) {
@@ -114,7 +115,7 @@ class GangSearch {
     return !domains_.empty();
   }
 
-  // The tests of minResources, before the first member gets a node.
+  // Checks minResources against quotas and capacity, unless a member already has a node.
   bool admit() {
     if (decision_.running > 0 || gang_.spec.min_resources.empty() || isLastWave(gang_)) return true;
     decision_.message = whyMinResourcesOverQuota(view_, gang_);
@@ -157,7 +158,8 @@ class GangSearch {
         return trial;
       sweep.forward = std::move(trial);
     }
-    // Small members may need certain nodes, or the large ones may need to be beside them.
+    // Retry in reverse order. Small members may need particular nodes, or the large ones may have
+    // affinity to the small ones.
     const std::vector<GangMember> reversed(members_.rbegin(), members_.rend());
     MemberTrial second = tryMembers(view, profile_, reversed, decision_.needed, attempt, earlier);
     second.reversed = true;
@@ -166,11 +168,12 @@ class GangSearch {
     return *std::exchange(sweep.forward, std::nullopt);
   }
 
-  // Keeps the best trial in `sweep`, until one places all members without victims. False: the steps
-  // have run out.
+  // Tries the domains and keeps the best trial in `sweep`. Stops early if one places all members
+  // without victims. Returns false if the attempt's work limit is reached.
   template <typename IsBetter>
   bool tryDomains(const PreemptionState* preemption, Sweep& sweep, const IsBetter& is_better) {
-    // Domains change their order as pods come and go, so the open one is moved to the front.
+    // Domains change their order between attempts, so move that of the interrupted trial to the
+    // front.
     if (sweep.open) {
       std::ranges::stable_partition(
           domains_, [&](const auto& domain) { return domain.value == sweep.open->domain; });
@@ -178,7 +181,8 @@ class GangSearch {
     bool found_now = false;
     for (const TopologyDomain& domain : domains_) {
       if (sweep.tried.contains(domain.value)) continue;
-      // The first trial has the message; domains of pod affinity are only further chances.
+      // Skip pod affinity domains that are too small. The first trial, on all nodes, already
+      // provides the failure message.
       if (preemption == nullptr && sweep.best && gang_.spec.topology_key.empty() &&
           !mayFit(view_.cache, profile_, members_, decision_.needed, domain.nodes))
         continue;
@@ -199,7 +203,7 @@ class GangSearch {
       if (preemption == nullptr && sweep.best->trial.placed.size() == members_.size()) break;
     }
     if (found_now || !sweep.best || !suffices(sweep.best->trial)) return true;
-    // An earlier attempt has found it, and the cluster may have changed since.
+    // The best trial is from an earlier attempt. Repeat it, because the cluster may have changed.
     sweep.open = std::exchange(sweep.best, std::nullopt);
     sweep.forward.reset();
     sweep.tried.erase(sweep.open->domain);
@@ -212,7 +216,7 @@ class GangSearch {
     if (domain != domains_.end()) decision_.domain = *domain;
   }
 
-  // The first domain that takes all members, else the one that takes most.
+  // Chooses the first domain in which all members fit, or else the one in which most fit.
   bool place() {
     Sweep& sweep = progress_.placing;
     const auto places_more = [](const MemberTrial& a, const MemberTrial& b) {
@@ -241,7 +245,8 @@ class GangSearch {
                : "not possible while poddisruptionbudgets cannot be listed";
   }
 
-  // Pods on an unreachable node never end, and a cordoned node would not take the member.
+  // Returns whether waiting for victims on the member's nominated node is futile. Pods on an
+  // unreachable node never finish terminating, and a cordoned node would not accept the member.
   [[nodiscard]] bool hasLostItsNode(const GangMember& member) const {
     if (member.nominated_node.empty()) return false;
     const placement::NodeIndex node = view_.cache.state().findNode(member.nominated_node);
@@ -295,7 +300,8 @@ class GangSearch {
     }
     if (!sweep.withheld.empty()) {
       decision_.trial.plugins |= kPausedPreemptionRejector;
-      return sweep.withheld.substr(0, sweep.withheld.size() - 1);  // the message goes on
+      // Drop the final period, because describe() continues the sentence.
+      return sweep.withheld.substr(0, sweep.withheld.size() - 1);
     }
     return sweep.kept_by_budget
                ? "it would violate a PodDisruptionBudget"
@@ -313,7 +319,8 @@ class GangSearch {
     if (const Symbol& key = gang_.spec.topology_key; !key.empty())
       text = fmt::format("0/{} placements are available, best placement {}={}: {}", domains_.size(),
                          key.view(), domain.view(), text);
-    // Most simulations preempt no pod, which says nothing about the user's scheduler.
+    // Most simulations turn preemption off. Saying so would mislead users about their real
+    // scheduler.
     if (view_.preemption != nullptr) text += ", pod group preemption: " + preemption;
     if (trial.rejected)
       text += fmt::format("; pod {}: {}", trial.rejected->pod->meta.name.view(), trial.message);
@@ -325,11 +332,12 @@ class GangSearch {
   const Gang& gang_;
   const std::size_t minimum_;
   std::vector<GangMember> members_;
-  Nominator others_;                                                  // without the members
-  std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();  // the lowest of a member
+  Nominator others_;  // a copy without the members' nominations
+  // The lowest priority of any member.
+  std::int32_t priority_ = std::numeric_limits<std::int32_t>::max();
   std::vector<TopologyDomain> domains_;
   GangProgress& progress_;
-  const std::optional<AwaitedPods> awaits_;  // in awaitRoom()
+  const std::optional<AwaitedPods> awaits_;  // Only awaitRoom() sets this.
   GangDecision decision_;
 };
 

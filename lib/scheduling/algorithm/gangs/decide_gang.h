@@ -19,21 +19,21 @@ struct GangDecision {
   enum class Outcome : std::uint8_t {
     kPlace,
     kPreempt,
-    kWaitForVictims,  // of an earlier preemption; the nominations stay
+    kWaitForVictims,  // Earlier victims are still terminating. The members stay nominated.
     kUnschedulable,
     kError,
-    kOutOfSteps,  // the next attempt goes on with the GangProgress
+    kOutOfSteps,  // The work limit was reached. The next attempt resumes from GangProgress.
   };
   Outcome outcome = Outcome::kUnschedulable;
   std::size_t running = 0;     // members that have a node already
-  std::size_t needed = 0;      // waiting members that must get one together
-  MemberTrial trial = {};      // the best one; without preemption unless kPreempt
-  TopologyDomain domain = {};  // of that trial; without nodes if the gang has no topology key
+  std::size_t needed = 0;      // pending members that must be placed together
+  MemberTrial trial = {};      // The best trial. It has victims only for kPreempt.
+  TopologyDomain domain = {};  // The domain of that trial. An empty node list means all nodes.
   std::string message = {};    // why the gang waits
-  bool over_quota = false;     // it waits for a ResourceQuota, and not for room
+  bool over_quota = false;     // The gang waits for a ResourceQuota instead of capacity.
 };
 
-// How far a decision has come that needs more steps than one attempt has.
+// The saved state of a decision that needs more steps (units of work) than one attempt may use.
 struct GangProgress {
   struct InDomain {
     Symbol domain;
@@ -42,25 +42,27 @@ struct GangProgress {
   // One pass over the domains.
   struct Sweep {
     std::unordered_set<Symbol> tried;
-    std::optional<InDomain> open;        // the trial that has run out of steps
-    std::optional<MemberTrial> forward;  // the failed trial before it, if that one is reversed
+    std::optional<InDomain> open;  // the trial that has run out of steps
+    // If `open` tries the members in reverse order, this is the failed trial in normal order.
+    std::optional<MemberTrial> forward;
     std::optional<InDomain> best;
     PluginSet plugins = 0;
-    std::string withheld = {};  // MemberTrial::withheld
+    std::string withheld = {};  // why lower-priority pods were spared, if any were
     bool kept_by_budget = false;
   };
   Sweep placing;
   Sweep preempting;
-  std::optional<Symbol> only_domain;  // no other is tried
+  std::optional<Symbol> only_domain;  // If set, no other domain is tried.
 };
 
 // `members` is not empty, and the gang has passed the checks of gang_checks.h.
 GangDecision decideGang(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
                         std::vector<GangMember> members, GangProgress& progress);
 
-// Where the members would go once other pods have ended: kPlace, or kPreempt with these pods as
-// victims. Pods of any priority count, but not those of DaemonSets. If members have nodes, all of
-// `members` are needed. They may be copies of lost members.
+// Finds where the members would fit once other pods have ended. Returns kPlace if they fit now, or
+// kPreempt with the pods to wait for as victims. Those may have any priority, but exclude DaemonSet
+// pods. If part of the gang is placed, all of `members` must fit. They may be copies of lost
+// members.
 GangDecision awaitRoom(const ClusterView& view, ProfileRunner& profile, const Gang& gang,
                        std::vector<GangMember> members, GangProgress& progress,
                        const AwaitedPods& awaited);

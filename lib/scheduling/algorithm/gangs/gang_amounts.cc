@@ -33,7 +33,8 @@ Amounts requestsOf(const kubeapi::Pod& pod) {
 Amounts minResourcesOf(const Gang& gang) {
   Amounts amounts;
   for (const auto& [name, quantity] : gang.spec.min_resources) {
-    // Volcano's controllers add the names of resource quotas.
+    // Skip the ResourceQuota keys that Volcano's controllers add, since they are not node
+    // resources.
     const std::string_view text = name.view();
     if (!kubeapi::isCountedResource(text) || text.starts_with("count/") ||
         text.starts_with("limits.") || text.starts_with("requests."))

@@ -15,14 +15,14 @@ void add(Amounts& sum, const Amounts& more);
 void subtract(Amounts& sum, const Amounts& less);
 std::int64_t amountIn(const Amounts& amounts, const Symbol& name);
 Amounts requestsOf(const kubeapi::Pod& pod);
-// Those resources of minResources that nodes have.
+// Returns minResources without the entries that apply only to quotas, such as "limits.cpu".
 Amounts minResourcesOf(const Gang& gang);
 // The members that are bound or assumed.
 std::vector<kubeapi::PodPtr> placedMembers(const ClusterCache& cache, const Gang& gang);
-// The lowest of a member. The gang has some.
+// Returns the lowest priority of any member. The gang must have members.
 std::int32_t priorityOf(const Gang& gang);
 kubeapi::Quantity quantityOf(const Symbol& name, std::int64_t amount);
-// Zero if no node has such a resource.
+// Returns the free amount of the resource on the node, or zero if no node has such a resource.
 std::int64_t freeOn(const placement::ClusterState& state, placement::NodeIndex node,
                     const Symbol& name);
 

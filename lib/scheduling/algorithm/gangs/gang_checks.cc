@@ -29,7 +29,8 @@ std::string whyDiffers(const Gang& gang, const kubeapi::Pod& pod, const kubeapi:
   return fmt::format("{} preemption policy, got Never and PreemptLowerPriority", kSame);
 }
 
-// Volcano ignores minTaskMember if its sum exceeds minMember. If all pods must start, it is met.
+// Returns whether minTaskMember adds a constraint. Volcano ignores it if its sum exceeds minMember,
+// and it is met anyway if all pods must start together.
 bool needsMinimumPerTask(const Gang& gang) {
   if (gang.object == nullptr || gang.object->min_task_members.size() < 2 || gang.bound > 0)
     return false;
@@ -38,7 +39,8 @@ bool needsMinimumPerTask(const Gang& gang) {
   return sum > 0 && sum <= gang.object->min_count && gang.members.size() > gang.spec.min_count;
 }
 
-// By default, these controllers create further pods only when the first ones are ready.
+// Suggests why pods are missing. A quota may block them. By default, StatefulSets and rolling
+// Deployments also create further pods only when the first ones are ready.
 std::string adviceOnMissingPods(const GangTable& table, const Gang& gang) {
   if (gang.members.empty()) return {};
   const Amounts next = quotaUseOf(*gang.members.begin()->second);
@@ -71,7 +73,7 @@ bool isIncomplete(const Gang& gang) {
   if (!gang.spec.refusal.empty() || gang.started()) return false;
   const GangRules& rules = gang.spec.rules;
   if (rules.waits_for_every_gate && gang.gated > 0) return true;
-  // Members may have succeeded and been deleted, so a running gang waits for none.
+  // A running gang does not wait for missing members, which may have succeeded and been deleted.
   return (gang.bound == 0 || !rules.counts_completed) &&
          gang.members.size() - gang.gated < minimumOf(gang);
 }
@@ -106,7 +108,8 @@ std::string whyRefused(const ClusterView& view, const Gang& gang, const kubeapi:
   for (const auto& [uid, member] : gang.members) {
     if (std::string why = whyDiffers(gang, pod, *member); !why.empty()) return why;
     if (!member->spec.node_name.empty()) continue;
-    // Extenders answer later, and a trial cannot stay open.
+    // Extenders answer asynchronously, and the members' tentative placements cannot stay in the
+    // cache meanwhile.
     if (!interestedIn(view.extenders, *member).deciders.empty())
       return "a pod group with a pod that an extender filters or scores is not supported by this "
              "version of stowage-scheduler";

@@ -1,5 +1,5 @@
-// What a gang must meet before its members are tried on nodes. Each function returns the
-// reason for users, or an empty text if the gang passes. Pure.
+// Pure checks that a gang must pass before its members are tried on nodes. Each why...() function
+// returns a message for users, or an empty string if the gang passes.
 #pragma once
 
 #include <span>
@@ -9,7 +9,8 @@
 
 namespace stowage::scheduling {
 
-// No member runs, and the waiting ones reach the minimum only with those that have completed.
+// Returns whether the pending members are the last pods of a job: no member is running, and they
+// reach the minimum only together with the completed ones.
 bool isLastWave(const Gang& gang);
 // How many members must have a node: the minimum, or all of a last wave.
 std::size_t minimumOf(const Gang& gang);
@@ -22,11 +23,12 @@ std::string whyIncomplete(const GangTable& table, const Gang& gang);
 // waiting member. Linear in the members.
 std::string whyRefused(const ClusterView& view, const Gang& gang, const kubeapi::Pod& pod);
 
-// The minimum has nodes, and nothing ties this waiting member to the others.
+// Returns whether the member can be scheduled as an ordinary pod, because the gang has its minimum
+// on nodes and no constraint ties the member to the others.
 bool isDecidedAlone(const Gang& gang, const kubeapi::Pod& pod);
 
-// A warning, and no refusal: the PodGroup names another PriorityClass than this member. A quota
-// guards a class only on pods, so the PodGroup's must have no effect.
+// Returns a warning if the PodGroup names another PriorityClass than this member. The PodGroup's
+// class is ignored, because it would bypass ResourceQuotas, which restrict classes only on pods.
 std::string whyPriorityIsIgnored(const Gang& gang, const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -40,7 +40,8 @@ base::Result<std::vector<TopologyDomain>> domainsToTry(const ClusterCache& cache
         keys.insert(term.topology_key);
     }
   }
-  // With terms for zone and rack, a rack is what must take the members.
+  // Use the key with the most domains. With terms for zone and rack, the members must fit in one
+  // rack.
   std::vector<TopologyDomain> finest;
   for (const Symbol& key : keys) {
     auto domains = topologyDomains(cache, gang, key, requests);

@@ -1,4 +1,5 @@
-// Which sets of nodes a gang is tried on, and whether they have its minResources. Pure.
+// Pure functions that choose the sets of nodes (domains) on which a gang is tried, and check them
+// against its minResources.
 #pragma once
 
 #include <string>
@@ -10,19 +11,21 @@
 
 namespace stowage::scheduling {
 
-// The domains of the topology key. Without one: all nodes (a domain without nodes), and then the
-// domains of the members' required pod affinity, since the first member chooses one for all.
+// Returns the domains of the gang's topology key. Without a key, the first domain has an empty node
+// list, which means all nodes. The domains of the members' required pod affinity follow, because
+// the first member's node fixes that domain for all others.
 base::Result<std::vector<TopologyDomain>> domainsToTry(const ClusterCache& cache,
                                                        ProfileRunner& profile, const Gang& gang,
                                                        std::span<const GangMember> members);
 std::string whyNoDomain(const Gang& gang);
 
-// Drops the domains that lack minResources even without `most` pods. Those that have it free come
-// first. Returns why none is left, if so.
+// Drops the domains that would lack minResources even if the pods that `most` selects were gone.
+// Domains with enough free capacity come first. Returns a message if no domain is left.
 std::string keepDomainsWithMinResources(const ClusterView& view, const Gang& gang,
                                         GangRoom::Without most,
                                         std::vector<TopologyDomain>& domains);
-// The later pods of the gangs that hold room for minResources count as used.
+// Returns why minResources exceeds a ResourceQuota, or "". The future pods of other gangs that have
+// started and reserve capacity count as used quota.
 std::string whyMinResourcesOverQuota(const ClusterView& view, const Gang& gang);
 
 }  // namespace stowage::scheduling

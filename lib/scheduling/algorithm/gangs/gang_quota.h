@@ -1,5 +1,4 @@
-// Whether the ResourceQuotas of its namespace admit the pods of a gang that are still to come.
-// Pure.
+// Pure functions that check whether ResourceQuotas admit the pods that a gang has yet to create.
 #pragma once
 
 #include <string>
@@ -12,11 +11,11 @@ namespace stowage::scheduling {
 // "limits.cpu".
 Amounts quotaUseOf(const kubeapi::Pod& pod);
 
-// What minResources and the minimum of pods ("pods") exceed the members that exist by.
+// Returns minResources and the minimum pod count (under "pods"), minus what existing members use.
 Amounts stillToCome(const Gang& gang);
 
-// Names the quota that has no room for `wanted` beside what is `promised` to other gangs. Empty:
-// all have.
+// Returns a message that names a quota that cannot admit `wanted`, or "" if all can. `promised` is
+// set aside for the future pods of other gangs, and counts as used.
 std::string whyOverQuota(const GangTable& table, const Symbol& ns, const Amounts& wanted,
                          const Amounts& promised = {});
 

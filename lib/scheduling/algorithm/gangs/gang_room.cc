@@ -12,8 +12,8 @@ namespace {
 
 using placement::NodeIndex;
 
-// Later pods may tolerate the taint of a node pool, but hardly that of a broken node or of the
-// control plane.
+// Returns whether the gang cannot use the node. Most taints are ignored, because future members may
+// tolerate a node pool's taint. They will hardly tolerate a broken node or the control plane.
 bool isClosedTo(const kubeapi::Node& node, const Gang& gang) {
   return node.unschedulable || std::ranges::any_of(node.taints, [&](const kubeapi::Taint& taint) {
            const std::string_view key = taint.key.view();
@@ -27,7 +27,7 @@ bool isClosedTo(const kubeapi::Node& node, const Gang& gang) {
          });
 }
 
-// The largest part of all amounts together that the room takes, from 0 to 1.
+// Returns the largest fraction of `amounts`, from 0 to 1, that fits into `room` for every resource.
 double shareOf(const std::vector<std::int64_t>& amounts, const std::vector<std::int64_t>& room) {
   double share = 1;
   for (std::size_t i = 0; i < amounts.size(); ++i) {
@@ -162,7 +162,7 @@ void GangRoom::spreadOver(Nodes nodes, Without without, Vector& rest, AmountsByN
       room[i] -= std::min(room[i], amountIn(own->second, names_[i]));
     const double share = shareOf(rest, room);
     if (share <= 0) continue;
-    // Of the nodes that take all, the fullest. Where pods must end first, the emptiest.
+    // Break ties by the fullest node. If pods must end first, prefer the node with the fewest pods.
     const std::int64_t order = without == Without::kNone ? room.front() : std::ssize(info.pods);
     const bool keeps = without == Without::kNone || own == held.end();
     offers.push_back(
@@ -192,7 +192,8 @@ Amounts unprovenMinResources(const Gang& gang) {
     for (const auto& [name, amount] : requestsOf(*member)) requested[name].push_back(amount);
   }
   for (auto& [name, each] : requested) {
-    each.resize(gang.members.size());  // the others request none
+    // Add zeros for the members that do not request this resource.
+    each.resize(gang.members.size());
     std::ranges::sort(each);
     each.resize(std::min(each.size(), gang.spec.min_count));
     std::int64_t sum = 0;

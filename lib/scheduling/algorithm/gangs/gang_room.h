@@ -1,5 +1,5 @@
-// GangRoom: the resources of nodes as sums, for the pods of a gang that do not exist yet and are
-// known only by minResources. Pure; refers to all that it is given.
+// GangRoom sums the capacity of nodes for the pods of a gang that do not exist yet and are known
+// only through minResources. It changes nothing. The view and the gang must outlive it.
 #pragma once
 
 #include <span>
@@ -20,17 +20,18 @@ class GangRoom {
  public:
   // Which pods count as gone. kWorkloads are those that end by themselves or can be preempted.
   enum class Without : std::uint8_t { kNone, kLowerPriorities, kWorkloads };
-  using Nodes = std::span<const placement::NodeIndex>;  // empty: all
+  using Nodes = std::span<const placement::NodeIndex>;  // An empty span means all nodes.
 
   // `wanted` is not empty, and the gang has members.
   GangRoom(const ClusterView& view, const Gang& gang, const Amounts& wanted);
 
-  // A resource of which these nodes together have too little. Empty: there is none.
+  // Returns a resource of which these nodes together have too little, or "" if they have enough.
   Symbol lacking(Nodes nodes, Without without);
-  // A hold of another gang that lacking() has left out. Null: there is none.
+  // Returns another gang's reservation that reduced the capacity in lacking(), or null.
   [[nodiscard]] const GangHold* otherHold() const { return other_hold_; }
-  // Adds `wanted` to `held`: free room on few nodes, then room that is in use. It may be too
-  // little. If there are `users`, it takes only nodes that suit one of them.
+  // Distributes `wanted` over few nodes and adds it to `held`. It takes free capacity first and
+  // then capacity in use, and may find less than `wanted`. If `users` is not empty, it takes only
+  // nodes that suit one of these pods.
   void spread(Nodes nodes, std::span<const kubeapi::PodPtr> users, AmountsByNode& held);
 
  private:
@@ -49,8 +50,8 @@ class GangRoom {
   const GangHold* other_hold_ = nullptr;
 };
 
-// The part of minResources that a trial of the members does not prove: the resources of which some
-// minimum of members requests less.
+// Returns the entries of minResources that need a separate check, because the smallest min_count
+// members together request less. Placing the members does not prove that these amounts are free.
 Amounts unprovenMinResources(const Gang& gang);
 
 }  // namespace stowage::scheduling

@@ -9,8 +9,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// False: the victims would overdraw a budget, and stay. Terminating pods are in its numbers
-// already.
+// Removes the victims in the trial, or returns false if that would violate a disruption budget.
+// Terminating pods are not charged, because the budget's status already counts them.
 bool takeVictimsOff(const Victims& victims, std::optional<BudgetLedger>& budgets, Trial& trial) {
   if (!budgets) return false;
   BudgetLedger after = *budgets;
@@ -40,10 +40,11 @@ void noteRejection(const GangMember& member, const DecisionOutcome& outcome, Mem
   result.message = std::move(message);
 }
 
-// Beside its filters and scores.
+// The fixed work that each member is charged, in addition to that of its filters and scores.
 constexpr std::int64_t kStepsOfMember = 200;
 
-// By uid. kNoNode: the member has found none.
+// Initializes `result` from an earlier trial. Returns the node of each member by uid, with kNoNode
+// for those that found none.
 std::unordered_map<Symbol, placement::NodeIndex> resume(const MemberTrial* earlier,
                                                         MemberTrial& result) {
   std::unordered_map<Symbol, placement::NodeIndex> nodes;
@@ -58,7 +59,7 @@ std::unordered_map<Symbol, placement::NodeIndex> resume(const MemberTrial* earli
   return nodes;
 }
 
-// Nullopt: the node no longer takes the member.
+// Decides the member on this node only. Returns nullopt if it no longer fits there.
 std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& view,
                                         ProfileRunner& profile, PodToPlace pod) {
   GangAttempt there = *pod.gang;
@@ -75,7 +76,8 @@ std::optional<DecisionOutcome> decideOn(placement::NodeIndex node, ClusterView& 
 
 }  // namespace
 
-// Only the most frequent shape is counted, and all other members are taken to fit.
+// Only the largest group of members with one shape (equal requests and constraints) is checked. All
+// other members are assumed to fit.
 bool mayFit(const ClusterCache& cache, ProfileRunner& profile, std::span<const GangMember> members,
             std::size_t needed, std::span<const placement::NodeIndex> nodes) {
   std::unordered_map<ShapeId, std::int64_t> counts;
@@ -84,7 +86,7 @@ bool mayFit(const ClusterCache& cache, ProfileRunner& profile, std::span<const G
     most = std::max(most, {++counts[member.shape], member.shape});
   if (members.size() < needed || members.empty()) return false;
   const Shape& shape = profile.shapes().at(most.second);
-  // A driver may serve their extended resources.
+  // A DRA driver may provide extended resources that the nodes' allocatable amounts do not show.
   if (shape.spec.devices) return true;
   std::int64_t lacking = most.first - static_cast<std::int64_t>(members.size() - needed);
   const placement::ClusterState& state = cache.state();
@@ -152,7 +154,8 @@ MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
     if (member.node == placement::kNoNode) {
       noteRejection(member, outcome, result);
       result.without_node.push_back(member.pod->meta.uid);
-      // Rules between pods read more than the shape.
+      // Skip later members of this shape, unless an inter-pod filter was involved. Those filters
+      // depend on more than the shape.
       if ((result.plugins & profile.plugins().inter_pod.filters()) == 0) fits_nowhere = shape;
       continue;
     }

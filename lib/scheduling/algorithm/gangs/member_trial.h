@@ -1,5 +1,5 @@
-// tryMembers(): decides the members of a gang one after another, each beside the earlier ones. It
-// leaves the cache as it was.
+// tryMembers() tentatively places the members of a gang one after another, so that each decision
+// accounts for the earlier ones. It leaves the cache unchanged.
 #pragma once
 
 #include <optional>
@@ -16,34 +16,36 @@ struct GangMember {
   ShapeId shape = kNoShape;
   std::span<const Symbol> failed_nodes = {};
   Symbol nominated_node = {};
-  placement::NodeIndex node = placement::kNoNode;  // that the trial found
+  placement::NodeIndex node = placement::kNoNode;  // the node that the trial has chosen
 };
 
 struct MemberTrial {
   std::vector<GangMember> placed;  // in the order of the decisions
   std::vector<kubeapi::PodPtr> victims;
-  bool contested = false;   // Victims::contested
-  std::size_t untried = 0;  // the trial stops once the minimum is out of reach
+  bool contested = false;   // Another scheduler would replace one of the victims.
+  std::size_t untried = 0;  // members that were skipped once the minimum was out of reach
   // The first member without a node, how many were placed before it, and why it has none.
   std::optional<GangMember> rejected;
   std::size_t placed_before = 0;
   std::string message;
-  std::string withheld;                  // Unschedulable::withheld
-  PluginSet plugins = 0;                 // that rejected any member
-  bool kept_by_budget = false;           // a member would have fitted against a PodDisruptionBudget
-  std::vector<kubeapi::PodPtr> freeing;  // Unschedulable::frees
-  std::vector<Symbol> without_node;      // uids
-  bool out_of_steps = false;             // it has stopped before its end
-  bool reversed = false;                 // the order of the members
+  std::string withheld;   // why lower-priority pods were spared, if any were
+  PluginSet plugins = 0;  // the plugins that rejected any member
+  // A member would have fitted only by violating a PodDisruptionBudget.
+  bool kept_by_budget = false;
+  // Members that are blocked by something they hold, such as a claim, which PostFilter should free.
+  std::vector<kubeapi::PodPtr> freeing;
+  std::vector<Symbol> without_node;  // the uids of the members that found no node
+  bool out_of_steps = false;         // The trial stopped early at the attempt's work limit.
+  bool reversed = false;             // The members were tried in reverse order.
 };
 
-// False: by resources alone, these nodes (empty: all) cannot take `needed` of the members.
+// Returns false if the nodes certainly lack the resources for `needed` of the members. An empty
+// `nodes` means all nodes.
 bool mayFit(const ClusterCache& cache, ProfileRunner& profile, std::span<const GangMember> members,
             std::size_t needed, std::span<const placement::NodeIndex> nodes);
 
-// If the view allows preemption, members evict pods until `needed` of them are placed. What
-// `earlier` has found is not searched again: its members go to their nodes if these still take
-// them.
+// If the view allows preemption, members choose victims until `needed` of them are placed. Pass
+// `earlier` to resume a trial. Its members keep their nodes without a new search if they still fit.
 MemberTrial tryMembers(ClusterView view, ProfileRunner& profile,
                        std::span<const GangMember> members, std::size_t needed, GangAttempt gang,
                        const MemberTrial* earlier = nullptr);

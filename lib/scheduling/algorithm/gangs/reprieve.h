@@ -1,13 +1,14 @@
-// The members of a gang choose their victims one after another. A later victim, such as a whole
-// gang, can make an earlier one needless. Leaves the cache as it was.
+// reprieveVictims() spares unnecessary victims of a gang's preemption. Members choose their victims
+// one after another, so a later victim, such as a whole gang, can make an earlier one unnecessary.
+// It leaves the cache unchanged.
 #pragma once
 
 #include "scheduling/algorithm/gangs/member_trial.h"
 
 namespace stowage::scheduling {
 
-// Takes the victims out of `found` without which `needed` members still fit, the most important
-// first. Members may get other nodes.
+// Removes a victim from `found` if `needed` members still fit while it keeps running. The most
+// important victims are tried first. Members may be assigned to other nodes.
 void reprieveVictims(ClusterView view, ProfileRunner& profile, std::size_t needed,
                      const GangAttempt& gang, MemberTrial& found);
 

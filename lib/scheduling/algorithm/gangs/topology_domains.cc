@@ -8,7 +8,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// Empty: no member has a node. Texts: kube-scheduler plugins/topologyaware, v1.37.3.
+// Returns nullopt if no member has a node. The messages are from kube-scheduler
+// plugins/topologyaware, v1.37.3.
 base::Result<std::optional<Symbol>> domainOfPlacedMembers(const ClusterCache& cache,
                                                           const Gang& gang, const Symbol& key) {
   const auto failure = [](const std::string& why) {

@@ -18,13 +18,14 @@ struct Candidate {
   Victims victims;  // not empty
 };
 
-// How many candidates are enough among so many nodes.
+// Returns how many candidates the search should find among `nodes` nodes before it stops.
 std::size_t candidatesWanted(std::size_t nodes, std::int64_t percentage, std::int64_t absolute);
 
-// The position of the candidate to take: the fewest budget violations, then the node that the pod
-// avoids least, then the lowest highest priority among its victims, then the least GangLoss, then
-// victims that are not contested, then the lowest sum of priorities, then the fewest victims, then
-// the latest start of those with the highest priority, then the first. `candidates` is not empty.
+// Returns the index of the best candidate. The criteria, in order, are: the fewest budget
+// violations, the least avoided node, the lowest maximum priority of the victims, the least harm to
+// gangs, no victim that another scheduler would replace, the lowest sum of priorities, the fewest
+// victims, and the latest start of the highest-priority victims. The first candidate wins a tie.
+// `candidates` must not be empty.
 std::size_t chooseCandidate(std::span<const Candidate> candidates,
                             std::span<const AvoidedNode> avoided = {});
 

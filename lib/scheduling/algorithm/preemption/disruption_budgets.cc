@@ -7,7 +7,7 @@ namespace {
 
 using kubeapi::PodDisruptionBudget;
 
-// The label value that the selector cannot do without; nullptr when it names none.
+// Returns a requirement of the selector that demands exactly one label value, or null.
 const kubeapi::SelectorRequirement* oneValue(const kubeapi::LabelSelector& selector) {
   for (const auto& requirement : selector.requirements) {
     if (requirement.op == kubeapi::SelectorOperator::kIn && requirement.values.size() == 1) {
@@ -27,14 +27,14 @@ bool tooLong(const PodDisruptionBudget& budget) {
   return lengthOf(*budget.selector) > DisruptionBudgets::kMaxSelectorLength;
 }
 
-// An eviction that the API server has granted already is in the budget's numbers.
+// The budget's status already counts an eviction that the API server has granted.
 bool granted(const PodDisruptionBudget& budget, const Symbol& pod) {
   return kubeapi::findDisrupted(budget, pod) != nullptr;
 }
 
 }  // namespace
 
-// nullptr: an absent selector protects nothing.
+// Returns the index list for the budget, or null if it has no selector and so protects no pod.
 std::vector<DisruptionBudgets::Ptr>* DisruptionBudgets::listFor(NamespaceBudgets& budgets,
                                                                 const PodDisruptionBudget& budget) {
   if (!budget.selector) return nullptr;

@@ -23,8 +23,8 @@ using base::Symbol;
 
 class DisruptionBudgets {
  public:
-  // At most so many budgets are checked for one pod, with selectors of at most so many entries.
-  // Tenants write both. A pod beyond these bounds counts as protected by a budget that is used up.
+  // Tenants write budgets, so the number checked for one pod and the size of their selectors are
+  // limited. A pod beyond these limits counts as protected by an exhausted budget.
   static constexpr std::size_t kMaxLookedAt = 256;
   static constexpr std::size_t kMaxSelectorLength = 1024;
 
@@ -37,9 +37,9 @@ class DisruptionBudgets {
   void remove(const Symbol& ns, const Symbol& name);
   [[nodiscard]] std::size_t size() const { return size_; }
 
-  // Calls `visit` with each budget that counts an eviction of this pod. False: there are too many.
-  // Until 1.37, kube-scheduler ignores empty selectors and pods without labels. `strict` counts
-  // them, as the eviction API does.
+  // Calls `visit` with each budget that counts an eviction of this pod. Returns false if a limit
+  // above is exceeded. Until 1.37, kube-scheduler ignores empty selectors and pods without labels.
+  // `strict` counts them, as the Eviction API does.
   bool visitProtecting(const kubeapi::Pod& pod, bool strict,
                        const std::function<void(const kubeapi::PodDisruptionBudget&)>& visit) const;
 
@@ -65,14 +65,14 @@ class DisruptionBudgets {
 // Counts evictions of one node's pods against the budgets, on a copy of what they allow.
 class BudgetLedger {
  public:
-  // Since 1.37, an eviction that overdraws a budget does not count for the pod's other budgets,
-  // which come by name.
+  // Since 1.37, a pod's budgets are charged in the order of their names, and charging stops at the
+  // first one that is overdrawn.
   explicit BudgetLedger(const DisruptionBudgets& budgets,
                         const kubeapi::SchedulerFeatures& features = {})
       : budgets_(budgets),
         stops_at_exhausted_(features.stops_at_exhausted_disruption_budget),
         strict_(features.honors_empty_budget_selectors) {}
-  // For gangs; see visitProtecting().
+  // Returns a ledger that matches pods as the Eviction API does. Gangs use it.
   static BudgetLedger strict(const DisruptionBudgets& budgets) {
     BudgetLedger ledger(budgets);
     ledger.strict_ = true;

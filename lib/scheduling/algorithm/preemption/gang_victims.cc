@@ -28,7 +28,7 @@ void GangVictims::look(const NodeInfo& node) {
     standing.nodes = nodes.size();
     standing.spare = placed + static_cast<std::int64_t>(gang->completed) -
                      static_cast<std::int64_t>(gang->spec.min_count);
-    // Such a gang loses all its members with any one.
+    // A gang that is evicted as a whole has no spare members.
     if (gang->spec.disrupted_as_a_whole) standing.spare = std::min<std::int64_t>(standing.spare, 0);
     // A gang of one is like any pod.
     if (placed == 1 && standing.spare == 0) standing.spare = 1;
@@ -60,7 +60,8 @@ GangLoss GangVictims::lossBy(std::span<const kubeapi::PodPtr> victims) const {
   for (const auto& [standing, count] : lost) {
     if (standing->spare < 0 || count <= standing->spare) continue;
     ++loss.broken;
-    // Any gang that has enough nodes goes before one after which another must break.
+    // Prefer the smallest gang that frees enough nodes. A gang with too few nodes ranks behind all
+    // of those, because a second gang would have to be broken, too.
     loss.misfit += standing->nodes >= missing_ ? standing->nodes - missing_
                                                : cache_.nodeCount() + missing_ - standing->nodes;
   }

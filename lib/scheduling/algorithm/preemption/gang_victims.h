@@ -1,5 +1,6 @@
-// GangVictims: what the loss of pods means for their gangs. Reads the cache as it is, with any open
-// trial. Lives for one search for victims.
+// GangVictims computes how evicting pods would affect their gangs. A gang is broken if it falls
+// below its minimum. The object reads the cache, including the tentative changes of an open Trial,
+// and lives for one search for victims.
 #pragma once
 
 #include <cstdint>
@@ -13,25 +14,26 @@ namespace stowage::scheduling {
 
 class GangVictims {
  public:
-  // `missing`: the pods for which the preemptor still needs room. `prefers_leaving`: a pod that
-  // terminates already is no loss.
+  // `missing` is the number of pods for which the preemptor still needs capacity. If
+  // `prefers_leaving` is set, a pod that is already terminating counts as no loss.
   GangVictims(const ClusterCache& cache, std::size_t missing, bool prefers_leaving)
       : cache_(cache), missing_(missing), prefers_leaving_(prefers_leaving) {}
 
-  // Call it before a trial takes pods off the node.
+  // Counts the gang members on the node. Call this before a Trial removes pods from it.
   void look(const NodeInfo& node);
-  // Of a pod of that node.
+  // The pod must be on the node that was last passed to look().
   [[nodiscard]] VictimRole roleOf(const kubeapi::Pod& pod) const;
-  // For victims of that node and their siblings.
+  // `victims` are pods of that node, and any members of their gangs that are evicted with them.
   [[nodiscard]] GangLoss lossBy(std::span<const kubeapi::PodPtr> victims) const;
 
  private:
   struct Standing {
-    std::int64_t spare = 0;  // members on nodes above the minimum; negative: it is broken already
+    // Placed members above the minimum. It is negative if the gang is already broken.
+    std::int64_t spare = 0;
     std::size_t nodes = 0;
     std::int64_t here = 0;  // members on the node of look()
   };
-  // Null: the pod is in no gang that its loss could break.
+  // Returns null unless the pod belongs to a gang that look() has seen.
   [[nodiscard]] const Standing* standingOf(const kubeapi::Pod& pod) const;
 
   const ClusterCache& cache_;
@@ -40,7 +42,7 @@ class GangVictims {
   std::unordered_map<const Gang*, Standing> standings_;
 };
 
-// The gangs that have their minimum in the cache, and lose it with these victims.
+// Returns how many gangs would fall below their minimum if these victims were evicted.
 std::size_t gangsBrokenBy(const ClusterCache& cache, std::span<const kubeapi::PodPtr> victims);
 
 }  // namespace stowage::scheduling

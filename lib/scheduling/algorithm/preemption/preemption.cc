@@ -47,7 +47,7 @@ bool waitsForVictims(const ClusterView& view, ProfileRunner& profile, const Atte
                                attempt.pod.spec.priority);
 }
 
-// Why the pod may evict no pod on any node. Empty: it may.
+// Returns why the pod may not preempt at all, or an empty string if it may.
 std::string_view ineligible(const ClusterView& view, ProfileRunner& profile,
                             const Attempt& attempt) {
   if (attempt.awaitsRoom()) return {};
@@ -110,7 +110,8 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   }
 
   if (rejected.frees) {
-    // Once that is freed, the pod may need no victims.
+    // Another PostFilter plugin will free something that the pod holds, such as an allocated claim.
+    // After that, the pod may need no victims.
     rejected.preemption = earlier;
     return rejected;
   }
@@ -118,7 +119,7 @@ DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt
   if (!allowed) {
     const Failed* failed = std::get_if<Failed>(&allowed.error());
     if (failed == nullptr) return std::move(allowed.error());
-    // Their error ends the preemption, not the attempt.
+    // An extender's error fails only the preemption. The pod is still reported as unschedulable.
     rejected.preemption = "preemption: " + failed->error;
     return rejected;
   }

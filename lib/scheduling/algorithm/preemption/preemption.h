@@ -31,9 +31,9 @@ inline constexpr std::string_view kBudgetsUnknown =
 bool hasTerminatingVictims(const PreemptionState& state, const NodeInfo& node,
                            std::int32_t priority);
 
-// `blocked`: the nodes that nominations and extenders keep from the pod. `rejected`: why no node
-// takes it. If preemption does not help, the result is `rejected` with the reason for that.
-// `earlier` is the message of the PostFilter plugins before it.
+// `blocked` lists the nodes that nominations or extenders rule out, and `rejected` says why no node
+// fits. If preemption does not help, the result is `rejected` with the reason added. `earlier` is
+// the message of the PostFilter plugins that ran before preemption.
 DecisionOutcome preempt(ClusterView& view, ProfileRunner& profile, const Attempt& attempt,
                         std::span<const NodeFilterResult> blocked, const PodToPlace& pod,
                         Unschedulable rejected, std::string_view earlier);

@@ -35,7 +35,7 @@ PreemptionLoops::Pair& PreemptionLoops::pairOf(const Key& key, SteadyTime now) {
   return fresh;
 }
 
-// Counts one preemption of the pair; true when it is one too many.
+// Records one preemption for the pair. Returns true if the repetitions now amount to a loop.
 bool PreemptionLoops::round(Pair& pair, const kubeapi::Pod& preemptor, SteadyTime now) {
   const SteadyTime rested = std::max(pair.last, pair.barred_until) + limits_.window;
   if (now > rested) pair = {};
@@ -71,7 +71,7 @@ PreemptionLoops::Loop PreemptionLoops::bar(Pair& pair, const kubeapi::PodPtr& vi
   pair.barred_until = now + pair.pause;
   last_bar_ends_ = std::max(last_bar_ends_, pair.barred_until);
   Loop loop{victim, std::max(pair.rounds, 1U), pair.pause};
-  // One more round after the pause is the loop again.
+  // After the pause, a single further repetition bars the pair again.
   pair.rounds = limits_.rounds - 1;
   return loop;
 }

@@ -1,13 +1,12 @@
-// PreemptionLoops: notices when our preemptions and another scheduler undo each other, and bars the
-// pair for a growing time. Such a scheduler ignores our nomination: it places pods on the resources
-// that our victims left, or evicts the pod that we placed there, again and again (kubernetes#130429
-// counted thousands of evictions). Preemption among our own pods cannot loop: priorities are strict
-// and nominations are respected.
-// Recreated pods have new names, so both sides are identified by their owner. A preemption counts
-// as a round of the loop if it repeats an earlier one: for the same pod, or for an owner that has
-// lost a pod to that scheduler since. A hundred first preemptions between two Deployments are no
-// loop. Single-threaded, pure: time comes in. Memory is bounded: the pair that rested longest is
-// forgotten.
+// PreemptionLoops detects when our preemptions and another scheduler undo each other. Such a
+// scheduler ignores our nomination. It repeatedly places pods on the capacity that our victims
+// freed, or evicts the pod that we placed there (kubernetes#130429 counted thousands of evictions).
+// Our own pods cannot cause a loop, because priorities are strict and nominations are respected.
+// Recreated pods have new names, so a loop is identified by a pair of owners: the preemptor's and
+// the victim's. Preemption is barred for that pair for a growing time. A preemption counts as a
+// round only if it repeats an earlier one, either for the same pod or for an owner that has since
+// lost a pod to the other scheduler. Many first preemptions between two Deployments are thus not a
+// loop. A full table drops the pair that has been inactive longest. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -44,25 +43,25 @@ class PreemptionLoops {
   // Our pod is about to evict these pods of other schedulers. Returns a loop for each pair that
   // is barred from now on.
   struct Loop {
-    kubeapi::PodPtr victim;  // one of that pair
+    kubeapi::PodPtr victim;  // one victim of the barred pair
     std::uint32_t rounds = 0;
     base::Duration pause{};
   };
   std::vector<Loop> preempting(const kubeapi::Pod& preemptor,
                                std::span<const kubeapi::PodPtr> victims, base::SteadyTime now);
 
-  // Another scheduler has taken the preemptor's capacity while `victim` was still terminating. That
-  // is no race that a second try could win, so the pair is barred at once.
+  // Call this if another scheduler took the preemptor's capacity while `victim` was still
+  // terminating. A retry would end the same way, so the pair is barred at once.
   std::optional<Loop> overtaken(const kubeapi::Pod& preemptor, const kubeapi::PodPtr& victim,
                                 base::SteadyTime now);
-  // Returns true if there was a pair with victims in the namespace.
+  // Forgets the pairs whose victims are in the namespace. Returns true if there were any.
   bool forgetVictimsIn(const Symbol& ns);
   // Another scheduler evicts this pod of one of our profiles, or its kubelet has rejected it.
   void lost(const kubeapi::Pod& ours);
 
   [[nodiscard]] std::size_t pairs() const { return pairs_.size(); }
 
-  // What would recreate this pod: its controller. A bare pod is its own owner, by name.
+  // Returns the uid of the pod's controller, or "namespace/name" if it has none.
   static Symbol ownerOf(const kubeapi::Pod& pod);
 
  private:
@@ -73,13 +72,13 @@ class PreemptionLoops {
     friend bool operator==(const Key&, const Key&) = default;
   };
   struct Pair {
-    Symbol preemptor;   // uid of the last one
-    bool lost = false;  // our owner lost a pod to them since
+    Symbol preemptor;   // the uid of the last preemptor
+    bool lost = false;  // Our owner has lost a pod to another scheduler since the last preemption.
     Symbol victims_namespace;
     std::uint32_t rounds = 0;
     base::SteadyTime last{};
     base::SteadyTime barred_until{};
-    base::Duration pause{};  // of the next bar; 0: the first
+    base::Duration pause{};  // the length of the last bar, or 0 if there has been none
   };
   Pair& pairOf(const Key& key, base::SteadyTime now);
   Loop bar(Pair& pair, const kubeapi::PodPtr& victim, base::SteadyTime now);
@@ -87,7 +86,7 @@ class PreemptionLoops {
 
   const LoopLimits limits_;
   std::map<Key, Pair> pairs_;
-  base::SteadyTime last_bar_ends_{};  // of all pairs, also those forgotten
+  base::SteadyTime last_bar_ends_{};  // the latest barred_until of any pair, even a forgotten one
 };
 
 }  // namespace stowage::scheduling

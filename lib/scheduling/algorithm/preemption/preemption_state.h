@@ -17,8 +17,8 @@ using Symbols = std::unordered_set<Symbol>;
 
 class PreemptionState {
  public:
-  // A pod on a node as the watch shows it, and as it was known before (may be null). Its condition
-  // shows when another scheduler evicts it.
+  // Detects from the pod's DisruptionTarget condition that another scheduler is preempting one of
+  // our pods. `before` is the previous state, and may be null.
   void onPodUpdate(const kubeapi::Pod* before, const kubeapi::Pod& pod);
   // The names of our profiles.
   void setOwnSchedulers(Symbols names) { own_schedulers_ = std::move(names); }
@@ -47,8 +47,7 @@ class PreemptionState {
   std::unordered_set<Symbol> terminating_;
 };
 
-// The condition DisruptionTarget of a pod that some scheduler evicts for another pod. Null: there
-// is none.
+// Returns the pod's DisruptionTarget condition if a scheduler is preempting it, and otherwise null.
 const kubeapi::Condition* preemptionCondition(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -1,8 +1,8 @@
-// RefusedEvictions: pods that the API server repeatedly did not delete, for example because of an
-// admission policy. They are no victims for a growing time: each try would evict the other victims
-// on their node, and free too little. A single failure may be an accident and bars no pod.
-// Single-threaded, pure: time comes in. Memory is bounded: the pod whose bar ends first is
-// forgotten.
+// RefusedEvictions tracks pods that the API server has repeatedly failed to delete, for example
+// because of an admission policy. They are barred from being victims for a growing time, because
+// each try would evict the other victims on their node and still free too little. A single failure
+// may be transient and bars no pod. A full table drops the pod whose bar ends first.
+// Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ class RefusedEvictions {
   static constexpr std::size_t kMaxEntries = 1024;
 
   void refused(const base::Symbol& victim, base::SteadyTime now);
-  // Its deletion was accepted, or it has been deleted.
+  // Call this when the pod's deletion was accepted, or the pod is gone.
   void forget(const base::Symbol& victim) { refusals_.erase(victim); }
 
   // Whether the pod with this uid must not be chosen as a victim now.
@@ -29,7 +29,7 @@ class RefusedEvictions {
 
  private:
   struct Refusal {
-    base::Duration pause{};  // the last one; 0: none yet
+    base::Duration pause{};  // The length of the last pause, or 0 if there has been none.
     base::SteadyTime until{};
   };
   std::unordered_map<base::Symbol, Refusal> refusals_;

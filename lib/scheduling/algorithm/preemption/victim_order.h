@@ -1,5 +1,5 @@
-// Which of two pods is the greater loss. Pure.
-// Source: kube-scheduler pkg/scheduler/util/utils.go (MoreImportantPod, GetPodStartTime), v1.36.3.
+// Pure functions that order possible preemption victims by importance. Source: kube-scheduler
+// pkg/scheduler/util/utils.go (MoreImportantPod, GetPodStartTime), v1.36.3.
 #pragma once
 
 #include "base/clock.h"
