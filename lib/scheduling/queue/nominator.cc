@@ -30,7 +30,7 @@ Symbol Nominator::put(Nomination nomination) {
 }
 
 Symbol Nominator::decide(const kubeapi::PodPtr& pod, const Symbol& node) {
-  // A decision that says what the server says already needs no echo.
+  // If the pod's status already names this node, no watch event needs to confirm it.
   return put({{.pod = pod, .node = node}, !(pod->status.nominated_node == node)});
 }
 

@@ -22,7 +22,7 @@ class Nominator {
   using Holds = std::unordered_map<GangKey, GangHold, GangKeyHash>;
 
   void setHold(const GangHold& hold) { holds_[hold.gang] = hold; }
-  // After its placeholders have been forgotten.
+  // Call forget() for all reservations of the gang first.
   void endHold(const GangKey& gang) { holds_.erase(gang); }
   [[nodiscard]] const Holds& holds() const { return holds_; }
   // Returns null unless the reservation belongs to a gang.
@@ -31,16 +31,17 @@ class Nominator {
   // Adds a reservation that the API server knows nothing about. forget() ends it.
   void reserve(Reservation reservation) { put({std::move(reservation), true}); }
 
-  // Each of these returns the node on which the pod's nomination ended; "": none ended.
+  // The next three functions return the node on which the pod's nomination has ended, or "" if no
+  // nomination has ended.
 
-  // Our own decision, before the server knows of it. "" ends the nomination.
+  // Records our own nomination before the API server knows it. An empty `node` ends it.
   Symbol decide(const kubeapi::PodPtr& pod, const Symbol& node);
-  // A waiting pod of any scheduler as the watch shows it.
+  // Records the nomination that the watch shows for a pending pod of any scheduler.
   Symbol observe(const kubeapi::PodPtr& pod);
   // The pod was placed or deleted.
   Symbol forget(const Symbol& uid);
 
-  // The pod's nominated node; "": it has none.
+  // Returns the pod's nominated node, or "" if it has none.
   [[nodiscard]] Symbol nodeOf(const Symbol& uid) const;
   // Returns null if there is none.
   [[nodiscard]] const Reservation* find(const Symbol& uid) const;
@@ -52,8 +53,8 @@ class Nominator {
   [[nodiscard]] bool empty() const { return by_node_.empty(); }
   // Rises with every nomination that begins, moves or ends.
   [[nodiscard]] std::uint64_t version() const { return version_; }
-  // The required anti-affinity of a nominated pod may distinguish replicas by their own labels
-  // (cache/peers/replica_labels.h).
+  // Returns whether the required anti-affinity of any nominated pod selects by a label that differs
+  // between replicas (cache/peers/replica_labels.h).
   [[nodiscard]] bool nameReplicas() const { return naming_replicas_ > 0; }
 
  private:
@@ -66,7 +67,7 @@ class Nominator {
   std::unordered_map<Symbol, std::vector<Reservation>> by_node_;
   Holds holds_;
   std::uint64_t version_ = 0;
-  std::size_t naming_replicas_ = 0;  // pods in by_node_
+  std::size_t naming_replicas_ = 0;  // The number of pods in by_node_ with such anti-affinity.
 };
 
 }  // namespace stowage::scheduling

@@ -1,5 +1,5 @@
-// What happens to a waiting pod itself, as kube-scheduler's metric label `event` names it. The
-// labels live for ever. Pure. Source: kube-scheduler framework/events.go.
+// Pure functions that return kube-scheduler's metric label `event` for a change of a pending pod.
+// The returned strings are static. Source: kube-scheduler framework/events.go.
 #pragma once
 
 #include <string_view>

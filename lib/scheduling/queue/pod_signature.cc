@@ -10,12 +10,13 @@
 namespace stowage::scheduling {
 namespace {
 
-// "Just failed": refused evictions are not tried again for a while, and no version shows when that
-// ends.
+// A failure is reused only for this long. Preemption pauses after refused evictions, and the
+// cluster's version does not change when that pause ends.
 constexpr base::Duration kJustNow = std::chrono::seconds(1);
 constexpr std::size_t kMaxFailures = 16;
 
-// Owners may be barred from evicting each other's pods, and name the siblings for spreading.
+// The controller is part of the signature, because preemption can be paused between two
+// controllers, and default spreading selects the pods of the same controller.
 Symbol controllerUid(const kubeapi::Pod& pod) {
   for (const kubeapi::OwnerReference& owner : pod.meta.owners) {
     if (owner.controller) return owner.uid;

@@ -3,8 +3,8 @@
 // on no node where the other does not. Replicas of one controller share a signature, and with it
 // the result of the last attempt. The word is upstream's (KEP-5598).
 //
-// Labels that only number replicas count if the pod's own rules select by them. Whether the rules
-// of other pods do is for the caller to check (TermIndex::nameReplicas()). Single-threaded.
+// Per-replica labels, such as a pod index, count only if the rules of the pod itself select by
+// them. The caller checks the rules of other pods (TermIndex::nameReplicas()). Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -33,17 +33,17 @@ struct FailedAttempt {
 
 class PodSignature {
  public:
-  // `all_labels`: the profile's default constraints may select by any of them.
+  // Set `all_labels` if the profile's default spread constraints may select by any label.
   PodSignature(std::uint32_t profile, const ShapeSpec& spec, kubeapi::PodPtr pod, bool all_labels);
 
   friend bool operator==(const PodSignature& a, const PodSignature& b);
   [[nodiscard]] std::size_t hash() const { return hash_; }
 
-  // Remembers an attempt on the state `version`, and forgets those on other states.
+  // Records a failed attempt on this version of the cluster, and forgets those on other versions.
   void failed(std::uint64_t version, FailedAttempt attempt);
   struct Known {
-    const FailedAttempt* attempt = nullptr;  // null: the pod has to be tried
-    bool same = false;                       // it requested exactly as much; else less
+    const FailedAttempt* attempt = nullptr;  // If this is null, the pod has to be tried.
+    bool same = false;  // True if the failed pod had equal requests, false if it had smaller ones.
   };
   [[nodiscard]] Known known(std::uint64_t version, base::SteadyTime now,
                             const kubeapi::ResourceAmounts& amounts) const;
@@ -55,13 +55,13 @@ class PodSignature {
   const kubeapi::FeatureSet features_;
   const std::optional<VolumeNeeds> volumes_;
   const std::optional<DeviceNeeds> devices_;
-  const kubeapi::Labels labels_;  // that matter
+  const kubeapi::Labels labels_;  // only the labels that can affect scheduling
   const std::size_t hash_;
   std::uint64_t version_ = 0;
   std::vector<FailedAttempt> failures_;
 };
 
-// The signatures that pods refer to.
+// Interns signatures, so that equivalent pods share one PodSignature.
 class PodSignatures {
  public:
   std::shared_ptr<PodSignature> of(std::uint32_t profile, const ShapeSpec& spec,

@@ -35,22 +35,22 @@ namespace stowage::scheduling {
 enum class Place : std::uint8_t {
   kNone,                 // between two places
   kActive,               // due
-  kWaitingForExtenders,  // active, but its extenders have enough pods to answer for
+  kWaitingForExtenders,  // due, but too many pods are already waiting for extenders
   kBackoff,              // an event may have helped; waits for its backoff to end
   kErrorBackoff,         // likewise after an error or an extender's refusal; never tried early
   kUnschedulable,        // waits for an event that may help
   kGated,                // has scheduling gates
   kInFlight,             // being decided or bound
 };
-// For people and metrics: "active", "backoff", "unschedulable", "gated" or "inFlight".
+// Returns the name that users see: "active", "backoff", "unschedulable", "gated" or "inFlight".
 const char* nameOf(Place place);
 
-// A pod is rejected without an attempt while a pod of the same signature has just failed
-// (known_failures.h). This is what it still needs afterwards.
+// A pod is rejected without an attempt if an equivalent pod has just failed
+// (cycle/known_failures.h). Owed says what the scheduler must still do for the skipped pod.
 enum class Owed : std::uint8_t {
   kNothing,
-  kReport,   // condition and event, with the other pod's message
-  kAttempt,  // an attempt: the other pod requested less, and its message is not this pod's
+  kReport,   // Write its condition and event, with the other pod's message.
+  kAttempt,  // Try the pod. The other pod requested less, so its message does not apply.
 };
 
 class PodSignature;
@@ -60,7 +60,8 @@ struct QueuedPod {
   kubeapi::PodPtr pod;
   std::uint32_t profile = 0;
   ShapeId shape = kNoShape;
-  std::shared_ptr<PodSignature> signature;  // null: not needed yet, or the pod has changed
+  // The signature is computed on demand, and reset to null when the pod changes.
+  std::shared_ptr<PodSignature> signature;
 
   // ---- where it is ----
   Place place = Place::kNone;
@@ -69,36 +70,41 @@ struct QueuedPod {
   std::uint64_t turn = 0;         // how many pods had been tried by then
   std::uint64_t sequence = 0;     // how many had entered by then
   base::SteadyTime backoff_until{};
-  bool completes_gang = false;    // its gang is bound in part: it goes first within its priority
-  bool waits_for_object = false;  // in kErrorBackoff, since PodPlugin::preEnqueue() misses one
+  bool completes_gang = false;  // its gang is bound in part: it goes first within its priority
+  // The pod is in kErrorBackoff because PodPlugin::preEnqueue() found an object missing.
+  bool waits_for_object = false;
 
   // ---- its attempts ----
   std::optional<base::SteadyTime> first_attempt;
   std::uint32_t attempts = 0;
-  std::uint32_t unschedulable_count = 0;   // attempts that found no node; lengthens the backoff
-  std::uint32_t consecutive_errors = 0;    // likewise, after errors
-  std::uint32_t errors_before = 0;         // consecutive_errors when it was last unschedulable
-  std::uint32_t faults = 0;                // exceptions while it was handled
-  bool moved_by_flush = false;             // the present attempt has no reason but the timeout
-  bool told_of_share = false;              // it knows that it waits for its namespace's share
-  std::vector<base::Symbol> failed_nodes;  // where a binding plugin failed: others go first
+  std::uint32_t unschedulable_count = 0;  // attempts that found no node; lengthens the backoff
+  std::uint32_t consecutive_errors = 0;   // likewise, after errors
+  std::uint32_t errors_before = 0;        // consecutive_errors when it was last unschedulable
+  std::uint32_t faults = 0;               // exceptions while it was handled
+  bool moved_by_flush = false;            // the present attempt has no reason but the timeout
+  // The pod's condition has reported that its namespace is being throttled.
+  bool told_of_share = false;
+  // A binding plugin failed on these nodes, so other nodes are preferred.
+  std::vector<base::Symbol> failed_nodes;
   base::Symbol yielded_to;  // the other scheduler that last took the capacity chosen for it
 
   // ---- while it is unschedulable ----
   PluginSet unschedulable_plugins = 0;  // the plugins that rejected it: their events may help
-  PluginSet counted = 0;                // those that the gauge unschedulable_pods counts now
-  base::SteadyTime event_at{};  // of its last event FailedScheduling; before that, of its creation
+  PluginSet counted = 0;  // the plugins under which the gauge unschedulable_pods counts the pod
+  // The time of the pod's last FailedScheduling event, or else when this entry was created.
+  base::SteadyTime event_at{};
 
   // ---- while preemption frees a node for it: SchedulingQueue::hold() to release() ----
-  bool held = false;                // no event and no timer moves it
-  std::string_view update_in_hold;  // its own update that would have moved it; empty: none
-  bool requeued_in_hold = false;    // any event would have
+  bool held = false;  // no event and no timer moves it
+  // The event label of an update of the pod during the hold, or empty if there was none.
+  std::string_view update_in_hold;
+  bool requeued_in_hold = false;  // Some event would have requeued the pod during the hold.
 
   // ---- rejected like another pod (known_failures.h) ----
   Owed owed = Owed::kNothing;
-  bool is_owed = false;  // it is in the list of pods that are owed something
+  bool is_owed = false;  // The pod is in KnownFailures' list of skipped pods.
   std::shared_ptr<const std::string> unreported;  // the other pod's message
-  bool tried_late = false;                        // the present attempt is the one it was owed
+  bool tried_late = false;  // The current attempt is the one that Owed::kAttempt asked for.
 };
 
 }  // namespace stowage::scheduling

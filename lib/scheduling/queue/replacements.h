@@ -1,4 +1,4 @@
-// Which new pod takes the place of an evicted one. Pure.
+// Pure functions that recognize and predict the pod that replaces an evicted pod.
 #pragma once
 
 #include <algorithm>
@@ -7,8 +7,8 @@
 
 namespace stowage::scheduling {
 
-// Any pod of the same controller does. If the controller's pods have stable names, only that of the
-// same name does.
+// Any pod of the same controller may be the replacement. If the controller's pods have stable
+// names, the name must also match.
 inline bool mayReplace(const kubeapi::Pod& pod, const kubeapi::Pod& evicted) {
   const auto& owners = evicted.meta.owners;
   const auto owner = std::ranges::find_if(owners, &kubeapi::OwnerReference::controller);

@@ -41,7 +41,7 @@ struct Reservation {
   // The filters count this pod on the node. Its uid identifies the reservation.
   kubeapi::PodPtr pod;
   base::Symbol node;
-  GangKey gang = {};  // the owner of a kGang
+  GangKey gang = {};  // The gang that owns the reservation, if its kind is kGang.
 
   [[nodiscard]] const ReservationPrecedence& precedence() const {
     return kReservationPrecedence.at(static_cast<std::size_t>(kind));
@@ -62,8 +62,8 @@ struct GangHold {
   enum class Reason : std::uint8_t { kMinResources, kBelowMinimum, kFirstInQueue };
   GangKey gang;
   Reason reason = Reason::kMinResources;
-  std::uint64_t number = 0;  // older holds have lower ones
-  bool has_devices = false;  // no other pod gets the devices of its nodes
+  std::uint64_t number = 0;  // Older holds have lower numbers.
+  bool has_devices = false;  // If set, no other pod gets the devices of the reserved nodes.
 };
 
 }  // namespace stowage::scheduling

@@ -19,21 +19,21 @@ using base::Symbol;
 
 class RestartReservations {
  public:
-  // Longer than it takes: the operator creates the next pod once the disruption controller has
-  // noticed that the last one is deleted, and waits at most five seconds for that.
+  // This leaves a wide margin. The operator creates the next pod once the disruption controller has
+  // noticed the deletion, and waits at most five seconds for that.
   static constexpr base::Duration kTime = std::chrono::seconds(30);
-  // Enough: the operator disrupts one member of a shard at a time. A tenant with forged pods cannot
-  // reserve more than that.
+  // This limits what a tenant can reserve with forged pods. It is enough, because the operator
+  // disrupts only one member of a shard at a time.
   static constexpr std::size_t kMaxOfNamespace = 16;
 
-  // False: too many are kept in its namespace.
+  // Begins a reservation. Returns false if the name already has one, or the namespace has too many.
   bool keep(const kubeapi::PodPtr& pod, base::SteadyTime now);
   [[nodiscard]] bool keeps(const Symbol& ns, const Symbol& name) const {
     return !by_name_.empty() && by_name_.contains({ns, name});
   }
-  // Ends the reservation for a pod of that name. Returns its predecessor; null: there was none.
+  // Ends the reservation for this name. Returns the deleted pod, or null if nothing was reserved.
   kubeapi::PodPtr take(const Symbol& ns, const Symbol& name);
-  // Ends a reservation that has expired, and returns its pod; null: there is none.
+  // Ends one expired reservation and returns its pod. Returns null if none has expired.
   kubeapi::PodPtr takeDue(base::SteadyTime now);
   [[nodiscard]] base::SteadyTime nextTimer() const;
 

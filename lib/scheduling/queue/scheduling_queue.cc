@@ -42,7 +42,7 @@ SteadyTime SchedulingQueue::backoffEnd(std::uint32_t failures) const {
   for (std::uint32_t i = 1; i < failures && backoff < options_.max_backoff; ++i) backoff *= 2;
   backoff = std::min(backoff, options_.max_backoff);
   const Duration end = (clock_.now() + backoff).time_since_epoch();
-  // Windows do not apply to backoffs shorter than one (tests, simulations).
+  // Backoffs shorter than the window, as in tests and simulations, are not rounded.
   if (backoff < kBackoffWindow || !options_.features.scheduler_pop_from_backoff_q) {
     return SteadyTime(end);
   }
@@ -116,7 +116,7 @@ void SchedulingQueue::enter(QueuedPod& entry, Place place, std::string_view even
       break;
     case Place::kWaitingForExtenders:
       waiting_for_extenders_.push(&entry);
-      return;  // for people it is still active
+      return;  // Metrics still count the pod as active.
     case Place::kInFlight:
     case Place::kNone:
       return;
@@ -220,7 +220,8 @@ void SchedulingQueue::addUnschedulable(QueuedPod& entry, PluginSet unschedulable
 }
 
 void SchedulingQueue::addAfterError(QueuedPod& entry) {
-  // Its rejection was not the end of the attempt: the errors before it are not forgiven.
+  // addUnschedulable() has reset the error count, but the same attempt has now ended in an error.
+  // Restore the count, so that the backoff keeps growing.
   if (entry.place == Place::kUnschedulable) entry.consecutive_errors = entry.errors_before;
   leave(entry);
   stamp(entry);

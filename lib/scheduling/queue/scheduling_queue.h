@@ -43,19 +43,19 @@ class SchedulingQueue {
   SchedulingQueue(const SchedulingQueue&) = delete;
   SchedulingQueue& operator=(const SchedulingQueue&) = delete;
 
-  // A new pod: to active, or to gated.
+  // Adds a new pod as active, or as gated if it has scheduling gates.
   QueuedPod& add(const kubeapi::PodPtr& pod, std::uint32_t profile, ShapeId shape);
   [[nodiscard]] QueuedPod* find(const base::Symbol& uid);
   // Removes the pod from whatever place it is in.
   void erase(QueuedPod& entry);
 
-  // The next pod to try, now in flight and one attempt older; nullptr when none is due. When
-  // nothing is active, a pod in backoff is taken early (never after an error, or when an extender
-  // rejected it). `with_extenders`: pods that wait for extenders may be taken, too.
+  // Returns the next pod to try, marks it as in flight and counts the attempt. Returns null if no
+  // pod is due. If no pod is active, one in backoff is taken early, unless it had an error or an
+  // extender rejected it. Pods that wait for extenders are taken only if `with_extenders` is set.
   QueuedPod* pop(bool with_extenders = true);
-  // As pop(), for a certain pod wherever it waits: another member of its gang was popped.
+  // Pops this pod from wherever it waits. A gang uses this to try its members together.
   void take(QueuedPod& entry);
-  // Undoes pop(). The pod keeps its rank, and is not tried before that time.
+  // Undoes pop(). The pod keeps its position in the order, and is not tried before `until`.
   void delay(QueuedPod& entry, base::SteadyTime until);
   void endDelay(QueuedPod& entry, std::string_view event);
   // Makes a pod due that waits for an event or in a backoff.
@@ -68,7 +68,8 @@ class SchedulingQueue {
   void addUnschedulable(QueuedPod& entry, PluginSet unschedulable_plugins);
   // An attempt ended with an error, maybe after the pod was found unschedulable.
   void addAfterError(QueuedPod& entry);
-  // The attempt has run out of steps. The pod is due again, behind the others of its priority.
+  // Makes the pod due again, behind the others of its priority. Call this if its attempt has
+  // reached the work limit (StepBudget).
   void postpone(QueuedPod& entry);
   // Undoes pop().
   void putBack(QueuedPod& entry);
@@ -78,13 +79,13 @@ class SchedulingQueue {
   // Events and timers do not move an unschedulable pod until release(): preemption frees a node for
   // it.
   void hold(QueuedPod& entry);
-  // Ends that. Requeues the pod if it was updated meanwhile.
+  // Ends hold(), and requeues the pod if it was updated meanwhile.
   void release(QueuedPod& entry);
 
-  // Backoffs that begin from now on.
+  // Backoffs that have already begun keep their length.
   void setBackoff(base::Duration initial, base::Duration max);
   void setFeatures(const kubeapi::SchedulerFeatures& features) { options_.features = features; }
-  // Every entry, in no order. `visit` may erase the one that it is given.
+  // Visits every entry, in no particular order. `visit` may erase the entry that it is given.
   void forEach(const std::function<void(QueuedPod&)>& visit);
 
   // Replaces the pod object of an entry, and keeps its queue in order. Moves the pod from gated to
@@ -118,7 +119,7 @@ class SchedulingQueue {
   };
   [[nodiscard]] base::SteadyTime backoffEnd(std::uint32_t failures) const;
   [[nodiscard]] QueuedPod* firstDue(bool with_extenders) const;
-  // If nothing is active.
+  // Returns whether pop() would take a pod from backoff if no pod were active.
   [[nodiscard]] bool triesBackoff() const {
     return options_.features.scheduler_pop_from_backoff_q && !backoff_.empty();
   }
@@ -138,7 +139,7 @@ class SchedulingQueue {
   IndexedHeap<QueuedPod, BackoffOrder> error_backoff_;
   std::vector<QueuedPod*> unschedulable_;      // unordered; heap_position is the index
   std::array<std::size_t, 64> rejected_by_{};  // unschedulable pods, by plugin
-  PluginSet waiting_for_ = 0;                  // bits of those above zero
+  PluginSet waiting_for_ = 0;  // A plugin's bit is set if its count in rejected_by_ is positive.
   std::size_t gated_ = 0;
   std::uint64_t popped_ = 0;
   std::uint64_t next_sequence_ = 0;

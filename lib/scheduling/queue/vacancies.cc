@@ -9,8 +9,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// Equal for a pod and its replacement, also in a rollout. Empty if the pod is not part of a
-// service.
+// Returns a key that a pod shares with its replacement, even in a rollout. The key is empty for
+// gang members, and for pods without a controller that maintains replicas.
 std::string serviceKeyOf(const kubeapi::Pod& pod) {
   static const base::Symbol hash_label("pod-template-hash");
   const kubeapi::OwnerReference* owner = kubeapi::controllerOf(pod.meta);

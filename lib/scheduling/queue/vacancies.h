@@ -14,13 +14,14 @@ namespace stowage::scheduling {
 
 class Vacancies {
  public:
-  // The strategy Recreate waits until all old pods have terminated.
+  // This is long because a Deployment with the strategy Recreate creates no replacement until all
+  // old pods have terminated.
   static constexpr base::Duration kLifetime = std::chrono::minutes(5);
 
   void onPodLeft(const kubeapi::Pod& pod, base::SteadyTime now);
   // The pod has got a node, which uses up one vacancy of its service.
   void onPodPlaced(const kubeapi::Pod& pod, const base::Symbol& node);
-  // An empty `node` means any.
+  // Returns whether the pod's service has a vacancy on `node`, or on any node if `node` is empty.
   [[nodiscard]] bool has(const kubeapi::Pod& replacement, const base::Symbol& node,
                          base::SteadyTime now) const;
 
