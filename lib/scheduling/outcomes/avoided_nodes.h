@@ -1,5 +1,5 @@
-// AvoidedNodes: the nodes that an attempt avoids, by ascending slot, and what is left of its
-// candidates. Plain values.
+// AvoidedNodes lists the nodes that a pod should use only as a last resort, sorted by node index.
+// The functions here build the list and apply it to candidate nodes.
 #pragma once
 
 #include <algorithm>
@@ -15,14 +15,15 @@ namespace stowage::scheduling {
 
 struct AvoidedNode {
   placement::NodeIndex node = placement::kNoNode;
-  std::uint32_t rank = 0;  // 1: the least bad of them
+  std::uint32_t rank = 0;  // Ranks start at 1. A higher rank is avoided more strongly.
 };
 using AvoidedNodes = std::vector<AvoidedNode>;
 
 // Nodes that every pod takes only if no other node fits.
 struct AvoidedByAll {
-  std::vector<base::Symbol> emptying;  // by the rebalancer; they go before the hot ones
-  std::vector<base::Symbol> hot;       // by their real usage
+  // The rebalancer is emptying these nodes. They are still preferred to hot nodes.
+  std::vector<base::Symbol> emptying;
+  std::vector<base::Symbol> hot;  // These nodes have a high measured usage.
 
   [[nodiscard]] bool empty() const { return emptying.empty() && hot.empty(); }
 };
@@ -41,7 +42,7 @@ inline AvoidedNodes avoidedNodes(const placement::ClusterState& state,
   return nodes;
 }
 
-// 0: it is not avoided.
+// Returns 0 if the node is not avoided.
 inline std::uint32_t rankOf(placement::NodeIndex node, std::span<const AvoidedNode> avoided) {
   const auto at = std::lower_bound(
       avoided.begin(), avoided.end(), node,
@@ -49,7 +50,7 @@ inline std::uint32_t rankOf(placement::NodeIndex node, std::span<const AvoidedNo
   return at == avoided.end() || at->node != node ? 0 : at->rank;
 }
 
-// Keeps those that are not avoided; where there are none, the least bad one.
+// Removes the candidates on avoided nodes. If all are avoided, it keeps those of the lowest rank.
 template <typename Candidate, typename NodeOf>
 void keepLeastAvoided(std::vector<Candidate>& candidates, std::span<const AvoidedNode> avoided,
                       const NodeOf& node_of) {

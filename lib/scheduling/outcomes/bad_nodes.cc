@@ -58,7 +58,8 @@ void BadNodes::report(bool leading, const ClusterCache& cache, base::SteadyTime 
   for (const NodeOutcomes::BadNode& bad : bad_nodes) {
     const placement::NodeIndex index = cache.state().findNode(bad.node);
     if (index == placement::kNoNode) continue;
-    // Neither a slow image nor a Job that its user repairs at the fourth try must raise an alert.
+    // The gauge raises an alert, so it omits nodes that are only suspected. The cause may be a slow
+    // image pull, or a broken Job that its user has since repaired.
     if (!bad.suspected) ++counts[static_cast<std::size_t>(bad.avoided_by)];
     bad_now.insert(bad.node);
     if (reported_.contains(bad.node)) continue;

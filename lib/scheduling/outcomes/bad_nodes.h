@@ -1,5 +1,5 @@
-// BadNodes: reports nodes on which pods fail that run elsewhere: by an event of the node, a log
-// line and a gauge. Used by the scheduling thread.
+// BadNodes reports nodes on which pods fail although their workloads run on other nodes. It writes
+// a node event, a log line and a gauge. Only the scheduling thread uses it.
 #pragma once
 
 #include <array>

@@ -11,9 +11,9 @@ namespace {
 
 using base::SteadyTime;
 
-// Asking all witnesses costs a pass over the table: not for every pod.
+// hearWitnesses() scans all records, so its result is reused for this long.
 constexpr base::Duration kHearAgain = std::chrono::seconds(1);
-constexpr std::uint32_t kOften = 3;  // failures on one node; more of them say nothing new
+constexpr std::uint32_t kOften = 3;  // More failures than this do not make a node rank worse.
 // A workload that fails everywhere tries three nodes, and one more after 5, 10, 20 ... minutes.
 constexpr std::size_t kAvoidedAtOnce = 2;
 constexpr base::Duration kFirstWidening = std::chrono::minutes(5);
@@ -25,7 +25,7 @@ std::size_t mostAvoided(base::Duration fails_for) {
 Workload wholeNamespace(const Symbol& ns) { return {ns, Symbol()}; }
 bool isWholeNamespace(const Workload& workload) { return workload.controller.empty(); }
 
-// Where pods failed often, a node that was bad a while ago is the better guess.
+// Sorts by the number of failures, up to kOften, and then puts the oldest last failure first.
 template <typename OnNode>
 void sortLeastBadFirst(std::vector<OnNode>& nodes) {
   const auto badness = [](const OnNode& on) {
@@ -41,7 +41,7 @@ auto findNode(Nodes& nodes, const Symbol& node) {
                       [&](const auto& each) { return each.node == node; });
 }
 
-// Forgets the failures to which that applies, and controllers without any.
+// Forgets the failures that match `applies`, and the records that become empty.
 template <typename Records, typename Applies>
 void forgetWhere(Records& records, const Applies& applies) {
   for (auto& [workload, record] : records) std::erase_if(record.nodes, applies);
@@ -87,7 +87,7 @@ void NodeOutcomes::forgetExpired(SteadyTime now) {
 void NodeOutcomes::failed(const Workload& workload, const std::string& name, const Symbol& node,
                           Failure failure, SteadyTime now, bool sibling_runs) {
   const OnNode& on = addFailure(workload, name, node, failure, now, sibling_runs);
-  // Owners with a single pod, such as Jobs with one try, learn only from each other.
+  // Also count it for the namespace, since an owner with a single pod cannot use its own history.
   if (on.failures - on.refused == 1 && failure != Failure::kBinding && !on.beside_success)
     addFailure(wholeNamespace(workload.ns), name, node, failure, now, false);
 }
@@ -99,7 +99,7 @@ const NodeOutcomes::OnNode& NodeOutcomes::addFailure(const Workload& workload,
   Record& record = recordOf(workload, now);
   record.name = name;
   record.last = now;
-  // For a namespace, only a success after its failures is proof.
+  // For a namespace, only a success after its last failure shows that its pods can run.
   if (record.runs_on == node || isWholeNamespace(workload)) record.runs_since.reset();
   OnNode on{.node = node};
   if (const auto known = findNode(record.nodes, node); known != record.nodes.end()) {
@@ -131,7 +131,7 @@ bool NodeOutcomes::endWait(const Symbol& uid, SteadyTime now) {
   return too_long;
 }
 
-// Takes no room from others in a full table: that would happen again with each count.
+// This drops no record from a full table, because every recount would then drop more.
 bool NodeOutcomes::addStuck(const Workload& workload, const Waiting& pod, SteadyTime now) {
   const auto completion = completions_.last(workload, pod.node);
   const SteadyTime stuck_at = pod.since + limits_.start;
@@ -208,7 +208,7 @@ void NodeOutcomes::addCompletion(const Workload& workload, const Symbol& node, S
   if (found == records_.end()) return;
   Record& record = found->second;
   if (const auto on = findNode(record.nodes, node); on != record.nodes.end()) {
-    record.nodes.erase(on);  // the node can do it
+    record.nodes.erase(on);  // The workload can succeed on this node after all.
     if (record.nodes.empty()) records_.erase(found);
     return;
   }
@@ -240,7 +240,7 @@ bool NodeOutcomes::failsOnOneNode(const Workload& workload, const Record& record
          runsElsewhere(record, now);
 }
 
-// A policy may refuse the pods of some controllers only: that keeps no others off the node.
+// Refused bindings are no evidence for other workloads, since a policy may affect only some.
 bool NodeOutcomes::isWitness(const Workload& workload, const Record& record, SteadyTime now) const {
   return !isWholeNamespace(workload) && failsOnOneNode(workload, record, now) &&
          record.nodes.front().failed_pods + record.nodes.front().stuck > 0;
@@ -263,7 +263,7 @@ void NodeOutcomes::hearWitnesses(SteadyTime now) {
     BadNode& summary = accused.summary;
     summary.node = on.node;
     summary.pods += pods;
-    // The pull of a large image takes minutes.
+    // Stuck pods count as certain failures only later, since pulling a large image takes minutes.
     certain[on.node] += now - on.last >= limits_.memory ? pods : pods - on.stuck;
     summary.suspected = certain[on.node] < limits_.witnesses;
     if (++summary.controllers == 1) summary.example = record.name;
@@ -280,7 +280,7 @@ void NodeOutcomes::hearWitnesses(SteadyTime now) {
   }
 }
 
-// The failed pods may all be broken themselves, so a namespace is no witness for others.
+// Reports nodes on which one namespace fails. Others do not avoid them, as its pods may be broken.
 void NodeOutcomes::hearNamespaces(SteadyTime now) {
   for (const auto& [workload, record] : records_) {
     if (!isWholeNamespace(workload) || !failsOnOneNode(workload, record, now)) continue;
@@ -307,7 +307,7 @@ std::vector<NodeOutcomes::OnNode> NodeOutcomes::ownNodes(const Workload& workloa
                [&](const OnNode& on) { return counts(workload, on, now); });
   sortLeastBadFirst(nodes);
   const bool runs = !isWholeNamespace(workload) && runsElsewhere(record, now);
-  // A refusal is the word of the node. A pod that has only not started may be pulling its image.
+  // Refusals and rejections are certain evidence. A stuck pod may only be pulling its image.
   const auto doubtful = [&](const OnNode& on) {
     return on.refused == 0 && !on.rejected && (!runs || on.failures == 0 || on.beside_success);
   };

@@ -13,11 +13,11 @@
 // everywhere does not count against any node. A tenant whose pods fail on purpose keeps only pods
 // of the tenant's own namespaces off a good node.
 //
-// Failures may be the workload's own. Two rules keep them from driving it over all nodes:
-//   - beside successes on the same node, it takes three times as many failures in a row;
+// The workload itself may be broken. Two rules keep it from trying every node in turn:
+//   - if it also succeeds on a node, it avoids that node only after three times as many failures;
 //   - without a pod that runs elsewhere, it avoids two nodes, and more only as time passes.
 //
-// Single-threaded, pure: time comes in. Memory is bounded: a full table forgets a controller of the
+// Single-threaded. The caller passes the time in. A full table forgets a controller of the
 // namespace that has most of them.
 #pragma once
 
@@ -38,12 +38,15 @@ namespace stowage::scheduling {
 using base::Symbol;
 
 struct OutcomeLimits {
-  base::Duration memory = std::chrono::minutes(10);  // after the last failure of a controller
-  base::Duration proof = std::chrono::minutes(1);    // a pod that was ready for so long runs
-  base::Duration start = std::chrono::minutes(1);    // that a pod may take to start
-  std::size_t witnesses = 3;                         // that others believe
+  // How long a controller's failures are remembered after the last one.
+  base::Duration memory = std::chrono::minutes(10);
+  // A pod that has been ready for this long counts as running successfully.
+  base::Duration proof = std::chrono::minutes(1);
+  base::Duration start = std::chrono::minutes(1);  // How long a pod may take to start.
+  // How many controllers or namespaces must fail on a node before other pods avoid it, too.
+  std::size_t witnesses = 3;
   std::size_t max_workloads = 1024;
-  std::size_t max_nodes = 64;  // of one controller
+  std::size_t max_nodes = 64;  // The most nodes that are remembered for one controller.
 };
 
 class NodeOutcomes {
@@ -57,8 +60,8 @@ class NodeOutcomes {
 
   explicit NodeOutcomes(OutcomeLimits limits = {}) : limits_(limits) {}
 
-  // `name` is for people: "Job default/report". `sibling_runs`: another pod of the workload runs on
-  // the node.
+  // Records a failure. `name` is shown to users, as in "Job default/report". `sibling_runs` says
+  // that another pod of the workload runs on the node.
   void failed(const Workload& workload, const std::string& name, const Symbol& node,
               Failure failure, base::SteadyTime now, bool sibling_runs = false);
   // The pod waits on the node for its first container. After a minute it counts as a failure, for
@@ -70,12 +73,12 @@ class NodeOutcomes {
     base::SteadyTime since{};
   };
   void waits(const Symbol& uid, Waiting pod);
-  // The pod has started or is gone. True: it had waited for too long.
+  // Call this when the pod has started or is gone. Returns true if it had waited for too long.
   bool endWait(const Symbol& uid, base::SteadyTime now);
   // A pod of the workload is on the node, ready or not.
   void seen(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
-  // A pod that has failed on the node by restarts is ready, or not. If it stays ready, the node was
-  // not the cause, and the failures there are forgotten.
+  // Records the readiness of a pod that has been in a crash loop on the node. If it stays ready,
+  // the node was not the cause, and the failures there are forgotten.
   void restarted(const Workload& workload, const Symbol& node, bool ready, base::SteadyTime now);
   // A pod of the namespace has become ready on the node, or has ceased to be.
   void readinessChanged(const Symbol& ns, const Symbol& node, bool ready, base::SteadyTime now);
@@ -84,7 +87,7 @@ class NodeOutcomes {
   // The node has been deleted. A new one of the same name starts without failures.
   void forgetNode(const Symbol& node);
 
-  // No pod has failed or waits: nothing else needs to be asked.
+  // Returns true if no pod has failed or is waiting to start, so that no node is avoided.
   [[nodiscard]] bool empty() const { return records_.empty() && waiting_.empty(); }
   [[nodiscard]] std::size_t workloads() const { return records_.size(); }
 
@@ -102,9 +105,11 @@ class NodeOutcomes {
   struct BadNode {
     Symbol node;
     Scope avoided_by = Scope::kControllers;
-    std::size_t pods = 0;         // that failed
-    std::size_t controllers = 0;  // of these pods; 0: only a pod of their namespace runs
-    std::string example;          // the name of one of the controllers
+    std::size_t pods = 0;  // that failed
+    // The number of controllers of these pods. It is 0 if the only evidence is that some pod of
+    // their namespace runs elsewhere.
+    std::size_t controllers = 0;
+    std::string example;  // the name of one of the controllers
     // The node may be good: the pods may still be pulling an image, or all be broken themselves.
     bool suspected = false;
   };
@@ -114,7 +119,7 @@ class NodeOutcomes {
   struct Remembered {
     std::string workload;
     std::uint32_t failures = 0;
-    base::Duration age{};  // since the last one
+    base::Duration age{};  // the time since the last failure
     bool witness = false;
   };
   [[nodiscard]] std::vector<Remembered> on(const Symbol& node, base::SteadyTime now);
@@ -125,16 +130,16 @@ class NodeOutcomes {
     struct OnNode {
       Symbol node;
       std::uint32_t failures = 0;
-      std::uint32_t failed_pods = 0;  // of these
-      std::uint32_t refused = 0;      // likewise
-      base::Duration age{};           // of the last one
+      std::uint32_t failed_pods = 0;  // how many of the failures were failed or rejected pods
+      std::uint32_t refused = 0;      // how many were refused bindings
+      base::Duration age{};           // the time since the last failure
       bool rejected = false;
       bool beside_success = false;
     };
     Workload workload;
     std::string name;
     std::vector<OnNode> nodes;  // the oldest first
-    Symbol runs_on;             // a pod runs on this other node; empty: none does
+    Symbol runs_on;             // another node on which a pod of the workload runs, or empty
     base::Duration runs_for{};
     base::Duration fails_for{};  // since the first failure
   };
@@ -146,21 +151,22 @@ class NodeOutcomes {
   struct OnNode {
     Symbol node;
     std::uint32_t failures = 0;
-    std::uint32_t failed_pods = 0;  // of these
-    std::uint32_t refused = 0;      // likewise: bindings
+    std::uint32_t failed_pods = 0;  // how many of the failures were failed or rejected pods
+    std::uint32_t refused = 0;      // how many were refused bindings
     base::SteadyTime last{};
     bool rejected = false;        // the kubelet did not admit one of the pods
     bool beside_success = false;  // the workload also succeeds on the node
-    std::uint32_t stuck = 0;      // pods that have waited too long and still wait; no `failures`
-    std::optional<base::SteadyTime> ready_since = {};  // a pod that had failed there by restarts
+    std::uint32_t stuck = 0;      // pods that are overdue to start; `failures` excludes them
+    // When a pod that was in a crash loop on this node became ready.
+    std::optional<base::SteadyTime> ready_since = {};
   };
   // The record of a namespace counts one failure for each controller that fails on a node.
   struct Record {
     std::string name;
     std::vector<OnNode> nodes;  // those with failures; the oldest first
-    base::SteadyTime first{};   // failure
+    base::SteadyTime first{};   // the time of the first failure
     base::SteadyTime last{};
-    // A pod runs on this node, which is none of the above, since then.
+    // If runs_since is set, a pod has been ready since then on runs_on, which is not in `nodes`.
     Symbol runs_on;
     std::optional<base::SteadyTime> runs_since;
   };
@@ -174,7 +180,7 @@ class NodeOutcomes {
   void forgetExpired(base::SteadyTime now);
   const OnNode& addFailure(const Workload& workload, const std::string& name, const Symbol& node,
                            Failure failure, base::SteadyTime now, bool sibling_runs);
-  // False: the pod does not count.
+  // Counts a pod that is overdue to start. Returns false if the pod is ignored.
   bool addStuck(const Workload& workload, const Waiting& pod, base::SteadyTime now);
   void countStuckPods(base::SteadyTime now);
   void addCompletion(const Workload& workload, const Symbol& node, base::SteadyTime now);
@@ -199,7 +205,7 @@ class NodeOutcomes {
   std::map<Symbol, Waiting> waiting_;  // by uid
   RecentCompletions completions_;
   std::map<Symbol, Accused> accused_;  // by node
-  base::SteadyTime heard_until_{};     // accused_ is good until then
+  base::SteadyTime heard_until_{};     // accused_ is not recomputed before this time.
 };
 
 }  // namespace stowage::scheduling

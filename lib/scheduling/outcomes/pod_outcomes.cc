@@ -14,13 +14,13 @@ namespace {
 using base::WallTime;
 using kubeapi::Pod;
 
-// A pod that fails later has run there: the node is not why.
+// A failure later than this after the binding is not blamed on the node.
 constexpr base::Duration kSoon = std::chrono::minutes(5);
-// A pod that is deleted earlier may just have been starting.
+// A pod that is deleted after being unready for less than this may just have been starting.
 constexpr base::Duration kLongUnready = std::chrono::minutes(1);
-// The kubelet has restarted a container so often after about a minute of CrashLoopBackOff.
+// A container has this many restarts after about a minute of CrashLoopBackOff.
 constexpr std::int32_t kCrashLoop = 3;
-// A pod that has been ready for so long runs.
+// A pod that has been ready for this long counts as running successfully.
 constexpr base::Duration kLongReady = std::chrono::minutes(1);
 // CronJobs append the minutes since 1970.
 constexpr std::size_t kDigitsOfRun = 8;
@@ -68,7 +68,8 @@ bool failedSoon(const Pod& pod, WallTime now) {
   return !bound || now - *bound < kSoon;
 }
 
-// Deleted by a user or a controller, not by a preemption, an eviction or a lost node.
+// Returns whether a user or a controller has just deleted a pod that was unready for long.
+// Preemptions, evictions and lost nodes do not count.
 bool gaveUpUnready(const Pod& before, const Pod& after, WallTime now) {
   if (before.meta.deletion_time || !after.meta.deletion_time) return false;
   const kubeapi::Condition* ready = readyOf(before);
@@ -76,8 +77,8 @@ bool gaveUpUnready(const Pod& before, const Pod& after, WallTime now) {
          now - *ready->last_transition_time >= kLongUnready && !isTrue(disruptedOf(after));
 }
 
-// The watch leaves out phase Succeeded, so this is the state before it. A kubelet reports the end
-// of the containers first, and the phase when it has stopped the sandbox.
+// The watch omits the phase Succeeded, so this also recognizes the state just before it. A kubelet
+// first reports that the containers have ended, and sets the phase after stopping the sandbox.
 bool hasCompleted(const Pod& pod) {
   const kubeapi::Condition* ready = readyOf(pod);
   return pod.status.phase.view() == "Succeeded" ||
@@ -103,7 +104,8 @@ base::Duration timeInState(const kubeapi::Condition& condition, WallTime now) {
   return now - std::clamp<WallTime>(since, now - kLongest, now);
 }
 
-// The time of PodScheduled is the API server's: it holds if the node's clock is behind.
+// The API server sets the time of PodScheduled, so it caps the result if the node's clock is
+// behind.
 base::Duration timeWaited(const Pod& pod, WallTime now) {
   const base::Duration unready = timeInState(*readyOf(pod), now);
   const kubeapi::Condition* scheduled = scheduledOf(pod);

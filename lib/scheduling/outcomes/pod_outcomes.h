@@ -1,5 +1,5 @@
-// What events of placed pods say about their nodes: the input of NodeOutcomes. Pods of every
-// scheduler count. Pure: clocks come in.
+// These functions translate changes of placed pods into successes and failures of their nodes, and
+// record them in NodeOutcomes. Pods of every scheduler count.
 #pragma once
 
 #include <string_view>
@@ -14,11 +14,12 @@ namespace stowage::scheduling {
 // The name of a Job without the number that a CronJob appends for each run.
 std::string_view withoutRun(std::string_view name);
 
-// The pod's controller. The runs of a CronJob are alike. Pods without a controller are alike when
-// their names are, up to the five random characters that generateName appends.
+// Returns the pod's workload, which is usually its controller. All runs of a CronJob form one
+// workload. So do pods without a controller whose names differ only in the five random characters
+// that generateName appends.
 Workload workloadOf(const kubeapi::Pod& pod);
 
-// A placed pod has changed. `known` is its state before; null: the pod is new.
+// Handles an update of a placed pod. `known` is its previous state, or null if the pod is new.
 void learnFromUpdate(NodeOutcomes& outcomes, const base::Clock& clock, const CachedPod* known,
                      const kubeapi::Pod& after);
 // A placed pod has ended or has been deleted; `last` is its last known state. `node` is null if

@@ -12,7 +12,8 @@
 
 namespace stowage::scheduling {
 
-// Whose pods are alike: a controller, by its uid. Without a controller: the whole namespace.
+// Identifies a group of similar pods, usually by the uid of their controller. An empty `controller`
+// stands for the whole namespace.
 struct Workload {
   base::Symbol ns;
   base::Symbol controller;
