@@ -21,7 +21,7 @@ std::optional<kubeapi::NodeSelector> nodesWithAll(const std::vector<const PoolDe
   kubeapi::NodeSelectorTerm term;
   for (const PoolDevice* device : devices) {
     const kubeapi::DeviceNodes& nodes = nodesOf(*device->slice->object, *device->spec);
-    // Only a manifest can have several terms: the API server refuses them.
+    // The API server rejects a selector with several terms, so only a manifest file can have one.
     if (!nodes.name.empty() || device->spec->binds_to_node ||
         (nodes.selector && nodes.selector->terms.size() != 1)) {
       term = {{}, {{"metadata.name", kubeapi::SelectorOperator::kIn, {node}}}};

@@ -1,4 +1,4 @@
-// allocationOf(): the picked devices of a claim as its status.allocation. Pure function.
+// allocationOf() builds a claim's status.allocation from the picked devices. Pure function.
 #pragma once
 
 #include "dra/problem.h"

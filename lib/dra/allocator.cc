@@ -10,21 +10,22 @@
 namespace stowage::dra {
 namespace {
 
-// Of all claims of a pod. It bounds the depth of the stack.
+// Limits the devices picked for all claims of a pod, and thus the depth of the recursion.
 constexpr std::size_t kMaxPicks = 1024;
 
 // Finds the first allocation in the order of requests, alternatives and devices. The first run is
-// greedy. Only if that has to give a device back, another run looks ahead before each pick. Among
-// many devices, where looking ahead alone would use up the steps, plain backtracking comes between.
+// greedy. If it has to undo a pick, another run looks ahead for dead ends before each pick. With
+// many devices, looking ahead could use up the step budget, so plain backtracking is tried before
+// it.
 class Search {
  public:
   explicit Search(Problem& problem) : problem_(problem) {}
 
-  // True: the picks of the problem are complete.
+  // Returns true if devices were picked for all requests.
   base::Result<bool> run() {
     End end = serve(0);
     if (end == End::kGaveUp) {
-      // With admin access it matters which claim has a device.
+      // With admin access it matters which claim has a device, so requests cannot swap devices.
       may_swap_ = std::ranges::none_of(problem_.requests, [](const Request& request) {
         return request.alternatives[0].spec->admin_access;
       });
@@ -45,9 +46,9 @@ class Search {
   enum class End : std::uint8_t {
     kFound,
     kNothing,
-    kTooManyDevices,  // other devices do not help, only another alternative
-    kGaveUp,          // the next mode has to try
-    kStopped,         // by an error, or for lack of steps
+    kTooManyDevices,  // The claim's device limit is exceeded. Only another alternative can help.
+    kGaveUp,          // The search must be repeated in the next mode.
+    kStopped,         // An error occurred, or the steps ran out.
   };
 
   [[nodiscard]] bool isLookaheadCostly() const {
@@ -57,7 +58,7 @@ class Search {
     return picks * problem_.requests.size() * problem_.on_node.devices.size() > kStepsOnNode / 16;
   }
 
-  // If it gives up, its steps do not count against those of the lookahead.
+  // If backtracking gives up, its steps are returned to the budget for the lookahead run.
   End backtrack() {
     std::int64_t& steps = problem_.on_node.steps;
     const std::int64_t before = steps;
@@ -68,7 +69,7 @@ class Search {
     return end;
   }
 
-  // Too few candidates have the value that this first device of a request would fix.
+  // Whether too few candidates share this candidate's matchAttribute value to complete the request.
   bool lacksPartners(const Position& at, const Candidate& candidate) {
     Alternative& alternative = at.alternative;
     if (at.missing < 2 || alternative.constraints.empty() || alternative.unpredictable)
@@ -115,8 +116,9 @@ class Search {
     return result;
   }
 
-  // If the request before is the same, the two can swap their devices. The search has then already
-  // tried everything in which this one starts with the earlier device.
+  // Returns the index of the first candidate to try. If the previous request is identical, the two
+  // can swap their devices, so every combination in which this request starts with an earlier
+  // device has already been tried.
   [[nodiscard]] std::size_t firstWorthTrying(Alternative& alternative) {
     if (!may_swap_ || problem_.picks.empty()) return 0;
     const Alternative& before = *problem_.picks.back().alternative;

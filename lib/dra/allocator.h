@@ -1,5 +1,5 @@
-// allocate(): the devices that the claims of one pod get on one node. It takes the same devices as
-// kube-scheduler, and changes nothing. Source: k8s.io/dynamic-resource-allocation/structured,
+// allocate() chooses the devices for the claims of one pod on one node. It takes the same devices
+// as kube-scheduler, and changes nothing. Source: k8s.io/dynamic-resource-allocation/structured,
 // v0.38.0-rc.0.
 #pragma once
 
@@ -19,7 +19,8 @@ struct ClaimToAllocate {
   std::string name = {};  // "namespace/name", for errors
 };
 
-// Steps of the search and of selectors on one node: some milliseconds.
+// The work budget for one node, in steps of the search and of CEL selectors. It lasts for a few
+// milliseconds.
 inline constexpr std::int64_t kStepsOnNode = 200'000;
 
 struct AllocateOptions {
@@ -27,37 +28,39 @@ struct AllocateOptions {
   bool verdict_only = false;  // leaves `allocations` empty
   // Of the shared devices of a pool, those with the least free capacity are tried first.
   bool fullest_first = false;
-  bool as_if_unused = false;  // no device is held
+  bool as_if_unused = false;  // Treats all devices as unallocated.
 };
 
 struct AllocateResult {
   enum class Outcome : std::uint8_t {
     kAllocated,
     kNoDevices,
-    kInvalidPools,  // the same, and a pool of the node is invalid
+    kInvalidPools,  // Like kNoDevices, but one of the node's pools is also invalid.
     kError,
     kOutOfSteps,
   };
   Outcome outcome = Outcome::kNoDevices;
-  // One for each claim, without a time. The ID of a share is present but empty.
+  // One allocation for each claim, without a timestamp. Shared devices get an empty share ID.
   std::vector<kubeapi::Allocation> allocations;
-  std::string error;           // kError
-  std::int64_t steps = 0;      // that it took, which may be more than it was given
-  bool unusable_pool = false;  // kError: a request for all devices meets such a pool
-  bool learned = false;        // results of selectors were kept, so the next search gets further
+  std::string error;       // Set for kError.
+  std::int64_t steps = 0;  // The steps used, which may exceed the budget.
+  // With kError: a request for all devices found an incomplete or invalid pool.
+  bool unusable_pool = false;
+  // New selector results were cached, so a retry gets further with the same budget.
+  bool learned = false;
 };
 
 AllocateResult allocate(const Inventory& inventory, const kubeapi::Node& node,
                         std::span<const ClaimToAllocate> claims,
                         const AllocateOptions& options = {});
 
-// What Stowage cannot honour in the claim or in its classes, such as a CEL function. Empty:
-// nothing. It adds what it took to `spent`.
+// Describes what Stowage does not support in the claim or its classes, such as a CEL function.
+// Returns an empty string if everything is supported. Adds the steps used to `spent`.
 std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& claim,
                            std::int64_t* spent = nullptr);
 
-// Whether the request may select a device in one of the pools that the allocation uses on this
-// node, in use or not. It lowers `steps`, and says yes if they run out.
+// Whether the request may select a device, free or not, in a pool that the allocation uses on this
+// node. Subtracts its work from `steps`, and returns true if they run out.
 bool competesWith(const Inventory& inventory, const kubeapi::Node& node,
                   const kubeapi::DeviceSubRequest& request, const kubeapi::Allocation& allocation,
                   std::int64_t& steps);
@@ -65,12 +68,12 @@ bool competesWith(const Inventory& inventory, const kubeapi::Node& node,
 // The devices of a node for one request, without the constraints of its claim. Each matching device
 // is in at most one of the last three counts.
 struct DeviceCounts {
-  std::size_t reachable = 0;          // from the node, of any class
-  std::size_t in_unusable_pools = 0;  // incomplete or invalid
+  std::size_t reachable = 0;          // Devices of any class that the node can access.
+  std::size_t in_unusable_pools = 0;  // Reachable devices in incomplete or invalid pools.
   std::size_t selector_errors = 0;
   std::size_t matching = 0;
   std::size_t tainted = 0;
-  std::size_t in_use = 0;  // or without enough free capacity or counters
+  std::size_t in_use = 0;  // Devices that are allocated, or lack free capacity or counters.
   std::size_t free = 0;
 };
 DeviceCounts countDevices(const Inventory& inventory, const kubeapi::Node& node,

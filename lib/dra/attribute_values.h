@@ -1,6 +1,6 @@
 // AttributeValues numbers the values that constraints compare. A list is the set of its items, and
 // any other value is a set with one member. Equal sets have equal numbers. It lives for one call of
-// allocate(), whose steps it lowers for its work on lists. Not thread safe.
+// allocate(), and charges its work on lists to that call's step budget. Not thread safe.
 #pragma once
 
 #include <cstdint>

@@ -7,7 +7,8 @@
 namespace stowage::dra {
 namespace {
 
-// For one claim. allocate() reports the selectors beyond them.
+// The budget for compiling the selectors of one claim. If it runs out, errors in the remaining
+// selectors are reported later, by allocate().
 constexpr std::int64_t kStepsOfCompiling = kStepsOnNode;
 
 std::string whyNotCompiled(const Inventory& inventory,
@@ -68,7 +69,8 @@ std::string whyUnsupported(const Inventory& inventory, const ClaimToAllocate& cl
   return why;
 }
 
-// Not only the allocated devices count: partitions of one GPU exclude each other.
+// Checks the whole pool, not only the allocated devices, because partitions of one GPU exclude each
+// other.
 bool competesWith(const Inventory& inventory, const kubeapi::Node& node,
                   const kubeapi::DeviceSubRequest& request, const kubeapi::Allocation& allocation,
                   std::int64_t& steps) {

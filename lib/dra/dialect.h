@@ -1,5 +1,6 @@
-// Dialect: how the allocators of the minor versions differ. Value type. Source:
-// k8s.io/dynamic-resource-allocation/structured of v0.35.12, v0.36.8, v0.37.3 and v0.38.0-rc.0.
+// Dialect describes how device allocation differs between Kubernetes minor versions. Value type.
+// Source: k8s.io/dynamic-resource-allocation/structured of v0.35.12, v0.36.8, v0.37.3 and
+// v0.38.0-rc.0.
 #pragma once
 
 #include "kubeapi/scheduler_features.h"
@@ -24,11 +25,17 @@ struct Dialect {
   }
 
   bool fractional_ranges;
-  bool explains_selector_errors = false;          // with the device, and advice for a missing key
-  bool shortens_configs = false;                  // no repeats, and no list of all requests
-  bool admin_access_blocks_later_claims = false;  // of the same pod
-  bool all_includes_full_devices = false;         // and so fails
-  bool rounds_in_format_of_step = false;          // not always with binary suffixes
+  // A selector error names the device, and gives advice if a key is missing.
+  bool explains_selector_errors = false;
+  // An allocation lists each config once, and omits its request names if it applies to all
+  // requests.
+  bool shortens_configs = false;
+  // A device picked with admin access is unavailable to the pod's later claims.
+  bool admin_access_blocks_later_claims = false;
+  // allocationMode All also selects devices without enough free capacity, and then fails on them.
+  bool all_includes_full_devices = false;
+  // A rounded capacity has the format of the policy's step, instead of always binary suffixes.
+  bool rounds_in_format_of_step = false;
 
   // Admin access takes counters and capacity away from the pod's other requests.
   bool admin_access_consumes = true;

@@ -70,7 +70,8 @@ bool sameSpec(const kubeapi::DeviceTaintRule& a, const kubeapi::DeviceTaintRule&
   return a.selector == b.selector && a.taint == b.taint;
 }
 
-// Returns the former object, which may be null. Nullopt: it was the same, and stays.
+// Stores the object, or removes the entry if it is null. Returns the previous object, which may be
+// null. If the spec is unchanged, keeps the previous object and returns nullopt.
 template <typename Map, typename Ptr>
 std::optional<Ptr> replaceObject(Map& objects, const Symbol& name, const Ptr& object) {
   const auto found = objects.find(name);
@@ -102,7 +103,7 @@ void changeSlice(Inventory::State& state, const Symbol& name,
     if (index.empty()) state.pools_of_node.erase(node);
     changed.push_back(node);
   }
-  addNodes(pool, changed);  // each slice decides whether the pool is complete
+  addNodes(pool, changed);  // Any slice can change whether the whole pool is complete.
   if (pool.empty()) state.pools.erase(key);
 }
 
@@ -118,7 +119,8 @@ AffectedNodes changeAllocation(Inventory::State& state, const kubeapi::Allocatio
       for (const auto& [name, slice] : pool.slices()) {
         for (const Device& device : slice.object->devices) {
           if (device.name != held.id.device) continue;
-          // Not only the device's own nodes: a selector can fail on each free device of a slice.
+          // All nodes of the slice are affected, because selectors run on each free device of a
+          // slice and can return an error there.
           addNodes(*slice.object, changed);
           if (!device.consumes_counters.empty()) draws = true;
         }

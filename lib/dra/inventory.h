@@ -1,5 +1,6 @@
-// Inventory: the device classes and pools of a cluster, and how much of each device is allocated.
-// Objects and allocations may come in any order. Single-threaded: reading it fills memos.
+// Inventory tracks the device classes and pools of a cluster, and how much of each device is
+// allocated. Objects and allocations may arrive in any order. Single-threaded, because even reads
+// fill caches.
 #pragma once
 
 #include <functional>
@@ -27,7 +28,7 @@ class Inventory {
 
   void setFeatures(const kubeapi::SchedulerFeatures& features);
 
-  // A null object removes that of this name.
+  // These add or replace the named object. Passing null removes it.
   AffectedNodes set(const Symbol& name, const kubeapi::ResourceSlicePtr& slice);
   AffectedNodes set(const Symbol& name, const kubeapi::DeviceClassPtr& device_class);
   AffectedNodes set(const Symbol& name, const kubeapi::DeviceTaintRulePtr& rule);
@@ -35,16 +36,17 @@ class Inventory {
   // Devices are counted by reference, so two claims may hold one. Admin access holds nothing.
   AffectedNodes hold(const kubeapi::Allocation& allocation);
   AffectedNodes release(const kubeapi::Allocation& allocation);
-  // A device of this held allocation that is also held by another, or whose capacity or counters
-  // are exceeded. Null: there is none.
+  // Returns a device of the allocation that another allocation also holds, or whose capacity or
+  // counters are exceeded, or null if there is none. Call hold() first.
   [[nodiscard]] const kubeapi::DeviceId* findConflict(const kubeapi::Allocation& allocation) const;
-  // Those that repel, whether they are tolerated or not.
+  // Counts the NoSchedule and NoExecute taints on the allocated devices, tolerated or not.
   [[nodiscard]] std::size_t countTaints(const kubeapi::Allocation& allocation) const;
 
-  // Null: there is none.
+  // These return null if there is no such class.
   [[nodiscard]] const kubeapi::DeviceClass* findClass(const Symbol& name) const;
   [[nodiscard]] const kubeapi::DeviceClass* classServing(const Symbol& extended_resource) const;
-  // Whether a class with this extendedResourceName has the driver's name, or selects by it.
+  // Whether a class with this extendedResourceName is named after the driver, or mentions the
+  // driver in a selector.
   [[nodiscard]] bool isServedBy(const Symbol& extended_resource, const Symbol& driver) const;
   [[nodiscard]] const kubeapi::CounterSet* findCounterSet(const kubeapi::ResourceSlice& of_pool,
                                                           const Symbol& name) const;

@@ -13,7 +13,7 @@ namespace {
 // A request needs at least `count` of these candidates, each of which could be picked now.
 struct Demand {
   std::size_t count = 0;
-  const Alternative* only = nullptr;  // null: several alternatives are left
+  const Alternative* only = nullptr;  // The only viable alternative, or null if there are several.
   std::vector<const Candidate*> candidates = {};
 };
 using Demands = std::vector<Demand>;
@@ -25,7 +25,8 @@ class Matching {
     std::size_t total = 0;
     for (const Demand& demand : demands) total += demand.count;
     for (const Demand& demand : demands) {
-      // Admin access can share any device. And with enough choice a demand is always met.
+      // Skip demands that can always be met: those with admin access, which can share any device,
+      // and those with at least as many candidates as all demands need together.
       if (demand.only != nullptr &&
           (demand.only->spec->admin_access || demand.candidates.size() >= total))
         continue;
@@ -56,14 +57,14 @@ class Matching {
  private:
   struct RequestVertex;
   struct DeviceVertex {
-    std::size_t count = 1;        // of the requests that the device can serve
-    kubeapi::ResourceList least;  // that any demand takes of each capacity
+    std::size_t count = 1;        // The number of requests that the device can serve.
+    kubeapi::ResourceList least;  // For each capacity, the smallest amount that any demand takes.
     std::vector<RequestVertex*> requests;
   };
   struct RequestVertex {
     std::size_t count;
     std::vector<DeviceVertex*> choices;
-    std::size_t round = 0;  // the last search for a path that visited it
+    std::size_t round = 0;  // The last path search that visited this vertex.
   };
 
   std::size_t sharesThatFit(const NodeDevice& device, const kubeapi::ResourceList& share) {
@@ -104,12 +105,13 @@ class Matching {
   std::size_t round_ = 0;
 };
 
-// Counters of one name, such as the multiprocessors of all GPUs, must cover the least that the
-// demands draw from them.
+// Sums the counters with the same name, such as the multiprocessors of all GPUs, and checks that
+// each sum covers the minimum that the demands consume.
 bool countersSuffice(const Demands& demands, std::int64_t& steps) {
   struct Balance {
     Quantity left;
-    // Of the present demand.
+    // For the current demand: the smallest amount consumed, the last candidate seen, and the number
+    // of candidates that consume the counter.
     const Quantity* least = nullptr;
     const Candidate* last = nullptr;
     std::size_t drawers = 0;
@@ -150,10 +152,11 @@ bool mayBeMet(const Demands& demands, std::int64_t& steps) {
          Matching(demands, steps).matchesAll() && countersSuffice(demands, steps);
 }
 
-// The demands under one constraint, each with the place of its value in the candidates.
+// The demands under one constraint, each with the constraint's index in Candidate::values.
 using Constrained = std::vector<std::pair<Demand*, std::size_t>>;
 
-// Sets that do not overlap have different first members.
+// Whether there are enough values for a distinctAttribute constraint. Counting first members is
+// sufficient, because disjoint sets have different first members.
 bool hasDistinctValues(const Constrained& constrained, AttributeValues& sets) {
   std::set<ValueId> values;
   std::size_t needed = 0;
@@ -165,7 +168,7 @@ bool hasDistinctValues(const Constrained& constrained, AttributeValues& sets) {
   return values.size() >= needed;
 }
 
-// Removes the candidates of each value whose devices cannot meet all demands by themselves.
+// Groups the candidates by attribute value, and keeps only groups that may meet all demands alone.
 void keepMatchingValues(const Constrained& constrained, AttributeValues& sets,
                         std::int64_t& steps) {
   Demands blank;
@@ -194,7 +197,8 @@ void keepMatchingValues(const Constrained& constrained, AttributeValues& sets,
   }
 }
 
-// Widens the demand by an alternative, if that has enough candidates. False: it is unpredictable.
+// Adds the alternative's available candidates to the demand, if there are enough of them. Returns
+// false if counting cannot predict the alternative's outcome.
 bool addToDemand(Problem& problem, const Position& at, Demand& demand) {
   problem.hasCandidate(at.alternative, std::numeric_limits<std::size_t>::max());
   if (at.alternative.unpredictable) return false;
@@ -217,7 +221,8 @@ bool isHopeless(Problem& problem, const Position& position) {
   std::int64_t& steps = problem.on_node.steps;
   Demands demands(1);
   if (!addToDemand(problem, position, demands[0])) return false;
-  // Up to the first request that could end the search in another way than by a lack of devices.
+  // Add the later requests, up to the first that could fail for a reason other than too few
+  // devices.
   for (std::size_t i = position.request + 1; i < problem.requests.size(); ++i) {
     if (demands.back().candidates.empty() || steps < 0) break;
     Request& request = problem.requests[i];

@@ -6,11 +6,11 @@
 
 namespace stowage::dra {
 
-// Where a search is: all earlier requests have their devices.
+// The current position of a search. All earlier requests have their devices.
 struct Position {
   std::size_t request;
   Alternative& alternative;
-  std::size_t missing;  // devices
+  std::size_t missing;  // The number of devices that the request still needs.
   std::size_t next;     // the first candidate that may be picked
 };
 

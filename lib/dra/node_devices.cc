@@ -9,7 +9,7 @@
 namespace stowage::dra {
 namespace {
 
-// The other devices keep their places.
+// Sorts the shared devices, fullest first. The other devices keep their positions.
 void sortSharedByFullness(std::span<NodeDevice> devices) {
   std::vector<std::pair<double, NodeDevice>> shared;
   for (const NodeDevice& device : devices) {
@@ -135,7 +135,7 @@ std::string NodeDevices::selectorError(const NodeDevice& device,
                                        const std::vector<kubeapi::DeviceSelector>& selectors) {
   for (std::size_t i = 0; i < selectors.size(); ++i) {
     if (matchOne(*this, device, selectors[i].expression) != Match::kError) continue;
-    // The memo has no room for texts, so the selector runs again.
+    // Error messages are not cached, so the selector runs again.
     std::string text = "selector #" + std::to_string(i);
     const auto& selector = state.selectors.compiled(selectors[i].expression, steps);
     if (!selector) return text + ": CEL compile error: " + selector.error().message();

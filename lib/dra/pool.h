@@ -1,5 +1,6 @@
-// Pool: the slices of one driver and pool name, of all generations, and what claims hold of its
-// devices. Layouts and views are valid until a slice or a rule changes. Not thread safe.
+// Pool holds the ResourceSlices of one driver and pool name, of all generations, and tracks which
+// devices are allocated. Layouts and views are valid until a slice or a taint rule changes. Not
+// thread safe.
 #pragma once
 
 #include <map>
@@ -20,7 +21,7 @@ using TaintRules = std::map<Symbol, kubeapi::DeviceTaintRulePtr>;
 struct Holders {
   std::size_t whole = 0;
   std::size_t shares = 0;
-  kubeapi::ResourceList consumed;  // by the shares: sorted, without zeros
+  kubeapi::ResourceList consumed;  // The capacity that the shares use, sorted and without zeros.
   [[nodiscard]] bool any() const { return whole + shares > 0; }
 };
 inline const Holders kNoHolders;
@@ -40,7 +41,8 @@ struct PoolDevice {
   Slice* slice = nullptr;
   const kubeapi::Device* spec = nullptr;
   const Holders* holders = &kNoHolders;
-  std::vector<kubeapi::DeviceTaint> taints = {};  // that repel, also those of rules
+  // The NoSchedule and NoExecute taints, including those from DeviceTaintRules.
+  std::vector<kubeapi::DeviceTaint> taints = {};
   std::vector<Draw> draws = {};
 
   [[nodiscard]] kubeapi::DeviceId id() const {
@@ -48,17 +50,18 @@ struct PoolDevice {
   }
 };
 
-// Slices that belong together, with their counters numbered.
+// The devices and counters of some slices of one pool generation. Counters are addressed by index.
 struct Layout {
   std::vector<PoolDevice> devices;
   std::unordered_map<const Slice*, std::span<const PoolDevice>> of_slice;
-  std::vector<Symbol> counter_names;  // without their sets
+  std::vector<Symbol> counter_names;  // The names do not include the counter set.
   std::vector<Quantity> total;
   std::vector<Quantity> free;
   bool counters_valid = true;
   bool names_repeat = false;
   bool has_negative_draws = false;
-  // If a device uses valueFrom, Stowage cannot know what is left of the counters.
+  // Names an unsupported feature if a device uses valueFrom, because Stowage then cannot know what
+  // is left of the counters.
   Symbol alpha_field;
 };
 
@@ -66,12 +69,12 @@ struct Layout {
 struct PoolView {
   enum class Health : std::uint8_t { kAbsent, kIncomplete, kInvalid, kUsable };
   Health health = Health::kAbsent;
-  std::vector<Slice*> slices;      // that reach the node, by name
-  const Layout* layout = nullptr;  // kUsable
+  std::vector<Slice*> slices;      // The slices that the node can access, sorted by name.
+  const Layout* layout = nullptr;  // Null unless `health` is kUsable.
   bool has_binding_conditions = false;
 };
 
-// Null labels: only the name of the node counts.
+// Whether `nodes` includes the node. If `labels` is null, node selectors do not match.
 bool reaches(const kubeapi::DeviceNodes& nodes, const Symbol& node, const kubeapi::Labels* labels);
 const kubeapi::DeviceNodes& nodesOf(const kubeapi::ResourceSlice& slice,
                                     const kubeapi::Device& device);
@@ -95,11 +98,13 @@ class Pool {
 
   void setSlice(const Symbol& name, const kubeapi::ResourceSlicePtr& slice);
   void forgetLayouts();
-  // False: no allocation can depend on the change.
+  // Records that the device is allocated or released. Returns false if this cannot affect any other
+  // allocation.
   bool changeHolders(const kubeapi::AllocatedDevice& device, bool hold);
   [[nodiscard]] bool isOverused(const Symbol& device);
 
-  // Valid until the next call. Some slice must name the node or select nodes.
+  // The result is valid until the next call. Call it only if a slice of the pool names this node,
+  // has a node selector, or is for all nodes.
   const PoolView& viewFrom(const Symbol& node, const kubeapi::Labels* labels, std::int64_t& steps);
 
  private:
@@ -112,10 +117,10 @@ class Pool {
   const Dialect& dialect_;
   std::map<Symbol, Slice> slices_;
   std::unordered_map<Symbol, Holders> holders_;
-  // Mostly one. Nodes see different slices while a pool of several nodes changes.
+  // There is usually one layout. Nodes can see different slices while a multi-node pool is updated.
   std::map<std::vector<Slice*>, Layout> layouts_;
   PoolView view_;
-  bool view_is_only_one_ = false;  // all slices name the same node
+  bool view_is_only_one_ = false;  // All slices name the same node, so `view_` can be reused.
 };
 
 }  // namespace stowage::dra

@@ -130,7 +130,8 @@ bool Problem::hasCandidate(Alternative& alternative, std::size_t index) {
   return true;
 }
 
-// A request for all devices keeps those that it cannot get: it fails on them.
+// Returns nullopt if the device is not a candidate. With allocationMode All, unavailable devices
+// remain candidates, because they must make the request fail.
 std::optional<Candidate> Problem::examine(const Alternative& alternative, NodeDevice& device) {
   const kubeapi::DeviceSubRequest& request = *alternative.spec;
   if (!alternative.all && !request.admin_access && device.isHeld()) return std::nullopt;
@@ -193,7 +194,7 @@ Obstacle Problem::obstacle(const Alternative& alternative, const Candidate& cand
   bool allowed = true;
   for (std::size_t i = 0; allowed && i < candidate.values.size(); ++i)
     allowed = allows(constraints[alternative.constraints[i]], candidate.values[i]);
-  // Counters cost more than constraints, and only for All does it matter which one fails.
+  // Skip the more expensive counter check. Only allocationMode All needs to know which check fails.
   if (!allowed && !alternative.all) return Obstacle::kConstraint;
   on_node.steps -= std::ssize(device.listed->draws) / 2 + std::ssize(candidate.share);
   if (candidate.forbidden || (candidate.consumes && !device.hasCounters()))

@@ -12,18 +12,22 @@ inline constexpr std::size_t kDevicesOfClaim = 32;
 struct Constraint {
   bool distinct = false;
   Symbol attribute;
-  // One for each picked device. For matchAttribute, it is what all devices so far have in common.
+  // One value for each picked device. For matchAttribute, each is the intersection of the values so
+  // far.
   std::vector<ValueId> values = {};
 };
 
 struct Candidate {
   NodeDevice* device = nullptr;
-  // Its selectors or capacity fail. That ends the allocation, but only if the search gets here.
+  // Evaluating a selector or the capacity gave an error. The allocation fails only if the search
+  // reaches this candidate.
   bool faulty = false;
-  bool forbidden = false;            // by a taint, an alpha field or a feature that the node lacks
+  // A taint, an unsupported alpha field or a missing node feature rules the device out.
+  bool forbidden = false;
   bool consumes = true;              // Picking it takes counters and capacity.
-  kubeapi::ResourceList share = {};  // of a shared device
-  std::vector<ValueId> values = {};  // for each constraint of the alternative
+  kubeapi::ResourceList share = {};  // The capacity that a pick takes from a shared device.
+  // The device's attribute value for each constraint of the alternative.
+  std::vector<ValueId> values = {};
 };
 
 struct Alternative {
@@ -33,37 +37,42 @@ struct Alternative {
   const kubeapi::DeviceClass* device_class = nullptr;
   bool all = false;
   std::size_t count = 0;
-  std::vector<std::size_t> constraints = {};  // in Problem::constraints
-  std::vector<Candidate> candidates = {};     // among the devices that are scanned
+  std::vector<std::size_t> constraints = {};  // Indexes into Problem::constraints.
+  // The candidates among the first `scanned` devices of the node.
+  std::vector<Candidate> candidates = {};
   std::size_t scanned = 0;
-  // Trying it can give an error, or make room for other devices, so it must really be tried.
+  // Trying the alternative can give an error or free up counters, so the search must not prune it.
   bool unpredictable = false;
   // For each of its constraints: how many candidates have each value. Counted when first needed.
   std::vector<std::map<ValueId, std::size_t>> with_value = {};
 
   // "request" or "request/alternative".
   [[nodiscard]] Symbol fullName() const;
-  // Whether a list of a constraint or a config has this name or that of the request.
+  // Whether `names`, the request list of a constraint or config, has this alternative or its
+  // request.
   [[nodiscard]] bool isIn(const std::vector<Symbol>& names) const;
-  // "claim ns/name, request name"
+  // Returns "claim ns/name, request name", for error messages.
   [[nodiscard]] std::string where() const;
 };
 
 struct Request {
   std::vector<Alternative> alternatives;
-  bool may_exceed_limit = false;  // of its claim, with the largest alternatives up to here
+  // The claim exceeds kDevicesOfClaim if this and all earlier requests use their largest
+  // alternatives.
+  bool may_exceed_limit = false;
 };
 
 struct Pick {
   const Alternative* alternative;
   std::size_t candidate;
-  const ClaimToAllocate* former_claim;  // NodeDevice::last_claim
+  // The value of NodeDevice::last_claim that unpick() restores.
+  const ClaimToAllocate* former_claim;
 };
 
 // Why a candidate cannot be picked now.
 enum class Obstacle : std::uint8_t { kNone, kTaken, kFault, kUnavailable, kConstraint, kCapacity };
 
-// Why the alternative cannot be allocated on any node, whatever its class is. Empty: it can.
+// Returns why the alternative is invalid for any node and class, or an empty string if it is valid.
 std::string whyMalformed(const Alternative& alternative);
 // The same for the constraints of a claim.
 std::string whyMalformed(const ClaimToAllocate& claim);
@@ -75,7 +84,8 @@ class Problem {
 
   // Returns an error, or an empty text.
   [[nodiscard]] std::string addClaim(const ClaimToAllocate& claim);
-  // Scans only as many devices as the answer needs: most claims take the first free one.
+  // Whether there is a candidate at `index`. Devices are scanned lazily, because most claims take
+  // the first free one.
   bool hasCandidate(Alternative& alternative, std::size_t index);
   [[nodiscard]] Obstacle obstacle(const Alternative& alternative, const Candidate& candidate);
   [[nodiscard]] std::string describeFault(const Alternative& alternative, const NodeDevice& device);
@@ -87,8 +97,9 @@ class Problem {
   std::vector<Request> requests;
   std::vector<Constraint> constraints;
   std::vector<Pick> picks;
-  bool unusable_pool = false;  // is the error of addClaim()
-  std::string alpha_error;     // about the first device that was passed over for an alpha field
+  bool unusable_pool = false;  // addClaim() failed because of an incomplete or invalid pool.
+  // Describes the first device that was skipped for an unsupported alpha field.
+  std::string alpha_error;
 
  private:
   [[nodiscard]] std::string prepare(Alternative& alternative);

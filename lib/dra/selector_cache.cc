@@ -7,7 +7,8 @@ namespace {
 
 constexpr std::size_t kCompiledSelectors = 256;
 constexpr std::size_t kSelectorsOfSlice = 64;
-// The selectors of a class and of a request take turns, and would swap places for each device.
+// This many entries at the front of the LRU list are not reordered. The selectors of a class and of
+// a request alternate, and would otherwise swap places for each device.
 constexpr std::ptrdiff_t kUnorderedFront = 4;
 constexpr std::size_t kDevicesInWord = 32;
 

@@ -16,7 +16,7 @@ class SelectorCache {
   const base::Result<cel::DeviceSelector>& compiled(const base::Symbol& expression,
                                                     std::int64_t& steps);
 
-  std::uint64_t learned = 0;  // compiled expressions, and results that memos have kept
+  std::uint64_t learned = 0;  // Counts the expressions compiled and the results cached so far.
 
  private:
   std::unordered_map<base::Symbol, base::Result<cel::DeviceSelector>> compiled_;
@@ -26,14 +26,14 @@ enum class Match : std::uint8_t { kUnknown, kNo, kYes, kError };
 
 class SelectorMemo {
  public:
-  // kUnknown: the steps ran out. `slice` must be the same in each call.
+  // Returns kUnknown if the budget in `steps` runs out. `slice` must be the same in each call.
   Match match(SelectorCache& cache, const base::Symbol& expression,
               const kubeapi::ResourceSlice& slice, std::size_t device, std::int64_t& steps);
 
  private:
   struct Results {
     base::Symbol expression;
-    std::vector<std::uint64_t> bits;  // two for each device
+    std::vector<std::uint64_t> bits;  // A two-bit Match for each device.
   };
   Results& resultsOf(const base::Symbol& expression, std::size_t devices);
 

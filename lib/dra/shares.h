@@ -17,8 +17,8 @@ inline bool consumes(const kubeapi::DeviceSubRequest& request, const Dialect& di
 // returned as it is.
 base::Symbol otherSpellingOf(const base::Symbol& driver, const base::Symbol& name);
 
-// An amount for each capacity of the device, in its order, rounded by its policy. Nullopt: the
-// device lacks a capacity, or a policy forbids the amount.
+// Returns how much the request takes of each capacity, in the device's order and rounded by its
+// request policy. Returns nullopt if the device lacks a capacity, or a policy forbids the amount.
 base::Result<std::optional<kubeapi::ResourceList>> shareOf(const base::Symbol& driver,
                                                            const kubeapi::Device& device,
                                                            const kubeapi::DeviceSubRequest& request,

@@ -11,18 +11,18 @@ struct Inventory::State {
   struct ByKey {
     bool operator()(const Pool* a, const Pool* b) const { return a->key() < b->key(); }
   };
-  // With the number of slices that put each pool here.
+  // Maps each pool to the number of times that its slices and devices refer to the node.
   using PoolIndex = std::map<Pool*, std::size_t, ByKey>;
 
   Dialect dialect{kubeapi::SchedulerFeatures()};
   bool serves_extended_resources = kubeapi::SchedulerFeatures().dra_extended_resource;
   std::unordered_map<Symbol, kubeapi::DeviceClassPtr> classes;
-  // By extended resource. Nullopt: a class has changed.
+  // Caches the class that serves each extended resource. It is reset when a class changes.
   std::optional<std::unordered_map<Symbol, const kubeapi::DeviceClass*>> serving;
   TaintRules rules;
   std::map<Pool::Key, Pool> pools;
   std::unordered_map<Symbol, kubeapi::ResourceSlicePtr> slices;
-  // Pools that select their nodes, or reach all, are under the empty name.
+  // Keyed by node name. Pools with a node selector or allNodes are stored under the empty name.
   std::unordered_map<Symbol, PoolIndex> pools_of_node;
   SelectorCache selectors;
 };

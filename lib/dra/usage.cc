@@ -48,7 +48,7 @@ std::int32_t partOf(std::int32_t size, double fraction) {
   return static_cast<std::int32_t>(std::lround(size * std::clamp(fraction, 0.0, 1.0)));
 }
 
-// The large counters decide, such as the bytes of memory.
+// Units are ignored, so large counters, such as the bytes of memory, dominate the sum.
 double sumOfCounters(const kubeapi::CounterSet& set) {
   double sum = 0;
   for (const auto& [name, amount] : set.counters) sum += static_cast<double>(amount.value());
@@ -99,7 +99,7 @@ void addUsage(const Inventory& inventory, const Symbol& node, const Layout& layo
               DriverUsage& usage) {
   struct Partitioned {
     std::int32_t free = kWholeDevice;
-    bool available = false;  // some partition
+    bool available = false;  // At least one partition can still be allocated.
   };
   std::map<Symbol, Partitioned> sets;
   for (const PoolDevice& device : layout.devices) {

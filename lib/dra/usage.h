@@ -17,7 +17,7 @@ inline constexpr std::int32_t kWholeDevice = 1000;
 struct DriverUsage {
   Symbol driver;
   std::int64_t total = 0;
-  std::vector<std::int32_t> free = {};  // of each device; 0 of a tainted one
+  std::vector<std::int32_t> free = {};  // The free amount of each device, or 0 if it is tainted.
   bool shared = false;                  // some device allows multiple allocations
   std::uint64_t model = 0;              // equal on nodes whose devices have the same capacities
   friend bool operator==(const DriverUsage&, const DriverUsage&) = default;
@@ -28,12 +28,14 @@ struct DriverAmount {
   Symbol driver;
   std::int64_t amount = 0;
 };
-// A share counts by the largest fraction that it takes of any capacity.
+// Returns how much the allocations take from each driver. A share counts by the largest fraction
+// that it takes of any capacity.
 std::vector<DriverAmount> takenBy(const Inventory& inventory, const Symbol& node,
                                   std::span<const kubeapi::Allocation> allocations);
 
-// The total size of the other free partitions that these allocations, which are not held yet, make
-// impossible. A device that takes its whole counter set splits nothing, and does not count.
+// Returns the total size of the other free partitions that would become unavailable if these
+// allocations were made. Allocating a device that uses its whole counter set causes no
+// fragmentation, and does not count.
 std::int64_t partitionsBlockedBy(const Inventory& inventory, const Symbol& node,
                                  std::span<const kubeapi::Allocation> allocations);
 
