@@ -20,7 +20,7 @@ bool offersSame(const kubeapi::Node& a, const kubeapi::Node& b) {
          a.declared_features == b.declared_features;
 }
 
-// Whether some resource is asked for less in `now` than in `before`.
+// Whether `now` requests less of any resource than `before`.
 bool asksLess(const ResolvedRequests& now, const ResolvedRequests& before) {
   const auto& amounts = now.amounts().amounts;
   return std::any_of(
@@ -145,7 +145,8 @@ void ClusterCache::countImages() {
   }
 }
 
-// No event: more images make no pod schedulable. Only the scores of this node are stale.
+// Images never make a pod schedulable, so this reports no change and only invalidates the node's
+// cached results.
 void ClusterCache::setImages(NodeInfo& info, const kubeapi::Node& node) {
   if (!counts_images_ || !images_.update(info.images, node.images)) return;
   if (info.index != kNoNode) state_.touch(info.index);
@@ -172,7 +173,7 @@ bool ClusterCache::removeNode(const Symbol& name) {
   return true;
 }
 
-// A name that was offered by no node is offered now: amounts that were kept aside count.
+// Resolves the requests for resources that no node offered, after a new resource has appeared.
 void ClusterCache::refreshAbsent() {
   const std::vector<CachedPod*> pods(with_absent_.begin(), with_absent_.end());
   for (CachedPod* pod : pods) setRequests(*pod, requestsOf(*pod->pod));

@@ -1,9 +1,9 @@
-// ClusterCache: every node and every pod that occupies one, of all schedulers, and the dense
-// placement::ClusterState kept equal to them. A pod occupies its node from being assumed (decided
-// by us) or seen bound until it is terminal or deleted, also while it is terminating.
-// Single-threaded: the scheduling thread owns it. Events of different objects may come in any
-// order: a pod before its node, or the deletion of a node before that of its pods. Source of the
-// semantics: kube-scheduler backend/cache/cache.go, v1.36.3.
+// ClusterCache holds every node and the pods on it, of all schedulers, and keeps
+// placement::ClusterState in sync with them. A pod occupies its node from being assumed (decided by
+// us) or seen bound until it is terminal or deleted, also while it is terminating. Single-threaded:
+// the scheduling thread owns it. Events of different objects may come in any order: a pod before
+// its node, or the deletion of a node before that of its pods. Source of the semantics:
+// kube-scheduler backend/cache/cache.go, v1.36.3.
 #pragma once
 
 #include <cstddef>
@@ -38,10 +38,10 @@ class ClusterCache {
   ClusterCache(const ClusterCache&) = delete;
   ClusterCache& operator=(const ClusterCache&) = delete;
 
-  // The features by which everything here is counted and decided.
+  // The Kubernetes version and feature gates that the cache and the plugins follow.
   [[nodiscard]] const kubeapi::SchedulerFeatures& features() const { return features_; }
-  // Other features: the requests of placed pods are computed again. The caller replaces the runners
-  // that were made before.
+  // Recomputes the requests of placed pods if the features differ. The caller must then replace its
+  // ProfileRunners.
   void setFeatures(const kubeapi::SchedulerFeatures& features);
 
   // ---- nodes ----
@@ -50,28 +50,28 @@ class ClusterCache {
     kubeapi::NodePtr before;  // null: the node is new
     std::vector<placement::Amount> allocatable_before;
     bool resource_appeared = false;  // a resource name is offered that no node had before
-    bool changed = false;            // something that filters or scores read
+    bool changed = false;            // A field that filters or scores read has changed.
   };
   // From now on nodes' images are counted.
   void countImages();
   NodeChange setNode(const kubeapi::NodePtr& node);
-  // False when it was not known. Its pods stay until they are removed.
+  // Returns false if the node is unknown. Its pods stay until they are removed.
   bool removeNode(const Symbol& name);
 
   // ---- pods on nodes ----
   enum class Placed {
     kAdded,      // not known before
     kConfirmed,  // was assumed on that node
-    kMoved,      // was assumed or known on another node: the watch is right
+    kMoved,      // The cache had the pod on another node, and now follows the watch.
     kUpdated,    // was known on that node
   };
   struct PlacedChange {
     Placed what = Placed::kAdded;
-    NodeInfo* roomier = nullptr;  // a present node on which it now holds less; null: none
-    kubeapi::PodPtr before;       // as it was known; null when it was not
+    NodeInfo* roomier = nullptr;  // The existing node on which the change freed capacity, or null.
+    kubeapi::PodPtr before;       // The previously cached pod, or null.
     bool labels_changed = false;
   };
-  // A pod that the watch shows bound and not terminal.
+  // Adds or updates a pod that the watch shows as bound and not terminal.
   PlacedChange setPlaced(const kubeapi::PodPtr& pod);
   // Places a pod by our own decision. `node` is present; the pod is not in the cache.
   void assume(const kubeapi::PodPtr& pod, placement::NodeIndex node,
@@ -79,7 +79,7 @@ class ClusterCache {
   // What a pod held when it left.
   struct Left {
     bool found = false;
-    NodeInfo* node = nullptr;  // null when the node went with its last pod
+    NodeInfo* node = nullptr;  // Null if the Node object does not exist.
     kubeapi::PodPtr pod;
     std::vector<kubeapi::HostPort> ports;
     bool was_assumed = false;
@@ -91,7 +91,7 @@ class ClusterCache {
   // Applies one event, and marks cached filter results of the nodes that it concerns as stale.
   // Returns the event with `before` as the cache knew the object.
   StorageChange setStorage(const StorageChange& change);
-  // For assumptions and outages.
+  // Mutable access is for recording assumed volume bindings and unreadable resource kinds.
   [[nodiscard]] StorageState& storage() { return storage_; }
   [[nodiscard]] const StorageState& storage() const { return storage_; }
   [[nodiscard]] const ClaimUsers& claimUsers() const { return claim_users_; }
@@ -106,7 +106,7 @@ class ClusterCache {
 
   // ---- views ----
   [[nodiscard]] const placement::ClusterState& state() const { return state_; }
-  // For scores that acquire resources. Only the cache may change amounts.
+  // Lets score plugins register resource columns. Only the cache may change amounts.
   [[nodiscard]] placement::ClusterState& stateForScores() { return state_; }
   [[nodiscard]] const NodeInfo& nodeAt(placement::NodeIndex index) const {
     return *by_index_[index];
@@ -114,14 +114,14 @@ class ClusterCache {
   [[nodiscard]] NodeView view(const NodeInfo& info) const { return {state_, info, *info.node}; }
   [[nodiscard]] const ImageStates& images() const { return images_; }
   [[nodiscard]] ResourceTable& resources() { return resources_; }
-  // What rules between pods read. Only the cache may change it.
+  // The indexes for inter-pod affinity and topology spread. Only the cache may change them.
   [[nodiscard]] PeerIndex& peers() { return peers_; }
   [[nodiscard]] const PeerIndex& peers() const { return peers_; }
   // Which pods are siblings, by Services and controllers.
   [[nodiscard]] WorkloadSelectors& workloads() { return workloads_; }
   [[nodiscard]] GangTable& gangs() { return gangs_; }
   [[nodiscard]] const GangTable& gangs() const { return gangs_; }
-  // Labels of a namespace. True when they differ from before.
+  // These update the labels of a namespace, and return true if they changed.
   bool setNamespace(const kubeapi::NamespacePtr& ns) { return counted(peers_.setNamespace(ns)); }
   bool removeNamespace(const Symbol& name) { return counted(peers_.removeNamespace(name)); }
   // Rises with every change that a filter can see. A trial that was rolled back does not count.
@@ -181,9 +181,9 @@ class ClusterCache {
   std::unordered_map<Symbol, std::unique_ptr<NodeInfo>> nodes_;  // by name
   std::vector<NodeInfo*> by_index_;
   std::unordered_map<Symbol, std::unique_ptr<CachedPod>> pods_;  // by uid
-  std::unordered_set<CachedPod*> with_absent_;  // ask for resources that no node offers
+  std::unordered_set<CachedPod*> with_absent_;  // Pods that request a resource that no node offers.
   std::size_t assumed_ = 0;
-  std::uint64_t changes_ = 0;  // of nodes, their pods and namespaces
+  std::uint64_t changes_ = 0;  // Counts changes to nodes, their pods and namespaces.
   std::uint64_t node_changes_ = 0;
   std::uint64_t last_devices_version_ = 0;
 };

@@ -1,6 +1,6 @@
-// Events of storage objects, and the nodes whose cached filter results they end: claims, volumes
-// and attachments decide how many volumes a node has attached. A change to the claims of the
-// waiting pod itself is covered by FilterPlugin::epoch().
+// Applies storage events, and invalidates the cached filter results of the affected nodes. Claims,
+// volumes and attachments decide how many volumes a node has attached. A change to the claims of
+// the waiting pod itself is covered by FilterPlugin::epoch().
 #include "scheduling/cache/cluster_cache.h"
 
 namespace stowage::scheduling {

@@ -9,7 +9,8 @@
 namespace stowage::scheduling {
 namespace {
 
-// Nodes publish their own slices, and each column costs memory for every node.
+// Limits the columns that one node can create by publishing ResourceSlices, because each column
+// costs memory for every node.
 constexpr std::size_t kMaxDriversOfNode = 16;
 
 std::size_t hashOfOffer(std::span<const dra::DriverUsage> usage) {

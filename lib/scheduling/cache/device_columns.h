@@ -15,7 +15,7 @@
 
 namespace stowage::scheduling {
 
-// With the name of a driver: its column, and its key in resourceWeights.
+// This prefix plus a driver's name gives the name of its column and its key in resourceWeights.
 inline constexpr std::string_view kDeviceColumnPrefix = "devices.stowage.dev/";
 inline bool isDeviceColumn(std::string_view name) { return name.starts_with(kDeviceColumnPrefix); }
 Symbol deviceColumnOf(const Symbol& driver);
@@ -23,28 +23,30 @@ Symbol deviceColumnOf(const Symbol& driver);
 class DeviceColumns {
  public:
   struct Column {
-    placement::Devices devices;  // knows the number of the column
+    placement::Devices devices;  // Its resource() is the column's ID.
     std::size_t nodes = 0;
     std::size_t sharing_nodes = 0;
   };
 
-  // Both outlive it.
+  // Both arguments must outlive this object.
   DeviceColumns(placement::ClusterState& state, const DeviceState& devices)
       : state_(state), devices_(devices) {}
 
-  // The node has come or gone, or its devices or its allocatable resources have changed.
+  // Refreshes the node's amounts. Call it when the node is added or removed, or its devices or
+  // allocatable resources change.
   void read(placement::NodeIndex node);
-  // Reads all nodes after a change that names none, such as a DeviceTaintRule. Cheap otherwise.
+  // Refreshes all nodes after a cluster-wide change, such as a DeviceTaintRule. It is cheap if
+  // there was none.
   void catchUp();
 
-  // By driver.
+  // Returns the columns by driver name.
   [[nodiscard]] const std::map<Symbol, std::shared_ptr<Column>>& all() const { return columns_; }
   [[nodiscard]] std::span<const dra::DriverUsage> usageOn(placement::NodeIndex node) const {
     return node < usage_.size() ? usage_[node] : std::span<const dra::DriverUsage>();
   }
-  // Rises when a node gets other devices, but not with their use.
+  // Increases when a node's set of devices changes, but not when devices are allocated or released.
   [[nodiscard]] std::uint64_t offerChanges() const { return offer_changes_; }
-  // One node for each set of devices that nodes have, the most common first.
+  // Returns one node for each distinct set of devices, the most common set first.
   const std::vector<placement::NodeIndex>& sampleNodes();
 
  private:
@@ -53,7 +55,7 @@ class DeviceColumns {
   placement::ClusterState& state_;
   const DeviceState& devices_;
   std::map<Symbol, std::shared_ptr<Column>> columns_;
-  std::vector<std::vector<dra::DriverUsage>> usage_;  // [slot]
+  std::vector<std::vector<dra::DriverUsage>> usage_;  // Indexed by NodeIndex.
   std::vector<placement::NodeIndex> samples_;         // empty: not computed
   std::uint64_t offer_changes_ = 0;
   std::uint64_t epoch_ = 0;

@@ -16,19 +16,19 @@ namespace stowage::scheduling {
 
 struct ImageState {
   base::Symbol name;
-  std::int64_t bytes = 0;    // as the first of its nodes reported it, while any node has it
-  std::uint32_t nodes = 0;   // that have it
-  std::uint64_t stamp = 0;   // differs whenever bytes or nodes did
-  std::uint64_t marked = 0;  // scratch of ImageStates
+  std::int64_t bytes = 0;    // The size that the first node with the image reported.
+  std::uint32_t nodes = 0;   // The number of nodes that have the image.
+  std::uint64_t stamp = 0;   // Changes whenever `bytes` or `nodes` changes.
+  std::uint64_t marked = 0;  // The last call of ImageStates::update() that saw the image.
 };
 
-// The images of one node, in the order of addresses. Owned by the node; filled and emptied by
-// ImageStates alone.
+// The images of one node, sorted by pointer. Owned by the node; filled and emptied by ImageStates
+// alone.
 using NodeImages = std::vector<ImageState*>;
 
 class ImageStates {
  public:
-  // Names of one node beyond that many are not counted; kubelets report 50 images by default.
+  // Limits the image names counted for one node. Kubelets report 50 images by default.
   static constexpr std::size_t kMaxNames = 4096;
 
   ImageStates() = default;
@@ -45,7 +45,7 @@ class ImageStates {
  private:
   void release(ImageState& image);
 
-  std::unordered_map<base::Symbol, ImageState> images_;  // addresses stay
+  std::unordered_map<base::Symbol, ImageState> images_;  // Pointers to the values stay valid.
   std::uint64_t stamps_ = 0;
   std::uint64_t marks_ = 0;
 };

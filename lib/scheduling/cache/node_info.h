@@ -16,7 +16,7 @@ namespace stowage::scheduling {
 
 struct NodeInfo;
 
-// What a pod is to its node.
+// Classifies a pod by whether it keeps its node in use.
 enum class PodRole : std::uint8_t {
   kWorkload,     // it keeps the node in use
   kDaemon,       // of a DaemonSet, or static: it comes and goes with the node
@@ -28,12 +28,12 @@ PodRole roleOf(const kubeapi::Pod& pod);
 struct CachedPod {
   kubeapi::PodPtr pod;
   NodeInfo* node = nullptr;
-  std::uint32_t position = 0;  // in node->pods
+  std::uint32_t position = 0;  // The pod's index in node->pods.
   bool assumed = false;
   PodRole role = PodRole::kWorkload;
-  bool pinned = false;        // isPinned()
-  bool followed = false;      // conventions::isFollowed()
-  std::int32_t priority = 0;  // as counted on the node
+  bool pinned = false;        // The pod has a lasting reason not to be evicted. See isPinned().
+  bool followed = false;      // More pods will need its node. See conventions::isFollowed().
+  std::int32_t priority = 0;  // The value that was added to node->priorities.
   std::shared_ptr<const ResolvedRequests> requests;
   std::vector<kubeapi::HostPort> ports;
 };
@@ -42,8 +42,9 @@ struct NodeInfo {
   base::Symbol name;
   kubeapi::NodePtr node;  // null: pods name it, but the node is not (or no longer) there
   placement::NodeIndex index = placement::kNoNode;
-  std::uint32_t taint_class = 0;  // equal for nodes with equal taints; never used for other taints
-  std::vector<placement::ResourceId> resources;  // held while the node offers them
+  std::uint32_t taint_class = 0;  // Identifies the node's list of taints. IDs are never reused.
+  // References to the ResourceTable columns of the resources that the node offers.
+  std::vector<placement::ResourceId> resources;
   std::vector<CachedPod*> pods;
   UsedPorts ports;
   NodeImages images;  // empty while no profile scores by images

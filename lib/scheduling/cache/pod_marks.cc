@@ -8,7 +8,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// Of system-cluster-critical. Classes of users end below it.
+// The priority of system-cluster-critical. User-defined PriorityClasses are always lower.
 constexpr std::int32_t kCriticalPriority = 2'000'000'000;
 
 }  // namespace
@@ -38,7 +38,8 @@ bool isPinned(const kubeapi::Pod& pod) {
   if (conventions::belongsToNode(pod)) return false;
   const auto owner = std::ranges::find_if(pod.meta.owners, &kubeapi::OwnerReference::controller);
   if (owner == pod.meta.owners.end()) return true;
-  // A Deployment controls only pods that are released, and about to go.
+  // A Deployment directly owns only pods that were detached from their ReplicaSet and will soon be
+  // removed.
   if (owner->kind.view() == "Job" || owner->kind.view() == "Deployment") return false;
   if (hasResourceClaims(pod) || isGangMember(pod) || conventions::optOutOf(pod, std::nullopt))
     return true;

@@ -9,16 +9,17 @@ namespace stowage::scheduling {
 
 bool isCritical(const kubeapi::Pod& pod);
 bool isGangMember(const kubeapi::Pod& pod);
-// It is known to replace an evicted pod by one that serves as well.
+// Whether this kind of controller is known to replace an evicted pod with an equivalent one.
 bool keepsReplicas(const kubeapi::OwnerReference& controller);
 
-// The pod runs until somebody replaces it.
+// Whether the pod is a long-running replica of such a controller, and is not terminating.
 bool isServiceReplica(const kubeapi::Pod& pod);
-// The pod has a lasting reason to stay, and so keeps its node. The pods of Jobs have none: they
-// end. Nor have those that belong to their node.
+// Whether the pod has a lasting reason not to be evicted, and so keeps its node in use. Job pods
+// are never pinned, because they finish. Neither are pods that belong to their node, such as
+// DaemonSet pods.
 bool isPinned(const kubeapi::Pod& pod);
 
-// Also one that the scheduler made for its extended resources.
+// A claim that the scheduler created for the pod's extended resources also counts.
 bool hasResourceClaims(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -20,7 +20,7 @@ class PriorityCounts {
       counts_.insert(at, {priority, 1});
     }
   }
-  // One that was added.
+  // The priority must have been added before.
   void remove(std::int32_t priority) {
     const auto at = find(priority);
     if (--at->second == 0) counts_.erase(at);

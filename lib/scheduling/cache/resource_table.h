@@ -1,7 +1,7 @@
-// ResourceTable: which resource names have a column in placement::ClusterState, and
-// ResolvedRequests: the amounts of one pod in those columns. Only nodes open columns; a pod that
-// asks for a name no node offers keeps the name aside ("absent"), so that names written by tenants
-// never grow the state. Single-threaded; the table outlives every ResolvedRequests made with it.
+// ResourceTable maps resource names to columns of placement::ClusterState, and ResolvedRequests
+// holds a pod's requests by column. Only nodes create columns. A request for a resource that no
+// node offers is stored separately as "absent", so that names written by tenants never grow the
+// state. Single-threaded; the table outlives every ResolvedRequests made with it.
 #pragma once
 
 #include <cstddef>
@@ -19,15 +19,15 @@ using base::Symbol;
 
 class ResourceTable {
  public:
-  // More distinct resource names on all nodes together are ignored (and logged once).
+  // Limits the distinct resource names of all nodes. Further names are ignored, with one warning.
   static constexpr std::size_t kMaxNames = 1024;
 
   explicit ResourceTable(placement::ClusterState& state) : state_(state) {}
   ResourceTable(const ResourceTable&) = delete;
   ResourceTable& operator=(const ResourceTable&) = delete;
 
-  // A node offers `name`: opens its column if need be (`opened` becomes true then). nullopt when
-  // there are too many names. Give back with release().
+  // Returns the column of a resource that a node offers, and sets `opened` if the column is new.
+  // Returns nullopt if there are too many names. The caller must release() the column.
   std::optional<placement::ResourceId> open(const Symbol& name, bool& opened);
   // The column of `name` when it has one, held until release(); nullopt otherwise.
   std::optional<placement::ResourceId> holdKnown(const Symbol& name);
@@ -49,10 +49,10 @@ class ResourceTable {
 // Column of cpu, memory, ephemeral-storage and pods, which are always there.
 std::optional<placement::ResourceId> fixedResource(const Symbol& name);
 
-// Immutable once made; shared between a shape and the pods placed with it.
+// Immutable, so that pods with the same scheduling requirements (shape) can share one object.
 class ResolvedRequests {
  public:
-  // Amounts of zero and names that are no resource of a node are left out.
+  // Omits zero amounts, and names that are not valid node resources.
   ResolvedRequests(ResourceTable& table, const kubeapi::ResourceAmounts& amounts,
                    std::int64_t non_zero_cpu, std::int64_t non_zero_memory);
   ~ResolvedRequests();

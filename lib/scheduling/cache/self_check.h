@@ -12,12 +12,13 @@
 
 namespace stowage::scheduling {
 
-// Linear in the node's pods and the resources in use.
+// Whether the node's cached totals match its pods. The cost is linear in its pods and the resources
+// in use.
 bool nodeAgrees(const ClusterCache& cache, const NodeInfo& info);
 
 class SelfCheck {
  public:
-  // A step ends after so many nodes, or after the node with which it has seen so many pods.
+  // step() stops after kNodes nodes, or as soon as the checked nodes have kPods pods in total.
   static constexpr std::size_t kNodes = 500;
   static constexpr std::size_t kPods = 10'000;
 

@@ -1,5 +1,6 @@
-// TaintClasses: numbers for distinct taint lists, so that a shape judges each list once and not
-// each node. Nodes of a pool share their taints: there are few lists. Single-threaded.
+// TaintClasses numbers the distinct taint lists, so that tolerations are checked once for each list
+// instead of each node. There are few lists, because the nodes of a pool share their taints.
+// Single-threaded.
 #pragma once
 
 #include <cstdint>

@@ -29,7 +29,8 @@ class Trial {
   const CachedPod& putOn(const kubeapi::PodPtr& pod, placement::NodeIndex node);
   // Undoes putOn().
   void takeBack(const CachedPod& pod);
-  // For what plugins assume beside the pod, such as its volumes. The last step is undone first.
+  // Registers how to undo a plugin's assumption, such as a volume binding. The functions run in
+  // reverse order.
   void onRollBack(std::function<void()> undo) { undo_.push_back(std::move(undo)); }
   [[nodiscard]] ClusterCache& cache() { return cache_; }
 
@@ -39,7 +40,7 @@ class Trial {
     NodeInfo* from;
   };
   ClusterCache& cache_;
-  std::uint64_t changes_;  // of the cache, when the trial began
+  std::uint64_t changes_;  // The cache's change counter when the trial began.
   std::vector<Taken> taken_;
   std::vector<std::unique_ptr<CachedPod>> guests_;
   std::vector<std::function<void()>> undo_;

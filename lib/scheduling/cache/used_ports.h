@@ -12,7 +12,7 @@
 
 namespace stowage::scheduling {
 
-// Protocol and port: what must be equal before addresses matter.
+// Two host ports can only conflict if this key is equal. Their IP addresses then decide.
 struct PortKey {
   base::Symbol protocol;
   std::int32_t port = 0;

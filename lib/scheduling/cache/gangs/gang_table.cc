@@ -35,7 +35,7 @@ GangRules rulesOf(GangApi api) {
   using Status = GangRules::Status;
   if (api != GangApi::kKubernetes)
     return {.writes = api == GangApi::kVolcano ? Status::kPhase : Status::kNone};
-  // As kube-scheduler does.
+  // Native PodGroups follow the same rules as in kube-scheduler.
   return {.waits_for_every_gate = true,
           .counts_completed = false,
           .tries_other_orders = false,
@@ -117,7 +117,7 @@ void findAnnotatedMember(Gang& gang) {
   gang.spec = gangSpecOf(gang);
 }
 
-// The annotations of a waiting pod go before those of a running one.
+// The annotations of a pending pod take precedence over those of a bound pod.
 void readAnnotations(Gang& gang, const kubeapi::Pod& pod) {
   const Symbol& uid = pod.meta.uid;
   if (hasGangAnnotations(pod) &&
@@ -170,7 +170,8 @@ std::vector<GangKey> GangTable::setPod(const kubeapi::PodPtr& pod) {
   return {gang.key};
 }
 
-// Of two instances of one creator, that with the newer pods has the gang.
+// Adds the pod to its gang. If a controller was recreated under the same name, the instance with
+// the newer pods keeps the gang, and the other's pods move to the superseded gang.
 void GangTable::admit(const kubeapi::PodPtr& pod, GangKey key, std::vector<GangKey>& changed) {
   const GangKey superseded{key.api, key.ns, key.name, true};
   for (const Creator& creator : creatorsOf(*pod)) {
@@ -179,7 +180,7 @@ void GangTable::admit(const kubeapi::PodPtr& pod, GangKey key, std::vector<GangK
     const auto present = gang->creators.find(creator.name);
     if (present == gang->creators.end() || present->second.id == creator.instance) continue;
     const base::WallTime newest = present->second.newest;
-    // Creation times are whole seconds.
+    // Creation times are whole seconds, so ties occur. In a tie, a bound pod counts as older.
     if (creationOf(*pod) < newest || (creationOf(*pod) == newest && !pod->spec.node_name.empty())) {
       key = superseded;
       break;
@@ -214,7 +215,8 @@ void GangTable::attach(const kubeapi::PodPtr& pod, const GangKey& key) {
   if (gang.creators.size() + gang.runs.size() != origins) countCompleted(gang);
 }
 
-// If the pod was the last one of an instance: the creation of its newest member.
+// Removes the pod from its gang. If it was the last pod of a controller instance, returns the
+// creation time of that instance's newest pod.
 std::optional<base::WallTime> GangTable::detach(const Symbol& uid) {
   Gang& gang = *by_member_.extract(uid).mapped();
   const kubeapi::PodPtr pod = gang.members.extract(uid).mapped();
@@ -245,7 +247,7 @@ std::vector<GangKey> GangTable::removePod(const Symbol& uid) {
   const GangKey superseded{key.api, key.ns, key.name, true};
   const Gang* others = ended ? find(superseded) : nullptr;
   if (others == nullptr) return changed;
-  // Of two instances of the same second, admit() may have taken the wrong one.
+  // If two instances created pods in the same second, admit() may have superseded the wrong one.
   for (const auto& [other, pod] : std::map(others->members)) {
     if (creationOf(*pod) < *ended) continue;
     detach(other);

@@ -1,7 +1,7 @@
-// GangTable: the gangs of the cluster as the watches show them, with the members of all
-// schedulers. A terminating pod is no member: else a job that restarts would start in part. For
-// the same reason, the pods of a controller that has been created again move to a gang of their
-// own, whose key is `superseded`. Single-threaded; a part of ClusterCache.
+// GangTable tracks the gangs (groups of pods that must start together) of all schedulers, as the
+// watches show them. A terminating pod is not a member, because a restarted job could otherwise
+// start with too few pods. For the same reason, the old pods of a recreated controller move to a
+// gang of their own, whose key is `superseded`. Single-threaded; a part of ClusterCache.
 #pragma once
 
 #include <array>
@@ -17,12 +17,15 @@
 
 namespace stowage::scheduling {
 
-// What differs between the APIs. docs/guides/gangs.md has the same table.
+// The behaviour that differs between the PodGroup APIs. See docs/reference/gangs.md.
 struct GangRules {
-  bool waits_for_every_gate = false;  // else a member with a scheduling gate does not count
-  bool counts_completed = true;       // else new members always wait for the whole minimum
-  bool tries_other_orders = true;     // else the members are tried oldest first
-  bool has_one_priority = false;      // and one preemption policy and scheduler
+  // If true, one member with a scheduling gate blocks the gang. Otherwise that member is not
+  // counted.
+  bool waits_for_every_gate = false;
+  bool counts_completed = true;    // Completed pods count towards the minimum.
+  bool tries_other_orders = true;  // If false, the members are only tried oldest first.
+  // All members must have the same priority, preemption policy and scheduler.
+  bool has_one_priority = false;
   enum class Status : std::uint8_t { kNone, kCondition, kPhase } writes = Status::kNone;
   friend bool operator==(const GangRules&, const GangRules&) = default;
 };
@@ -32,37 +35,40 @@ struct GangSpec {
   GangRules rules;
   std::size_t min_count = 1;
   kubeapi::ResourceList min_resources = {};
-  Symbol topology_key = {};  // empty: any nodes
+  Symbol topology_key = {};  // The members' nodes must agree in this label, if it is set.
   bool disrupted_as_a_whole = false;
-  std::string refusal = {};  // what Stowage cannot honour; empty: nothing
+  std::string refusal = {};  // Describes an invalid or unsupported setting, if there is one.
   friend bool operator==(const GangSpec&, const GangSpec&) = default;
 };
 
 struct Gang {
-  // The instance of a Creator that has the present members.
+  // The incarnation of a controller that owns the current members.
   struct Instance {
     Symbol id;
     std::size_t members = 0;
-    base::WallTime newest{};  // creation of a member
+    base::WallTime newest{};  // The creation time of its newest member.
   };
   using Runs = std::map<std::pair<Symbol, Symbol>, std::size_t>;  // pods, by owner and attempt
 
   GangKey key;
   kubeapi::PodGroupPtr object;  // null: it is missing, or the gang needs none
   GangSpec spec;
-  std::map<Symbol, kubeapi::PodPtr> members;  // by uid; sorted, so that simulations repeat
-  std::size_t bound = 0;                      // members with a node
-  std::size_t gated = 0;                      // members with scheduling gates
-  Symbol annotated;                           // uid of the member whose annotations are in `spec`
-  std::map<Symbol, Instance> creators;        // by name
-  Runs runs;                                  // of the members
-  std::map<Symbol, GangRun> succeeded;        // former members, by uid
+  // Sorted by UID, so that simulations are deterministic.
+  std::map<Symbol, kubeapi::PodPtr> members;
+  std::size_t bound = 0;                // members with a node
+  std::size_t gated = 0;                // members with scheduling gates
+  Symbol annotated;                     // uid of the member whose annotations are in `spec`
+  std::map<Symbol, Instance> creators;  // by name
+  Runs runs;                            // The number of members in each run.
+  std::map<Symbol, GangRun> succeeded;  // former members, by uid
   Runs succeeded_runs;
   // Pods of the members' runs that have succeeded, and indexes that have failed for good.
   std::size_t completed = 0;
-  std::size_t most_completed = 0;  // since it has members: such pods may have been deleted
-  bool is_scaled_down = false;     // its only Job wants fewer pods than the minimum
-  std::size_t expected = 0;  // the pods that its Jobs will run at once, as far as they are known
+  // The peak of `completed` since the gang was last empty. Completed pods may have been deleted
+  // since.
+  std::size_t most_completed = 0;
+  bool is_scaled_down = false;  // its only Job wants fewer pods than the minimum
+  std::size_t expected = 0;     // the pods that its Jobs will run at once, as far as they are known
 
   [[nodiscard]] bool known() const {
     return !key.superseded && (object != nullptr || key.api == GangApi::kNone);
@@ -83,10 +89,11 @@ class GangTable {
   void setQuota(const kubeapi::ObjectChange<kubeapi::ResourceQuota>& change);
   // Adds or removes a pod that has succeeded.
   void setSucceeded(const Symbol& uid, const GangRun& run, bool exists);
-  // Null removes the object. False: only its status has changed.
+  // Sets the PodGroup, or removes it if `object` is null. Returns false if the change does not
+  // affect scheduling, as with a status update.
   bool setObject(const GangKey& key, kubeapi::PodGroupPtr object);
 
-  // Why the PodGroups of an API cannot be read; empty: they can.
+  // Records why the PodGroups of an API cannot be read. An empty string ends the outage.
   void setOutage(GangApi api, std::string why) {
     outages_.at(static_cast<std::size_t>(api)) = std::move(why);
   }
@@ -95,7 +102,7 @@ class GangTable {
   }
 
   [[nodiscard]] const Gang* find(const GangKey& key) const;
-  // Null: the pod is no member.
+  // Returns the gang of the pod with this UID, or null.
   [[nodiscard]] const Gang* of(const Symbol& uid) const {
     if (by_member_.empty()) return nullptr;
     const auto found = by_member_.find(uid);
@@ -103,7 +110,7 @@ class GangTable {
   }
   [[nodiscard]] const auto& all() const { return gangs_; }
   using Quotas = std::map<Symbol, kubeapi::ResourceQuotaPtr>;  // by name
-  // Without those that count only some pods.
+  // Returns the namespace's ResourceQuotas, except those with scopes.
   [[nodiscard]] const Quotas& quotasIn(const Symbol& ns) const;
   [[nodiscard]] std::uint64_t version() const { return version_; }
 

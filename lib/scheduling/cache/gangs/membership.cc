@@ -37,7 +37,8 @@ const GangMarks& gangMarks() {
   return marks;
 }
 
-// People mix up labels and annotations. Null: absent or empty.
+// Looks in both annotations and labels, because users mix them up. Returns null if the value is
+// absent or empty.
 inline const Symbol* findMark(const kubeapi::ObjectMeta& meta, const Symbol& name) {
   for (const auto& [key, value] : meta.annotations) {
     if (key == name && !value.empty()) return &value;
@@ -134,7 +135,7 @@ std::string_view intendedGangKey(std::string_view key) {
   if (name == "topology") return kGangTopologyKey;
   for (const std::string_view known : kKeys) {
     const std::string right(known.substr(known.find('/') + 1));
-    // stowage.dev/group marks the members of a StatefulGroup.
+    // stowage.dev/group is not a typo: it labels the members of a StatefulGroup.
     if (name == right || (name != "group" && !base::nearestName(name, {right}).empty()))
       return known;
   }

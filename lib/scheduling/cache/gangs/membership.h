@@ -1,4 +1,5 @@
-// Which gang a pod belongs to, by the labels and annotations that docs/guides/gangs.md lists. Pure.
+// Finds the gang that a pod belongs to, by the labels and annotations in docs/guides/gangs.md and
+// docs/reference/gangs.md. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +31,7 @@ constexpr GangApi gangApiOf() {
   return std::is_same_v<T, kubeapi::VolcanoPodGroup> ? GangApi::kVolcano : GangApi::kKubernetes;
 }
 
-// "podgroups.scheduling.volcano.sh"; empty for kNone.
+// Returns a name such as "podgroups.scheduling.volcano.sh", or an empty string for kNone.
 std::string_view resourceOf(GangApi api);
 
 struct GangKey {
@@ -49,19 +50,20 @@ struct GangKeyHash {
 
 std::optional<GangKey> gangKeyOf(const kubeapi::Pod& pod);
 
-// One run of a job. Its pods that have succeeded count for its other pods, but not for a later run
-// that uses the same gang.
+// One run of a job. Succeeded pods count towards the gang's minimum in their own run, but not for a
+// later run that uses the same gang.
 struct GangRun {
   GangKey gang;
   Symbol owner;    // uid of the pod's JobSet, else of its controller
-  Symbol attempt;  // of the JobSet
+  Symbol attempt;  // The JobSet's restart attempt.
   friend bool operator==(const GangRun&, const GangRun&) = default;
 };
-// nullopt: the pod is no member. Pods without a controller share one run, which has no owner.
+// Returns nullopt if the pod is terminating or in no gang. Pods without a controller share one run,
+// which has no owner.
 std::optional<GangRun> gangRunOf(const kubeapi::Pod& pod);
 
-// The pod's controller, and its JobSet. One that is deleted and created again, or restarted, keeps
-// its name and gets another `instance`.
+// A pod's controller or JobSet. If it is recreated or restarted, it keeps its name and gets another
+// `instance`.
 struct Creator {
   Symbol name;      // "Job/train"
   Symbol instance;  // the uid of a controller
@@ -69,10 +71,10 @@ struct Creator {
 };
 std::vector<Creator> creatorsOf(const kubeapi::Pod& pod);
 
-// The label or annotation of a gang that Stowage cannot read. Empty: the pod has none.
+// Returns the key of the pod's label or annotation for an unsupported gang API, or an empty string.
 std::string_view unknownGangMark(const kubeapi::Pod& pod);
 
-// Our annotations, as they are written on a pod or a PodGroup. Empty: absent.
+// The unparsed values of Stowage's gang annotations on a pod or PodGroup. Missing ones are empty.
 struct GangAnnotations {
   Symbol min_count;
   Symbol topology_key;
@@ -81,10 +83,10 @@ struct GangAnnotations {
 };
 GangAnnotations gangAnnotationsOf(const kubeapi::ObjectMeta& meta);
 
-// The key of ours that this label or annotation was probably meant to be. Empty: none, or it is
-// one.
+// Returns the Stowage gang key that `key` probably misspells. Returns an empty string if `key` is
+// correct or unrelated.
 std::string_view intendedGangKey(std::string_view key);
-// What the pod says about a gang without any effect, a sentence each.
+// Returns a warning for each gang label or annotation of the pod that has no effect.
 std::vector<std::string> idleGangMarks(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -1,6 +1,6 @@
-// NodeTopology: the nodes by slot, and for each topology key in use the domain of every node as a
-// flat array. A key gets its array when a pod first asks for it and loses it with the last node
-// that has the label: keys that only tenants write cost nothing. Single-threaded.
+// NodeTopology maps each node index (slot) to its domain, with one flat array for each topology key
+// in use. The array is built when a pod first needs it, and dropped with the last node that has the
+// label. Keys that no node has therefore cost nothing. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -32,7 +32,7 @@ class KeyDomains {
   void set(placement::NodeIndex node, const Symbol* value);
 
   std::vector<Domain> of_;
-  std::vector<std::uint32_t> nodes_{0};  // by domain: how many nodes are in it; 0: free
+  std::vector<std::uint32_t> nodes_{0};  // The node count of each domain, or 0 for an unused ID.
   std::vector<Symbol> values_{Symbol()};
   std::vector<Domain> free_;
   std::unordered_map<Symbol, Domain> by_value_;
@@ -56,7 +56,8 @@ class NodeTopology {
   void countLabels(const kubeapi::Node& node, int delta);
 
   std::vector<kubeapi::NodePtr> nodes_;
-  std::unordered_map<Symbol, std::uint32_t> label_keys_;  // on how many nodes
+  // The number of nodes with each label key.
+  std::unordered_map<Symbol, std::uint32_t> label_keys_;
   std::unordered_map<Symbol, std::unique_ptr<KeyDomains>> keys_;
   std::uint64_t version_ = 1;
 };

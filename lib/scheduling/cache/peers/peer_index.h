@@ -1,6 +1,6 @@
-// PeerIndex: what the rules between pods need to know of the cluster: topology of nodes, pods that
-// match, terms that placed pods carry. The ClusterCache owns it and passes every change on to it.
-// Single-threaded.
+// PeerIndex holds the indexes for inter-pod affinity and topology spread: node topology, counts of
+// matching pods, and the affinity terms of placed pods. The ClusterCache owns it and passes every
+// change on to it. Single-threaded.
 #pragma once
 
 #include <cstddef>

@@ -20,12 +20,13 @@ namespace stowage::scheduling {
 class PodCounters {
  public:
   static constexpr std::size_t kMaxCounters = 4096;
-  // Entries of all lists together: of one predicate that is not long, of all those, of long ones.
+  // A predicate's length is the number of entries in its lists. It is short up to kMaxShortLength.
+  // The other two constants limit the total length of all short and of all long predicates.
   static constexpr std::size_t kMaxShortLength = 128;
   static constexpr std::size_t kMaxShortEntries = 65'536;
   static constexpr std::size_t kMaxLongEntries = 16'384;
 
-  // Calls its argument for every placed pod that `term` may select.
+  // A ForPods function calls `visit` for every placed pod that `term` may select.
   using Visit = std::function<void(const kubeapi::Pod&, placement::NodeIndex)>;
   using ForPods = std::function<void(const PodTerm& term, const Visit& visit)>;
   PodCounters(const NamespaceLabels& namespaces, ForPods for_pods,
@@ -42,7 +43,7 @@ class PodCounters {
   // use.
   void namespacesChanged();
   [[nodiscard]] std::size_t size() const { return by_predicate_.size(); }
-  // Of the lists of all predicates that are kept, and of the index that finds them.
+  // Returns the total length of the cached predicates plus the size of their index.
   [[nodiscard]] std::size_t entries() const {
     return short_.entries + long_.entries + index_.size();
   }
@@ -81,7 +82,7 @@ class PodCounters {
   CounterPool short_{kMaxShortEntries, 0, {}};
   CounterPool long_{kMaxLongEntries, 0, {}};
   std::unordered_map<const PodPredicate*, Place, Hash, Equal> by_predicate_;
-  SelectorIndex<Counter> index_;  // by the first term
+  SelectorIndex<Counter> index_;  // Indexes each counter by its predicate's first term.
 };
 
 }  // namespace stowage::scheduling

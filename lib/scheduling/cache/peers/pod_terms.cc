@@ -19,9 +19,9 @@ void addToHash(HashBuilder& hash, const std::optional<kubeapi::LabelSelector>& s
   }
 }
 
-constexpr std::size_t kSortedFrom = 16;  // below that looking through the list is faster
+constexpr std::size_t kSortedFrom = 16;  // A linear search is faster for shorter lists.
 
-// Equal text is one object: any order will do, and this one costs a word for each comparison.
+// Any consistent order works. Symbols are interned, so this compares only one machine word.
 bool before(const Symbol& a, const Symbol& b) { return a.hash() < b.hash(); }
 
 void sortList(std::vector<Symbol>& list) {
@@ -59,7 +59,7 @@ bool matchesSorted(const kubeapi::LabelSelector& selector, const kubeapi::Labels
 
 using Match = bool (*)(const kubeapi::LabelSelector&, const kubeapi::Labels&);
 
-// Whether the selector selects the namespace; `match` knows how its lists are kept.
+// Whether the selector selects the namespace. `match` is the matcher for sorted or unsorted values.
 bool inSelected(const std::optional<kubeapi::LabelSelector>& selector, const Symbol& ns,
                 const NamespaceLabels& namespaces, UnknownNamespace unknown, Match match) {
   if (!selector) return false;
@@ -96,7 +96,7 @@ const kubeapi::Labels* NamespaceLabels::find(const Symbol& name) const {
 PodTerm podTermOf(const kubeapi::PodAffinityTerm& term, const Symbol& owner_ns) {
   PodTerm out{term.label_selector, term.namespaces, term.namespace_selector};
   if (out.namespaces.empty() && !out.namespace_selector) out.namespaces = {owner_ns};
-  // A namespace that is named twice is one namespace, also in a short list.
+  // Remove duplicate namespaces, even from a short list.
   std::sort(out.namespaces.begin(), out.namespaces.end(), before);
   out.namespaces.erase(std::unique(out.namespaces.begin(), out.namespaces.end()),
                        out.namespaces.end());

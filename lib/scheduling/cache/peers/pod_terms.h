@@ -1,7 +1,6 @@
-// PodTerm and PodPredicate: which pods a term of affinity between pods or a spread constraint
-// selects, with everything that the term leaves out filled in from its owner. Plain values.
-// Sources: kube-scheduler framework/types.go (AffinityTerm), plugins/podtopologyspread/common.go,
-// v1.36.3.
+// PodTerm and PodPredicate describe which pods an inter-pod affinity term or a spread constraint
+// selects, with defaults filled in from the pod that has the term. Plain values. Sources:
+// kube-scheduler framework/types.go (AffinityTerm), plugins/podtopologyspread/common.go, v1.36.3.
 #pragma once
 
 #include <cstddef>
@@ -29,33 +28,33 @@ class NamespaceLabels {
   std::unordered_map<Symbol, kubeapi::NamespacePtr> known_;
 };
 
-// Made by podTermOf(), or completed by sortLists(): long lists are looked up, not looked through.
+// Create it with podTermOf(), or call sortLists() on it, because long lists are binary-searched.
 struct PodTerm {
-  std::optional<kubeapi::LabelSelector> selector;  // absent: no pod
+  std::optional<kubeapi::LabelSelector> selector;  // If absent, the term selects no pod.
   std::vector<Symbol> namespaces;
   std::optional<kubeapi::LabelSelector> namespace_selector;
   friend bool operator==(const PodTerm&, const PodTerm&) = default;
 };
 
-// The term as its owner means it: a term without any word on namespaces is about the owner's own.
+// Converts the term. Without namespaces or a namespace selector, it applies to `owner_ns`.
 PodTerm podTermOf(const kubeapi::PodAffinityTerm& term, const Symbol& owner_ns);
 void sortLists(PodTerm& term);
-// Entries of all its lists.
+// Returns the total number of entries in the term's lists.
 std::size_t lengthOf(const PodTerm& term);
 
-// What a selector of namespaces makes of a namespace that is not known.
+// How a namespace selector treats an unknown namespace. Both cases follow kube-scheduler.
 enum class UnknownNamespace : std::uint8_t {
-  kNoMatch,   // terms of the pod to be placed: upstream lists the namespaces that match
-  kNoLabels,  // terms of placed pods: upstream matches against no labels
+  kNoMatch,   // It never matches. Used for the terms of the pod being scheduled.
+  kNoLabels,  // It counts as having no labels. Used for the terms of placed pods.
 };
 bool selects(const PodTerm& term, const kubeapi::Pod& pod, const NamespaceLabels& namespaces,
              UnknownNamespace unknown);
-// The same of a term that is asked only once, without making a PodTerm of it.
+// This overload avoids building a PodTerm for a term that is evaluated only once.
 bool selects(const kubeapi::PodAffinityTerm& term, const Symbol& owner_ns, const kubeapi::Pod& pod,
              const NamespaceLabels& namespaces, UnknownNamespace unknown);
 
 struct PodPredicate {
-  std::vector<PodTerm> terms;  // all of them must select the pod; none: no pod
+  std::vector<PodTerm> terms;  // All terms must select the pod. An empty list selects no pod.
   bool skip_terminating = false;
   friend bool operator==(const PodPredicate&, const PodPredicate&) = default;
 };

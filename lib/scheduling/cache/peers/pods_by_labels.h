@@ -1,7 +1,7 @@
-// PodsByLabels: placed pods, of which a new selector finds its own without reading the others. Each
-// pod has a Bloom filter of its labels in one word, and the words lie side by side: a pass over
-// 100,000 of them is quicker than reading 1,000 pods. Single-threaded. Does not own the pods, whose
-// labels must not change while they are in here.
+// PodsByLabels finds the placed pods that may match a selector without reading the others. Each pod
+// has a 64-bit Bloom filter of its labels, stored in one array. Scanning 100,000 filters is quicker
+// than reading 1,000 pods. Single-threaded. Does not own the pods, whose labels must not change
+// while they are in here.
 #pragma once
 
 #include <cstddef>
@@ -35,7 +35,8 @@ class PodsByLabels {
   }
   [[nodiscard]] bool empty() const { return entries_.empty(); }
 
-  // Calls `use` for each pod that `selector` matches, and for some others. Without one: for all.
+  // Calls `use` for each matching pod and some false positives, or for all pods if there is no
+  // selector.
   template <typename Use>
   void candidates(const std::optional<kubeapi::LabelSelector>& selector, const Use& use) const {
     const std::uint64_t needed = selector ? bitsOf(*selector) : 0;
@@ -56,7 +57,7 @@ class PodsByLabels {
     return std::uint64_t{1} << (hash >> 58) | std::uint64_t{1} << (hash >> 52 & 63) |
            std::uint64_t{1} << (hash >> 46 & 63);
   }
-  // Of the labels that every matching pod has.
+  // Returns the filter bits of the labels that every matching pod must have.
   static std::uint64_t bitsOf(const kubeapi::LabelSelector& selector) {
     std::uint64_t bits = 0;
     for (const kubeapi::SelectorRequirement& rule : selector.requirements) {

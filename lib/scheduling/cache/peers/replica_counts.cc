@@ -6,7 +6,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// Null: the pod does not count.
+// Returns null if the pod is terminating or has no controller of these kinds.
 const kubeapi::OwnerReference* replicatingController(const kubeapi::Pod& pod) {
   static const std::array<base::Symbol, 3> kinds = {"ReplicaSet", "StatefulSet",
                                                     "ReplicationController"};

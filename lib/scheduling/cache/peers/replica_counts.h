@@ -1,6 +1,6 @@
-// ReplicaCounts: on which nodes the pods of each ReplicaSet, StatefulSet and ReplicationController
-// are, without those that terminate. The revisions of a Deployment count apart, since the old one
-// goes. Single-threaded value.
+// ReplicaCounts counts the non-terminating pods of each ReplicaSet, StatefulSet and
+// ReplicationController by node. The revisions of a Deployment are counted separately, because the
+// old one will be removed. Single-threaded value.
 #pragma once
 
 #include <cstdint>
@@ -22,13 +22,14 @@ class ReplicaCounts {
 
   void podPlaced(const kubeapi::Pod& pod, placement::NodeIndex node);
   void podLeft(const kubeapi::Pod& pod, placement::NodeIndex node);
-  // The placed pods of this pod's controller; null: there are none. Valid until the next change.
+  // Returns the counts for this pod's controller, or null if it has no placed pods. Valid until the
+  // next change.
   [[nodiscard]] const Replicas* siblingsOf(const kubeapi::Pod& pod) const;
 
   friend bool operator==(const ReplicaCounts&, const ReplicaCounts&) = default;
 
  private:
-  std::unordered_map<base::Symbol, Replicas> by_controller_;  // uid
+  std::unordered_map<base::Symbol, Replicas> by_controller_;  // Keyed by the controller's UID.
 };
 
 }  // namespace stowage::scheduling

@@ -1,6 +1,6 @@
-// Replica labels: controllers give each of their pods another value for them. Apart from them the
-// replicas of a StatefulSet or an Indexed Job have equal labels, and hardly any selector uses them.
-// Pure. Source: core/v1 and batch/v1 well_known_labels.go, apps/v1 types.go, v0.36.3.
+// Recognizes replica labels, whose value differs for each pod of a StatefulSet or an Indexed Job.
+// All other labels of these pods are equal, and selectors rarely use replica labels. Pure. Source:
+// core/v1 and batch/v1 well_known_labels.go, apps/v1 types.go, v0.36.3.
 #pragma once
 
 #include <vector>

@@ -1,5 +1,4 @@
-// ruleEntries: how long the lists are that a pod's rules about nodes and other pods are made of:
-// namespaces, requirements of selectors with their values, and label keys. Pure.
+// ruleEntries() counts the list entries in a pod's affinity rules and spread constraints.
 #pragma once
 
 #include <cstddef>
@@ -8,8 +7,8 @@
 
 namespace stowage::scheduling {
 
-// Pods with more are not placed, and the terms of placed ones with more do not count: every list is
-// looked through for other pods, too.
+// A pod with more entries is not scheduled. If it is already on a node, its terms are ignored,
+// because they would be searched when other pods are scheduled.
 inline constexpr std::size_t kMaxRuleEntries = 10'000;
 
 struct RuleEntries {

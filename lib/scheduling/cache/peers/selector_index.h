@@ -1,8 +1,8 @@
-// SelectorIndex: finds those of many terms that may select a pod, by the pod's namespace and
-// labels, so that the cost follows the terms that have something to do with the pod. A term with a
-// "key is value" requirement is found by that label; others by their namespace alone. A term with
-// many namespaces is found from every namespace, so that it takes one place. What is found must
-// still be asked: it is a superset. Does not own its entries. Single-threaded.
+// SelectorIndex finds the terms that may select a pod, without visiting unrelated terms. A term
+// that requires one label value is indexed by namespace and that label, and other terms by
+// namespace alone. A term with many namespaces is stored once, under "any namespace". The result is
+// a superset, so the caller must still evaluate each term. Does not own its entries.
+// Single-threaded.
 #pragma once
 
 #include <algorithm>
@@ -34,15 +34,15 @@ class SelectorIndex {
       if (list.empty()) lists_.erase(found);
     });
   }
-  // Places in use.
+  // Returns the number of index keys in use.
   [[nodiscard]] std::size_t size() const { return lists_.size(); }
-  // Calls `use` once for each term that may select a pod with these.
+  // Calls `use` once for each term that may select a pod with this namespace and these labels.
   template <typename Use>
   void candidates(const Symbol& ns, const kubeapi::Labels& labels, const Use& use) const {
     if (lists_.empty()) return;
     static const Symbol any;
     for (const Symbol* scope : {&ns, &any}) {
-      if (scope == &ns && ns.empty()) continue;  // no real namespace: it would be met twice
+      if (scope == &ns && ns.empty()) continue;  // Avoid visiting `any` twice.
       visit({*scope, Symbol(), Symbol()}, use);
       for (const auto& [key, value] : labels) {
         if (!key.empty()) visit({*scope, key, value}, use);
@@ -52,9 +52,9 @@ class SelectorIndex {
 
  private:
   struct Place {
-    Symbol ns;     // empty: any namespace
-    Symbol key;    // empty: found by namespace alone
-    Symbol value;  // of key
+    Symbol ns;   // empty: any namespace
+    Symbol key;  // empty: found by namespace alone
+    Symbol value;
     friend bool operator==(const Place&, const Place&) = default;
   };
   struct Hash {
@@ -74,7 +74,8 @@ class SelectorIndex {
     for (T* entry : found->second) use(*entry);
   }
 
-  // Each pod meets an entry in one place at most: a pod has one namespace and one value per key.
+  // Calls `use` with each index key of the term. A pod matches at most one of them, because it has
+  // one namespace and one value for each label.
   template <typename Use>
   static void forPlaces(const PodTerm& term, const Use& use) {
     if (!term.selector) return;

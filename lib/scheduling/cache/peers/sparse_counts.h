@@ -1,5 +1,5 @@
-// SparseCounts: how many of something each node has, for the nodes that have any. Iterating is a
-// walk over a flat list. Memory follows the number of nodes that have some. Single-threaded value.
+// SparseCounts stores a count for each node in a flat list. Nodes with a count of zero use no
+// memory. Single-threaded value.
 #pragma once
 
 #include <algorithm>
@@ -37,7 +37,8 @@ class SparseCounts {
     item = items_.back();
     place_[item.node] = at->second;
     items_.pop_back();
-    place_.erase(node);  // last: `item` may be the last one itself
+    // Erase last: if `item` was the last element, its entry was just rewritten.
+    place_.erase(node);
   }
   [[nodiscard]] std::uint32_t at(placement::NodeIndex node) const {
     const auto found = place_.find(node);

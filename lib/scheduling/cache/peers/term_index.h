@@ -21,7 +21,7 @@ class TermIndex {
  public:
   struct Group {
     TermKind kind = TermKind::kRequiredAnti;
-    std::int64_t weight = 0;  // kPreferred; negative for anti-affinity
+    std::int64_t weight = 0;  // Set only for kPreferred. It is negative for anti-affinity.
     Symbol topology_key;
     PodTerm term;
     SparseCounts owners;  // pods with this term, by node
@@ -63,7 +63,7 @@ class TermIndex {
   const NamespaceLabels& namespaces_;
   std::unordered_map<const Group*, std::unique_ptr<Group>, Hash, Equal> groups_;
   SelectorIndex<Group> index_;
-  std::size_t naming_replicas_ = 0;  // groups
+  std::size_t naming_replicas_ = 0;  // The number of groups for which namesReplicas() is true.
 };
 
 }  // namespace stowage::scheduling

@@ -30,7 +30,7 @@ bool matchesAll(const Labels& wanted, const Labels& labels) {
   });
 }
 
-// A Service that says something about pods: one that asks for no label adds nothing.
+// Services with a missing or empty selector add no requirement, and are ignored.
 bool selectsByLabels(const ServicePtr& service) {
   return service != nullptr && service->selector && !service->selector->empty();
 }
@@ -91,7 +91,7 @@ bool WorkloadSelectors::set(const ObjectChange<Service>& change) {
   return true;
 }
 
-// nullopt: it is gone, or selects nothing.
+// `selector` is nullopt if the controller was deleted or has no selector.
 template <typename T>
 bool WorkloadSelectors::setController(Kind kind, const ObjectChange<T>& change,
                                       std::optional<LabelSelector> selector) {
@@ -155,7 +155,8 @@ LabelSelector WorkloadSelectors::answerTo(const Question& question) const {
                          : controllers_.find(question.controller);
   if (owner == controllers_.end()) return selectorOf(labels);
   if (question.controller.kind == Kind::kReplicationController) {
-    // Its labels win over those of Services; the pod itself may carry others.
+    // The controller's selector overrides those of Services, even if the pod's labels differ from
+    // it.
     for (const auto& requirement : owner->second.requirements) {
       labels.set(requirement.key, requirement.values.front());
     }

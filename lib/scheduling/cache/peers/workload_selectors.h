@@ -1,5 +1,5 @@
-// WorkloadSelectors: which pods are siblings of a pod, for spreading pods that name no constraints
-// of their own: those that its Services and its controller select. Answers are kept until one of
+// WorkloadSelectors finds a pod's siblings: the pods that its Services and its controller select.
+// It serves the default spreading of pods without spread constraints. Answers are kept until one of
 // these objects changes, so that a decision costs a lookup. Single-threaded: the ClusterCache owns
 // it. Source of the semantics: kube-scheduler plugins/helper/spread.go (DefaultSelector), v1.36.3.
 #pragma once
@@ -26,7 +26,7 @@ using WorkloadChange =
 
 class WorkloadSelectors {
  public:
-  // True when it selects other pods than before.
+  // Returns true if a selector was added, changed or removed.
   bool apply(const WorkloadChange& change);
   // The siblings' selector; without requirements when nothing selects the pod. Valid until the next
   // call.
@@ -48,7 +48,7 @@ class WorkloadSelectors {
     friend bool operator==(const ObjectKey&, const ObjectKey&) = default;
   };
   struct Question {
-    ObjectKey controller;  // with the pod's namespace
+    ObjectKey controller;  // Its `ns` is the pod's namespace, even without a controller.
     kubeapi::Labels labels;
     friend bool operator==(const Question&, const Question&) = default;
   };
@@ -56,7 +56,7 @@ class WorkloadSelectors {
     std::size_t operator()(const ObjectKey& key) const;
     std::size_t operator()(const Question& question) const;
   };
-  // A Service is found by the first label that it asks for.
+  // Services are indexed by the first label of their selector.
   using Services = std::vector<kubeapi::ServicePtr>;
   struct LabelKey {
     Symbol ns;
