@@ -8,7 +8,7 @@
 namespace stowage::scheduling {
 namespace {
 
-// During an outage, extended resources are left to device plugins.
+// While the DRA objects cannot be read, extended resources are left to device plugins.
 const kubeapi::DeviceClass* servingClass(const DeviceState& devices, const Symbol& resource) {
   return devices.outage().empty() ? devices.inventory().classServing(resource) : nullptr;
 }
@@ -44,7 +44,8 @@ dra::AllocateResult allocateAny(const DeviceState& devices, const kubeapi::Node&
   return result;
 }
 
-// An allocated one is used again: a member of a gang that has started must not lose its devices.
+// Handles the extended resource claim of an earlier attempt. An allocated claim is reused, because
+// a member of a gang that has started must not lose its devices.
 void addEarlierClaim(DeviceNeeds& needs, const kubeapi::ResourceClaim& claim) {
   const kubeapi::AllocationPtr& allocation = claim.allocation;
   if (allocation == nullptr || !allocation->node_selector || claim.meta.deletion_time ||

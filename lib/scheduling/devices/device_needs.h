@@ -1,6 +1,7 @@
-// DeviceNeeds: what the claims of a pod ask of a node, as a part of its shape. It has their content
-// and not their names, so that replicas share the results of the allocator. The scheduler computes
-// it again for each attempt. Pure.
+// DeviceNeeds describes what a pod's ResourceClaims require of a node. It is part of the pod's
+// shape, the key for cached filter results. It holds the claims' content but not their names, so
+// that replicas share the results of the allocator. The scheduler computes it again for each
+// attempt. Pure.
 #pragma once
 
 #include <optional>
@@ -19,22 +20,23 @@ kubeapi::FeatureSet featuresRequiredBy(const kubeapi::Allocation& allocation);
 bool restrictsNodes(const kubeapi::Allocation& allocation);
 
 struct DeviceNeeds {
-  std::vector<kubeapi::DeviceClaim> unallocated;  // without their configuration
-  std::vector<kubeapi::NodeSelector> allocated;   // where the other claims are available
-  std::int64_t allocated_preference = 0;          // preferenceOf() these
-  kubeapi::FeatureSet allocated_features = 0;     // what they require of the node
+  std::vector<kubeapi::DeviceClaim> unallocated;  // The claims to allocate, without their config.
+  std::vector<kubeapi::NodeSelector> allocated;   // The node selectors of the allocated claims.
+  std::int64_t allocated_preference = 0;          // The sum of preferenceOf() for allocated claims.
+  kubeapi::FeatureSet allocated_features = 0;  // The node features that allocated claims require.
   std::vector<ExtendedRequests> extended;
-  bool unusable = false;       // whyClaimsUnusable()
-  bool leftover = false;       // an earlier attempt has left an unusable extended resource claim
-  bool fullest_first = false;  // Packing assumes that a share takes the fullest device
+  bool unusable = false;  // whyClaimsUnusable() rejects the pod on every node.
+  bool leftover = false;  // an earlier attempt has left an unusable extended resource claim
+  // Tries the fullest shared device first, as the Packing score assumes.
+  bool fullest_first = false;
 
-  // A rejection says the same of other pods with these needs.
+  // Whether a rejection of this pod also applies to other pods with equal needs.
   [[nodiscard]] bool anonymous() const { return !unusable && !leftover && allocated.empty(); }
   [[nodiscard]] bool isExtended(const Symbol& resource) const;
   friend bool operator==(const DeviceNeeds&, const DeviceNeeds&) = default;
 };
 
-// `amounts` are the pod's requests. The first function is cheap.
+// `amounts` are the pod's requests. needsDevices() is a cheap check to call before deviceNeedsOf().
 bool needsDevices(const DeviceState& devices, const kubeapi::Pod& pod,
                   const kubeapi::ResourceAmounts& amounts);
 DeviceNeeds deviceNeedsOf(const DeviceState& devices, const kubeapi::Pod& pod,
@@ -45,21 +47,22 @@ std::size_t hashOf(const DeviceNeeds& needs);
 dra::AllocateResult allocateOn(const DeviceState& devices, const DeviceNeeds& needs,
                                const kubeapi::Node& node, dra::AllocateOptions options = {});
 
-// None if the attempt has no steps left for scores.
+// Returns no allocations if the scheduling attempt has used up its work budget for scoring.
 std::vector<kubeapi::Allocation> allocationsForScore(const DeviceState& devices,
                                                      const DeviceNeeds& needs,
                                                      const kubeapi::Node& node);
 
-// The same for the very claims of a pod, with their names and configuration.
+// The allocation of a pod's actual claims. Unlike allocateOn(), it uses their names and config.
 struct PodAllocation {
   dra::AllocateResult result;
-  std::vector<ClaimKey> claims;   // of result.allocations
-  kubeapi::DeviceClaim extended;  // if it has requests, it is the last of them
+  std::vector<ClaimKey> claims;  // The claim for each entry of result.allocations.
+  // The claim for extended resources. If it has requests, it is the last entry of `claims`.
+  kubeapi::DeviceClaim extended;
 };
 PodAllocation allocateForPod(const DeviceState& devices, const kubeapi::Pod& pod,
                              const DeviceNeeds& needs, const kubeapi::Node& node);
 
-// The entries of firstAvailable that come before the allocated one.
+// Counts the entries of firstAvailable that come before the allocated one.
 std::int64_t entriesSkipped(const kubeapi::DeviceRequest& request,
                             const kubeapi::Allocation& allocation);
 // Higher for earlier entries of firstAvailable: the raw score of DynamicResources.

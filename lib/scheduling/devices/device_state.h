@@ -19,7 +19,7 @@ struct CachedClaim {
   kubeapi::ResourceClaimPtr object;  // null: the scheduler has yet to create it
   kubeapi::AllocationPtr assumed;
 
-  // Null: the claim has none.
+  // Returns the assumed allocation, or else the one in the claim's status, or null.
   [[nodiscard]] const kubeapi::AllocationPtr& allocation() const {
     return assumed != nullptr || object == nullptr ? assumed : object->allocation;
   }
@@ -27,7 +27,7 @@ struct CachedClaim {
 
 class DeviceState {
  public:
-  // `changed` is called with each node whose own devices have changed, or their use.
+  // `changed` is called for each node whose local devices change, are allocated or are released.
   DeviceState(std::function<void(const Symbol& node)> changed, StepBudget& steps)
       : changed_(std::move(changed)), steps_(steps) {}
 
@@ -38,25 +38,26 @@ class DeviceState {
     return touch(inventory_.set(change.latest()->meta.name, change.after));
   }
   dra::AffectedNodes apply(const kubeapi::ObjectChange<kubeapi::ResourceClaim>& change);
-  // The claim has no allocation.
+  // Records an allocation before the API server shows it. The claim must not have one yet.
   void assume(const ClaimKey& key, kubeapi::AllocationPtr allocation);
-  // False: nothing was assumed.
+  // Drops the assumed allocation. Returns false if there was none.
   bool forget(const ClaimKey& key);
 
-  // Why a resource cannot be read; empty: it can. False: nothing has changed.
+  // Records why an API resource cannot be read, or clears the outage if `why` is empty. Returns
+  // false if the reason is unchanged.
   bool setOutage(const std::string& resource, const std::string& why, bool served = true);
-  // The same for all that allocation needs.
+  // Returns why an API resource that allocation needs cannot be read, or an empty string.
   [[nodiscard]] const std::string& outage() const { return outage_; }
 
-  // Waiting pods, by uid, that the next change of a claim concerns.
+  // These track the UIDs of the pods that wait for a claim to change.
   void addWaiter(const ClaimKey& key, const Symbol& pod) { waiters_[key].insert(pod); }
   void removeWaiter(const ClaimKey& key, const Symbol& pod);
   std::unordered_set<Symbol> takeWaiters(const ClaimKey& key);
 
   [[nodiscard]] const dra::Inventory& inventory() const { return inventory_; }
-  // Every search for devices is counted here.
+  // Returns the work budget that every search for devices is charged to.
   [[nodiscard]] StepBudget& steps() const { return steps_; }
-  // An empty one if there is none.
+  // Returns an empty CachedClaim if the claim is unknown.
   [[nodiscard]] const CachedClaim& claim(const ClaimKey& key) const;
   // The claim that an attempt made for the pod's extended resources, or null.
   [[nodiscard]] kubeapi::ResourceClaimPtr extendedClaimOf(const kubeapi::Pod& pod) const;
@@ -77,7 +78,8 @@ class DeviceState {
   // Names of claims, by the namespace and uid of their pod.
   std::unordered_map<ClaimKey, Symbol, ClaimKeyHash> extended_claims_;
   std::unordered_map<ClaimKey, std::unordered_set<Symbol>, ClaimKeyHash> waiters_;
-  std::map<std::string, std::pair<std::string, bool>> outages_;  // by resource: why, and `served`
+  // The `why` and `served` arguments of setOutage(), by resource.
+  std::map<std::string, std::pair<std::string, bool>> outages_;
   std::string outage_;
   bool needs_taint_rules_ = false;
   std::uint64_t version_ = 0;
@@ -87,7 +89,7 @@ class DeviceState {
 inline ClaimKey keyOf(const kubeapi::ResourceClaim& claim) {
   return {claim.meta.ns, claim.meta.name};
 }
-// The uid of the claim's controller; empty: it has none.
+// Returns the UID of the claim's controller, or an empty symbol if it has none.
 Symbol controllerUidOf(const kubeapi::ResourceClaim& claim);
 bool isReservedFor(const kubeapi::ResourceClaim& claim, const Symbol& pod);
 

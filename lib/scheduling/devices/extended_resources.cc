@@ -11,9 +11,9 @@ namespace {
 
 struct ContainerDevices {
   Symbol container;
-  Symbol request;  // as kube-scheduler names it
+  Symbol request;  // The request's name, in kube-scheduler's format.
   std::int64_t count = 0;
-  bool ends = false;  // an init container that is no sidecar
+  bool ends = false;  // True for an init container that is not a sidecar.
 };
 
 std::vector<ContainerDevices> containersAsking(const kubeapi::Pod& pod, const Symbol& resource) {
@@ -87,7 +87,8 @@ kubeapi::DeviceClaim extendedClaimOn(std::span<const ExtendedRequests> resources
 }
 
 ClaimKey extendedClaimKey(const kubeapi::Pod& pod) {
-  constexpr std::size_t kLongestPrefix = 200;  // of the 253 characters of a name
+  // Leaves space for the suffix, because a name has at most 253 characters.
+  constexpr std::size_t kLongestPrefix = 200;
   std::string_view prefix = pod.meta.name.view().substr(0, kLongestPrefix);
   if (prefix.ends_with('.')) prefix.remove_suffix(1);
   const auto suffix = static_cast<std::uint32_t>(placement::hashOfText(pod.meta.uid.view()));

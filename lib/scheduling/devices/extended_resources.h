@@ -21,14 +21,14 @@ struct ExtendedRequests {
 ExtendedRequests extendedRequestsOf(const kubeapi::Pod& pod, const Symbol& resource,
                                     const kubeapi::DeviceClass& device_class);
 
-// False: a device plugin of the node offers the resource.
+// Returns false if a device plugin of the node offers the resource.
 bool isServedByClaim(const Symbol& resource, const kubeapi::Node& node);
 
-// Without requests if the node needs no claim.
+// Builds the claim that the pod needs on this node. It has no requests if none is needed.
 kubeapi::DeviceClaim extendedClaimOn(std::span<const ExtendedRequests> resources,
                                      const kubeapi::Node& node);
 
-// The same in every attempt, so that a pod never has two such claims.
+// The claim's name is the same in every attempt, so that a pod never has two such claims.
 ClaimKey extendedClaimKey(const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

@@ -1,5 +1,5 @@
-// The ResourceClaims of a pod, and what is wrong with them on every node. Pure.
-// Texts: kube-scheduler plugins/dynamicresources, v1.37.3.
+// Finds the ResourceClaims of a pod, and problems with them that rule out every node. Pure. Source
+// of the messages: kube-scheduler plugins/dynamicresources, v1.37.3.
 #pragma once
 
 #include <string>
@@ -13,12 +13,13 @@ inline constexpr std::size_t kMaxClaimConsumers = 256;  // the API server's limi
 inline constexpr std::size_t kMaxPodClaims = 256;       // a pod with more is refused
 
 struct PodClaims {
-  std::vector<ClaimKey> keys;  // each once, in the order of the spec; also of missing claims
-  std::string missing;         // a claim does not exist yet, is being deleted, or is another pod's
+  std::vector<ClaimKey> keys;  // Unique keys in the order of the spec, including missing claims.
+  // An error message if a claim does not exist, is being deleted, or belongs to another pod.
+  std::string missing;
 };
 PodClaims claimsOf(const DeviceState& devices, const kubeapi::Pod& pod);
 
-// The rejection by PreFilter. Empty: there is none.
+// Returns the message with which PreFilter rejects the pod, or an empty string.
 std::string whyClaimsUnusable(const DeviceState& devices, const kubeapi::Pod& pod,
                               const PodClaims& claims);
 
