@@ -17,7 +17,7 @@ enum class ExtenderTopic : std::uint8_t {
 };
 
 struct ExtenderAnswers {
-  std::optional<Symbol> nominated_node;  // the node of the question; nullopt: never asked
+  std::optional<Symbol> nominated_node;  // The node that was asked about, if any.
   bool nominated_node_allowed = false;
   std::optional<ExtenderAnswer> nodes;
   std::optional<ExtenderAnswer> candidates;

@@ -13,10 +13,10 @@
 
 namespace stowage::scheduling {
 
-// Positions in the configuration, in its order.
+// Ascending indexes into the configuration's list of extenders.
 struct InterestedExtenders {
   std::vector<std::size_t> filters;
-  std::vector<std::size_t> deciders;  // that filter or score or both
+  std::vector<std::size_t> deciders;  // The extenders that filter, score, or do both.
   std::vector<std::size_t> preempters;
 };
 

@@ -1,6 +1,6 @@
-// What scheduling needs from HTTP extenders: services of the user that have a say in filtering,
-// scoring, preemption and binding. Plain values and one port, implemented by an adapter in cmd.
-// Source of the semantics: kube-scheduler extender.go and schedule_one.go
+// The interface to HTTP extenders, which are user-provided services that take part in filtering,
+// scoring, preemption and binding. An adapter in cmd implements ExtenderCaller. The other types are
+// plain values. Source of the semantics: kube-scheduler extender.go and schedule_one.go
 // (findNodesThatPassExtenders, prioritizeNodes), framework/preemption/preemption.go
 // (callExtenders), v1.36.3.
 #pragma once
@@ -23,34 +23,34 @@ struct ExtenderSpec {
   bool prioritizes = false;
   bool preempts = false;
   bool binds = false;
-  // The extender is interested in pods with a request or limit of one of these; empty: in all.
+  // The extender handles pods with a request or limit for one of these, or all pods if it is empty.
   std::vector<Symbol> managed_resources;
 };
 
-// The pods that would leave a node.
+// The pods that a preemption would evict from a node.
 struct ExtenderVictims {
   Symbol node;
   std::vector<kubeapi::PodPtr> pods;
-  std::int64_t violations = 0;  // of PodDisruptionBudgets
+  std::int64_t violations = 0;  // The number of PodDisruptionBudget violations.
 };
 
 // One question about one pod; the extenders are asked in the order of the configuration.
 struct ExtenderQuestion {
   PodRef pod;
   std::uint64_t number = 0;            // returned with the answer
-  std::vector<std::size_t> extenders;  // those concerned, by position in the configuration
+  std::vector<std::size_t> extenders;  // The extenders to call, by index in the configuration.
   // The nodes that pass our own filters, not empty. The extenders filter them one after the other,
   // then score those that are left; the scores are added up.
   std::vector<Symbol> nodes;
-  bool score = true;  // false: scores are of no use
-  // When not empty, the question is the preempt verb's instead, and `nodes` is empty.
+  bool score = true;  // False if the caller needs no scores.
+  // If this is not empty, the extenders' preemptVerb is called instead, and `nodes` is empty.
   std::vector<ExtenderVictims> candidates;
 };
 
 struct ExtenderAnswer {
   PodRef pod;
   std::uint64_t number = 0;
-  std::string error;  // not empty: the attempt fails with these words, and nothing else is set
+  std::string error;  // If set, the attempt fails with this message, and the lists below are empty.
 
   struct Allowed {
     Symbol node;
@@ -58,12 +58,12 @@ struct ExtenderAnswer {
     // nodes or more are left; failed calls count nothing.
     std::int64_t score = 0;
   };
-  std::vector<Allowed> allowed;  // of the nodes asked about
+  std::vector<Allowed> allowed;  // The nodes of the question that passed all extenders.
 
   struct Rejected {
     Symbol node;
-    std::string reason;  // empty: the extender left the node out without a word
-    // That pods leave the node cannot help; so it is without a reason, too.
+    std::string reason;  // Empty if the extender omitted the node without giving a reason.
+    // Preemption cannot make the node feasible. This is also set for silently omitted nodes.
     bool unresolvable = false;
   };
   std::vector<Rejected> rejected;  // the rest of the nodes asked about
@@ -73,7 +73,7 @@ struct ExtenderAnswer {
     std::vector<Symbol> pods;  // by uid, not empty
     std::int64_t violations = 0;
   };
-  std::vector<Victims> candidates;  // what the extenders left of the question's
+  std::vector<Victims> candidates;  // The preemption candidates that the extenders accepted.
 };
 
 // Asks extenders. Never blocks; the ExtenderAnswer comes back as input of the scheduler, exactly
