@@ -11,7 +11,7 @@ namespace {
 using base::SteadyTime;
 using base::Trace;
 
-// Messages may quote what a tenant wrote.
+// Messages are truncated, because they may quote arbitrarily long text from a tenant.
 constexpr std::size_t kMaxMessage = 1024;
 
 std::string_view nameOf(AttemptResult result) {

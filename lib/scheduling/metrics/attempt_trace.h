@@ -1,6 +1,6 @@
-// The trace of one scheduling attempt: the wait in the queue, the phases of the decision, the bind.
-// Built when the attempt has ended, and only while tracing is on. Otherwise it costs the check
-// of a null pointer, and DecisionTimes a few stores. Used by the scheduling thread.
+// traceAttempt() records the trace of one scheduling attempt: the wait in the queue, the phases of
+// the decision, and the bind. It runs when the attempt has ended. With tracing off, the only costs
+// are a null check and filling in DecisionTimes. Used by the scheduling thread.
 #pragma once
 
 #include <cstdint>
@@ -16,8 +16,8 @@
 
 namespace stowage::scheduling {
 
-// What is remembered of a decision while its bind is under way. The phases follow each other and
-// end with the decision.
+// The timings of a decision, kept until its bind ends. The phases are consecutive and end at
+// `decided_at`.
 struct DecisionTimes {
   base::SteadyTime queued_at{};
   base::SteadyTime decided_at{};  // zero: not decided
@@ -33,7 +33,7 @@ struct AttemptFacts {
   std::string_view profile;
   std::uint32_t attempts = 0;
   AttemptResult result = AttemptResult::kScheduled;
-  std::string_view node;     // empty: none
+  std::string_view node;     // Empty if no node was chosen.
   std::string_view message;  // why it was not scheduled
   base::SteadyTime started{};
   std::optional<base::SteadyTime> bind_started;

@@ -28,7 +28,7 @@ PointStatus statusOf(placement::Fit fit) {
   return PointStatus::kSuccess;
 }
 
-// 0.1 ms to 205 ms, and 0.01 ms to 22 ms.
+// The buckets span 0.1 ms to 205 ms for extension points, and 0.01 ms to 22 ms for plugins.
 std::vector<double> pointBuckets() { return base::exponentialBuckets(0.0001, 2, 12); }
 std::vector<double> pluginBuckets() { return base::exponentialBuckets(0.00001, 1.5, 20); }
 
@@ -99,7 +99,7 @@ void FrameworkMetrics::decided(std::size_t profile, const ProfileRunner& runner,
   const CycleTimer& timer = runner.search().timer();
   extensionPoint(profile, MeasuredPoint::kFilter, PointStatus::kSuccess,
                  timer.time(CycleTimer::Phase::kFilter));
-  // Upstream does not score a node that has no rival.
+  // kube-scheduler skips scoring if only one node is feasible.
   if (feasible > 1) {
     extensionPoint(profile, MeasuredPoint::kScore, PointStatus::kSuccess,
                    timer.time(CycleTimer::Phase::kScore));

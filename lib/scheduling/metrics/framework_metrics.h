@@ -1,5 +1,5 @@
-// FrameworkMetrics: how long extension points, plugins and queueing hints take, in kube-scheduler's
-// families. Used by the scheduling thread; what it counts into is thread safe.
+// FrameworkMetrics records how long extension points, plugins and queueing hints take, under
+// kube-scheduler's metric names. Only the scheduling thread uses it. The MetricSink is thread safe.
 // Source: kube-scheduler metrics/metrics.go and framework/runtime/framework.go, v1.36.3.
 #pragma once
 
@@ -38,17 +38,17 @@ class FrameworkMetrics final : public HintObserver {
   FrameworkMetrics(base::MetricSink& sink,
                    const std::vector<std::unique_ptr<ProfileRunner>>& runners);
 
-  // The profile of that number has other plugins now, or is new.
+  // Call this when a profile is added or its plugins change.
   void profileChanged(std::size_t profile, const ProfileRunner& runner);
 
   void extensionPoint(std::size_t profile, MeasuredPoint point, PointStatus status,
                       base::Duration time);
-  // The runner has looked at the pod before any node.
+  // Records the duration of the runner's PreFilter phase.
   void preFiltered(std::size_t profile, const ProfileRunner& runner, PointStatus status);
-  // The runner has decided: its filtering, its scoring if several nodes were to be told apart, and
-  // its plugins if this decision was sampled.
+  // Records the duration of filtering, of scoring if several nodes were feasible, and of each
+  // plugin if this decision was sampled.
   void decided(std::size_t profile, const ProfileRunner& runner, std::size_t feasible);
-  // Whom to tell the time of hints during one event; nullptr for events that are not sampled.
+  // Returns the observer that times the queueing hints of one event, or null if it is not sampled.
   HintObserver* hintObserver();
   void hinted(PluginId plugin, std::string_view event, bool queue, base::Duration time) override;
 
@@ -59,10 +59,12 @@ class FrameworkMetrics final : public HintObserver {
 
   base::MetricSink& sink_;
   std::vector<std::string> names_;
-  // [profile][point][status]; made when first needed, successes at once.
+  // Indexed by [profile][point][status]. Most Success series are created with the profile, and the
+  // others on first use.
   std::vector<std::array<std::array<base::Histogram*, kPointStatuses>, kMeasuredPoints>> points_;
   std::map<std::tuple<PluginId, MeasuredPoint, PointStatus>, base::Histogram*> plugins_;
-  std::map<std::tuple<PluginId, std::string_view, bool>, base::Histogram*> hints_;  // literals
+  // The event names in the keys are string literals, so the views stay valid.
+  std::map<std::tuple<PluginId, std::string_view, bool>, base::Histogram*> hints_;
   base::Rng rng_{2};
 };
 

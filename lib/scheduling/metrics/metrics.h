@@ -1,7 +1,7 @@
-// SchedulingMetrics: the scheduler_* families of kube-scheduler that make sense so far, with the
-// same names, labels and buckets, so that its dashboards work. Every family is there from the
-// start. Used by the scheduling thread; what it counts into is thread safe. Source: kube-scheduler
-// metrics/metrics.go, v1.37.3.
+// SchedulingMetrics exports the scheduler_* metrics of kube-scheduler that apply to Stowage, with
+// the same names, labels and buckets, so that existing dashboards work. Every family exists from
+// startup. Only the scheduling thread uses it. The MetricSink is thread safe. Source:
+// kube-scheduler metrics/metrics.go, v1.37.3.
 #pragma once
 
 #include <array>
@@ -30,20 +30,19 @@ class SchedulingMetrics {
                     const std::vector<std::unique_ptr<ProfileRunner>>& runners,
                     const kubeapi::SchedulerFeatures& features = {});
 
-  // The profile of that number has other plugins now, or is new.
+  // Call this when a profile is added or its plugins change.
   void profileChanged(std::size_t profile, const ProfileRunner& runner);
 
   void attemptEnded(std::size_t profile, AttemptResult result, double seconds);
   void algorithmEnded(double seconds);
-  // A pod was bound: attempts it took and seconds since its first one.
+  // Records how many attempts a bound pod took, and the seconds since its first attempt.
   void podBound(std::uint32_t attempts, double seconds);
-  // `event` is a literal: it is kept.
+  // `event` must be a string literal, because the view is stored.
   void enteredQueue(Place place, std::string_view event);
   void rejectedBy(std::size_t profile, PluginSet plugins, double delta);
   void evaluations(std::size_t profile, ProfileRunner& runner);
   [[nodiscard]] FrameworkMetrics& framework() { return framework_; }
   void flushHelped();
-  // A search for victims; a preemption of so many pods; one that failed; a loop that was broken.
   void preemptionTried() { preemption_attempts_.increment(); }
   void preempted(std::size_t victims) { preemption_victims_.observe(static_cast<double>(victims)); }
   void preemptionFailed() { preemption_failures_.increment(); }
@@ -53,7 +52,7 @@ class SchedulingMetrics {
   void podRejected(bool is_ours) { rejected_pods_.at(is_ours ? 0 : 1)->increment(); }
   void faulted();
   void quarantined();
-  // `binding`: pods whose volumes or bind are under way.
+  // `binding` is the number of pods that wait for volume binding or for their own bind.
   void sizes(const QueueCounts& queue, std::size_t nodes, std::size_t pods, std::size_t assumed,
              std::size_t binding);
 
@@ -62,11 +61,12 @@ class SchedulingMetrics {
     std::array<base::Counter*, 3> attempts{};
     std::array<base::Histogram*, 3> durations{};
     std::map<PluginId, base::Gauge*> unschedulable;
-    std::vector<base::Counter*> filter_evaluations;  // as ProfilePlugins::filter_names
+    // In the order of ProfilePlugins::filter_names.
+    std::vector<base::Counter*> filter_evaluations;
     std::vector<base::Counter*> score_evaluations;
   };
   void openProfile(std::size_t profile, const ProfileRunner& runner);
-  // Both count each pod: what is queued here are pods, never gangs.
+  // The two counters are always equal, because the queue holds single pods and never whole gangs.
   struct Incoming {
     base::Counter* pods = nullptr;
     base::Counter* entities = nullptr;

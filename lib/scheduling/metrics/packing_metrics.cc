@@ -18,7 +18,7 @@ constexpr std::array<ResourceId, kPackedResources> kDimensions = {
     placement::kCpu, placement::kMemory, placement::kEphemeralStorage, placement::kPods};
 // Cpu is kept in thousandths of a core.
 constexpr std::array<double, kPackedResources> kUnits = {1000, 1, 1, 1};
-// What can keep an average pod away.
+// The resources that an average pod needs, as indexes into kNames: cpu, memory and pods.
 constexpr std::array<std::size_t, 3> kNeeds = {0, 1, 3};
 
 bool isUsed(const NodeInfo& info) {
@@ -28,7 +28,7 @@ bool isUsed(const NodeInfo& info) {
 
 using PackedAmounts = std::array<double, kPackedResources>;
 
-// Free amounts; below zero: more is requested than there is.
+// A free amount is negative if the node's pods request more than is allocatable.
 PackedAmounts freeOf(const ClusterState& state, NodeIndex node) {
   PackedAmounts free{};
   for (std::size_t r = 0; r < kPackedResources; ++r)

@@ -1,8 +1,7 @@
-// PackingMetrics: how well the cluster is filled, in numbers that kube-scheduler does not have:
-// nodes used and empty, their price, their allocatable and requested resources, and free resources
-// that no pod can use. Pods that come with a node (DaemonSets' and static ones) do not make it
-// used. Used by the scheduling thread; what it sets is thread safe. One look is linear in the
-// nodes.
+// PackingMetrics reports how well the cluster is filled, which kube-scheduler does not: used and
+// empty nodes, their price, their allocatable and requested resources, and free resources that pods
+// cannot use. A node with only DaemonSet and static pods counts as empty. Only the scheduling
+// thread uses it. The gauges are thread safe. packingOf() is linear in the number of nodes.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
-// ReservationMetrics: the capacity that reservations keep from other pods. Autoscalers take it for
-// free. Used by the scheduling thread; the sink outlives it.
+// ReservationMetrics reports the capacity that is reserved for specific pods. Other pods cannot use
+// it, although autoscalers see it as unused. Used by the scheduling thread; the sink outlives it.
 #pragma once
 
 #include <map>
