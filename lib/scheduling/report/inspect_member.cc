@@ -80,7 +80,7 @@ class MemberInspector {
       case GangDecision::Outcome::kWaitForVictims:
         preempts(view_.nominator.nodeOf(pod_.meta.uid), {});
         break;
-      case GangDecision::Outcome::kOutOfSteps:  // an inspection has no limit
+      case GangDecision::Outcome::kOutOfSteps:  // An inspection has no work budget to run out of.
       case GangDecision::Outcome::kUnschedulable:
         if (trial.rejected) inspectAfter(trial.placed_before, *trial.rejected->pod, decision);
         break;
@@ -107,7 +107,7 @@ class MemberInspector {
       candidate.victims.push_back(kubeapi::objectKey(victim->meta));
   }
 
-  // Repeats the first `count` placements of the decision.
+  // Inspects `pod` after tentatively repeating the first `count` placements of the decision.
   void inspectAfter(std::size_t count, const kubeapi::Pod& pod, const GangDecision& decision) {
     Nominator others = view_.nominator;
     for (const GangMember& member : waiting_) others.forget(member.pod->meta.uid);

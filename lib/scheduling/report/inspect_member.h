@@ -5,10 +5,10 @@
 
 namespace stowage::scheduling {
 
-// `pod` stands for the member with its uid. If it is gated, all gates of the gang count as
-// removed. If the gang does not fit, the nodes are judged for its first rejected member, beside
-// those that were placed before it. A preemption has one candidate, with the victims of the whole
-// gang.
+// `pod` replaces the gang member with the same UID. If it has scheduling gates, the gates of all
+// members are ignored. If the gang does not fit, the node results describe its first rejected
+// member, with the earlier members already placed. A preemption has one candidate, with the victims
+// of the whole gang.
 PodInspection inspectMember(const ClusterView& view, ProfileRunner& profile, Gang gang,
                             const kubeapi::Pod& pod, const InspectOptions& options);
 

@@ -1,4 +1,5 @@
-// Asks what would become of a pod now, without deciding it. Single-threaded.
+// inspectPod() is a dry run that reports what the scheduler would do with a pod now.
+// Single-threaded.
 #pragma once
 
 #include "scheduling/algorithm/cluster_view.h"
@@ -12,11 +13,12 @@ namespace stowage::scheduling {
 PodInspection inspectPod(const ClusterView& cluster, ProfileRunner& profile,
                          const kubeapi::Pod& pod, const InspectOptions& options = {});
 
-// The part of it for one pod on the cache as it is. With `gang`, only the nodes of its domain.
+// Inspects a single pod against the current cache. If `gang` is set, only the nodes of the gang's
+// topology domain are considered.
 PodInspection inspectDecision(ClusterView view, ProfileRunner& profile, const kubeapi::Pod& pod,
                               const InspectOptions& options, const GangAttempt* gang);
 
-// Why the scheduler tries the pod on no node; empty: it does.
+// Returns why the scheduler refuses the pod without trying any node, or an empty string.
 std::string whyPodRefused(ProfileRunner& profile, const kubeapi::Pod& pod);
 
 }  // namespace stowage::scheduling

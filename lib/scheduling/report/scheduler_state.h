@@ -1,6 +1,6 @@
-// SchedulerState: all that the next decisions of a scheduler depend on, beside the objects that are
-// neither nodes nor pods. Another Scheduler that gets the same objects in this order, and then
-// restores the memory, decides alike. Plain values; taken between two decisions.
+// SchedulerState is a snapshot of what a scheduler's next decisions depend on, except for API
+// objects other than nodes and pods. Another Scheduler makes the same decisions if it gets the same
+// objects in this order and then calls restoreMemory(). Plain values; taken between two decisions.
 #pragma once
 
 #include <string>
@@ -15,7 +15,7 @@
 
 namespace stowage::scheduling {
 
-// What only the process knows: no object shows it.
+// The state that exists only in the scheduler's memory, and cannot be rebuilt from API objects.
 struct SchedulerMemory {
   struct Arrivals {
     std::string scheduler_name;
@@ -23,7 +23,8 @@ struct SchedulerMemory {
   };
   std::vector<Arrivals> arrivals;
   std::vector<NodeOutcomes::Saved> failures;
-  std::vector<Symbol> tried;              // uids of waiting pods that have counted as arrivals
+  // The UIDs of waiting pods that were already tried, and so were counted as arrivals.
+  std::vector<Symbol> tried;
   std::vector<kubeapi::PodPtr> reserved;  // deleted pods whose node is kept for their successor
   AvoidedByAll avoided_by_all;
 };
@@ -39,13 +40,15 @@ struct SchedulerState {
 };
 
 struct Context;
-// Linear in the cluster, but it copies only the pods that are ahead of the API server.
+// Takes time linear in the cluster's size. A pod is copied only if the API server does not show its
+// node or nomination yet.
 SchedulerState saveState(Context& context);
-// Only `failures` and `avoided_by_all`.
+// Fills in only `failures` and `avoided_by_all`.
 SchedulerMemory saveAvoidedNodes(const Context& context);
 // Call it after all objects have been handled.
 void restoreMemory(Context& context, const SchedulerMemory& memory);
-// Scores that learn from arrivals start over from the last ones, as restoreMemory() does.
+// Resets the score plugins that learn from new pods, and replays the recent pods to them, as
+// restoreMemory() does.
 void replayArrivals(Context& context);
 
 }  // namespace stowage::scheduling

@@ -43,7 +43,7 @@ WaitingPod describe(Context& context, const QueuedPod& entry) {
   return out;
 }
 
-// Those that have waited longest come first.
+// Lists the waiting pods, longest wait first.
 void dumpQueue(Context& context, const DumpRequest& request, StateDump& dump) {
   std::vector<const QueuedPod*> chosen;
   context.queue.forEach([&](QueuedPod& entry) {

@@ -21,9 +21,9 @@ namespace stowage::scheduling {
 struct DumpRequest {
   enum class What : std::uint8_t { kQueue, kNodes };
   What what = What::kQueue;
-  std::size_t limit = 500;  // entries; the totals count all
-  std::string ns;           // kQueue: of this namespace only; empty: any
-  std::string name;         // the one pod or node of that name; a node then comes with its pods
+  std::size_t limit = 500;  // Limits the listed pods or nodes, but not the totals.
+  std::string ns;           // If set, kQueue lists only the pods of this namespace.
+  std::string name;         // If set, selects one pod or node. A node is then listed with its pods.
   bool verify = false;      // recompute every sum of the cache: linear in the cluster
 };
 
@@ -32,7 +32,7 @@ struct WaitingPod {
   std::string profile;
   Place place = Place::kNone;
   std::uint32_t attempts = 0;
-  base::Duration waited{};  // since its first attempt, else since it came
+  base::Duration waited{};  // The time since the first attempt, or else since it was queued.
   base::Duration backoff_left{};
   std::vector<std::string> unschedulable_plugins;
   base::Symbol promised;  // the nominated node
@@ -51,16 +51,16 @@ struct DumpedNode {
   base::Symbol name;
   std::size_t pod_count = 0;
   std::vector<Resource> resources;
-  std::vector<Pod> pods;                           // for a request by name
-  std::vector<kubeapi::PodPtr> promised;           // likewise: the pods that are nominated for it
-  std::vector<NodeOutcomes::Remembered> failures;  // likewise: why controllers avoid the node
+  std::vector<Pod> pods;  // The following lists are filled only if the request names the node.
+  std::vector<kubeapi::PodPtr> promised;           // The pods with capacity reserved on the node.
+  std::vector<NodeOutcomes::Remembered> failures;  // Why some workloads avoid the node.
 };
 
 struct StateDump {
   QueueCounts queue;
   std::size_t waiting = 0;  // pods of our profiles that are not bound, also those in flight
   std::size_t nodes = 0, pods = 0, assumed = 0;
-  std::optional<bool> consistent;  // of the cache, when it was to be verified
+  std::optional<bool> consistent;  // The result of the cache check, if `verify` was requested.
   std::vector<WaitingPod> waiting_pods;
   std::vector<DumpedNode> shown_nodes;
 };
