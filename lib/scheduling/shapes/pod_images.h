@@ -17,16 +17,17 @@ namespace stowage::scheduling {
 struct PodImages {
   // Name and how often the pod uses it, sorted by name.
   std::vector<std::pair<base::Symbol, std::uint32_t>> images;
-  // By which the score is divided: containers, and volumes of an image if the features say so.
+  // The divisor of the score: the number of containers, plus image volumes if the features count
+  // them.
   std::uint32_t divisor = 0;
   friend bool operator==(const PodImages&, const PodImages&) = default;
 };
 
-// Different images of one pod that count; each is looked up for every node, so that a pod with
-// thousands of them could stall all others.
+// Limits the distinct images counted for one pod. Each is looked up for every node, so a pod with
+// thousands of images could stall scheduling.
 inline constexpr std::size_t kMaxPodImages = 100;
 
-// Of init containers, containers and volumes of an image, as far as the features count them.
+// Collects the images of init containers, containers and, depending on `features`, image volumes.
 PodImages podImages(const kubeapi::Pod& pod, const kubeapi::SchedulerFeatures& features = {});
 // ":latest" is added to a name without tag and digest.
 std::string fullImageName(std::string_view name);

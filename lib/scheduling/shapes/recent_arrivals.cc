@@ -6,13 +6,14 @@
 namespace stowage::scheduling {
 namespace {
 
-// More than any score reads of an arrival.
+// These limit the size of a recorded pod. No score plugin reads more than this.
 constexpr std::size_t kMaxArrivalResources = 16;
 constexpr std::size_t kMaxArrivalRules = 64;
 
 struct ArrivalMemo {
   kubeapi::PodPtr pod;
-  kubeapi::ResourceAmounts amounts;  // of a pod with devices, where they can change
+  // The requests that `pod` was built from. Only those of pods with devices can change.
+  kubeapi::ResourceAmounts amounts;
 };
 
 std::size_t nodeRulesIn(const ShapeSpec& spec) {

@@ -15,11 +15,12 @@ namespace stowage::scheduling {
 
 class RecentArrivals {
  public:
-  // How many are kept from now on.
+  // Sets how many pods are kept from now on.
   void setWindow(std::size_t window) { window_ = window; }
-  // `amounts`: typicalAmountsOf() the shape.
+  // `amounts` must be the result of typicalAmountsOf() for the shape.
   void add(const Shape& shape, const kubeapi::ResourceAmounts& amounts);
-  // Replaces all by the last ones of `pods`, which are oldest first.
+  // Replaces the contents with the newest of `pods` that fit the window. `pods` must be oldest
+  // first.
   void assign(const std::vector<kubeapi::PodPtr>& pods);
   // Oldest first.
   [[nodiscard]] std::vector<kubeapi::PodPtr> list() const { return {pods_.begin(), pods_.end()}; }

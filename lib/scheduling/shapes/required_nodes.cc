@@ -8,7 +8,7 @@ namespace {
 using base::Symbol;
 using kubeapi::SelectorOperator;
 
-constexpr std::size_t kHashedFrom = 16;  // below that a linear look is faster
+constexpr std::size_t kHashedFrom = 16;  // A linear search is faster for fewer values.
 constexpr std::string_view kNameField = "metadata.name";
 
 bool namesNodes(const kubeapi::SelectorRequirement& field) {

@@ -1,5 +1,5 @@
-// RequiredNodes: nodeSelector and required node affinity of one shape, prepared for being asked
-// about many nodes. Immutable after construction; safe to read from any thread. Source of the
+// RequiredNodes holds a pod's nodeSelector and required node affinity, prepared for matching
+// against many nodes. Immutable after construction; safe to read from any thread. Source of the
 // semantics: component-helpers scheduling/corev1/nodeaffinity and kube-scheduler
 // plugins/nodeaffinity/node_affinity.go, v1.36.3.
 #pragma once
@@ -25,7 +25,8 @@ class RequiredNodes {
   [[nodiscard]] bool matchesTerms(const kubeapi::Labels& labels,
                                   const base::Symbol& node_name) const;
 
-  // When every term names its nodes (daemon sets): only these can match. nullopt: any may.
+  // If every term lists node names, as for DaemonSet pods, returns the only names that can match.
+  // Otherwise returns nullopt.
   [[nodiscard]] const std::optional<std::unordered_set<base::Symbol>>& nodeNames() const {
     return node_names_;
   }
@@ -33,7 +34,7 @@ class RequiredNodes {
   [[nodiscard]] bool conflicting() const { return node_names_ && node_names_->empty(); }
 
  private:
-  // In and NotIn with many values are looked up by hash; the rest is asked of kubeapi.
+  // In and NotIn with many values use the hash set. Other requirements use kubeapi::matches().
   struct Requirement {
     kubeapi::SelectorRequirement source;
     std::unordered_set<base::Symbol> values;
@@ -47,7 +48,7 @@ class RequiredNodes {
 
   kubeapi::Labels node_selector_;
   std::vector<Term> terms_;
-  bool has_terms_ = false;  // required affinity is there, if only with zero terms
+  bool has_terms_ = false;  // True if required affinity is set, even with zero terms.
   std::optional<std::unordered_set<base::Symbol>> node_names_;
 };
 

@@ -12,7 +12,8 @@ namespace {
 using kubeapi::TaintEffect;
 using kubeapi::Toleration;
 
-// Taint classes one shape remembers; node-specific taints may come and go without end.
+// Limits the taint lists for which a shape caches a result, because node-specific taints can
+// produce an unlimited number of lists.
 constexpr std::size_t kMaxTaintMemo = 256;
 
 void addToHash(HashBuilder& hash, const kubeapi::SelectorRequirement& requirement) {

@@ -26,25 +26,26 @@
 
 namespace stowage::scheduling {
 
-// The key. Two pods with equal ShapeSpecs get the same result from each node-local filter.
+// Identifies a shape. Two pods with equal ShapeSpecs get the same result from each node-local
+// filter.
 struct ShapeSpec {
   kubeapi::ResourceAmounts amounts;
   std::int64_t non_zero_cpu = 0;
   std::int64_t non_zero_memory = 0;
-  // Without pod-level requests, which scores of NodeResourcesFit do not see; only when there are
-  // any.
+  // The requests of the containers alone. Set only if the pod has pod-level requests and the
+  // NodeResourcesFit score ignores them.
   std::optional<kubeapi::PodRequests> container_level;
   Symbol node_name;
   kubeapi::Labels node_selector;
   std::optional<kubeapi::NodeSelector> node_required;
   std::vector<kubeapi::PreferredNodeTerm> node_preferred;
-  // Without tolerationSeconds, and without those that match no taint under the features.
+  // Omits tolerationSeconds, and omits Lt and Gt tolerations if their feature gate is off.
   std::vector<kubeapi::Toleration> tolerations;
   std::vector<kubeapi::HostPort> ports;
-  kubeapi::FeatureSet features = 0;  // that its node must declare
-  bool pinned = false;               // isPinned(); no filter reads it
-  bool followed = false;             // conventions::isFollowed(); no filter reads it
-  // Only in profiles that score by images: elsewhere they would only split shapes.
+  kubeapi::FeatureSet features = 0;  // The features that the node must declare.
+  bool pinned = false;    // The pod cannot be evicted; see isPinned(). No filter reads it.
+  bool followed = false;  // More pods will need the same node. No filter reads it.
+  // Set only in profiles that score by images, so that pods in other profiles share more shapes.
   std::optional<PodImages> images;
   std::optional<VolumeNeeds> volumes;  // only of pods with volumes that filters read
   std::optional<DeviceNeeds> devices;  // set by ProfileRunner::acquireShape()
@@ -55,17 +56,17 @@ struct ShapeSpec {
 ShapeSpec shapeSpecOf(const kubeapi::Pod& pod, bool with_images = false,
                       const kubeapi::SchedulerFeatures& features = {});
 std::size_t hashOf(const ShapeSpec& spec);
-// Of what filters read beside amounts.
+// Hashes the fields that filters read, except for the resource requests.
 std::size_t hashOfRules(const ShapeSpec& spec);
 
-// By the tolerations of a ShapeSpec.
+// `tolerations` must come from a ShapeSpec, where the feature gates have already been applied.
 bool isTolerated(const kubeapi::Taint& taint, const std::vector<kubeapi::Toleration>& tolerations);
 // The taint is NoSchedule or NoExecute, and not tolerated.
 bool keepsAway(const kubeapi::Taint& taint, const std::vector<kubeapi::Toleration>& tolerations);
 
-// What the shape's tolerations make of one taint class.
+// The result of matching the shape's tolerations against one list of taints.
 struct TaintResult {
-  bool tolerated = true;           // no NoSchedule or NoExecute taint is left over
+  bool tolerated = true;           // All NoSchedule and NoExecute taints are tolerated.
   std::int32_t not_preferred = 0;  // PreferNoSchedule taints that are not tolerated
 };
 
@@ -76,15 +77,18 @@ struct Shape {
   const RequiredNodes required_nodes;
   const bool tolerates_unschedulable;
   UsedPorts wanted_ports;
-  std::shared_ptr<const ResolvedRequests> requests;  // all it asks for: what a placement adds
+  // All requests, which placing the pod adds to its node.
+  std::shared_ptr<const ResolvedRequests> requests;
   std::shared_ptr<const ResolvedRequests>
       fit_requests;  // without the resources the profile ignores
-  std::shared_ptr<const ResolvedRequests> score_requests;  // as scores of NodeResourcesFit count it
-  std::uint32_t active_filters = 0;  // bit i: filter i of the profile has something to say
+  // The requests that the NodeResourcesFit score counts.
+  std::shared_ptr<const ResolvedRequests> score_requests;
+  // Bit i is set if the profile's filter i applies to this shape.
+  std::uint32_t active_filters = 0;
   std::uint32_t references = 0;
 
-  // What a plugin remembers about this shape, by a type of its own (upstream: CycleState). It is
-  // default-constructed at the first call, and goes with the shape.
+  // Returns a plugin's cached data for this shape, identified by its type, like kube-scheduler's
+  // CycleState. It is default-constructed at the first call, and destroyed with the shape.
   template <typename Memo>
   Memo& memo() const {
     for (std::any& each : memos_) {

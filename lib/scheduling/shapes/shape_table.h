@@ -1,5 +1,5 @@
-// ShapeTable: the shapes of the waiting pods, with their number of users. Once a shape has no pod
-// any more, another one gets its number, so memory follows the number of waiting pods.
+// ShapeTable stores and reference-counts the shapes (distinct scheduling requirements) of waiting
+// pods. The IDs of dropped shapes are reused, so memory follows the number of waiting pods.
 // Single-threaded.
 #pragma once
 
@@ -19,8 +19,8 @@ inline constexpr ShapeId kNoShape = ~ShapeId{0};
 
 class ShapeTable {
  public:
-  // Shapes without a pod that are kept, latest first; long ones are never kept, as one tenant could
-  // fill memory with them.
+  // Limits the unused shapes kept for reuse. Shapes longer than kMaxIdleLength are never kept,
+  // because one tenant could fill memory with them.
   static constexpr std::size_t kMaxIdle = 512;
   static constexpr std::size_t kMaxIdleLength = 128;  // entries of all lists together
 
@@ -28,11 +28,11 @@ class ShapeTable {
   // before another shape gets it.
   ShapeTable(std::function<void(Shape&)> prepare, std::function<void(ShapeId)> released);
 
-  // The number of the shape with this spec, which counts one more user.
+  // Returns the ID of the shape with this spec, and adds a reference to it.
   ShapeId acquire(ShapeSpec spec);
   void release(ShapeId id);
   [[nodiscard]] const Shape& at(ShapeId id) const { return *shapes_[id]; }
-  [[nodiscard]] std::size_t size() const { return by_spec_.size(); }  // kept ones included
+  [[nodiscard]] std::size_t size() const { return by_spec_.size(); }  // Includes idle shapes.
   // Calls `released` and `prepare` again for every shape that is `affected` by new resource names.
   void prepareAgain(const std::function<bool(const Shape&)>& affected);
 
@@ -49,7 +49,7 @@ class ShapeTable {
   std::function<void(ShapeId)> released_;
   std::vector<std::unique_ptr<Shape>> shapes_;
   std::vector<ShapeId> free_;
-  std::list<ShapeId> idle_;                            // the one released last in front
+  std::list<ShapeId> idle_;  // Unused shapes, most recently released first.
   std::vector<std::list<ShapeId>::iterator> idle_at_;  // valid while references are 0
   std::unordered_map<const ShapeSpec*, ShapeId, Hash, Equal> by_spec_;
 };

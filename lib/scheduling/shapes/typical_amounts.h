@@ -1,6 +1,6 @@
-// typicalAmountsOf(): what a pod requests before it has a node, with its devices by the names of
-// their columns (cache/device_columns.h). The size of a share depends on the device, so it is that
-// on the most common nodes that can serve the pod. Single-threaded.
+// typicalAmountsOf() estimates a pod's requests before it has a node. DRA devices appear under
+// their column names (cache/device_columns.h). The size of a share depends on the device, so the
+// estimate uses the most common kind of node that can serve the pod. Single-threaded.
 #pragma once
 
 #include "scheduling/cache/cluster_cache.h"
