@@ -20,7 +20,7 @@ std::optional<Attachable> attachableOfClass(const StorageState& storage,
     made.in_tree = true;
   }
   if (made.driver.empty()) return std::nullopt;
-  // Not a handle that a driver could make: no volume id starts with a blank.
+  // This cannot collide with a real handle, because no volume ID starts with a space.
   made.unique =
       made.driver.str() + "/ unbound " + claim.meta.ns.str() + "/" + claim.meta.name.str();
   return made;

@@ -1,5 +1,5 @@
-// Attachable: what a claim takes on the node of its pod. Pure. Source: kube-scheduler
-// plugins/nodevolumelimits/csi.go.
+// attachableOf() determines how a claim counts towards a node's volume attachment limit. Pure.
+// Source: kube-scheduler plugins/nodevolumelimits/csi.go.
 #pragma once
 
 #include <optional>
@@ -12,10 +12,11 @@ namespace stowage::scheduling {
 struct Attachable {
   Symbol unique;  // "driver/handle"
   Symbol driver;
-  bool in_tree = false;  // the driver took it over: where there is no driver, it does not count
+  // A migrated in-tree volume, which does not count on nodes without the CSI driver.
+  bool in_tree = false;
 };
 
-// nullopt: nothing that is counted.
+// Returns nullopt if the claim counts towards no attachment limit.
 std::optional<Attachable> attachableOf(const StorageState& storage,
                                        const kubeapi::PersistentVolumeClaim& claim);
 

@@ -17,7 +17,7 @@ std::string noClaim(const ClaimKey& key) {
   return "persistentvolumeclaims \"" + key.ns.str() + "/" + key.name.str() + "\" not found";
 }
 
-// nullopt: the node may use the volume.
+// Returns the failure if the node cannot use the volume, and nullopt if it can.
 std::optional<BindProgress> unreachable(const StorageState::Volume& volume,
                                         const NodeForVolumes& node) {
   const LocatedVolume located = locatedVolume(volume.object);
@@ -68,7 +68,7 @@ BindProgress ofProvisioning(const StorageState& storage, const BindTarget& targe
   }
   if (!object.volume_name.empty()) {
     const StorageState::Volume* volume = storage.volume(object.volume_name);
-    if (volume == nullptr) return {};  // its own event is still on the way
+    if (volume == nullptr) return {};  // The watch has not delivered the volume yet.
     if (auto away = unreachable(*volume, node)) return *away;
   }
   if (!fullyBound(object)) return {};

@@ -12,20 +12,21 @@
 
 namespace stowage::scheduling {
 
-// One claim on its way.
+// A claim that the scheduler is waiting to see bound.
 struct BindTarget {
   ClaimKey claim;
-  Symbol volume;        // the volume chosen for it; empty: one is being made
-  std::string version;  // of the object that we wrote (or found written): older ones say nothing
-  bool by_another = false;  // the volume is made for a pod on another node
+  Symbol volume;  // The chosen volume, or empty if one is being provisioned.
+  // The resourceVersion that we wrote or found already written. Older versions are ignored.
+  std::string version;
+  bool by_another = false;  // A pod on another node triggered the provisioning.
 };
 
 struct BindProgress {
   enum class State : std::uint8_t { kPending, kBound, kFailed } state = State::kPending;
-  std::string why;  // kFailed, in kube-scheduler's words
+  std::string why;  // The reason for kFailed, worded as in kube-scheduler.
 };
 
-// By what the watch shows, not by what we assume.
+// Uses only the objects that the watch delivered, not the bindings that the scheduler assumes.
 BindProgress bindProgress(const StorageState& storage, const std::vector<BindTarget>& targets,
                           const NodeForVolumes& node);
 

@@ -21,7 +21,7 @@ class ClaimUsers {
   // Pods that name the claim in their spec, wherever they are (claims of ephemeral volumes belong
   // to one pod and are not counted). Source: kube-scheduler framework/types.go (PVCRefCounts).
   [[nodiscard]] std::size_t count(const ClaimKey& claim) const;
-  // A node for each use, ephemeral ones included.
+  // Returns the node of each use of the claim, including ephemeral volumes. Nodes can repeat.
   [[nodiscard]] const std::vector<const NodeInfo*>& nodes(const ClaimKey& claim) const;
   [[nodiscard]] std::size_t size() const { return uses_.size(); }
   friend bool operator==(const ClaimUsers& a, const ClaimUsers& b);

@@ -140,7 +140,7 @@ void rename(std::optional<NodeSelector>& selector, std::string_view from, std::s
   }
 }
 
-// Which generation of labels the volume speaks: true for the beta ones.
+// Whether the volume uses the beta zone label instead of the current one.
 bool speaksBeta(const kubeapi::PersistentVolume& volume) {
   if (hasKey(volume.node_affinity, kZoneLabel)) return false;
   if (hasKey(volume.node_affinity, kBetaZoneLabel)) return true;

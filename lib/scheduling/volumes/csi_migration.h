@@ -1,5 +1,5 @@
-// CSI migration: in-tree volumes as the CSI drivers that took them over see them: driver, volume
-// handle and topology. Only the plugins whose migration is on in v1.36: EBS, GCE PD, Azure Disk,
+// Translates in-tree volumes into the driver, volume handle and topology of the CSI drivers that
+// replace them. It covers only the plugins whose migration is on in v1.36: EBS, GCE PD, Azure Disk,
 // Cinder, Portworx. Pure. Source: csi-translation-lib plugins/*.go, v0.36.3, and kube-scheduler
 // plugins/nodevolumelimits/utils.go, v1.36.3.
 #pragma once
@@ -16,13 +16,13 @@ namespace stowage::scheduling {
 using base::Symbol;
 
 struct MigratedPlugin {
-  std::string_view member;        // of a volume's spec: "awsElasticBlockStore"
+  std::string_view member;        // The field in a volume's spec, such as "awsElasticBlockStore".
   std::string_view in_tree_name;  // as StorageClass.provisioner: "kubernetes.io/aws-ebs"
   std::string_view driver;        // "ebs.csi.aws.com"
   std::string_view topology_key;  // empty: zones are not translated
 };
 
-// nullptr: not migrated, or CSI already.
+// These return null for CSI volumes and for plugins that are not migrated.
 const MigratedPlugin* migratedPlugin(const kubeapi::VolumeSource& source);
 const MigratedPlugin* migratedPlugin(kubeapi::PodVolume::Kind kind);
 const MigratedPlugin* migratedProvisioner(std::string_view provisioner);
@@ -33,17 +33,17 @@ struct CsiVolume {
   friend bool operator==(const CsiVolume&, const CsiVolume&) = default;
 };
 
-// The volume of an inline source of a migrated plugin. An error says why there is none.
+// These translate an inline volume or a PersistentVolume, or return why that is impossible.
 base::Result<CsiVolume> csiVolumeOf(const MigratedPlugin& plugin, const kubeapi::PodVolume& volume);
 base::Result<CsiVolume> csiVolumeOf(const MigratedPlugin& plugin,
                                     const kubeapi::PersistentVolume& volume);
 
-// spec.nodeAffinity.required with zones in the driver's words: in-tree zone requirements are
-// renamed; without any, zone labels of the volume become one.
+// Returns spec.nodeAffinity.required with the in-tree zone key replaced by the driver's topology
+// key. If it has no zone requirement, one is built from the volume's zone label.
 std::optional<kubeapi::NodeSelector> csiAffinityOf(const MigratedPlugin& plugin,
                                                    const kubeapi::PersistentVolume& volume);
 
-// The node's CSINode says that the plugin has been handed over there.
+// Whether the CSINode lists the plugin as migrated to CSI.
 bool migratedOn(const MigratedPlugin& plugin, const kubeapi::CsiNode* node);
 
 }  // namespace stowage::scheduling

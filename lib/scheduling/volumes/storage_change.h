@@ -1,5 +1,5 @@
-// StorageChange: one event about a storage object, as the watches deliver it; StorageOutage: a kind
-// of them that cannot be read at all. Value types.
+// StorageChange is one watch event for a storage object. StorageOutage reports that a kind of
+// storage object cannot be read. Value types.
 #pragma once
 
 #include <cstddef>
@@ -38,12 +38,12 @@ StorageKind storageKindOf() {
   return static_cast<StorageKind>(StorageChange(ObjectChange<T>()).index());
 }
 
-// "persistentvolumeclaims", "csinodes.storage.k8s.io": for messages.
+// Returns a name for messages, such as "persistentvolumeclaims" or "csinodes.storage.k8s.io".
 std::string_view resourceNameOf(StorageKind kind);
 
 struct StorageOutage {
   StorageKind kind = StorageKind::kClaims;
-  std::string why;  // as the API server worded it; empty: it can be read now
+  std::string why;  // The API server's error, or empty if the outage has ended.
 };
 
 }  // namespace stowage::scheduling

@@ -1,4 +1,4 @@
-// Questions to the storage state, assumptions about it, and its own check.
+// Implements StorageState's lookups, its assumed bindings and its consistency check.
 #include <algorithm>
 #include <utility>
 
@@ -17,7 +17,7 @@ const typename Map::mapped_type& listIn(const Map& map, const Key& key) {
 
 }  // namespace
 
-// ---- questions ----
+// ---- lookups ----
 
 const StorageState::Claim* StorageState::claim(const ClaimKey& key) const {
   const auto found = claims_.find(key);

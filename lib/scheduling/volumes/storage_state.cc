@@ -22,7 +22,7 @@ void addTo(Map& map, const Key& key, Value value) {
   map[key].push_back(std::move(value));
 }
 
-// Takes out one equal element; lists that become empty go.
+// Removes one occurrence of `value` from the key's list, and erases the list if it becomes empty.
 template <typename Key, typename Map, typename Value>
 void takeFrom(Map& map, const Key& key, const Value& value) {
   const auto found = map.find(key);
@@ -239,7 +239,7 @@ kubeapi::CsiStorageCapacityPtr StorageState::drop(const kubeapi::CsiStorageCapac
   return before;
 }
 
-// ---- what nodes have ----
+// ---- CSINodes and VolumeAttachments ----
 
 kubeapi::CsiNodePtr StorageState::put(const kubeapi::CsiNodePtr& object) {
   stamp();

@@ -1,14 +1,12 @@
-// StorageState: every storage object of the cluster as last seen, what we have assumed about those
-// that we are binding, and the indexes that volume filters ask. Single-threaded: the scheduling
-// thread owns it.
+// StorageState caches the cluster's storage objects, the bindings that the scheduler assumes, and
+// the indexes that volume filters use. Single-threaded: the scheduling thread owns it.
 //
-// Assumptions: between a decision and the API server's word about it, a volume counts as claimed
-// and a claim as having its node. An assumption is about one version of its object and ends with
-// the next version that arrives, whatever that says. Source of the semantics: kube-scheduler
-// plugins/volumebinding/passive_assume_cache.go, v1.36.3.
+// Until the API server confirms a decision, the volume is assumed to be claimed, or the claim to
+// have its selected node. An assumption ends when any new version of its object arrives. Source of
+// the semantics: kube-scheduler plugins/volumebinding/passive_assume_cache.go, v1.36.3.
 //
-// Stamps: every change gets a number of its own, so that what was derived from an object is good
-// while its stamp stays. An object that is not there has stamp 0.
+// Every change gets a unique number, its stamp. Data derived from an object is valid while the
+// object's stamp is unchanged. A missing object has stamp 0.
 #pragma once
 
 #include <array>
@@ -40,7 +38,7 @@ class StorageState {
     Symbol assumed_node;
     Symbol assumed_for;
     std::uint64_t stamp = 0;
-    // nullptr: none was selected.
+    // Returns the assumed or annotated node, or null if none was selected.
     [[nodiscard]] const Symbol* selectedNode() const;
   };
 
@@ -76,16 +74,16 @@ class StorageState {
 
   // Rises with every change.
   [[nodiscard]] std::uint64_t version() const { return version_; }
-  // Of the class object, its free volumes and its capacities together.
+  // Changes when the StorageClass, its free volumes or its CSIStorageCapacity objects change.
   [[nodiscard]] std::uint64_t classStamp(const Symbol& cls) const;
-  // Of all class objects together: what turns a claim without a volume into a driver.
+  // Changes when any StorageClass changes. The classes determine the drivers of unbound claims.
   [[nodiscard]] std::uint64_t classesStamp() const { return classes_stamp_; }
   [[nodiscard]] std::uint64_t driverStamp(const Symbol& name) const;
 
   // The object must be there. A later assumption takes the place of an earlier one.
   void assumeClaimed(const Symbol& volume, kubeapi::ClaimReference by, const Symbol& pod);
   void assumeSelected(const ClaimKey& claim, Symbol node, const Symbol& pod);
-  // Ends the assumption when it is still that pod's.
+  // These undo an assumption, but only if it was made for this pod.
   void revertVolume(const Symbol& volume, const Symbol& pod);
   void revertClaim(const ClaimKey& claim, const Symbol& pod);
 
@@ -132,7 +130,8 @@ class StorageState {
   std::array<std::string, kStorageKinds> outages_;
   std::unordered_map<ClaimKey, Claim, ClaimKeyHash> claims_;
   std::unordered_map<Symbol, Volume> volumes_;
-  std::unordered_map<Symbol, ClassEntry> classes_;  // also of names that only volumes use
+  // Includes classes that are referred to but do not exist.
+  std::unordered_map<Symbol, ClassEntry> classes_;
   std::unordered_map<Symbol, kubeapi::CsiNodePtr> csi_nodes_;
   std::unordered_map<Symbol, DriverEntry> drivers_;
   std::unordered_map<Symbol, kubeapi::VolumeAttachmentPtr> attachments_;
@@ -150,7 +149,7 @@ Symbol classOf(const kubeapi::PersistentVolume& volume);
 inline ClaimKey keyOf(const kubeapi::PersistentVolumeClaim& claim) {
   return {claim.meta.ns, claim.meta.name};
 }
-// Bound, and the controller has said that it is done.
+// Whether the claim has a volume, and the PersistentVolume controller has completed the binding.
 bool fullyBound(const kubeapi::PersistentVolumeClaim& claim);
 
 }  // namespace stowage::scheduling

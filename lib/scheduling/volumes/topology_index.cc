@@ -8,10 +8,10 @@ namespace {
 using kubeapi::SelectorOperator;
 using kubeapi::SelectorRequirement;
 
-// Values one requirement may list to be worth finding by: each costs an entry.
+// Requirements with more values are not indexed, because each value costs an index entry.
 constexpr std::size_t kMaxValues = 64;
 
-// A requirement that holds only for nodes whose label has one of a few values.
+// Returns the In requirement with the fewest values, or null if none can be indexed.
 const SelectorRequirement* narrowest(const std::vector<SelectorRequirement>& requirements) {
   const SelectorRequirement* best = nullptr;
   for (const SelectorRequirement& requirement : requirements) {
@@ -31,7 +31,7 @@ void TopologyIndex::addUnder(std::uint32_t number, const SelectorRequirement& re
   }
 }
 
-// Terms are ORed; only a selector of one term is surely found under one label.
+// Terms are ORed, so only a selector with a single term can be indexed under one label.
 void TopologyIndex::add(std::uint32_t number,
                         const std::optional<kubeapi::NodeSelector>& selector) {
   const SelectorRequirement* requirement = nullptr;

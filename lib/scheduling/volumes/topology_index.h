@@ -1,8 +1,7 @@
-// TopologyIndex: numbered things that are usable from some nodes only (volumes with node affinity,
-// storage pools), found by the labels of a node without trying them all. Things that ask for one of
-// some values of one label are found by that label; the rest is tried on every node. Only narrows
-// down: who asks still checks the whole selector. Built once, then constant; safe to read from any
-// thread.
+// TopologyIndex finds the volumes or storage pools that a node may be able to use, without trying
+// them all. Items are identified by number. An item with an In requirement is indexed by that
+// label, and the others are returned for every node. The caller must still check the whole
+// selector. Built once, then constant; safe to read from any thread.
 #pragma once
 
 #include <cstdint>

@@ -30,7 +30,7 @@ bool namesClaim(const kubeapi::ClaimReference& reference, const PersistentVolume
 
 bool isFilesystem(const Symbol& mode) { return mode.empty() || mode.view() == "Filesystem"; }
 
-// Conditions on claimed and free volumes alike.
+// Checks the conditions that apply to both pre-bound and free volumes.
 bool suits(const PersistentVolume& volume, const PersistentVolumeClaim& claim, const Symbol& cls) {
   return classOf(volume) == cls && !volume.meta.deletion_time && volume.capacity >= claim.request &&
          isFilesystem(volume.volume_mode) == isFilesystem(claim.volume_mode) &&
@@ -85,7 +85,7 @@ void findProvisioning(const StorageState& storage, DelayedClaim& delayed) {
   made.limited = driver != nullptr && driver->storage_capacity;
   if (!made.possible || !made.limited) return;
   const std::int64_t bytes = delayed.claim->request.value();
-  // kube-scheduler takes them in no order; here the first by name is taken.
+  // kube-scheduler tries the pools in an unspecified order. Stowage tries them by name.
   auto pools = storage.capacities(cls);
   std::sort(pools.begin(), pools.end(), [](const auto& a, const auto& b) {
     return std::pair(a->meta.ns, a->meta.name) < std::pair(b->meta.ns, b->meta.name);
@@ -135,7 +135,7 @@ class FactsMaker {
     return {};
   }
 
-  // Whether every claim is there and may be used by this pod.
+  // Returns why a claim is missing or unusable for this pod, or an empty string.
   [[nodiscard]] std::string claims() const {
     for (const kubeapi::PodVolume& volume : needs_.volumes) {
       if (!isClaim(volume)) continue;

@@ -1,8 +1,8 @@
-// VolumeFacts: what the storage objects say about the volumes of one shape, worked out once for all
-// nodes: which claims are bound, which wait for the scheduler, and which volumes or classes could
-// serve them. Good while the epoch of its shape stays. Immutable; single-threaded by its maker.
-// Source of the semantics: kube-scheduler plugins/volumebinding/{volume_binding,binder}.go,
-// plugins/volumezone, and component-helpers storage/volume/pv_helpers.go, v1.36.3.
+// VolumeFacts holds the node-independent facts about a pod's volumes: which claims are bound, which
+// wait for the scheduler, and which volumes or classes could serve them. It is immutable, is used
+// only by the thread that built it, and is valid while volumeEpoch() is unchanged. Source of the
+// semantics: kube-scheduler plugins/volumebinding/{volume_binding,binder}.go, plugins/volumezone,
+// and component-helpers storage/volume/pv_helpers.go, v1.36.3.
 #pragma once
 
 #include <cstdint>
@@ -18,12 +18,12 @@
 
 namespace stowage::scheduling {
 
-// A volume with the node affinity that holds on nodes with and without CSI migration of its plugin.
+// A volume, and its translated node affinity for nodes that have migrated its plugin to CSI.
 struct LocatedVolume {
   kubeapi::PersistentVolumePtr object;
   const MigratedPlugin* plugin = nullptr;  // null: nothing to translate
   std::optional<kubeapi::NodeSelector> csi_affinity;
-  std::string untranslatable;  // why the driver could not take it over; empty: it could
+  std::string untranslatable;  // Why the translation to CSI failed, if it did.
 };
 
 LocatedVolume locatedVolume(const kubeapi::PersistentVolumePtr& object);
@@ -31,10 +31,10 @@ LocatedVolume locatedVolume(const kubeapi::PersistentVolumePtr& object);
 // A bound claim, in the order of the pod's volumes.
 struct BoundClaim {
   ClaimKey claim;
-  LocatedVolume volume;  // object null: the claim names a volume that is not there
+  LocatedVolume volume;  // Its `object` is null if the claim's volume does not exist.
 };
 
-// What a class needs in order to make a volume for a claim.
+// Whether and where a StorageClass can provision a volume for a claim.
 struct Provisioning {
   bool possible = false;                              // it has a provisioner
   kubeapi::StorageClassPtr cls;                       // null only when not possible
@@ -43,17 +43,17 @@ struct Provisioning {
   TopologyIndex pools_by_topology;
 };
 
-// A claim that waits for the scheduler.
+// An unbound claim whose class has the binding mode WaitForFirstConsumer.
 struct DelayedClaim {
   kubeapi::PersistentVolumeClaimPtr claim;
-  Symbol selected_node;                   // not empty: only that node, and always provisioned
-  kubeapi::PersistentVolumePtr prebound;  // already claimed for this claim
+  Symbol selected_node;                   // If set, the volume must be provisioned for this node.
+  kubeapi::PersistentVolumePtr prebound;  // A volume whose claimRef already names this claim.
   std::vector<kubeapi::PersistentVolumePtr> candidates;  // free and matching, smallest first
   TopologyIndex candidates_by_topology;
   Provisioning provisioning;
 };
 
-// One of these values must be the node's.
+// The node's label `key` must have one of these values.
 struct ZoneRule {
   Symbol key;
   std::vector<Symbol> values;
@@ -61,20 +61,22 @@ struct ZoneRule {
 
 struct VolumeFacts {
   std::uint64_t epoch = 0;
-  // Why no node is looked at, by plugin, in kube-scheduler's words; empty: no reason.
+  // The messages with which VolumeRestrictions, VolumeBinding and VolumeZone reject the pod for all
+  // nodes, worded as in kube-scheduler. Each is empty if its plugin does not.
   std::string restrictions_reject;
   std::string binding_reject;
   std::string zone_reject;
 
   std::vector<ClaimKey> exclusive;  // ReadWriteOncePod
   std::vector<BoundClaim> bound;
-  std::vector<DelayedClaim> delayed;  // selected ones first, then by size
+  // Claims with a selected node come first, then the others by size.
+  std::vector<DelayedClaim> delayed;
   std::vector<ZoneRule> zones;
   std::vector<Attachable> attachables;
-  std::string attach_error;  // a volume that cannot be counted
+  std::string attach_error;  // Why a volume cannot be counted towards attachment limits.
 };
 
-// Equal while nothing that facts are made of has changed. Node state is no part of it.
+// Returns a hash that changes when a storage object behind the facts changes. It ignores nodes.
 std::uint64_t volumeEpoch(const StorageState& storage, const VolumeNeeds& needs);
 std::shared_ptr<const VolumeFacts> makeVolumeFacts(const StorageState& storage,
                                                    const VolumeNeeds& needs);

@@ -1,5 +1,6 @@
-// VolumeNeeds: the volumes of a pod that placement looks at, as part of what makes its shape. Pods
-// without any have none, and share shapes as before. Value type, pure.
+// VolumeNeeds lists the volumes of a pod that affect scheduling. It is part of the pod's shape, the
+// key for cached filter results. Pods without such volumes have no VolumeNeeds, so it does not keep
+// them from sharing a shape. Value type, pure.
 #pragma once
 
 #include <cstddef>
@@ -25,11 +26,11 @@ struct VolumeNeeds {
   }
 };
 
-// nullopt: no volume of the pod matters to placement.
+// Returns nullopt if no volume of the pod affects scheduling.
 std::optional<VolumeNeeds> volumeNeedsOf(const kubeapi::Pod& pod);
 std::size_t hashOf(const VolumeNeeds& needs);
 
-// The volume is a claim, by its own name or by the pod's.
+// Whether the volume is a persistentVolumeClaim or a generic ephemeral volume.
 bool isClaim(const kubeapi::PodVolume& volume);
 // Name of the claim behind a volume of the pod; empty when there is none. Source: component-helpers
 // storage/ephemeral/ephemeral.go.

@@ -10,7 +10,7 @@ using kubeapi::PersistentVolumePtr;
 
 bool affinityAllows(const std::optional<kubeapi::NodeSelector>& affinity,
                     const kubeapi::Labels& labels) {
-  // A volume's affinity knows no node names: kube-scheduler asks with labels alone.
+  // As in kube-scheduler, a volume's affinity is matched against labels only, not the node's name.
   return !affinity || kubeapi::matches(*affinity, labels, Symbol());
 }
 
@@ -29,7 +29,7 @@ std::uint64_t judgeBound(const VolumeFacts& facts, const NodeForVolumes& node) {
   return 0;
 }
 
-// The volume to bind to the claim; nullptr: none on this node.
+// Returns the volume to bind to the claim, or null if none is available on this node.
 PersistentVolumePtr pick(const DelayedClaim& delayed, const NodeForVolumes& node,
                          const std::vector<const PersistentVolume*>& taken) {
   const auto free = [&](const PersistentVolumePtr& volume) {
@@ -58,7 +58,7 @@ bool topologyAllows(const kubeapi::StorageClass& cls, const kubeapi::Labels& lab
   });
 }
 
-// `pool`, when given, is set to one with room for the claim.
+// If `pool` is not null, it receives a pool with enough capacity for the claim.
 std::uint64_t judgeProvisioning(const Provisioning& provisioning, const NodeForVolumes& node,
                                 kubeapi::CsiStorageCapacityPtr* pool) {
   if (!provisioning.possible || !topologyAllows(*provisioning.cls, node.labels)) {

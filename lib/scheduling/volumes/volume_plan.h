@@ -1,6 +1,6 @@
-// VolumePlan: whether a shape's volumes can be used from one node, and what has to be written so
-// that they are. Pure. Source of the semantics: kube-scheduler plugins/volumebinding/binder.go
-// (FindPodVolumes), v1.36.3.
+// judgeVolumes() checks whether a node can use a pod's volumes. VolumePlan lists the API writes
+// that bind or provision them. Pure. Source of the semantics: kube-scheduler
+// plugins/volumebinding/binder.go (FindPodVolumes), v1.36.3.
 #pragma once
 
 #include <cstdint>
@@ -14,12 +14,12 @@ namespace stowage::scheduling {
 enum VolumeReason : std::uint64_t {
   kVolumeNodeConflict = 1U << 0,   // a bound volume is not usable from the node
   kVolumeNoMatch = 1U << 1,        // no volume to bind, and none can be made for the node
-  kVolumeNoSpace = 1U << 2,        // the driver has no room for it there
+  kVolumeNoSpace = 1U << 2,        // the driver lacks storage capacity for the node
   kVolumeMissing = 1U << 3,        // a claim is bound to a volume that does not exist
-  kVolumeUntranslatable = 1U << 4  // an in-tree volume that its driver would not know
+  kVolumeUntranslatable = 1U << 4  // an in-tree volume cannot be translated to CSI
 };
 
-// What binding must write; in the order of writing.
+// The bindings and provisioning requests, in the order in which they must be written.
 struct VolumePlan {
   struct Binding {
     kubeapi::PersistentVolumePtr volume;
@@ -27,8 +27,9 @@ struct VolumePlan {
   };
   struct Provision {
     kubeapi::PersistentVolumeClaimPtr claim;
-    kubeapi::CsiStorageCapacityPtr pool;  // that has room for it; null: the driver tracks none
-    bool by_another = false;              // a pod on another node has asked for the volume
+    // A pool with enough capacity, or null if the driver does not track capacity.
+    kubeapi::CsiStorageCapacityPtr pool;
+    bool by_another = false;  // a pod on another node has asked for the volume
   };
   std::vector<Binding> bindings;
   std::vector<Provision> provisions;
@@ -45,12 +46,13 @@ struct NodeForVolumes {
 // Pods on several nodes can use its volume at one time.
 bool isSharedByNodes(const kubeapi::PersistentVolumeClaim& claim);
 
-// Why not; 0: yes. `plan`, when given, is set for a node that fits. A plan may await the volume of
-// a shared claim that has selected another node: the members of a gang reserve theirs together.
+// Returns the VolumeReason bits that rule out the node, or 0 if it fits. In that case it fills
+// `plan`, if given. A plan may wait for a shared claim that has selected another node, because the
+// members of a gang reserve their volumes together.
 std::uint64_t judgeVolumes(const VolumeFacts& facts, const NodeForVolumes& node,
                            VolumePlan* plan = nullptr);
 
-// The node may use the volume, as its affinity says in the words that hold on that node.
+// Whether a node can use a volume. The CSI affinity applies if the node has migrated the plugin.
 enum class Reach : std::uint8_t { kUsable, kElsewhere, kUntranslatable };
 Reach reachOf(const LocatedVolume& volume, const NodeForVolumes& node);
 

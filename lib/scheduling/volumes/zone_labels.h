@@ -1,5 +1,5 @@
-// Zone and region labels of nodes and volumes, in both generations, and lists of zones in one label
-// value. Pure. Sources: core/v1 well_known_labels.go, cloud-provider volume/helpers/zones.go.
+// The current and beta zone and region labels, and a parser for label values with several zones.
+// Pure. Sources: core/v1 well_known_labels.go, cloud-provider volume/helpers/zones.go.
 #pragma once
 
 #include <array>
@@ -18,7 +18,7 @@ inline constexpr std::string_view kBetaRegionLabel = "failure-domain.beta.kubern
 // In the order in which kube-scheduler looks at them.
 const std::array<base::Symbol, 4>& zoneAndRegionLabels();
 
-// "a__b" as {"a", "b"}: trimmed, sorted, unique. Empty parts are left out; `had_empty` tells.
+// Splits "a__b" into trimmed, sorted, unique zones. Empty parts are omitted, and set `had_empty`.
 std::vector<base::Symbol> zonesIn(std::string_view value, bool& had_empty);
 
 }  // namespace stowage::scheduling
