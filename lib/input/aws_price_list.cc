@@ -8,7 +8,8 @@
 namespace stowage::input {
 namespace {
 
-// Looks for the values without splitting the line, which would take many times as long.
+// Returns true if the line prices a reservation, dedicated hardware or a licence. It searches the
+// line without splitting it into fields, which would take many times as long.
 bool isSpecialAwsOffer(std::string_view line) {
   static constexpr auto kValues = std::to_array<std::string_view>(
       {"Reserved", "Dedicated", "Host", "UnusedCapacityReservation", "AllocatedCapacityReservation",

@@ -73,7 +73,7 @@ class GapFinder {
   [[nodiscard]] std::size_t listsOf(std::string_view kind) const {
     return static_cast<std::size_t>(std::ranges::count(report_.lists, kind, &ListRead::kind));
   }
-  // An empty list says that the cluster has none.
+  // Returns true if the input covers this kind. An empty list shows that the cluster has none.
   template <typename T>
   [[nodiscard]] bool wasSaved() const {
     return !objects_.all<T>().empty() ||
@@ -171,7 +171,7 @@ class GapFinder {
     return nothing;
   }
 
-  // All pods are in `ns`. Without -A, kubectl get still lists all nodes and namespaces.
+  // Guesses whether only `ns` was saved. Without -A, kubectl still lists all nodes and namespaces.
   [[nodiscard]] bool lacksOtherNamespaces(std::string_view ns) const {
     if (!wasSaved<kubeapi::Namespace>()) return ns == "kube-system";
     const auto is_of_users = [&](const auto& other) {
@@ -206,7 +206,7 @@ class GapFinder {
     if (std::cmp_greater(bound, listed)) return false;  // other files add to the dump
     if (listsOf("ReplicationControllerList") > 0 && listsOf("EventList") > 0)
       return lists < 3 || !any_empty || (folders.size() > 1 && !folders.contains("kube-public"));
-    // Without the other lists of a dump, only its default is evident.
+    // Without a dump's other lists, recognise it only by its two default namespaces.
     return lists == 2 && pods_in_.contains("kube-system") &&
            pods_in_.size() == (pods_in_.contains("default") ? 2 : 1);
   }
@@ -214,7 +214,7 @@ class GapFinder {
   [[nodiscard]] std::vector<std::string> namespacesThatLackPods() const {
     std::vector<std::string> lacking;
     for (const auto& [ns, counters] : report_.ready_pods) {
-      // Deployments and budgets count the pods of other controllers again.
+      // Deployments and budgets count the same pods as other controllers, so keep separate totals.
       std::size_t owned = 0;
       std::size_t deployed = 0;
       std::size_t budgeted = 0;
@@ -233,7 +233,7 @@ class GapFinder {
     return lacking;
   }
 
-  // Kubelets report their images. Nodes that are written by hand or simulated have none of these.
+  // Detects system images without system pods. Handwritten or simulated nodes list no such images.
   [[nodiscard]] bool lacksSystemPods() const {
     const auto is_system = [](const auto& each) {
       return each.first == "kube-system" || each.first.starts_with("openshift-");
@@ -252,7 +252,7 @@ class GapFinder {
   }
 
   [[nodiscard]] bool lacksVolume(const kubeapi::Pod& pod) const {
-    // If claims or volumes were saved, one that a waiting pod lacks is why it waits.
+    // If claims and volumes were saved, a pending pod's missing one really does not exist.
     const bool runs = !pod.spec.node_name.empty();
     return std::ranges::any_of(pod.spec.volumes, [&](const kubeapi::PodVolume& volume) {
       const Symbol name = scheduling::claimNameOf(pod, volume);
@@ -274,7 +274,7 @@ class GapFinder {
     });
   }
 
-  // One note for all: a complete `cluster-info dump` lacks each of them.
+  // Volumes, controllers and budgets share one note, as a `cluster-info dump` lacks some of each.
   void absentReferences() {
     if (pods_in_.empty()) return;
     std::size_t running = 0;
@@ -300,7 +300,7 @@ class GapFinder {
                       "their templates may name a node)",
                       base::counted(uncontrolled, "pod")));
     }
-    // Every cluster has CSINodes. Files with those come from saveCommand(), which asks for budgets.
+    // Every cluster has CSINodes. If they were saved, saveCommand() was used, which saves budgets.
     if (!wasSaved<kubeapi::PodDisruptionBudget>() && !wasSaved<kubeapi::CsiNode>())
       parts.emplace_back("PodDisruptionBudgets (the answer assumes that there are none)");
     if (!parts.empty())

@@ -1,5 +1,6 @@
-// Finds what the objects of a cluster evidently lack. Missing pods and budgets make nodes look free
-// to go, so they withhold answers; other gaps get a note. Pure functions.
+// Detects objects that are evidently missing from the input. Missing pods or disruption budgets
+// would make nodes look removable, so they prevent an answer. Other gaps only produce a note. Pure
+// functions.
 #pragma once
 
 #include <string>
@@ -13,14 +14,14 @@ namespace stowage::input {
 
 using base::Symbol;
 
-// The gravest first.
+// Returns the gaps in the input, the most serious first.
 std::vector<snapshot::MissingInput> missingInput(const snapshot::ClusterObjects& objects,
                                                  const ReadReport& report, Origin origin);
 
 // The kubectl command that saves all kinds that are read.
 std::string saveCommand();
 
-// "a, b, c and 4 more".
+// Joins the first three names, as in "a, b, c and 4 more".
 std::string firstFewNames(const std::vector<std::string>& names);
 
 }  // namespace stowage::input

@@ -8,7 +8,8 @@
 namespace stowage::input {
 namespace {
 
-// Exports have a column for each way to pay and each operating system. 0: it is not read.
+// Exports have a price column for each payment model and operating system. Ranks how likely this
+// column is to hold the ordinary hourly price. A column with rank 0 is never read.
 int likelihoodOfPrice(const std::string& name) {
   if (hasOneOf(name, {"reserved", "savings", "commit", "windows", "rhel", "sles", "suse", "sql",
                       "redhat", "ubuntu", "mswin", "dedicate", "emr", "eksauto"}))
@@ -16,7 +17,7 @@ int likelihoodOfPrice(const std::string& name) {
   if (isNoHourlyNodePrice(name)) return 1;
   if (isOneOf(name, {"price", "spotprice", "retailprice"})) return 5;
   if (isOneOf(name, {"ondemand", "linuxondemandcost"})) return 4;
-  // Of several spot prices the average counts, or else the highest.
+  // Among several spot price columns, prefer the average, and then the maximum.
   if (hasOneOf(name, {"spot"}) && hasOneOf(name, {"average", "avg", "max"}))
     return hasOneOf(name, {"max"}) ? 3 : 4;
   return hasOneOf(name, {"ondemand", "payasyougo"}) ? 3 : 2;
@@ -132,7 +133,7 @@ PriceColumns priceColumnsOf(const std::vector<std::string>& header) {
   // If several spot prices are equally likely, none is read.
   if (!spot_prices.empty() && (prices.empty() || spot_prices.rbegin()->second.size() == 1))
     columns.spot_prices = spot_prices.rbegin()->second;
-  // Beside a spot price, the column "spot" only says that there is one.
+  // If there is a spot price column, a column "spot" only says whether spot is offered.
   if (!columns.spot_prices.empty()) columns.is_spot = kNoColumn;
   columns.has_other_prices = all_prices > columns.prices.size() + columns.spot_prices.size();
   return columns;

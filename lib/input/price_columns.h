@@ -1,4 +1,4 @@
-// What the header of a price list says of its columns. Pure functions.
+// Identifies the columns of a price list from its header. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -15,9 +15,9 @@ inline constexpr std::size_t kNoColumn = std::string::npos;
 struct PriceColumns {
   std::size_t type = kNoColumn;
   std::size_t capacity_type = kNoColumn;
-  std::size_t is_spot = kNoColumn;  // yes or no
+  std::size_t is_spot = kNoColumn;  // a column whose values are yes or no
   std::size_t region = kNoColumn;
-  std::size_t location = kNoColumn;  // a region's code, or a name for people
+  std::size_t location = kNoColumn;  // a region's code or display name
   std::size_t currency = kNoColumn;
   std::size_t unit = kNoColumn;
   std::size_t month = kNoColumn;  // Google's price for a month, after its automatic discount
@@ -27,19 +27,21 @@ struct PriceColumns {
   std::size_t max_pods = kNoColumn;
   std::size_t max_ips = kNoColumn;
   std::size_t max_interfaces = kNoColumn;
-  // Columns that describe the machine or its terms, with the lettersOf() their names.
+  // The other columns, each with its position and its name as normalised by lettersOf().
   std::vector<std::pair<std::size_t, std::string>> descriptions;
-  // The likeliest of each kind; more than one is ambiguous.
+  // The best candidates for the price and the spot price. Several entries mean that it is
+  // ambiguous.
   std::vector<std::size_t> prices;
   std::vector<std::size_t> spot_prices;
-  bool has_other_prices = false;  // in columns that are not read
+  bool has_other_prices = false;  // the list has further price columns that are not read
 };
 PriceColumns priceColumnsOf(const std::vector<std::string>& header);
 
-// Of a header or a unit: "Monthly price", "Price per vCPU", "Total cost".
+// Returns true if a header or unit means something other than the hourly price of a node, such as
+// "Monthly price", "Price per vCPU" or "Total cost".
 bool isNoHourlyNodePrice(std::string_view name);
 
-// "Instance Type" and "instance_type" are "instancetype".
+// Returns only the letters, in lower case: "Instance Type" becomes "instancetype".
 std::string lettersOf(std::string_view text);
 // Whether `word` occurs without a letter directly before or after it.
 bool hasWord(std::string_view text, std::string_view word);

@@ -20,7 +20,7 @@ double leadingNumber(std::string text) {
   return value > 0 && value <= kMaxAmount ? value : 0;
 }
 
-// Clouds write GB for GiB.
+// GB is read as GiB, because that is what cloud providers mean by it.
 double memoryInGib(const std::string& field, const std::string& header) {
   const std::string unit = lettersOf(lettersOf(field).empty() ? header : field);
   if (unit.ends_with("mib") || unit.ends_with("mb") || isOneOf(unit, {"mi", "m"}))

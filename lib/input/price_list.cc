@@ -27,9 +27,9 @@ constexpr std::size_t kMaxTitleLines = 100;
 constexpr std::size_t kLongestShownField = 60;
 constexpr double kHighestListPrice = 1e9;
 
-// Of a header such as "Price (EUR/h)". Empty: it names none.
+// Returns the currency in a header such as "Price (EUR/h)", or "" if it names none.
 std::string currencyInHeader(std::string_view header) {
-  std::string words;  // "priceUsd" has two
+  std::string words;  // the header with camel case split: "priceUsd" becomes "price Usd"
   for (const char c : header) {
     if (c >= 'A' && c <= 'Z' && !words.empty() && words.back() >= 'a' && words.back() <= 'z')
       words += ' ';
@@ -46,7 +46,7 @@ std::string currencyInHeader(std::string_view header) {
   return {};
 }
 
-// A sign may stand for a code: "$" for USD or CAD.
+// Returns true if both names can mean the same currency. For example, "$" matches USD and CAD.
 bool mayBeOneCurrency(const std::string& one, const std::string& other) {
   const auto sign = [](const std::string& name) -> std::string {
     if (name == "EUR") return "\u20AC";
@@ -69,12 +69,12 @@ std::optional<CapacityType> parseCapacityType(std::string_view field) {
   return std::nullopt;
 }
 
-// "$ 1,234.50/h": the digits with their marks, and the rest.
+// A price such as "$ 1,234.50/h", split into its number with separators and its currency.
 struct WrittenPrice {
   std::string number;
   std::string currency;
-  char decimal_mark = 0;      // 0: it has none, or is ambiguous
-  bool is_ambiguous = false;  // "1.234": its only mark may also group thousands
+  char decimal_mark = 0;      // 0 if it is absent or ambiguous
+  bool is_ambiguous = false;  // the separator may be decimal or group thousands, as in "1.234"
 };
 
 std::optional<WrittenPrice> splitPrice(std::string_view field) {
@@ -91,7 +91,7 @@ std::optional<WrittenPrice> splitPrice(std::string_view field) {
   std::erase_if(written.currency, [](char c) { return c == ' ' || c == '+' || c == '='; });
   for (char& c : written.currency)
     c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  // No minus, no percentage, and no other period, such as "/mo".
+  // Reject negative numbers, percentages, and prices for other periods, such as "/mo".
   if (written.currency.size() > 4 || written.currency.find_first_of("-(/%") != std::string::npos ||
       hasOneOf(written.currency, {"\u2212", "\u2013"}) || written.currency == "K")
     return std::nullopt;
@@ -112,7 +112,7 @@ std::optional<double> valueOfPrice(const std::string& number, char decimal_mark)
     if (c == decimal_mark || (c != '.' && c != ',')) {
       plain += c == decimal_mark ? '.' : c;
     } else if (std::min(number.find_first_of(".,", i + 1), number.size()) != i + 4) {
-      return std::nullopt;  // no group of thousands
+      return std::nullopt;  // a thousands separator must be followed by three digits
     }
   }
   double value = 0;
@@ -154,8 +154,8 @@ class PriceListParser {
     return wrong(record.line, fmt::format("it has more than {} columns", kMaxCsvFields));
   }
 
-  // Exports have many lines that concern no node. Such a line is an error only if the file has no
-  // other, or if a node is left without a price.
+  // Exports have many lines that are not node prices. A skipped line becomes an error only if the
+  // file has no usable line, or if a node is left without a price.
   base::Status skip(const CsvRecord& record, const std::string& why) {
     if (list_.skipped_lines++ == 0) first_skipped_ = wrong(record.line, why);
     if (list_.skipped_types.size() < kMaxPrices)
@@ -182,7 +182,7 @@ class PriceListParser {
     return false;
   }
 
-  // A header may begin with "#" for a column of numbers.
+  // A first field of just "#" is the header of a column of row numbers, not a comment.
   static bool isComment(const CsvRecord& record) {
     return !record.fields.empty() && record.fields[0].starts_with('#') && record.fields[0] != "#" &&
            lettersOf(record.fields[0]) != "instancetype";
@@ -258,13 +258,14 @@ class PriceListParser {
   [[nodiscard]] std::string regionOf(const CsvRecord& record) const {
     if (columns_.region != kNoColumn) return record.field(columns_.region);
     const std::string location = record.field(columns_.location);
-    return location.find('(') == std::string::npos ? location : "";  // "EU (Ireland)"
+    // Ignore display names such as "EU (Ireland)", which are not region codes.
+    return location.find('(') == std::string::npos ? location : "";
   }
 
   base::Status takePrice(const CsvRecord& record, std::size_t column, bool of_spot) {
     const std::string type = record.field(columns_.type);
     const std::string price = record.field(column);
-    // The answer names the nodes that are left without a price.
+    // A missing price is not an error here. The command's output lists nodes without a price.
     if (isOneOf(base::lowerCase(price), {"", "-", "n/a", "na", "#n/a", "null", "unavailable"}))
       return {};
     if (record.fields.size() > header_.fields.size()) {
@@ -316,7 +317,8 @@ class PriceListParser {
     if (row.includes_discount && share < 0.95) row.price *= share;
   }
 
-  // The mark of "1.234" is decimal if the other prices say so. Commas as separators go with points.
+  // Accepts the separator in a price such as "1.234" as decimal only if the other prices agree. If
+  // they give no hint, a comma-separated file is assumed to use decimal points.
   base::Status settleAmbiguous(char separator) {
     if (decimal_marks_.empty() && separator == ',') decimal_marks_.insert('.');
     for (const auto& [line, number] : ambiguous_) {

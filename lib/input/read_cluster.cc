@@ -37,7 +37,7 @@ struct DecodersOf<const std::tuple<scheduling::WatchedResource<T>...>> {
   using Type = std::tuple<kubeapi::Decoder<T>..., kubeapi::Decoder<kubeapi::ResourceClaimTemplate>>;
 };
 
-// What the API server would have filled in: manifests written by hand do not have it.
+// Fills in the namespace, UID and scheduler name, which handwritten manifests often lack.
 template <typename T>
 std::shared_ptr<const T> completed(std::shared_ptr<const T> object, scheduling::Scope scope) {
   const bool no_namespace = scope == scheduling::Scope::kNamespaced && object->meta.ns.empty();
@@ -54,7 +54,7 @@ std::shared_ptr<const T> completed(std::shared_ptr<const T> object, scheduling::
   return std::make_shared<const T>(std::move(copy));
 }
 
-// Without all objects of these kinds, no plan is safe.
+// Returns true for kinds that must be read completely before moving pods can be planned safely.
 bool isVital(const KnownKind* known) {
   return known != nullptr &&
          (known->kind == "Pod" || known->kind == "Node" || known->kind == "PodDisruptionBudget");
@@ -70,7 +70,7 @@ bool describesApiResource(const ObjectText& object) {
   return false;
 }
 
-// Judges a file that cannot be parsed by its path and by the words at its beginning.
+// Guesses from its path and first words whether an unparsable file holds pods, nodes or budgets.
 bool looksVital(const std::string& path) {
   if (isVital(kindOfPath(path))) return true;
   auto text = TextWindow::open(path);
@@ -135,7 +135,7 @@ void makeOwnerUidsUnique(snapshot::ClusterObjects& objects) {
   }
 }
 
-// Anonymised dumps give all objects one uid. The scheduler would take such pods for one.
+// Anonymised dumps give all objects the same UID, so the scheduler would treat all pods as one.
 void makeUidsUnique(snapshot::ClusterObjects& objects) {
   std::unordered_set<Symbol> seen;
   std::unordered_set<std::string> renamed;
@@ -146,7 +146,7 @@ void makeUidsUnique(snapshot::ClusterObjects& objects) {
     objects.put<kubeapi::Pod>(std::move(copy));
   }
   if (renamed.empty()) return;
-  // A pod may use an ephemeral volume only if it owns the claim.
+  // Update the claims' owner UIDs too, because a pod must own the claim of its ephemeral volume.
   for (const auto& claim : std::vector(objects.all<kubeapi::PersistentVolumeClaim>())) {
     auto copy = std::make_shared<kubeapi::PersistentVolumeClaim>(*claim);
     for (kubeapi::OwnerReference& owner : copy->meta.owners) {
@@ -198,7 +198,7 @@ void ClusterReader::take(const ObjectText& found, const std::string& name) {
   ++report_.ignored[object.kind.empty() ? "(without a kind)" : base::oneLine(object.kind, 100)];
 }
 
-// False: scheduling does not read this kind.
+// Decodes and stores the object. Returns false if scheduling does not read this kind.
 bool ClusterReader::decode(const ObjectText& object, const std::string& name) {
   bool watched = false;
   const auto try_one = [&]<typename T>(const scheduling::WatchedResource<T>& resource) {
@@ -219,7 +219,7 @@ bool ClusterReader::decode(const ObjectText& object, const std::string& name) {
   return watched;
 }
 
-// False: it is no controller, or none is wanted.
+// Returns false if the object is not a controller, or if readControllers() was not called.
 bool ClusterReader::decodeController(const ObjectText& object, const std::string& name) {
   const snapshot::ControllerResource* resource =
       controllers_ == nullptr ? nullptr
@@ -259,8 +259,8 @@ void ClusterReader::reportWithoutKind(const ObjectText& object, const std::strin
   if (reportsFailedList(name)) report_.broken_files.push_back(name + " says that listing failed");
   if (!jsonMember(object.json, "Items").empty() && !jsonMember(object.json, "selfLink").empty())
     report_.broken_files.push_back(name + " has the internal format of a very old kubectl");
-  // Archives hold much JSON that is no object. Pods, nodes and budgets that come from an API server
-  // have been recognised by their fields.
+  // Report only named objects without a resourceVersion. Archives hold much unrelated JSON, and
+  // pods, nodes and budgets from an API server have already been recognised by their fields.
   const std::string_view meta = jsonMember(object.json, "metadata");
   if (jsonMember(meta, "name").empty() || !jsonMember(meta, "resourceVersion").empty()) return;
   if (report_.without_kind++ == 0) report_.first_without_kind = placeOfObject(object, name);
@@ -306,7 +306,7 @@ bool takeAutoscaler(const ObjectText& object, snapshot::Snapshot& snapshot) {
   return true;
 }
 
-// Calico has a kind of the same name.
+// The API group is checked because Calico also has a kind NetworkPolicy.
 bool takeNetworkPolicy(const ObjectText& object, snapshot::Snapshot& snapshot) {
   if (object.kind != "NetworkPolicy" || !object.api_version.starts_with("networking.k8s.io/"))
     return false;

@@ -1,7 +1,7 @@
 // ClusterReader: reads the objects of a cluster from what people have saved: the output of
 // `kubectl get` or `kubectl cluster-info dump`, support bundles and Insights archives. An object
-// that cannot be read is reported, and the others count. Not thread safe. Ownership: `into`
-// outlives it.
+// that cannot be read is reported, and the others are still used. Not thread safe. `into` must
+// outlive the reader.
 #pragma once
 
 #include <functional>
@@ -25,8 +25,8 @@ using base::Symbol;
 
 class ClusterReader {
  public:
-  // `other` gets the objects of kinds that scheduling does not read. True: it has taken the object,
-  // which then does not count as ignored.
+  // `other` receives objects of kinds that scheduling does not read. If it returns true, the object
+  // is not counted as ignored.
   using TakeOther = std::function<bool(const ObjectText&)>;
   explicit ClusterReader(snapshot::ClusterObjects& into, TakeOther other = {},
                          snapshot::Progress progress = {});
@@ -34,14 +34,14 @@ class ClusterReader {
   ClusterReader(const ClusterReader&) = delete;
   ClusterReader& operator=(const ClusterReader&) = delete;
 
-  // From now on, it also puts the controllers of pods there. `into` outlives it.
+  // Makes later reads also store the controllers of pods in `into`, which must outlive the reader.
   void readControllers(snapshot::Controllers& into) { controllers_ = &into; }
 
-  // A file, "-" for standard input, or a folder with all that is below it.
+  // Reads a file, standard input ("-"), or a folder with its subfolders.
   base::Status readPath(const std::string& path);
-  // `name`: what problems call the text.
+  // `name` identifies the text in error messages.
   base::Status readText(std::string_view text, const std::string& name);
-  // One object. Its line is 0 if it comes from no file.
+  // Reads one object. `found.line` is 0 if the object does not come from a file.
   void take(const ObjectText& found, const std::string& name);
 
   [[nodiscard]] const ReadReport& report() const { return report_; }
@@ -58,18 +58,19 @@ class ClusterReader {
   const TakeOther other_;
   const snapshot::Progress progress_;
   const std::unique_ptr<Decoders> decoders_;
-  std::set<std::string> vital_files_;  // pods, nodes or budgets came from them
+  std::set<std::string> vital_files_;  // files that contained pods, nodes or budgets
   ReadReport report_;
 };
 
-// Adds the object to `snapshot.admission` if it is of such a kind.
+// If the object's kind is in kAdmissionResources, adds it to `snapshot.admission` and returns true.
 bool takeAdmissionObject(const ObjectText& object, snapshot::Snapshot& snapshot);
 
-// The same for `snapshot.network_policies` and `snapshot.autoscalers`.
+// These do the same for `snapshot.autoscalers` and `snapshot.network_policies`.
 bool takeAutoscaler(const ObjectText& object, snapshot::Snapshot& snapshot);
 bool takeNetworkPolicy(const ObjectText& object, snapshot::Snapshot& snapshot);
 
-// Fills the snapshot, with what it lacks, from files and folders. They must hold a node.
+// Fills the snapshot from files and folders, and records in `snapshot.input` what they lack. Fails
+// if they contain no node.
 base::Status readSnapshot(const std::vector<std::string>& paths, snapshot::Snapshot& snapshot,
                           const snapshot::Progress& progress = {}, bool with_controllers = false);
 

@@ -17,11 +17,11 @@ using base::Symbol;
 inline constexpr std::string_view kStateApiVersion = "stowage.dev/v1alpha1";
 inline constexpr std::string_view kStateKind = "SchedulerState";
 
-// `watched`: the objects that the scheduler's informers hold. The nodes and pods of `state` replace
-// theirs; pods that only they know are added, such as the waiting pods of other schedulers.
+// Combines the scheduler's state with `watched`, the objects in its informers. Nodes and pods come
+// from `state`. Pods that are only in `watched`, such as other schedulers' pending pods, are added.
 snapshot::Snapshot snapshotOf(scheduling::SchedulerState state, snapshot::ClusterObjects watched);
 
-// One object on each line. Objects have only what scheduling reads (kubeapi/encode.h).
+// Writes one object per line, with only the fields that scheduling reads (kubeapi/encode.h).
 std::string snapshotJson(const snapshot::Snapshot& snapshot);
 
 // Reads an object of kind SchedulerState into the members that come from a running scheduler.

@@ -20,14 +20,14 @@ std::int64_t inMilliseconds(base::Duration duration) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
 }
 
-// Without extenders and the connection: those may name credentials.
+// Omits the extenders and the client connection, because they may refer to credentials.
 std::string configurationOf(const snapshot::Snapshot& snapshot) {
   config::SchedulerConfig config;
   config.profiles = snapshot.profiles;
   return config::schedulerConfigYaml(config, scheduling::pluginCatalogue());
 }
 
-// Each kind of pod once, and the order in which they came.
+// Writes each distinct pod once in "pods", and the order of arrival as indexes into that list.
 void encodeArrivals(const SchedulerMemory::Arrivals& arrivals, kubeapi::JsonOut& out) {
   std::unordered_map<const kubeapi::Pod*, std::size_t> numbers;
   std::vector<const kubeapi::Pod*> kinds;

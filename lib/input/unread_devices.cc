@@ -21,7 +21,7 @@ std::set<std::string> unreadDeviceResources(const snapshot::ClusterObjects& obje
       read =
           !report.refusals.if_used.contains(fmt::format("{}.{}", resource.plural, resource.group));
     } else if (origin == Origin::kScheduler && !std::is_same_v<T, kubeapi::ResourceClaimTemplate>) {
-      // The chart gives a scheduler all of these permissions, or none.
+      // The chart grants these permissions together, so one DeviceClass shows that all were read.
       read = read || !objects.all<kubeapi::DeviceClass>().empty();
     }
     if (!read) unread.insert(resource.plural);

@@ -1,5 +1,5 @@
-// Which resources of resource.k8s.io were not read, and what that means for answers. Pure
-// functions.
+// Finds the resource.k8s.io resources that were not read, and reports the pods that this affects.
+// Pure functions.
 #pragma once
 
 #include <set>
@@ -12,7 +12,7 @@
 
 namespace stowage::input {
 
-// For InputReport::unread.
+// Returns the plural names of the unread resources, for InputReport::unread.
 std::set<std::string> unreadDeviceResources(const snapshot::ClusterObjects& objects,
                                             const ReadReport& report, Origin origin);
 std::vector<snapshot::MissingInput> missingDevices(const snapshot::ClusterObjects& objects,

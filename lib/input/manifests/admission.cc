@@ -40,7 +40,8 @@ void setPodDefaults(kubeapi::PodSpec& spec) {
   }
 }
 
-// What the containers request comes before the pod's limit, except for huge pages.
+// Defaults missing pod-level requests to the containers' total, or else to the pod-level limit. For
+// huge pages, the limit takes precedence.
 void setPodLevelRequests(kubeapi::PodSpec& spec, const kubeapi::ResourceList& limits) {
   const auto huge = [](const auto& each) { return each.first.view().starts_with("hugepages-"); };
   kubeapi::ResourceList sum = sumOfContainers(spec, &kubeapi::Container::requests);
@@ -53,7 +54,7 @@ void setPodLevelRequests(kubeapi::PodSpec& spec, const kubeapi::ResourceList& li
   addMissing(*spec.pod_requests, limits);
 }
 
-// Empty: no amount of `lower` is above that of `upper`.
+// Describes the first amount in `lower` that exceeds its bound in `upper`, or returns "".
 std::string firstExcess(const kubeapi::ResourceList& lower, const kubeapi::ResourceList& upper,
                         std::string_view whose, std::string_view bound) {
   for (const auto& [name, amount] : lower) {
@@ -65,7 +66,8 @@ std::string firstExcess(const kubeapi::ResourceList& lower, const kubeapi::Resou
   return {};
 }
 
-// Defaults can make a pod invalid, and a misspelt resource would count as nothing.
+// Returns why the pod's resources are invalid, or "". The check is needed because defaults can make
+// a pod invalid, and because a misspelt resource would otherwise be ignored.
 std::string invalidResources(const kubeapi::PodSpec& spec, const kubeapi::ResourceList& limits) {
   for (const auto* containers : {&spec.containers, &spec.init_containers}) {
     for (const kubeapi::Container& container : *containers) {
@@ -107,7 +109,8 @@ Admission::Admission(const snapshot::Snapshot& snapshot)
           kubeapi::isExtendedResource(taint.key.view()))
         resource_taints_.emplace(taint.key, taint);
     }
-    // No object says which admission plugins are on. EKS and GKE have this one.
+    // The API does not show which admission plugins are enabled. EKS and GKE enable
+    // ExtendedResourceToleration, so recognise them by their node labels.
     for (const auto& [key, value] : node->meta.labels) {
       if (key.view().starts_with("eks.amazonaws.com/") ||
           key.view().starts_with("cloud.google.com/gke-"))
@@ -173,7 +176,7 @@ void Admission::setResources(kubeapi::Pod& pod, const JsonField& spec, Verdict& 
                                         pod.meta.ns.view(), name));
   }
   const bool has_requests = pod.spec.pod_requests && !pod.spec.pod_requests->empty();
-  // Older API servers default a second time, when they read the stored pod.
+  // Older API servers apply these defaults a second time, when they read the stored pod.
   if (!limits.empty() || (limit_ranges_first_ && has_requests))
     setPodLevelRequests(pod.spec, limits);
   for (const auto& [name, range] : ranges) {

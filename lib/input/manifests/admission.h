@@ -19,19 +19,21 @@ namespace stowage::input {
 class Admission {
  public:
   struct Verdict {
-    std::string refusal;  // empty: the pod is created
+    std::string refusal;  // why the pod is refused; empty if it is admitted
     std::vector<std::string> notes;
   };
 
   Admission() = default;
   explicit Admission(const snapshot::Snapshot& snapshot);
 
-  // An object of kAdmissionResources, in place of the one of its name. False: it is none.
+  // Adds the object, replacing any of the same name. Returns false if its kind is not in
+  // kAdmissionResources.
   bool add(std::string_view kind, const JsonField& object, const std::string& default_ns);
 
-  // `spec`: the JSON that the pod's spec was decoded from. It has more fields.
+  // Applies defaults to `pod` and validates it. `spec` is the JSON of the pod's spec, which has
+  // fields that kubeapi::Pod does not keep.
   Verdict admit(kubeapi::Pod& pod, const JsonField& spec) const;
-  // Empty: the claim is created.
+  // Returns why the claim would be refused, or "" if it is admitted.
   [[nodiscard]] std::string refusalOf(const kubeapi::PersistentVolumeClaim& claim) const;
 
  private:
@@ -52,17 +54,20 @@ class Admission {
   void tolerateResources(kubeapi::PodSpec& pod, Verdict& verdict) const;
 
   std::map<std::string, Priority> priorities_;
-  std::map<std::string, kubeapi::PodPtr> runtimes_;  // what each adds to a pod
+  // Maps each RuntimeClass to a pod that holds the fields which the class adds.
+  std::map<std::string, kubeapi::PodPtr> runtimes_;
   std::map<std::string, Namespace> namespaces_;
   // If the input has one object of a kind, it is taken to have all of them.
   std::set<std::string> complete_kinds_;
-  std::map<Symbol, kubeapi::Taint> resource_taints_;  // of nodes, by key
-  bool tolerates_resources_ = false;                  // ExtendedResourceToleration is on
-  bool limit_ranges_first_ = false;                   // before the defaults of spec.resources
+  // Node taints whose key is the name of an extended resource, indexed by that key.
+  std::map<Symbol, kubeapi::Taint> resource_taints_;
+  bool tolerates_resources_ = false;  // ExtendedResourceToleration is on
+  // Whether LimitRange defaults are applied before the pod-level defaults of spec.resources.
+  bool limit_ranges_first_ = false;
 };
 
-// Adds the values of matchLabelKeys and mismatchLabelKeys to their selectors. It is apart from
-// admit(), since the pods of one template differ in their labels.
+// Adds the values of matchLabelKeys and mismatchLabelKeys to their selectors. This is separate from
+// admit(), because the pods of one template can have different labels.
 void mergeLabelKeys(kubeapi::Pod& pod);
 
 }  // namespace stowage::input

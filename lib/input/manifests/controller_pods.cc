@@ -34,7 +34,8 @@ class PodController {
  private:
   [[nodiscard]] bool is(std::string_view kind) const { return owner_.kind == kind; }
 
-  // With the labels that all pods get, and the object whose selector default spreading reads.
+  // Sets the owner reference and the labels that the controller gives every pod. Also adds the
+  // controller object, because default topology spreading reads its selector.
   void setOwner() {
     kubeapi::Labels& labels = model_.meta.labels;
     kubeapi::OwnerReference& owner = model_.meta.owners.emplace_back(
@@ -88,7 +89,8 @@ class PodController {
         kubeapi::ObjectChange<T>{nullptr, std::make_shared<const T>(std::move(object))});
   }
 
-  // Their volumes come first, and take the place of the template's volumes of those names.
+  // Adds a volume for each claim template at the start of the pod's volumes, and removes any volume
+  // of the same name from the pod template.
   base::Status readClaimTemplates() {
     if (is("DaemonSet")) return {};
     std::vector<kubeapi::PodVolume> volumes;

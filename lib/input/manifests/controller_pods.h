@@ -14,11 +14,12 @@ struct PodOwner {
   std::string kind;
   std::string ns;
   std::string name;
-  std::string pod_prefix;  // of the names of its pods
+  std::string pod_prefix;  // the prefix of the pods' names
   std::string uid;
 };
 
-// A CronJob counts as one of its Jobs. Other kinds than those of Kubernetes add no labels.
+// Returns the pods that `owner` would create. A CronJob counts as one of its Jobs. Pods of custom
+// kinds get no controller labels, except those of a Rollout.
 base::Result<Workload> controllerPods(const PodOwner& owner, const PodTemplate& from,
                                       const ManifestOptions& options);
 

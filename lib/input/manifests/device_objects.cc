@@ -22,7 +22,7 @@ base::Status addDeviceObjectAs(const ManifestObject& object, scheduling::Scope s
   meta.ns = scope == scheduling::Scope::kNamespaced ? object.ns : "";
   meta.uid = "new/" + object.title();
   const auto old = cluster.find<T>(meta.ns, meta.name);
-  // Of two classes for one extended resource, the newer serves it.
+  // The creation time matters because the newest DeviceClass for an extended resource serves it.
   meta.creation_time = old != nullptr ? old->meta.creation_time : base::WallTime::max();
   if constexpr (std::is_same_v<T, kubeapi::ResourceClaim>) {
     if (old != nullptr) return {};
@@ -37,7 +37,8 @@ base::Status addDeviceObjectAs(const ManifestObject& object, scheduling::Scope s
   return {};
 }
 
-// Two mistakes for which the API server refuses a claim that would fit.
+// Rejects two mistakes that the API server refuses but the simulation would accept: a misplaced
+// deviceClassName, and adminAccess in a namespace that does not allow it.
 base::Status checkDeviceRequests(const ManifestObject& object,
                                  const snapshot::ClusterObjects& cluster) {
   const JsonField spec = object.fields()["spec"];

@@ -1,4 +1,4 @@
-// The objects of resource.k8s.io in a manifest, and NVIDIA's ComputeDomains.
+// Reads a manifest's resource.k8s.io objects and NVIDIA ComputeDomains for the simulation.
 #pragma once
 
 #include "input/manifests/manifest_objects.h"
@@ -6,7 +6,8 @@
 
 namespace stowage::input {
 
-// Ignores other kinds. A ResourceClaim that `cluster` has already stays as it is, with its devices.
+// Adds such an object to `into`, and ignores other kinds. A ResourceClaim that already exists in
+// `cluster` is left unchanged and keeps its devices.
 base::Status addDeviceObject(const ManifestObject& object, const snapshot::ClusterObjects& cluster,
                              Workload& into);
 

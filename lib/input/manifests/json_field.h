@@ -1,5 +1,5 @@
-// JsonField: a value in a JSON text, or its absence. What has another type than asked for counts as
-// absent. Builds no tree, so the depth of the text does not matter. A view: the text outlives it.
+// JsonField is a view of a JSON value that may be absent. A value of an unexpected type counts as
+// absent. No tree is built, so deep nesting is safe. The text must outlive the view.
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ class JsonField {
   [[nodiscard]] bool isTrue() const { return json_ == "true"; }
   [[nodiscard]] std::string text() const;
   [[nodiscard]] std::optional<std::int64_t> integer() const;
-  // Without the members that are no quantities.
+  // Reads the object as a resource list, and skips members that are not valid quantities.
   [[nodiscard]] kubeapi::ResourceList resources() const;
   [[nodiscard]] std::string_view json() const { return json_; }
 

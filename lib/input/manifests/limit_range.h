@@ -12,9 +12,10 @@
 
 namespace stowage::input {
 
-// Adds the resources of `defaults` that `list` lacks. False: there are none.
+// Adds the resources of `defaults` that `list` lacks. Returns true if any were added.
 bool addMissing(kubeapi::ResourceList& list, const kubeapi::ResourceList& defaults);
-// The most that the containers of a pod ask for at one time. `which`: requests or limits.
+// Returns the peak total of the containers that run at the same time. `which` selects requests or
+// limits.
 kubeapi::ResourceList sumOfContainers(const kubeapi::PodSpec& spec,
                                       kubeapi::ResourceList kubeapi::Container::* which);
 
@@ -22,9 +23,9 @@ class LimitRange {
  public:
   explicit LimitRange(const JsonField& object);
 
-  // True: a container has got a request.
+  // Applies the default requests and limits. Returns true if any container received a request.
   bool setDefaults(kubeapi::PodSpec& spec) const;
-  // Empty: it is allowed. `pod_limits`: spec.resources.limits.
+  // Describes the violated bound, or returns "". `pod_limits` is the pod's spec.resources.limits.
   [[nodiscard]] std::string violation(const kubeapi::PodSpec& spec,
                                       const kubeapi::ResourceList& pod_limits) const;
   [[nodiscard]] std::string violation(const kubeapi::PersistentVolumeClaim& claim) const;

@@ -86,7 +86,7 @@ class ManifestApplier {
     return {};
   }
 
-  // Of equal objects the last counts. Objects whose controller is in the manifest are its work.
+  // Keeps the last of any duplicates. Drops unused Helm hooks, and workloads whose owner is listed.
   std::vector<const ManifestObject*> distinct(const std::vector<ManifestObject>& all) {
     std::map<std::string, const ManifestObject*> last;
     const auto key = [](const ManifestObject& object) {
@@ -117,7 +117,7 @@ class ManifestApplier {
     return objects;
   }
 
-  // What the workloads depend on.
+  // Reads an object that affects the workloads, such as an autoscaler or a StorageClass.
   base::Status readSetting(const ManifestObject& object) {
     if (isAutoscaler(object)) {
       const JsonField spec = object.fields()["spec"];
@@ -143,7 +143,7 @@ class ManifestApplier {
     return {};
   }
 
-  // The title of that workload; empty: the object is no such Rollout.
+  // Returns the title() of the workload in a Rollout's spec.workloadRef, or "" if there is none.
   static std::string workloadRefOf(const ManifestObject& object) {
     if (object.kind != "Rollout") return {};
     const JsonField target = object.fields()["spec"]["workloadRef"];
@@ -270,7 +270,7 @@ class ManifestApplier {
     return status;
   }
 
-  // The last workloads are those of the templates.
+  // Applies gang settings to the workloads just added, of which there is one per template.
   void readGang(const ManifestObject& object, std::span<const PodTemplate> templates) {
     for (const std::string& each :
          readGangOf(object, templates, std::span(workloads_).last(templates.size())))
@@ -278,7 +278,7 @@ class ManifestApplier {
   }
 
   base::Status readCustom(const ManifestObject& object, std::size_t running) {
-    // These hold templates for other objects.
+    // Kinds with these suffixes only hold templates for other objects, and create no pods.
     const bool describes =
         std::ranges::any_of(std::array{"Template", "Runtime", "Policy", "Class", "Definition"},
                             [&](const char* end) { return object.kind.ends_with(end); });
@@ -332,7 +332,7 @@ class ManifestApplier {
     return owner;
   }
 
-  // Without spec.replicas, kubectl apply keeps today's number. An autoscaler leaves 0 alone.
+  // Without spec.replicas, kubectl apply keeps the current count. Autoscalers do not raise a 0.
   void scale(const ManifestObject& object, std::size_t running, PodTemplate& from) {
     if (!from.parent["replicas"].given()) from.count = std::max(from.count, running);
     if (const auto rollout = rollouts_.find(object.title()); rollout != rollouts_.end()) {
@@ -417,22 +417,22 @@ class ManifestApplier {
   }
 
   ManifestOptions options_;
-  snapshot::ClusterObjects cluster_;  // with the settings of the manifest
+  snapshot::ClusterObjects cluster_;  // includes the objects that readSetting() added
   RunningPods running_;
   bool all_classes_;
   std::vector<std::string> idle_hooks_;
   Workload shared_;                               // what belongs to no single workload
-  std::map<std::string, std::size_t> namesakes_;  // by ns/name: objects that may have pods
-  std::map<std::string, std::size_t> least_;  // replicas, by the title of an autoscaler's target
+  std::map<std::string, std::size_t> namesakes_;  // counts possible workloads by ns/name
+  std::map<std::string, std::size_t> least_;      // minimum replicas, by the autoscaled workload
   std::map<std::string, std::size_t>
       rollouts_;                  // replicas, by the title of a Rollout's workloadRef
-  std::set<std::string> titles_;  // of built-in workloads
+  std::set<std::string> titles_;  // the title() of each built-in workload
   std::vector<Workload> workloads_;
 
   std::vector<std::string> notes_;
   std::set<std::string> noted_;
   std::map<std::string, std::vector<std::string>> left_out_;  // names by kind
-  std::string unreadable_;                                    // why the last of them was
+  std::string unreadable_;  // the last error from reading a custom resource
   std::vector<std::string> replacing_;
   std::vector<std::string> without_requests_;
 };

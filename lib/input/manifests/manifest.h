@@ -1,5 +1,5 @@
-// Manifest: what files for `kubectl apply` ask of the scheduler. Their classes, claims, volumes
-// and autoscalers count for the workloads of all the files, in any order. Not thread safe.
+// Manifest holds the workloads that `kubectl apply` would create from some files. Classes, claims,
+// volumes and autoscalers apply to the workloads of all files, in any order. Not thread safe.
 #pragma once
 
 #include <string>
@@ -13,13 +13,13 @@ namespace stowage::input {
 
 struct Manifest {
   std::vector<Workload> workloads;
-  std::vector<std::string> notes;  // what the answer assumes or leaves out, a line each
+  std::vector<std::string> notes;  // what the simulation assumes or omits, one line each
 };
 
-// `name` is what errors call the text. Fails when nothing in it asks for pods.
+// Reads a manifest. `name` identifies the text in errors. Fails if it contains no workload.
 base::Result<Manifest> readManifest(TextWindow& text, const std::string& name,
                                     const ManifestOptions& options);
-// Files and folders. "-" is standard input.
+// Reads a manifest from files and folders. The path "-" means standard input.
 base::Result<Manifest> readManifestFiles(const std::vector<std::string>& paths,
                                          const ManifestOptions& options);
 

@@ -23,7 +23,7 @@ bool isGangKey(std::string_view key) {
          key == kGangDisruptionMode;
 }
 
-// With the labels, since people mix them up.
+// Returns both the annotations and the labels of the object, because users confuse the two.
 std::vector<std::pair<std::string, JsonField>> marksOf(const JsonField& object) {
   auto marks = object["metadata"]["annotations"].members();
   for (auto& label : object["metadata"]["labels"].members()) marks.push_back(std::move(label));
@@ -37,7 +37,7 @@ std::string topologyKeyOf(const JsonField& object) {
   return {};
 }
 
-// Their operators create one PodGroup for all pods (docs/guides/gangs.md).
+// Returns true if the kind's operator creates one PodGroup for all pods (docs/guides/gangs.md).
 bool getsPodGroup(std::string_view kind) {
   constexpr std::array<std::string_view, 9> kKinds = {"RayCluster", "RayJob", "RayService",
                                                       "PyTorchJob", "TFJob",  "XGBoostJob",
@@ -61,7 +61,8 @@ void annotate(std::span<Workload> workloads, std::string_view key, const std::st
   }
 }
 
-// Returns a note; empty: the object states no topology key that its operator would honour.
+// Annotates the pods as the gang that the object's operator would create, and returns a note about
+// this assumption. Returns "" if the object has no topology key that its operator would honour.
 std::string assumeOperatorsGang(const ManifestObject& object,
                                 std::span<const PodTemplate> templates,
                                 std::span<Workload> workloads) {
@@ -83,7 +84,8 @@ std::string assumeOperatorsGang(const ManifestObject& object,
       object.title(), key);
 }
 
-// A job depends only on jobs before it.
+// Returns the startup step of each replicated job. One pass is enough, because a job can depend
+// only on jobs that are listed before it.
 std::vector<std::size_t> stepsOfJobSet(const JsonField& spec) {
   const bool in_order = spec["startupPolicy"]["startupPolicyOrder"].text() == "InOrder";
   std::map<std::string, std::size_t> by_name;
@@ -124,7 +126,7 @@ void readSteps(const ManifestObject& object, std::span<const PodTemplate> templa
 
 void noteMarks(const ManifestObject& object, const JsonField& pod, const Workload& workload,
                std::vector<std::string>& notes) {
-  // The decoder keeps only annotations that are spelt right.
+  // Look for misspelt keys in the raw JSON, because the decoder drops unknown annotations.
   for (const auto& [key, value] : marksOf(pod)) {
     if (const auto intended = scheduling::intendedGangKey(key); !intended.empty())
       notes.push_back(
@@ -205,7 +207,7 @@ void findHangingGangs(const snapshot::ClusterObjects& objects, std::span<Workloa
       at_first += count;
       if (count < part->pods.size()) advice = part->how_to_hasten;
     }
-    // Members that run already let the next ones be created.
+    // If some members already run, the controller can create the next ones.
     const bool runs = std::ranges::any_of(parts, [](const Workload* part) {
       return std::ranges::any_of(part->replaced,
                                  [](const auto& pod) { return !pod->spec.node_name.empty(); });

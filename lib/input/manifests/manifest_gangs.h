@@ -1,5 +1,6 @@
-// The gangs of a manifest: those that an operator makes, those whose pods are never all created,
-// and marks that have no effect. Pure functions.
+// Analyses the gangs (pods that are scheduled all or nothing) of a manifest. It finds gangs that an
+// operator would create, gangs that can never reach their minimum size, and gang labels or
+// annotations that have no effect. Pure functions.
 #pragma once
 
 #include <span>
@@ -12,8 +13,8 @@
 
 namespace stowage::input {
 
-// Completes the workloads of one object, which were made from `templates` in this order. Returns
-// notes.
+// Sets the gang annotations and the startup order of one object's workloads. workloads[i] must have
+// been created from templates[i]. Returns notes for the user.
 std::vector<std::string> readGangOf(const ManifestObject& object,
                                     std::span<const PodTemplate> templates,
                                     std::span<Workload> workloads);

@@ -59,7 +59,7 @@ base::Status needsRendering(const std::string& path, std::string_view what, shel
   return base::invalid(fmt::format("{} is {}; run: {}", path, what, render.text()));
 }
 
-// Its files are not what is applied: patches and values are missing.
+// Rejects a Helm chart or a Kustomize input, whose values and patches have not been applied yet.
 base::Status checkRendered(const std::filesystem::path& path) {
   std::error_code error;
   const bool is_folder = std::filesystem::is_directory(path, error);

@@ -1,4 +1,4 @@
-// ManifestObject: an object of a manifest, and what its kind has to do with pods. Value type.
+// ManifestObject holds one object of a manifest, and says whether it can create pods. Value type.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@
 namespace stowage::input {
 
 struct ManifestObject {
-  // `default_ns`: if it names no namespace.
+  // `default_ns` is used if the object has no namespace.
   ManifestObject(const ObjectText& object, std::string in_file, const std::string& default_ns);
 
   [[nodiscard]] ObjectText text() const { return {api_version, kind, json, line}; }
@@ -22,13 +22,13 @@ struct ManifestObject {
   [[nodiscard]] std::string title() const;  // "Deployment default/web"
   [[nodiscard]] std::string_view group() const;
 
-  // Pod, Deployment and so on, in any version.
+  // Returns true for Pod, Deployment and the other built-in workloads, in any API version.
   [[nodiscard]] bool isBuiltInWorkload() const;
-  // Of such a workload: the only version that the API server serves.
+  // Returns the only apiVersion that is served for a built-in workload, or "" for other kinds.
   [[nodiscard]] std::string_view servedVersion() const;
-  // Service, ConfigMap, Role and so on.
+  // Returns true for kinds that never create pods, such as Service, ConfigMap and Role.
   [[nodiscard]] bool surelyMakesNoPods() const;
-  // A hook that only helm test, uninstall or rollback creates.
+  // Returns true for a Helm hook that is created only by helm test, uninstall or rollback.
   [[nodiscard]] bool isIdleHelmHook() const;
 
   std::string api_version;
@@ -38,14 +38,15 @@ struct ManifestObject {
   std::string file;
   std::string ns;
   std::string name;
-  bool generated_name = false;  // `name` is only how the name begins
+  bool generated_name = false;  // `name` holds the prefix from metadata.generateName
 };
 
 // Reads files and folders. The error for an input of Kustomize or Helm says what to pipe instead.
 base::Result<std::vector<ManifestObject>> readManifestObjects(const std::vector<std::string>& paths,
                                                               bool recursive, const std::string& ns,
                                                               std::vector<std::string>& notes);
-// `error`, unless the file that caused it is a template.
+// If `file` looks like an unrendered template, returns an error that says so. Otherwise returns
+// `error` unchanged.
 base::Status blameTemplate(const std::string& file, base::Status error);
 
 }  // namespace stowage::input

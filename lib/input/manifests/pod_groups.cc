@@ -18,7 +18,7 @@ base::Status addPodGroupAs(const ManifestObject& object, const Admission& admiss
   group->meta.ns = object.ns;
   group->meta.uid = "new/" + object.title();
   if (std::is_same_v<T, kubeapi::PodGroup> && !group->priority) {
-    // It gets its priority by the rules for pods.
+    // A PodGroup gets its priority by the same rules as a pod, so admit a dummy pod to find it.
     kubeapi::Pod pod;
     admission.admit(pod, object.fields()["spec"]);
     group->priority = pod.spec.priority;

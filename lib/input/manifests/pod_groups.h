@@ -6,7 +6,7 @@
 
 namespace stowage::input {
 
-// Adds the object to `into.objects` if it is of an API that the scheduler reads.
+// Adds the PodGroup to `into.objects` if the scheduler supports its API group.
 base::Status addPodGroup(const ManifestObject& object, const Admission& admission, Workload& into);
 
 }  // namespace stowage::input

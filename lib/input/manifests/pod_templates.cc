@@ -69,7 +69,8 @@ base::Result<std::size_t> podCountOf(const JsonField& object) {
   };
   const std::size_t parallel = number("parallelism", 1);
   const std::size_t of_job = std::min(parallel, number("completions", parallel));
-  // count: Elastic; minReplicas and numOfHosts: Ray. Some kinds have a list of instances.
+  // Elastic uses `count`, and Ray uses `minReplicas` and `numOfHosts`. In some kinds, `instances`
+  // is a list rather than a number, and is then ignored.
   const std::size_t instances = object["instances"].integer() ? number("instances", 1) : 1;
   const std::size_t replicas =
       std::max(number("replicas", number("count", instances)), number("minReplicas", 0));

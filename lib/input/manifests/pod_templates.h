@@ -11,17 +11,17 @@
 namespace stowage::input {
 
 struct PodTemplate {
-  JsonField pod;     // has metadata and spec
-  JsonField parent;  // has the template, and may have a selector and claim templates
+  JsonField pod;     // the template itself, with metadata and spec
+  JsonField parent;  // the enclosing object, which may have a selector and claim templates
   std::size_t count = 1;
   std::string path;  // "spec.template"
 };
 
-// The pods that run at one time by the fields of this object, such as replicas. Without any: 1.
+// Returns how many pods run at once according to fields such as replicas. The default is 1.
 base::Result<std::size_t> podCountOf(const JsonField& object);
 
-// Of a kind that Kubernetes does not have. A template is a field with "template" in its name and
-// with spec.containers. Its count is the product of the counts of all objects around it.
+// Finds the pod templates in a custom resource. A template is a field that has "template" in its
+// name and contains spec.containers. Its count is the product of the enclosing objects' counts.
 base::Result<std::vector<PodTemplate>> findPodTemplates(const JsonField& spec);
 
 }  // namespace stowage::input

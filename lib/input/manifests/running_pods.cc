@@ -20,7 +20,7 @@ bool goesOn(const kubeapi::Pod& pod) {
   return !kubeapi::isTerminal(pod) && !pod.meta.deletion_time;
 }
 
-// The controller of the pod's controller. Empty: none is known.
+// Returns the ownerKey() of the controller of the pod's controller, or "" if it is unknown.
 std::string secondOwner(const kubeapi::Pod& pod, const kubeapi::OwnerReference& first,
                         const snapshot::ClusterObjects& cluster) {
   const Symbol& ns = pod.meta.ns;
@@ -34,7 +34,7 @@ std::string secondOwner(const kubeapi::Pod& pod, const kubeapi::OwnerReference& 
     return owner_of(cluster.find<kubeapi::ReplicationController>(ns, first.name));
   if (first.kind.view() != "ReplicaSet") return {};
   if (const auto set = cluster.find<kubeapi::ReplicaSet>(ns, first.name)) return owner_of(set);
-  // Many inputs lack ReplicaSets. That of a Deployment is called NAME-HASH.
+  // Many inputs lack ReplicaSets, so derive the Deployment from the ReplicaSet's name, NAME-HASH.
   static const Symbol key("pod-template-hash");
   const Symbol* hash = pod.meta.labels.find(key);
   std::string_view name = first.name.view();

@@ -1,4 +1,4 @@
-// RunningPods: finds the pods that a workload has in a cluster today. Thread safe. The objects
+// RunningPods finds the existing pods of a workload. It is thread safe. The cluster's objects must
 // outlive it.
 #pragma once
 
@@ -16,7 +16,8 @@ class RunningPods {
  public:
   explicit RunningPods(const snapshot::ClusterObjects& cluster);
 
-  // Without pods that have ended or are being deleted. A CronJob has none: its next Job adds pods.
+  // Returns the workload's pods, except those that have ended or are being deleted. Returns none
+  // for a CronJob, because its next Job adds pods instead of replacing them.
   [[nodiscard]] std::vector<kubeapi::PodPtr> of(const std::string& kind, const std::string& ns,
                                                 const std::string& name) const;
 

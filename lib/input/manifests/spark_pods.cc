@@ -17,7 +17,7 @@ constexpr double kLeastOverheadMib = 384;
 constexpr double kLargestSparkNumber = 1e9;
 constexpr std::size_t kLargestSparkTemplate = 1 << 20;
 
-// The fields of the application go before its sparkConf.
+// Reads the settings of a Spark application. Its own fields take precedence over its sparkConf.
 class SparkSettings {
  public:
   explicit SparkSettings(const JsonField& spec) : spec_(spec) {}
@@ -28,7 +28,7 @@ class SparkSettings {
     return value.json().starts_with('"') ? value.text() : std::string(value.json());
   }
 
-  // `is_size`: as for a JVM, "512m" or "4g"; the result is in MiB.
+  // If `is_size` is set, the value is a JVM size such as "512m" or "4g", and the result is in MiB.
   double number(const JsonField& field, const std::string& key, double otherwise,
                 bool is_size = false) {
     const std::string given = base::lowerCase(text(field, key));
@@ -86,7 +86,7 @@ class SparkSettings {
     return role == "driver" && spec_["server"].given() ? spec_["server"] : spec_[role];
   }
 
-  // Copies and dumps of the tree are recursive.
+  // Parses the field with a depth limit, because the JSON library copies and prints recursively.
   nlohmann::json objectOf(const JsonField& field) {
     constexpr int kDeepest = 40;
     bool too_large = field.json().size() > kLargestSparkTemplate;

@@ -1,4 +1,4 @@
-// The pods of a SparkApplication, whose sizes and number stand beside their templates.
+// Derives the pods of a SparkApplication, which sets their sizes and number outside its templates.
 // Sources: the API of kubeflow/spark-operator v1beta2, and "Running Spark on Kubernetes" of
 // Spark 4.
 #pragma once
@@ -12,7 +12,7 @@ namespace stowage::input {
 
 bool isSparkApplication(const ManifestObject& object);
 
-// A spec as JSON, in which findPodTemplates() finds the driver and the first executors.
+// Returns a JSON spec in which findPodTemplates() finds the driver and the initial executors.
 base::Result<std::string> sparkPodsOf(const ManifestObject& object);
 
 }  // namespace stowage::input

@@ -7,7 +7,7 @@
 namespace stowage::input {
 namespace {
 
-// Each name is between blanks.
+// Each name has a space on both sides, so that a search for " name " matches only whole names.
 constexpr std::string_view kPodSpecFields =
     " activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy"
     " enableServiceLinks ephemeralContainers evictionResponders hostAliases hostIPC hostNetwork"

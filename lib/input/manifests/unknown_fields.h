@@ -11,7 +11,7 @@ namespace stowage::input {
 
 // Each returns paths such as "containers[0].resources.request".
 std::vector<std::string> unknownPodFields(const JsonField& pod_spec);
-// Of a workload of Kubernetes that has spec.template, without the pod's spec.
+// Checks the spec of a built-in workload that has spec.template, but not the pod spec inside it.
 std::vector<std::string> unknownControllerFields(const JsonField& spec);
 
 }  // namespace stowage::input

@@ -16,7 +16,7 @@
 namespace stowage::input {
 namespace {
 
-// Takes of the metadata what a template can have.
+// Decodes the spec, and only the labels, annotations and owner references of the metadata.
 template <typename T>
 base::Result<T> decodeNew(const JsonField& object, const std::string& ns) {
   const JsonField meta = object["metadata"];
@@ -32,7 +32,8 @@ base::Result<T> decodeNew(const JsonField& object, const std::string& ns) {
 }
 
 // A pod with spec.nodeName bypasses the scheduler. The kubelet admits it if the node has the
-// resources and labels, whatever its NoSchedule taints are. This pod fits under the same rules.
+// resources and labels, despite NoSchedule taints. This function simulates that by replacing
+// nodeName with a node affinity and a toleration.
 void requireItsNode(kubeapi::PodSpec& spec) {
   auto& required = spec.affinity.node_required;
   if (!required) required.emplace().terms.emplace_back();

@@ -32,7 +32,8 @@ std::string cleanedField(std::string_view raw) {
       text.replace(at, blank.size(), " ");
   }
   std::string_view field = base::trimmed(text);
-  if (field.starts_with('\'')) field.remove_prefix(1);  // a spreadsheet's mark for text
+  // Spreadsheets use a leading apostrophe to mark a field as text.
+  if (field.starts_with('\'')) field.remove_prefix(1);
   return std::string(field);
 }
 

@@ -1,5 +1,5 @@
 // CsvReader: the records of a text in the format of RFC 4180, with any separator and any line ends.
-// A view: the text outlives it. Not thread safe.
+// The text must outlive the reader. Not thread safe.
 #pragma once
 
 #include <cstddef>
@@ -14,9 +14,9 @@ inline constexpr std::size_t kMaxCsvFields = 20000;  // more than a spreadsheet 
 
 struct CsvRecord {
   std::size_t line = 0;  // where it begins, counted from 1
-  // In UTF-8, without control characters and without blanks at their ends. No empty one is last.
+  // The fields in UTF-8, trimmed and without control characters. Trailing empty fields are removed.
   std::vector<std::string> fields;
-  bool has_open_quote = false;       // so it reaches to the end of the text
+  bool has_open_quote = false;       // an unclosed quote extended the record to the end of the text
   bool has_too_many_fields = false;  // reading has stopped at kMaxCsvFields
 
   // Empty if the record has no such column.
@@ -29,7 +29,7 @@ class CsvReader {
  public:
   CsvReader(std::string_view text, char separator) : text_(text), separator_(separator) {}
 
-  // nullopt: the end.
+  // Returns the next record, or nullopt at the end of the text.
   std::optional<CsvRecord> next();
 
  private:
@@ -38,7 +38,7 @@ class CsvReader {
   std::size_t line_ = 1;
 };
 
-// With quotes if it needs them. A spreadsheet takes it as text, never as a formula.
+// Formats a CSV field, quoted if necessary, and escaped so that it is never read as a formula.
 std::string csvField(std::string_view text);
 
 }  // namespace stowage::input

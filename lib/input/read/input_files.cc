@@ -29,7 +29,7 @@ base::Result<std::vector<std::string>> filesOfFolder(const std::string& path, bo
   for (; !error && entries != fs::recursive_directory_iterator(); entries.increment(error)) {
     if (!recursive) entries.disable_recursion_pending();
     last = entries->path();
-    // A link to nothing is a file that cannot be read.
+    // Include dangling symbolic links, so that they are reported as unreadable files.
     std::error_code unknown;
     if (hasNameOfObjects(last) && (entries->is_regular_file(unknown) || unknown))
       files.push_back(last);

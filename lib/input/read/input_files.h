@@ -13,7 +13,7 @@ namespace stowage::input {
 
 struct FileOptions {
   bool recursive = true;
-  // In a folder, a file that is no Kubernetes input gives a note instead of an error.
+  // If true, a file in a folder that is not Kubernetes input produces a note instead of an error.
   bool skip_foreign = true;
 };
 
@@ -31,17 +31,17 @@ struct ListRead {
 struct FilesRead {
   std::size_t files = 0;
   std::vector<std::string> notes;
-  // Also empty files of folders, which get no note, and dumps that end in a log. Their first
-  // objects may have been taken.
+  // Files that were not read to the end, although their first objects may have been delivered. This
+  // includes empty files in folders, which get no note, and dumps that end inside a log.
   std::vector<SkippedFile> skipped = {};
   std::vector<ListRead> lists = {};
 };
 
-// What messages call the file.
+// Returns the name to use in messages: the path, or "standard input" for "-".
 std::string nameOfFile(const std::string& path);
 
-// A path is a file, a folder, or "-" for standard input. Of a folder, *.json, *.yaml and *.yml are
-// read, also with .gz behind, in the order of their names.
+// Calls `take` for each object. A path is a file, a folder, or "-" for standard input. In a folder,
+// *.json, *.yaml and *.yml files, also with the suffix .gz, are read in the order of their names.
 base::Result<FilesRead> eachObjectIn(
     const std::vector<std::string>& paths, const FileOptions& options,
     const std::function<void(const ObjectText&, const std::string& file)>& take);

@@ -15,7 +15,7 @@ namespace {
 
 constexpr int kDeepestList = 8;
 
-// Walks through the text and keeps no more of it than the object that it is in.
+// Splits a JSON text into objects, and keeps only the current object in memory.
 class Cutter {
  public:
   Cutter(TextWindow& text, const std::string& name, ObjectSink& sink, std::size_t lines_before)
@@ -41,7 +41,7 @@ class Cutter {
     ++at_;
     return true;
   }
-  // Everything up to here has been dealt with.
+  // Discards the text before the current position.
   void done() { text_.skip(std::exchange(at_, 0)); }
   bool fail(std::string what) {
     if (problem_.empty()) problem_ = std::move(what);
@@ -53,18 +53,18 @@ class Cutter {
     return errorAt(name_, lines_before_ + text_.line(at_), problem_);
   }
 
-  // The bytes of the value that begins here; 0: it has no end.
+  // Returns the length of the value at the current position, or 0 if it is incomplete or too large.
   std::size_t length() {
     for (;;) {
       const std::string_view rest = text_.text().substr(at_);
       const std::size_t length = kubeapi::JsonScan::lengthOfValue(rest);
-      // At the very end a number may go on.
+      // A value that reaches the end of the buffer may be a number with more digits to come.
       if (length > 0 && length < rest.size()) return length;
       if (rest.size() > limits::kObjectBytes) {
         fail(objectTooLarge());
         return 0;
       }
-      // more() ends the view, also at the end of the text.
+      // Inspect `rest` now, because more() invalidates it even when it returns false.
       const bool open = !rest.empty() && std::string_view("{[\"").find(rest.front()) < 3;
       if (text_.more()) continue;
       if (length == 0 && open) fail(kCutOff);
@@ -72,7 +72,7 @@ class Cutter {
     }
   }
 
-  // An object, a List or an array of them.
+  // Reads an object, a List, or an array of them.
   bool value(int depth) {
     if (depth > kDeepestList) return fail("lists are nested too deep");
     return peek() == '[' ? elements(depth) : object(depth);
@@ -95,7 +95,7 @@ class Cutter {
     std::string name = text();
     return take(':') ? std::optional(std::move(name)) : std::nullopt;
   }
-  // A string without escapes.
+  // Reads a string, without decoding escape sequences.
   std::string text() {
     const std::size_t size = length();
     std::string value(size < 2 ? "" : text_.text().substr(at_ + 1, size - 2));
@@ -103,7 +103,7 @@ class Cutter {
     return value;
   }
 
-  // Passes the value of a member.
+  // Skips a member's value, but stores kind and apiVersion in `type`.
   bool member(std::string_view name, ObjectType& type) {
     if (peek() == '"' && (name == "kind" || name == "apiVersion")) {
       (name == "kind" ? type.kind : type.api_version) = text();
@@ -127,7 +127,7 @@ class Cutter {
       if (!member(*name, type)) return false;
       if (at_ - begin > limits::kObjectBytes) return fail(objectTooLarge());
     }
-    // The items of an empty list of Go are null.
+    // Go encodes an empty List with "items": null, which the loop above does not recognise.
     if (type.kind.ends_with("List") && !has_spec) {
       sink_.beginList(type);
       sink_.endList(type);
@@ -142,7 +142,7 @@ class Cutter {
     return true;
   }
 
-  // From the items of a List to its end.
+  // Reads the rest of a List, starting at its array of items.
   bool list(ObjectType type, int depth) {
     sink_.beginList(type);
     if (!elements(depth)) return false;
@@ -158,7 +158,7 @@ class Cutter {
   const std::string& name_;
   ObjectSink& sink_;
   const std::size_t lines_before_;
-  std::size_t at_ = 0;  // in text_.text()
+  std::size_t at_ = 0;  // the current offset in text_.text()
   std::string problem_;
 };
 

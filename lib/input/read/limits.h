@@ -7,16 +7,18 @@
 
 namespace stowage::input::limits {
 
-// Of a file, and of what gzip makes of it.
+// The maximum size of a file, both before and after decompression.
 inline constexpr std::uint64_t kFileBytes = std::uint64_t{4} << 30;
-// yaml-cpp counts bytes in an int.
+// YAML has a lower limit, because yaml-cpp counts bytes in an int.
 inline constexpr std::uint64_t kYamlBytes = std::uint64_t{1} << 30;
-// As JSON, with aliases written out.
+// The maximum size of one object as JSON, with YAML aliases expanded.
 inline constexpr std::size_t kObjectBytes = std::size_t{16} << 20;
-// The schemas of CustomResourceDefinitions are far deeper than pods.
+// The maximum nesting depth. It allows for CustomResourceDefinitions, which are far deeper than
+// pods.
 inline constexpr std::size_t kDepth = 200;
 
-// What gzip and aliases may make of a text: kFreeBytes, and so many times its size.
+// Decompression and YAML aliases may each expand a text to kFreeBytes plus their factor times the
+// original size.
 inline constexpr std::uint64_t kFreeBytes = std::uint64_t{8} << 20;
 inline constexpr std::uint64_t kGzipFactor = 500;
 inline constexpr std::uint64_t kAliasFactor = 10;

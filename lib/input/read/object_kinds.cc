@@ -21,7 +21,7 @@ const KnownKind* kindNamed(std::string_view kind) {
   return nullptr;
 }
 
-// "replication-controllers", "resource-quota", "pvcs".
+// Returns the kind for a name such as "replication-controllers" or "pvcs", or null.
 const KnownKind* kindOfWord(std::string word) {
   std::erase(word, '-');
   if (word == "pvs") return kindNamed("PersistentVolume");
@@ -31,7 +31,8 @@ const KnownKind* kindOfWord(std::string word) {
   return found == knownKinds().end() ? kindNamed(word) : &*found;
 }
 
-// The groups of custom resources have a dot. Longhorn has a kind Node, and Knative a Service.
+// Distinguishes known kinds from custom resources of the same name, such as Longhorn's Node and
+// Knative's Service. The group of a custom resource always contains a dot.
 bool mayBeOfGroup(std::string_view api_version, const KnownKind& known) {
   const std::size_t slash = api_version.find('/');
   const std::string_view group =
@@ -58,7 +59,8 @@ const KnownKind* inferKind(const ObjectText& object, const std::string& file) {
   const std::string_view meta = jsonMember(object.json, "metadata");
   if (jsonMember(meta, "name").empty()) return nullptr;
   if (!object.kind.empty()) return kindOfFields(object.json);
-  // "/apis/apps/v1/namespaces/shop/replicasets/web", until Kubernetes 1.19.
+  // Up to Kubernetes 1.19, selfLink names the resource, as in
+  // "/apis/apps/v1/namespaces/shop/replicasets/web".
   if (const std::filesystem::path link = textMember(meta, "selfLink"); !link.empty()) {
     const KnownKind* known = kindOfWord(link.parent_path().filename());
     const bool of_group =
@@ -66,7 +68,7 @@ const KnownKind* inferKind(const ObjectText& object, const std::string& file) {
     return of_group ? known : nullptr;
   }
   if (const KnownKind* known = kindOfFields(object.json)) return known;
-  // Folders of pods and nodes also hold their metrics and events.
+  // Never infer Pod or Node from the path, because their folders also hold metrics and events.
   const KnownKind* known = kindOfPath(file);
   return known == nullptr || (known->kind != "Pod" && known->kind != "Node") ? known : nullptr;
 }
@@ -121,7 +123,8 @@ const KnownKind* kindOfPath(const std::string& file) {
   const std::string name = path.filename();
   const std::string stem = name.substr(0, name.find('.'));
   if (const KnownKind* known = kindOfWord(stem)) return known;
-  // A dump names its folders after namespaces, and one may be called "services".
+  // Ignore the folder of an events file. A dump names folders after namespaces, and a namespace may
+  // be called "services".
   return stem == "events" ? nullptr : kindOfWord(path.parent_path().filename());
 }
 

@@ -20,7 +20,8 @@ struct KnownKind {
   std::string_view kind;
   std::string api_version;
   bool namespaced = true;
-  // kNone: it only tells how many pods there should be. kIfUsed: many clusters do not serve it.
+  // How much the input needs this kind. A kNone kind only shows how many pods should exist. A
+  // kIfUsed kind matters only if pods use it, and many clusters do not serve it.
   enum class Need : std::uint8_t { kNone, kIfUsed, kOptional, kRequired } need = Need::kNone;
 
   [[nodiscard]] std::string version() const {
@@ -28,22 +29,24 @@ struct KnownKind {
   }
 };
 
-// What scheduling and admission read, and other controllers of pods.
+// Returns the kinds that scheduling and admission read, plus other controllers of pods.
 const std::vector<KnownKind>& knownKinds();
 
-// A slice, claim or template from before resource.k8s.io/v1beta1, which has other fields.
+// Returns true for a slice, claim or template older than resource.k8s.io/v1beta1, whose fields
+// differ.
 bool hasOldDeviceFields(const ObjectText& object);
 
-// Null: another kind. Case and older versions do not matter. Without a kind, or with an unknown
-// one of a built-in group, the object's selfLink, its fields and the path of its `file` decide.
+// Returns the object's entry in knownKinds(), or null. Letter case and older API versions are
+// tolerated. A missing kind is inferred from the selfLink, the fields or the path `file`. An
+// unknown kind in a built-in group is inferred from the fields.
 const KnownKind* knownKindOf(const ObjectText& object, const std::string& file);
 
 // The kind after which a file or its folder is named: shop/pods.json, pvcs/shop.json.
 const KnownKind* kindOfPath(const std::string& file);
 
-// The JSON of a member; empty: there is none.
+// Returns the JSON text of a member, or "" if it is missing.
 std::string_view jsonMember(std::string_view object, std::string_view name);
-// Empty: there is no such member, or it is no text.
+// Returns the value of a string member, or "" if it is missing or not a string.
 std::string textMember(std::string_view object, std::string_view name);
 
 }  // namespace stowage::input

@@ -1,5 +1,6 @@
-// ObjectSink: takes the objects that the readers of JSON and YAML find, and gives items the type of
-// their List: what the API server lists has none. Private to lib/input/read. Not thread safe.
+// ObjectSink receives objects from the JSON and YAML readers. It fills in an item's kind and
+// apiVersion from its List, because the API server omits them in list items. Private to
+// lib/input/read. Not thread safe.
 #pragma once
 
 #include <cstddef>
@@ -19,11 +20,12 @@ struct ObjectType {
 
 class ObjectSink {
  public:
-  // Both outlive the sink.
+  // Both callbacks must outlive the sink.
   ObjectSink(const TakeObject& take, const TakeList& take_list)
       : take_(take), take_list_(take_list) {}
 
-  // `type`: as far as it stands before the items. With sorted keys, the kind comes behind them.
+  // `type` holds only the fields read before the items. If keys are sorted, "kind" follows "items"
+  // and is first known in endList().
   void beginList(const ObjectType& type);
   void object(const ObjectType& type, std::string_view json, std::size_t line);
   void endList(const ObjectType& type);
@@ -37,7 +39,7 @@ class ObjectSink {
   struct List {
     ObjectType type;
     std::size_t items = 0;
-    std::deque<Item> waiting = {};  // for the kind
+    std::deque<Item> waiting = {};  // items held back until the List's type is known
   };
   void takeItem(const ObjectType& list, ObjectText item) const;
 

@@ -13,11 +13,11 @@ namespace stowage::input {
 namespace {
 
 constexpr std::size_t kLongestQuote = 80;
-// Enough to tell what a line is.
+// This many bytes are enough to classify a line.
 constexpr std::size_t kLookAhead = 1024;
 constexpr std::string_view kBlanks = " \t\r\n";
 
-// "kind:", "- apiVersion: v1", "--- # a comment": how a line of YAML may begin.
+// Returns true for lines such as "kind:", "- apiVersion: v1" and "--- # a comment".
 bool looksLikeYaml(std::string_view line) {
   for (const std::string_view start : {"---", "%YAML", "%TAG", "- ", "{", "[", "&", "!!", "<<"}) {
     if (line.starts_with(start)) return true;
@@ -43,7 +43,7 @@ std::string_view firstLineOf(std::string_view text) {
   return base::trimmed(text.substr(0, text.find('\n')));
 }
 
-// Leaves the indentation of the next line. False: the text ends.
+// Skips blank lines but keeps the next line's indentation. Returns false at the end of the text.
 bool skipBlankLines(TextWindow& text) {
   std::size_t start = text.text().find_first_not_of(kBlanks);
   while (start == std::string_view::npos && text.more())
@@ -88,7 +88,7 @@ base::Status foreignLine(const std::string& name, std::size_t number, std::strin
 base::Result<bool> skipKubectlRemark(TextWindow& text, const std::string& name) {
   constexpr std::string_view kLogs = "==== START ";
   const std::string_view start = text.head(kLookAhead);
-  if (start.starts_with("\xef\xbb\xbf")) {  // files that were joined
+  if (start.starts_with("\xef\xbb\xbf")) {  // a byte-order mark from concatenated files
     text.skip(3);
     return true;
   }
@@ -98,7 +98,8 @@ base::Result<bool> skipKubectlRemark(TextWindow& text, const std::string& name) 
                                   " says that kubectl failed; remove the cause and save it again"));
   }
   if (start.starts_with("==== START logs for ")) {
-    // A log may end in the middle of a line, and may hold the marks of other containers.
+    // Search for this container's exact end marker, because a log may end in the middle of a line
+    // and may contain the markers of other containers.
     const std::string end = "==== END " + std::string(firstLineOf(start).substr(kLogs.size()));
     if (!text.skipPast(end)) {
       if (!text.status().ok()) return base::fail(text.status().withPrefix(name));

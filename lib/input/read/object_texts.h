@@ -15,22 +15,21 @@
 
 namespace stowage::input {
 
-// One object, as JSON, within the size and depth of limits.h. Valid during the call.
+// One object as JSON, within the limits of limits.h. The views are valid only during the callback.
 struct ObjectText {
   std::string_view
       api_version;        // "v1", "apps/v1"; empty if neither the object nor its List says it
-  std::string_view kind;  // likewise
+  std::string_view kind;  // empty if neither the object nor its List has a kind
   std::string_view json;
   std::size_t line = 0;  // where it begins in the text
 };
 using TakeObject = std::function<void(const ObjectText&)>;
 
-// The end of a List: "PodList", "List", or empty.
+// Called at the end of each List with its kind, such as "PodList", "List" or "".
 using TakeList = std::function<void(std::string_view kind, std::size_t items)>;
 
-// Calls `take` for each object. `name` is what errors call the text: the path of a file. An error
-// says what is wrong with the text, in which line, and what to do. Objects before that line may
-// have been taken.
+// Calls `take` for each object. `name` identifies the text in errors, and is usually a path. An
+// error gives the problem, its line and advice. Earlier objects may already have been delivered.
 base::Status eachObject(TextWindow& text, const std::string& name, const TakeObject& take,
                         const TakeList& take_list = {});
 

@@ -17,7 +17,8 @@ namespace {
 using scheduling::NodeOutcomes;
 using scheduling::SchedulerMemory;
 
-// Deeper than any pod. The JSON library copies and prints by recursion.
+// No pod is nested this deeply. The limit is needed because the JSON library copies and prints
+// recursively.
 constexpr int kDeepestState = 32;
 
 const nlohmann::json& arrayAt(const nlohmann::json& object, const char* name) {
@@ -26,7 +27,7 @@ const nlohmann::json& arrayAt(const nlohmann::json& object, const char* name) {
   return found == object.end() ? kNone : *found;
 }
 
-// A day is longer than anything is remembered.
+// Reads an age in milliseconds, capped at a day. The scheduler remembers nothing for that long.
 base::Duration ageAt(const nlohmann::json& object, const char* name) {
   constexpr std::int64_t kDay = 86'400'000;
   return std::chrono::milliseconds(std::clamp<std::int64_t>(object.value(name, 0L), 0, kDay));

@@ -23,7 +23,7 @@ class Gunzip {
  public:
   explicit Gunzip(TextWindow packed) : packed_(std::move(packed)) {
     constexpr int kWithGzipHeader = 16;
-    // After a failure, inflate() fails, too.
+    // The result is not checked, because inflate() fails later if initialisation failed.
     inflateInit2(&stream_, MAX_WBITS + kWithGzipHeader);
   }
   ~Gunzip() { inflateEnd(&stream_); }
@@ -56,7 +56,7 @@ class Gunzip {
     bytes_in_ += in.size() - stream_.avail_in;
     packed_.skip(in.size() - stream_.avail_in);
     if (result == Z_OK) return {};
-    // `gzip >> file` appends another member. Tapes pad with zeros.
+    // A gzip stream may be followed by another (`gzip >> file`), or by zero padding as on tapes.
     const std::string_view next = packed_.head(kGzipMark.size());
     if (result != Z_STREAM_END || (!next.empty() && next[0] != '\0' && next != kGzipMark))
       return base::invalid("the gzip data is damaged or cut off; save it again");
@@ -106,7 +106,8 @@ TextWindow windowBehind(const std::shared_ptr<Step>& step) {
   return TextWindow([step](char* to, std::size_t size) { return step->read(to, size); });
 }
 
-// The byte-order mark that a text in UTF-16 has or should have: it begins with ASCII.
+// Returns the byte-order mark that matches a UTF-16 text, or "" for other encodings. A text without
+// a mark is recognised by the zero bytes in its first two ASCII characters.
 std::string_view utf16MarkOf(std::string_view start) {
   if (start.size() < 4) return {};
   const auto zeros = [&](std::size_t at) {

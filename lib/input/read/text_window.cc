@@ -66,7 +66,7 @@ bool TextWindow::more() {
     source_ = nullptr;
     return false;
   }
-  // As much again as there is: a long value is then scanned few times.
+  // Double the buffer, so that a long value is rescanned only a few times.
   text_.resize(known + std::max(known, kLeastRead));
   const auto read = source_(text_.data() + known, text_.size() - known);
   text_.resize(known + (read ? *read : 0));
@@ -89,7 +89,7 @@ bool TextWindow::skipPast(std::string_view mark) {
       skip(at + mark.size());
       return true;
     }
-    // The rest may be the beginning of the mark.
+    // Keep the last bytes, because they may be the beginning of `mark`.
     skip(text().size() - std::min(text().size(), mark.size()));
   } while (more());
   skip(text().size());

@@ -14,28 +14,28 @@ namespace stowage::input {
 
 class TextWindow {
  public:
-  // Writes at most `size` bytes to `to` and returns their number; 0: the end.
+  // Writes at most `size` bytes to `to` and returns their number, or 0 at the end of the input.
   using Source = std::function<base::Result<std::size_t>(char* to, std::size_t size)>;
   explicit TextWindow(Source source) : source_(std::move(source)) {}
   explicit TextWindow(std::string text) : text_(std::move(text)) {}
   // "-" is standard input.
   static base::Result<TextWindow> open(const std::string& path);
 
-  // Views of it end with the next call of a function that is not const.
+  // Returns the buffered text. Any call of a non-const method invalidates the view.
   [[nodiscard]] std::string_view text() const { return std::string_view(text_).substr(begin_); }
-  // Reads on, behind text(). False at the end of the text, and after a failure.
+  // Appends more input to text(). Returns false at the end of the input or after an error.
   bool more();
-  // The first `bytes` bytes of text(), for which it reads on. Fewer at the end of the text.
+  // Returns the first `bytes` bytes of text(), reading more if needed, or fewer if the input ends.
   std::string_view head(std::size_t bytes);
   void skip(std::size_t bytes);
-  // Skips all up to the end of the next `mark`. False: the text ends without one.
+  // Skips to just after the next occurrence of `mark`. Returns false if there is none.
   bool skipPast(std::string_view mark);
   // The line of the first byte of text(), or of the byte `at` in it. Counted from 1.
   [[nodiscard]] std::size_t line(std::size_t at = 0) const;
 
-  // At the beginning: unpacks gzip, turns UTF-16 into UTF-8, and removes a byte-order mark.
+  // Unpacks gzip, converts UTF-16 to UTF-8, and removes a byte-order mark. Call it before reading.
   base::Status decode();
-  // Why the text ends too early.
+  // Returns the error that ended reading early, or OK.
   [[nodiscard]] const base::Status& status() const { return status_; }
 
  private:
@@ -43,7 +43,7 @@ class TextWindow {
   std::size_t begin_ = 0;
   std::size_t lines_before_ = 0;
   std::uint64_t bytes_read_ = 0;
-  Source source_;  // empty: all of the text has been read
+  Source source_;  // empty once reading has ended
   base::Status status_;
 };
 

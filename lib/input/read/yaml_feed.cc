@@ -11,7 +11,7 @@ namespace stowage::input {
 namespace {
 
 constexpr std::size_t kFeedChunk = 4096;
-// The parser needs some hundred bytes for each.
+// Limits the values that the parser buffers, because each needs a few hundred bytes.
 constexpr std::size_t kMaxHeldValues = 500'000;
 
 }  // namespace
@@ -42,11 +42,11 @@ base::Status YamlFeed::fill() {
     }
     const std::string_view head = text_.head(kFeedChunk);
     const std::string_view line = head.substr(0, std::min(head.find('\n'), head.size()) + 1);
-    // To yaml-cpp these are an escape and the end of the text.
+    // yaml-cpp would treat byte 0 as an escape and byte 4 as the end of the text.
     if (line.find('\0') != std::string_view::npos || line.find('\4') != std::string_view::npos)
       return foreignLine(name_, text_.line(), line);
     ended_ = line.empty();
-    // Without the mark, yaml-cpp takes the end of the text for a closing quote.
+    // End with the document marker "...". Without it, yaml-cpp accepts an unclosed quote.
     chunk_ += !ended_ ? line : at_line_start_ ? "...\n" : "\n...\n";
     at_line_start_ = line.ends_with('\n');
     text_.skip(line.size());

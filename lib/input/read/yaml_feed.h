@@ -13,19 +13,20 @@ namespace stowage::input {
 
 class YamlFeed final : public std::streambuf {
  public:
-  // Both outlive the feed.
+  // `text` and `name` must outlive the feed.
   YamlFeed(TextWindow& text, const std::string& name) : text_(text), name_(name) {}
 
-  // The parser has reported a value. Until then it holds all that it reads, which is the whole of
-  // a value in brackets.
+  // Call this whenever the parser reports a value, to reset the count of buffered input. The parser
+  // buffers everything until then, which can be an entire value in brackets.
   void parsed() {
     held_bytes_ = 0;
     held_values_ = 0;
   }
   [[nodiscard]] std::uint64_t bytes() const { return bytes_; }
-  // Why the stream has ended before the text.
+  // Returns the error that ended the stream early, or OK.
   [[nodiscard]] const base::Status& status() const { return status_; }
-  // The stream is whole, but the text ends in a log.
+  // Returns an error if the text was cut off inside a container's log. The YAML before it is
+  // intact.
   [[nodiscard]] const base::Status& endInLog() const { return end_in_log_; }
 
  private:
@@ -38,7 +39,7 @@ class YamlFeed final : public std::streambuf {
   std::string chunk_;
   bool at_line_start_ = true;
   bool ended_ = false;
-  std::size_t lines_owed_ = 0;  // empty lines in place of skipped ones
+  std::size_t lines_owed_ = 0;  // empty lines still to emit in place of skipped ones
   std::uint64_t bytes_ = 0;
   std::size_t held_bytes_ = 0;
   std::size_t held_values_ = 0;

@@ -31,12 +31,12 @@ void YamlMap::add(std::string key, std::string json) {
   members_.emplace_back(std::move(key), std::move(json));
 }
 
-// As go.yaml.in/yaml/v2 does it: merged members also replace those that stand before the `<<`.
+// As in go.yaml.in/yaml/v2, merged members also override members that precede the `<<`.
 bool YamlMap::merge(std::string_view json) {
   std::vector<std::string_view> maps;
   if (json.starts_with('[')) {
     for (kubeapi::JsonScan list(json); list.next();) maps.push_back(list.value());
-    std::ranges::reverse(maps);  // the first of a list counts
+    std::ranges::reverse(maps);  // so that the first map takes precedence
   } else {
     maps.push_back(json);
   }

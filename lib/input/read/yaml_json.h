@@ -10,20 +10,21 @@
 
 namespace stowage::input {
 
-// A plain 1 is a number, yes is a boolean, a quoted one is text. `tag`: as yaml-cpp reports it.
+// Converts a scalar to JSON. An unquoted 1 is a number, an unquoted yes is a boolean, and any
+// quoted scalar is a string. `tag` is the tag that yaml-cpp reports.
 std::string jsonOfScalar(const std::string& text, std::string_view tag);
 
-// Of the members of one name, the last one counts.
+// Builds a JSON object from the members of a YAML map. If a key is repeated, the last value wins.
 class YamlMap {
  public:
   void add(std::string key, std::string json);
-  // The value of the key `<<`. False: it is neither a map nor a list of maps.
+  // Merges the value of a `<<` key. Returns false if it is neither a map nor a list of maps.
   bool merge(std::string_view json);
 
-  // Empty: there is no such member, or it is no text.
+  // Returns the value of a string member, or "" if it is missing or not a string.
   [[nodiscard]] std::string text(std::string_view key) const;
   [[nodiscard]] std::string json() const;
-  // About the size of json().
+  // Returns the approximate size of json().
   [[nodiscard]] std::size_t bytes() const { return bytes_; }
 
  private:

@@ -20,7 +20,7 @@
 namespace stowage::input {
 namespace {
 
-// Leaves yaml-cpp's parser early; caught in readYamlDocuments().
+// Thrown to abort yaml-cpp's parser, and caught in readYamlDocuments().
 struct YamlRefused {
   base::Status status;
 };
@@ -34,7 +34,7 @@ class YamlObjects final : public YAML::EventHandler {
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     see(mark);
-    // yaml-cpp finds empty documents without end before a stray comma.
+    // At a stray comma, yaml-cpp reports empty documents forever. Stop if it makes no progress.
     if (std::exchange(document_at_, mark.pos) == mark.pos) refuse("not valid YAML");
     anchors_.clear();
   }
@@ -100,14 +100,14 @@ class YamlObjects final : public YAML::EventHandler {
     std::size_t line = 0;
     std::string elements = {};
     YamlMap members = {};
-    std::optional<std::string> key = {};  // whose value comes next
+    std::optional<std::string> key = {};  // the key whose value comes next
     bool merges = false;                  // that key is <<
   };
   // The map at the top of the document.
   struct Top {
     std::set<std::string> keys;
     bool ends_with_items = false;
-    bool listed = false;  // its items have been handed on
+    bool listed = false;  // its items have been passed to the sink
   };
 
   [[noreturn]] void refuse(std::string_view what) const {
@@ -198,7 +198,7 @@ class YamlObjects final : public YAML::EventHandler {
   }
 
   void handOn(std::string json, std::size_t line) {
-    if (json == "null") return;  // a document of comments
+    if (json == "null") return;  // for example, a document with only comments
     if (!feed_.status().ok()) throw YamlRefused{feed_.status()};
     if (json.front() != '{' && json.front() != '[')
       throw YamlRefused{foreignLine(name_, line, kubeapi::decodeJsonString(json).value_or(json))};
@@ -238,7 +238,7 @@ base::Status readYamlDocuments(TextWindow& text, const std::string& name, Object
                      "not valid YAML: " +
                          (open_quote ? "a quote is not closed" : base::oneLine(error.msg, 200)));
   }
-  // An early end of the stream causes errors of its own.
+  // Prefer the feed's error, because a stream that ends early also causes misleading parse errors.
   if (!feed.status().ok()) return feed.status();
   return status.ok() ? feed.endInLog() : status;
 }
