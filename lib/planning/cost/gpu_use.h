@@ -15,7 +15,7 @@ class GpuUse {
  public:
   explicit GpuUse(const snapshot::ClusterObjects& objects);
 
-  // The part of the node's GPUs that the pod needs, or its successor of the same name.
+  // Returns the share of the node's GPUs that the pod, or a replacement of the same name, needs.
   [[nodiscard]] double shareOf(const kubeapi::Pod& pod, const Symbol& node) const;
 
  private:

@@ -11,7 +11,7 @@
 
 namespace stowage::planning {
 
-// If so, no node gets a list price, because the two cannot be compared.
+// If the user has given prices, no node gets a list price, because the two cannot be compared.
 inline bool hasUserPrices(const scheduling::PriceArgs& prices) {
   return prices.listsPrices() || prices.resources.contains("cpu");
 }

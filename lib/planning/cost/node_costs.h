@@ -14,7 +14,7 @@
 
 namespace stowage::planning {
 
-// Allocatable on some nodes.
+// The total allocatable resources and cost of a set of nodes.
 struct Capacity {
   std::size_t nodes = 0;
   double cores = 0;
@@ -39,16 +39,16 @@ struct PricedNode {
   std::string pool;  // empty: no label names one
   std::string type;  // its instance type, else its size: "16 cores, 64 GiB"
   Capacity capacity;
-  bool has_price = false;           // else its cost follows from its size
-  std::optional<Cause> stays = {};  // whatever runs on it
+  bool has_price = false;           // If false, the cost is estimated from the size.
+  std::optional<Cause> stays = {};  // Why the node must stay, regardless of its pods.
 
   [[nodiscard]] bool isWorker() const { return !stays || !isNotAWorker(*stays); }
 };
-// In the order of the nodes. So are the loads below.
+// The result is in the order of the nodes, which the `loads` parameters below must also have.
 std::vector<PricedNode> pricedNodes(const snapshot::ClusterObjects& objects,
                                     const scheduling::PriceArgs& prices);
 
-// Of the workers that are in use, or that are not.
+// Adds up either the workers that are in use or those that are not.
 Capacity capacityOf(std::span<const PricedNode> nodes, std::span<const NodeLoad> loads,
                     bool in_use);
 

@@ -16,16 +16,16 @@ using base::Symbol;
 
 struct NodeLoad {
   Symbol node;
-  std::size_t pods = 0;  // of those that can move: the others do not keep a node in use
+  std::size_t pods = 0;  // Counts only movable pods, since the others keep no node in use.
   double cpu = 0;        // requested share of what is allocatable
   double memory = 0;
-  double fullest = 0;   // of cpu, memory, extended resources and the GPUs of DRA drivers
+  double fullest = 0;   // The highest share among CPU, memory, extended resources and DRA GPUs.
   bool in_use = false;  // it has such pods, or stays for another reason
 };
 
 class NodeLoads {
  public:
-  // Of all nodes, with no pod on them.
+  // Starts with all nodes empty.
   NodeLoads(const snapshot::ClusterObjects& objects, const kubeapi::SchedulerFeatures& features);
 
   void add(const kubeapi::Pod& pod, const Symbol& node) { count(pod, node, 1); }
@@ -39,7 +39,7 @@ class NodeLoads {
     Symbol name;
     std::size_t pods = 0;
     kubeapi::ResourceAmounts allocatable;
-    std::vector<std::int64_t> requested;  // as `allocatable`
+    std::vector<std::int64_t> requested;  // In the order of `allocatable`.
     double gpu_share = 0;
   };
   void count(const kubeapi::Pod& pod, const Symbol& node, int sign);
@@ -50,7 +50,7 @@ class NodeLoads {
   std::unordered_map<Symbol, std::size_t> places_;
 };
 
-// As the pods run now.
+// Returns the loads with each pod on its current node.
 NodeLoads loadsToday(const snapshot::ClusterObjects& objects,
                      const kubeapi::SchedulerFeatures& features);
 

@@ -38,7 +38,8 @@ kubeapi::NodePtr withShareOfRoom(const kubeapi::Node& node, double share) {
   return smaller;
 }
 
-// Its claims may well exist. Without them the pod fits on more nodes, and so gets its room.
+// Removes claims that were not read, although they may exist. The pod then fits on more nodes, so
+// that capacity is kept for it.
 kubeapi::PodPtr withoutUnreadClaims(const kubeapi::PodPtr& pod,
                                     const snapshot::Snapshot& snapshot) {
   const bool volumes = !snapshot::unreadStorageOf(*pod, snapshot.objects).empty();
@@ -52,7 +53,7 @@ kubeapi::PodPtr withoutUnreadClaims(const kubeapi::PodPtr& pod,
 
 snapshot::Snapshot snapshotToPlanOn(snapshot::Snapshot snapshot) {
   snapshot.objects.sortByName();
-  // Recent arrivals say nothing about the pods that a plan moves.
+  // The scheduler's record of recently arrived pods says nothing about the pods that a plan moves.
   scheduling::SchedulerMemory avoided;
   avoided.failures = std::move(snapshot.memory.failures);
   avoided.avoided_by_all = std::move(snapshot.memory.avoided_by_all);
@@ -60,7 +61,8 @@ snapshot::Snapshot snapshotToPlanOn(snapshot::Snapshot snapshot) {
   return snapshot;
 }
 
-// On an open node such a pod stays, because it uses capacity that moved pods could otherwise get.
+// A pod whose replacement already exists is kept if its node accepts pods, because it uses capacity
+// that moved pods could otherwise get.
 void dropReplacedPods(snapshot::ClusterObjects& objects) {
   const std::unordered_set<Symbol> replaced = replacedPods(objects);
   objects.removeWhere<kubeapi::Pod>([&](const kubeapi::Pod& pod) {
@@ -85,7 +87,7 @@ DisruptionOptions disruptionOptionsOf(const SavingOptions& options) {
           .accepted = options.accepted};
 }
 
-// SavingOptions::instance_prices go before a price list.
+// SavingOptions::instance_prices take precedence over a price list.
 scheduling::PriceArgs pricesFor(const snapshot::Snapshot& snapshot, const SavingOptions& options) {
   scheduling::PriceArgs prices = scheduling::priceArgsOf(snapshot.profiles);
   if (options.node_prices.hourly != nullptr) {
@@ -176,7 +178,8 @@ void SavingScope::noteOnPrices() {
     today_.priced |= node.has_price;
     if (!node.has_price && node.isWorker()) estimated[node.type].push_back(node.name.str());
   }
-  // A price list may well be longer than the cluster's types; a typo shows when a type has none.
+  // Prices for types that the cluster lacks are normal. They suggest a typo only if a type in the
+  // cluster has no price.
   if (estimated.empty()) return;
   std::vector<std::string> parts;
   parts.reserve(estimated.size());

@@ -23,8 +23,9 @@ namespace stowage::planning {
 struct SavingOptions {
   kubeapi::LabelSelector node_selector = {};
   double max_fullness = 1;  // share of a node's cpu and memory up to which it takes pods
-  scheduling::PriceArgs::Table instance_prices = {};  // they go before those of the snapshot
-  NodePrices node_prices = {};                        // they replace those of the snapshot
+  // These take precedence over the snapshot's prices.
+  scheduling::PriceArgs::Table instance_prices = {};
+  NodePrices node_prices = {};  // they replace those of the snapshot
   config::Relaxed relax = {};
   std::optional<kubeapi::LabelSelector> removable = {};  // as in DisruptionOptions
   bool start_first = false;                              // likewise
@@ -40,14 +41,15 @@ struct SavingOptions {
   WhatIfs what_ifs = WhatIfs::kInSmallClusters;
 };
 
-// What keeps nodes from a plan, and the user can change.
+// A cause that keeps a plan from removing nodes, and that the user can change.
 struct SavingObstacle {
   Cause cause;
   bool yields_to_start_first = false;
-  std::size_t workloads = 0;  // 0: the cause is no pod's
-  std::string example = {};   // one of them, "Deployment shop/web"; else a node
+  std::size_t workloads = 0;  // It is 0 if the cause lies in the nodes themselves.
+  std::string example = {};   // A workload, such as "Deployment shop/web", or else a node.
   Capacity kept = {};
-  std::optional<Capacity> freed_without = {};  // by a second plan; nullopt: none was made
+  // What a second plan frees without this obstacle, if such a plan was made.
+  std::optional<Capacity> freed_without = {};
 };
 
 struct PlannedLoss : LossOfPod {
@@ -62,10 +64,11 @@ struct Saving {
   Capacity freed;
   bool priced = false;            // costs are in the unit of the user's prices
   std::vector<Blocker> blockers;  // DisruptionRules::blockers()
-  // If all pods for which isWaivedByAnnotation() were marked; nullopt: there is none, or no second
-  // plan.
+  // What a plan would free if all pods with a cause of isWaivedByAnnotation() were annotated. It is
+  // nullopt if there are no such pods, or no second plan was made.
   std::optional<Capacity> freed_if_annotated;
-  // With SavingOptions::start_first; nullopt: it is set, would move no more pods, or likewise.
+  // What a plan would free with SavingOptions::start_first. It is nullopt if that option is already
+  // set or would move no more pods, or no second plan was made.
   std::optional<Capacity> freed_if_start_first;
   std::vector<PlannedLoss> losses;        // what the moves of the plan give up
   bool overloads_cpu = false;             // see cpu_overload.h
@@ -73,8 +76,8 @@ struct Saving {
   std::vector<std::string> notes;         // what may make the saving smaller, a line each
 };
 
-// Its objects are sorted by name, so that equal clusters give equal answers. Never changes: thread
-// safe.
+// The cluster as a plan may change it. Its objects are sorted by name, so that equal clusters give
+// equal answers. Never changes: thread safe.
 class SavingScope {
  public:
   SavingScope(const snapshot::Snapshot& snapshot, const SavingOptions& options);
@@ -83,17 +86,17 @@ class SavingScope {
 
   [[nodiscard]] const snapshot::Snapshot& snapshot() const { return snapshot_; }
   [[nodiscard]] const SavingOptions& options() const { return options_; }
-  // Nodes that take no pods are cordoned, and the others have only the room that may be used.
+  // Nodes that take no pods are cordoned, and the others have only the capacity that may be used.
   [[nodiscard]] const snapshot::ClusterObjects& objects() const { return objects_; }
   [[nodiscard]] const scheduling::PriceArgs& prices() const { return prices_; }
   // Those notes of today() that are about prices.
   [[nodiscard]] const std::vector<std::string>& priceNotes() const { return price_notes_; }
   [[nodiscard]] const DisruptionRules& rules() const { return rules_; }
   [[nodiscard]] const snapshot::ExpectedMemory& memory() const { return memory_; }
-  // As nothing has moved yet.
+  // Returns the state before any pod has moved.
   [[nodiscard]] const Saving& today() const { return today_; }
-  // An active pod is not rescheduled: it belongs to its node, cannot be simulated, or runs on no
-  // worker.
+  // Returns true if an active pod is not rescheduled: it belongs to its node, cannot be simulated,
+  // or runs on no worker.
   [[nodiscard]] bool stays(const kubeapi::Pod& pod) const;
   [[nodiscard]] std::unordered_set<Symbol> keptNodes() const;
   [[nodiscard]] bool needsStartFirst(const kubeapi::Pod& pod) const {
@@ -101,7 +104,8 @@ class SavingScope {
   }
   [[nodiscard]] bool startsFirst() const;
 
-  // Null: the first profile of the snapshot, else that of Stowage without a configuration.
+  // Returns the profile of `policy`. For null, returns the snapshot's first profile or, without
+  // one, Stowage's default.
   [[nodiscard]] scheduling::Profile profile(const simulation::Policy* policy) const;
   // All pods are placed by `profile`, whatever their scheduler is; but see SavingOptions.
   [[nodiscard]] simulation::VirtualClusterOptions routedTo(
@@ -125,7 +129,7 @@ class SavingScope {
   std::unordered_map<Symbol, Cause> node_causes_;  // by name
 };
 
-// As `kubectl cordon` and the node controller leave it.
+// Returns the node as it is after `kubectl cordon` and the node controller have changed it.
 kubeapi::NodePtr cordoned(const kubeapi::Node& node);
 
 }  // namespace stowage::planning

@@ -38,7 +38,7 @@ Action actionOfPlan(Action::Kind kind, const NextStep& plan, const SavingOptions
     action.risk = std::max(action.risk, riskOfChange(change, plan));
     action.needs_stowage |= change == Change::kStartFirst;
   }
-  // An annotation can permit this loss, but whoever reads the answer may not know about it.
+  // An annotation can permit this loss, but the user may not know about it.
   const auto is_in_host_path = [](const PlannedLoss& each) { return each.loss >= Loss::kHostPath; };
   if (!options.accepted.everywhere.contains(Loss::kHostPath) &&
       std::ranges::any_of(plan.losses, is_in_host_path))

@@ -101,7 +101,7 @@ Comparison compare(const snapshot::Snapshot& snapshot, const SavingOptions& opti
                    const snapshot::Progress& progress, std::size_t threads) {
   const SavingScope scope(snapshot, options);
   Comparison comparison;
-  // Only a plan shows that a saving keeps the promises.
+  // Only a plan shows that a saving is possible within the guarantees for moves.
   RemovalPlan plan = planRemovals(scope, nullptr, progress);
   comparison.risk_after_plan = riskAfter(plan.steps, scope.snapshot().objects);
   comparison.saving = std::move(plan.saving);

@@ -11,22 +11,22 @@
 
 namespace stowage::planning {
 
-// After all pods have been recreated.
+// How the nodes are used after one policy has placed all pods again.
 struct Occupation : Rescheduling {
   std::string name;   // of the policy; "today": as the pods run now
   std::string title;  // for people
-  Capacity in_use;    // of the workers
+  Capacity in_use;    // The capacity of the workers in use.
 };
 
 struct Comparison {
   Saving saving;                  // of planRemovals()
   std::vector<Blocker> kept;      // likewise
-  std::size_t rescheduled = 0;    // pods, by each policy
+  std::size_t rescheduled = 0;    // The number of pods that each policy places again.
   std::size_t stay = 0;           // pods that belong to their nodes, or run on no worker
   std::size_t not_simulated = 0;  // running pods that keep their nodes in use: whyNotSimulated()
   std::string example;            // the first of these, and why
   std::vector<Occupation> occupations;  // today's first
-  std::size_t of_stowage = 0;           // among them, that of the profile that made the plan
+  std::size_t of_stowage = 0;  // The index in `occupations` of the profile that made the plan.
   OutageRisk risk_after_plan;
   std::size_t zones = 0;  // of the workers
 };

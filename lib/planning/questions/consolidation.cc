@@ -76,7 +76,8 @@ void noteDaemonSets(const SavingScope& scope, const std::unordered_set<Symbol>& 
   }
 }
 
-// The scheduler knows neither reason, so after a drain it would select such nodes.
+// The scheduler does not keep pods on their platform or off nodes that run only Jobs, so a manual
+// drain needs cordons on such targets.
 void addCordons(const Layout& layout, const CandidatePlan& outcome,
                 const std::unordered_set<Symbol>& gone, RemovalPlan& plan) {
   const bool by_kind = outcome.skipped_targets.contains(Cause::kPlatform);

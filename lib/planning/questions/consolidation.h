@@ -21,12 +21,12 @@ struct RemovalPlan {
     Symbol node;
     std::vector<Move> moves;    // each pod has found a node that stays
     Symbol kind = {};           // Layout::Node::kind
-    bool starts_first = false;  // by SavingOptions::start_first, one of the pods needs that
+    bool starts_first = false;  // One of the pods can move only with SavingOptions::start_first.
   };
   // A node that stays, and that the scheduler would wrongly select after a drain by hand.
   struct Cordon {
     Symbol node;
-    std::optional<Symbol> unless_kind;  // it does take the pods of steps of this kind
+    std::optional<Symbol> unless_kind;  // The node still takes the pods of steps of this kind.
   };
   // First cordon all of these nodes, then drain them in this order: each pod moves at most once.
   std::vector<Step> steps;

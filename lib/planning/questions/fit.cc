@@ -25,7 +25,7 @@ namespace {
 constexpr std::size_t kMaxCopiedPods = 100'000;
 constexpr std::size_t kCopiesPerProgress = 256;
 
-// What is added again and again to see how much fits.
+// The workloads that are added repeatedly to count how many more fit.
 using Unit = std::vector<input::Workload>;
 
 std::vector<kubeapi::PodPtr> podsOf(const std::vector<input::Workload>& workloads) {
@@ -39,7 +39,7 @@ bool isGang(const input::Workload& workload) {
   return !workload.pods.empty() && scheduling::gangKeyOf(*workload.pods.front());
 }
 
-// The next one of a single workload is like its last pod.
+// For a single workload, each additional pod is modelled on its last pod.
 Unit unitOf(std::vector<input::Workload> workloads) {
   if (workloads.size() != 1 || workloads.front().pods.empty() || isGang(workloads.front()))
     return workloads;
@@ -53,7 +53,7 @@ Unit unitOf(std::vector<input::Workload> workloads) {
   return workloads;
 }
 
-// Its pods, gangs and claims under other names.
+// Returns a copy whose pods, gangs and claims have other names.
 input::Workload copyOf(const input::Workload& workload, const std::string& end) {
   input::Workload copy;
   copy.ephemeral = workload.ephemeral;
@@ -108,7 +108,8 @@ bool asksForNoMore(const kubeapi::Pod& pod, const kubeapi::Pod& old) {
 }
 
 // The pods of the workload. One that is no larger than its predecessor is nominated for that node.
-// Otherwise a manifest that changes nothing could lose its room to pods that are placed earlier.
+// Otherwise a manifest that changes nothing could lose its capacity to pods that are placed
+// earlier.
 std::vector<kubeapi::PodPtr> succeeding(const input::Workload& workload) {
   std::vector<kubeapi::PodPtr> pods = workload.pods;
   if (workload.replaced.empty()) return pods;
@@ -183,9 +184,10 @@ class FitTrial {
     return results;
   }
 
-  // Copy after copy: of several at once, the pods of higher priority would take all the room.
+  // Adds one copy at a time. Among several copies, the pods of higher priority would take all the
+  // capacity.
   void countMore(const Unit& unit, const snapshot::Progress& progress, Fit& fit) {
-    // They have had their chance, and would be looked at again for each copy.
+    // Remove the pods that are still pending, or the scheduler would retry them for each copy.
     for (const auto& pod : std::exchange(waiting_, {})) remove(pod);
     std::size_t pods = 0;
     std::size_t bytes = 0;
@@ -215,9 +217,9 @@ class FitTrial {
     fit.more_than_that = true;
   }
 
-  // Pods that waited already, and have got a node first.
+  // Returns how many pods were already pending and got a node before the workloads.
   [[nodiscard]] std::size_t earlier() const { return earlier_; }
-  // For the workloads.
+  // Returns the pods that were preempted for the added workloads.
   [[nodiscard]] std::vector<kubeapi::PodPtr> preempted() const {
     const auto& all = cluster_.preempted();
     return {all.begin() + static_cast<std::ptrdiff_t>(preempted_before_), all.end()};
@@ -241,7 +243,7 @@ class FitTrial {
   simulation::VolumeController volumes_;
   std::size_t earlier_ = 0;
   std::size_t preempted_before_ = 0;
-  std::vector<kubeapi::PodPtr> waiting_;  // of the cluster, after the last place()
+  std::vector<kubeapi::PodPtr> waiting_;  // The cluster's pending pods after the last place().
 };
 
 std::size_t unplacedIn(const std::vector<simulation::PodResult>& results) {

@@ -24,8 +24,8 @@ struct Fit {
   std::vector<kubeapi::PodPtr> preempted;
   std::size_t unplaced_after_preemption = 0;
 
-  // After all of them have been placed: how many more fit. Of a single workload that is no gang
-  // its pods are counted, else copies of all of them together. Each copy has gangs of its own.
+  // How many more fit after all workloads are placed. The unit is a pod for a single workload that
+  // is not a gang, and otherwise a copy of all workloads. Each copy has gangs of its own.
   bool counted_more = false;  // false: some pod fits nowhere, or there are only DaemonSets
   bool counts_copies = false;
   bool counts_gangs = false;  // a copy is one object, whose pods are a gang

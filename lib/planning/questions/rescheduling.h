@@ -16,7 +16,7 @@ struct Rescheduling {
   std::vector<NodeLoad> loads;  // in the order of the nodes
   std::size_t waiting = 0;      // pods that fit nowhere; a node on which one runs today is in use
   std::string example;          // the first of them
-  std::string why;              // it waits
+  std::string why;              // Why the example pod is pending.
   OutageRisk risk = {};
 };
 

@@ -11,7 +11,8 @@
 namespace stowage::planning {
 namespace {
 
-// So many of the obstacles that keep the dearest nodes get a second plan.
+// At most this many obstacles get a second plan, starting with those that keep the most expensive
+// nodes.
 constexpr std::size_t kMaxObstaclePlans = 5;
 
 bool isRelaxable(Cause cause) {
@@ -35,7 +36,7 @@ std::vector<SavingObstacle> countObstacles(const Saving& saving, std::span<const
     members.nodes.insert(blocker.node);
   };
   for (const Blocker& blocker : saving.blockers) {
-    // The others are no workers, are paid for, or have a note.
+    // Nodes with other causes are not workers, are already paid for, or are covered by a note.
     if (blocker.cause > Cause::kNotRemovable || blocker.cause == Cause::kNodeOptOut) add(blocker);
   }
   for (const Blocker& blocker : kept) {
@@ -63,8 +64,8 @@ class WhatIfs {
           const snapshot::Progress& progress, const RemovalPlan& plan)
       : scope_(scope), policy_(policy), progress_(progress), plan_(plan) {}
 
-  // Marks the workloads of these blockers, as the user would: a mark also changes how the scheduler
-  // places a pod. nullopt: there is none.
+  // Returns what a plan frees if the blockers' workloads are annotated as movable, or nullopt if
+  // there are none. The annotation is really set, because it also changes how a pod is placed.
   [[nodiscard]] std::optional<Capacity> withMarks(
       const std::function<bool(const Blocker&)>& yields) const {
     std::set<std::string> workloads;
@@ -114,7 +115,7 @@ class WhatIfs {
         .saving.freed;
   }
 
-  // Today's plan stays possible.
+  // Returns at least what the original plan frees, because that plan remains possible.
   [[nodiscard]] Capacity orToday(const Capacity& freed) const {
     return savesMore(freed, plan_.saving.freed) ? freed : plan_.saving.freed;
   }

@@ -23,7 +23,7 @@ namespace stowage::planning {
 
 // Why a node stays.
 enum class Cause : std::uint8_t {
-  // Of the node itself.
+  // These causes lie in the node itself.
   kControlPlane,
   kVirtualNode,
   kNotSelected,
@@ -36,8 +36,8 @@ enum class Cause : std::uint8_t {
   kNotRemovable,
   kLocalVolume,
   kTooManyPods,
-  kBackoff,  // also of a pod
-  // Of one of its pods.
+  kBackoff,  // This cause can also apply to a pod.
+  // These causes lie in one of the node's pods.
   kNotOptedIn,
   kNotRouted,
   kOptOut,
@@ -57,7 +57,7 @@ enum class Cause : std::uint8_t {
   kOtherController,
   kOnlyReplica,
   kLocalData,
-  // Found by a plan.
+  // These causes are found during the search for a plan.
   kWaitingPod,
   kNoRoom,
   kReplicasTogether,
@@ -76,11 +76,11 @@ struct CauseText {
 CauseText causeText(Cause cause);
 // Such a node is left out of the cost and of the saving.
 inline bool isNotAWorker(Cause cause) { return cause <= Cause::kNodeNotReady; }
-// Kubernetes or another program evicts the pods of such a node, so they need room elsewhere.
+// Kubernetes or another program evicts the pods of such a node, so they need capacity elsewhere.
 inline bool losesPods(Cause cause) {
   return cause == Cause::kDraining || cause == Cause::kNodeNotReady;
 }
-// A node that stays for this cause of its own is an ordinary worker otherwise.
+// Returns whether a node that stays for this cause can still receive moved pods.
 inline bool takesPods(Cause cause) { return cause >= Cause::kNodeOptOut; }
 // The annotation stowage.dev/movable: "true" would let the pod move.
 inline bool isWaivedByAnnotation(Cause cause) {
@@ -103,13 +103,14 @@ struct Reason {
 struct DisruptionOptions {
   kubeapi::LabelSelector node_selector = {};
   base::Duration min_pod_age = {};
-  // More reasons to stay, of a node and of a pod with a controller. They may be empty.
+  // Optional extra rules that keep a node, or a pod with a controller, in place.
   std::function<std::optional<Reason>(const kubeapi::Node&)> node_rule = {};
   std::function<std::optional<Reason>(const kubeapi::Pod&)> pod_rule = {};
-  // The workers that somebody removes once they are empty. nullopt: those of Karpenter if there are
-  // any, else all.
+  // Selects the workers that get removed once they are empty. The default is Karpenter's nodes if
+  // there are any, and otherwise all.
   std::optional<kubeapi::LabelSelector> removable = {};
-  bool start_first = false;  // an only replica or a budget keeps no pod that can be released
+  // Lets a single replica, or a pod that a budget blocks, move if its replacement can start first.
+  bool start_first = false;
   AcceptedLosses accepted = {};
 };
 
@@ -121,7 +122,8 @@ class DisruptionRules {
   [[nodiscard]] std::optional<Blocker> whyStays(const kubeapi::Node& node) const;
   // Returns why an active, scheduled pod keeps its node.
   [[nodiscard]] std::optional<Blocker> whyStays(const kubeapi::PodPtr& pod) const;
-  // The pod may move only if its replacement starts first, whatever the options say of that.
+  // Returns whether the pod may move only if its replacement starts first, regardless of the option
+  // start_first.
   [[nodiscard]] bool needsStartFirst(const kubeapi::Pod& pod) const;
   // Lists everything that the eviction of a pod with a controller gives up, accepted or not.
   [[nodiscard]] std::vector<LossOfPod> lossesOf(const kubeapi::Pod& pod) const;
@@ -149,10 +151,11 @@ class DisruptionRules {
   const ReleaseRules releases_;
   const LocalVolumes local_volumes_;
   bool has_karpenter_ = false;
-  std::unordered_set<Symbol> run_control_plane_;               // nodes, by their static pods
-  std::unordered_map<std::string, std::size_t> ready_pods_;    // by replicasKeyOf()
-  std::unordered_map<std::string, std::size_t> unready_pods_;  // likewise
-  std::unordered_map<Symbol, std::string> input_missing_;      // by node
+  // The nodes with static pods of the control plane.
+  std::unordered_set<Symbol> run_control_plane_;
+  std::unordered_map<std::string, std::size_t> ready_pods_;            // by replicasKeyOf()
+  std::unordered_map<std::string, std::size_t> unready_pods_;          // likewise
+  std::unordered_map<Symbol, std::string> input_missing_;              // by node
   std::map<std::pair<Symbol, Symbol>, std::set<Symbol>> claim_users_;  // names of pods
 };
 

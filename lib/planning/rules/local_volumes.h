@@ -15,7 +15,7 @@ class LocalVolumes {
  public:
   explicit LocalVolumes(const snapshot::ClusterObjects& objects);
 
-  // "the local volume pv-1 of claim shop/data"; empty: the node holds none.
+  // Returns a text such as "the local volume pv-1 of claim shop/data", or "" if the node has none.
   [[nodiscard]] std::string firstOn(const kubeapi::Node& node) const;
 
  private:

@@ -10,7 +10,7 @@ namespace stowage::planning {
 
 OutageRisk outageRiskOf(std::span<const Placement> pods, const snapshot::ClusterObjects& objects) {
   struct Replicas {
-    base::Symbol node;  // of the first
+    base::Symbol node;  // The node of the workload's first pod.
     std::size_t pods = 0;
     bool on_one_node = true;
     bool in_one_zone = true;

@@ -21,7 +21,7 @@ const Symbol& templateHash() {
   return label;
 }
 
-// A released pod counts as its ReplicaSet's.
+// A released pod, which is temporarily detached from its ReplicaSet, still counts towards it.
 Symbol replicaSetOf(const kubeapi::Pod& pod) {
   if (const auto release = snapshot::releaseOf(pod)) return release->replica_set.name;
   return isOfDeployment(pod) ? kubeapi::controllerOf(pod.meta)->name : Symbol();

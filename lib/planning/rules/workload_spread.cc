@@ -58,7 +58,8 @@ void WorkloadSpread::remember() {
   zones_.remembered = zones_.most();
 }
 
-// A set that would lose its majority already must not get worse, since a member may just be away.
+// If one failure would already cost the workload its majority, a move must still not make that
+// worse, because a member may be missing only briefly.
 std::optional<Cause> WorkloadSpread::brokenBy(const Place& from, const Place& to,
                                               const SpreadRules& rules) const {
   const std::size_t half = needs_majority_ ? (pods_ + 1) / 2 : pods_;

@@ -15,7 +15,8 @@ struct Place {
   Symbol zone;
 };
 
-// What a workload still has after a loss, if it had before.
+// What a workload must keep after the failure of a node or zone, if it would have kept it before
+// the move.
 struct SpreadRules {
   bool pod_without_node = true;  // also: no two members of a shard come together
   bool majority_without_node = true;
@@ -29,13 +30,14 @@ class WorkloadSpread {
 
   void add(const Place& place);
   void move(const Place& from, const Place& to);
-  // From now on a move is compared with this state, not with the one before it.
+  // Records the current state, with which all later moves are compared.
   void remember();
 
-  // kReplicasTogether or kZones. The pod is counted at `from`.
+  // Returns kReplicasTogether or kZones if the move breaks a rule. The pod must still be counted at
+  // `from`.
   [[nodiscard]] std::optional<Cause> brokenBy(const Place& from, const Place& to,
                                               const SpreadRules& rules) const;
-  // "all pods of ReplicaSet shop/web would run on n1".
+  // Returns a message such as "all pods of ReplicaSet shop/web would run on n1".
   [[nodiscard]] std::string why(Cause cause, const kubeapi::Pod& pod, const Place& to) const;
 
  private:
@@ -45,7 +47,8 @@ class WorkloadSpread {
 
     [[nodiscard]] std::size_t in(const Symbol& domain) const;
     [[nodiscard]] std::size_t most() const;
-    // One more pod makes the domain the fullest so far, with at least `fatal` pods.
+    // Returns whether one more pod makes this node or zone the fullest so far, with at least
+    // `fatal` pods.
     [[nodiscard]] bool overflows(const Symbol& domain, std::size_t fatal) const;
   };
 

@@ -12,11 +12,12 @@
 namespace stowage::planning {
 namespace {
 
-// Best fit compares so many nodes with room at a time, so a large cluster costs no more for a pod.
+// Best fit compares this many nodes with free capacity at a time, so that the work for a pod does
+// not grow with the cluster.
 constexpr std::size_t kCandidates = 128;
-// So many nodes may meet a pod's preferences less before it gives up.
+// The search for a target ends after this many nodes that meet the pod's preferences less well.
 constexpr int kMaxRefusals = 64;
-// Of a decision, in Layout::effort().
+// The cost of one scheduling decision, in units of Layout::effort().
 constexpr std::size_t kSchedulerEffort = 6;
 
 bool mayFollowOthers(const kubeapi::Pod& pod) {
@@ -36,7 +37,7 @@ std::int64_t gainByFollowing(const Layout::Pod& pod, const std::vector<kubeapi::
   return terms * args.get<scheduling::InterPodAffinityArgs>().hard_pod_affinity_weight;
 }
 
-// Users learn most from a refusal that they can lift.
+// Users learn most from a refusal that they can turn off.
 bool isMoreUseful(const Refusal& one, const Refusal& other) {
   const auto can_be_relaxed = [](Cause cause) {
     return cause == Cause::kZones || cause == Cause::kPreference;
@@ -76,7 +77,7 @@ DrainSimulator::Found DrainSimulator::checked(PodId pod, NodeId node) {
   return constraints_.check(pod, node).map([&](std::int64_t gain) { return Target{node, gain}; });
 }
 
-// In the form of an extender's answer.
+// Returns the nodes that the pod must not use, in the form of an extender's answer.
 std::vector<scheduling::NodeFilterResult> DrainSimulator::closedNodes(PodId pod,
                                                                       Closed which) const {
   std::vector<scheduling::NodeFilterResult> closed;
@@ -103,8 +104,8 @@ DrainSimulator::Found DrainSimulator::byScheduler(PodId id) {
     if (cause != Cause::kNoRoom) skipped_targets_.emplace(*cause, node);
     node = search.bestNode(pod.attempt(), closedNodes(id, Closed::kToPod)).node;
   }
-  // Packing lets a pod take the room of pods without requests. That breaks no promise in a real
-  // drain, so the plan goes on with the next node.
+  // Packing lets a pod take the capacity assumed for pods without requests. That breaks no
+  // guarantee in a real drain, so the plan tries the next node.
   if (node != kNoNode && constraints_.crowds(id, node)) {
     const NodeId other = search.bestNode(pod.attempt(), closedNodes(id, Closed::kOrCrowded)).node;
     if (other != kNoNode) node = other;
@@ -116,7 +117,8 @@ DrainSimulator::Found DrainSimulator::byScheduler(PodId id) {
       "it tolerates cordoned nodes, and goes to " + layout_.nodes()[node].place.node.str()});
 }
 
-// Room is counted in mean pods. An empty node comes last, and of those the cheapest first.
+// Free capacity is measured in pods of average size. An empty node comes last, and of those the
+// cheapest first.
 double DrainSimulator::costOf(const Layout::Pod& pod, NodeId id, TargetChoice targets) const {
   constexpr double kOpening = 1e9;
   constexpr double kTieBreak = 1e-3;
@@ -161,7 +163,7 @@ DrainSimulator::Found DrainSimulator::byFit(PodId id, TargetChoice targets) {
         continue;
       }
       Found here = checked(id, node);
-      // Other pods would lose by it, so a later node may be better.
+      // If the move lowers the affinity scores of other pods, a later node may be better.
       const bool is_final = here && here->affinity_gain >= 0;
       if (is_final || (!found && (here || isMoreUseful(here.error(), found.error()))))
         found = std::move(here);
@@ -172,7 +174,7 @@ DrainSimulator::Found DrainSimulator::byFit(PodId id, TargetChoice targets) {
   return found;
 }
 
-// No node that is open to the pod passes the filters.
+// Explains why none of the nodes that the pod may use passes the filters.
 Refusal DrainSimulator::whyNoTarget(PodId id) {
   const Layout::Pod& pod = layout_.pods()[id];
   scheduling::Attempt attempt = pod.attempt();

@@ -51,7 +51,7 @@ class DrainSimulator {
   enum class Closed : std::uint8_t { kToPod, kOrCordoned, kOrCrowded };  // closedFor(), and more
   using Found = tl::expected<Target, Refusal>;
 
-  // These functions expect a pod that has been lifted.
+  // These functions expect a pod that Layout::lift() has taken off its node.
   Found find(PodId pod, TargetChoice targets, bool with_message);
   Found checked(PodId pod, NodeId node);
   Found byScheduler(PodId pod);

@@ -21,7 +21,7 @@ struct Move {
   kubeapi::PodPtr pod;  // as it was read
   Symbol from;
   Symbol to;        // empty: no other node takes it
-  std::string why;  // then, in the scheduler's words
+  std::string why;  // The scheduler's message if `to` is empty.
 };
 
 class Evacuation {
@@ -31,7 +31,7 @@ class Evacuation {
              const simulation::VirtualClusterOptions& options,
              snapshot::ReplacementOf replacement_of = {});
 
-  // Once. Those that get no node take no further part.
+  // Call this only once. Pods that get no node are ignored afterwards.
   std::vector<Move> placeWaitingPods();
 
   // From now on, no claim serves an extended resource that device plugins offer.
@@ -65,10 +65,12 @@ class Evacuation {
   std::unordered_set<Symbol> cordoned_;
   std::uint64_t last_number_ = 0;
 
-  // Of the last drain.
+  // These describe the last drain.
   std::vector<Move> moves_;
-  std::vector<kubeapi::PodPtr> created_;            // as `moves_`; null: it is not simulated
-  std::unordered_map<Symbol, std::size_t> places_;  // in both, by uid of the new pod
+  // In the order of `moves_`. It is null for a pod that is not simulated.
+  std::vector<kubeapi::PodPtr> created_;
+  // Maps the UID of a new pod to its index in `moves_` and `created_`.
+  std::unordered_map<Symbol, std::size_t> places_;
 };
 
 }  // namespace stowage::planning

@@ -74,7 +74,8 @@ void Headroom::take(PodId pod, NodeId node, std::int64_t sign) {
     taken_[node * amounts.size() + r] += sign * amounts[r];
 }
 
-// A move in the cache is dear. Most pods need none, since no filter asks where they are.
+// Moving a pod in the scheduler's cache is slow. Most pods need no such move, because no filter
+// depends on where they run.
 std::vector<bool> Headroom::seenByFilters(const std::vector<PodId>& pods) const {
   std::vector<const kubeapi::Pod*> with_rules;
   for (const PodId id : pods) {
@@ -129,7 +130,7 @@ std::optional<Headroom::Shortage> Headroom::firstShortage(std::span<const NodeId
   return std::nullopt;
 }
 
-// Of the open nodes that had room for the pod, the one to which the fewest pods have moved.
+// Of the open nodes that had capacity for the pod, the one to which the fewest pods have moved.
 NodeId Headroom::leastFilledPlaceOf(const Shortage& shortage) {
   NodeId best = kNoNode;
   std::size_t fewest = SIZE_MAX;
@@ -150,8 +151,9 @@ NodeId Headroom::leastFilledPlaceOf(const Shortage& shortage) {
   return best;
 }
 
-// Best is a node with room for the pod, then one whose pods have come to the lost node, then one
-// whose pods have taken the room that the pod needs. An autoscaler would remove an empty one.
+// Prefers a node with capacity for the pod, then one whose pods have moved to the failed node, then
+// one whose pods have taken the capacity that the pod needs. An autoscaler would remove a node that
+// stays empty.
 NodeId Headroom::bestToKeep(const Shortage& shortage, std::span<const NodeId> gone, bool is_large) {
   const Layout::Pod& pod = layout_.pods()[shortage.pod];
   const std::vector<Layout::Node>& nodes = layout_.nodes();

@@ -30,8 +30,8 @@ class Headroom {
   // Returns nothing if the guarantee holds for this node, or if it never did.
   std::optional<Shortage> shortageOf(NodeId lost);
   std::optional<Shortage> firstShortage(std::span<const NodeId> nodes);
-  // Of the closed nodes in `gone`, the one whose return helps most for its cost. `is_large`:
-  // the gaps that moved pods leave do not help the pod.
+  // Returns the node of `gone` that helps most for its cost if the plan keeps it. `is_large` means
+  // that the pod does not fit into the gaps that moved pods leave.
   NodeId bestToKeep(const Shortage& shortage, std::span<const NodeId> gone, bool is_large);
   [[nodiscard]] std::string why(const Shortage& shortage) const;
 
@@ -45,7 +45,7 @@ class Headroom {
   Layout& layout_;
   std::map<FailureTest, std::vector<bool>> passed_before_;  // by node
   std::vector<std::vector<std::int64_t>> free_before_;
-  // By node and resource, during lose(): by the pods that the cache does not see move.
+  // The capacity, by node and resource, that lose() gives to pods without moving them in the cache.
   std::vector<std::int64_t> taken_;
 };
 

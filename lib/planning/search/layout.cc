@@ -19,7 +19,7 @@ simulation::VirtualClusterOptions layoutOptions(const SavingScope& scope,
                                                 const scheduling::Profile& profile) {
   simulation::VirtualClusterOptions options = scope.routedTo(profile);
   options.memory = &scope.snapshot().memory;
-  // All shapes stay in use, and each costs some bytes for every node.
+  // All pod shapes that the scheduler caches stay in use, and each costs some bytes for every node.
   options.max_shapes = 256;
   return options;
 }
@@ -43,7 +43,7 @@ snapshot::ClusterObjects withStowagesPodsRelaxed(const SavingScope& scope) {
   return objects;
 }
 
-// A pod that no simulation can place never moves, but needs room when its node is lost.
+// A pod that no simulation can place never moves, but needs capacity if its node fails.
 kubeapi::PodPtr replacementFor(const SavingScope& scope, const kubeapi::PodPtr& read,
                                const kubeapi::PodPtr& running) {
   if (read->meta.uid != running->meta.uid) return running;
@@ -101,7 +101,7 @@ void Layout::addNodes(const SavingScope& scope) {
   for (const kubeapi::NodePtr& object : scope.snapshot().objects.all<kubeapi::Node>()) {
     const PricedNode& priced = scope.today().nodes[nodes_.size()];
     const std::optional<Cause>& own = priced.stays;
-    // When a node is lost, all room counts, also what the scope keeps moved pods from.
+    // After a node failure all capacity counts, including the part that moved pods may not use.
     view_->cache.setNode(object);
     const std::string platform = conventions::platformOf(*object);
     nodes_.push_back(
@@ -252,7 +252,7 @@ void Layout::reset(bool cordons) {
   for (NodeId node = 0; node < nodes_.size(); ++node) setClosed(node, false);
   cordons_ = cordons;
   if (!cordons) return;
-  // Earlier arrivals say nothing about the pods that a plan moves.
+  // The scheduler's record of recently arrived pods says nothing about the pods that a plan moves.
   for (scheduling::ProfileRunner* profile : profiles_) profile->setArrivals({});
 }
 

@@ -31,11 +31,11 @@ class Layout {
     Symbol platform;
     Symbol kind;                     // pods move only between nodes of one kind
     bool is_usable = true;           // it is ready, stays, and all its pods are known
-    bool takes_pods = true;          // that a plan moves
+    bool takes_pods = true;          // A plan may move pods to this node.
     bool ends_when_empty = false;    // an autoscaler would remove it then
     bool is_closed = false;          // the plan empties it
-    std::vector<PodId> pods = {};    // without those that belong to the node
-    std::size_t own_pods = 0;        // at the start
+    std::vector<PodId> pods = {};    // Excludes DaemonSet and static pods.
+    std::size_t own_pods = 0;        // The number of pods before any move.
     bool has_only_jobs = false;      // at the start; such a node also ends when empty
     std::int64_t excess_memory = 0;  // what all its pods use beyond their requests
   };
@@ -44,7 +44,7 @@ class Layout {
     NodeId home = kNoNode;
     NodeId node = kNoNode;
     double size = 0;                      // the price of its requests
-    std::vector<std::int64_t> amounts{};  // RoomIndex::amountsOf() them
+    std::vector<std::int64_t> amounts{};  // The requests, as RoomIndex::amountsOf() returns them.
     // The memory that it uses beyond its request, and beyond the request of its replacement.
     std::int64_t excess_at_home = 0;
     std::int64_t excess_elsewhere = 0;

@@ -14,17 +14,19 @@ namespace stowage::planning {
 namespace {
 
 constexpr std::size_t kChoices = 4;
-// Each draw looks at every node, so a large cluster gets fewer.
+// A draw is one randomized choice of nodes to remove. Each looks at every node, so a large cluster
+// gets fewer.
 constexpr std::size_t kNodesInAllDraws = 40'000;
 constexpr std::size_t kFewestDraws = 8;
 constexpr std::size_t kDrawsPerType = 60;
-// For exchanges between types: a few milliseconds.
+// Limits the exchanges between node types to a few milliseconds.
 constexpr std::size_t kMaxSteps = 500'000;
 constexpr double kLeastGain = 1e-9;
 
 using Amounts = std::vector<double>;  // as RoomIndex::resources()
 
-// Pods are taken to stay among the nodes that have the same platform, taints and accelerators.
+// Returns the key of the node's part of the cluster: the nodes with the same platform, taints and
+// accelerators. Pods are assumed to stay within their part.
 std::string partOf(const Layout& layout, NodeId id) {
   const Layout::Node& node = layout.nodes()[id];
   std::string part = node.kind.str();
@@ -111,8 +113,8 @@ class Chooser {
     }
   }
 
-  // The types by their cost for the room that pods need, the dearest first. Which resource is short
-  // depends on the nodes that stay, so each draw weighs them differently.
+  // Orders the types by the cost of the capacity that pods need, the most expensive first. Which
+  // resource is short depends on the nodes that stay, so each draw weighs them differently.
   std::vector<std::size_t> drawOrder(bool plain) {
     constexpr double kNoise = 0.15;
     Amounts weights(width_, 1);
@@ -136,7 +138,7 @@ class Chooser {
     return order;
   }
 
-  // The room of the largest node of the part that would be left.
+  // The capacity of the largest node of the part that would be left.
   [[nodiscard]] Amounts spareOf(std::size_t part, const std::vector<std::size_t>& counts) const {
     Amounts spare(width_);
     for (std::size_t i = 0; spare_ && i < types_.size(); ++i) {
@@ -149,7 +151,7 @@ class Chooser {
     return spare;
   }
 
-  // Of the type, the next node goes, or with -1 the last one returns.
+  // Removes the next node of the type or, if `sign` is -1, puts the last one back.
   void remove(Draw& draw, std::size_t type, int sign) {
     const NodeId node = types_[type].nodes[sign > 0 ? draw.counts[type]++ : --draw.counts[type]];
     for (std::size_t r = 0; r < width_; ++r)
@@ -183,7 +185,7 @@ class Chooser {
     return draw;
   }
 
-  // Returns nodes of type `back`, if those of `other` that can then go cost more.
+  // Puts nodes of type `back` back if the nodes of type `other` that can then be removed cost more.
   bool exchange(Draw& best, std::size_t back, std::size_t other) {
     for (std::size_t nodes = 1; nodes <= best.counts[back]; nodes *= 2) {
       Draw next = best;
@@ -215,8 +217,8 @@ class Chooser {
   const Layout& layout_;
   const std::size_t width_;
   const bool spare_;
-  std::vector<Amounts> room_;  // by node, for its own pods and others
-  // By part.
+  std::vector<Amounts> room_;  // Each node's capacity for its own and other pods.
+  // These are indexed by the part of the cluster (see partOf()).
   std::vector<Amounts> demand_;
   std::vector<Amounts> surplus_;
   std::vector<Type> types_;

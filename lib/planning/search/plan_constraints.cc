@@ -58,7 +58,8 @@ PlanConstraints::PlanConstraints(Layout& layout, const SavingScope& scope,
       starts_first_(scope.startsFirst()) {
   const scheduling::Prices prices(scope.prices());
   for (ResourceId id = placement::kFirstScalar; id < layout.state().resources(); ++id) {
-    // If all nodes have it, Packing only weighs what a pod strands. Best fit would not.
+    // If all nodes have the accelerator, Packing only scores how much of it a pod makes unusable.
+    // Best fit would ignore that.
     bool is_guarded = options_.rebalancer != nullptr;
     for (NodeId node = 0; node < layout.nodes().size(); ++node)
       is_guarded |= layout.state().allocatable(id, node) == 0;
@@ -97,7 +98,7 @@ std::optional<Cause> PlanConstraints::closedFor(PodId id, NodeId node) const {
 }
 
 // As for Packing, a container without requests counts 100m and 200Mi. Once such a pod has moved to
-// a node, later pods leave it that room.
+// a node, later pods must leave that capacity free.
 bool PlanConstraints::overcommits(const Layout::Pod& pod, NodeId node) const {
   if (!any_without_requests_) return false;
   const placement::ClusterState& state = layout_.state();
@@ -131,7 +132,8 @@ bool PlanConstraints::strandsAccelerators(const Layout::Pod& pod, NodeId node) c
   });
 }
 
-// The size of future followers is unknown, so no move is known to leave them enough capacity.
+// Followers are pods that must run beside another pod. The size of future ones is unknown, so no
+// move is known to leave them enough capacity.
 bool PlanConstraints::crowdsFollowers(const Layout::Pod& pod, NodeId node) const {
   if (has_followed_pod_.empty() || node == pod.home) return false;
   return has_followed_pod_[node] ||
@@ -162,7 +164,7 @@ std::optional<Cause> PlanConstraints::brokenBy(PodId id, NodeId node) const {
                               spread_rules_);
 }
 
-// Empty: the node takes the replacement while the pod still runs.
+// Returns "" if the node can take the replacement while the old pod still runs.
 std::string PlanConstraints::whyNotBeside(PodId id, NodeId node) {
   const Layout::Pod& pod = layout_.pods()[id];
   if (!starts_first_ || !pod.may_block_replacement) return {};

@@ -36,7 +36,7 @@ class PlanConstraints {
  public:
   PlanConstraints(Layout& layout, const SavingScope& scope, const scheduling::Profile& profile);
 
-  // Whether other pods may keep a node that would go with its Jobs.
+  // Sets whether pods may move to a node that would otherwise become empty when its Jobs end.
   void setFillsJobNodes(bool fills) { fills_job_nodes_ = fills; }
 
   // Returns why the plan must keep the pod off the node, for reasons that no scheduler knows.

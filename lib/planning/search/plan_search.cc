@@ -25,7 +25,7 @@ constexpr double kWorthMoreEffort = 0.05;
 constexpr int kRounds = 3;
 // extend() simulates the failure of only this many nodes, because checking all is slow.
 constexpr std::size_t kMaxShortNodes = 4;
-// If keeping this many more nodes makes no room for a pod, it is too large for their gaps.
+// If keeping this many more nodes frees no capacity for a pod, it is too large for their gaps.
 constexpr int kTriesForSmallPod = 4;
 // Margins above the sum of requests. Several are tried, because how tightly pods pack depends on
 // their sizes and rules.
@@ -40,7 +40,8 @@ std::vector<NodeId> nodesOf(const std::vector<Drain>& drains) {
   return nodes;
 }
 
-// What a plan saves once today's Jobs have ended comes first: their nodes go by themselves.
+// Plans are compared first by their saving after today's Jobs have ended, because the nodes of Jobs
+// become empty without a drain.
 bool isBetter(const CandidatePlan& one, const CandidatePlan& other) {
   const double later = one.freed + one.job_nodes_cost - other.freed - other.job_nodes_cost;
   for (const double gain : {later, one.freed - other.freed}) {
@@ -77,8 +78,8 @@ void PlanSearch::report(std::string_view what, std::size_t done, std::size_t all
   if (progress_ && done % kEvery == 0) progress_(what, done, all);
 }
 
-// Such nodes free the most for the room that their pods take elsewhere. Cordoned nodes come first,
-// because their free capacity is of no use.
+// The emptiest nodes save the most for the capacity that their pods take elsewhere. Cordoned nodes
+// come first, because their free capacity is of no use.
 std::vector<NodeId> PlanSearch::emptiestFirst() const {
   std::vector<NodeId> order = removable_;
   std::ranges::stable_sort(order, {}, [&](NodeId id) {
@@ -89,7 +90,7 @@ std::vector<NodeId> PlanSearch::emptiestFirst() const {
   return order;
 }
 
-// Large pods find room only while there is much of it. Empty nodes cost no move, and come first.
+// Large pods fit only while much capacity is free. Empty nodes cost no move, and come first.
 void PlanSearch::sortByLargestPod(std::vector<NodeId>& going) const {
   std::ranges::sort(going, {}, [&](NodeId node) {
     return std::tuple(layout_.nodes()[node].own_pods > 0, -largest_pod_[node], node);
@@ -111,11 +112,11 @@ std::vector<Drain> PlanSearch::simulateDrains(const std::vector<NodeId>& going,
   return drains;
 }
 
-// Takes nodes out of the plan until no loss of a node leaves a pod without room.
+// Takes nodes out of the plan until the guarantee of spare capacity holds for each node's failure.
 void PlanSearch::keepHeadroom(CandidatePlan& plan) {
   std::vector<Drain>& drains = plan.drains;
   const auto count = static_cast<NodeId>(layout_.nodes().size());
-  // Round and round, until all nodes have passed since the last change.
+  // Cycle through the nodes until all nodes have passed since the last change.
   for (NodeId node = 0, passed = 0; passed < count && !drains.empty() && !stopped();
        node = (node + 1) % count, ++passed) {
     report("losses of nodes tried", node, count);
@@ -277,7 +278,7 @@ void PlanSearch::searchFromChoices() {
           chooseNodes(layout_, order, (1 + slack) / options_.max_fullness - 1, spare));
   }
   const std::size_t max_effort = effort_limit_ + kEffort;
-  // The best of each slack, then the second best.
+  // Try the best choice for each margin in kSlacks, then the second best, and so on.
   for (std::size_t rank = 0, more = 1; std::exchange(more, 0) > 0; ++rank) {
     for (const std::vector<NodeChoice>& choices : by_slack) {
       if (rank >= choices.size()) continue;

@@ -56,7 +56,7 @@ class Repacker {
     return (kOfAnyPod + layout_.pods()[pod].size) * (1 + failures_[pod]);
   }
 
-  // The lightest pods go until `pod` fits. Those that need not go after all come back.
+  // Ejects the pods of lowest weightOf() until `pod` fits, and then puts back those that still fit.
   [[nodiscard]] std::optional<Ejection> ejectionFrom(NodeId node, const Layout::Pod& pod) const {
     const std::span<const std::int64_t> free = layout_.room().freeOn(node);
     std::vector<std::int64_t> room(free.begin(), free.end());
@@ -106,7 +106,7 @@ class Repacker {
     return all;
   }
 
-  // False: it has no node, whatever moves.
+  // Returns false if the pod fits on no node even after ejecting others.
   bool eject(PodId pod) {
     for (const Ejection& ejection : ejectionsFor(pod)) {
       for (const PodId each : ejection.pods) layout_.moveBack(each, layout_.pods()[each].home);

@@ -1,7 +1,7 @@
-// RoomIndex: finds the next node that has room for a pod, without a look at the full ones. It is a
-// segment tree of the largest free amount of each resource. The filters have the last word.
-// If pods use more memory than they request, memory has a second, last column in which each pod
-// counts with the larger of the two. Single-threaded.
+// RoomIndex: finds the next node that has enough free capacity for a pod, without visiting the full
+// ones. It is a segment tree of the largest free amount of each resource. The filters have the last
+// word. If pods use more memory than they request, memory has a second, last column in which each
+// pod counts with the larger of the two. Single-threaded.
 #pragma once
 
 #include <cstddef>
@@ -19,20 +19,21 @@ class RoomIndex {
   RoomIndex(const placement::ClusterState& state, std::vector<placement::ResourceId> resources,
             bool counts_usage);
 
-  // The others are left to the filters.
+  // Returns the indexed resources. Only the scheduler's filters check the others.
   [[nodiscard]] const std::vector<placement::ResourceId>& resources() const { return resources_; }
-  // Of each of resources().
+  // Returns the requested amount of each of resources().
   [[nodiscard]] std::vector<std::int64_t> amountsOf(const placement::Requests& requests,
                                                     std::int64_t excess_memory) const;
   [[nodiscard]] bool countsUsage() const { return counts_usage_; }
-  // As resources(), and at least 0. All are -1 if the node is hidden.
+  // Returns the free amounts, at least 0, in the order of resources(). All are -1 if the node is
+  // hidden.
   [[nodiscard]] std::span<const std::int64_t> freeOn(placement::NodeIndex node) const {
     return {at(leaves_ + node), resources_.size()};
   }
 
   // Reads the node again. `excess_memory` is what its pods use beyond their requests.
   void update(placement::NodeIndex node, bool hidden, std::int64_t excess_memory);
-  // The first node from `from` on; kNoNode: there is none.
+  // Returns the first node at or after `from` that has these amounts free, or kNoNode.
   [[nodiscard]] placement::NodeIndex next(std::span<const std::int64_t> amounts,
                                           placement::NodeIndex from) const;
 

@@ -179,7 +179,7 @@ class TypeFinder {
     return false;
   }
 
-  // Nobody has chosen the built-in types for this cluster, so they must be no step back.
+  // The user has not chosen the built-in types, so they must be no worse than today's type.
   [[nodiscard]] bool isSuitable(const MachineType& type, const MachineType& today) const {
     if (type.name == today.name || type.has(MachineType::kArm) != today.has(MachineType::kArm) ||
         (type.has(MachineType::kSharesCores) && !types_.current.is_burstable))

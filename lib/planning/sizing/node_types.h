@@ -22,8 +22,8 @@ struct NodeType {
   Origin origin = Origin::kGeneric;
   bool is_burstable = false;
   bool price_includes_discount = false;
-  // Today's type may get an automatic discount that this one lacks and the user's prices omit.
-  // This type is then so many times as expensive as it looks.
+  // Today's type may get an automatic discount that this one lacks and the user's prices omit. This
+  // type is then more expensive than it looks by this factor.
   double lost_discount_factor = 1;
   double limit_factor = 1;  // applies to volume limits and extended resources; at most 1
   std::int32_t max_volumes = INT32_MAX;

@@ -24,7 +24,7 @@ class PoolTrial {
  public:
   using Id = SizingCluster::Id;
 
-  // The last two need a count that is at most today's.
+  // kNodeForNode and kShrink need a node count that is at most today's.
   enum class Method : std::uint8_t {
     kReplace,      // all pods are placed again
     kNodeForNode,  // each new node takes the pods of one old node
@@ -41,7 +41,7 @@ class PoolTrial {
   PoolTrial(SizingCluster& cluster, SpareCapacity& spare, const PodRelations& relations,
             const NodePool& pool, const NodeType& current);
 
-  // Includes the pending pods that a new node of today's type would take.
+  // Returns the pool's pods, including the pending pods that a new node of today's type would take.
   [[nodiscard]] const std::vector<Id>& pods() const { return pods_; }
   [[nodiscard]] std::size_t zones() const { return zones_.size(); }
   // What a node of this type leaves to pods().

@@ -52,7 +52,8 @@ struct Recommendation {
   std::size_t restarted_pods = 0;
   std::size_t pending_pods = 0;
   bool fits_with_kube_scheduler = false;
-  // A count with which it does, if one was found that costs less than today.
+  // A node count with which kube-scheduler places all pods, if one was found that costs less than
+  // today.
   std::optional<std::size_t> nodes_with_kube_scheduler;
   std::vector<std::string> lost_data;  // an entry for each workload
   // The entries of `lost_data` that are more than temporary files, caches or sockets.

@@ -23,7 +23,7 @@ constexpr double kBaselineMilliCpuPerGib = 75;
 constexpr double kRoundingSlack = 1e-9;
 
 // Unless the user has offered the type, a smaller node must leave this share of its size to the
-// workloads, and a pool may get only so many times as many nodes. Each node also costs a disk,
+// workloads, and the node count may grow only by a limited factor. Each node also costs a disk,
 // addresses and licences, which no price here includes.
 constexpr double kMinUsableShare = 0.5;
 constexpr std::size_t kMaxNodeGrowth = 2;

@@ -31,7 +31,7 @@ class SizingCluster {
     bool is_usable = true;                            // it is ready, and all its pods are known
     placement::NodeIndex index = placement::kNoNode;  // in the cache, unless it was removed
     Demand unrequested = {};
-    Demand unused = {};         // by PodDemand::expected
+    Demand unused = {};         // The free capacity if each pod takes PodDemand::expected.
     std::vector<Id> pods = {};  // without DaemonSet and static pods
     kubeapi::NodePtr cordoned = {};
 

@@ -17,7 +17,7 @@ class SizingWarnings {
  public:
   SizingWarnings(const SizingCluster& cluster, const PodRelations& relations);
 
-  // Both are about a trial that was accepted.
+  // Both functions expect a trial on which accept() was called.
   void addLosses(const PoolTrial& trial, Recommendation& recommendation) const;
   // Returns whole sentences.
   [[nodiscard]] std::vector<std::string> about(const NodePool& pool, const PoolTrial& trial,
