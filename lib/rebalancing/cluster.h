@@ -25,8 +25,8 @@ struct EvictionResult {
   enum class Outcome : std::uint8_t {
     kDone,
     kTryLater,      // 429, as from a PodDisruptionBudget
-    kRefused,       // for this pod, as by a webhook
-    kNoPermission,  // for any pod
+    kRefused,       // The request is refused for this pod, for example by a webhook.
+    kNoPermission,  // The request would be refused for any pod.
     kUnknown,       // no answer: the pod may be evicted
     // A webhook denied an eviction whose dry run had passed. Operators do that, and then remove
     // the pod themselves.
@@ -91,7 +91,8 @@ class Cluster {
   virtual EvictionResult requestMove(const kubeapi::Pod& pod, bool wanted,
                                      const std::string& message) = 0;
 
-  // Both fail with kForbidden if the API server refuses to store the history.
+  // loadHistory() and saveHistory() fail with kForbidden if the API server refuses to store the
+  // history.
 
   // Creates the ConfigMap if there is none.
   virtual base::Result<StoredHistory> loadHistory() = 0;

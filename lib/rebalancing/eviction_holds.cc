@@ -56,8 +56,9 @@ std::vector<kubeapi::PodPtr> servingPodsOf(const MoveRules& rules, const Workloa
   return pods;
 }
 
-// If all serving pods are on closed nodes, they can be evicted at the same moment and through
-// different replicas of the webhook. The UID makes every replica choose the same pod to stay.
+// If all serving pods are on nodes that are cordoned or tainted for removal, they can be evicted at
+// the same moment and through different replicas of the webhook. The UID makes every replica choose
+// the same pod to stay.
 bool isLastServingPod(const MoveRules& rules, const kubeapi::PodPtr& pod,
                       const WorkloadRef& workload) {
   const std::vector<kubeapi::PodPtr> serving = servingPodsOf(rules, workload);

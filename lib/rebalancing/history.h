@@ -86,8 +86,8 @@ struct History {
   void merge(History stored, base::WallTime now);
 };
 
-// docs/guides/rebalancing.md describes the format. Of many backoffs and recent moves, the last are
-// written.
+// docs/reference/rebalancer.md describes the format. If there are many backoffs or recent moves,
+// only the latest are written.
 std::string historyJson(const History& history);
 base::Result<History> historyFromJson(std::string_view json);
 

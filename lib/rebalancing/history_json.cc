@@ -9,7 +9,7 @@
 namespace stowage::rebalancing {
 namespace {
 
-constexpr std::size_t kMaxStoredBackoffs = 100;  // of nodes, and of workloads
+constexpr std::size_t kMaxStoredBackoffs = 100;  // Applies to nodes and to workloads separately.
 constexpr std::size_t kMaxStoredRecentMoves = 50;
 constexpr std::size_t kMaxStoredMessageLength = 300;
 

@@ -20,7 +20,7 @@ void HistoryStore::merge(const std::string& json) {
     history_.failed = clock_.wallNow();
     return;
   }
-  // What this leader has seen there before, it still has or has closed since.
+  // Entries that this leader has read before are either still in its history or were closed since.
   const History seen = historyFromJson(stored_.json).value_or(History());
   std::erase_if(read->open, [&](const InFlightMove& move) {
     return std::ranges::any_of(seen.open, [&](const InFlightMove& each) {

@@ -15,10 +15,10 @@ class HistoryStore {
   HistoryStore(Cluster& cluster, const base::Clock& clock, History& history)
       : cluster_(cluster), clock_(clock), history_(history) {}
 
-  // Both are ok if the API server refuses to store the history: see refusal().
+  // load() and save() succeed even if the API server refuses to store the history. See refusal().
 
-  // Adds the stored history to the own one, unless that is done. After a refusal it asks again now
-  // and then: an API server refuses everybody for a moment after its start.
+  // Merges the stored history into this leader's, unless that has been done. After a refusal it
+  // asks again now and then: an API server refuses everybody for a moment after its start.
   base::Status load();
   // Writes the history if it has changed. After an error, decide again: load() may add moves.
   base::Status save();

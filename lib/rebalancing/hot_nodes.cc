@@ -10,9 +10,9 @@
 namespace stowage::rebalancing {
 namespace {
 
-// Starting pods spike.
+// Several samples are needed, because usage spikes while pods start.
 constexpr int kSamplesUntilHot = 3;
-// Of the threshold: below it, a hot node recovers.
+// A hot node recovers when its usage falls below this share of the threshold.
 constexpr double kRecoveryShare = 0.9;
 constexpr base::Duration kOldestSample = std::chrono::minutes(5);
 
@@ -28,7 +28,7 @@ std::string textOf(std::string_view object, std::string_view key) {
   return kubeapi::decodeJsonString(memberOf(object, key)).value_or("");
 }
 
-// Names a resource above that share of its threshold; "": there is none.
+// Names a resource whose usage exceeds the given share of its threshold, or returns "".
 std::string excessOf(std::string_view usage, const kubeapi::Node& node,
                      const config::HotNodesConfig& config, double share) {
   for (const auto& [name, threshold] :

@@ -19,7 +19,7 @@ class HotNodes {
     kubeapi::NodePtr node;
     std::string usage;  // "93 % of its cpu"
   };
-  // Takes a NodeMetricsList. A node without a recent sample is not hot. An error: no node has one.
+  // Takes a NodeMetricsList. A node without a recent sample is not hot. Fails if no node has one.
   base::Result<std::vector<NewlyHot>> update(std::string_view json,
                                              const snapshot::ClusterObjects& objects,
                                              const config::HotNodesConfig& config,
@@ -30,7 +30,7 @@ class HotNodes {
  private:
   struct Streak {
     base::WallTime last_sample{};
-    int samples = 0;  // above the threshold, in a row
+    int samples = 0;  // Counts consecutive samples above the threshold.
   };
   std::map<base::Symbol, Streak> nodes_;
 };

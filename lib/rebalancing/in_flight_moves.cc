@@ -191,7 +191,8 @@ void InFlightMoves::succeed(const MoveRules& rules, const Symbol& uid,
   // The pod that is ready may stand for another one, which the workload lost at the same time.
   if (!hasDesiredReplicas(rules, move)) return;
   noteSuccess(rules, move, replacement);
-  // The trouble is over only if this leader has followed a whole move that began after the failure.
+  // The failure is cleared only if this leader has followed a whole move that began after the
+  // failure.
   if (history_.failed <= move.since) history_.failed.reset();
   close(uid);
 }
@@ -261,7 +262,7 @@ void InFlightMoves::followRecent(const MoveRules& rules) {
                   "its replacement " + recent.replacement.str() + " is no longer ready");
       return true;
     }
-    // Only a move that has lasted ends the growth of its workload's backoff.
+    // Only a move whose replacement has stayed ready stops the workload's backoff from growing.
     const auto backoff = history_.workloads.find(workload.key);
     if (is_over && backoff != history_.workloads.end() &&
         backoff->second.until <= recent.move.since)

@@ -53,9 +53,10 @@ class InFlightMoves {
   void close(const Symbol& uid);
 
   [[nodiscard]] const InFlightMove& at(const Symbol& uid) const;
-  // The pod is as it was, and no request can evict it any more.
+  // Returns whether the pod is unchanged, and no pending request can still evict it.
   [[nodiscard]] bool wasNotEvicted(const MoveRules& rules, const InFlightMove& move) const;
-  // Without the evicted pod, the workload has as many available pods as it had, or as it wants.
+  // Returns whether, without the evicted pod, the workload has as many available pods as it had, or
+  // as it wants.
   [[nodiscard]] bool hasDesiredReplicas(const MoveRules& rules, const InFlightMove& move) const;
 
   // Fails with kConflict if the API server has a newer pod or controller than the snapshot.

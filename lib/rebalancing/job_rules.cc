@@ -12,7 +12,8 @@
 namespace stowage::rebalancing {
 namespace {
 
-// After SIGTERM or SIGKILL, and what programs commonly exit with when they handle SIGTERM.
+// The exit codes after SIGTERM and SIGKILL, and those that programs commonly use when they handle
+// SIGTERM.
 constexpr std::array kExitCodesOfEvictions = {143, 137, 1, 2, 130, 255};
 
 // A condition that an evicted pod has once its containers have ended.

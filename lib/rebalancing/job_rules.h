@@ -9,14 +9,14 @@
 
 namespace stowage::rebalancing {
 
-// How many of its pods are to run now.
+// Returns how many pods the Job should be running now.
 std::size_t podsWantedBy(const kubeapi::JobFacts& job);
 
-// It has failed, or is suspended with a failed pod.
+// Returns whether the Job has failed, or is suspended with a failed pod.
 bool hasStoppedAfterFailure(const kubeapi::JobFacts& job);
 
-// Completes "Job shop/train ...". Empty: the Job survives the pod's eviction, with a retry to
-// spare.
+// Returns a text that completes "Job shop/train ...", or "" if the Job survives the pod's eviction
+// with a retry to spare.
 std::string whyJobMayFail(const kubeapi::JobFacts& job, const kubeapi::Pod& pod);
 
 }  // namespace stowage::rebalancing

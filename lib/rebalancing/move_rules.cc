@@ -233,7 +233,8 @@ std::optional<Reason> MoveRules::workloadRule(const kubeapi::Pod& pod) const {
     return Reason{Cause::kBackoff, fmt::format("{} still lacks a pod: {}", key, move.failure)};
   }
   if (auto reason = workloads_.whyStays(pod)) return reason;
-  // People put safe-to-evict on all pods with a sidecar, for its emptyDir. That accepts no outage.
+  // People put safe-to-evict on all pods with a sidecar, for its emptyDir. That does not mean that
+  // they accept an outage.
   if (workloads_.podsOf(key).size() < 2 && conventions::isMarkedMovable(pod) &&
       !conventions::markOf(pod.meta, "stowage.dev/movable") && !disruption_.allowsOutageOf(pod)) {
     return Reason{

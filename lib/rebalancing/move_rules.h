@@ -50,8 +50,8 @@ class MoveRules {
   [[nodiscard]] std::size_t podsToMove(const Symbol& node) const;
   // Returns whether the node is empty and no rule prevents its removal.
   [[nodiscard]] bool awaitsRemoval(const kubeapi::Node& node) const;
-  // Only a move under way, or a backoff that ends soon, keeps the node. Pods that were moved to it
-  // would have to move again.
+  // Returns whether only a running move, or a backoff that ends soon, keeps the node. Pods that
+  // were moved to it would have to move again.
   [[nodiscard]] bool willBeRetriedSoon(const kubeapi::Node& node) const;
 
   // Returns the profile that will schedule the replacement, or "" for another scheduler.
@@ -62,7 +62,7 @@ class MoveRules {
   [[nodiscard]] std::string whyNotOptedIn(const kubeapi::Pod& pod) const;
   // Returns whether a move should start the replacement first, provided that both pods fit.
   [[nodiscard]] bool startsFirst(const kubeapi::Pod& pod) const;
-  // Its namespace has opted in, and its replacement would come to Stowage.
+  // Returns whether the pod's namespace has opted in, and Stowage would schedule its replacement.
   [[nodiscard]] bool isEligible(const kubeapi::Pod& pod) const { return !whyNotEligible(pod); }
   // Returns why pods may not be moved to the node. Its free capacity is not checked.
   [[nodiscard]] std::optional<planning::Reason> whyNoTarget(const Symbol& name,

@@ -34,13 +34,13 @@ struct Plan {
     kubeapi::PodPtr pod;  // as it was planned; from JSON, only with namespace and name
     base::Symbol to;
     Phase phase = Phase::kPending;
-    bool to_empty_node = false;  // as planned, to remove a more expensive node
+    bool to_empty_node = false;  // The plan uses an empty target, to remove a more expensive node.
     bool starts_first = false;   // as planned, and then as carried out
   };
   struct Step {
     base::Symbol node;
     double cost = 0;
-    std::vector<Move> moves = {};  // none: the node is empty already
+    std::vector<Move> moves = {};  // It is empty if the node has no pods to move.
     Phase phase = Phase::kPending;
     std::string message = {};  // what it waits for, or why it has ended early
   };
@@ -55,7 +55,7 @@ struct Plan {
     std::string message;
   };
   struct Missing {
-    std::string pod;  // that was evicted: "namespace/name"
+    std::string pod;  // The evicted pod, as "namespace/name".
     std::string workload;
     base::WallTime since;
     std::string message;
@@ -76,8 +76,9 @@ struct Plan {
   std::vector<Step> steps;
   std::vector<Kept> kept;
   std::vector<EarlierStep> earlier;  // the last ones that were carried out, the newest first
-  std::vector<Missing> missing;      // after failed moves, also of other plans and leaders
-  std::vector<std::string> notes;    // planning::Saving::notes
+  // The pods missing after failed moves, also of other plans and leaders.
+  std::vector<Missing> missing;
+  std::vector<std::string> notes;  // planning::Saving::notes
   std::vector<Released> released;
   std::vector<Kept> blocking;           // pods that hold up a drain by others, and are not released
   planning::HeadroomBaseline headroom;  // not part of the JSON
@@ -92,18 +93,18 @@ bool staysForPoolMinimum(const Plan& plan, const base::Symbol& node);
 
 std::vector<Plan::Missing> missingPods(const History& history);
 
-// By planning::planRemovals(). Equal clusters give equal plans, in whatever order they were read.
+// Uses planning::planRemovals(). Equal clusters give equal plans, in whatever order they were read.
 // Without `usage` or `autoscaler_status`, that of the snapshot counts.
 Plan makePlan(const MoveRules& rules, const snapshot::Progress& progress = {},
               const std::stop_token& stop = {},
               std::shared_ptr<const snapshot::UsageSample> usage = {},
               std::shared_ptr<const snapshot::AutoscalerStatus> autoscaler_status = {});
 
-// Why the cluster, as it is now, would lose its headroom by the steps so far and `next`. Empty: it
-// would not.
+// Returns why the steps so far and `next` would take away the cluster's spare capacity for a node
+// failure, or "".
 std::string whyHeadroomIsLost(const MoveRules& rules, const Plan& plan, const Plan::Step& next);
 
-// docs/guides/rebalancing.md has the format.
+// docs/reference/rebalancer.md has the format.
 std::string planJson(const Plan& plan);
 base::Result<Plan> planFromJson(std::string_view json);
 

@@ -89,7 +89,7 @@ ReservationResult PodEvictor::beginReservation(const MoveRules& rules, Plan::Mov
   return context_.reservations.begin(pod.meta.uid, false);
 }
 
-// Runs steps 1 to 3 of the header, and reverts them if it returns an obstacle.
+// Runs steps 1 to 3 of pod_evictor.h, and reverts them if it returns an obstacle.
 std::optional<Obstacle> PodEvictor::prepareEviction(const MoveRules& rules, Plan::Move& move,
                                                     const kubeapi::Pod& reserved_for) {
   const kubeapi::Pod& pod = *rules.current(*move.pod);

@@ -83,7 +83,7 @@ bool Rebalancer::wantsPlan() const {
   return isOutdated() || (context_.clock.now() >= next_plan_ && !hasStep(Phase::kSucceeded));
 }
 
-// A node starts only if it can be finished.
+// The drain of a node starts only if it can be finished.
 std::optional<Stop> Rebalancer::whyNotStart(const MoveRules& rules, const NodeDrain& next) const {
   if (!settings().inWindow(context_.clock.wallNow()))
     return Stop{Pause::kWindow, "waiting for the next window"};

@@ -1,4 +1,4 @@
-// Rebalancer: makes a plan now and then, and empties its nodes within the promises, windows and
+// Rebalancer: makes a plan now and then, and empties its nodes within the guarantees, windows and
 // budgets of docs/guides/rebalancing.md. It has no thread or I/O of its own: the leading scheduler
 // calls step() on a thread apart from the scheduling thread, and tests call it on a virtual clock.
 // Not thread safe. Ownership: cluster, clock and sinks outlive it.
@@ -32,8 +32,8 @@ class Rebalancer {
   Rebalancer(const Rebalancer&) = delete;
   Rebalancer& operator=(const Rebalancer&) = delete;
 
-  // Other settings of `rebalancing`, or the switch of `startFirst`, end the plan. Moves under way
-  // go on.
+  // A change to `rebalancing`, or turning `startFirst` on or off, ends the plan. Running moves
+  // continue.
   void configure(config::SchedulerConfig config);
   // Does what is due, and returns the time until the next call. `stop` ends the search for a plan.
   base::Duration step(const std::stop_token& stop = {});
@@ -47,9 +47,10 @@ class Rebalancer {
   // Returns whether the next step should follow without a pause, because evictions are being held.
   [[nodiscard]] bool isUrgent() const { return surges_.hasReleasedHeldPods(); }
 
-  // What the API server refuses, as far as the mode needs it. Empty: nothing.
+  // The requests that the current mode needs and the API server refuses. A field is empty if there
+  // are none.
   struct Refusals {
-    std::string controllers;  // their plurals
+    std::string controllers;  // The plural names of the refused resources.
     std::string history;
     std::string selectors;  // what startFirst reads
   };
@@ -88,14 +89,15 @@ class Rebalancer {
   SurgeController surges_{context_};
   std::string unread_for_releases_;
   State state_ = State::kDisabled;
-  Wait wait_;                   // of kWaiting
+  Wait wait_;                   // Applies in the state kWaiting.
   std::string snapshot_error_;  // why the last step could not look at the cluster; empty: it could
 
   Plan plan_;
   std::list<NodeDrain> drains_;  // for the steps that have not ended, in their order
   base::SteadyTime next_plan_{};
   std::string no_permission_;  // why a drain of this plan could evict no pod
-  bool was_stopped_ = false;   // this plan has met a stop, so it rests on a cluster in trouble
+  // A failure in the cluster has paused this plan, so it may be outdated.
+  bool was_stopped_ = false;
   std::optional<base::SteadyTime> leads_since_;
   std::unordered_set<Symbol> announced_;  // nodes of the last plan in mode DryRun
   std::vector<Symbol> empty_nodes_;

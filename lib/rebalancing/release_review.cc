@@ -147,7 +147,7 @@ std::optional<GiveBack> whyGiveBack(const MoveRules& rules, const ReleasedPod& r
                     GiveBack::Cause::kScaledUp};
   if (!rules.config().start_first.enabled) return GiveBack{"startFirst is off"};
   if (!rules.hasOptedIn(*released.pod)) return GiveBack{rules.whyNotOptedIn(*released.pod)};
-  // What cannot be read has been checked at the release.
+  // Rules whose objects cannot be read now were already checked when the pod was released.
   if (auto refusal = rules.disruption().releases().whyNot(released.owned);
       refusal && refusal->cause != ReleaseCause::kInputMissing)
     return GiveBack{std::move(refusal->why)};
@@ -175,7 +175,7 @@ std::vector<BlockingPod> blockingPods(const MoveRules& rules, const DrainSigns& 
   for (const kubeapi::NodePtr& node : rules.snapshot().objects.all<kubeapi::Node>()) {
     if (!isCordonedOrDraining(*node)) continue;
     for (const kubeapi::PodPtr& pod : rules.podsOn(node->meta.name)) {
-      // The operator has its own way for the members of a group.
+      // The operator moves the members of a StatefulGroup itself.
       if (snapshot::mobilityOf(*pod) == snapshot::Mobility::kStays || pod->meta.deletion_time ||
           snapshot::isGroupMember(*pod) || snapshot::releaseOf(*pod))
         continue;

@@ -46,7 +46,7 @@ class Reporter {
 
   void planned() { plans_.increment(); }
   void show(const Plan& plan, Pause pause, std::size_t empty_nodes, std::size_t in_flight);
-  // What the scheduler may not do; empty: nothing.
+  // Reports the permissions that the scheduler lacks. `what` is empty if it has them all.
   void missingPermissions(const std::string& what);
   void error(Error cause, const std::string& message);
 

@@ -89,8 +89,8 @@ bool RunningMove::isUnwanted(const MoveRules& rules, const InFlightMoves& open,
   const kubeapi::PodPtr old = rules.current(*move_->pod);
   if (replacement != nullptr) was_placed_ = !replacement->spec.node_name.empty();
   const std::optional<std::size_t> wanted = rules.workloads().desiredReplicas(record.workload);
-  // Without the controller there is one sign: a scale-down deletes the pod that is not ready, or
-  // the youngest, which is the replacement.
+  // If the controller cannot be read, there is only one sign of a scale-down: a scale-down deletes
+  // the pod that is not ready, or the youngest, which is the replacement.
   const bool by_sign = was_placed_ && !wanted;
   // The new member of a StatefulSet makes up the number, but has not proved that it stays ready.
   const bool has_grown = wanted > record.pods;
@@ -170,7 +170,7 @@ RunningMove::Progress RunningMove::observe(const MoveRules& rules, const InFligh
     is_released_ = false;
   }
   const InFlightMove& record = open.at(move_->pod->meta.uid);
-  // The operator's silence is a failure, which whyFailed() names.
+  // If the operator does not react to the request, whyFailed() reports that as a failure.
   if (!snapshot::isGroupMember(*move_->pod) && open.wasNotEvicted(rules, record))
     return {kNotEvicted};
   if (rules.workloads().isFailedJob(record.workload))

@@ -65,7 +65,7 @@ class RunningMove {
   base::WallTime began_;
   // This is fixed at the start, so that no edit of the pod or its controller can extend the move.
   base::WallTime deadline_;
-  std::unordered_set<Symbol> known_;  // uids of the workload's pods at that time
+  std::unordered_set<Symbol> known_;  // The UIDs of the workload's pods when the move began.
   std::optional<base::WallTime> ready_since_;
   bool was_placed_ = false;  // the last replacement that was seen had a node
   std::optional<base::WallTime> unwanted_since_;

@@ -146,7 +146,8 @@ std::optional<Reason> Workloads::whyStays(const kubeapi::Pod& pod) const {
   const WorkloadRef workload = refOf(pod);
   const Found own = find(workload.ns, workload.controller);
   if (!conventions::isMarkedMovable(pod)) {
-    // DisruptionRules name the pods that need a mark, but know controllers by their kind alone.
+    // DisruptionRules reports the pods that need the movable annotation, but recognizes controllers
+    // only by their kind.
     if (!scheduling::keepsReplicas(workload.controller)) return std::nullopt;
     if (own.resource == nullptr)
       return Reason{

@@ -18,7 +18,7 @@ namespace {
 
 using snapshot::ControllerKind;
 
-// By the name of the pod's ReplicaSet. Without a kind: there is none.
+// Derives the owner of the pod's ReplicaSet from its name. The kind is empty if there is no owner.
 kubeapi::OwnerReference parentByName(const kubeapi::Pod& pod) {
   static const std::array<std::pair<kubeapi::OwnerReference, Symbol>, 2> hash_labels = {
       {{{"apps/v1", "Deployment", {}, {}}, "pod-template-hash"},
@@ -44,7 +44,7 @@ const kubeapi::OwnerReference* ownerOf(const kubeapi::WorkloadController& object
   return found == object.meta.owners.end() ? nullptr : &*found;
 }
 
-// False: `own` had at least as much of each resource.
+// Returns false if `own` already had at least as much of each resource.
 bool raiseRequests(kubeapi::ResourceList& own, const kubeapi::ResourceList& other) {
   bool raised = false;
   for (const auto& [name, quantity] : other) {
@@ -151,7 +151,7 @@ std::span<const kubeapi::PodPtr> Workloads::podsOf(const std::string& key) const
 
 std::optional<std::size_t> Workloads::desiredReplicas(const WorkloadRef& workload) const {
   const Found top = topOf(workload);
-  // Of a parent that cannot be read, such as an Argo Rollout, all revisions count.
+  // If the parent cannot be read, as with an Argo Rollout, all its revisions count.
   if (top.is(ControllerKind::kReplicaSet) && !replicaSetsOf(workload).empty()) {
     std::size_t all = 0;
     for (const auto* set : replicaSetsOf(workload)) all += static_cast<std::size_t>(*set->replicas);

@@ -37,7 +37,7 @@ class Workloads {
   [[nodiscard]] const kubeapi::WorkloadController* parentOf(const WorkloadRef& workload) const {
     return find(workload.ns, workload.parent).object;
   }
-  // Another ReplicaSet of its parent wants pods, or its own is gone.
+  // Returns whether another ReplicaSet of the workload's parent wants pods, or its own is gone.
   [[nodiscard]] bool isSuperseded(const WorkloadRef& workload) const;
   // Returns nullopt if the snapshot has no controller that states a replica count.
   [[nodiscard]] std::optional<std::size_t> desiredReplicas(const WorkloadRef& workload) const;
@@ -48,7 +48,7 @@ class Workloads {
   // Returns one pod of each workload that has an unready pod, or too few pods.
   [[nodiscard]] std::vector<kubeapi::PodPtr> withMissingPods() const;
 
-  // The pod's workload cannot spare it, or would not get the same pod back.
+  // Returns a reason if the pod's workload cannot spare it, or would not get the same pod back.
   [[nodiscard]] std::optional<planning::Reason> whyStays(const kubeapi::Pod& pod) const;
   // The pod with the larger of its own and its template's requests.
   [[nodiscard]] kubeapi::PodPtr replacementOf(const kubeapi::PodPtr& pod) const;
@@ -58,7 +58,7 @@ class Workloads {
     ObjectName name;
     std::string resource_version;  // empty: the snapshot lacks the object
   };
-  // nullopt: the controller is of another kind.
+  // Returns nullopt for an unsupported kind of controller.
   [[nodiscard]] std::optional<Version> versionOf(const WorkloadRef& workload) const;
 
  private:
