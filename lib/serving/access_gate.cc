@@ -50,7 +50,7 @@ std::string_view bearerToken(std::string_view header) {
   return header;
 }
 
-// One of the few questions that may be open at once.
+// A permit for one of the few access reviews that may run at once.
 class AccessGate::Slot {
  public:
   explicit Slot(AccessGate& gate) : gate_(gate) {
@@ -162,7 +162,7 @@ Access AccessGate::review(const std::string& token, const std::string& token_key
 }
 
 void AccessGate::warnOnce(const base::Status& why) {
-  if (why.code() == base::Code::kCancelled) return;  // we stop; nothing is wrong
+  if (why.code() == base::Code::kCancelled) return;  // The server is stopping.
   {
     const base::MutexLock lock(mutex_);
     if (std::exchange(warned_, true)) return;

@@ -26,13 +26,13 @@ enum class Access {
 };
 
 struct AccessLimits {
-  base::Duration remember = std::chrono::seconds(10);  // both yes and no
+  base::Duration remember = std::chrono::seconds(10);  // How long grants and denials are cached.
   std::size_t entries = 1024;                          // of each kind; the oldest is dropped first
   std::size_t concurrent_reviews = 4;
   std::size_t token_bytes = 8192;
 };
 
-// Decisions by key for a while. Not thread safe.
+// Caches decisions by key for a limited time. Not thread safe.
 template <typename Value>
 class DecisionCache {
  public:
@@ -102,7 +102,7 @@ class AccessGate {
 
   base::Mutex mutex_;
   std::size_t reviewing_ GUARDED_BY(mutex_) = 0;
-  bool warned_ GUARDED_BY(mutex_) = false;                   // reviews fail and the log says so
+  bool warned_ GUARDED_BY(mutex_) = false;  // The current failure of reviews has been logged.
   DecisionCache<Identified> identities_ GUARDED_BY(mutex_);  // by hash of the token
   DecisionCache<Access> decisions_ GUARDED_BY(mutex_);       // by hash of the token, verb and path
 };

@@ -40,7 +40,7 @@ base::Result<Json> ask(k8sclient::ApiClient& client, const char* path, const Jso
   return Json(std::move(*status));
 }
 
-// Wrong types read as absent: what is not clearly a yes is a no.
+// A field of the wrong type counts as false, so that a malformed response denies access.
 bool flag(const Json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_boolean() && found->get<bool>();
@@ -93,7 +93,8 @@ base::Result<std::optional<Identity>> ApiAccessReviewer::authenticate(const std:
       {{"apiVersion", "authentication.k8s.io/v1"}, {"kind", "TokenReview"}, {"spec", spec}}, stop);
   if (!status) return base::fail(status.error());
   if (!flag(*status, "authenticated")) return std::optional<Identity>();
-  // An authenticator that knows no audiences leaves them out: its yes is for the API server.
+  // An authenticator that does not support audiences omits them. It has then validated the token
+  // only for the API server.
   if (!audience_.empty() && !listed(*status, "audiences", audience_))
     return std::optional<Identity>();
   const auto user = status->find("user");

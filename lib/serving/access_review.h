@@ -1,5 +1,5 @@
-// AccessReviewer: who sends a request, and whether they may: the questions that serving asks the
-// API server (authentication.k8s.io/v1 TokenReview, authorization.k8s.io/v1 SubjectAccessReview).
+// AccessReviewer finds out who sent a request and whether it is allowed, by asking the API server
+// (authentication.k8s.io/v1 TokenReview, authorization.k8s.io/v1 SubjectAccessReview).
 // Thread safety: both calls from any thread; each blocks for at most a few seconds.
 #pragma once
 

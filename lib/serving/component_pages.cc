@@ -35,7 +35,7 @@ std::string unixDate(base::WallTime time) {
   return {out.data(), std::strftime(out.data(), out.size(), "%a %b %e %H:%M:%S UTC %Y", &parts)};
 }
 
-// The first part of each path, once: an overview, not every name.
+// Returns the distinct first segments of the paths, as an overview.
 std::vector<std::string> firstParts(const std::vector<std::string>& paths) {
   std::set<std::string> out;
   for (const std::string& path : paths) {

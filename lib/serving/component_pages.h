@@ -18,7 +18,7 @@ struct ComponentStatus {
   std::string component;  // "stowage-scheduler"
   std::string version;
   std::string compiler;
-  // The version of Kubernetes whose component it stands in for now. Null: none.
+  // Returns the emulated Kubernetes version. It is null if the program emulates none.
   std::function<std::string()> emulation;
   base::WallTime started;
   std::function<std::vector<std::string>()> paths;  // what is served

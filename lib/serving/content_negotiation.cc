@@ -84,7 +84,7 @@ std::optional<PageForm> pageOf(const Choice& choice, std::string_view kind) {
                      choice.parameter("g") == "config.k8s.io" && choice.parameter("as") == kind;
   if (named && choice.name == "application/json") return PageForm::kJson;
   if (named && choice.name == "application/yaml") return PageForm::kYaml;
-  // Text is of no kind.
+  // A choice that names an object kind with "as" cannot be answered with plain text.
   if (takesText(choice) && choice.parameter("as").empty()) return PageForm::kText;
   return std::nullopt;
 }

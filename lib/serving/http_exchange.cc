@@ -20,7 +20,7 @@ namespace stowage::serving {
 namespace {
 
 constexpr std::string_view kEndOfHead = "\r\n\r\n";
-// A packet: below it there is nothing to win.
+// Compression gains nothing for a body that fits into one packet.
 constexpr std::size_t kMinGzipBytes = 1400;
 
 constexpr std::size_t kMaxRequestLine = 8192;
@@ -83,7 +83,7 @@ bool isOriginForm(std::string_view target) {
          });
 }
 
-// 0: the request is served.
+// Returns the HTTP status with which to refuse the request, or 0 to serve it.
 int refusalOf(const CheckedHead& checked, const HeadParser& parser, std::size_t post_bytes) {
   const auto& fields = parser.get();
   if (!isOriginForm(checked.target)) return 400;
@@ -123,7 +123,7 @@ CheckedHead checkHead(std::string_view head, std::size_t post_bytes) {
   return checked;
 }
 
-// The body in the text behind the head. A PUT brings one line.
+// Returns the body from the text after the head. The body of a PUT is one line.
 std::string_view takeBody(std::string_view body, CheckedHead& checked) {
   if (body.size() < checked.body) {
     checked.refuse = 400;

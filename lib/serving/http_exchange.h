@@ -35,7 +35,7 @@ class HttpExchange {
   // Request line and headers together.
   static constexpr std::size_t kMaxHeadBytes = 16384;
   static constexpr std::size_t kMaxHeaders = 64;
-  // Enough for the value of a switch.
+  // This is enough for a PUT that sets a value such as the log level.
   static constexpr std::size_t kMaxBodyBytes = 64;
 
   // `post_bytes`: the longest body of a POST; 0 refuses POST. Without `puts` PUT is refused, too.

@@ -29,7 +29,7 @@ namespace {
 
 using ConnectionPtr = std::unique_ptr<TlsConnection>;
 
-constexpr int kAcceptsPerTurn = 32;  // then others get their turn
+constexpr int kAcceptsPerTurn = 32;  // After this many, the open connections are served.
 
 // Signals belong to the main thread; SIGPIPE, raised by writes to a closed socket, is blocked.
 class SignalsBlocked {
@@ -121,7 +121,8 @@ class HttpsServer::Impl {
 
   // Owned by the accepting thread.
   std::list<ConnectionPtr> open_;  // oldest first
-  base::SteadyTime accept_again_;  // no descriptors left: wait until then
+  // If file descriptors have run out, accepting pauses until this time.
+  base::SteadyTime accept_again_;
   base::SteadyTime certificate_check_;
 };
 

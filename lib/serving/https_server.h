@@ -34,7 +34,8 @@ struct ServingLimits {
   std::size_t post_bytes = 0;                              // longest body of a POST; 0: no POST
   bool puts = true;                                        // PUT is served
   base::Duration request_time = std::chrono::seconds(10);  // from accept to the end of the head
-  base::Duration answer_time = std::chrono::seconds(30);   // to take the answer
+  // How long a client may take to read the response.
+  base::Duration answer_time = std::chrono::seconds(30);
   base::Duration stop_grace = std::chrono::milliseconds(500);
   base::Duration certificate_check = std::chrono::seconds(5);
   AccessLimits access;
@@ -54,7 +55,7 @@ class HttpsServer {
  public:
   HttpsServer(ServingOptions options, const HealthSource& health, AccessReviewer& reviewer,
               base::Clock& clock, base::MetricSink& metrics);
-  // Stops.
+  // Stops the server.
   ~HttpsServer();
   HttpsServer(const HttpsServer&) = delete;
   HttpsServer& operator=(const HttpsServer&) = delete;

@@ -37,7 +37,7 @@ std::string adviceFor(int error, const ListenFlags& flags) {
 
 using AddressInfo = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
 
-// Null: not a numeric address.
+// Returns null if the address is not numeric.
 AddressInfo addressOf(const std::string& address, std::uint16_t port) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE;
@@ -55,7 +55,7 @@ bool isEveryAddress(const addrinfo& info) {
   return reinterpret_cast<const sockaddr_in*>(info.ai_addr)->sin_addr.s_addr == INADDR_ANY;
 }
 
-// Not valid: errno has the reason.
+// On failure, returns an invalid descriptor and leaves the reason in errno.
 UniqueFd open(const addrinfo& info) {
   UniqueFd socket(::socket(info.ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   const int on = 1;

@@ -58,11 +58,11 @@ prometheus::Labels cleanLabels(const base::MetricLabels& labels) {
   return out;
 }
 
-// Counts what could not be counted; never dropped itself.
+// Counts the dropped series and values. Its own series are never dropped.
 class DropCounter {
  public:
   void bind(prometheus::Counter* counter) { counter_ = counter; }
-  // Counts without being shown.
+  // Binds the handle to a private metric that is never rendered.
   void own() { bind(&own_); }
   void increment(std::size_t times = 1) const { counter_->Increment(static_cast<double>(times)); }
 
@@ -121,7 +121,7 @@ class PrometheusHistogram final : public base::Histogram {
 
 class MetricsRegistry::Impl {
  public:
-  // One family with all its handles; the type parameters tie facade and product together.
+  // One family with all its handles. `Metric` is the prometheus-cpp type that `Handle` wraps.
   template <typename Metric, typename Handle>
   struct Family {
     prometheus::Family<Metric>* family = nullptr;
@@ -242,7 +242,8 @@ class MetricsRegistry::Impl {
   Families<prometheus::Histogram, PrometheusHistogram> histograms GUARDED_BY(mutex_);
 
  private:
-  // A name is of one type, and of one family. What was announced may be made later.
+  // Registers a name, which may have only one type and one family. An announced family may be
+  // created later.
   void claim(const MetricFamily& family, bool made) REQUIRES(mutex_) {
     STOWAGE_CHECK(prometheus::CheckMetricName(family.name), family.name.c_str());
     STOWAGE_CHECK(!made || made_.insert(family.name).second, family.name.c_str());
@@ -284,7 +285,8 @@ class MetricsRegistry::Impl {
   mutable base::Mutex render_mutex_;
   prometheus::Registry registry_;
   std::map<std::string, Described> families_ GUARDED_BY(mutex_);
-  std::set<std::string> made_ GUARDED_BY(mutex_);  // have a place where their series come from
+  // The families that were created, not just announced.
+  std::set<std::string> made_ GUARDED_BY(mutex_);
   std::vector<std::function<void()>> refreshers_ GUARDED_BY(render_mutex_);
   std::vector<std::function<std::vector<SeriesFamily>()>> collectors_ GUARDED_BY(render_mutex_);
   DropCounter dropped_values_;

@@ -17,8 +17,7 @@
 
 namespace stowage::serving {
 
-// Numbers of objects that come and go: all series of one family, gauges or counters, as they are
-// now.
+// All current series of one family of gauges or counters, for objects that come and go.
 struct SeriesFamily {
   std::string name;
   std::string help;
@@ -33,7 +32,7 @@ class MetricsRegistry final : public base::MetricSink {
   // Adds stowage_build_info{version,commit,program}=1 and
   // stowage_metrics_dropped_total{reason}.
   explicit MetricsRegistry(const std::string& program);
-  // Without those: for an endpoint beside /metrics.
+  // Creates a registry without these two metrics, for an endpoint other than /metrics.
   MetricsRegistry();
   ~MetricsRegistry() override;
   MetricsRegistry(const MetricsRegistry&) = delete;
@@ -55,7 +54,8 @@ class MetricsRegistry final : public base::MetricSink {
   void announce(const base::MetricFamily& family) override;
 
   static constexpr std::size_t kMaxSeries = 2000;
-  // Of a family that is collected: it takes no memory between two renderings.
+  // The limit for a family of collectSeries() is higher, because it takes no memory between
+  // renderings.
   static constexpr std::size_t kMaxCollectedSeries = 10 * kMaxSeries;
 
   // Calls `refresh` before every rendering, one at a time: for numbers that are read, not counted.

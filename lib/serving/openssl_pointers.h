@@ -1,4 +1,4 @@
-// Owners of OpenSSL's objects, which free them as it asks. Not shared between threads.
+// Smart pointers that free OpenSSL's objects. They are not shared between threads.
 #pragma once
 
 #include <openssl/bio.h>

@@ -71,7 +71,8 @@ std::shared_ptr<SSL_CTX> newContext(bool tls13_only) {
   SSL_CTX_set_num_tickets(context.get(), 0);
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  // SSL_read() returns after each record that is no data, of which a client may send no end.
+  // Make SSL_read() return after each record without application data, because a client could send
+  // such records endlessly.
   SSL_CTX_clear_mode(context.get(), SSL_MODE_AUTO_RETRY);
   SSL_CTX_set_alpn_select_cb(context.get(), &chooseHttp11, nullptr);
   if (SSL_CTX_set_cipher_list(context.get(), kTls12Ciphers) != 1) return nullptr;

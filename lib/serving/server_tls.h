@@ -16,7 +16,8 @@ struct ssl_ctx_st;
 namespace stowage::serving {
 
 struct TlsOptions {
-  std::string cert_file;     // PEM, the server's certificate first; "" with key_file: self-signed
+  // PEM, with the server's certificate first. If both files are "", the certificate is self-signed.
+  std::string cert_file;
   std::string key_file;      // PEM, not encrypted
   std::string bind_address;  // a name of the self-signed certificate, beside localhost
   bool tls13_only = false;

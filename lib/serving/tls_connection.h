@@ -39,8 +39,8 @@ class TlsConnection {
     return std::string_view(received_).substr(0, request_);
   }
 
-  // Sends all of `data` and says goodbye. Blocks until `deadline`; once `stop_fd` is readable, for
-  // at most `grace` more. False when the peer did not take it all.
+  // Sends all of `data` and the TLS shutdown alert. Blocks until `deadline`; once `stop_fd` is
+  // readable, for at most `grace` more. False when the peer did not take it all.
   bool sendAll(std::string_view data, base::Clock& clock, base::SteadyTime deadline, int stop_fd,
                base::Duration grace);
 
@@ -56,7 +56,7 @@ class TlsConnection {
   short events_;
   bool shaken_ = false;
   std::string received_;
-  std::size_t request_ = std::string::npos;  // its size, once the head is there
+  std::size_t request_ = std::string::npos;  // The size of the request, once its head has arrived.
 };
 
 // Milliseconds from `now` to `deadline` as poll(2) takes them: rounded up, never negative.
