@@ -112,7 +112,7 @@ void WorkQueue::addAfter(const std::string& key, base::Duration wait) {
     }
     later_.emplace(at, key);
   }
-  wakeup_.notify();  // a taker may be asleep until later than that
+  wakeup_.notify();  // A worker in take() may be sleeping beyond the new time.
 }
 
 void WorkQueue::addAfterFailure(const std::string& key) {
@@ -225,7 +225,8 @@ void WorkQueue::done(const std::string& key) {
     }
     others_wait = depthLocked() > 0;
   }
-  if (others_wait) wakeup_.notify();  // a taker may sleep: this tenant had enough workers
+  // A worker may be asleep because this tenant was at its limit.
+  if (others_wait) wakeup_.notify();
 }
 
 std::size_t WorkQueue::depth() const {

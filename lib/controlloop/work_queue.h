@@ -56,13 +56,13 @@ class WorkQueue {
   void add(const std::string& key, Priority priority = Priority::kNormal);
   // The key is added when that time has passed; of two such waits for a key the shorter counts.
   void addAfter(const std::string& key, base::Duration wait);
-  // The key failed: added after its next pause.
+  // Adds a failed key again after its backoff.
   void addAfterFailure(const std::string& key);
-  // The key succeeded: its next failure is its first.
+  // Resets the backoff of a key after a success.
   void forget(const std::string& key);
   [[nodiscard]] std::uint32_t failures(const std::string& key) const;
 
-  // The next key, now with the caller until done(); waits for one. nullopt: stopped.
+  // Waits for the next key, which the caller holds until done(). Returns nullopt after `stop`.
   std::optional<std::string> take(const std::stop_token& stop);
   void done(const std::string& key);
 
@@ -88,7 +88,7 @@ class WorkQueue {
     Priority priority = Priority::kNormal;
     base::SteadyTime added{};
     base::SteadyTime taken{};
-    base::SteadyTime named{};  // by longWork()
+    base::SteadyTime named{};  // When longWork() last reported the key.
     TurnQueue::Place place{};  // in the queue of its priority, when it waits and has no worker
   };
 
@@ -117,10 +117,10 @@ class WorkQueue {
   TurnQueue low_ GUARDED_BY(mutex_);
   // Keys of normal priority taken in a row while others waited.
   int passed_over_ GUARDED_BY(mutex_) = 0;
-  // By tenant; those that have any.
+  // The number of busy workers of each tenant that has any.
   std::unordered_map<std::string, std::size_t> workers_of_ GUARDED_BY(mutex_);
   std::multimap<base::SteadyTime, std::string> later_ GUARDED_BY(mutex_);
-  // Of the keys in later_.
+  // The time at which each key in later_ is due.
   std::unordered_map<std::string, base::SteadyTime> later_at_ GUARDED_BY(mutex_);
   std::unordered_map<std::string, std::uint32_t> failures_ GUARDED_BY(mutex_);
   std::size_t working_ GUARDED_BY(mutex_) = 0;
