@@ -1,5 +1,5 @@
 // What an agent tells the preStop hook of its own pod, without a token: GET /v1/handover
-// (docs/guides/agent.md). Pure.
+// (docs/reference/agent.md). Pure.
 #pragma once
 
 #include <cstdint>

@@ -10,7 +10,7 @@ using serving::Identity;
 
 namespace {
 
-// For so long the agent still accepts a key that the cluster has removed.
+// For this long, the agent still accepts a key that the cluster has removed.
 constexpr base::Duration kKeysLifetime = std::chrono::minutes(5);
 // Anybody can send tokens with unknown keys. They must not flood the API server.
 constexpr base::Duration kBetweenKeyReads = std::chrono::seconds(2);

@@ -15,7 +15,7 @@
 
 namespace stowage::hookserver {
 
-// Every service account may read it.
+// Every service account may read the cluster's public keys at this path.
 inline constexpr const char* kKeySetPath = "/openid/v1/jwks";
 // Below the timeout of the operator's call, which waits for the keys.
 inline constexpr base::Duration kKeySetTimeout = std::chrono::seconds(3);
@@ -25,10 +25,11 @@ class HookAccess final : public serving::AccessReviewer {
  public:
   struct Options {
     std::string audience;
-    std::function<std::string()> user;  // asked for each decision; empty: nobody
+    // Returns the allowed user, or "" for nobody. It is called for each decision.
+    std::function<std::string()> user;
     // The answer of the API server at kKeySetPath.
     std::function<base::Result<std::string>(const std::stop_token&)> read_keys;
-    // Is asked about tokens if the keys cannot be read. May be null; must outlive the access.
+    // Reviews tokens if the keys cannot be read. May be null; must outlive the access.
     serving::AccessReviewer* fallback = nullptr;
   };
   HookAccess(Options options, base::Clock& clock) : options_(std::move(options)), clock_(clock) {}

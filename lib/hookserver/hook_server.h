@@ -42,7 +42,8 @@ class HookServer {
 
   struct Hooks {
     std::function<base::Result<kubeapi::hooks::Role>()> role;
-    // Whether a switchover goes on after its call was answered. Empty: never.
+    // Returns whether a switchover continues after its call was answered. If it is unset, none
+    // does.
     std::function<bool()> switchover_runs = {};
   };
   HookServer(const ListenOptions& options, Hooks hooks, serving::AccessReviewer& reviewer,
@@ -75,7 +76,7 @@ class HookServer {
   base::Mutex mutex_;
   std::optional<std::string> role_ GUARDED_BY(mutex_);  // the last answer
   std::optional<base::SteadyTime> switchover_at_ GUARDED_BY(mutex_);
-  int switchover_calls_ GUARDED_BY(mutex_) = 0;  // that are not answered yet
+  int switchover_calls_ GUARDED_BY(mutex_) = 0;  // Counts the unanswered calls.
   base::Mutex refreshing_;
   Alive health_;
   serving::HttpsServer server_;

@@ -125,13 +125,13 @@ bool isSignedBy(const SigningKey& key, std::string_view content, std::string sig
                                              nullptr, key.key.get(), nullptr) == 1 &&
                      EVP_DigestVerify(context.get(), bytesOf(signature), signature.size(),
                                       bytesOf(content), content.size()) == 1;
-  ERR_clear_error();  // TLS on this thread would find the error
+  ERR_clear_error();  // TLS calls on this thread would otherwise see the error.
   return valid;
 }
 
 bool isForAudience(const Json& claims, std::string_view audience) {
   const auto found = claims.find("aud");
-  // The iterators of a single text yield that text.
+  // Iterating over a JSON string yields that string, so this handles both a string and an array.
   return found != claims.end() && !found->is_object() &&
          std::any_of(found->begin(), found->end(), [&](const Json& one) {
            return one.is_string() && one.get_ref<const std::string&>() == audience;
