@@ -22,8 +22,8 @@ Step joinCluster(const DataDirStatus& own, const ClusterStatus& cluster, const S
   if (own.state == DataDirState::kJoining && entry->id == own.learner_id && entry->learner &&
       entry->name.empty())
     return step::Join{entry->id};
-  // The other initial members have bootstrapped the cluster already. This member's entry is unused:
-  // only this volume could have used it, and it has not.
+  // The other initial members have bootstrapped the cluster already. This member's entry in etcd's
+  // member list is unused: only this volume could have used it, and it has not.
   if (own.state == DataDirState::kReady && !entry->learner && entry->name.empty())
     return step::Bootstrap{};
   // The entry has voted, and the log of its votes is lost: the member must join with a new id.

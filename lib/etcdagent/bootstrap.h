@@ -32,7 +32,8 @@ struct PeerStates {
   std::map<std::string, std::optional<DataDirState>> expected;
   // Other members whose agents answered.
   std::map<std::string, DataDirState> others;
-  // Members of both that are no initial members: they join the cluster once it exists.
+  // Those of `expected` and `others` that are not initial members. They join the cluster once it
+  // exists.
   std::set<std::string> joining_later;
   // Addresses of the shard at which no agent answered.
   std::vector<std::string> unreachable;
@@ -63,7 +64,8 @@ struct SetAside {};
 struct MarkReady {};
 // Start etcd as one of the initial members of a new cluster.
 struct Bootstrap {};
-// The cluster has an entry of this member's name that was used by another volume: remove it.
+// The cluster has a member entry with this member's name that was used by another volume: remove
+// it.
 struct Remove {
   std::uint64_t id = 0;
 };

@@ -38,9 +38,9 @@ struct MemberList {
 struct MemberStatus {
   std::uint64_t member = 0;
   std::uint64_t leader = 0;   // 0: it follows no leader
-  std::uint64_t term = 0;     // of what it has applied last
-  std::uint64_t index = 0;    // what it knows to be committed
-  std::uint64_t applied = 0;  // what it has applied of that
+  std::uint64_t term = 0;     // The term of the last applied entry.
+  std::uint64_t index = 0;    // The last entry known to be committed.
+  std::uint64_t applied = 0;  // The last applied entry.
   bool learner = false;
   std::vector<std::string> errors;  // alarms, and "no leader"
 };
