@@ -21,8 +21,8 @@ base::Result<std::unique_ptr<k8sclient::RestApiClient>> connect(
     const k8sclient::ClientConfig& config, const k8sclient::RestOptions& options,
     base::Clock& clock, base::MetricSink& metrics);
 
-// The namespace of the program's Lease: `wanted`, else the pod's own; outside a cluster, where
-// there is none of our own, kube-system.
+// Returns the namespace of the program's Lease: `wanted` if it is set, otherwise the pod's
+// namespace, or kube-system outside a cluster.
 std::string leaseNamespace(const std::string& wanted);
 
 // Short host name of this machine or pod, for event reporters and lease identities.

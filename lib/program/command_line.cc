@@ -28,7 +28,7 @@ std::string shown(std::string_view text) {
 
 bool isFlag(std::string_view text) { return text.size() > 1 && text.front() == '-'; }
 
-// The app that was typed last: the verb, where there are verbs.
+// Returns the innermost subcommand on the command line, or `app` if there is none.
 const CLI::App& deepest(const CLI::App& app) {
   const auto used = app.get_subcommands();
   return used.empty() ? app : deepest(*used.back());
@@ -58,7 +58,7 @@ std::vector<std::string> verbsOf(const CLI::App& app) {
   return names;
 }
 
-// What was typed and belongs to nothing: the first flag of it, else the first word.
+// Describes the unrecognized arguments by their first flag or, without one, their first word.
 std::string surplus(const CLI::App& app, const std::vector<std::string>& words) {
   const auto flag = std::find_if(words.begin(), words.end(), isFlag);
   if (flag != words.end()) return unknownFlag(app, *flag);
@@ -78,7 +78,7 @@ std::string surplus(const CLI::App& app, const std::vector<std::string>& words) 
   return fmt::format("{} is an unexpected argument", shown(word));
 }
 
-// What is there and belongs to nothing explains what is missing.
+// An unrecognized argument is reported first, because it explains why a required one is missing.
 std::string missing(const CLI::App& app, const std::string& what) {
   if (const auto words = app.remaining(true); !words.empty()) return surplus(app, words);
   const auto verbs = verbsOf(app);

@@ -9,28 +9,30 @@
 
 namespace stowage::program {
 
-// The program is done before it began: --help, --version or a wrong command line.
+// The result of a command line that ends the program at once: --help, --version or an error.
 struct EarlyExit {
   int code = 0;
   std::string text;  // for standard output when code is 0, else for standard error
 };
 
-// Parses as Kubernetes' programs do (pflag_syntax.h); nullopt: go on. `program`: its name, as it is
-// typed. `version`: what --version prints. `all`: what --help shows all of, such as "flag".
+// Parses as Kubernetes' programs do (pflag_syntax.h); returns nullopt if the program should
+// continue. `program`: its name, as it is typed. `version`: what --version prints. `all`: what
+// --help shows all of, such as "flag".
 std::optional<EarlyExit> parse(CLI::App& app, const std::string& program,
                                const std::string& version, const std::string& all, int argc,
                                const char* const* argv);
 
-// A wrong command line, for what only the program itself can see.
+// Reports an error in the command line that the parser cannot detect.
 EarlyExit wrongCommandLine(const std::string& program, const std::string& what,
                            const std::string& all = "flag");
 
-// Checks for CLI::Option::check(). Of CLI11's own, Range takes what is not a number at all, and the
-// bool of a flag ends in an exception that is none of CLI11's.
+// Validators for CLI::Option::check(). They replace those of CLI11, whose Range accepts values that
+// are not numbers, and whose boolean flags throw an exception that is not a CLI11 error.
 CLI::Validator trueOrFalse();
 CLI::Validator wholeNumber(std::int64_t least, std::int64_t most);
 CLI::Validator decimalNumber(double least, double most);
-// A name of an object (RFC 1123 subdomain), of a namespace (label).
+// These validate the name of an object (an RFC 1123 subdomain) and of a namespace (an RFC 1123
+// label).
 CLI::Validator objectName();
 CLI::Validator namespaceName();
 // For a flag whose empty value says the same as its absence.

@@ -6,7 +6,8 @@ namespace stowage::program {
 
 namespace {
 
-// Holding theirs would keep one of the two from running.
+// Rejects the Lease names of other components. With a shared Lease, one of the two programs could
+// not run.
 CLI::Validator ownLease() {
   return {[](const std::string& text) {
             return text == "kube-scheduler" || text == "kube-controller-manager"
@@ -40,7 +41,7 @@ void addServingFlags(CLI::App& app, CommonOptions& options) {
 std::map<std::string, std::string> flagValues(const CLI::App& app) {
   std::map<std::string, std::string> values;
   for (const CLI::Option* option : app.get_options()) {
-    // Those that print something and end are no setting.
+    // --help and --version are not settings.
     if (option == app.get_help_ptr() || option == app.get_version_ptr()) continue;
     // A flag that is on or off is off until it is typed.
     const bool on_or_off = option->get_items_expected_min() == 0;

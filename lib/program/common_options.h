@@ -24,8 +24,8 @@ struct CommonOptions {
   std::string tls_min_version = "VersionTLS12";
   std::string logging_format = "text";
   int verbosity = 0;
-  // What parsing ended with, by the flags' long names, for /flagz: as typed, else the default.
-  // Empty: the flag was not typed and has no default of its own.
+  // The value of each flag by its long name, for /flagz. It is empty if the flag was not given and
+  // has no default.
   std::map<std::string, std::string> flags;
 };
 
@@ -38,7 +38,8 @@ CLI::Option* addOptional(CLI::App& app, const std::string& name, std::optional<T
 // Flags for all of CommonOptions. `lease`: the default name of the Lease.
 void addCommonFlags(CLI::App& app, CommonOptions& options, const std::string& lease);
 
-// Parses, and fills options.flags; nullopt: go on. `program`: its name, for messages.
+// Parses the command line and fills options.flags. Returns nullopt if the program should continue.
+// `program` is its name in messages.
 std::optional<EarlyExit> parseCommandLine(CLI::App& app, CommonOptions& options,
                                           const std::string& program, int argc,
                                           const char* const* argv);

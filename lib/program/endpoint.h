@@ -1,7 +1,7 @@
-// Endpoint: what a program serves over HTTPS: health open, the rest (/metrics, /metrics/slis,
-// /configz, /statusz, /flagz, /debug/flags/v and what the program adds) behind a token with the
-// right. Thread safety: set up, start() and stop() from one owner; health() from any thread.
-// Ownership: api, clock and metrics outlive it.
+// Endpoint is a program's HTTPS server. Health checks are open. The other paths (/metrics,
+// /metrics/slis, /configz, /statusz, /flagz, /debug/flags/v and those that the program adds) need
+// an authorized token. Thread safety: set up, start() and stop() from one owner; health() from any
+// thread. Ownership: api, clock and metrics outlive it.
 #pragma once
 
 #include <functional>
@@ -19,10 +19,11 @@
 
 namespace stowage::program {
 
-// What runs here, as /statusz says it.
+// Identifies the program at /statusz.
 struct Identity {
   std::string program;  // "stowage-scheduler"
-  // "1.36": the Kubernetes whose component it stands in for now. Null: none. From any thread.
+  // Returns the emulated Kubernetes version, such as "1.36". It may be null, and is called from any
+  // thread.
   std::function<std::string()> emulation = {};
 };
 
@@ -33,7 +34,8 @@ class Endpoint {
            std::function<std::string()> configz, k8sclient::ApiClient& api, base::Clock& clock,
            serving::MetricsRegistry& metrics);
 
-  // Beside what every program serves; see HttpsServer::handle. Nothing happens for port 0.
+  // Adds a path to those that every program serves (see HttpsServer::handle). It does nothing if
+  // the port is 0.
   void serve(const std::string& path, serving::HttpHandler handler);
 
   // An error says what to do (a port that is taken names the flag); nothing is served for port 0.

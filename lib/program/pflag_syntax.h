@@ -10,8 +10,8 @@
 
 namespace stowage::program {
 
-// For each flag of `app` and its subcommands that has one value. A flag with a list of values
-// collects them, as in pflag.
+// Makes each single-valued flag of `app` and its subcommands keep its last value. A flag with a
+// list of values collects them, as in pflag.
 void takeLastValues(CLI::App& app);
 
 // The arguments without the program's name, spelled so that CLI11 understands them. An error names

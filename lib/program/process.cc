@@ -13,7 +13,7 @@ namespace stowage::program {
 
 namespace {
 
-// Longer than what the API server says of an object with many faults.
+// This limit exceeds the API server's message for an object with many validation errors.
 constexpr std::size_t kLongestLine = 4096;
 
 }  // namespace
@@ -58,14 +58,14 @@ void setUpLogging(const CommonOptions& options) {
 }
 
 int serve(const std::string& program, Service& service, const sigset_t& signals) {
-  // After the lease is lost another instance works: nothing of ours may go out any more. The
+  // After the lease is lost another instance leads, so this one must send no more requests. The
   // elector has logged it, and the log itself may be what hangs.
   const auto lost = [] {
     base::finishLogging();
     std::_Exit(1);
   };
   if (base::Status started = service.start(lost); !started.ok()) {
-    // A flag that can never work, or something that may be free at the next start.
+    // Exit with 2 for an invalid flag, and with 1 for a failure that the next start may not have.
     const int code = started.code() == base::Code::kInvalidArgument ? 2 : 1;
     complain(program, started.message(), code);
     service.stop();

@@ -11,18 +11,18 @@
 
 namespace stowage::program {
 
-// One line on standard error, after the program's name; returns `code`. What servers and tenants
-// wrote may be part of `message`: it cannot touch the terminal.
+// Prints the program's name and `message` as one line on standard error, and returns `code`. The
+// message may contain untrusted text, which is kept from controlling the terminal.
 int complain(const std::string& program, const std::string& message, int code);
 // The same for a file with several problems, one a line.
 int complainOfFile(const std::string& program, const std::string& problems, int code);
 
-// One heap for all threads: most of them wait, and with a heap for each of eight of them half of
-// what they hold is air (2.3 of 31 MB for 2,000 pods on 1,000 nodes, at the same CPU time). Before
-// anything else.
+// Makes all threads share one heap. Most threads are idle, and with eight heaps half of their
+// memory is unused (2.3 of 31 MB for 2,000 pods on 1,000 nodes, at the same CPU time). Call this
+// first.
 void shareOneHeap();
 
-// What a running program is to main.
+// The interface through which main() starts and stops a program.
 class Service {
  public:
   virtual ~Service() = default;

@@ -8,7 +8,7 @@
 namespace stowage::program {
 
 namespace {
-// Of the three seconds that an orderly stop has in all.
+// The time for sending the last events, out of the three seconds that an orderly stop may take.
 constexpr base::Duration kEventGrace = std::chrono::milliseconds(300);
 }  // namespace
 

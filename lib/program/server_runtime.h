@@ -1,8 +1,8 @@
-// ServerRuntime: what a server program stands on before it does anything of its own: time, metrics,
-// connections to the cluster (one for the lease alone), events, the lease, the endpoint with its
-// health checks. Thread safety: set up, start and stop from one thread; clock(), metrics(), api()
-// and events() from any. Ownership: first member of the program's App, so that it outlives what
-// uses it; what was started has to be stopped before it is destroyed.
+// ServerRuntime holds what every server program needs: the clock, metrics, connections to the
+// cluster (one for the lease alone), events, the lease, the endpoint with its health checks. Thread
+// safety: set up, start and stop from one thread; clock(), metrics(), api() and events() from any.
+// Ownership: first member of the program's App, so that it outlives what uses it; what was started
+// has to be stopped before it is destroyed.
 #pragma once
 
 #include <atomic>
@@ -30,16 +30,17 @@ class ServerRuntime {
  public:
   explicit ServerRuntime(Identity identity);
 
-  // Set up, in this order. Nothing is asked of the cluster yet; an error names the credential that
-  // cannot be read.
+  // Call the following set-up functions in this order. They send no request yet; an error names the
+  // credential that cannot be read.
   base::Status connect(const k8sclient::ClientConfig& config, k8sclient::RestOptions options);
   // `configz`: gives the configuration in use, as YAML; called from any thread.
   void prepareEndpoint(const CommonOptions& common, std::function<std::string()> configz);
-  // After that: a path of the program's own, for clients with the permission to get it.
+  // Adds a path for clients with the permission to get it. Call this after prepareEndpoint().
   void serve(const std::string& path, serving::HttpHandler handler) {
     endpoint_->serve(path, std::move(handler));
   }
-  // "informer-sync-<resource>" for each, beside those that every program has.
+  // Adds the check "informer-sync-<resource>" for each resource, and the checks that every program
+  // has.
   void addHealthChecks(const std::vector<std::string>& resources,
                        const std::function<base::Status(const std::string& resource)>& synced);
 
@@ -51,9 +52,9 @@ class ServerRuntime {
   // Serves and sends events.
   base::Status start();
   void startElecting();
-  // Not ready from now on; the work ends, the lease is given away.
+  // Marks the program as not ready, ends the leader's work and releases the lease.
   void stopElecting();
-  // Events that are there leave; then nothing is served any more.
+  // Sends the queued events, and then stops serving.
   void stop();
 
   [[nodiscard]] std::uint64_t seed() const { return seed_; }
