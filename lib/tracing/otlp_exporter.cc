@@ -12,7 +12,7 @@
 namespace stowage::tracing {
 namespace {
 
-// An answer says no more than what was not taken.
+// A response is small, because it only reports what the collector rejected.
 constexpr std::size_t kMaxAnswer = 64 << 10;
 
 const base::MetricFamily& exportedFamily() {
@@ -76,7 +76,7 @@ void OtlpExporter::announceMetrics(base::MetricSink& metrics) {
 bool OtlpExporter::wants() {
   constexpr std::uint64_t kAll = 1'000'000;
   if (options_.per_million >= kAll) return true;
-  // Every caller draws from a place of its own in one sequence.
+  // Each call seeds a generator from a shared counter, so threads need no lock.
   base::Rng rng(asked_.fetch_add(1, std::memory_order_relaxed));
   return rng.below(kAll) < options_.per_million;
 }
@@ -122,7 +122,8 @@ void OtlpExporter::send(const std::vector<base::Trace>& batch) {
   const auto answer = transport_->send(request, options_.timeout, calls_stop_.get_token());
   const bool accepted = answer && answer->status >= 200 && answer->status < 300;
   const PartialSuccess partial = accepted ? partialSuccess(answer->body) : PartialSuccess{};
-  // Which traces the rejected spans are of is not said: each counts as a trace of its own.
+  // The collector does not say which traces the rejected spans belong to, so each counts as one
+  // lost trace.
   const std::size_t lost = accepted ? std::min(partial.rejected_spans, batch.size()) : batch.size();
   exported_.add(static_cast<double>(batch.size() - lost));
   refused_.add(static_cast<double>(lost));

@@ -41,19 +41,19 @@ class OtlpExporter final : public base::TraceSink {
                                                           OtlpOptions options, base::Clock& clock,
                                                           std::uint64_t seed,
                                                           base::MetricSink& metrics);
-  // Stops without grace.
+  // Stops without waiting for queued traces to be sent.
   ~OtlpExporter() override;
   OtlpExporter(const OtlpExporter&) = delete;
   OtlpExporter& operator=(const OtlpExporter&) = delete;
 
-  // What it counts; also when there is none.
+  // Announces the exporter's metrics, even if tracing is off.
   static void announceMetrics(base::MetricSink& metrics);
 
   bool wants() override;
   void record(base::Trace trace) override;
 
   void start();
-  // Sends what is there for at most `grace`.
+  // Sends the queued traces for at most `grace`, and stops.
   void stop(base::Duration grace);
 
  private:
@@ -73,7 +73,7 @@ class OtlpExporter final : public base::TraceSink {
   base::Counter& exported_;
   base::Counter& queue_full_;
   base::Counter& refused_;
-  bool has_problem_ = false;  // with the last batch, and the log says so
+  bool has_problem_ = false;  // The last batch had a problem, which has been logged.
   std::stop_source calls_stop_;
   std::jthread thread_;
 };

@@ -23,13 +23,13 @@ using Resource = std::vector<std::pair<std::string, std::string>>;
 std::string otlpJson(const Resource& resource, std::span<const base::Trace> traces,
                      base::SteadyTime now, base::WallTime wall_now, base::Rng& rng);
 
-// What a collector did not take of a request that it answered with 200
+// The spans that a collector rejected in a request that it answered with 200
 // (opentelemetry.io/docs/specs/otlp/#partial-success-1).
 struct PartialSuccess {
   std::size_t rejected_spans = 0;
   std::string message;  // also a warning about spans that were taken
 };
-// Of the answer's body; one that says nothing, or is unreadable, has taken all.
+// Parses the body of a response. An empty or unreadable body means that all spans were accepted.
 PartialSuccess partialSuccess(std::string_view body);
 
 }  // namespace stowage::tracing
